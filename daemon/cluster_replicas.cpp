@@ -23,6 +23,12 @@ core::Error no_such_replica(core::JobId job, core::ReplicaId replica) {
       "job " + std::to_string(job.value) + " has no open replica " + std::to_string(replica.value));
 }
 
+/// Nobody pays for what a replica does after the verdict that has ended it.
+core::Time paid_until(const JobRecord& job, const ReplicaRecord& replica, core::Time now) {
+  const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
+  return was_ended ? std::min(now, job.decided->time) : now;
+}
+
 validator::FailureKind failure_of(scheduler::ReplicaEnding ending) {
   switch (ending) {
     case scheduler::ReplicaEnding::no_reply:
@@ -160,7 +166,7 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, scheduler::Repl
   --node.running;
   coordinator_->replica_left(job.id, replica.replica, now);
   // What counts for money is measured here, and not what a node says of itself.
-  const core::Duration elapsed = now - replica.started;
+  const core::Duration elapsed = paid_until(job, replica, now) - replica.started;
   paymaster_->replica_ended(
       job.id, replica.replica,
       {.tier = tiers_.rank_of(node.spec.tier),
@@ -180,11 +186,23 @@ Result<void> Cluster::on(const ReplicaCommitted& fact, core::Time now) {
   if (!open) return open.error();
   ReplicaRecord& replica = **open;
   if (replica.phase != ReplicaPhase::on_node) return no_such_replica(fact.job, fact.replica);
+  JobRecord& job = jobs_.at(fact.job);
+  if (replica.stopped && job.decided) {
+    // Its node may have read the result that has won.
+    return on(ReplicaLost{.job = fact.job,
+                          .replica = fact.replica,
+                          .ending = scheduler::ReplicaEnding::aborted,
+                          .how = "cancelled",
+                          .message = "its result came after the verdict",
+                          .exit_status = 0,
+                          .usage = fact.usage},
+              now);
+  }
   replica.phase = ReplicaPhase::committed;
   replica.commitment = fact.commitment;
   nodes_[replica.node.value].last_result = {fact.job, fact.replica};
   coordinator_->tell(validator::ResultCommitted{fact.job, fact.replica}, now);
-  leave_node(jobs_.at(fact.job), replica, scheduler::ReplicaEnding::result, fact.usage, now);
+  leave_node(job, replica, scheduler::ReplicaEnding::result, fact.usage, now);
   return {};
 }
 
@@ -271,7 +289,9 @@ Result<void> Cluster::on(const ReplicaLost& fact, core::Time now) {
   if (replica.phase != ReplicaPhase::on_node) return no_such_replica(fact.job, fact.replica);
   JobRecord& job = jobs_.at(fact.job);
   replica.lost = fact;
-  leave_node(job, replica, fact.ending, fact.usage, now);
+  // Otherwise it would pay to sit jobs out.
+  const auto ending = job.was_outrun(replica) ? scheduler::ReplicaEnding::no_reply : fact.ending;
+  leave_node(job, replica, ending, fact.usage, now);
   fail(job, replica, failure_of(fact.ending), now);
   return {};
 }

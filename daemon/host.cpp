@@ -141,8 +141,10 @@ Result<void> Host::resume_replicas() {
   std::vector<Executors::Key> on_node;
   for (const auto& [id, job] : cluster_->jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
-      // What Slurm runs is compared with the records when it says what it knows.
-      if (replica.phase == ReplicaPhase::on_node && !cluster_->setup().slurm) {
+      if (replica.phase == ReplicaPhase::on_node && cluster_->setup().slurm) {
+        // It is compared with what Slurm says it knows, and may have a result already.
+        open_at_[id] = now() + SlurmReplicas::patience_with_results;
+      } else if (replica.phase == ReplicaPhase::on_node) {
         on_node.push_back({id, replica.replica, replica.attempt});
       }
       if (replica.phase != ReplicaPhase::ended) to_reveal_.insert(id);
@@ -244,11 +246,13 @@ void Host::advance() {
   executors_.advance(time);
   if (slurm_ != nullptr) slurm_->advance(time);
   retry_what_is_due(time);
-  std::erase_if(examine_again_, [&](const auto& again) {
-    if (again.second > time) return false;
-    to_reveal_.insert(again.first);
-    return true;
-  });
+  for (auto* const waiting : {&examine_again_, &open_at_}) {
+    std::erase_if(*waiting, [&](const auto& due) {
+      if (due.second > time) return false;
+      to_reveal_.insert(due.first);
+      return true;
+    });
+  }
 }
 
 std::optional<core::Duration> Host::until_next_event() const {
@@ -259,7 +263,9 @@ std::optional<core::Duration> Host::until_next_event() const {
   consider(executors_.next_event());
   if (slurm_ != nullptr) consider(slurm_->next_event());
   consider(ledger_due_);
-  for (const auto& [job, time] : examine_again_) consider(time);
+  for (const auto* const waiting : {&examine_again_, &open_at_}) {
+    for (const auto& [job, time] : *waiting) consider(time);
+  }
   for (const auto& [key, time] : retry_) consider(time);
   if (!next) return std::nullopt;
   return std::max(*next - now(), core::Duration{});

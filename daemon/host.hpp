@@ -145,6 +145,7 @@ class Host {
   std::set<core::JobId> changed_;
   std::set<core::JobId> to_reveal_;
   std::set<core::JobId> examining_;
+  std::map<core::JobId, core::Time> open_at_;  ///< results, though other replicas compute
   std::map<core::JobId, core::Time> examine_again_;
   std::map<Executors::Key, core::Time> retry_;      ///< replicas that this machine could not run
   std::map<core::JobId, int> examinations_failed_;  ///< in a row

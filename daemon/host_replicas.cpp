@@ -251,9 +251,16 @@ void Host::reveal_if_closed(core::JobId id) {
     return [phase](const ReplicaRecord& replica) { return replica.phase == phase; };
   };
   // As long as one of those that were started computes, nobody's result is opened, so that there
-  // is nothing that it could copy.
+  // is nothing that it could copy; unless it has had its time, and the others can do without it.
   const auto& replicas = job->replicas;
-  if (std::any_of(replicas.begin(), replicas.end(), of_phase(ReplicaPhase::on_node))) return;
+  if (std::any_of(replicas.begin(), replicas.end(), of_phase(ReplicaPhase::on_node))) {
+    const auto time = job->results_open_at();
+    if (!time) return;
+    core::Time& due = open_at_[id];
+    due = std::max(due, *time);
+    if (due > now()) return;
+  }
+  open_at_.erase(id);
   const auto next =
       std::find_if(replicas.begin(), replicas.end(), of_phase(ReplicaPhase::committed));
   if (next == replicas.end()) return;

@@ -105,6 +105,14 @@ struct JobRecord {
   [[nodiscard]] const QueuedReplica* find_queued(core::ReplicaId replica) const;
   /// The canonical result as it is now, of an accepted job.
   [[nodiscard]] core::ReplicaId canonical() const;
+  /// When the results that have come are opened although others are still computed; nothing where
+  /// they cannot decide the job by themselves.
+  [[nodiscard]] std::optional<core::Time> results_open_at() const;
+  /// Whether a replica was ended by a verdict for which it had had time enough.
+  [[nodiscard]] bool was_outrun(const ReplicaRecord& replica) const;
+
+ private:
+  [[nodiscard]] core::Duration time_to_answer() const;
 };
 
 /// `held`, `waiting`, `running`, `accepted`, `failed`, `cancelled`.

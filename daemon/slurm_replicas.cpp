@@ -16,9 +16,7 @@ namespace {
 
 using core::Result;
 
-/// How long a node has to hand in what Slurm says has ended. Who has a result keeps it, and sends
-/// it again until it is taken.
-constexpr core::Duration patience_with_results = core::seconds(120);
+/// How long a node has to hand in what Slurm says has ended, and what has no result.
 constexpr core::Duration patience = core::seconds(10);
 constexpr core::Duration longest_pause = core::seconds(300);
 /// Before Slurm is offered again what it has not taken: so long at least, and longer in a crowd.

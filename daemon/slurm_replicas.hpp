@@ -28,6 +28,10 @@ class Host;
 /// A replica that its user or an administrator ends by `scancel` ends its job.
 class SlurmReplicas {
  public:
+  /// How long a node that has a result is waited for, once Slurm says that its job has ended, or
+  /// nexad has been away. It keeps the result, and sends it again until it is taken.
+  static constexpr core::Duration patience_with_results = core::seconds(120);
+
   /// Listens for nodes and starts the gateway. Users who come to the same port are `serve_user`'s
   /// (`NodeHandlers`). The cluster must have `ClusterFile::slurm`; all of these must outlive this.
   /// Errors: those of listening.

@@ -98,6 +98,12 @@ class Faults(daemon_lab.DaemonTest):
                  if word in ("committed", "revealed") and members["job"] == verdicts[0]["job"]]
         self.assertEqual(words, ["committed"] * 3 + ["revealed"] * 3)
 
+    def test_who_is_much_too_slow_is_ended_by_the_verdict_of_the_others(self):
+        verdicts = self.run_with("{as: slow, delay: 10m}", text=JOB.replace("30s", "20m"))
+        self.assertEqual(self.replica(verdicts[0], "cpu-1")["state"], "not_needed")
+        self.assertEqual(self.strikes("cpu-1"), [])
+        self.finish(verdicts)
+
     def test_who_crashes_fails_and_is_not_convicted(self):
         verdicts = self.run_with("{as: crashes}")
         replica = self.replica(verdicts[0], "cpu-1")

@@ -434,6 +434,16 @@ class Owners(ReplicasTest):
         self.assertEqual((verdict["outcome"], set(replicas)), ("accepted", {"n1", "n2"}))
         wait_until(lambda: self.slurm_jobs(number)[3]["state"] == "CANCELLED")
 
+    def test_who_computes_what_is_not_needed_any_more_is_ended(self):
+        self.drain("n[4-6]")
+        self.let_nodes_behave(n3={"as": "slow", "delay": "200s"})
+        verdict, replicas = self.run_job(job("sleep 1; seq 1000 > out.txt",
+                                             redundancy=TWO_OF_THREE))
+        self.assertEqual({node: one["state"] for node, one in replicas.items()},
+                         {"n1": "valid", "n2": "valid", "n3": "not_needed"})
+        slow = replicas["n3"]["replica"]
+        wait_until(lambda: self.slurm_jobs(verdict["job"])[slow]["state"] == "CANCELLED")
+
     def test_all_that_agree_are_paid_also_beyond_the_quorum(self):
         verdict, replicas = self.run_job(job("sleep 3; seq 1000 > out.txt",
                                              redundancy=TWO_OF_THREE))
