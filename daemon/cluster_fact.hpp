@@ -122,6 +122,8 @@ struct ReplicaPlaced {
   core::ReplicaId replica;
   std::uint32_t attempt = 0;
   std::string node;
+  /// Tells this start of its job from others: the second that it had on that scheduler's clock.
+  std::uint64_t launch = 0;
 };
 
 /// A replica that waited in the scheduler of such a cluster will not start.

@@ -70,6 +70,7 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
                                    [&](const auto& one) { return one.replica == start.replica; });
   if (queued != job.queued.end()) {
     replica.attempt = queued->attempt;
+    replica.launch = queued->launch;
     job.queued.erase(queued);
   }
   replica.nonce = nonce_of(start.job, replica);
@@ -253,12 +254,13 @@ Result<void> Cluster::on(const ReplicaRetried& fact, core::Time now) {
 }
 
 Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
-  const JobRecord* job = find(fact.job);
-  const QueuedReplica* queued = job == nullptr ? nullptr : job->find_queued(fact.replica);
+  const auto job = jobs_.find(fact.job);
+  QueuedReplica* queued = job == jobs_.end() ? nullptr : job->second.find_queued(fact.replica);
   if (queued == nullptr || queued->attempt != fact.attempt) {
     return core::make_error(core::ErrorCode::not_found,
                             "the replica is not wanted, or not any more");
   }
+  queued->launch = fact.launch;
   const NodeRecord* node = find_node(fact.node);
   // An id that no node has: then the replica is asked for anew, as on any other wrong node.
   const core::NodeId id =

@@ -107,7 +107,8 @@ Json members(const ReplicaPlaced& fact) {
   return {{"job", fact.job.value},
           {"replica", fact.replica.value},
           {"attempt", fact.attempt},
-          {"node", fact.node}};
+          {"node", fact.node},
+          {"launch", fact.launch}};
 }
 Json members(const ReplicaRefused& fact) {
   return {{"job", fact.job.value},
@@ -293,6 +294,7 @@ void read(FactReader& from, ReplicaPlaced& fact) {
   fact.replica = from.replica();
   fact.attempt = from.number32("attempt");
   fact.node = from.text("node");
+  if (from.has("launch")) fact.launch = from.number("launch");
 }
 void read(FactReader& from, ReplicaRefused& fact) {
   fact.job = from.job();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 namespace nexa::daemon {
 namespace {
@@ -52,6 +53,10 @@ const QueuedReplica* JobRecord::find_queued(core::ReplicaId replica) const {
 
 ReplicaRecord* JobRecord::find(core::ReplicaId replica) {
   return const_cast<ReplicaRecord*>(std::as_const(*this).find(replica));
+}
+
+QueuedReplica* JobRecord::find_queued(core::ReplicaId replica) {
+  return const_cast<QueuedReplica*>(std::as_const(*this).find_queued(replica));
 }
 
 core::ReplicaId JobRecord::canonical() const {

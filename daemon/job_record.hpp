@@ -32,6 +32,7 @@ struct ReplicaRecord {
   ReplicaPhase phase = ReplicaPhase::on_node;
   std::uint32_t attempt = 0;  ///< counts the executors that were lost
   std::string nonce;          ///< of this attempt
+  std::uint64_t launch = 0;   ///< see `ReplicaPlaced`
   core::Time started{};
   std::optional<core::Time> left;  ///< when it left its node
   bool stopped = false;            ///< it was told to end
@@ -55,6 +56,8 @@ struct QueuedReplica {
   std::vector<core::FaultDomain> avoid;
   core::Time since{};
   std::string refused;  ///< why the last attempt came to nothing; empty: there was none
+  /// That of `ReplicaPlaced`, until the replica has started.
+  std::uint64_t launch = 0;
 };
 
 /// How a job was decided.
@@ -103,6 +106,7 @@ struct JobRecord {
   [[nodiscard]] const ReplicaRecord* find(core::ReplicaId replica) const;
   [[nodiscard]] ReplicaRecord* find(core::ReplicaId replica);
   [[nodiscard]] const QueuedReplica* find_queued(core::ReplicaId replica) const;
+  [[nodiscard]] QueuedReplica* find_queued(core::ReplicaId replica);
   /// The canonical result as it is now, of an accepted job.
   [[nodiscard]] core::ReplicaId canonical() const;
   /// When the results that have come are opened although others are still computed; nothing where

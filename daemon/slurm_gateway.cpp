@@ -46,6 +46,7 @@ std::optional<SlurmJob> read_slurm_job(const Json& object) {
   job.id = static_cast<std::uint32_t>(id);
   job.state = *state;
   if (fields.has("node")) job.node = fields.text("node");
+  if (fields.has("launch")) job.launch = fields.number("launch");
   if (fields.has("reason")) job.reason = fields.text("reason");
   if (fields.has("site_factor")) {
     job.site_factor = static_cast<std::uint32_t>(fields.number("site_factor"));

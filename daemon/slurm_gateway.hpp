@@ -42,6 +42,7 @@ struct SlurmJob {
   std::uint32_t id = 0;  ///< Slurm's
   SlurmState state = SlurmState::pending;
   std::string node;
+  std::uint64_t launch = 0;       ///< with `node`: the second of its start, on Slurm's clock
   std::string reason;             ///< why it waits or has failed, in Slurm's words
   std::uint32_t site_factor = 0;  ///< while it waits: what `prefer` has added to its priority
   std::string account;            ///< while it waits; empty: none that its user surely has

@@ -236,17 +236,12 @@ void SlurmReplicas::changed(const SlurmJob& job) {
     ask_anew_at_.try_emplace(job.key, host_.now() + longest_pause * (job.key.attempt + 1));
   }
   if (!is_over(job)) return;
-  const bool is_queued = find_queued(job.key) != nullptr;
   const ReplicaRecord* replica = find_begun(job.key);
   const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node;
-  // Its node may have been the first to tell that it came to nothing.
-  const bool was_ended =
-      replica != nullptr && !replica->stopped && (runs || (was_open && !replica->commitment));
-  if (job.how == "cancelled" && (is_queued || was_ended) &&
-      !host_.cluster().find(job.key.job)->decided) {
+  if (was_cancelled_by_person(job, was_open) && !host_.cluster().find(job.key.job)->decided) {
     // Whoever ends a job of Slurm wants it to end, and not another one in its place.
     static_cast<void>(host_.tell(JobWithdrawn{job.key.job, "scancel"}).has_value());
-  } else if (is_queued) {
+  } else if (find_queued(job.key) != nullptr) {
     ended_in_queue(job);
   }
   if (runs) {
@@ -255,6 +250,18 @@ void SlurmReplicas::changed(const SlurmJob& job) {
     if (was_open) look_for_killing(job.key);
     jobs_.erase(job.key);
   }
+}
+
+/// Slurm does not say who has cancelled a job, and nodes cancel what they cannot start. So only a
+/// job counts that has waited, or the very launch that has got its task: after a crash, slurmctld
+/// launches again what it had saved as waiting, and gives out numbers that are still in use.
+bool SlurmReplicas::was_cancelled_by_person(const SlurmJob& job, bool was_open) const {
+  if (job.how != "cancelled") return false;
+  if (find_queued(job.key) != nullptr) return job.node.empty();
+  const ReplicaRecord* replica = find_begun(job.key);
+  if (replica == nullptr || replica->stopped || replica->launch != job.launch) return false;
+  // Its node may have been the first to tell that it came to nothing.
+  return replica->phase == ReplicaPhase::on_node || (was_open && !replica->commitment);
 }
 
 /// Its node has not even asked for the task: the SPANK plugin is missing there, or the job could
@@ -266,7 +273,9 @@ void SlurmReplicas::ended_in_queue(const SlurmJob& job) {
                               (job.reason.empty() ? "" : " (" + job.reason + ')');
   spdlog::warn("{}", message);
   refuse(job.key, message, job.key.attempt + 1 >= most_starts);
-  if (job.how == "failed" && job.signal != 0) count_killed(job.key.job);
+  if ((job.how == "failed" || job.how == "cancelled") && job.signal != 0) {
+    count_killed(job.key.job);
+  }
 }
 
 void SlurmReplicas::refuse(const Executors::Key& key, const std::string& message, bool for_good) {
@@ -386,7 +395,8 @@ Result<ReplicaTask> SlurmReplicas::start_on(const Executors::Key& key, const std
   const ReplicaRecord* replica = find_running(key, node);
   if (replica == nullptr && find_queued(key) != nullptr) {
     if (auto given = check_given_to(key, node); !given) return given.error();
-    const auto placed = host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node});
+    const auto placed =
+        host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node, find(key)->launch});
     if (!placed) return placed.error();
     replica = find_running(key, node);
   }

@@ -71,6 +71,7 @@ class SlurmReplicas {
   void changed(const SlurmJob& job);
   void refused(const Executors::Key& key, const std::string& message, bool may_pass);
   void refuse(const Executors::Key& key, const std::string& message, bool for_good);
+  [[nodiscard]] bool was_cancelled_by_person(const SlurmJob& job, bool was_open) const;
   void ended_in_queue(const SlurmJob& job);
   void ask_anew(const Executors::Key& key);
   void expect_hand_in(const SlurmJob& job);

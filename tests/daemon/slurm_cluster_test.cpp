@@ -224,7 +224,7 @@ TEST(SlurmCluster, AJobIsFoundByTheOneOfSlurmThatHasAskedForIt) {
 TEST(SlurmCluster, ItsFactsAreReadAsTheyWereWritten) {
   const std::vector<RecordedFact> facts{
       {.time = core::at_seconds(5),
-       .fact = ReplicaPlaced{JobId{7}, ReplicaId{2}, 3, "n1"},
+       .fact = ReplicaPlaced{JobId{7}, ReplicaId{2}, 3, "n1", 1'800'000'000},
        .decisions = 1,
        .entries = 2},
       {.time = core::at_seconds(6),
@@ -330,6 +330,31 @@ TEST_F(SlurmReplicasTest, WhoCancelsAReplicaCancelsItsJobAlsoWhenTheNodeIsTheFir
       R"({"job":{"key":"1.1.0","id":5,"state":"ended","node":"n1","how":"cancelled"}})" + '\n' +
       known(stray));
   EXPECT_EQ(record(job).withdrawn, "cancelled by scancel");
+}
+
+TEST_F(SlurmReplicasTest, WhoCancelsAReplicaThatWaitsCancelsItsJob) {
+  const JobId job = ask();
+  say(known(R"({"key":"1.1.0","id":5,"state":"ended","how":"cancelled"},)" + stray));
+  EXPECT_EQ(record(job).withdrawn, "cancelled by scancel");
+}
+
+TEST_F(SlurmReplicasTest, ANodeThatCancelsWhatItCannotStartEndsNothing) {
+  const JobId job = ask();
+  say(known(R"({"key":"1.1.0","id":5,"state":"ended","node":"n1","how":"cancelled","signal":15},)" +
+            stray));
+  EXPECT_EQ(record(job).withdrawn, "");
+  EXPECT_NE(record(job).find_queued(ReplicaId{1}), nullptr) << "it is tried again";
+}
+
+TEST_F(SlurmReplicasTest, ASecondLaunchThatIsCancelledEndsNothing) {
+  const JobId once = ask();
+  const JobId twice = ask();
+  for (const JobId job : {once, twice}) tell(ReplicaPlaced{job, ReplicaId{1}, 0, "n1", 100});
+  const std::string cancelled = R"(,"id":5,"state":"ended","node":"n1","how":"cancelled"},)";
+  say(known(R"({"key":"1.1.0","launch":100)" + cancelled + R"({"key":"2.1.0","launch":104)" +
+            cancelled + stray));
+  EXPECT_EQ(record(once).withdrawn, "cancelled by scancel");
+  EXPECT_EQ(record(twice).withdrawn, "");
 }
 
 TEST_F(SlurmReplicasTest, AnEarlierAttemptThatIsCancelledEndsNothing) {

@@ -14,6 +14,7 @@ import threading
 import time
 import unittest
 from collections import Counter
+from datetime import datetime
 from pathlib import Path
 
 import slurm_lab
@@ -134,7 +135,8 @@ class GatewayTest(unittest.TestCase):
         self.gateway.wait_for("1.2.3", ["ended"])
         (_, submitted), *jobs = self.gateway.about("1.2.3")
         number = submitted["id"]
-        expected = {"key": "1.2.3", "id": number, "node": "n4"}
+        launch = datetime.fromisoformat(self.lab.job(number)["StartTime"]).timestamp()
+        expected = {"key": "1.2.3", "id": number, "node": "n4", "launch": launch}
         self.assertEqual([job for _, job in jobs if job["state"] != "pending"], [
             {**expected, "state": "running"},
             {**expected, "state": "ended", "reason": "NonZeroExitCode", "how": "failed",

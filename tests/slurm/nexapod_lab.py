@@ -59,6 +59,12 @@ class NexapodTest(daemon_lab.DaemonTest):
     def daemon_log(self):
         return self.lab.output("nexad").read_text(errors="replace")[-4000:]
 
+    def controller_log(self):
+        """What slurmctld has said of jobs."""
+        path = self.lab.folder / "log/slurmctld.log"
+        lines = path.read_text(errors="replace").splitlines()
+        return "\n".join([line for line in lines if "JobId=" in line][-200:])
+
     def start_daemon(self):
         self.lab.start("nexad")
 

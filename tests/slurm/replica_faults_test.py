@@ -64,7 +64,8 @@ class Faults(NexapodTest):
         states = self.wait_for(jobs, seconds=seconds)
         for number in jobs:
             told = self.succeeds("job", "verdict", number)
-            self.assertEqual(states[number], "accepted", told + self.daemon_log())
+            self.assertEqual(states[number], "accepted",
+                             told + self.daemon_log() + self.controller_log())
 
     def running(self, number, count=3):
         """What Slurm says of the replicas of a job, once so many have their tasks."""

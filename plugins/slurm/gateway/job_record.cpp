@@ -132,15 +132,19 @@ ReplicaJob replica_job(const slurm_job_info_t& record, const ReplicaAttempt& key
     job.site_factor = site_factor_of(record);
     job.account = own_account(record);
   }
-  if (job.state != JobState::pending && record.nodes != nullptr) job.node = record.nodes;
+  if (job.state != JobState::pending && record.nodes != nullptr) {
+    job.node = record.nodes;
+    job.launch = static_cast<std::uint64_t>(record.start_time);
+  }
   if (job.state != JobState::ended) return job;
   job.ending = job_ending(record.job_state & JOB_STATE_BASE);
   const auto status = static_cast<int>(record.exit_code);
   if (WIFSIGNALED(status)) job.signal = WTERMSIG(status);
   if (WIFEXITED(status)) job.exit_status = WEXITSTATUS(status);
   // A node that cannot start a program cancels its job, as a user does. Only a program that has
-  // begun leaves a status behind.
-  if (job.ending == JobEnding::cancelled && !job.node.empty() && status == 0) {
+  // begun leaves a status behind, or else slurmctld notes 1. Who is cancelled ends by a signal.
+  const bool has_begun = job.signal != 0 || job.exit_status > 1;
+  if (job.ending == JobEnding::cancelled && !job.node.empty() && !has_begun) {
     const bool has_left = (record.job_state & JOB_COMPLETING) == 0;
     job.ending = has_left ? JobEnding::launch_failed : JobEnding::cancelling;
   }

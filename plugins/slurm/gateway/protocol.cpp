@@ -201,6 +201,7 @@ Json job_members(const ReplicaJob& job) {
                {"id", job.id},
                {"state", state_words.at(static_cast<std::size_t>(job.state))}};
   if (!job.node.empty()) members["node"] = job.node;
+  if (job.launch != 0) members["launch"] = job.launch;
   if (!job.reason.empty()) members["reason"] = job.reason;
   if (job.site_factor != 0) members["site_factor"] = job.site_factor;
   if (!job.account.empty()) members["account"] = job.account;

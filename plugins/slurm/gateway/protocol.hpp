@@ -91,6 +91,7 @@ struct ReplicaJob {
   std::uint32_t priority = 0;
   JobState state = JobState::pending;
   std::string node;               ///< by its name in Slurm; from `running` on
+  std::uint64_t launch = 0;       ///< with `node`: the second of its start, on Slurm's clock
   std::string reason;             ///< in Slurm's words: why it waits, or why it has failed
   std::uint32_t site_factor = 0;  ///< while it waits
   std::string account;            ///< while it waits, and if Slurm knows that its user has it

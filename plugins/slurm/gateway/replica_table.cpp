@@ -25,6 +25,7 @@ ReplicaJob running_before_end(const ReplicaJob& job) {
   running.user = job.user;
   running.state = JobState::running;
   running.node = job.node;
+  running.launch = job.launch;
   return running;
 }
 
