@@ -79,6 +79,7 @@ Result<void> Cluster::on(const Founded& fact, core::Time now) {
   }
   auto policies = scheduler::parse_policy_set(setup_.policy.text);
   if (!policies) return policies.error();
+  policies->numbers_per_tier = tiers_.numbers_per_tier();
   validator::ValidatorConfig config = setup_.validation.config();
   config.lottery_secret = fact.secret;
   ledger_.attach(&entries_);

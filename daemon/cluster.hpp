@@ -121,8 +121,6 @@ class Cluster {
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
-  /// The nodes that must not run a waiting replica as things stand, in their order.
-  [[nodiscard]] std::vector<std::string> nodes_kept_from(const QueuedReplica& replica) const;
   /// The last dispute about each job.
   [[nodiscard]] const std::map<core::JobId, DisputeRecord>& disputes() const { return disputes_; }
   [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }

@@ -145,16 +145,6 @@ void Cluster::keep_former_keys(const io::ClusterFile& next) {
   }
 }
 
-std::vector<std::string> Cluster::nodes_kept_from(const QueuedReplica& replica) const {
-  std::vector<std::string> names;
-  for (const NodeRecord& node : nodes_) {
-    if (!coordinator_->node_takes(node.id, replica.request, replica.avoid)) {
-      names.push_back(node.node.name);
-    }
-  }
-  return names;
-}
-
 bool Cluster::can_answer_for_more(core::NodeId node) const {
   const auto account = ledger_.names().find("stake:" + std::to_string(node.value));
   const auto free = account ? ledger_.account(*account).available().magnitude : ledger::Amount{0};

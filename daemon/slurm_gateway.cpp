@@ -144,6 +144,7 @@ void SlurmGateway::submit(const SlurmSubmission& submission) {
   if (!submission.features.empty()) what["features"] = submission.features;
   if (!submission.exclude.empty()) what["exclude"] = submission.exclude;
   if (!submission.failed.empty()) what["failed"] = submission.failed;
+  if (!submission.ranking.empty()) what["ranking"] = submission.ranking;
   send({{"submit", std::move(what)}});
 }
 

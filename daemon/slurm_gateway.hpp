@@ -32,6 +32,8 @@ struct SlurmSubmission {
   std::vector<std::string> exclude;  ///< nodes by name
   /// Replicas of the job without a result: others may run at their owners, but for their machines.
   std::vector<std::uint32_t> failed;
+  /// Nodes that are tried before all others, as host lists, the best first: `n[1-2]>n5`.
+  std::string ranking;
 };
 
 enum class SlurmState : std::uint8_t { pending, running, ended };

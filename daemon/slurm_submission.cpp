@@ -5,8 +5,11 @@
 #include <chrono>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
+
+#include "io/name_list.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -27,22 +30,62 @@ std::vector<std::string> domain_words(unsigned distinct) {
   return found;
 }
 
+using NodeRanks = std::vector<std::vector<core::NodeId>>;
+
+/// Keeps the job to these nodes: by the features of their tiers, and by name within those.
+void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes,
+                 SlurmSubmission& submission) {
+  std::vector<bool> takes(nodes.size());
+  std::set<std::string> tiers;
+  for (const std::vector<core::NodeId>& rank : ranks) {
+    for (const core::NodeId node : rank) {
+      takes[node.value] = true;
+      tiers.insert(nodes[node.value].node.tier);
+    }
+  }
+  for (const std::string& tier : tiers) {
+    submission.features += (submission.features.empty() ? "nexa_tier_" : "|nexa_tier_") + tier;
+  }
+  for (const NodeRecord& node : nodes) {
+    if (takes[node.id.value] || !tiers.contains(node.node.tier)) continue;
+    submission.exclude.push_back(node.node.name);
+  }
+}
+
+/// Slurm tries rank after rank under its lock. So behind the best few, ranks are joined until each
+/// has as many nodes as all before it.
+NodeRanks coarsened(const NodeRanks& ranks) {
+  constexpr std::size_t exact_ranks = 4;
+  NodeRanks joined;
+  std::size_t nodes = 0;
+  for (const std::vector<core::NodeId>& rank : ranks) {
+    if (joined.size() <= exact_ranks || 2 * joined.back().size() >= nodes) joined.emplace_back();
+    joined.back().insert(joined.back().end(), rank.begin(), rank.end());
+    nodes += rank.size();
+  }
+  for (std::vector<core::NodeId>& rank : joined) std::sort(rank.begin(), rank.end());
+  return joined;
+}
+
+/// See `SlurmSubmission::ranking`. The last rank is what remains, and is not named.
+std::string ranking_of(const NodeRanks& ranks, std::span<const NodeRecord> nodes) {
+  // Slurm saves it with the job, and sends it to whoever looks at the queue.
+  constexpr std::size_t longest = 8192;
+  std::string ranking;
+  for (std::size_t rank = 0; rank + 1 < ranks.size(); ++rank) {
+    std::vector<std::string_view> names;
+    for (const core::NodeId node : ranks[rank]) names.emplace_back(nodes[node.value].node.name);
+    const std::string next = (rank == 0 ? "" : ">") + io::compress_names(names);
+    if (ranking.size() + next.size() > longest) break;
+    ranking += next;
+  }
+  return ranking;
+}
+
 }  // namespace
 
 SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
                               const QueuedReplica& replica) {
-  const std::vector<std::string> kept_from = cluster.nodes_kept_from(replica);
-  std::vector<const NodeRecord*> excluded;
-  std::set<std::string> tiers;
-  auto next = kept_from.begin();  // these have the order of the nodes
-  for (const NodeRecord& node : cluster.nodes()) {
-    if (next != kept_from.end() && *next == node.node.name) {
-      excluded.push_back(&node);
-      ++next;
-    } else {
-      tiers.insert(node.node.tier);
-    }
-  }
   SlurmSubmission submission;
   submission.key = {job.id, replica.replica, replica.attempt};
   // Trusted nodes are of few owners: among them only the machine has to be another one.
@@ -63,13 +106,9 @@ SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
       std::chrono::ceil<std::chrono::minutes>(job.plan.limit + fetching).count());
   submission.partition = cluster.setup().slurm->partition;
   submission.wishes = job.description.slurm;
-  for (const std::string& tier : tiers) {
-    submission.features += (submission.features.empty() ? "nexa_tier_" : "|nexa_tier_") + tier;
-  }
-  for (const NodeRecord* node : excluded) {
-    // The others of them are excluded by their tiers.
-    if (tiers.contains(node->node.tier)) submission.exclude.push_back(node->node.name);
-  }
+  const NodeRanks ranks = cluster.coordinator().ranked_nodes(replica.request, replica.avoid);
+  restrict_to(ranks, cluster.nodes(), submission);
+  submission.ranking = ranking_of(coarsened(ranks), cluster.nodes());
   return submission;
 }
 

@@ -6,7 +6,7 @@
 namespace nexa::daemon {
 
 /// The job of Slurm that is to run a replica. Without `features` no node of the cluster takes it as
-/// things stand. Costs a pass over the nodes.
+/// things stand. Costs a sort of the nodes.
 SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
                               const QueuedReplica& replica);
 

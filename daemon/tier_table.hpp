@@ -32,6 +32,8 @@ class TierTable {
                                                          std::string_view capability) const;
   /// All numbers of one tier; none for a name that is none.
   [[nodiscard]] core::TierMask numbers_of(std::string_view tier) const;
+  /// How many numbers in a row each tier has.
+  [[nodiscard]] unsigned numbers_per_tier() const { return sets_per_tier_; }
 
   /// The tier of a number: its position in the catalogue, by which prices go.
   [[nodiscard]] core::TierId rank_of(core::TierId number) const {

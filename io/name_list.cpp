@@ -128,6 +128,30 @@ core::Result<Choices> expand_part(std::string_view list, std::string_view part, 
   return names;
 }
 
+/// A name without the number at its end; all of it if there is none.
+std::string_view stem_of(std::string_view name) {
+  const std::size_t size = name.find_last_not_of("0123456789") + 1;
+  return is_number(name.substr(size)) ? name.substr(0, size) : name;
+}
+
+/// Whether a range that has reached one number goes on with the other.
+bool is_next_number(std::string_view before, std::string_view after) {
+  return before.size() == after.size() && value_of(before) + 1 == value_of(after);
+}
+
+/// What stands between the brackets, for names that have one stem of this size.
+std::string ranges_of(std::span<const std::string_view> names, std::size_t stem) {
+  const auto number = [&](std::size_t index) { return names[index].substr(stem); };
+  std::string ranges;
+  for (std::size_t first = 0, last = 0; first < names.size(); first = ++last) {
+    while (last + 1 < names.size() && is_next_number(number(last), number(last + 1))) ++last;
+    if (first != 0) ranges += ',';
+    ranges += number(first);
+    if (last != first) ranges.append("-").append(number(last));
+  }
+  return ranges;
+}
+
 }  // namespace
 
 core::Result<std::vector<std::string>> expand_names(std::string_view list, std::size_t most) {
@@ -146,6 +170,22 @@ core::Result<std::vector<std::string>> expand_names(std::string_view list, std::
     begin = end + 1;
   }
   return names;
+}
+
+std::string compress_names(std::span<const std::string_view> names) {
+  std::string list;
+  while (!names.empty()) {
+    const std::string_view stem = stem_of(names.front());
+    const auto end = std::find_if(names.begin(), names.end(), [&](std::string_view name) {
+      return name == stem || stem_of(name) != stem;
+    });
+    const auto count = std::max<std::size_t>(static_cast<std::size_t>(end - names.begin()), 1);
+    if (!list.empty()) list += ',';
+    list += count == 1 ? std::string(names.front())
+                       : fmt::format("{}[{}]", stem, ranges_of(names.first(count), stem.size()));
+    names = names.subspan(count);
+  }
+  return list;
 }
 
 }  // namespace nexa::io

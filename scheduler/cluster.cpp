@@ -128,10 +128,7 @@ void Cluster::assess(RequestClass& request_class) const {
   const auto accepted = std::make_unique<bool[]>(count);
   for (std::size_t index = 0; index < count; ++index) accepted[index] = true;
   std::vector<double> scores(count);
-  if (preference_) {
-    preference_({request.per_slot, request.tiers, request.gpu_type, request_class.whole_nodes()},
-                views_, std::span(accepted.get(), count), scores);
-  }
+  if (preference_) preference_(view_of(request), views_, std::span(accepted.get(), count), scores);
 
   request_class.sum_changes = 0;
   request_class.candidates.clear();

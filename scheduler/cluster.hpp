@@ -2,7 +2,6 @@
 
 #include <array>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -13,6 +12,7 @@
 #include "core/request.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/node_class.hpp"
+#include "scheduler/node_preference.hpp"
 #include "scheduler/policy.hpp"
 #include "scheduler/request_class.hpp"
 
@@ -25,10 +25,6 @@ struct Piece {
   std::uint32_t slots_per_node = 0;
 };
 using Pieces = std::vector<Piece>;
-
-/// Asks the filter and score policies: fills `accepted` and adds to `scores`, by node class.
-using NodePreference = std::function<void(const RequestView&, NodeClasses, std::span<bool> accepted,
-                                          std::span<double> scores)>;
 
 /// A node that went from one class to another.
 struct NodeMove {

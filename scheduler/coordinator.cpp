@@ -91,9 +91,10 @@ void Coordinator::replica_refused(core::JobId job, core::ReplicaId replica, bool
   state_->replica_refused(job, replica, for_good, now);
 }
 
-bool Coordinator::node_takes(core::NodeId node, const core::Request& request,
-                             std::span<const core::FaultDomain> avoid) const {
-  return state_->delegated && state_->delegated->takes(node, request, avoid);
+std::vector<std::vector<core::NodeId>> Coordinator::ranked_nodes(
+    const core::Request& request, std::span<const core::FaultDomain> avoid) const {
+  if (!state_->delegated) return {};
+  return state_->delegated->ranked_nodes(request, avoid);
 }
 
 std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order(

@@ -118,9 +118,10 @@ class Coordinator {
   /// node could ever run it; otherwise the next step asks for it anew.
   void replica_refused(core::JobId job, core::ReplicaId replica, bool for_good, core::Time now);
 
-  /// Under `Placement::by_host`: whether a node takes such a replica now.
-  [[nodiscard]] bool node_takes(core::NodeId node, const core::Request& request,
-                                std::span<const core::FaultDomain> avoid) const;
+  /// Under `Placement::by_host`: the nodes that take such a replica now, in ranks of equal scores
+  /// of the engine's policies. The best rank is first, and each has ascending ids.
+  [[nodiscard]] std::vector<std::vector<core::NodeId>> ranked_nodes(
+      const core::Request& request, std::span<const core::FaultDomain> avoid) const;
 
   /// Under `Placement::by_host`: the replicas that wait, in the order that the engine's policy
   /// gives them. Costs a sort.

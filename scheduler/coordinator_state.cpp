@@ -27,7 +27,7 @@ validator::ValidatorConfig validation_of(const CoordinatorConfig& config) {
 
 std::optional<DelegatedQueue> queue_of_host(const CoordinatorConfig& config) {
   if (config.placement == Placement::by_engine) return std::nullopt;
-  return std::make_optional<DelegatedQueue>(config.policies.order);
+  return std::make_optional<DelegatedQueue>(config.policies);
 }
 
 void insert_sorted(std::vector<core::FaultDomain>& domains, core::FaultDomain domain) {

@@ -1,10 +1,10 @@
 #include "scheduler/delegated_queue.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "core/assert.hpp"
-#include "scheduler/policy_set.hpp"
 #include "scheduler/queue_rank.hpp"
 #include "scheduler/suitability.hpp"
 
@@ -64,12 +64,13 @@ void DelegatedQueue::apply(const NodeAdded& fact, core::Time /*now*/) {
   if (fact.node.value >= nodes_.size()) nodes_.resize(fact.node.value + 1);
   Node& node = nodes_[fact.node.value];
   if (node.known) return;
-  node = {.spec = fact.spec, .known = true};
+  node = {.spec = fact.spec, .node_class = classes_.add(fact.spec), .known = true};
 }
 
 void DelegatedQueue::apply(const NodeRemoved& fact, core::Time /*now*/) {
   if (find(fact.node) == nullptr) return;
   nodes_[fact.node.value].known = false;
+  classes_.remove(nodes_[fact.node.value].node_class);
   nodes_changed_ = true;
 }
 
@@ -80,17 +81,22 @@ void DelegatedQueue::apply(const NodeStateChanged& fact, core::Time /*now*/) {
 
 void DelegatedQueue::apply(const NodeChanged& fact, core::Time /*now*/) {
   if (find(fact.node) == nullptr) return;
-  core::NodeSpec& spec = nodes_[fact.node.value].spec;
+  Node& node = nodes_[fact.node.value];
   // Nodes earn trust all the time, which takes no job's last node away.
-  spec.trust_bucket = std::max(spec.trust_bucket, fact.spec.trust_bucket);
-  if (spec != fact.spec) nodes_changed_ = true;
-  spec = fact.spec;
+  node.spec.trust_bucket = std::max(node.spec.trust_bucket, fact.spec.trust_bucket);
+  if (node.spec != fact.spec) nodes_changed_ = true;
+  node.spec = fact.spec;
+  classes_.remove(node.node_class);
+  node.node_class = classes_.add(fact.spec);
 }
 
 void DelegatedQueue::apply(const PolicyReloaded& fact, core::Time /*now*/) {
   auto policies = parse_policy_set(fact.policies);
   NEXA_ASSERT(policies.has_value(), "a host checks the policies that it reloads");
-  order_ = std::move(policies->order);
+  policies->numbers_per_tier = policies_.numbers_per_tier;
+  policies_ = std::move(*policies);
+  preference_ = preference_of(policies_);
+  nodes_changed_ = true;  // a filter may take a job's last node away
 }
 
 const DelegatedQueue::Node* DelegatedQueue::find(core::NodeId node) const {
@@ -103,17 +109,31 @@ bool DelegatedQueue::is_idle(core::NodeId node) const {
   return known == nullptr || known->running == 0;
 }
 
-bool DelegatedQueue::takes(core::NodeId id, const core::Request& request,
+bool DelegatedQueue::takes(core::NodeId id, std::span<const NodeScore> scores,
                            std::span<const core::FaultDomain> avoid) const {
   const Node* node = find(id);
   return node != nullptr && node->availability == core::NodeAvailability::up &&
-         suitability(request, node->spec) == RejectCode::none && !lies_in(id, node->spec, avoid);
+         scores[node->node_class].rejected == RejectCode::none && !lies_in(id, node->spec, avoid);
+}
+
+std::vector<std::vector<core::NodeId>> DelegatedQueue::ranked_nodes(
+    const core::Request& request, std::span<const core::FaultDomain> avoid) const {
+  const std::vector<NodeScore> scores = classes_.scores(preference_, request);
+  std::map<double, std::vector<core::NodeId>, std::greater<>> by_score;
+  for (std::uint32_t id = 0; id < nodes_.size(); ++id) {
+    if (!takes(core::NodeId{id}, scores, avoid)) continue;
+    by_score[scores[nodes_[id].node_class].score].push_back(core::NodeId{id});
+  }
+  std::vector<std::vector<core::NodeId>> ranks;
+  ranks.reserve(by_score.size());
+  for (auto& [score, nodes] : by_score) ranks.push_back(std::move(nodes));
+  return ranks;
 }
 
 bool DelegatedQueue::may_run_on(core::JobId id, core::NodeId node) const {
   const auto job = jobs_.find(id);
   return job != jobs_.end() && !job->second.node &&
-         takes(node, job->second.request, job->second.avoid);
+         takes(node, classes_.scores(preference_, job->second.request), job->second.avoid);
 }
 
 void DelegatedQueue::place(core::JobId id, core::NodeId node) {
@@ -139,7 +159,7 @@ void DelegatedQueue::forget(core::JobId id) {
 std::vector<core::JobId> DelegatedQueue::in_order(core::Time now) const {
   std::vector<std::pair<QueueRank, core::JobId>> ranked;
   for (const auto& [id, job] : jobs_) {
-    if (!job.node) ranked.push_back({{order_->key(job.view, now), job.place}, id});
+    if (!job.node) ranked.push_back({{policies_.order->key(job.view, now), job.place}, id});
   }
   std::sort(ranked.begin(), ranked.end());
   std::vector<core::JobId> ids;
@@ -150,10 +170,11 @@ std::vector<core::JobId> DelegatedQueue::in_order(core::Time now) const {
 
 /// Nodes that are kept out for a time count: they may come back.
 RejectCode DelegatedQueue::why_never(const Job& job) const {
+  const std::vector<NodeScore> scores = classes_.scores(preference_, job.request);
   RejectCode why = RejectCode::cluster_too_small;
   for (std::uint32_t id = 0; id < nodes_.size(); ++id) {
     const Node& node = nodes_[id];
-    if (!node.known || suitability(job.request, node.spec) != RejectCode::none) continue;
+    if (!node.known || scores[node.node_class].rejected != RejectCode::none) continue;
     if (!lies_in(core::NodeId{id}, node.spec, job.avoid)) return RejectCode::none;
     why = RejectCode::too_few_domains;
   }

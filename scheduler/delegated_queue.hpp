@@ -2,7 +2,6 @@
 
 #include <cstdint>
 #include <map>
-#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -13,7 +12,8 @@
 #include "core/request.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/event.hpp"
-#include "scheduler/policy_descriptor.hpp"
+#include "scheduler/policy_set.hpp"
+#include "scheduler/scored_classes.hpp"
 
 namespace nexa::scheduler {
 
@@ -26,8 +26,9 @@ namespace nexa::scheduler {
 /// Costs a pass over the nodes per job, and one over waiting jobs and nodes when nodes change.
 class DelegatedQueue {
  public:
-  /// `order` is an order policy: see `in_order`.
-  explicit DelegatedQueue(std::shared_ptr<const Policy> order) : order_(std::move(order)) {}
+  /// Its order counts for `in_order`, its filters and scores for `ranked_nodes`.
+  explicit DelegatedQueue(PolicySet policies)
+      : policies_(std::move(policies)), preference_(preference_of(policies_)) {}
 
   void apply(const JobSubmitted& fact, core::Time now);
   void apply(const JobCancelled& fact, core::Time now);
@@ -38,10 +39,11 @@ class DelegatedQueue {
   void apply(const NodeChanged& fact, core::Time now);
   void apply(const PolicyReloaded& fact, core::Time now);
 
-  /// Whether a node takes a job now that asks for this and keeps away from those.
-  [[nodiscard]] bool takes(core::NodeId node, const core::Request& request,
-                           std::span<const core::FaultDomain> avoid) const;
-  /// The same of a waiting job. The host's view may be older than this one.
+  /// The nodes that take a job now that asks for this and keeps away from those: in ranks of equal
+  /// scores, the best rank first, each by ascending ids.
+  [[nodiscard]] std::vector<std::vector<core::NodeId>> ranked_nodes(
+      const core::Request& request, std::span<const core::FaultDomain> avoid) const;
+  /// Whether a node is one of them for a waiting job. The host's view may be older than this one.
   [[nodiscard]] bool may_run_on(core::JobId job, core::NodeId node) const;
   /// The host has started a waiting job on a node that takes it.
   void place(core::JobId job, core::NodeId node);
@@ -82,16 +84,21 @@ class DelegatedQueue {
   };
   struct Node {
     core::NodeSpec spec;
+    std::uint32_t node_class = 0;
     core::NodeAvailability availability = core::NodeAvailability::up;
     std::uint32_t running = 0;
     bool known = false;
   };
 
   [[nodiscard]] const Node* find(core::NodeId node) const;
+  [[nodiscard]] bool takes(core::NodeId node, std::span<const NodeScore> scores,
+                           std::span<const core::FaultDomain> avoid) const;
   [[nodiscard]] RejectCode why_never(const Job& job) const;
   void reject_hopeless();
 
-  std::shared_ptr<const Policy> order_;
+  PolicySet policies_;
+  NodePreference preference_;
+  ScoredClasses classes_;
   std::map<core::JobId, Job> jobs_;
   std::vector<Node> nodes_;  ///< by node id
   std::size_t running_ = 0;

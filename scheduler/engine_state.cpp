@@ -1,18 +1,6 @@
 #include "scheduler/engine_state.hpp"
 
 namespace nexa::scheduler {
-namespace {
-
-NodePreference preference_of(const PolicySet& set) {
-  return [filters = set.filters, scores = set.scores](const RequestView& request,
-                                                      NodeClasses classes, std::span<bool> accepted,
-                                                      std::span<double> sums) {
-    for (const auto& filter : filters) filter->filter(request, classes, accepted);
-    for (const auto& score : scores) score->score(request, classes, sums);
-  };
-}
-
-}  // namespace
 
 EngineState::EngineState(PolicySet set)
     : policies(std::move(set)), cluster(preference_of(policies)), queue(*policies.order) {
@@ -21,6 +9,7 @@ EngineState::EngineState(PolicySet set)
 }
 
 void EngineState::reload(PolicySet set, core::Time now) {
+  set.numbers_per_tier = policies.numbers_per_tier;
   policies = std::move(set);
   cluster.prefer(preference_of(policies));
   queue = OrderedQueue(*policies.order);

@@ -18,6 +18,9 @@ struct PolicySet {
   std::shared_ptr<const Policy> backfill_order;  ///< null: the order of the queue
   std::vector<std::shared_ptr<const Policy>> filters;
   std::vector<std::shared_ptr<const Policy>> scores;
+  /// For a host that gives each tier several numbers in a row: filters and scores see one. It
+  /// outlasts `PolicyReloaded`.
+  unsigned numbers_per_tier = 1;
 };
 
 /// Reads `sjf+easy:order=saf,depth=100+fastest_first`: components joined by `+`, each the name of

@@ -48,9 +48,9 @@ class NexapodCluster(Cluster):
         return super().answers(name)
 
     def bring_up(self, misbehaving=None, validation=None, accounting=False, backup=False,
-                 settings=()):
+                 settings=(), prices=None):
         """`misbehaving` says what nodes do wrong, by their names: {"n4": {"as": "lies"}}. Of
-        `validation`, what is None is left out of the cluster's file."""
+        `validation`, what is None is left out of the cluster's file. `prices` are by node, too."""
         if not (self.plugins / "nexa-slurm").exists():
             raise ClusterError(f"{self.plugins} has no Slurm plugins: build them with 'make slurm'")
         self.own.mkdir(mode=0o755, parents=True)
@@ -59,7 +59,8 @@ class NexapodCluster(Cluster):
             paper_nodes=None, accounting=accounting, backup=backup,
             plugins=self.plugins,
             spank=[f"config={self.own}/node.yaml", f"program={self.programs}/nexad", "options=on"],
-            set=list(settings), misbehaving=misbehaving or {}, validation=validation or {}))
+            set=list(settings), misbehaving=misbehaving or {}, validation=validation or {},
+            prices=prices or {}))
         try:
             self.start("nexad")
         except BaseException:
@@ -77,9 +78,9 @@ class NexapodCluster(Cluster):
 
     def write_settings(self, options, port):
         super().write_settings(options, port)
-        self.join_nodes(f"127.0.0.1:{port + PORTS - 1}", options.misbehaving, options.validation)
+        self.join_nodes(f"127.0.0.1:{port + PORTS - 1}", options)
 
-    def join_nodes(self, address, misbehaving, validation):
+    def join_nodes(self, address, options):
         node_settings = self.own / "node.yaml"
         node_settings.write_text(json.dumps({
             "nexad": address, "key": f"{self.own}/keys/%n.key", "spool": f"{self.spools}/%n",
@@ -94,11 +95,13 @@ class NexapodCluster(Cluster):
                      "memory": f"{memory} MiB", "stake": STAKE}
             if gpus:
                 entry["gpus"] = {"type": "a100", "count": gpus}
-            if name in misbehaving:
-                entry["misbehaves"] = misbehaving[name]
+            if name in options.misbehaving:
+                entry["misbehaves"] = options.misbehaving[name]
+            if name in options.prices:
+                entry["price"] = options.prices[name]
             nodes.append(entry)
         rules = {"policy": "arbitrated", "target_nresults": 2, "min_quorum": 2,
-                 "trusted_tier": "hpc", **validation}
+                 "trusted_tier": "hpc", **options.validation}
         self.write_cluster({
             "name": NAME, "nodes": nodes,
             "validation": {key: value for key, value in rules.items() if value is not None},

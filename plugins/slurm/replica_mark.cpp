@@ -16,6 +16,7 @@ constexpr std::string_view mark_prefix = "nexapod:replica=";
 constexpr std::string_view apart_prefix = ";apart=";
 constexpr std::string_view of_prefix = ";of=";
 constexpr std::string_view failed_prefix = ";failed=";
+constexpr std::string_view ranking_prefix = ";ranking=";
 constexpr std::string_view hex_digits = "0123456789abcdef";
 constexpr std::size_t nexad_digits = 8;
 constexpr std::array<std::pair<std::string_view, FaultDomainKind>, 4> domain_words{
@@ -62,6 +63,7 @@ std::string to_text(const ReplicaMark& mark) {
     text += &replica == &mark.failed.front() ? failed_prefix : ",";
     text += std::to_string(replica);
   }
+  if (!mark.ranking.empty()) text.append(ranking_prefix).append(mark.ranking);
   return text;
 }
 
@@ -75,6 +77,10 @@ std::optional<ReplicaMark> parse_replica_mark(std::string_view admin_comment) {
   if (!of) return std::nullopt;
   ReplicaMark mark{*key, 0, *of};
   admin_comment.remove_prefix(std::min(nexad_digits, admin_comment.size()));
+  if (const auto at = admin_comment.find(ranking_prefix); at != std::string_view::npos) {
+    mark.ranking = admin_comment.substr(at + ranking_prefix.size());
+    admin_comment = admin_comment.substr(0, at);
+  }
   if (!admin_comment.empty()) {
     if (!take_prefix(admin_comment, failed_prefix)) return std::nullopt;
     auto failed = parse_numbers(admin_comment);

@@ -23,13 +23,15 @@ enum FaultDomainKind : std::uint8_t {
 
 /// What a Slurm job says of itself when it runs a replica, in its AdminComment, which users can
 /// read and only operators can write: `nexapod:replica=12.1.0;apart=machine,owner;of=1a2b3c4d`.
-/// Behind that may stand `;failed=0,3`.
+/// Behind that may stand `;failed=0,3`, and then `;ranking=n[1-2]>n5`.
 struct ReplicaMark {
   ReplicaAttempt key;
   std::uint8_t apart = machine;  ///< bits of `FaultDomainKind`
   std::uint32_t of = 0;          ///< the nexad that numbers the jobs, since there may be several
   /// Replicas of the job that left no result. Only their machines are closed to this one.
   std::vector<std::uint32_t> failed{};
+  /// Nodes that are tried before all others: host lists with `>` between them, the best first.
+  std::string ranking{};
   friend bool operator==(const ReplicaMark&, const ReplicaMark&) = default;
 };
 

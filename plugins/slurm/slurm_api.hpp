@@ -26,6 +26,7 @@ extern "C" {
 #include <slurm/slurm.h>
 #include <slurm/slurm_errno.h>
 #include "src/common/bitstring.h"
+#include "src/common/hostlist.h"
 #include "src/common/list.h"
 #include "src/common/log.h"
 #include "src/common/node_conf.h"
@@ -108,6 +109,12 @@ inline bool is_outdated(std::time_t& time) {
 /// Whether our plugins only log what they would forbid: `SlurmctldParameters=nexapod_shadow`.
 inline bool is_shadow() {
   return xstrcasestr(slurm_conf.slurmctld_params, "nexapod_shadow") != nullptr;
+}
+
+/// Whether Slurm suspends jobs for others. It would do that to have the very nodes that it is
+/// offered, though more are free.
+inline bool suspends_jobs() {
+  return (slurm_conf.preempt_mode & PREEMPT_MODE_GANG) != 0;
 }
 
 /// For `Guard`.

@@ -93,7 +93,8 @@ TEST(SlurmCluster, AReplicaOnAnotherNodeOfAnOwnerIsNotStartedAndAskedForAnew) {
   const QueuedReplica* queued = cluster[job].find_queued(ReplicaId{2});
   ASSERT_NE(queued, nullptr);
   EXPECT_EQ(queued->attempt, 1U);
-  EXPECT_EQ(cluster->nodes_kept_from(*queued), (std::vector<std::string>{"n1", "n2", "n6"}));
+  EXPECT_EQ(submission_of(*cluster, cluster[job], *queued).exclude,
+            (std::vector<std::string>{"n1", "n2"}));
   EXPECT_FALSE(place(cluster, job, 2, "n3")) << "that attempt is over";
   EXPECT_TRUE(place(cluster, job, 2, "n3", 1));
   EXPECT_EQ(cluster[job].find(ReplicaId{2})->attempt, 1U);
@@ -190,8 +191,8 @@ TEST(SlurmCluster, ATrustedNodeDecidesWhereTwoDisagree) {
   ASSERT_TRUE(cluster.reveal(job, 1, "right"));
   ASSERT_TRUE(cluster.reveal(job, 2, "wrong"));
   ASSERT_EQ(cluster[job].queued.size(), 1U);
-  EXPECT_EQ(cluster->nodes_kept_from(cluster[job].queued[0]),
-            (std::vector<std::string>{"n1", "n2", "n3", "n4", "n5"}));
+  EXPECT_EQ(submission_of(*cluster, cluster[job], cluster[job].queued[0]).features,
+            "nexa_tier_hpc");
   ASSERT_TRUE(place(cluster, job, 3, "n6"));
   ASSERT_TRUE(cluster.commit(job, 3));
   ASSERT_TRUE(cluster.reveal(job, 3, "right"));
@@ -219,6 +220,36 @@ TEST(SlurmCluster, AJobIsFoundByTheOneOfSlurmThatHasAskedForIt) {
   std::string wrong = line;
   wrong.replace(wrong.find(R"("id":7)"), 6, R"("id":0)");
   EXPECT_FALSE(parse_fact_line(wrong, "facts", 1));
+}
+
+/// What Slurm is told to try first, of so many nodes whose prices are 1, 2 … `prices` in turn.
+std::string ranking_by_price(int nodes, int prices) {
+  std::string setup = "name: " + cluster_name + "\npolicy: cheapest_first\nwelcome: 1000\nnodes:\n";
+  std::string keys;
+  for (int node = 0; node < nodes; ++node) {
+    const std::string name = 'n' + std::to_string(1001 + node);
+    setup += "  - {name: " + name + ", tier: cpu, memory: 2 GiB, owner: of-" + name +
+             ", price: " + std::to_string(1 + node % prices) + "}\n";
+    keys += key_line(name);
+  }
+  TestCluster cluster(setup + "slurm:\n  listen: 127.0.0.1:7310\n  keys:\n" + keys);
+  const JobRecord& job = cluster[cluster.ask(small_job())];
+  return submission_of(*cluster, job, job.queued.front()).ranking;
+}
+
+TEST(SlurmCluster, SlurmHearsTheRanksOfNodesButTheLast) {
+  EXPECT_EQ(ranking_by_price(4, 1), "");
+  EXPECT_EQ(ranking_by_price(4, 3), "n[1001,1004]>n1002");
+}
+
+TEST(SlurmCluster, RanksBehindTheBestOnesDoubleInSize) {
+  EXPECT_EQ(ranking_by_price(20, 20), "n1001>n1002>n1003>n1004>n[1005-1008]>n[1009-1016]");
+}
+
+TEST(SlurmCluster, RanksThatWouldMakeALongTextAreLeftOut) {
+  const std::string ranking = ranking_by_price(2700, 3);
+  EXPECT_TRUE(ranking.starts_with("n[1001,1004,"));
+  EXPECT_TRUE(ranking.ends_with(",3698]"));
 }
 
 TEST(SlurmCluster, ItsFactsAreReadAsTheyWereWritten) {

@@ -74,5 +74,15 @@ TEST(NameList, NeverMakesMoreNamesThanAllowed) {
   expect_refused("n1", "more than 0", 0);
 }
 
+TEST(NameList, IsWrittenAsItIsRead) {
+  for (const char* list : {"n1", "n[1-3,7]", "login,n[01-03],gpu-[1,3]", "n[8-9,10-11]", "n[2,1]",
+                           "n,n[1-2],n", "r1n[1-2],r2n1", "n[1,02]", "n12345678901,n12345678902"}) {
+    const Names expanded = names(list);
+    EXPECT_EQ(compress_names(std::vector<std::string_view>(expanded.begin(), expanded.end())),
+              list);
+  }
+  EXPECT_EQ(compress_names({}), "");
+}
+
 }  // namespace
 }  // namespace nexa::io

@@ -252,8 +252,8 @@ TEST(Delegated, AReplicaOnANodeOfTheSameOwnerIsAskedForAnewAwayFromIt) {
   ASSERT_EQ(host.queue.size(), 1U);
   const core::Request request{.tiers = core::TierMask{1} << workers.value};
   const std::vector<core::FaultDomain> avoid{core::FaultDomain::of(core::OwnerId{0})};
-  EXPECT_FALSE(host.coordinator.node_takes(core::NodeId{2}, request, avoid));
-  EXPECT_TRUE(host.coordinator.node_takes(core::NodeId{3}, request, avoid));
+  EXPECT_EQ(host.coordinator.ranked_nodes(request, avoid),
+            (std::vector<std::vector<core::NodeId>>{{core::NodeId{1}, core::NodeId{3}}}));
 }
 
 TEST(Delegated, AJobIsCancelledInTheInstantInWhichItsReplicaWasPlaced) {

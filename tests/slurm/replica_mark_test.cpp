@@ -34,6 +34,15 @@ TEST(ReplicaMark, SurvivesBeingWrittenAndRead) {
   }
 }
 
+TEST(ReplicaMark, EndsWithTheRankingOfNodes) {
+  ReplicaMark mark{attempt_of(12, 1, 0), machine, 0x1a2b3c4d, {3}, "n[1-2,7]>n5"};
+  EXPECT_EQ(to_text(mark),
+            "nexapod:replica=12.1.0;apart=machine;of=1a2b3c4d;failed=3;ranking=n[1-2,7]>n5");
+  EXPECT_EQ(parse_replica_mark(to_text(mark)), mark);
+  mark.failed.clear();
+  EXPECT_EQ(parse_replica_mark(to_text(mark)), mark);
+}
+
 TEST(ReplicaMark, IsNotReadFromOtherText) {
   constexpr std::array<const char*, 23> texts{
       "",

@@ -46,6 +46,46 @@ class Select(ReplicaTest):
             lab.wait_for_state(job, "COMPLETED")
         self.assertEqual(lab.job(jobs[3])["JobState"], "PENDING")
 
+    def test_replicas_fill_nodes_rank_after_rank(self):
+        lab = self.lab()
+        ranked = [(mark(group, 0) + ";ranking=gone>n2>n[4,9]", "sleep 1000") for group in range(40)]
+        cores = [int(lab.succeeds("sinfo", "--noheader", f"--nodes={node}", "--format=%c"))
+                 for node in ("n2", "n4")]
+        *first, last = self.nodes(lab, self.submit(lab, *ranked[:sum(cores) + 1]))
+        self.assertEqual(first, ["n2"] * cores[0] + ["n4"] * cores[1])
+        self.assertNotIn(last, first)
+
+    def test_a_ranking_keeps_replicas_neither_together_nor_from_running(self):
+        lab = self.lab()
+        jobs = self.submit(lab, *((mark(1, replica) + ";ranking=n6>n5>n3", "exit 0")
+                                  for replica in range(2)))
+        self.assertEqual(self.nodes(lab, jobs), ["n6", "n3"])
+        for group, nonsense in enumerate(("n[3-", ">>", "n[9-1]", "n[1-99999999999]"), 2):
+            job, = self.submit(lab, (f"{mark(group, 0)};ranking={nonsense}", "exit 0"))
+            lab.wait_for_state(job, "COMPLETED")
+        self.assertNotIn("failed:", log_of_controller(lab))
+
+    def test_no_core_is_shared_for_a_better_node(self):
+        lab = self.lab(PartitionName="DEFAULT OverSubscribe=FORCE:2")
+        lab.wait_for_state(lab.submit("sleep 1000", "--nodelist=n4", "--ntasks=4"), "RUNNING")
+        jobs = self.submit(lab, (mark(1, 0) + ";ranking=n4", "exit 0"))
+        self.assertNotEqual(self.nodes(lab, jobs), ["n4"])
+
+    def test_no_better_node_is_booted_while_another_is_free(self):
+        lab = self.lab(SuspendProgram="/bin/true", ResumeProgram="/bin/true", SuspendTime=86400,
+                       NodeName="rented NodeAddr=127.0.0.1 Port=1 State=CLOUD RealMemory=500")
+        jobs = self.submit(lab, (mark(1, 0) + ";ranking=rented>n3", "exit 0"))
+        self.assertEqual(self.nodes(lab, jobs), ["n3"])
+
+    def test_nobody_is_preempted_for_a_better_node(self):
+        lab = self.lab(PreemptType="preempt/partition_prio", PreemptMode="CANCEL",
+                       PartitionName="spare Nodes=ALL PriorityTier=0")
+        spare = lab.submit("sleep 1000", "--partition=spare", "--nodelist=n4", "--exclusive")
+        lab.wait_for_state(spare, "RUNNING")
+        jobs = self.submit(lab, (mark(1, 0) + ";ranking=n4>n3", "exit 0"))
+        self.assertEqual(self.nodes(lab, jobs), ["n3"])
+        self.assertEqual(lab.job(spare)["JobState"], "RUNNING")
+
     def test_replicas_without_a_machine_wait_and_hold_nobody_up(self):
         # Without backfill, nothing would start behind a job that waits for nodes.
         lab = self.lab(SchedulerParameters="sched_interval=1,sched_min_interval=0,bf_interval=600")

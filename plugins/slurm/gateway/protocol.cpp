@@ -170,6 +170,7 @@ Command read_submit(const Json& object) {
   submit.features = members.text("features", false);
   submit.exclude = members.texts("exclude", false);
   submit.failed = members.numbers("failed");
+  submit.ranking = members.text("ranking", false);
   return finish_command(members, "submit", std::move(submit));
 }
 

@@ -33,6 +33,7 @@ struct SubmitCommand {
   std::string features;               ///< an expression of Slurm; empty: any node
   std::vector<std::string> exclude;   ///< nodes by their names in Slurm
   std::vector<std::uint32_t> failed;  ///< see `ReplicaMark`
+  std::string ranking;                ///< likewise
 };
 
 /// `{"cancel":{"key":…}}`: holds until the job has ended, whatever Slurm forgets meanwhile.

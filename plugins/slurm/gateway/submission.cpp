@@ -82,7 +82,8 @@ Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad) {
   const Identity& identity = std::get<Identity>(found);
 
   // Slurm's record points to texts that it neither changes nor frees.
-  std::string mark = to_text(ReplicaMark{command.key, command.apart, nexad, command.failed});
+  std::string mark =
+      to_text(ReplicaMark{command.key, command.apart, nexad, command.failed, command.ranking});
   std::string name = command.name;
   std::string partition = command.partition;
   std::string account = command.account;

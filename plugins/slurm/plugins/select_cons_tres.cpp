@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Slurm's select/cons_tres, but replicas of one job never share a fault domain. Only what differs
-// is defined here: Slurm finds all other functions in its own select_cons_tres.so, which this is
-// linked with. It calls both functions with its lock on jobs held for writing.
+// Slurm's select/cons_tres, but replicas of one job never share a fault domain, and get the best
+// of the free nodes as nexad's policies rank them. Only what differs is defined here: Slurm finds
+// all other functions in its own select_cons_tres.so, which this is linked with. It calls both
+// functions with its lock on jobs held for writing.
 //
 // This plugin has the name and the number of Slurm's, and comes before it in PluginDir. So nothing
 // depends on it: machines without the file, and a Slurm for which it was not built, take the next
@@ -16,6 +17,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <ctime>
 #include <functional>
 #include <memory>
@@ -27,6 +29,7 @@
 #include <vector>
 
 #include "plugins/slurm/guard.hpp"
+#include "plugins/slurm/list_text.hpp"
 #include "plugins/slurm/replica_groups.hpp"
 #include "plugins/slurm/replica_mark.hpp"
 #include "plugins/slurm/slurm_api.hpp"
@@ -58,16 +61,54 @@ std::pair<const char*, const char*> describe_node(int index) {
   return {node->name, features == nullptr ? "" : features};
 }
 
-/// The nodes of each fault domain, as they were some seconds ago. Whoever begins is held against
-/// what they are.
-class DomainNodes {
+/// Whether a job would have to wait for the node to boot.
+bool is_asleep(int index) {
+  const node_record_t* const node = node_record_table_ptr[index];
+  return node == nullptr || IS_NODE_POWERED_DOWN(node) || IS_NODE_POWERING_UP(node);
+}
+
+/// Names that Slurm does not know are left out, and a text that is no host list names no node.
+Bitmap nodes_of_host_list(const std::string& list) {
+  Bitmap nodes(bit_alloc(node_record_count));
+  auto* const names = hostlist_create(list.c_str());
+  if (names == nullptr) return nodes;
+  while (char* const name = hostlist_shift(names)) {
+    if (const node_record_t* const node = find_node_record2(name))
+      bit_set(nodes.get(), node->index);
+    std::free(name);
+  }
+  hostlist_destroy(names);
+  return nodes;
+}
+
+/// The nodes of each fault domain and host list, as they were some seconds ago. Whoever begins is
+/// held against what they are.
+class NodeSets {
  public:
   void remove_from(bitstr_t* nodes, const std::vector<std::string_view>& domains) {
     refresh();
     for (const std::string_view domain : domains) {
-      const auto found = nodes_.find(domain);
-      if (found != nodes_.end()) bit_and_not(nodes, found->second.get());
+      const auto found = of_domain_.find(domain);
+      if (found != of_domain_.end()) bit_and_not(nodes, found->second.get());
     }
+  }
+
+  /// Valid until the next call.
+  bitstr_t* named(std::string_view host_list) {
+    refresh();
+    const auto found = of_host_list_.find(host_list);
+    if (found != of_host_list_.end()) return found->second.get();
+    if (of_host_list_.size() == most_host_lists) of_host_list_.clear();
+    const std::string text(host_list);
+    return of_host_list_.emplace(text, nodes_of_host_list(text)).first->second.get();
+  }
+
+  /// Those of them that need not boot, or all if there are none.
+  Bitmap soonest_among(bitstr_t* nodes) {
+    refresh();
+    Bitmap soonest(bit_copy(nodes));
+    if (bit_overlap_any(nodes, awake_.get()) != 0) bit_and(soonest.get(), awake_.get());
+    return soonest;
   }
 
   void expire() { checked_at_ = 0; }
@@ -80,7 +121,9 @@ class DomainNodes {
     checked_at_ = now;
     bool is_same = described_.size() == count;
     described_.resize(count);
+    awake_.reset(bit_alloc(node_record_count));
     for (int index = 0; index < node_record_count; ++index) {
+      if (!is_asleep(index)) bit_set(awake_.get(), index);
       auto& [known_name, known_features] = described_[static_cast<std::size_t>(index)];
       const auto [name, features] = describe_node(index);
       if (known_name == name && known_features == features) continue;
@@ -92,12 +135,13 @@ class DomainNodes {
   }
 
   void rebuild() {
-    nodes_.clear();
+    of_domain_.clear();
+    of_host_list_.clear();
     for (int index = 0; index < node_record_count; ++index) {
       const auto& [name, features] = described_[static_cast<std::size_t>(index)];
       if (name.empty()) continue;
       for (const std::string& domain : fault_domains(name, features)) {
-        Bitmap& nodes = nodes_[domain];
+        Bitmap& nodes = of_domain_[domain];
         if (!nodes) nodes.reset(bit_alloc(node_record_count));
         bit_set(nodes.get(), index);
       }
@@ -105,16 +149,19 @@ class DomainNodes {
   }
 
   static constexpr std::time_t seconds_between_checks = 10;  // each costs 50 ns per node
+  static constexpr std::size_t most_host_lists = 4096;
 
   std::vector<std::pair<std::string, std::string>> described_;
-  std::unordered_map<std::string, Bitmap, HashText, std::equal_to<>> nodes_;
+  std::unordered_map<std::string, Bitmap, HashText, std::equal_to<>> of_domain_;
+  std::unordered_map<std::string, Bitmap, HashText, std::equal_to<>> of_host_list_;
+  Bitmap awake_;
   std::time_t checked_at_ = 0;
 };
 
 struct State {
   ReplicaGroups groups;
   std::time_t groups_known_at = 0;
-  DomainNodes domain_nodes;
+  NodeSets node_sets;
 };
 
 /// Never destroyed, since Slurm's functions may be gone by then.
@@ -168,18 +215,46 @@ void postpone(const job_record_t& job) {
 
 /// Takes away the nodes that the job must not get. Where Slurm only asks whether the job could ever
 /// run it must not be told no, since it would refuse or hold the job.
-void keep_apart(const job_record_t& job, bitstr_t* nodes, uint32_t fewest_nodes, uint16_t mode) {
-  const auto mark = parse_replica_mark(job.admin_comment);
-  if (!mark || job.details == nullptr || is_shadow()) return;
-  const auto taken = known_groups().taken(*mark);
+void keep_apart(const job_record_t& job, const ReplicaMark& mark, bitstr_t* nodes,
+                uint32_t fewest_nodes, uint16_t mode) {
+  const auto taken = known_groups().taken(mark);
   if (taken.empty()) return;
   if (!SELECT_IS_MODE_TEST_ONLY(mode)) {
-    state().domain_nodes.remove_from(nodes, taken);
+    state().node_sets.remove_from(nodes, taken);
     return;
   }
   const Bitmap allowed(bit_copy(nodes));
-  state().domain_nodes.remove_from(allowed.get(), taken);
+  state().node_sets.remove_from(allowed.get(), taken);
   if (static_cast<uint32_t>(bit_set_count(allowed.get())) < fewest_nodes) postpone(job);
+}
+
+/// The parts of `nodes` that are tried before all of them, the best first.
+std::vector<Bitmap> ranks_among(bitstr_t* nodes, std::string_view ranking) {
+  std::vector<Bitmap> ranks;
+  const Bitmap soonest = state().node_sets.soonest_among(nodes);
+  while (!ranking.empty()) {
+    bitstr_t* const rank = state().node_sets.named(take_part(ranking, '>'));
+    if (bit_overlap_any(soonest.get(), rank) == 0) continue;
+    if (bit_super_set(nodes, rank) != 0) break;
+    bit_and(ranks.emplace_back(bit_copy(soonest.get())).get(), rank);
+  }
+  return ranks;
+}
+
+/// Then every rank has room, and replicas would crowd into the best one while others are idle.
+bool may_get_busy_cores(const job_record_t& job) {
+  const unsigned share = job.part_ptr == nullptr ? 0 : job.part_ptr->max_share;
+  return suspends_jobs() || share > (SHARED_FORCE | 1);
+}
+
+/// Leaves in `nodes` those that the job may have, and returns those that it should have.
+std::vector<Bitmap> narrow(const job_record_t& job, bitstr_t* nodes, uint32_t fewest_nodes,
+                           uint16_t mode) {
+  const auto mark = parse_replica_mark(job.admin_comment);
+  if (!mark || job.details == nullptr || is_shadow()) return {};
+  keep_apart(job, *mark, nodes, fewest_nodes, mode);
+  if (!SELECT_IS_MODE_RUN_NOW(mode) || mark->ranking.empty() || may_get_busy_cores(job)) return {};
+  return ranks_among(nodes, mark->ranking);
 }
 
 FaultDomains domains_of_present(const job_record_t& job) {
@@ -207,7 +282,7 @@ bool begin(job_record_t& job) {
     info("nexapod: JobId=%u, replica %s, %s begin where another replica has been: %s", job.job_id,
          to_text(mark->key).c_str(), is_shadow() ? "should not" : "must not",
          std::string(*shared).c_str());
-    state().domain_nodes.expire();
+    state().node_sets.expire();
     if (!is_shadow()) return false;
   }
   groups.take(*mark, domains);
@@ -246,12 +321,22 @@ NEXA_SLURM_EXPORT int select_p_job_test(
     nexa::slurm::ReservedResources* reserved NEXA_SINCE_24_11(, will_run_data_t* will_run)) {
   static const auto stock_test = stock<decltype(select_p_job_test)>("select_p_job_test");
   if (SELECT_IS_MODE_RUN_NOW(mode) && !nexa::slurm::may_start_jobs()) return SLURM_ERROR;
+  std::vector<nexa::slurm::Bitmap> ranks;
   if (job->admin_comment != nullptr) {
     nexa::slurm::guard.run("select_p_job_test",
-                           [&] { nexa::slurm::keep_apart(*job, nodes, fewest_nodes, mode); });
+                           [&] { ranks = nexa::slurm::narrow(*job, nodes, fewest_nodes, mode); });
   }
-  return stock_test(job, nodes, fewest_nodes, most_nodes, wanted_nodes, mode, preemptible,
-                    preempted, reserved NEXA_SINCE_24_11(, will_run));
+  const auto test = [&](bitstr_t* among, nexa::slurm::SlurmList* victims) {
+    return stock_test(job, among, fewest_nodes, most_nodes, wanted_nodes, mode, victims, preempted,
+                      reserved NEXA_SINCE_24_11(, will_run));
+  };
+  for (const nexa::slurm::Bitmap& rank : ranks) {
+    // Nobody is preempted for a better node.
+    if (test(rank.get(), nullptr) != SLURM_SUCCESS) continue;
+    bit_copybits(nodes, rank.get());
+    return SLURM_SUCCESS;
+  }
+  return test(nodes, preemptible);
 }
 
 NEXA_SLURM_EXPORT int select_p_job_begin(job_record_t* job) {

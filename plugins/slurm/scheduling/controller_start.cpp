@@ -135,10 +135,9 @@ std::vector<part_record_t*> partitions_of(const job_record_t& job) {
   return partitions;
 }
 
-/// Null if the start names no nodes, or fewer than the job needs. Also where Slurm suspends jobs
-/// for others: it would do that to have just these nodes, though more are free.
+/// Null if the start names no nodes, or fewer than the job needs. Also where Slurm suspends jobs.
 Bitmap nodes_outside(const Start& start, const job_record_t& job) {
-  if ((slurm_conf.preempt_mode & PREEMPT_MODE_GANG) != 0) return nullptr;
+  if (suspends_jobs()) return nullptr;
   if (start.nodes.empty() || start.nodes.size() < job.details->min_nodes) return nullptr;
   Bitmap nodes(bit_alloc(node_record_count));
   for (const std::uint32_t node : start.nodes) bit_set(nodes.get(), static_cast<bitoff_t>(node));

@@ -1,0 +1,37 @@
+#!/usr/bin/env python3
+"""The policies of a cluster's file choose the nodes of replicas, under Slurm's own scheduler."""
+
+import json
+
+import slurm_lab
+from nexapod_lab import NexapodTest
+
+JOB = json.dumps({"name": "sample", "script": "seq 1000 > out.txt", "outputs": ["out.txt"],
+                  "time_limit": "1m", "resources": {"cores": 1, "memory": "64 MiB"}})
+# The two cheapest have one owner.
+PRICES = {"n1": 5, "n2": 6, "n3": 4, "n4": 3, "n5": 2, "n6": 1}
+
+
+class Placement(NexapodTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up(validation={"policy": "fixed", "trusted_tier": None}, prices=PRICES)
+
+    def nodes_under(self, policy):
+        self.lab.change_cluster(self.lab.read_cluster() | {"policy": policy})
+        number = self.submit(JOB)
+        self.assertEqual(self.wait_for([number]), {number: "accepted"})
+        return {one["node"] for one in self.document("job", "verdict", number)["replicas"]}
+
+    def test_the_cheapest_nodes_of_two_owners_are_taken(self):
+        self.assertEqual(self.nodes_under("cheapest_first"), {"n6", "n4"})
+
+    def test_scores_add_up(self):
+        self.assertEqual(self.nodes_under("cheapest_first+lowest_tier:weight=2.5"), {"n1", "n4"})
+
+    def test_a_filter_closes_nodes_however_cheap_they_are(self):
+        self.assertEqual(self.nodes_under("cheapest_first+keep_gpu_nodes:gpus=2"), {"n6", "n1"})
+
+
+if __name__ == "__main__":
+    slurm_lab.main()
