@@ -16,6 +16,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+constexpr const char* wish_prefix = "SLURM_SPANK_NEXA_";
+
 /// The script finds its inputs where it works, as it would in the folder of the user. They are
 /// links, for they may be large.
 constexpr std::string_view enter_folder =
@@ -143,7 +145,7 @@ std::string SlurmJob::variable(const std::string& name) const {
 }
 
 std::string SlurmJob::wish(const std::string& name) const {
-  return variable("SLURM_SPANK_NEXA_" + name);
+  return variable(wish_prefix + name);
 }
 
 std::string SlurmJob::name() const {
@@ -159,6 +161,14 @@ void SlurmJob::take_from_squeue(std::string_view line) {
     if (*field == "(null)") field->clear();
     line.remove_prefix(std::min(end + 1, line.size()));
   }
+}
+
+void SlurmJob::make_smallest() {
+  // sbatch may be called in another job, whose variables say nothing of this one.
+  std::erase_if(variables, [](const auto& one) { return !one.first.starts_with(wish_prefix); });
+  variables["SLURM_MEM_PER_NODE"] = "16";
+  script = "script";
+  time_limit = "1:00";
 }
 
 core::Result<std::string> job_file_of(const SlurmJob& job) {

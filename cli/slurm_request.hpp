@@ -21,6 +21,8 @@ struct SlurmJob {
 
   /// Takes these from what squeue prints in `squeue_format`.
   void take_from_squeue(std::string_view line);
+  /// Keeps its wishes alone, and lets it ask for one core, little memory and one minute.
+  void make_smallest();
   /// Empty where it is not set.
   [[nodiscard]] std::string variable(const std::string& name) const;
   /// What sbatch was told by `--nexa-…`, e.g. `OUTPUT`.

@@ -19,6 +19,7 @@
 #include "cli/job_submission.hpp"
 #include "cli/slurm_request.hpp"
 #include "cli/slurm_result.hpp"
+#include "core/error_names.hpp"
 #include "io/job_file.hpp"
 #include "io/run_program.hpp"
 
@@ -44,6 +45,20 @@ SlurmJob this_job(const std::vector<std::string>& words) {
   job.script = words.front();
   job.arguments.assign(words.begin() + 1, words.end());
   return job;
+}
+
+/// The job file is nothing that the user has ever seen.
+core::Error without_place(core::Error error) {
+  error.where = {};
+  return error;
+}
+
+Result<io::JobFile> decoded_file_of(const SlurmJob& job, io::Diagnostics& diagnostics) {
+  const auto text = job_file_of(job);
+  if (!text) return text.error();
+  auto file = io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
+  if (!file) return without_place(file.error());
+  return file;
 }
 
 /// Runs twice in the life of a job of Slurm: first it asks nexad for the job, and has Slurm begin
@@ -94,12 +109,9 @@ class SlurmJobCommand {
     if (auto line = ask_slurm({"squeue", "--noheader", "--job=" + job_.name(), format})) {
       job_.take_from_squeue(*line);
     }
-    const auto text = job_file_of(job_);
-    if (!text) return text.error();
     io::Diagnostics diagnostics;
-    const auto file =
-        io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
-    if (!file) return without_place(file.error());
+    const auto file = decoded_file_of(job_, diagnostics);
+    if (!file) return file.error();
     auto prepared = find_inputs(*file, "", true, options_, diagnostics);
     if (!prepared) return without_place(prepared.error());
     if (auto sent = send_inputs(client, *prepared, *file, diagnostics); !sent) {
@@ -113,12 +125,6 @@ class SlurmJobCommand {
     if (!jobs.empty()) return wait_for(jobs.front());
     return core::make_error(core::ErrorCode::corrupt,
                             "nexad does not say which job it has made of it");
-  }
-
-  /// The job file is nothing that the user has ever seen.
-  static core::Error without_place(core::Error error) {
-    error.where = {};
-    return error;
   }
 
   /// Slurm ends this process as soon as the job is in the queue again, but gives it some seconds. A
@@ -151,9 +157,48 @@ class SlurmJobCommand {
   Answered asked_by_;
 };
 
+/// Whether nexad takes the smallest job that sbatch's options can stand for: cores, memory and time
+/// are not known before Slurm has started it, and its inputs may not be there yet.
+Result<void> check_wishes(SlurmJob job) {
+  job.make_smallest();
+  io::Diagnostics diagnostics;
+  auto file = decoded_file_of(job, diagnostics);
+  if (!file) return file.error();
+  // Without a digest nexad would ask for the file.
+  for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
+  auto link = connect_daemon("");
+  if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
+  const auto answer = link->client.call(
+      "job.submit",
+      Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}});
+  if (!answer) return answer.error();
+  const Answered reasons = rows_in(answer->result, "reasons");
+  if (reasons.empty()) return {};
+  const Answered& why = reasons.front();
+  return core::make_error(
+      core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
+      text_in(why, "text"), text_in(why, "hint"));
+}
+
+void add_slurm_check_command(CLI::App& root, CommandContext& context) {
+  CLI::App* command = root.add_subcommand(
+      "slurm-check", "Says whether nexad can take what 'sbatch --nexa-…' is about to submit");
+  command->group("");  // Slurm's plugin calls it, and no person
+  command->footer(
+      "The options are in its environment. sbatch submits nothing after the exit codes 3 and 4.\n\n"
+      "Examples:\n"
+      "  nexa slurm-check\n"
+      "  nexa slurm-check --json");
+  command->callback([&context] {
+    const auto checked = check_wishes(this_job({}));
+    if (!checked) context.exit_code = report_error(checked.error(), context.options);
+  });
+}
+
 }  // namespace
 
 void add_slurm_job_command(CLI::App& root, CommandContext& context) {
+  add_slurm_check_command(root, context);
   CLI::App* command = root.add_subcommand(
       "slurm-job", "Stands for the script of a job that 'sbatch --nexa-…' has submitted");
   command->group("");  // Slurm's plugin calls it, and no person

@@ -3,7 +3,9 @@
 
 #include <fcntl.h>
 #include <grp.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -129,6 +131,27 @@ void replace_task(std::vector<std::string> command, char* const* environment) {
   reset_signals();
   ::execve(arguments.front(), arguments.data(), environment);
   end_unrun("run", arguments.front());
+}
+
+Ended run_briefly(std::vector<std::string> command, std::vector<std::string> variables,
+                  unsigned seconds) {
+  const int output = ::memfd_create("nexapod", MFD_CLOEXEC);
+  if (output < 0) return {};
+  const pid_t child = ::fork();
+  if (child == 0) {
+    ::dup2(output, STDOUT_FILENO);
+    ::dup2(output, STDERR_FILENO);
+    for (std::string& variable : variables) ::putenv(variable.data());
+    ::alarm(seconds);
+    replace_task(std::move(command), environ);
+  }
+  Ended ended;
+  int status = 0;
+  if (child > 0 && ::waitpid(child, &status, 0) == child && WIFEXITED(status)) {
+    ended = {WEXITSTATUS(status), last_lines(output)};
+  }
+  ::close(output);
+  return ended;
 }
 
 std::vector<std::string> last_lines(int file) {

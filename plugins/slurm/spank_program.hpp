@@ -40,6 +40,17 @@ std::vector<std::string> gpu_variables_of(const char* const* environment);
 /// run, standard error hears why, and the process ends with `not_run_status`.
 [[noreturn]] void replace_task(std::vector<std::string> command, char* const* environment);
 
+/// What a command has ended with.
+struct Ended {
+  int exit_status = not_run_status;  ///< this also if it could not be run, or was killed
+  std::vector<std::string> lines;    ///< the last ones that it has printed
+};
+
+/// Runs a command, with these variables `NAME=value` before those of this process, and kills it
+/// after so many seconds. This process must have one thread.
+Ended run_briefly(std::vector<std::string> command, std::vector<std::string> variables,
+                  unsigned seconds);
+
 /// The last lines of a file, at most 4 KiB, with '?' for control characters but tabs.
 std::vector<std::string> last_lines(int file);
 

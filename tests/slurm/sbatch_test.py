@@ -3,6 +3,7 @@
 
 import json
 import os
+import signal
 import time
 
 import slurm_lab
@@ -27,12 +28,20 @@ class SbatchTest(NexapodTest):
         for path in (self.home, self.home / "words"):
             os.chown(path, NOBODY, NOBODY)
 
+    def call_sbatch(self, *words):
+        return self.lab.call("env", f"NEXA_SOCKET={self.client}", "sbatch", *words, user=NOBODY)
+
+    def refusal(self, *options):
+        """What sbatch says of a job that it must not submit."""
+        done = self.call_sbatch(*options, "--wrap", "true")
+        self.assertEqual((done.returncode, done.stdout), (1, ""), done.stderr)
+        return done.stderr
+
     def sbatch(self, script, *words, options=("--nexa-redundancy=3",)):
         """Submits a script as an ordinary user, and gives Slurm's number of the job."""
         path = self.write("script.sh", "#!/bin/sh\n" + script + "\n")
-        done = self.lab.call(
-            "sbatch", "--parsable", "--time=2", f"--chdir={self.home}", f"--output={self.output}",
-            f"--export=ALL,NEXA_SOCKET={self.client}", *options, str(path), *words, user=NOBODY)
+        done = self.call_sbatch("--parsable", "--time=2", f"--chdir={self.home}",
+                                f"--output={self.output}", *options, str(path), *words)
         self.assertEqual(done.returncode, 0, done.stderr)
         return int(done.stdout)
 
@@ -132,9 +141,25 @@ class SbatchTest(NexapodTest):
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
 
     def test_a_tier_that_is_not_known_is_refused_at_once(self):
-        done = self.lab.call("sbatch", "--nexa-tier=hcp", "--wrap", "true", user=NOBODY)
-        self.assertNotEqual(done.returncode, 0)
-        self.assertIn("there is no tier 'hcp'; known are consumer_gpu, cpu, hpc", done.stderr)
+        self.assertIn("there is no tier 'hcp'; known are consumer_gpu, cpu, hpc",
+                      self.refusal("--nexa-tier=hcp"))
+
+    def test_what_no_nodes_can_run_is_refused_at_once(self):
+        self.assertIn("the nodes of tier 'hpc' arbitrate", self.refusal("--nexa-tier=hpc"))
+        self.assertIn("9 replicas", self.refusal("--nexa-redundancy=9", "--nexa-input=later"))
+
+    def test_who_has_no_credits_is_refused_at_once(self):
+        document = self.lab.read_cluster()
+        self.addCleanup(self.lab.change_cluster, document)
+        dear = document["credits"] | {"price": "flat_per_tier:rates=1,fixed=2000000000"}
+        self.lab.change_cluster(document | {"credits": dear})
+        self.assertIn("credits", self.refusal("--nexa-redundancy=2"))
+
+    def test_a_nexad_that_hangs_keeps_no_job_from_being_submitted(self):
+        nexad = self.lab.daemon("nexad").pid
+        os.kill(nexad, signal.SIGSTOP)
+        self.addCleanup(os.kill, nexad, signal.SIGCONT)
+        self.slurm("scancel", self.sbatch("true", options=("--nexa-tier=hpc", "--hold")))
 
     def test_what_can_never_run_ends_the_job_and_says_why(self):
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--nexa-input=absent"))

@@ -37,6 +37,18 @@ class SpankPlace : public testing::Test {
   fs::path folder_;
 };
 
+TEST(RunBriefly, GivesStatusAndLinesOfACommand) {
+  const Ended ended =
+      run_briefly({"/bin/sh", "-c", "echo $WISH; echo no >&2; exit 4"}, {"WISH=three"}, 600);
+  EXPECT_EQ(ended.exit_status, 4);
+  EXPECT_EQ(ended.lines, (std::vector<std::string>{"three", "no"}));
+}
+
+TEST(RunBriefly, GivesUpWhatIsMissingOrHangs) {
+  EXPECT_EQ(run_briefly({"/absent"}, {}, 600).exit_status, not_run_status);
+  EXPECT_EQ(run_briefly({"/bin/sleep", "100"}, {}, 1).exit_status, not_run_status);
+}
+
 TEST(SpankSettings, HaveDefaultsAndTakeWhatPlugstackSays) {
   const auto none = parse_spank_settings({});
   ASSERT_TRUE(none);

@@ -26,6 +26,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <map>
 #include <optional>
@@ -228,6 +229,29 @@ void register_options(spank_t spank) {
   }
 }
 
+/// `nexa` lies beside `nexad`.
+std::vector<std::string> nexa_command(int count, char** words, const char* verb) {
+  const auto settings = settings_of(count, words);
+  if (!settings) throw std::runtime_error(line_of(settings.error()));
+  const std::string& nexad = settings->program;
+  return {nexad.substr(0, nexad.rfind('/')) + "/nexa", verb};
+}
+
+/// Whether nexad says that it takes no job with these wishes; then the user hears why. Without an
+/// answer the job is submitted, and asks when it starts.
+bool is_refused_by_nexad(int count, char** words) {
+  constexpr unsigned patience_s = 3;
+  constexpr int impossible = 3;  // exit codes of `nexa`
+  constexpr int refused = 4;
+  std::vector<std::string> variables;
+  for (const auto& [name, value] : wishes) variables.push_back("SLURM_SPANK_" + name + '=' + value);
+  const auto ended = nexa::slurm::run_briefly(nexa_command(count, words, "slurm-check"),
+                                              std::move(variables), patience_s);
+  if (ended.exit_status != impossible && ended.exit_status != refused) return false;
+  for (const std::string& line : ended.lines) std::fprintf(stderr, "%s\n", line.c_str());
+  return true;
+}
+
 /// Into the environment of the job that sbatch is about to submit.
 void pass_on_wishes(spank_t spank) {
   std::array<std::uint8_t, 16> random{};
@@ -293,11 +317,11 @@ int slurm_spank_init(spank_t spank, int count, char** words) {
   return 0;
 }
 
-int slurm_spank_init_post_opt(spank_t spank, int /*count*/, char** /*words*/) {
+int slurm_spank_init_post_opt(spank_t spank, int count, char** words) {
   bool is_passed_on = wishes.empty();
   guard.run("slurm_spank_init_post_opt", [&] {
     if (spank_context() == S_CTX_REMOTE) find_replica(spank);
-    if (wishes.empty()) return;
+    if (wishes.empty() || is_refused_by_nexad(count, words)) return;
     pass_on_wishes(spank);
     is_passed_on = true;
   });
@@ -341,8 +365,6 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
   const std::string mark = std::string("SLURM_SPANK_") + nexa::slurm::submission_variable;
   if (!has_variable(spank, mark) || !is_batch_script(spank)) return 0;
   guard.run("slurm_spank_task_init", [&] {
-    const auto settings = settings_of(count, words);
-    if (!settings) throw std::runtime_error(line_of(settings.error()));
     int size = 0;
     char** script = nullptr;
     char** environment = nullptr;
@@ -350,8 +372,7 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
         spank_get_item(spank, S_JOB_ENV, &environment) != ESPANK_SUCCESS) {
       throw std::runtime_error("Slurm does not say what the script is");
     }
-    const std::string& nexad = settings->program;
-    std::vector<std::string> command{nexad.substr(0, nexad.rfind('/')) + "/nexa", "slurm-job"};
+    std::vector<std::string> command = nexa_command(count, words, "slurm-job");
     command.insert(command.end(), script, script + size);
     nexa::slurm::replace_task(std::move(command), environment);
   });
