@@ -21,6 +21,7 @@ test: setup-test setup-slurm ## install what is missing, build, run all tests bu
 	cmake --preset test
 	cmake --build --preset test --parallel $(JOBS)
 	ctest --preset test --parallel $(JOBS)
+	ctest --preset clusters
 	fuzz/run.sh smoke
 
 test-all: setup-test setup-slurm ## like test, with the long tests

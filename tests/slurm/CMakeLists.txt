@@ -1,5 +1,5 @@
 # What needs no Slurm is tested in C++, always. Each *_test.py brings up clusters of its own, in
-# builds that have the plugins.
+# builds that have the plugins. These mostly wait, so the preset `clusters` runs several at a time.
 
 file(GLOB sources CONFIGURE_DEPENDS "*_test.cpp")
 nexa_test_program(test_slurm slurm LABEL slurm TIMEOUT 600
@@ -14,17 +14,19 @@ file(GLOB scripts CONFIGURE_DEPENDS "*_test.py")
 function(nexa_slurm_test name script label)
   add_test(NAME ${name} COMMAND "${Python3_EXECUTABLE}" "${script}")
   set(environment "NEXA=$<TARGET_FILE:nexa>" "SOURCE_DIR=${PROJECT_SOURCE_DIR}" ${ARGN})
-  # A cluster is eight daemons with time limits of their own, and expects a machine for itself.
   set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 900 SKIP_RETURN_CODE 77
-    RUN_SERIAL ON ENVIRONMENT "${environment}")
+    ENVIRONMENT "${environment}")
 endfunction()
 
 foreach(script IN LISTS scripts)
   get_filename_component(name "${script}" NAME_WE)
-  nexa_slurm_test(slurm.${name} "${script}" slurm)
+  nexa_slurm_test(slurm.${name} "${script}" cluster)
 endforeach()
 nexa_slurm_test(slurm.long.replica_faults "${CMAKE_CURRENT_SOURCE_DIR}/replica_faults_test.py" long
   NEXA_KILLS=20 NEXA_JOBS=50)
 nexa_slurm_test(slurm.long.failover "${CMAKE_CURRENT_SOURCE_DIR}/failover_test.py" long
   NEXA_LONG=1)
 nexa_slurm_test(slurm.long.upstream "${CMAKE_CURRENT_SOURCE_DIR}/upstream.py" long)
+# Their daemons have time limits of their own, and other long tests keep all cores busy.
+set_tests_properties(slurm.long.replica_faults slurm.long.failover slurm.long.upstream
+  PROPERTIES RUN_SERIAL ON)

@@ -74,7 +74,8 @@ class Gateway:
         """Waits for a report with this word, or for a state of the job, and returns its members."""
         def find():
             return next((members for word, members in self.about(key)
-                         if word in words or members.get("state") in words), None)
+                         if (word in words or members.get("state") in words)
+                         and members.get("how") != "cancelling"), None)
         with self.changed:
             if not self.changed.wait_for(lambda: find() is not None, seconds):
                 raise AssertionError(f"{key} is not {words}: {self.reports[-20:]} {self.notes}")
@@ -179,6 +180,8 @@ class GatewayTest(unittest.TestCase):
         self.gateway.submit(keys["waiting"], cores=4, features="nexa_tier_cpu", exclude=["n2"])
         jobs = {name: self.gateway.wait_for(key, ["submitted" if name == "waiting" else "running"])
                 for name, key in keys.items()}
+        # Only a program that has begun leaves the status by which a cancelled job is known.
+        slurm_lab.wait_until(lambda: len(self.starts()) == 4)
         self.lab.succeeds("scontrol", "update", f"jobid={jobs['timeout']['id']}", "endtime=now+2")
         self.gateway.cancel(keys["waiting"])
         self.gateway.cancel(keys["cancelled"])

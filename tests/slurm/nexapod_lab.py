@@ -65,6 +65,12 @@ class NexapodTest(daemon_lab.DaemonTest):
         lines = path.read_text(errors="replace").splitlines()
         return "\n".join([line for line in lines if "JobId=" in line][-200:])
 
+    def programs(self, *first):
+        """The processes of this cluster that have these words behind their name."""
+        own = {process.pid for process in self.lab.processes()}
+        return [pid for pid, words in daemon_lab.command_lines()
+                if pid in own and tuple(words[1:1 + len(first)]) == first]
+
     def start_daemon(self):
         self.lab.start("nexad")
 

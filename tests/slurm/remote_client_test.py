@@ -10,7 +10,7 @@ import tarfile
 from pathlib import Path
 
 import slurm_lab
-from nexapod_lab import NexapodTest, daemon_lab
+from nexapod_lab import NexapodTest
 from slurm_lab import NOBODY, wait_until
 
 JOB = {"name": "sample", "script": "sort /input/words > out.txt; echo sorted",
@@ -18,16 +18,14 @@ JOB = {"name": "sample", "script": "sort /input/words > out.txt; echo sorted",
        "time_limit": "1m", "resources": {"cores": 1, "memory": "64 MiB"}, "tier": "cpu"}
 
 
-def relays():
-    """The processes that pass on what users of other machines say."""
-    return [pid for pid, words in daemon_lab.command_lines() if words[1] == b"--relay"
-            and words[2] == str(NOBODY).encode()]
-
-
 class RemoteClientTest(NexapodTest):
     @classmethod
     def setUpClass(cls):
         cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0})
+
+    def relays(self):
+        """The processes that pass on what users of other machines say."""
+        return self.programs(b"--relay", str(NOBODY).encode())
 
     def setUp(self):
         super().setUp()
@@ -61,7 +59,7 @@ class RemoteClientTest(NexapodTest):
                          "a\n" * 500_000 + "b\n" * 500_000)
         with tarfile.open(self.home / "result.tar") as archive:
             self.assertIn(f"{number}.intoto.jsonl", archive.getnames())
-        wait_until(lambda: not relays())
+        wait_until(lambda: not self.relays())
 
     def test_who_waits_can_leave_and_hears_that_nexad_has_ended(self):
         job = self.write_job(script="sleep 60; sort /input/words > out.txt")
@@ -72,12 +70,12 @@ class RemoteClientTest(NexapodTest):
                     user=NOBODY, group=NOBODY, extra_groups=[], cwd="/", stdout=subprocess.DEVNULL,
                     stderr=subprocess.PIPE, text=True) as waiting:
                 wait_until(lambda: self.document("queue")["jobs"])
-                (relay,) = relays()
+                (relay,) = self.relays()
                 self.assertIn(f"Uid:\t{NOBODY}\t{NOBODY}\t{NOBODY}\t",
                               Path(f"/proc/{relay}/status").read_text())
                 end(waiting)
                 self.assertIn(says, waiting.communicate(timeout=60)[1])
-                wait_until(lambda: not relays())
+                wait_until(lambda: not self.relays())
             if self.lab.daemon("nexad") is None:
                 self.start_daemon()
             for one in self.document("queue")["jobs"]:
@@ -100,7 +98,7 @@ class RemoteClientTest(NexapodTest):
         self.assertIn("credential", self.greet())
         self.assertIn("cannot read a credential", self.greet(credential="MUNGE:AAAA:"))
         self.assertIn("made for another connection", self.greet(credential=made))
-        self.assertEqual(relays(), [])
+        self.assertEqual(self.relays(), [])
 
 
 if __name__ == "__main__":

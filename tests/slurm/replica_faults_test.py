@@ -45,11 +45,6 @@ def job(seconds=0.0, **keys):
         "resources": {"cores": 1, "memory": "64 MiB", "disk": "16 MiB"}, **keys})
 
 
-def programs(word):
-    """The processes that were started with this word as the first after their name."""
-    return [pid for pid, words in daemon_lab.command_lines() if words[1] == word]
-
-
 class Faults(NexapodTest):
     @classmethod
     def setUpClass(cls):
@@ -108,6 +103,25 @@ class Faults(NexapodTest):
         self.assertEqual(self.slurm_jobs(number).keys(), before.keys())
         self.assertEqual(len(self.document("job", "verdict", number)["replicas"]), 3)
 
+    def test_replicas_that_slurm_has_saved_as_waiting_end_no_job(self):
+        """It ends them on their nodes and launches them again, while nexad is away."""
+        self.slurm("scontrol", "update", "partitionname=main", "state=down")
+        number = self.submit(job(10))
+        wait_until(lambda: len(self.slurm_jobs(number)) == 3)
+        self.lab.end(["slurmctld"])
+        saved = self.lab.folder / "state/job_state"
+        before = saved.read_bytes()
+        self.lab.start("slurmctld")  # which opens the partition
+        self.running(number)
+        self.kill_daemon()
+        self.lab.end(["slurmctld"], daemon_lab.signal.SIGKILL)
+        saved.write_bytes(before)
+        self.lab.start("slurmctld")
+        wait_until(lambda: not self.slurm("squeue", "--noheader", "--states=pending"))
+        self.start_daemon()
+        wait_until(self.has_ended_on_mended_nodes, 600)
+        self.check_end([number])
+
     def starts(self, name):
         """False where slurmctld has ended again, as it does while the database is down if it was
         killed before it ever saved what it knows from there."""
@@ -123,7 +137,7 @@ class Faults(NexapodTest):
         if what == "gateway":
             victims = [one.pid for one in self.lab.processes() if one.name == "nexa-slurm"]
         elif what == "node program":
-            victims = programs(b"--node-replica")
+            victims = self.programs(b"--node-replica")
         else:
             name = rng.choice(NODES) if what == "slurmd" else what
             self.lab.end([name], daemon_lab.signal.SIGKILL)
