@@ -10,10 +10,13 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from argparse import Namespace
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 
 SOURCES = Path(__file__).resolve().parents[2]
@@ -80,6 +83,18 @@ def succeeds(cluster, *words):
     done = cluster.call(*words)
     if done.returncode != 0:
         raise measure.Failure(f"{' '.join(words)}: {done.stdout}{done.stderr}")
+
+
+def show(what, figures):
+    print(f"{what}: " + ", ".join(f"{value:.1f} {unit}" for unit, value in figures.items()
+                                  if unit != "calls"), flush=True)
+
+
+def mark(job, nodes):
+    """Of a replica. Two tenths of the nodes rank before the rest, and fill up one after the other."""
+    tenth = nodes // 10
+    return (f"nexapod:replica={1 + job // REPLICAS_OF_A_JOB}.{job % REPLICAS_OF_A_JOB}.0;"
+            f"apart=machine,owner;of=1a2b3c4d;ranking=p[{tenth + 1}-{2 * tenth}]>p[1-{tenth}]")
 
 
 @contextmanager
@@ -163,20 +178,22 @@ class Plugins:
                     (f"{self.waiting:,} replicas, {places}", self.waiting,
                      self.place_jobs(self.all, marked=True))]
 
-    def place_jobs(self, plugins, marked=False, nodes=None, settings=()):
-        """Jobs that wait for a partition, from its opening until each has a node."""
-        comments = [f"nexapod:replica={1 + job // REPLICAS_OF_A_JOB}.{job % REPLICAS_OF_A_JOB}.0;"
-                    "apart=machine,owner;of=1a2b3c4d" if marked else "-"
-                    for job in range(self.waiting)]
-        with self.cluster(plugins, nodes or self.nodes, [*ONE_PASS, *settings]) as cluster:
+    def place_jobs(self, plugins, marked=False, nodes=None, settings=(), meet=lambda: None):
+        """Jobs that wait for a partition, from its opening until each has a node. `meet` is called
+        before they are submitted, and before it is opened."""
+        nodes = nodes or self.nodes
+        comments = [mark(job, nodes) if marked else "-" for job in range(self.waiting)]
+        with self.cluster(plugins, nodes, [*ONE_PASS, *settings]) as cluster:
             succeeds(cluster, "scontrol", "update", "partitionname=main", "state=down")
-            begin = time.time()
+            meet()
+            cpu = cpu_seconds(cluster)
             self.submit(cluster, comments)
-            submitted = time.time() - begin
+            submitted = cpu_seconds(cluster) - cpu
+            meet()
             cpu, begin = cpu_seconds(cluster), time.time()
             succeeds(cluster, "scontrol", "update", "partitionname=main", "state=up")
             placed = wait_for(cluster, PLACED, self.waiting)
-            return {"submitted/s": self.waiting / submitted,
+            return {"submitted per CPU second": self.waiting / submitted,
                     "placed/s": self.waiting / (placed - begin),
                     "per CPU second": self.waiting / (cpu_seconds(cluster) - cpu),
                     "calls": calls_of(cluster)}
@@ -190,9 +207,24 @@ class Plugins:
             first = number % len(names)
             for name in names[first:] + names[:first]:
                 found[name].append(kinds[name]())
-                print(f"{what} {number + 1}, {name}: "
-                      + ", ".join(f"{value:.1f} {unit}" for unit, value in found[name][-1].items()
-                                  if unit != "calls"), flush=True)
+                show(f"{what} {number + 1}, {name}", found[name][-1])
+        return found
+
+    def side_by_side(self, what, kinds):
+        """The same, of kinds that run at once on one core, so that whatever slows the machine
+        slows them all. Only their processor times tell them apart."""
+        core = max(os.sched_getaffinity(0))
+        barrier = threading.Barrier(len(kinds), timeout=900)
+
+        def run(kind):
+            os.sched_setaffinity(0, {core})  # of this thread, and of what it starts
+            return kind(meet=barrier.wait)
+        found = {name: [] for name in kinds}
+        for number in range(self.rounds):
+            with ThreadPoolExecutor(len(kinds)) as pool:
+                for name, figures in zip(kinds, pool.map(run, kinds.values())):
+                    found[name].append(figures)
+                    show(f"{what} {number + 1}, {name}", figures)
         return found
 
     def commands_of_users(self):
@@ -274,13 +306,11 @@ def section(facts, plugins, results):
             for text, unit in (("submitted per second, while others run", "submitted/s"),
                                ("per second, from first submission to last end", "ended/s"),
                                ("per CPU second of `slurmctld`", "per CPU second"))]
-    kinds = (("plugins", "ordinary jobs", TARGET), ("replicas", "replicas", None))
-    for kind, what, target in kinds:
-        for text, unit in (("submitted per second, while none runs", "submitted/s"),
-                           ("placed per second", "placed/s"),
+    for kind, what in (("plugins", "ordinary jobs"), ("replicas", "replicas")):
+        for text, unit in (("submitted per CPU second of `slurmctld`", "submitted per CPU second"),
                            ("placed per CPU second of `slurmctld`", "per CPU second")):
             name = f"{plugins.waiting:,} {what}, {plugins.nodes:,} paper nodes: {text}"
-            rows.append(ratio_row(name, unit, placed["stock"], placed[kind], target))
+            rows.append(ratio_row(name, unit, placed["stock"], placed[kind], TARGET))
     return "\n\n".join([
         f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}. "
         f"{len(small['stock'])} rounds of small jobs, {len(placed['stock'])} of placements.",
@@ -305,10 +335,10 @@ def main():
         results["small"] = plugins.alternate("small jobs", {
             "stock": lambda: plugins.run_jobs(None),
             "plugins": lambda: plugins.run_jobs(plugins.all)})
-        results["placed"] = plugins.alternate("placements", {
-            "stock": lambda: plugins.place_jobs(None),
-            "plugins": lambda: plugins.place_jobs(plugins.all),
-            "replicas": lambda: plugins.place_jobs(plugins.all, marked=True)})
+        results["placed"] = plugins.side_by_side("placements", {
+            "stock": partial(plugins.place_jobs, None),
+            "plugins": partial(plugins.place_jobs, plugins.all),
+            "replicas": partial(plugins.place_jobs, plugins.all, marked=True)})
         results["shares"] = plugins.time_shares()
         results["calls"] = plugins.time_calls()
     facts["load_after"] = round(os.getloadavg()[0], 2)
