@@ -91,7 +91,7 @@ def show(what, figures):
 
 
 def mark(job, nodes):
-    """Of a replica. Two tenths of the nodes rank before the rest, and fill up one after the other."""
+    """Of a replica. Two tenths of the nodes rank before the rest, and fill up in turn."""
     tenth = nodes // 10
     return (f"nexapod:replica={1 + job // REPLICAS_OF_A_JOB}.{job % REPLICAS_OF_A_JOB}.0;"
             f"apart=machine,owner;of=1a2b3c4d;ranking=p[{tenth + 1}-{2 * tenth}]>p[1-{tenth}]")

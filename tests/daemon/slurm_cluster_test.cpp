@@ -223,11 +223,11 @@ TEST(SlurmCluster, AJobIsFoundByTheOneOfSlurmThatHasAskedForIt) {
 }
 
 /// What Slurm is told to try first, of so many nodes whose prices are 1, 2 … `prices` in turn.
-std::string ranking_by_price(int nodes, int prices) {
+std::string ranking_by_price(int nodes, int prices, const std::string& suffix = "") {
   std::string setup = "name: " + cluster_name + "\npolicy: cheapest_first\nwelcome: 1000\nnodes:\n";
   std::string keys;
   for (int node = 0; node < nodes; ++node) {
-    const std::string name = 'n' + std::to_string(1001 + node);
+    const std::string name = 'n' + std::to_string(1001 + node) + suffix;
     setup += "  - {name: " + name + ", tier: cpu, memory: 2 GiB, owner: of-" + name +
              ", price: " + std::to_string(1 + node % prices) + "}\n";
     keys += key_line(name);
@@ -247,9 +247,8 @@ TEST(SlurmCluster, RanksBehindTheBestOnesDoubleInSize) {
 }
 
 TEST(SlurmCluster, RanksThatWouldMakeALongTextAreLeftOut) {
-  const std::string ranking = ranking_by_price(2700, 3);
-  EXPECT_TRUE(ranking.starts_with("n[1001,1004,"));
-  EXPECT_TRUE(ranking.ends_with(",3698]"));
+  const std::string ranking = ranking_by_price(300, 3, std::string(40, 'x'));
+  EXPECT_EQ(std::count(ranking.begin(), ranking.end(), 'n'), 100) << "the first rank, whole";
 }
 
 TEST(SlurmCluster, ItsFactsAreReadAsTheyWereWritten) {

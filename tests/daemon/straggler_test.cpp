@@ -37,7 +37,8 @@ class StragglerTest : public ::testing::Test {
   /// earns.
   ledger::Amount earned_after_verdict(core::Duration verdict) {
     cluster_.take_effects();
-    EXPECT_TRUE(cluster_.tell_at(started_ + verdict, Woke{}));
+    // Each of the two results takes a second to be opened.
+    EXPECT_TRUE(cluster_.tell_at(started_ + verdict - core::seconds(2), Woke{}));
     EXPECT_TRUE(cluster_.reveal(job_, 1, "42"));
     EXPECT_TRUE(cluster_.reveal(job_, 2, "42"));
     EXPECT_EQ(cluster_[job_].phase(), JobPhase::accepted);

@@ -255,7 +255,8 @@ class SpankTest(unittest.TestCase):
         self.tell_plugin("options=on")
         command, output = self.lab.folder / "nexa", self.lab.folder / "public/handed"
         self.addCleanup(command.unlink)
-        command.write_text('#!/bin/sh\n[ "$1" = slurm-job ] || exit 0\nshift\ntail -n 1 "$1"\nshift\n'
+        command.write_text('#!/bin/sh\n[ "$1" = slurm-job ] || exit 0\n'
+                           'shift\ntail -n 1 "$1"\nshift\n'
                            'echo "$*:$SLURM_SPANK_NEXA_OUTPUT:$SLURM_SPANK_NEXA_REDUNDANCY"\n'
                            'echo "$SLURM_SPANK_NEXA_SUBMISSION"\nid -u\npwd\nexit 3\n')
         command.chmod(0o755)
