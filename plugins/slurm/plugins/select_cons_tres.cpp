@@ -73,8 +73,8 @@ Bitmap nodes_of_host_list(const std::string& list) {
   auto* const names = hostlist_create(list.c_str());
   if (names == nullptr) return nodes;
   while (char* const name = hostlist_shift(names)) {
-    if (const node_record_t* const node = find_node_record2(name))
-      bit_set(nodes.get(), node->index);
+    const node_record_t* const node = find_node_record2(name);
+    if (node != nullptr) bit_set(nodes.get(), node->index);
     std::free(name);
   }
   hostlist_destroy(names);
