@@ -22,8 +22,10 @@ from slurm_lab import NOBODY, SlurmLab
 
 PROGRAM = Path(os.environ.get("NEXA_SLURM", slurm_lab.PLUGINS / "nexa-slurm"))
 
-# Notes each start of a replica, and keeps it running as long as a file of its name exists.
+# Notes each start of a replica, and keeps it running as long as a file of its name exists. If it
+# failed when it is cancelled, the job would be one that could not be launched.
 TASK_PROLOG = """#!/bin/sh
+trap 'exit 0' TERM
 echo "$NEXA_REPLICA" >> {folder}/starts
 while test -e {folder}/hold/"$NEXA_REPLICA"; do sleep 0.05; done
 """

@@ -402,6 +402,14 @@ class Owners(ReplicasTest):
     def setUpClass(cls):
         cls.bring_up(validation=RULES | {"policy": "fixed", "trusted_tier": None})
 
+    def run_three_at_once(self):
+        """In one pass of Slurm's scheduler, so that two have not agreed before the third begins."""
+        self.slurm("scontrol", "update", "partitionname=main", "state=down")
+        number = self.submit(job("sleep 3; seq 1000 > out.txt", redundancy=TWO_OF_THREE))
+        wait_until(lambda: len(self.slurm_jobs(number)) == 3)
+        self.slurm("scontrol", "update", "partitionname=main", "state=up")
+        return self.verdict(number)
+
     def test_nodes_of_one_owner_run_a_job_together_only_if_that_is_allowed(self):
         path = self.write("job.yaml", job(tier="hpc"))
         self.fails(3, "submit", path, says="owner")
@@ -437,16 +445,14 @@ class Owners(ReplicasTest):
     def test_who_computes_what_is_not_needed_any_more_is_ended(self):
         self.drain("n[4-6]")
         self.let_nodes_behave(n3={"as": "slow", "delay": "200s"})
-        verdict, replicas = self.run_job(job("sleep 1; seq 1000 > out.txt",
-                                             redundancy=TWO_OF_THREE))
+        verdict, replicas = self.run_three_at_once()
         self.assertEqual({node: one["state"] for node, one in replicas.items()},
                          {"n1": "valid", "n2": "valid", "n3": "not_needed"})
         slow = replicas["n3"]["replica"]
         wait_until(lambda: self.slurm_jobs(verdict["job"])[slow]["state"] == "CANCELLED")
 
     def test_all_that_agree_are_paid_also_beyond_the_quorum(self):
-        verdict, replicas = self.run_job(job("sleep 3; seq 1000 > out.txt",
-                                             redundancy=TWO_OF_THREE))
+        verdict, replicas = self.run_three_at_once()
         self.assertEqual([one["state"] for one in replicas.values()], ["valid"] * 3)
         self.check_rewards(verdict)
 
