@@ -1,10 +1,9 @@
 #include "scheduler/cluster.hpp"
 
 #include <algorithm>
-#include <memory>
 
 #include "core/assert.hpp"
-#include "scheduler/suitability.hpp"
+#include "scheduler/scored_classes.hpp"
 
 namespace nexa::scheduler {
 
@@ -124,11 +123,7 @@ void Cluster::forget_unused_request_classes() {
 void Cluster::assess(RequestClass& request_class) const {
   const core::Request& request = request_class.request;
   const std::size_t count = classes_.size();
-  // Not a vector<bool>: policies get a span.
-  const auto accepted = std::make_unique<bool[]>(count);
-  for (std::size_t index = 0; index < count; ++index) accepted[index] = true;
-  std::vector<double> scores(count);
-  if (preference_) preference_(view_of(request), views_, std::span(accepted.get(), count), scores);
+  const std::vector<NodeScore> scores = score_classes(preference_, request, views_);
 
   request_class.sum_changes = 0;
   request_class.candidates.clear();
@@ -137,8 +132,7 @@ void Cluster::assess(RequestClass& request_class) const {
   request_class.capacity_slots = 0;
   for (std::uint32_t index = 0; index < count; ++index) {
     const core::NodeSpec& spec = classes_[index].spec();
-    RejectCode verdict = suitability(request, spec);
-    if (verdict == RejectCode::none && !accepted[index]) verdict = RejectCode::excluded_by_policy;
+    const RejectCode verdict = scores[index].rejected;
     request_class.verdicts.push_back(verdict);
     if (verdict != RejectCode::none || classes_[index].node_count() == 0) continue;
     const std::uint32_t slots = slots_on_node(request_class, spec.capacity, spec.capacity);
@@ -152,7 +146,7 @@ void Cluster::assess(RequestClass& request_class) const {
     request_class.candidates.push_back({.node_class = index});
   }
   const auto scores_more = [&](const Candidate& a, const Candidate& b) {
-    return scores[a.node_class] > scores[b.node_class];
+    return scores[a.node_class].score > scores[b.node_class].score;
   };
   if (!std::is_sorted(request_class.candidates.begin(), request_class.candidates.end(),
                       scores_more)) {

@@ -14,16 +14,17 @@ std::uint32_t ScoredClasses::add(const core::NodeSpec& spec) {
   return entry->second;
 }
 
-std::vector<NodeScore> ScoredClasses::scores(const NodePreference& preference,
-                                             const core::Request& request) const {
-  const std::size_t count = views_.size();
+std::vector<NodeScore> score_classes(const NodePreference& preference, const core::Request& request,
+                                     std::span<const NodeClassView> classes) {
+  const auto count = static_cast<std::uint32_t>(classes.size());
+  // Not a vector<bool>: policies get a span.
   const auto accepted = std::make_unique<bool[]>(count);
   for (std::size_t index = 0; index < count; ++index) accepted[index] = true;
   std::vector<double> sums(count);
-  preference(view_of(request), views_, std::span(accepted.get(), count), sums);
+  if (preference) preference(view_of(request), classes, std::span(accepted.get(), count), sums);
   std::vector<NodeScore> found(count);
   for (std::size_t index = 0; index < count; ++index) {
-    RejectCode why = suitability(request, views_[index].spec);
+    RejectCode why = suitability(request, classes[index].spec);
     if (why == RejectCode::none && !accepted[index]) why = RejectCode::excluded_by_policy;
     found[index] = {why, sums[index]};
   }

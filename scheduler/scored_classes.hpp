@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <vector>
 
 #include "core/node.hpp"
@@ -17,6 +18,11 @@ struct NodeScore {
   double score = 0;                        ///< higher ones are filled first
 };
 
+/// What filters and scores say of each class, in their order. An empty `preference` likes all that
+/// suit the request equally. Costs a step per class and policy.
+std::vector<NodeScore> score_classes(const NodePreference& preference, const core::Request& request,
+                                     std::span<const NodeClassView> classes);
+
 /// The node classes of a cluster whose free cores another scheduler counts, for the policies that
 /// choose among them.
 class ScoredClasses {
@@ -26,9 +32,11 @@ class ScoredClasses {
   /// A node of this class has left it.
   void remove(std::uint32_t node_class) { --views_[node_class].nodes; }
 
-  /// By class. Costs a step per class and policy.
+  /// `score_classes` of them, by the number of the class.
   [[nodiscard]] std::vector<NodeScore> scores(const NodePreference& preference,
-                                              const core::Request& request) const;
+                                              const core::Request& request) const {
+    return score_classes(preference, request, views_);
+  }
 
  private:
   std::map<core::NodeSpec, std::uint32_t> class_of_spec_;
