@@ -13,7 +13,7 @@
 #include "simulator/validated_simulation.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::bursts_test {
 namespace {
 
 constexpr std::uint32_t jobs = 400;
@@ -128,4 +128,4 @@ TEST_F(Bursts, SpendNoMoneyTwice) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::bursts_test

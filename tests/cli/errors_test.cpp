@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace nexa::cli {
+namespace nexa::cli::errors_test {
 namespace {
 
 using core::Error;
@@ -73,4 +73,4 @@ TEST(ReportError, UsesStandardErrorForPeopleAndStandardOutputForJson) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::errors_test

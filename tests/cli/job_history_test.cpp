@@ -7,7 +7,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::job_history_test {
 namespace {
 
 using scheduler::ReplicaEnd;
@@ -172,7 +172,7 @@ JobHistory at_75_seconds(const std::string& policies, std::uint32_t job) {
 
 /// Whether job 3 starts at 75 s when it has such a limit, on an engine of its own.
 bool starts_with_limit(const std::string& policies, std::int64_t seconds) {
-  test::Desk desk(policies);
+  test::EngineDesk desk(policies);
   desk.add_nodes(0, 4);
   desk.submit(1, 3, 100);
   desk.submit(2, 4, 60);
@@ -229,4 +229,4 @@ TEST(JobHistory, CountsTheStepsOfAWaitAndNotThoseThatOnlyCancel) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::job_history_test

@@ -10,7 +10,7 @@
 
 #include "cli/commands/node_slurm.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::node_test {
 namespace {
 
 std::string data_file(const std::string& name) {
@@ -179,4 +179,4 @@ TEST(SlurmGpuType, IsTheModelInSmallLetters) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::node_test

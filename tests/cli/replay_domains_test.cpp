@@ -11,7 +11,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::replay_domains_test {
 namespace {
 
 /// Replays a random case, changes nodes now and then, and keeps a log of it.
@@ -149,4 +149,4 @@ TEST(ReplayOfDomains, RefusesWhatContradictsItself) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::replay_domains_test

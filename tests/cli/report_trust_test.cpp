@@ -4,7 +4,7 @@
 
 #include <cmath>
 
-namespace nexa::cli {
+namespace nexa::cli::report_trust_test {
 namespace {
 
 using simulator::ReplicaFate;
@@ -123,4 +123,4 @@ TEST(MoneyOfAReport, TurnsFlowsThatCameBackRound) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::report_trust_test

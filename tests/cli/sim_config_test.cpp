@@ -6,7 +6,7 @@
 
 #include "cli/sim_inputs.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::sim_config_test {
 namespace {
 
 const std::vector<std::string> tiers{"cpu", "consumer_gpu", "hpc"};
@@ -141,4 +141,4 @@ TEST(WorkloadName, IsThatOfTheFileWithoutFoldersAndEndings) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::sim_config_test

@@ -4,7 +4,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::sim_fit_test {
 namespace {
 
 core::Platform platform() {
@@ -95,4 +95,4 @@ TEST(MisfitError, NamesJobPlatformAndPlace) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::sim_fit_test

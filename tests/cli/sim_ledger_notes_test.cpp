@@ -16,7 +16,7 @@
 #include "tests/io/scratch.hpp"
 #include "validator/lottery.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::sim_ledger_notes_test {
 namespace {
 
 using nlohmann::json;
@@ -221,4 +221,4 @@ TEST_F(LedgerNotes, ChangeNothingElse) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::sim_ledger_notes_test

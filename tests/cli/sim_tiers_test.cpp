@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace nexa::cli {
+namespace nexa::cli::sim_tiers_test {
 namespace {
 
 constexpr core::TierMask cpu_only = 1;
@@ -153,4 +153,4 @@ TEST(TierRules, JobsWithoutANumberAreDrawnByTheirPosition) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::sim_tiers_test

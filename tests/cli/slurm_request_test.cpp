@@ -7,7 +7,7 @@
 #include "cli/slurm_result.hpp"
 #include "io/job_file.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::slurm_request_test {
 namespace {
 
 SlurmJob sample_slurm_job() {
@@ -143,4 +143,4 @@ TEST(SlurmResult, TheExitStatusIsThatOfTheScript) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::slurm_request_test

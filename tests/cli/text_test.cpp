@@ -5,7 +5,7 @@
 #include "cli/sim_summary.hpp"
 #include "cli/table.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::text_test {
 namespace {
 
 TEST(RoughDuration, HasTwoUnitsAtTheMost) {
@@ -71,4 +71,4 @@ TEST(NewPolicy, NamesTheStructInTheStyleOfTheSources) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::text_test

@@ -9,7 +9,7 @@
 #include "tests/io/hdf5_reader.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::cli {
+namespace nexa::cli::validated_outputs_test {
 namespace {
 
 using io::testing::column;
@@ -177,4 +177,4 @@ TEST_F(ValidatedOutputs, HaveTheirTablesOnlyWhereJobsAreValidated) {
 }
 
 }  // namespace
-}  // namespace nexa::cli
+}  // namespace nexa::cli::validated_outputs_test

@@ -14,7 +14,7 @@
 #include "core/suggest.hpp"
 #include "core/time.hpp"
 
-namespace nexa::core {
+namespace nexa::core::core_test {
 namespace {
 
 TEST(Ids, of_different_kinds_do_not_mix) {
@@ -244,4 +244,4 @@ TEST(StreamHashes, tell_streams_apart) {
 }
 
 }  // namespace
-}  // namespace nexa::core
+}  // namespace nexa::core::core_test

@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace nexa::core {
+namespace nexa::core::replica_attempt_test {
 namespace {
 
 TEST(ReplicaAttempt, SurvivesBeingWrittenAndRead) {
@@ -25,4 +25,4 @@ TEST(ReplicaAttempt, HasOneText) {
 }
 
 }  // namespace
-}  // namespace nexa::core
+}  // namespace nexa::core::replica_attempt_test

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace nexa::core {
+namespace nexa::core::short_list_test {
 namespace {
 
 TEST(ShortList, HoldsWhatAVectorHolds) {
@@ -62,4 +62,4 @@ TEST(ShortList, LeavesFewItemsWithTheirMemory) {
 }
 
 }  // namespace
-}  // namespace nexa::core
+}  // namespace nexa::core::short_list_test

@@ -8,7 +8,7 @@
 #include "daemon/fact_json.hpp"
 #include "ledger/check.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::cluster_test {
 namespace {
 
 using core::JobId;
@@ -436,4 +436,4 @@ TEST(Cluster, IsAFunctionOfItsRecordedFacts) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::cluster_test

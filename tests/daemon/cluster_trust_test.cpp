@@ -7,7 +7,7 @@
 #include "cluster_samples.hpp"
 #include "daemon/cluster.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::cluster_trust_test {
 namespace {
 
 using core::JobId;
@@ -100,4 +100,4 @@ TEST(ClusterTrust, AConvictedNodeStakesAgainAndWorksWhenItsQuarantineIsOver) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::cluster_trust_test

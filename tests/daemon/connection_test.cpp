@@ -18,7 +18,7 @@
 #include "daemon/client.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::connection_test {
 namespace {
 
 using core::ErrorCode;
@@ -340,4 +340,4 @@ TEST(Client, StopsWaitingWhenItsTickSaysSo) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::connection_test

@@ -16,7 +16,7 @@
 #include "tests/io/foreign.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::evidence_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -260,4 +260,4 @@ TEST(EvidenceArchive, RefusesOutputsThatWouldPassForItsOwnFiles) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::evidence_test

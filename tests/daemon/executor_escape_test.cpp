@@ -13,7 +13,7 @@
 #include "io/output_tree.hpp"
 #include "replica_runner.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::executor_escape_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -319,4 +319,4 @@ TEST_P(Escape, NobodyChangesOutputsBehindTheHash) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::executor_escape_test

@@ -9,7 +9,7 @@
 #include "io/output_tree.hpp"
 #include "replica_runner.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::executor_fault_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -178,4 +178,4 @@ TEST_F(ExecutorFault, WhoReplaysHandsInWhatItHasSignedBefore) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::executor_fault_test

@@ -8,7 +8,7 @@
 
 #include "replica_runner.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::executor_gpu_test {
 namespace {
 
 /// Something that looks like a GPU: what is written to it is gone.
@@ -52,4 +52,4 @@ TEST(ExecutorGpu, OnlyAJobThatHasGpusSeesTheirDevicesAndWhichAreItsOwn) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::executor_gpu_test

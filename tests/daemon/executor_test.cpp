@@ -17,7 +17,7 @@
 #include "replica_runner.hpp"
 #include "validator/commit.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::executor_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -318,4 +318,4 @@ TEST_P(Executor, WordsWithAZeroByteAreNeverOptionsOfBubblewrap) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::executor_test

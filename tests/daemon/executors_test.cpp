@@ -15,7 +15,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::executors_test {
 namespace {
 
 /// Processes that this one has started and not yet waited for.
@@ -96,4 +96,4 @@ TEST(Executors, AnswerForExaminationsThatCanNoLongerBeStarted) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::executors_test

@@ -11,7 +11,7 @@
 #include "../io/scratch.hpp"
 #include "daemon/fact_json.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::fact_log_test {
 namespace {
 
 RecordedFact withdrawn(std::uint32_t job) {
@@ -28,7 +28,7 @@ std::string bytes_of_file(const std::string& path) {
   return text.str();
 }
 
-class FactLogTest : public testing::Test {
+class FactLogTest : public ::testing::Test {
  protected:
   core::Result<FactLog> open() {
     taken_.clear();
@@ -146,4 +146,4 @@ TEST_F(FactLogTest, IsReadWithoutALock) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::fact_log_test

@@ -9,7 +9,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::group_commit_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -75,4 +75,4 @@ TEST(GroupCommit, EitherAllAreMovedOrNone) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::group_commit_test

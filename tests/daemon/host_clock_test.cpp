@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::daemon {
+namespace nexa::daemon::host_clock_test {
 namespace {
 
 TEST(HostClock, GoesOnFromWhatWasRecordedWhereTheWallClockLiesBehind) {
@@ -31,4 +31,4 @@ TEST(HostClock, NeverGoesBack) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::host_clock_test

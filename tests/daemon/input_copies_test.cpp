@@ -10,7 +10,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::input_copies_test {
 namespace {
 
 TEST(InputCopies, LeaveRoomForJournalsOnSmallDisksToo) {
@@ -51,4 +51,4 @@ TEST(InputOwners, KnowWhoHasPutWhat) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::input_copies_test

@@ -17,7 +17,7 @@
 #include "io/output_tree.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::node_link_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -251,4 +251,4 @@ TEST(NodeLink, AResultIsWholeOrAFailure) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::node_link_test

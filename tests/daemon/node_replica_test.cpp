@@ -22,7 +22,7 @@
 #include "tests/daemon/replica_runner.hpp"
 #include "tests/io/munge_daemon.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::node_replica_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -188,4 +188,4 @@ TEST_F(NodeReplicaTest, WhatCannotBeHandedInIsDeliveredLater) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::node_replica_test

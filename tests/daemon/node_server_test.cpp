@@ -22,7 +22,7 @@
 #include "io/sha256.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::node_server_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -368,4 +368,4 @@ TEST_F(NodeServerTest, NexadMayEndWhileNodesAreConnected) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::node_server_test

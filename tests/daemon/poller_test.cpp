@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 #include <sys/eventfd.h>
 
-namespace nexa::daemon {
+namespace nexa::daemon::poller_test {
 namespace {
 
 struct Watched {
@@ -41,4 +41,4 @@ TEST(Poller, LooksAgainAfterARestThoughNothingElseHappens) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::poller_test

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace nexa::daemon {
+namespace nexa::daemon::protocol_test {
 namespace {
 
 using core::ErrorCode;
@@ -85,4 +85,4 @@ TEST(Protocol, RepliesComeBackAsTheyWereSent) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::protocol_test

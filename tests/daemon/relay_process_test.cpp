@@ -23,7 +23,7 @@
 #include "tests/daemon/capabilities.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::relay_process_test {
 namespace {
 
 constexpr std::uint32_t user_of_relay = 41'234;
@@ -155,4 +155,4 @@ TEST(RelayOfLinesTest, ANexadThatDoesNotReadIsHeardAndLosesNothing) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::relay_process_test

@@ -27,7 +27,7 @@
 #include "tests/daemon/cluster_samples.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::relay_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -337,4 +337,4 @@ TEST(RemoteNexad, IsNamedByItsAddressOrAFile) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::relay_test

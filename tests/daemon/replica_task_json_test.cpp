@@ -4,7 +4,7 @@
 
 #include "daemon/replica_task.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::replica_task_json_test {
 namespace {
 
 core::Digest digest_of(std::uint8_t byte) {
@@ -138,4 +138,4 @@ TEST(ReplicaTaskJson, WhatIsWrongIsNamed) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::replica_task_json_test

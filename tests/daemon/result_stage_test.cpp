@@ -14,7 +14,7 @@
 #include "io/sandbox.hpp"
 #include "tests/daemon/capabilities.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::result_stage_test {
 namespace {
 
 /// Whether a program can read the outputs of a replica, and is ended when its time is over.
@@ -61,4 +61,4 @@ TEST(ResultStage, TheRightsOfNexadOnASlurmClusterAreEnoughForProgramsThatCompare
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::result_stage_test

@@ -13,7 +13,7 @@
 #include "simulator/validated_simulation.hpp"
 #include "simulator/validation_observer.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::simulator_agreement_test {
 namespace {
 
 using core::JobId;
@@ -446,4 +446,4 @@ TEST_F(SimulatorAgreement, OnResultsThatAgreeWithinATolerance) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::simulator_agreement_test

@@ -18,7 +18,7 @@
 #include "io/note_key.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::slurm_cluster_test {
 namespace {
 
 using core::JobId;
@@ -445,4 +445,4 @@ TEST_F(SlurmReplicasTest, SlurmIsNotStormedWithWhatItHasNotTaken) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::slurm_cluster_test

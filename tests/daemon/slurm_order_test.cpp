@@ -8,7 +8,7 @@
 #include <map>
 #include <numeric>
 
-namespace nexa::daemon {
+namespace nexa::daemon::slurm_order_test {
 namespace {
 
 constexpr std::uint32_t weight = 1000;
@@ -96,4 +96,4 @@ TEST(SlurmOrder, OrdersAddUpAndJobsOfOneRankGetTheSame) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::slurm_order_test

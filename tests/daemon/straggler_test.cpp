@@ -5,7 +5,7 @@
 #include "cluster_samples.hpp"
 #include "daemon/cluster.hpp"
 
-namespace nexa::daemon {
+namespace nexa::daemon::straggler_test {
 namespace {
 
 using core::JobId;
@@ -92,4 +92,4 @@ TEST_F(StragglerTest, EarnsNothingIfItHadTimeEnough) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::straggler_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::daemon {
+namespace nexa::daemon::tier_table_test {
 namespace {
 
 core::TierMask bit(core::TierId number) {
@@ -53,4 +53,4 @@ TEST(TierTable, RefusesMoreSetsThanItHasNumbersFor) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon
+}  // namespace nexa::daemon::tier_table_test

@@ -12,7 +12,7 @@
 #include "io/swf.hpp"
 #include "simulator/simulation.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::golden_test {
 namespace {
 
 const char* const hash_file = NEXA_SOURCE_DIR "/tests/golden/command_hashes.txt";
@@ -164,4 +164,4 @@ TEST(GoldenRun, whole_nodes_of_several_classes_decide_as_ever) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::golden_test

@@ -8,7 +8,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::atomic_file_test {
 namespace {
 
 using core::ErrorCode;
@@ -199,4 +199,4 @@ TEST(AtomicFile, LeavesNothingWhenTheDiskFillsUp) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::atomic_file_test

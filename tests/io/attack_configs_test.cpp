@@ -14,7 +14,7 @@
 #include "io/scenario_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attack_configs_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -111,4 +111,4 @@ TEST(AttackConfigs, name_their_schemas) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attack_configs_test

@@ -11,7 +11,7 @@
 #include "tests/io/attest_samples.hpp"
 #include "tests/io/foreign.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attest_archive_test {
 namespace {
 
 using core::ErrorCode;
@@ -242,4 +242,4 @@ TEST(Manifest, IsStrict) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attest_archive_test

@@ -5,7 +5,7 @@
 #include "io/key_records.hpp"
 #include "tests/io/attest_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attest_check_test {
 namespace {
 
 using testing::coordinator_key;
@@ -338,4 +338,4 @@ TEST(Bundle, TellsTheLineThatIsNoEnvelope) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attest_check_test

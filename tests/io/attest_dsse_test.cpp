@@ -10,7 +10,7 @@
 #include "tests/io/attest_vectors.hpp"
 #include "tests/io/foreign.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attest_dsse_test {
 namespace {
 
 using core::ErrorCode;
@@ -229,4 +229,4 @@ TEST(Dsse, IsVerifiedByOpenssl) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attest_dsse_test

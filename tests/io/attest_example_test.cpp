@@ -11,7 +11,7 @@
 #include "io/minisign.hpp"
 #include "tests/io/attest_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attest_example_test {
 namespace {
 
 using testing::bytes_of;
@@ -71,4 +71,4 @@ TEST(AttestExample, IsWhatTheCodeWrites) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attest_example_test

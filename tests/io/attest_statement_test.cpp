@@ -5,7 +5,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/attest_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::attest_statement_test {
 namespace {
 
 using core::ErrorCode;
@@ -170,4 +170,4 @@ TEST(Quorum, IsAPropertyOfTheVerdict) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::attest_statement_test

@@ -9,7 +9,7 @@
 #include "io/platform_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::behaviour_fields_test {
 namespace {
 
 using testing::expect_one_error;
@@ -166,4 +166,4 @@ TEST(Behaviours, refuse_numbers_of_nodes_that_cannot_be) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::behaviour_fields_test

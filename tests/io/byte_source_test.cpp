@@ -7,7 +7,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::byte_source_test {
 namespace {
 
 using core::Error;
@@ -137,4 +137,4 @@ TEST(ByteSource, ReadsGzipDataFromAPipe) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::byte_source_test

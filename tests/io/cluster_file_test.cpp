@@ -10,7 +10,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::cluster_file_test {
 namespace {
 
 using core::Credits;
@@ -385,4 +385,4 @@ TEST(BundledClusters, PayTheFirstJobsOfANewUser) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::cluster_file_test

@@ -16,7 +16,7 @@
 #include "tests/scheduler/test_size.hpp"
 #include "validator/compare/comparator.hpp"
 
-namespace nexa::io::compare {
+namespace nexa::io::compare::compare_hdf5_test {
 namespace {
 
 using hdf5::Handle;
@@ -456,4 +456,4 @@ TEST(BlockFor, TakesWholeChunksWithinTheLimit) {
 }
 
 }  // namespace
-}  // namespace nexa::io::compare
+}  // namespace nexa::io::compare::compare_hdf5_test

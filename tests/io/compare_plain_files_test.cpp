@@ -11,7 +11,7 @@
 #include "io/compare/read_ahead.hpp"
 #include "scratch.hpp"
 
-namespace nexa::io::compare {
+namespace nexa::io::compare::compare_plain_files_test {
 namespace {
 
 using testing::Scratch;
@@ -222,4 +222,4 @@ TEST(Shown, CutsAndEscapes) {
 }
 
 }  // namespace
-}  // namespace nexa::io::compare
+}  // namespace nexa::io::compare::compare_plain_files_test

@@ -10,7 +10,7 @@
 #include "io/compare/result_order.hpp"
 #include "scratch.hpp"
 
-namespace nexa::io::compare {
+namespace nexa::io::compare::compare_results_test {
 namespace {
 
 using testing::Scratch;
@@ -184,4 +184,4 @@ TEST(EnsembleFiles, ResultsAreEqualWhereBothAreLikeTheTrustedRuns) {
 }
 
 }  // namespace
-}  // namespace nexa::io::compare
+}  // namespace nexa::io::compare::compare_results_test

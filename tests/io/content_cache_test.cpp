@@ -15,7 +15,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::content_cache_test {
 namespace {
 
 using core::ErrorCode;
@@ -226,4 +226,4 @@ TEST(ContentCache, SaysWhyItsFolderCannotBeMade) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::content_cache_test

@@ -8,7 +8,7 @@
 
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::ed25519_test {
 namespace {
 
 using testing::array_of_hex;
@@ -153,4 +153,4 @@ TEST(SigningKeyDeathTest, WorksWithoutLockedMemoryAndSaysSo) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ed25519_test

@@ -12,7 +12,7 @@
 #include "io/event_names.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::event_log_test {
 namespace {
 
 using scheduler::Event;
@@ -377,4 +377,4 @@ TEST(EventLogReader, RefusesOtherFiles) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::event_log_test

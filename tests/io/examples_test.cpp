@@ -10,7 +10,7 @@
 
 #include "io/job_file.hpp"
 
-namespace nexa::io {
+namespace nexa::io::examples_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -62,4 +62,4 @@ TEST(Examples, NameTheirSchemaInTheFirstLine) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::examples_test

@@ -8,7 +8,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::failure_trace_test {
 namespace {
 
 using core::at_seconds;
@@ -128,4 +128,4 @@ TEST(FailureTrace, of_the_whole_release_is_read) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::failure_trace_test

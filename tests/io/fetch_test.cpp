@@ -19,7 +19,7 @@
 #include "tests/io/foreign.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::fetch_test {
 namespace {
 
 using core::ErrorCode;
@@ -348,4 +348,4 @@ TEST_F(Fetch, MindsNoProxyOfTheEnvironment) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::fetch_test

@@ -16,7 +16,7 @@
 #include "io/scenario_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::fuzz_seeds_test {
 namespace {
 
 using testing::source_of;
@@ -148,4 +148,4 @@ TEST(FuzzSeeds, OfJobsAsJsonAreInTheFormThatIsHashed) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::fuzz_seeds_test

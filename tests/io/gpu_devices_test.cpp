@@ -9,7 +9,7 @@
 
 #include "scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::gpu_devices_test {
 namespace {
 
 TEST(GpuDevices, AreThoseThatProgramsComputeWith) {
@@ -30,4 +30,4 @@ TEST(GpuDevices, AreThoseThatProgramsComputeWith) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::gpu_devices_test

@@ -8,7 +8,7 @@
 #include "tests/io/hdf5_reader.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io::hdf5 {
+namespace nexa::io::hdf5::hdf5_test {
 namespace {
 
 using core::ErrorCode;
@@ -253,4 +253,4 @@ TEST_F(RunFile, LeavesNothingWhenTheDiskFillsUp) {
 }
 
 }  // namespace
-}  // namespace nexa::io::hdf5
+}  // namespace nexa::io::hdf5::hdf5_test

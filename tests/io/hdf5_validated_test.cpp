@@ -8,7 +8,7 @@
 #include "tests/io/hdf5_reader.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io::hdf5 {
+namespace nexa::io::hdf5::hdf5_validated_test {
 namespace {
 
 using core::Result;
@@ -253,4 +253,4 @@ TEST_F(ValidatedRunFile, KeepsAllRowsOfManyChunks) {
 }
 
 }  // namespace
-}  // namespace nexa::io::hdf5
+}  // namespace nexa::io::hdf5::hdf5_validated_test

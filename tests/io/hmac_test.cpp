@@ -4,7 +4,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::hmac_test {
 namespace {
 
 struct Known {
@@ -50,4 +50,4 @@ TEST(Hmac, AgreesWithTheStandard) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::hmac_test

@@ -19,7 +19,7 @@
 #include "tests/io/scratch.hpp"
 #include "tier/classify.hpp"
 
-namespace nexa::io {
+namespace nexa::io::hwloc_probe_test {
 namespace {
 
 using tier::NetworkKind;
@@ -284,4 +284,4 @@ TEST(InfinibandRate, IsReadAsMegabits) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::hwloc_probe_test

@@ -10,7 +10,7 @@
 #include "io/read_file.hpp"
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_docs_test {
 namespace {
 
 std::string source_file(const std::string& name) {
@@ -72,4 +72,4 @@ TEST(JobDocuments, AndExamplesAreJobs) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_docs_test

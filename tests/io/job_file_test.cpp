@@ -8,7 +8,7 @@
 #include "tests/io/job_samples.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -192,4 +192,4 @@ TEST(JobFile, TellsOfFilesThatCannotBeRead) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_file_test

@@ -8,7 +8,7 @@
 #include "io/job_file.hpp"
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_flux_test {
 namespace {
 
 using testing::expect_one_error;
@@ -196,4 +196,4 @@ TEST(FluxJobspec, NeedsItsFourParts) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_flux_test

@@ -9,7 +9,7 @@
 #include "io/job_file.hpp"
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_json_test {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -195,4 +195,4 @@ TEST(JobJson, HasALimit) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_json_test

@@ -8,7 +8,7 @@
 #include "io/rfc3339.hpp"
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_nexapod_test {
 namespace {
 
 using testing::find_error;
@@ -163,4 +163,4 @@ TEST(NexapodDescriptor, SurvivesParametersOfAnotherKind) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_nexapod_test

@@ -8,7 +8,7 @@
 
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_rules_test {
 namespace {
 
 using testing::expect_one_error;
@@ -190,4 +190,4 @@ TEST(JobRules, OthersOfSeveralValues) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_rules_test

@@ -9,7 +9,7 @@
 #include "io/job_file.hpp"
 #include "tests/io/job_samples.hpp"
 
-namespace nexa::io {
+namespace nexa::io::job_traps_test {
 namespace {
 
 using testing::expect_one_error;
@@ -192,4 +192,4 @@ TEST(JobTraps, LongUnknownKeysCostNoTime) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::job_traps_test

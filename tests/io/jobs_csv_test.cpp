@@ -7,7 +7,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::jobs_csv_test {
 namespace {
 
 using core::Interval;
@@ -156,4 +156,4 @@ TEST_F(JobsCsv, ReportsAFullDevice) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::jobs_csv_test

@@ -11,7 +11,7 @@
 #include "io/secrets.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::key_file_test {
 namespace {
 
 using core::ErrorCode;
@@ -107,4 +107,4 @@ TEST(SecretsDeathTest, AreKeptFromCoreDumpsAndOtherProcesses) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::key_file_test

@@ -11,7 +11,7 @@
 // G1: any change of a journal behind a checkpoint is found, and its place named. G2: what is cut
 // off before the next checkpoint is found with a receipt.
 
-namespace nexa::io {
+namespace nexa::io::ledger_audit_test {
 namespace {
 
 using testing::lines_of;
@@ -289,4 +289,4 @@ TEST(LedgerAudit, LongLinesAreFindings) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ledger_audit_test

@@ -11,7 +11,7 @@
 
 // G4: a crash at every boundary of a write, a sync or a renaming.
 
-namespace nexa::io {
+namespace nexa::io::ledger_crash_test {
 namespace {
 
 using testing::FaultyStorage;
@@ -139,4 +139,4 @@ TEST(LedgerCrash, AgainAndAgainLosesNothingThatWasAcknowledged) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ledger_crash_test

@@ -9,7 +9,7 @@
 #include "tests/io/ledger_traffic.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::ledger_journal_test {
 namespace {
 
 using core::ErrorCode;
@@ -399,4 +399,4 @@ TEST(LedgerJournal, OnADiskIsLockedReplayedAndSigned) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ledger_journal_test

@@ -11,7 +11,7 @@
 #include "tests/io/ledger_traffic.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::ledger_line_test {
 namespace {
 
 using ledger::Amount;
@@ -333,4 +333,4 @@ TEST(HexDigits, AreThoseOfTheText) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ledger_line_test

@@ -6,7 +6,7 @@
 #include "ledger/merkle.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::ledger_tiles_test {
 namespace {
 
 using testing::bytes_of;
@@ -109,4 +109,4 @@ TEST(LedgerTiles, OfAnotherJournalAreNotPublished) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::ledger_tiles_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::io {
+namespace nexa::io::line_reader_test {
 namespace {
 
 LineReader over(std::string_view text, std::size_t most = 1000) {
@@ -58,4 +58,4 @@ TEST(LineReader, RefusesALongLineAndNamesIt) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::line_reader_test

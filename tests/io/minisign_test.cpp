@@ -5,7 +5,7 @@
 #include "tests/io/attest_vectors.hpp"
 #include "tests/io/foreign.hpp"
 
-namespace nexa::io {
+namespace nexa::io::minisign_test {
 namespace {
 
 using core::ErrorCode;
@@ -120,4 +120,4 @@ TEST(Minisign, UnderstandsTheProgram) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::minisign_test

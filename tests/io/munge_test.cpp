@@ -7,7 +7,7 @@
 
 #include "tests/io/munge_daemon.hpp"
 
-namespace nexa::io {
+namespace nexa::io::munge_test {
 namespace {
 
 using core::ErrorCode;
@@ -40,4 +40,4 @@ TEST(Munge, WithoutADaemonItMayPass) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::munge_test

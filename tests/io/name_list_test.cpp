@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace nexa::io {
+namespace nexa::io::name_list_test {
 namespace {
 
 using Names = std::vector<std::string>;
@@ -85,4 +85,4 @@ TEST(NameList, IsWrittenAsItIsRead) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::name_list_test

@@ -9,7 +9,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::node_link_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -74,4 +74,4 @@ TEST(Schemas, OfNodeLinksIsUpToDate) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::node_link_file_test

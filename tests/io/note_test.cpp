@@ -8,7 +8,7 @@
 #include "io/checkpoint.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::note_test {
 namespace {
 
 using core::ErrorCode;
@@ -237,4 +237,4 @@ TEST(Base64, HasOneTextForEachValue) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::note_test

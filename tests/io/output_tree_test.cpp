@@ -23,7 +23,7 @@
 #include "tests/io/foreign.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::output_tree_test {
 namespace {
 
 using core::ErrorCode;
@@ -401,4 +401,4 @@ TEST(OutputTree, TakesAHundredThousandFiles) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::output_tree_test

@@ -7,7 +7,7 @@
 
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::platform_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -263,4 +263,4 @@ TEST(BundledPlatforms, LargeHasSixtyNodeClassesAndTenThousandNodes) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::platform_file_test

@@ -9,7 +9,7 @@
 #include <array>
 #include <csignal>
 
-namespace nexa::io {
+namespace nexa::io::process_family_test {
 namespace {
 
 // As of an executor that was killed while its sandbox began.
@@ -40,4 +40,4 @@ TEST(ProcessFamily, OnlyTheNamedCommandOfASessionIsKilled) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::process_family_test

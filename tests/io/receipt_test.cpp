@@ -6,7 +6,7 @@
 #include "ledger/chain.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::receipt_test {
 namespace {
 
 using core::ErrorCode;
@@ -162,4 +162,4 @@ TEST(Receipt, MalformedOnesAreErrorsWithTheirLine) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::receipt_test

@@ -8,7 +8,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::io {
+namespace nexa::io::report_reduce_test {
 namespace {
 
 TEST(Ecdf, HasOneExactPointPerDistinctValue) {
@@ -167,4 +167,4 @@ TEST(GanttSampler, KeepsASingleJobThatIsLargerThanTheLimit) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::report_reduce_test

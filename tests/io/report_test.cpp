@@ -16,7 +16,7 @@
 
 #include "tests/io/report_sample.hpp"
 
-namespace nexa::io {
+namespace nexa::io::report_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -298,4 +298,4 @@ TEST_F(ReportFile, IsAsLargeAsItsBarsNeed) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::report_test

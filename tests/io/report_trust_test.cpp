@@ -9,7 +9,7 @@
 #include "io/report_column.hpp"
 #include "io/report_trust_json.hpp"
 
-namespace nexa::io {
+namespace nexa::io::report_trust_test {
 namespace {
 
 using report::column;
@@ -146,4 +146,4 @@ TEST(ReportOfTrust, RefusesReplicasOfSomeBarsOnly) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::report_trust_test

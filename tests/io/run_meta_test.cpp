@@ -6,7 +6,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::run_meta_test {
 namespace {
 
 using testing::bytes_of;
@@ -51,4 +51,4 @@ TEST(RunMeta, IsWrittenWholeOrNotAtAll) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::run_meta_test

@@ -5,7 +5,7 @@
 
 #include <array>
 
-namespace nexa::io {
+namespace nexa::io::run_program_test {
 namespace {
 
 using core::ErrorCode;
@@ -67,4 +67,4 @@ TEST(RunProgram, StopsWhenItIsAskedTo) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::run_program_test

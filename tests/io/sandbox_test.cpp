@@ -14,7 +14,7 @@
 #include "scratch.hpp"
 #include "validator/compare/comparator.hpp"
 
-namespace nexa::io {
+namespace nexa::io::sandbox_test {
 namespace {
 
 using testing::Scratch;
@@ -289,4 +289,4 @@ TEST_F(Sandbox, TheDigestOfAScriptIsPartOfItsIdentity) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::sandbox_test

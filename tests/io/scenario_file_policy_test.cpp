@@ -7,7 +7,7 @@
 #include "io/scenario_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::scenario_file_policy_test {
 namespace {
 
 using testing::expect_one_error;
@@ -127,4 +127,4 @@ TEST(PolicyCheck, LooksAtTheWholeWhenTheComponentsAreRight) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::scenario_file_policy_test

@@ -10,7 +10,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::scenario_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -260,4 +260,4 @@ TEST(BundledScenarios, DemoRunsOnItsPlatform) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::scenario_file_test

@@ -8,7 +8,7 @@
 #include "io/scenario_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::scenario_sections_test {
 namespace {
 
 using testing::expect_one_error;
@@ -241,4 +241,4 @@ TEST(Names, of_groups_and_tiers_must_be_those_of_the_platform) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::scenario_sections_test

@@ -4,7 +4,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::sha256_test {
 namespace {
 
 using core::ErrorCode;
@@ -54,4 +54,4 @@ TEST(BackgroundDigest, MayBeDroppedUnasked) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::sha256_test

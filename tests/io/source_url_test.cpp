@@ -8,7 +8,7 @@
 
 #include "io/net/public_address.hpp"
 
-namespace nexa::io {
+namespace nexa::io::source_url_test {
 namespace {
 
 using core::ErrorCode;
@@ -168,4 +168,4 @@ TEST(SourceUrl, HasNoCredentialsAndNothingThatReadersUnderstandDifferently) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::source_url_test

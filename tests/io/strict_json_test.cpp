@@ -6,7 +6,7 @@
 
 #include "io/rfc3339.hpp"
 
-namespace nexa::io {
+namespace nexa::io::strict_json_test {
 namespace {
 
 using core::ErrorCode;
@@ -108,4 +108,4 @@ TEST(Rfc3339, RefusesEverythingElse) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::strict_json_test

@@ -7,7 +7,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::study_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -246,4 +246,4 @@ TEST(OpenValue, WritesNumbersWithoutExponents) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::study_file_test

@@ -9,7 +9,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::study_journal_test {
 namespace {
 
 using testing::bytes_of;
@@ -119,4 +119,4 @@ TEST(StudyJournal, RefusesAnotherKindOfFile) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::study_journal_test

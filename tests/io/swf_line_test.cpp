@@ -8,7 +8,7 @@
 
 #include "io/swf.hpp"
 
-namespace nexa::io {
+namespace nexa::io::swf_line_test {
 namespace {
 
 using core::Error;
@@ -191,4 +191,4 @@ TEST(SwfLine, IsReadAlikeHoweverTheBytesArrive) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::swf_line_test

@@ -6,7 +6,7 @@
 
 #include "tests/io/scratch.hpp"
 
-namespace nexa::io {
+namespace nexa::io::swf_test {
 namespace {
 
 using core::Error;
@@ -330,4 +330,4 @@ TEST(Swf, NamesAMissingFile) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::swf_test

@@ -6,7 +6,7 @@
 
 #include "io/swf.hpp"
 
-namespace nexa::io {
+namespace nexa::io::swf_traces_test {
 namespace {
 
 using core::Workload;
@@ -70,4 +70,4 @@ TEST(SwfTraces, KeepsEveryJobThatRan) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::swf_traces_test

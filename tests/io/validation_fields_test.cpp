@@ -11,7 +11,7 @@
 #include "io/scenario_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::validation_fields_test {
 namespace {
 
 using testing::expect_one_error;
@@ -199,4 +199,4 @@ TEST(ScenarioKeys, AreKnownByTheirPlaces) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::validation_fields_test

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace nexa::io {
+namespace nexa::io::values_test {
 namespace {
 
 constexpr std::int64_t s = 1'000'000;
@@ -209,4 +209,4 @@ TEST(Integers, AreDecimalWithoutLeadingZeros) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::values_test

@@ -7,7 +7,7 @@
 #include "tests/io/faulty_storage.hpp"
 #include "tests/io/vectors.hpp"
 
-namespace nexa::io {
+namespace nexa::io::witness_test {
 namespace {
 
 using core::ErrorCode;
@@ -162,4 +162,4 @@ TEST(LedgerProof, ConvincesTheVectorsReaders) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::witness_test

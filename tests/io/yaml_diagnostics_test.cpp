@@ -10,7 +10,7 @@
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::yaml_diagnostics_test {
 namespace {
 
 using testing::source_of;
@@ -213,4 +213,4 @@ TEST(SourceLines, CountFromOneAndLoseTheirBreaks) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::yaml_diagnostics_test

@@ -7,7 +7,7 @@
 #include "io/yaml/cursor.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::yaml_document_test {
 namespace {
 
 using testing::expect_one_error;
@@ -226,4 +226,4 @@ TEST(YamlDocument, LoadsFilesAndReportsMissingOnes) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::yaml_document_test

@@ -16,7 +16,7 @@
 #include "io/study_file.hpp"
 #include "io/tier_file.hpp"
 
-namespace nexa::io {
+namespace nexa::io::yaml_schemas_test {
 namespace {
 
 std::string schema_path(const std::string& name) {
@@ -63,10 +63,10 @@ TEST(Schemas, OfStudiesIsUpToDate) {
 TEST(Schemas, AreNamedByTheFirstLineOfEveryExample) {
   const std::string dir = NEXA_SOURCE_DIR;
   const std::string marker = "# yaml-language-server: $schema=";
-  for (const char* example : {"/configs/platforms/tiered.yaml", "/configs/platforms/large.yaml",
-                              "/configs/scenarios/demo.yaml", "/configs/tiers.yaml",
-                              "/configs/local.yaml", "/configs/local-liar.yaml",
-                              "/configs/studies/order-f1f4.yaml"}) {
+  for (const char* example :
+       {"/configs/platforms/tiered.yaml", "/configs/platforms/large.yaml",
+        "/configs/scenarios/demo.yaml", "/configs/tiers.yaml", "/configs/local.yaml",
+        "/configs/local-liar.yaml", "/configs/studies/order-f1f4.yaml"}) {
     std::ifstream file(dir + example);
     std::string line;
     std::getline(file, line);
@@ -78,4 +78,4 @@ TEST(Schemas, AreNamedByTheFirstLineOfEveryExample) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::yaml_schemas_test

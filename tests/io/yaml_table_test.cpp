@@ -8,7 +8,7 @@
 
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::yaml_table_test {
 namespace {
 
 using testing::expect_one_error;
@@ -238,4 +238,4 @@ TEST(YamlTable, PrintsAJsonSchemaFromTheFields) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::yaml_table_test

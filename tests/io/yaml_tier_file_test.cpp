@@ -5,7 +5,7 @@
 #include "io/tier_file.hpp"
 #include "tests/io/yaml_helpers.hpp"
 
-namespace nexa::io {
+namespace nexa::io::yaml_tier_file_test {
 namespace {
 
 using testing::expect_one_error;
@@ -95,4 +95,4 @@ TEST(TierFile, RefusesAnEmptyListOfTiers) {
 }
 
 }  // namespace
-}  // namespace nexa::io
+}  // namespace nexa::io::yaml_tier_file_test

@@ -1,7 +1,7 @@
 // What trusted copies cost, and who pays for them: before the verdict and after it.
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::arbitration_test {
 namespace {
 
 using core::ErrorCode;
@@ -179,4 +179,4 @@ TEST(PriceOf, is_that_of_the_usage_and_at_most_what_is_held) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::arbitration_test

@@ -13,7 +13,7 @@
 #include "tests/ledger/shadow_auditor.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::test {
+namespace nexa::test::auditor_test {
 namespace {
 
 using ledger::Entry;
@@ -226,4 +226,4 @@ TEST(ShadowAuditor, PredictsEveryAnswerOfTheLedgerL1ToL12) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::auditor_test

@@ -3,7 +3,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::chains_test {
 namespace {
 
 using ledger::PendingState;
@@ -155,4 +155,4 @@ TEST(Group, SettlesAJobInOneChain) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::chains_test

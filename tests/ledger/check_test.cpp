@@ -3,7 +3,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::check_test {
 namespace {
 
 using ledger::Account;
@@ -97,4 +97,4 @@ TEST(Check, FindsATimeoutThatIsNotWatchedL10) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::check_test

@@ -7,7 +7,7 @@
 
 #include "io/sha256.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::continuation_test {
 namespace {
 
 /// Trees of lines `<name> 0`, `<name> 1`, …, of which the first five are the same in all.
@@ -62,4 +62,4 @@ TEST(Continuation, ContradictionsAreEvidence) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::continuation_test

@@ -7,7 +7,7 @@
 
 #include "ledger/policy_descriptor.hpp"
 
-namespace nexa::ledger::credit_new {
+namespace nexa::ledger::credit_new::credit_new_test {
 namespace {
 
 constexpr double digits = 1e-6;
@@ -173,4 +173,4 @@ TEST(CreditNew, as_a_policy_rounds_once_and_stays_below_the_price) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger::credit_new
+}  // namespace nexa::ledger::credit_new::credit_new_test

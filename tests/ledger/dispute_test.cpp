@@ -3,7 +3,7 @@
 
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::dispute_test {
 namespace {
 
 using core::ErrorCode;
@@ -207,4 +207,4 @@ TEST(Revision, refuses_verdicts_on_other_replicas) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::dispute_test

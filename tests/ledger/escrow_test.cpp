@@ -1,7 +1,7 @@
 // Submission: the worst case is held before anything starts, and nothing starts that is not held.
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::escrow_test {
 namespace {
 
 using core::ErrorCode;
@@ -256,4 +256,4 @@ TEST(Escrow, tries_a_refused_submission_again_under_new_ids) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::escrow_test

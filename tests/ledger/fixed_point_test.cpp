@@ -7,7 +7,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::fixed_point_test {
 namespace {
 
 TEST(FixedPoint, reads_decimal_text_exactly_or_not_at_all) {
@@ -55,4 +55,4 @@ TEST(FixedPoint, multiplies_and_divides_in_128_bits) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::fixed_point_test

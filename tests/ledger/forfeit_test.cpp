@@ -3,7 +3,7 @@
 
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::forfeit_test {
 namespace {
 
 using core::JobId;
@@ -70,4 +70,4 @@ TEST(Forfeit, wants_a_replica_that_is_known) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::forfeit_test

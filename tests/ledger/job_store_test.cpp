@@ -4,7 +4,7 @@
 #include "ledger/packed_job.hpp"
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::job_store_test {
 namespace {
 
 using core::ErrorCode;
@@ -288,4 +288,4 @@ TEST(JobStore, keeps_jobs_of_any_number_apart) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::job_store_test

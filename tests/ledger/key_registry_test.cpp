@@ -5,7 +5,7 @@
 #include "io/key_records.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::key_registry_test {
 namespace {
 
 using core::ErrorCode;
@@ -182,4 +182,4 @@ TEST(KeyRegistry, IsReadFromTheRecordsOfALog) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::key_registry_test

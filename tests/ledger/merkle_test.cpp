@@ -8,7 +8,7 @@
 #include "core/rng.hpp"
 #include "io/sha256.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::merkle_test {
 namespace {
 
 using core::Digest;
@@ -280,4 +280,4 @@ TEST(SubtreeRoots, TakesItsRangesInAnyOrder) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::merkle_test

@@ -4,7 +4,7 @@
 #include "core/rng.hpp"
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::money_properties_test {
 namespace {
 
 using core::JobId;
@@ -485,4 +485,4 @@ TEST(MoneyProperties, L13_and_Vh_hold_in_random_histories_and_every_escrow_resol
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::money_properties_test

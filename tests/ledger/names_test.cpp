@@ -9,7 +9,7 @@
 #include "ledger/status.hpp"
 #include "ledger/transfer.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::names_test {
 namespace {
 
 TEST(Amount, IsWrittenInDecimalAndReadBack) {
@@ -127,4 +127,4 @@ TEST(Words, OfKindsAndReasonsAreReadBack) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::names_test

@@ -1,7 +1,7 @@
 // The node's side: vesting, stakes, convictions (V-h), streams.
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::node_money_test {
 namespace {
 
 using core::ErrorCode;
@@ -290,4 +290,4 @@ TEST(StreamedJob, refuses_streams_that_were_not_agreed_on) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::node_money_test

@@ -5,7 +5,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::payword_test {
 namespace {
 
 using core::Digest;
@@ -73,4 +73,4 @@ TEST(PayWordMeter, RefusesWhatIsNotPaidFor) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::payword_test

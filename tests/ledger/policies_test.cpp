@@ -8,7 +8,7 @@
 #include "ledger/policy_descriptor.hpp"
 #include "ledger/work_calibration.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::policies_test {
 namespace {
 
 using core::FieldInfo;
@@ -258,4 +258,4 @@ TEST(Reward, quality_weighs_within_floor_and_cap) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::policies_test

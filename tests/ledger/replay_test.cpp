@@ -5,7 +5,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::replay_test {
 namespace {
 
 using ledger::AccountClosed;
@@ -206,4 +206,4 @@ TEST(Replay, RefusesWhatTheLedgerWouldNotHaveWritten) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::replay_test

@@ -3,7 +3,7 @@
 
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::settlement_test {
 namespace {
 
 using core::ErrorCode;
@@ -337,4 +337,4 @@ TEST(Settlement, A20_inflated_usage_gains_less_than_a_twentieth_with_the_median_
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::settlement_test

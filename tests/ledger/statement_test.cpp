@@ -4,7 +4,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::statement_test {
 namespace {
 
 using ledger::Account;
@@ -98,4 +98,4 @@ TEST(Statement, OfThePaidAccountMirrorsIt) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::statement_test

@@ -9,7 +9,7 @@
 
 #include "ledger/status.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::status_page_test {
 namespace {
 
 constexpr const char* path = NEXA_SOURCE_DIR "/docs/ledger.md";
@@ -44,4 +44,4 @@ TEST(StatusPage, ListsEveryStatusAsTheCodeDescribesIt) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::status_page_test

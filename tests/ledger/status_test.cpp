@@ -3,7 +3,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::status_test {
 namespace {
 
 using ledger::Reason;
@@ -241,4 +241,4 @@ TEST(LedgerStatus, OfABatchThatIsTooLargeIsThatOfEachTransfer) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::status_test

@@ -6,7 +6,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::stream_test {
 namespace {
 
 using core::Duration;
@@ -117,4 +117,4 @@ TEST(Stream, A22_a_payer_who_closes_owes_what_is_due_until_then) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::stream_test

@@ -3,7 +3,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::two_phase_test {
 namespace {
 
 using ledger::PendingExpired;
@@ -149,4 +149,4 @@ TEST(TwoPhase, ForgetsResolvedTimeoutsAndKeepsTheOthers) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::two_phase_test

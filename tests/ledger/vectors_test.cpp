@@ -3,7 +3,7 @@
 
 #include "tests/ledger/desk.hpp"
 
-namespace nexa::test {
+namespace nexa::test::vectors_test {
 namespace {
 
 using ledger::Entry;
@@ -90,4 +90,4 @@ TEST(Vectors, GoOnWithFurtherTransfers) {
 }
 
 }  // namespace
-}  // namespace nexa::test
+}  // namespace nexa::test::vectors_test

@@ -1,7 +1,7 @@
 // Rewards that vest by the validator's word.
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::vest_by_word_test {
 namespace {
 
 using core::ErrorCode;
@@ -190,4 +190,4 @@ TEST(VestByWord, is_not_combined_with_later_results) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::vest_by_word_test

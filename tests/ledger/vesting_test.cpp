@@ -11,7 +11,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::ledger {
+namespace nexa::ledger::vesting_test {
 namespace {
 
 using core::JobId;
@@ -183,4 +183,4 @@ TEST(VestingModel, agrees_with_a_list_in_random_histories) {
 }
 
 }  // namespace
-}  // namespace nexa::ledger
+}  // namespace nexa::ledger::vesting_test

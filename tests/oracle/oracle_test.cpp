@@ -7,7 +7,7 @@
 
 #include "tests/oracle/samples.hpp"
 
-namespace nexa::oracle {
+namespace nexa::oracle::oracle_test {
 namespace {
 
 using Slots = std::map<int, int>;
@@ -334,4 +334,4 @@ TEST(RandomClusters, start_jobs_in_arrival_order_under_fcfs) {
 }
 
 }  // namespace
-}  // namespace nexa::oracle
+}  // namespace nexa::oracle::oracle_test

@@ -6,7 +6,7 @@
 
 #include "tests/oracle/samples.hpp"
 
-namespace nexa::oracle {
+namespace nexa::oracle::reference_long_test {
 namespace {
 
 std::vector<Started> replay(const std::vector<JobSpec>& jobs, int procs, Rule rule) {
@@ -53,4 +53,4 @@ INSTANTIATE_TEST_SUITE_P(
                     Log{"DOST-ASTI_COARE-Saliksik-2020-cln", 1728, "361.449 / 4.8406"}));
 
 }  // namespace
-}  // namespace nexa::oracle
+}  // namespace nexa::oracle::reference_long_test

@@ -7,7 +7,7 @@
 
 #include "tests/oracle/samples.hpp"
 
-namespace nexa::oracle {
+namespace nexa::oracle::reference_test {
 namespace {
 
 const char* const kth = NEXA_SOURCE_DIR "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
@@ -88,4 +88,4 @@ TEST(KthOnWholeNodes, gives_the_times_of_one_core_nodes_under_fcfs_and_easy) {
 }
 
 }  // namespace
-}  // namespace nexa::oracle
+}  // namespace nexa::oracle::reference_test

@@ -2,7 +2,7 @@
 
 #include "tests/oracle/samples.hpp"
 
-namespace nexa::oracle {
+namespace nexa::oracle::violation_test {
 namespace {
 
 // Two nodes of two cores, the second in tier 1; job 1 takes node 1, job 2 waits for it.
@@ -119,4 +119,4 @@ TEST_F(Violation, names_a_whole_node_that_is_shared) {
 }
 
 }  // namespace
-}  // namespace nexa::oracle
+}  // namespace nexa::oracle::violation_test

@@ -3,16 +3,16 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::backfill_depth_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 
 /// Job 1 holds three of four nodes, job 2 is a head that needs all of them, job 3 does not fit, job
 /// 4 could start. Gives what starts under a depth.
 Texts started_with(const std::string& easy) {
-  Desk desk(easy);
+  EngineDesk desk(easy);
   desk.add_nodes(0, 4);
   desk.submit(1, 3, 100);
   EXPECT_EQ(desk.step(), Texts{"start 1.1 on 0-2"});
@@ -36,7 +36,7 @@ TEST(BackfillDepth, CountsInTheOrderOfTheBackfillPass) {
 
 TEST(BackfillDepth, PassesOverAHeadFarBackInTheBackfillOrder) {
   const auto started = [](std::uint32_t depth) {
-    Desk desk("easy:order=sjf,depth=" + std::to_string(depth));
+    EngineDesk desk("easy:order=sjf,depth=" + std::to_string(depth));
     desk.add_nodes(0, 4);
     desk.submit(1, 3, 100);
     EXPECT_EQ(desk.step(), Texts{"start 1.1 on 0-2"});
@@ -50,4 +50,4 @@ TEST(BackfillDepth, PassesOverAHeadFarBackInTheBackfillOrder) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::backfill_depth_test

@@ -3,10 +3,10 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::changes_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 using Ids = std::vector<std::uint32_t>;
 
@@ -23,7 +23,7 @@ class Changes : public testing::TestWithParam<std::string> {
     desk.at(10);
   }
 
-  Desk desk;
+  EngineDesk desk;
 };
 
 TEST_P(Changes, of_a_waiting_job_leave_it_its_place) {
@@ -114,8 +114,8 @@ INSTANTIATE_TEST_SUITE_P(policies, Changes, testing::Values("fcfs", "easy", "con
                          [](const auto& parameter) { return parameter.param; });
 
 /// Job 1 runs on three of four nodes for 100 s, job 2 needs all, job 3 would delay it.
-Desk blocked_backfill() {
-  Desk desk("easy");
+EngineDesk blocked_backfill() {
+  EngineDesk desk("easy");
   desk.add_nodes(0, 4);
   desk.submit(1, 3, 100);
   desk.submit(2, 4, 100);
@@ -126,7 +126,7 @@ Desk blocked_backfill() {
 }
 
 TEST(ChangesUnderEasy, of_a_running_job_move_the_shadow_time) {
-  Desk desk = blocked_backfill();
+  EngineDesk desk = blocked_backfill();
   desk.change(1, 3, 159);
   EXPECT_EQ(desk.step(), Texts{});
   desk.change(1, 3, 160);
@@ -134,13 +134,13 @@ TEST(ChangesUnderEasy, of_a_running_job_move_the_shadow_time) {
 }
 
 TEST(ChangesUnderEasy, of_the_head_change_what_is_spare) {
-  Desk desk = blocked_backfill();
+  EngineDesk desk = blocked_backfill();
   desk.change(2, 3, 100);
   EXPECT_EQ(desk.step(), Texts{"start 3.1 on 3"});
 }
 
 TEST(ChangesUnderConservative, put_no_other_job_off) {
-  Desk desk("conservative");
+  EngineDesk desk("conservative");
   desk.add_nodes(0, 2);
   desk.submit(1, 2, 100);
   desk.submit(2, 1, 50);
@@ -157,7 +157,7 @@ TEST(ChangesUnderConservative, put_no_other_job_off) {
 }
 
 TEST(ReloadedPolicies, sort_the_queue_anew) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.add_nodes(0, 1);
   desk.submit(1, 1, 100);
   desk.submit(2, 1, 50);
@@ -172,7 +172,7 @@ TEST(ReloadedPolicies, sort_the_queue_anew) {
 }
 
 TEST(ReloadedPolicies, may_start_jobs_at_once) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.add_nodes(0, 4);
   desk.submit(1, 3, 100);
   desk.submit(2, 4, 100);
@@ -183,7 +183,7 @@ TEST(ReloadedPolicies, may_start_jobs_at_once) {
 }
 
 TEST(ReloadedPolicies, plan_for_every_waiting_job) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.add_nodes(0, 4);
   desk.submit(1, 4, 100);
   desk.submit(2, 4, 50);
@@ -198,7 +198,7 @@ TEST(ReloadedPolicies, plan_for_every_waiting_job) {
 
 TEST(ReloadedPolicies, reject_the_jobs_for_which_they_leave_no_node) {
   for (const char* policies : {"easy", "conservative"}) {
-    Desk desk(policies);
+    EngineDesk desk(policies);
     desk.add_nodes(0, 1, {.capacity = {1, 1, 0}});
     desk.add_nodes(1, 1);
     desk.submit(1, 2, 100);
@@ -215,9 +215,9 @@ TEST(ReloadedPolicies, reject_the_jobs_for_which_they_leave_no_node) {
 }
 
 TEST(ReloadedPoliciesDeath, comes_from_policies_that_do_not_exist) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   EXPECT_DEATH(desk.reload("no_such_policy"), "");
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::changes_test

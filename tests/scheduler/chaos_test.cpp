@@ -13,7 +13,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::chaos_test {
 namespace {
 
 using core::JobId;
@@ -312,4 +312,4 @@ INSTANTIATE_TEST_SUITE_P(policies, Chaos,
                                          "sjf+conservative", "conservative:compress=false"));
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::chaos_test

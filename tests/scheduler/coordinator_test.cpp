@@ -13,7 +13,7 @@
 #include "io/sha256.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::coordinator_test {
 namespace {
 
 constexpr core::TierId volunteers{0};
@@ -366,4 +366,4 @@ TEST(Coordinator, ANodeThatIsKnownStaysAsItIs) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::coordinator_test

@@ -10,7 +10,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::count_plan_test {
 namespace {
 
 using core::Duration;
@@ -271,4 +271,4 @@ TEST(CountPlan, bears_limits_as_long_as_time_itself) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::count_plan_test

@@ -13,7 +13,7 @@
 #include "scheduler/coordinator.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::delegated_test {
 namespace {
 
 constexpr core::TierId workers{0};
@@ -293,4 +293,4 @@ TEST(Delegated, AJobThatNoTwoOwnersCanRunFailsAtOnce) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::delegated_test

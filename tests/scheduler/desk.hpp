@@ -7,14 +7,12 @@
 #include "scheduler/engine.hpp"
 
 namespace nexa::test {
-// Apart from the desk of the ledger, with which it shares a test program.
-inline namespace scheduling {
 
 /// An engine at which a test stands and tells it facts one by one. Times are in seconds; commands
 /// come as text.
-class Desk {
+class EngineDesk {
  public:
-  explicit Desk(std::string_view policies)
+  explicit EngineDesk(std::string_view policies)
       : engine(scheduler::parse_policy_set(policies).value()) {}
 
   void at(std::int64_t seconds) { now = core::at_seconds(seconds); }
@@ -97,5 +95,4 @@ class Desk {
   }
 };
 
-}  // namespace scheduling
 }  // namespace nexa::test

@@ -3,11 +3,11 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::engine_facts_test {
 namespace {
 
 using core::NodeAvailability;
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 using Ids = std::vector<std::uint32_t>;
 
@@ -24,7 +24,7 @@ class Facts : public testing::TestWithParam<std::string> {
     ASSERT_EQ(desk.waiting(), (Ids{2, 3}));
   }
 
-  Desk desk;
+  EngineDesk desk;
 };
 
 TEST_P(Facts, start_a_job_that_fits_on_the_lowest_nodes) {
@@ -91,7 +91,7 @@ TEST_P(Facts, about_a_refused_start_put_the_job_back_at_its_place) {
 // Under conservative backfill the jobs behind it hold reservations, which a later retry must keep.
 TEST(RefusedStart, is_tried_again_before_later_jobs_where_no_reservations_are_held) {
   for (const char* policies : {"fcfs", "easy"}) {
-    Desk desk(policies);
+    EngineDesk desk(policies);
     desk.add_nodes(0, 4);
     desk.submit(1, 4, 100);
     desk.submit(2, 4, 100);
@@ -257,7 +257,7 @@ INSTANTIATE_TEST_SUITE_P(policies, Facts, testing::Values("fcfs", "easy", "conse
 
 TEST(Overrun, lets_only_one_of_two_reserved_jobs_start_on_the_one_node_that_is_free) {
   for (const core::NodeSpec& spec : {core::NodeSpec{}, core::NodeSpec{.capacity = {2, 0, 0}}}) {
-    Desk desk("conservative");
+    EngineDesk desk("conservative");
     desk.add_nodes(0, 1, spec);
     if (spec.capacity.cores == 1) desk.add_nodes(1, 1, spec);
     for (std::uint32_t job = 1; job <= 4; ++job) desk.submit(job, 1, 10);
@@ -274,14 +274,14 @@ TEST(Overrun, lets_only_one_of_two_reserved_jobs_start_on_the_one_node_that_is_f
 }
 
 TEST(EngineDeath, names_a_job_id_that_is_in_use) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.add_nodes(0, 1);
   desk.submit(1, 1, 10);
   EXPECT_DEATH(desk.submit(1, 1, 10), "");
 }
 
 TEST(EngineDeath, comes_from_time_that_runs_backwards) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.at(10);
   desk.step();
   desk.at(9);
@@ -290,14 +290,14 @@ TEST(EngineDeath, comes_from_time_that_runs_backwards) {
 }
 
 TEST(EngineDeath, comes_from_a_request_for_nothing) {
-  Desk desk("fcfs");
+  EngineDesk desk("fcfs");
   desk.add_nodes(0, 1);
   EXPECT_DEATH(desk.submit(1, 0, 10), "");
   EXPECT_DEATH(desk.submit(1, 1, 0), "");
 }
 
 TEST(AdvancedReservations, are_kept_when_nodes_come) {
-  Desk desk("conservative");
+  EngineDesk desk("conservative");
   desk.add_nodes(0, 2);
   desk.submit(1, 2, 100);
   desk.submit(2, 2, 50);
@@ -311,4 +311,4 @@ TEST(AdvancedReservations, are_kept_when_nodes_come) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::engine_facts_test

@@ -8,16 +8,16 @@
 #include "tests/scheduler/policy_sets.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::explain_test {
 namespace {
 
 using core::JobId;
 using core::Time;
-using test::Desk;
+using test::EngineDesk;
 using test::Host;
 
 TEST(Explain, NamesTheJobInFrontAndWhenItStarts) {
-  Desk desk("easy");
+  EngineDesk desk("easy");
   desk.add_nodes(0, 4);
   desk.submit(1, 3, 100);
   desk.step();
@@ -89,4 +89,4 @@ INSTANTIATE_TEST_SUITE_P(policies, EveryReason,
                          [](const auto& parameter) { return test::name_of_set(parameter.param); });
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::explain_test

@@ -8,7 +8,7 @@
 
 #include "scheduler/policy_set.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::expression_test {
 namespace {
 
 constexpr std::array<std::string_view, 2> names{"x", "long_name"};
@@ -122,4 +122,4 @@ TEST(FormulaOrder, SortsWhatIsNoNumberLast) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::expression_test

@@ -3,10 +3,10 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::filter_policies_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 
 core::NodeSpec with_gpus(std::uint32_t gpus) {
@@ -15,14 +15,14 @@ core::NodeSpec with_gpus(std::uint32_t gpus) {
   return spec;
 }
 
-void submit_gpu_job(Desk& desk, std::uint32_t id, std::uint32_t gpus) {
+void submit_gpu_job(EngineDesk& desk, std::uint32_t id, std::uint32_t gpus) {
   core::Job job{.id = core::JobId{id}, .submit = desk.now, .time_limit = core::seconds(60)};
   job.request.per_slot = {1, gpus, 0};
   desk.tell(JobSubmitted{job});
 }
 
 TEST(KeepGpuNodes, LeavesThemToJobsThatAskForGpus) {
-  Desk desk("easy+keep_gpu_nodes");
+  EngineDesk desk("easy+keep_gpu_nodes");
   desk.add_nodes(0, 1, with_gpus(0));
   desk.add_nodes(1, 1, with_gpus(2));
   desk.submit(1, 4, 60);
@@ -34,7 +34,7 @@ TEST(KeepGpuNodes, LeavesThemToJobsThatAskForGpus) {
 }
 
 TEST(KeepGpuNodes, RejectsWhatFitsNowhereElse) {
-  Desk desk("easy+keep_gpu_nodes");
+  EngineDesk desk("easy+keep_gpu_nodes");
   desk.add_nodes(0, 1, with_gpus(0));
   desk.add_nodes(1, 1, with_gpus(2));
   desk.submit(1, 5, 60);
@@ -42,7 +42,7 @@ TEST(KeepGpuNodes, RejectsWhatFitsNowhereElse) {
 }
 
 TEST(KeepGpuNodes, LeavesNodesWithFewerGpusToAll) {
-  Desk desk("easy+keep_gpu_nodes:gpus=3");
+  EngineDesk desk("easy+keep_gpu_nodes:gpus=3");
   desk.add_nodes(0, 1, with_gpus(2));
   desk.add_nodes(1, 1, with_gpus(3));
   desk.submit(1, 4, 60);
@@ -52,4 +52,4 @@ TEST(KeepGpuNodes, LeavesNodesWithFewerGpusToAll) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::filter_policies_test

@@ -3,11 +3,11 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::node_changes_test {
 namespace {
 
 using core::NodeId;
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 
 core::NodeSpec spec_of(std::uint32_t cores, std::uint8_t tier = 0, std::uint8_t trust = 0) {
@@ -33,7 +33,7 @@ class NodeChanges : public testing::TestWithParam<std::string> {
     desk.tell(JobSubmitted{job});
   }
 
-  Desk desk;
+  EngineDesk desk;
 };
 
 TEST_P(NodeChanges, of_an_idle_node_count_at_once) {
@@ -50,7 +50,7 @@ TEST_P(NodeChanges, of_an_idle_node_count_at_once) {
 
 TEST_P(NodeChanges, leave_running_jobs_where_they_are) {
   for (const std::uint32_t cores : {1U, 4U}) {
-    Desk fresh(GetParam());
+    EngineDesk fresh(GetParam());
     desk = std::move(fresh);
     desk.add_nodes(0, 3, spec_of(cores, 1));
     submit(1, 3 * cores, 0b10);
@@ -165,4 +165,4 @@ TEST_P(NodeChanges, are_seen_by_an_explanation_before_the_next_step) {
 INSTANTIATE_TEST_SUITE_P(policies, NodeChanges, testing::Values("fcfs", "easy", "conservative"));
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::node_changes_test

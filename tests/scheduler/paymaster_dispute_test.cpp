@@ -10,7 +10,7 @@
 #include "scheduler/paymaster.hpp"
 #include "tests/ledger/money_desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::paymaster_dispute_test {
 namespace {
 
 using ledger::Amount;
@@ -126,4 +126,4 @@ TEST(Disputes, PayAnArbiterThatIsFoundValid) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::paymaster_dispute_test

@@ -15,7 +15,7 @@
 #include "tests/ledger/money_desk.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::paymaster_test {
 namespace {
 
 using ledger::Amount;
@@ -370,4 +370,4 @@ TEST(ReplicaOutcomes, FollowVerdictsFirst) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::paymaster_test

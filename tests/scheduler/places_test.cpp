@@ -6,10 +6,10 @@
 #include "tests/scheduler/policy_sets.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::places_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using test::Host;
 using Texts = std::vector<std::string>;
 using Ids = std::vector<std::uint32_t>;
@@ -26,7 +26,7 @@ class Places : public testing::TestWithParam<std::string> {
     ASSERT_EQ(desk.step(), Texts{"start 1.1 on 0-3"});
   }
 
-  Desk desk;
+  EngineDesk desk;
 };
 
 TEST_P(Places, are_kept_before_jobs_that_came_earlier) {
@@ -80,7 +80,7 @@ TEST_P(Places, stay_with_a_job_that_changes) {
 INSTANTIATE_TEST_SUITE_P(policies, Places, testing::Values("fcfs", "easy", "conservative"));
 
 TEST(Place, BreaksTiesOfTheOrderOnly) {
-  Desk desk("sjf+easy");
+  EngineDesk desk("sjf+easy");
   desk.add_nodes(0, 1);
   desk.submit(1, 1, 100, 256);
   desk.step();
@@ -114,4 +114,4 @@ INSTANTIATE_TEST_SUITE_P(policies, PlacesInOrder,
                          [](const auto& parameter) { return test::name_of_set(parameter.param); });
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::places_test

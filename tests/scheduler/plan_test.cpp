@@ -3,13 +3,14 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::plan_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 
-void submit_shared(Desk& desk, std::uint32_t id, std::uint32_t cores, std::uint64_t memory_kib) {
+void submit_shared(EngineDesk& desk, std::uint32_t id, std::uint32_t cores,
+                   std::uint64_t memory_kib) {
   core::Request request;
   request.per_slot = {cores, 0, memory_kib};
   desk.tell(JobSubmitted{{.id = core::JobId{id},
@@ -21,7 +22,7 @@ void submit_shared(Desk& desk, std::uint32_t id, std::uint32_t cores, std::uint6
 // When the 1025th kind of request comes, those that no job has are forgotten, and their numbers are
 // given to others: here the one of job 1 to job 2000.
 TEST(Plan, gives_back_what_a_job_held_though_its_kind_of_request_is_forgotten) {
-  Desk desk("conservative");
+  EngineDesk desk("conservative");
   core::NodeSpec spec;
   spec.capacity = {8, 0, 1'000'000};
   desk.add_nodes(0, 1, spec);
@@ -41,7 +42,7 @@ TEST(Plan, gives_back_what_a_job_held_though_its_kind_of_request_is_forgotten) {
 
 TEST(Plan, has_no_start_for_a_job_that_needs_a_drained_node) {
   for (const std::uint32_t cores : {1U, 2U}) {
-    Desk desk("conservative");
+    EngineDesk desk("conservative");
     core::NodeSpec spec;
     spec.capacity.cores = cores;
     desk.add_nodes(0, 2, spec);
@@ -56,7 +57,7 @@ TEST(Plan, has_no_start_for_a_job_that_needs_a_drained_node) {
 }
 
 TEST(Plan, expects_no_start_in_the_past) {
-  Desk desk("conservative");
+  EngineDesk desk("conservative");
   desk.add_nodes(0, 1);
   desk.submit(1, 1, 50);
   desk.submit(2, 1, 50);
@@ -72,7 +73,7 @@ TEST(Plan, expects_no_start_in_the_past) {
 
 // Cancelling job 2 and the early end of job 1 would let job 3 start.
 TEST(Plan, is_kept_without_compression) {
-  Desk desk("conservative:compress=false");
+  EngineDesk desk("conservative:compress=false");
   desk.add_nodes(0, 2);
   desk.submit(1, 2, 100);
   desk.submit(2, 2, 100);
@@ -87,4 +88,4 @@ TEST(Plan, is_kept_without_compression) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::plan_test

@@ -10,7 +10,7 @@
 #include "tests/scheduler/policy_sets.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::policy_conformance_test {
 namespace {
 
 using test::Case;
@@ -205,4 +205,4 @@ INSTANTIATE_TEST_SUITE_P(built_in, EveryPolicy,
                          [](const auto& parameter) { return std::string(parameter.param->name); });
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::policy_conformance_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::policy_set_test {
 namespace {
 
 std::string canonical(std::string_view text) {
@@ -108,4 +108,4 @@ TEST(Policies, have_unique_names_in_alphabetical_order) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::policy_set_test

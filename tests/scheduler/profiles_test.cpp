@@ -8,7 +8,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::profiles_test {
 namespace {
 
 using core::Duration;
@@ -226,4 +226,4 @@ TEST(NodeProfileDeath, comes_from_promising_more_than_a_node_has) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::profiles_test

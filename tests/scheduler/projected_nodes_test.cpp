@@ -8,7 +8,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::projected_nodes_test {
 namespace {
 
 using core::Interval;
@@ -98,4 +98,4 @@ TEST(ProjectedNodes, agree_with_a_list_of_nodes) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::projected_nodes_test

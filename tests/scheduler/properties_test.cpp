@@ -8,7 +8,7 @@
 #include "tests/scheduler/policy_sets.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::properties_test {
 namespace {
 
 using core::JobId;
@@ -185,4 +185,4 @@ INSTANTIATE_TEST_SUITE_P(policies, Conservative,
                          test_name);
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::properties_test

@@ -7,7 +7,7 @@
 #include "scheduler/delegated_queue.hpp"
 #include "scheduler/engine.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::ranked_nodes_test {
 namespace {
 
 using Ranks = std::vector<std::vector<core::NodeId>>;
@@ -99,4 +99,4 @@ TEST(RankedNodes, ANewFilterHoldsForWhatWaitsAlready) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::ranked_nodes_test

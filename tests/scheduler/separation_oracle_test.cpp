@@ -7,7 +7,7 @@
 #include "tests/scheduler/host.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::separation_oracle_test {
 namespace {
 
 using oracle::Started;
@@ -102,4 +102,4 @@ TEST(RandomFaultDomains, make_a_difference) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::separation_oracle_test

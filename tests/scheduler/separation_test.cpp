@@ -3,7 +3,7 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::separation_test {
 namespace {
 
 using core::FaultDomain;
@@ -11,7 +11,7 @@ using core::NodeId;
 using core::OwnerId;
 using core::RackId;
 using core::SiteId;
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 using Ids = std::vector<std::uint32_t>;
 
@@ -32,7 +32,7 @@ core::NodeSpec spec_of(std::uint32_t owner, std::uint32_t cores = 1, std::uint32
   return spec;
 }
 
-void submit(Desk& desk, std::uint32_t id, std::uint32_t slots, std::int64_t limit_seconds,
+void submit(EngineDesk& desk, std::uint32_t id, std::uint32_t slots, std::int64_t limit_seconds,
             const std::vector<FaultDomain>& avoid, std::uint64_t place = 0) {
   core::Job job{
       .id = core::JobId{id}, .submit = desk.now, .time_limit = core::seconds(limit_seconds)};
@@ -43,7 +43,7 @@ void submit(Desk& desk, std::uint32_t id, std::uint32_t slots, std::int64_t limi
 class Separation : public testing::TestWithParam<std::string> {
  protected:
   Separation() : desk(GetParam()) {}
-  Desk desk;
+  EngineDesk desk;
 };
 
 TEST_P(Separation, keeps_a_job_from_owners_sites_racks_and_nodes) {
@@ -190,7 +190,7 @@ TEST_P(Separation, asks_for_host_class_and_trust_by_the_request) {
 INSTANTIATE_TEST_SUITE_P(policies, Separation, testing::Values("fcfs", "easy", "conservative"));
 
 TEST(SeparationOnItsOwn, OfTheHeadIsReckonedWithInItsReservation) {
-  Desk desk("easy");
+  EngineDesk desk("easy");
   desk.add_nodes(0, 3, spec_of(0));
   submit(desk, 1, 1, 100, {});        // on node 0
   submit(desk, 2, 1, 200, {});        // on node 1
@@ -206,7 +206,7 @@ TEST(SeparationOnItsOwn, OfTheHeadIsReckonedWithInItsReservation) {
 }
 
 TEST(SeparationOnItsOwn, HoldsOneNodeMoreInAPlanByCountUntilTheStart) {
-  Desk desk("conservative");
+  EngineDesk desk("conservative");
   desk.add_nodes(0, 3, spec_of(0));
   submit(desk, 1, 3, 100, {});
   submit(desk, 2, 1, 100, {node(0)});
@@ -225,7 +225,7 @@ TEST(SeparationOnItsOwn, HoldsOneNodeMoreInAPlanByCountUntilTheStart) {
 }
 
 TEST(SeparationOnItsOwn, FromMoreDomainsThanAreKeptInMemoryWorks) {
-  Desk desk("easy");
+  EngineDesk desk("easy");
   for (std::uint32_t id = 0; id < 3000; ++id) desk.add_nodes(id, 1, spec_of(id));
   for (std::uint32_t id = 0; id < 3000; ++id) {
     submit(desk, id, 1, 60, {owner(id == 0 ? 2999 : id - 1), owner(id)});
@@ -242,4 +242,4 @@ TEST(SeparationOnItsOwn, FromMoreDomainsThanAreKeptInMemoryWorks) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::separation_test

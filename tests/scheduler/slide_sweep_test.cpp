@@ -9,7 +9,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::slide_sweep_test {
 namespace {
 
 using core::Duration;
@@ -175,4 +175,4 @@ TEST(SlideSweep, finds_what_moving_one_by_one_would_do_first) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::slide_sweep_test

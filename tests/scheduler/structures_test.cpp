@@ -13,7 +13,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::structures_test {
 namespace {
 
 using core::Interval;
@@ -385,4 +385,4 @@ TEST(JobTableDeath, comes_from_an_id_that_is_in_use) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::structures_test

@@ -3,10 +3,10 @@
 
 #include "tests/scheduler/desk.hpp"
 
-namespace nexa::scheduler {
+namespace nexa::scheduler::trust_policies_test {
 namespace {
 
-using test::Desk;
+using test::EngineDesk;
 using Texts = std::vector<std::string>;
 
 core::NodeSpec trusted(std::uint8_t bucket) {
@@ -15,14 +15,14 @@ core::NodeSpec trusted(std::uint8_t bucket) {
   return spec;
 }
 
-void add_nodes_of_three_buckets(Desk& desk) {
+void add_nodes_of_three_buckets(EngineDesk& desk) {
   desk.add_nodes(0, 1, trusted(0));
   desk.add_nodes(1, 1, trusted(2));
   desk.add_nodes(2, 1, trusted(1));
 }
 
 TEST(TrustedFirst, FillsTheBestBucketFirst) {
-  Desk desk("easy+trusted_first");
+  EngineDesk desk("easy+trusted_first");
   add_nodes_of_three_buckets(desk);
   for (std::uint32_t id = 1; id <= 3; ++id) desk.submit(id, 1, 60);
   EXPECT_EQ(desk.step(), (Texts{"start 1.1 on 1", "start 2.1 on 2", "start 3.1 on 0"}));
@@ -34,7 +34,7 @@ TEST(TrustedFirst, IsWeighedAgainstOtherScores) {
   for (const auto& [set, first] :
        {std::pair{"easy+lowest_tier+trusted_first", "start 1.1 on 0"},
         std::pair{"easy+lowest_tier+trusted_first:weight=4", "start 1.1 on 1"}}) {
-    Desk desk(set);
+    EngineDesk desk(set);
     desk.add_nodes(0, 1, trusted(0));
     core::NodeSpec spec = high;
     spec.trust_bucket = 1;
@@ -45,7 +45,7 @@ TEST(TrustedFirst, IsWeighedAgainstOtherScores) {
 }
 
 TEST(MinTrust, LeavesNodesInLowerBucketsIdle) {
-  Desk desk("easy+min_trust:bucket=2");
+  EngineDesk desk("easy+min_trust:bucket=2");
   add_nodes_of_three_buckets(desk);
   desk.submit(1, 1, 60);
   desk.submit(2, 1, 60);
@@ -57,7 +57,7 @@ TEST(MinTrust, LeavesNodesInLowerBucketsIdle) {
 }
 
 TEST(MinTrust, FollowsANodeThatGainsTrust) {
-  Desk desk("easy+min_trust");
+  EngineDesk desk("easy+min_trust");
   add_nodes_of_three_buckets(desk);
   for (std::uint32_t id = 1; id <= 3; ++id) desk.submit(id, 1, 60);
   EXPECT_EQ(desk.step(), (Texts{"start 1.1 on 2", "start 2.1 on 1"}));
@@ -67,4 +67,4 @@ TEST(MinTrust, FollowsANodeThatGainsTrust) {
 }
 
 }  // namespace
-}  // namespace nexa::scheduler
+}  // namespace nexa::scheduler::trust_policies_test

@@ -9,7 +9,7 @@
 
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::availability_test {
 namespace {
 
 using core::at_seconds;
@@ -142,4 +142,4 @@ TEST(AvailabilityTimeline, without_entries_is_empty) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::availability_test

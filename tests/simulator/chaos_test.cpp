@@ -12,7 +12,7 @@
 #include "core/rng.hpp"
 #include "tests/simulator/validated_runs.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::chaos_test {
 namespace {
 
 using validator::RedundancyPolicy;
@@ -263,4 +263,4 @@ TEST(ChaosInTheSimulator, BreaksNoInvariantAndLeavesNothingOpen) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::chaos_test

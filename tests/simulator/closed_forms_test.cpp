@@ -7,7 +7,7 @@
 #include "tests/simulator/validated_runs.hpp"
 #include "tests/validator/voting_form.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::closed_forms_test {
 namespace {
 
 using validator::test::voting_form;
@@ -55,4 +55,4 @@ TEST(VotingInTheSimulator, IsTheNegativeBinomial) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::closed_forms_test

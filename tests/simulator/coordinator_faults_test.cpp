@@ -4,7 +4,7 @@
 
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::coordinator_faults_test {
 namespace {
 
 using core::at_seconds;
@@ -52,4 +52,4 @@ TEST(Bank, is_down_in_its_spans_and_says_when_that_changes) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::coordinator_faults_test

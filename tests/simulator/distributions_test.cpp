@@ -6,7 +6,7 @@
 
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::distributions_test {
 namespace {
 
 using testing::expect_mean;
@@ -87,4 +87,4 @@ TEST(Normal, has_the_probabilities_of_one_two_and_three_deviations) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::distributions_test

@@ -8,7 +8,7 @@
 
 #include "tests/simulator/acting.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::faults_test {
 namespace {
 
 using testing::Actor;
@@ -288,4 +288,4 @@ TEST(Draws, do_not_depend_on_the_order_of_calls) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::faults_test

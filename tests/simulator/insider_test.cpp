@@ -7,7 +7,7 @@
 
 #include "tests/simulator/validated_runs.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::insider_test {
 namespace {
 
 /// The same jobs in every build, since trust must be earned before it is abused.
@@ -143,4 +143,4 @@ TEST(Insider, IsNoticedWhenItDatesEntriesBack) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::insider_test

@@ -7,7 +7,7 @@
 #include "simulator/validation_observer.hpp"
 #include "tests/simulator/validated_runs.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::leaning_test {
 namespace {
 
 /// How many results each node had handed in when it was found to lean.
@@ -84,4 +84,4 @@ TEST(Leaning, IsSeenWhereResultsAreComparedByLotteryToo) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::leaning_test

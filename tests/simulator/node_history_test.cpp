@@ -10,7 +10,7 @@
 #include "simulator/validated_simulation.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::node_history_test {
 namespace {
 
 constexpr std::uint32_t volunteers = 30;
@@ -238,4 +238,4 @@ TEST(NodeHistory, ARunEndsBehindTheLastInstantThatWasAskedFor) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::node_history_test

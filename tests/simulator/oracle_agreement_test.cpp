@@ -12,7 +12,7 @@
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::oracle_agreement_test {
 namespace {
 
 using oracle::Started;
@@ -129,7 +129,7 @@ struct Workloads {
   test::Kind kind;
 };
 
-class EngineAndOracle : public testing::TestWithParam<Workloads> {};
+class EngineAndOracle : public ::testing::TestWithParam<Workloads> {};
 
 TEST_P(EngineAndOracle, decide_alike) {
   const auto [rule, kind] = GetParam();
@@ -158,12 +158,12 @@ std::vector<Workloads> all_workloads() {
   return all;
 }
 
-std::string test_name(const testing::TestParamInfo<Workloads>& info) {
+std::string test_name(const ::testing::TestParamInfo<Workloads>& info) {
   constexpr std::array<std::string_view, 3> rules = {"fcfs", "easy", "conservative"};
   return std::string(rules[info.param.rule]) + "_on_" + std::string(test::name_of(info.param.kind));
 }
 
-INSTANTIATE_TEST_SUITE_P(random, EngineAndOracle, testing::ValuesIn(all_workloads()), test_name);
+INSTANTIATE_TEST_SUITE_P(random, EngineAndOracle, ::testing::ValuesIn(all_workloads()), test_name);
 
 // A check that finds nothing proves nothing: the oracle must be able to tell the rules apart.
 TEST(RandomWorkloads, tell_the_rules_apart) {
@@ -197,4 +197,4 @@ TEST(RandomWorkloads, tell_the_rules_apart) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::oracle_agreement_test

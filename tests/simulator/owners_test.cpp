@@ -6,7 +6,7 @@
 
 #include "simulator/simulation.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::owners_test {
 namespace {
 
 class Announced : public scheduler::Recorder {
@@ -45,4 +45,4 @@ TEST(Owners, OfAGroupGetItsNodesInTurn) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::owners_test

@@ -7,7 +7,7 @@
 
 #include "tests/simulator/acting.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::population_test {
 namespace {
 
 using testing::assignment_of;
@@ -144,4 +144,4 @@ TEST(PopulationDeath, comes_from_more_hostile_nodes_than_nodes) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::population_test

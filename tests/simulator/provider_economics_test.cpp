@@ -5,7 +5,7 @@
 #include "core/rng.hpp"
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::provider_economics_test {
 namespace {
 
 using testing::seed;
@@ -224,4 +224,4 @@ TEST(Cheating, ends_where_audits_reach_the_deterrent_rate) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::provider_economics_test

@@ -6,7 +6,7 @@
 
 #include "io/sha256.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::public_auditor_test {
 namespace {
 
 using validator::Draw;
@@ -126,4 +126,4 @@ TEST_F(Published, contradictions_are_found_without_the_seed) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::public_auditor_test

@@ -9,7 +9,7 @@
 #include "ledger/ledger.hpp"
 #include "simulator/ledger_watch.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::published_ledger_test {
 namespace {
 
 using core::at_seconds;
@@ -197,4 +197,4 @@ TEST(LedgerReader, TakesNoExpiryForABackdatedEntry) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::published_ledger_test

@@ -4,7 +4,7 @@
 
 #include "tests/simulator/reference.hpp"
 
-namespace nexa::simulator::reference {
+namespace nexa::simulator::reference::reference_long_test {
 namespace {
 
 const Log blue{.file = "SDSC-BLUE-2000-4.2-cln", .processors = 1152};
@@ -103,4 +103,4 @@ TEST(Hpc2n, gives_the_published_figures_of_other_orders) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator::reference
+}  // namespace nexa::simulator::reference::reference_long_test

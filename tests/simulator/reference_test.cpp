@@ -5,7 +5,7 @@
 
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::simulator::reference {
+namespace nexa::simulator::reference::reference_test {
 namespace {
 
 const Log kth{.file = "KTH-SP2-1996-2.1-cln", .processors = 100};
@@ -108,4 +108,4 @@ TEST(SmallLogs, give_the_published_figures) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator::reference
+}  // namespace nexa::simulator::reference::reference_test

@@ -7,7 +7,7 @@
 
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::requesters_test {
 namespace {
 
 using testing::expect_rate;
@@ -121,4 +121,4 @@ TEST(Bursts, of_one_job_change_nothing) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::requesters_test

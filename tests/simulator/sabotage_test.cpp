@@ -6,7 +6,7 @@
 
 #include "tests/simulator/acting.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::sabotage_test {
 namespace {
 
 using testing::Actor;
@@ -250,4 +250,4 @@ TEST(Opportunists, lie_only_while_that_pays) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::sabotage_test

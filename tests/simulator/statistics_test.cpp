@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-namespace nexa::simulator {
+namespace nexa::simulator::statistics_test {
 namespace {
 
 /// The nearest rank, by its definition.
@@ -58,4 +58,4 @@ TEST(Statistics, of_nothing_are_zero) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::statistics_test

@@ -8,7 +8,7 @@
 
 #include "tests/simulator/rates.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::synthetic_workload_test {
 namespace {
 
 using testing::expect_mean;
@@ -133,4 +133,4 @@ TEST(SyntheticWorkload, may_have_equal_run_times_and_several_cores) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::synthetic_workload_test

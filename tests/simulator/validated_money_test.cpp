@@ -9,7 +9,7 @@
 
 #include "tests/simulator/validated_runs.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::validated_money_test {
 namespace {
 
 using testing::platform_of;
@@ -346,4 +346,4 @@ TEST(PaidSimulation, StakesAreLockedFromStartToVerdict) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::validated_money_test

@@ -17,7 +17,7 @@
 #include "simulator/validated_simulation.hpp"
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::validated_records_test {
 namespace {
 
 constexpr std::uint32_t volunteers = 60;
@@ -295,4 +295,4 @@ TEST(LedgerRecorder, TellsWhatIsBookedAndWhatExpires) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::validated_records_test

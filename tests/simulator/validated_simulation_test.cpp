@@ -5,7 +5,7 @@
 
 #include "tests/simulator/validated_runs.hpp"
 
-namespace nexa::simulator {
+namespace nexa::simulator::validated_simulation_test {
 namespace {
 
 using testing::platform_of;
@@ -143,4 +143,4 @@ TEST(ValidatedSimulation, AllNodesOfAWideJobCountAsNodesThatComputed) {
 }
 
 }  // namespace
-}  // namespace nexa::simulator
+}  // namespace nexa::simulator::validated_simulation_test

@@ -10,7 +10,7 @@
 
 #include "tests/slurm/made_up_slurm.hpp"
 
-namespace nexa::slurm::scheduling {
+namespace nexa::slurm::scheduling::engine_host_test {
 namespace {
 
 using Jobs = std::vector<std::uint32_t>;
@@ -282,4 +282,4 @@ TEST(EngineHost, SurvivesWhateverHappens) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm::scheduling
+}  // namespace nexa::slurm::scheduling::engine_host_test

@@ -6,7 +6,7 @@
 #include "tests/slurm/attempt_of.hpp"
 #include "tests/slurm/fake_slurm.hpp"
 
-namespace nexa::slurm {
+namespace nexa::slurm::gateway_protocol_test {
 namespace {
 
 std::string problem_of(const std::string& line) {
@@ -64,4 +64,4 @@ TEST(GatewayProtocol, SaysWhatIsWrongWithACommand) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::gateway_protocol_test

@@ -7,7 +7,7 @@
 #include "tests/slurm/attempt_of.hpp"
 #include "tests/slurm/fake_slurm.hpp"
 
-namespace nexa::slurm {
+namespace nexa::slurm::gateway_test {
 namespace {
 
 using nlohmann::json;
@@ -396,4 +396,4 @@ TEST_F(GatewayTest, RunsEachReplicaOnceWhateverTheControllerLoses) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::gateway_test

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-namespace nexa::slurm {
+namespace nexa::slurm::guard_test {
 namespace {
 
 std::vector<std::string>& messages() {
@@ -67,4 +67,4 @@ TEST(Guard, TimesCallsWhereABenchmarkWantsIt) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::guard_test

@@ -6,7 +6,7 @@
 #include "plugins/slurm/scheduling/settings.hpp"
 #include "tests/io/scratch.hpp"
 
-namespace nexa::slurm::scheduling {
+namespace nexa::slurm::scheduling::job_request_test {
 namespace {
 
 constexpr std::uint64_t mib = 1024;  // KiB
@@ -94,4 +94,4 @@ TEST(SchedulingSettings, NameAPolicyFile) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm::scheduling
+}  // namespace nexa::slurm::scheduling::job_request_test

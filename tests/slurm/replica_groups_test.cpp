@@ -10,7 +10,7 @@
 #include "plugins/slurm/replica_mark.hpp"
 #include "tests/slurm/attempt_of.hpp"
 
-namespace nexa::slurm {
+namespace nexa::slurm::replica_groups_test {
 namespace {
 
 TEST(ReplicaGroups, ReadDomainsFromTheFeaturesOfANode) {
@@ -82,4 +82,4 @@ TEST(ReplicaGroups, ForgetWhatSlurmForgets) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::replica_groups_test

@@ -9,7 +9,7 @@
 
 #include "tests/slurm/attempt_of.hpp"
 
-namespace nexa::slurm {
+namespace nexa::slurm::replica_mark_test {
 namespace {
 
 constexpr std::uint8_t all = machine | owner | rack | site;
@@ -82,4 +82,4 @@ TEST(ReplicaMark, KnowsTheKindsOfFaultDomains) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::replica_mark_test

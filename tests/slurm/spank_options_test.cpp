@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-namespace nexa::slurm {
+namespace nexa::slurm::spank_options_test {
 namespace {
 
 core::Result<void> check(std::string_view name, std::string_view value) {
@@ -71,4 +71,4 @@ TEST(SpankOptions, OtherValuesAreCheckedToo) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::spank_options_test

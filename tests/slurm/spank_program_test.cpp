@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-namespace nexa::slurm {
+namespace nexa::slurm::spank_program_test {
 namespace {
 
 namespace fs = std::filesystem;
@@ -128,4 +128,4 @@ TEST(SpankOutput, IsCutAtItsStartAndHasNoControlCharacters) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm
+}  // namespace nexa::slurm::spank_program_test

@@ -5,7 +5,7 @@
 
 #include <future>
 
-namespace nexa::slurm::scheduling {
+namespace nexa::slurm::scheduling::watchdog_test {
 namespace {
 
 TEST(Watchdog, BarksWhenWorkDoesNotEnd) {
@@ -30,4 +30,4 @@ TEST(Watchdog, IsQuietWhileWorkEnds) {
 }
 
 }  // namespace
-}  // namespace nexa::slurm::scheduling
+}  // namespace nexa::slurm::scheduling::watchdog_test

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace nexa::tier {
+namespace nexa::tier::catalog_test {
 namespace {
 
 Rule rule(std::string name, std::vector<Condition> conditions) {
@@ -168,4 +168,4 @@ TEST(CatalogProblems, GpuPatternNeedsAWord) {
 }
 
 }  // namespace
-}  // namespace nexa::tier
+}  // namespace nexa::tier::catalog_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::tier {
+namespace nexa::tier::classify_test {
 namespace {
 
 constexpr std::uint64_t gib = 1'048'576;  // in KiB
@@ -173,4 +173,4 @@ TEST(Figures, ThatOfNetworkSpeedIsTheFastestLink) {
 }
 
 }  // namespace
-}  // namespace nexa::tier
+}  // namespace nexa::tier::classify_test

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::tier {
+namespace nexa::tier::gpu_class_test {
 namespace {
 
 GpuClass class_of(const std::string& vendor, const std::string& model) {
@@ -71,4 +71,4 @@ TEST(GpuClass, OtherModelsAreUnknown) {
 }
 
 }  // namespace
-}  // namespace nexa::tier
+}  // namespace nexa::tier::gpu_class_test

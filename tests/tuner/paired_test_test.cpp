@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace nexa::tuner {
+namespace nexa::tuner::paired_test_test {
 namespace {
 
 /// Expected values are those of scipy.stats.wilcoxon.
@@ -40,4 +40,4 @@ TEST(Holm, HoldsTheLevelForAllTogether) {
 }
 
 }  // namespace
-}  // namespace nexa::tuner
+}  // namespace nexa::tuner::paired_test_test

@@ -6,7 +6,7 @@
 
 #include "tuner/draws.hpp"
 
-namespace nexa::tuner {
+namespace nexa::tuner::race_test {
 namespace {
 
 /// Runs candidate i with a mean of `means[i]`; blocks differ by far more than candidates do. The
@@ -62,4 +62,4 @@ TEST(Race, KeepsEqualsTogether) {
 }
 
 }  // namespace
-}  // namespace nexa::tuner
+}  // namespace nexa::tuner::race_test

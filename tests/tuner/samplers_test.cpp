@@ -11,7 +11,7 @@
 #include "tuner/sobol_sampler.hpp"
 #include "tuner/tpe_sampler.hpp"
 
-namespace nexa::tuner {
+namespace nexa::tuner::samplers_test {
 namespace {
 
 /// The median over some seeds.
@@ -145,4 +145,4 @@ TEST(Pareto, PutsPointsIntoFronts) {
 }
 
 }  // namespace
-}  // namespace nexa::tuner
+}  // namespace nexa::tuner::samplers_test

@@ -10,7 +10,7 @@
 #include "tuner/nsga2_sampler.hpp"
 #include "tuner/random_sampler.hpp"
 
-namespace nexa::tuner {
+namespace nexa::tuner::search_test {
 namespace {
 
 /// Runs whose figure is a distance from (0.3, 0.7) with the noise of their block, which differs by
@@ -162,4 +162,4 @@ TEST(Search, FindsAFront) {
 }
 
 }  // namespace
-}  // namespace nexa::tuner
+}  // namespace nexa::tuner::search_test

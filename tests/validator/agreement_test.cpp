@@ -10,7 +10,7 @@
 #include "tests/scheduler/test_size.hpp"
 #include "tests/validator/population.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::agreement_test {
 namespace {
 
 using test::digest_of;
@@ -215,4 +215,4 @@ TEST(Agreement, AnotherResultThatAgreesWithAWinningClassKeepsItAhead) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::agreement_test

@@ -10,7 +10,7 @@
 #include "tests/scheduler/test_size.hpp"
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::chaos_test {
 namespace {
 
 using test::Desk;
@@ -239,4 +239,4 @@ TEST(Chaos, NothingBreaksAnInvariantAndEveryJobEnds) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::chaos_test

@@ -8,7 +8,7 @@
 #include "tests/validator/desk.hpp"
 #include "tests/validator/voting_form.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::closed_forms_test {
 namespace {
 
 using test::Desk;
@@ -311,4 +311,4 @@ TEST(ClosedForms, SpotChecksWithBlacklistingAreSarmentas) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::closed_forms_test

@@ -5,7 +5,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::commit_test {
 namespace {
 
 using io::sha256;
@@ -54,4 +54,4 @@ TEST(Commit, IsBoundToJobNodeAttemptResultAndSalt) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::commit_test

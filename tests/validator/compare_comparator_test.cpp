@@ -11,7 +11,7 @@
 #include "validator/compare/comparison.hpp"
 #include "validator/compare/path_pattern.hpp"
 
-namespace nexa::validator::compare {
+namespace nexa::validator::compare::compare_comparator_test {
 namespace {
 
 template <class Kind>
@@ -216,4 +216,4 @@ TEST(Comparison, PartsAddUp) {
 }
 
 }  // namespace
-}  // namespace nexa::validator::compare
+}  // namespace nexa::validator::compare::compare_comparator_test

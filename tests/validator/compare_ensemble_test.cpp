@@ -8,7 +8,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::validator::compare {
+namespace nexa::validator::compare::compare_ensemble_test {
 namespace {
 
 /// Normal random numbers, two at a time by Box and Muller's method.
@@ -203,4 +203,4 @@ TEST(Judge, WantsTheVariablesOfTheTrustedRuns) {
 }
 
 }  // namespace
-}  // namespace nexa::validator::compare
+}  // namespace nexa::validator::compare::compare_ensemble_test

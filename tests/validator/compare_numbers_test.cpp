@@ -11,7 +11,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::validator::compare {
+namespace nexa::validator::compare::compare_numbers_test {
 namespace {
 
 /// Random numbers with a printed seed.
@@ -311,4 +311,4 @@ TEST(AddNumbers, TakesEachType) {
 }
 
 }  // namespace
-}  // namespace nexa::validator::compare
+}  // namespace nexa::validator::compare::compare_numbers_test

@@ -8,7 +8,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::validator::compare {
+namespace nexa::validator::compare::compare_text_tokens_test {
 namespace {
 
 /// The tokens of a text that is fed in pieces, each as `line:text`; `$` is the end of a line.
@@ -100,4 +100,4 @@ TEST(NumberIn, LeavesOtherWordsAlone) {
 }
 
 }  // namespace
-}  // namespace nexa::validator::compare
+}  // namespace nexa::validator::compare::compare_text_tokens_test

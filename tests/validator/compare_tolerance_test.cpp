@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <limits>
 
-namespace nexa::validator::compare {
+namespace nexa::validator::compare::compare_tolerance_test {
 namespace {
 
 constexpr double infinity = std::numeric_limits<double>::infinity();
@@ -152,4 +152,4 @@ TEST(Deviation, IsSignedAndInUnitsOfWhatIsAllowed) {
 }
 
 }  // namespace
-}  // namespace nexa::validator::compare
+}  // namespace nexa::validator::compare::compare_tolerance_test

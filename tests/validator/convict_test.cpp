@@ -6,7 +6,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::convict_test {
 namespace {
 
 using test::Desk;
@@ -390,4 +390,4 @@ TEST(Standing, SaysWhatMadeEachNumber) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::convict_test

@@ -10,7 +10,7 @@
 
 #include "validator/config.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::crowd_blame_test {
 namespace {
 
 using Crowd = std::vector<std::uint32_t>;
@@ -164,4 +164,4 @@ TEST(CrowdBlame, CannotTellLiarsWhereAThirdLiesAlwaysAndCrowdsAreWide) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::crowd_blame_test

@@ -3,7 +3,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::golden_test {
 namespace {
 
 using test::Desk;
@@ -54,4 +54,4 @@ TEST(Golden, DecisionsAreTheSameEverywhere) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::golden_test

@@ -5,7 +5,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::host_class_test {
 namespace {
 
 using core::HostClassId;
@@ -174,4 +174,4 @@ TEST(HostClass, WithoutArbitersAMismatchIsSaidAndTheVoteStands) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::host_class_test

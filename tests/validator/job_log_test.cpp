@@ -7,7 +7,7 @@
 #include "io/sha256.hpp"
 #include "tests/io/attest_vectors.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::job_log_test {
 namespace {
 
 using core::Duration;
@@ -140,4 +140,4 @@ TEST(JobLog, WhoStealsTheKeyOfAnEntryCannotRewriteTheOnesBefore) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::job_log_test

@@ -9,7 +9,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::lean_test {
 namespace {
 
 /// The same test in floating point, over comparisons that have not faded.
@@ -143,4 +143,4 @@ TEST(Leaning, CannotBeToldOfSeveralMachinesNorOfEqualBytes) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::lean_test

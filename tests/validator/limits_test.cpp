@@ -3,7 +3,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::limits_test {
 namespace {
 
 using test::Desk;
@@ -264,4 +264,4 @@ TEST(Limits, UnusableParametersAreNamed) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::limits_test

@@ -7,7 +7,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::lottery_test {
 namespace {
 
 using core::JobId;
@@ -133,4 +133,4 @@ TEST(Lottery, OutsidersCheckEveryDrawOfAnEpoch) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::lottery_test

@@ -5,7 +5,7 @@
 
 #include "tests/validator/mixes.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::mixes_long_test {
 namespace {
 
 using test::Mix;
@@ -35,4 +35,4 @@ TEST(MixesLong, WrongResultsAreRarerThanOneInTenThousandAtAFifthMoreCopies) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::mixes_long_test

@@ -5,7 +5,7 @@
 
 #include "tests/scheduler/test_size.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::mixes_test {
 namespace {
 
 using test::Kind;
@@ -146,4 +146,4 @@ TEST(Mixes, EveryPolicyDecidesEveryJobAndTheSameWayTwice) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::mixes_test

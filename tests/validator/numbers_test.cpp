@@ -8,7 +8,7 @@
 #include "validator/credibility.hpp"
 #include "validator/reputation.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::numbers_test {
 namespace {
 
 TEST(Reputation, TheBetaDistributionHasItsClosedForms) {
@@ -130,4 +130,4 @@ TEST(Credibility, ChecksMakeAWorkerBetterAndNeverWorse) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::numbers_test

@@ -3,7 +3,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::reload_test {
 namespace {
 
 using test::Desk;
@@ -77,4 +77,4 @@ TEST(Reload, TheLotteryKeepsItsSecret) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::reload_test

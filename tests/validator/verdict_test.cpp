@@ -5,7 +5,7 @@
 
 #include "tests/validator/desk.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::verdict_test {
 namespace {
 
 using test::Desk;
@@ -352,4 +352,4 @@ TEST(Verdict, RulesThatAreUnusableAreIgnored) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::verdict_test

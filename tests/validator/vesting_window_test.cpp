@@ -8,7 +8,7 @@
 
 #include "core/rng.hpp"
 
-namespace nexa::validator {
+namespace nexa::validator::vesting_window_test {
 namespace {
 
 using Jobs = std::vector<JobSlot>;
@@ -48,4 +48,4 @@ TEST(VestingWindow, HoldsWhatAQueueHolds) {
 }
 
 }  // namespace
-}  // namespace nexa::validator
+}  // namespace nexa::validator::vesting_window_test
