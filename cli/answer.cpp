@@ -13,7 +13,7 @@
 namespace nexa::cli {
 namespace {
 
-constexpr std::string_view microseconds = "_us";
+constexpr std::string_view microseconds_suffix = "_us";
 constexpr std::int64_t us_per_second = 1'000'000;
 /// Members that tell how long something took; all others that end in `_us` tell when it was.
 constexpr std::array<std::string_view, 4> lengths{"wall_us", "core_us", "gpu_us", "waited_us"};
@@ -35,9 +35,9 @@ Answered seconds_of(std::int64_t us) {
 }
 
 std::pair<std::string, Answered> converted(const std::string& name, const Answered& value) {
-  if (!name.ends_with(microseconds) || !value.is_number_integer()) return {name, value};
+  if (!name.ends_with(microseconds_suffix) || !value.is_number_integer()) return {name, value};
   const auto us = value.get<std::int64_t>();
-  const std::string stem = name.substr(0, name.size() - microseconds.size());
+  const std::string stem = name.substr(0, name.size() - microseconds_suffix.size());
   if (std::find(lengths.begin(), lengths.end(), name) != lengths.end()) {
     return {stem + "_s", seconds_of(us)};
   }

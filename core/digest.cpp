@@ -3,7 +3,7 @@
 namespace nexa::core {
 namespace {
 
-constexpr char digits[] = "0123456789abcdef";
+constexpr char hex_digits[] = "0123456789abcdef";
 
 }  // namespace
 
@@ -11,8 +11,8 @@ std::string to_hex(const Digest& digest) {
   std::string text;
   text.reserve(2 * digest.bytes.size());
   for (const std::uint8_t byte : digest.bytes) {
-    text += digits[byte >> 4];
-    text += digits[byte & 15];
+    text += hex_digits[byte >> 4];
+    text += hex_digits[byte & 15];
   }
   return text;
 }
@@ -20,7 +20,7 @@ std::string to_hex(const Digest& digest) {
 std::string to_hex(std::uint64_t value) {
   std::string text(16, '0');
   for (auto digit = text.rbegin(); digit != text.rend(); ++digit, value >>= 4) {
-    *digit = digits[value & 15];
+    *digit = hex_digits[value & 15];
   }
   return text;
 }

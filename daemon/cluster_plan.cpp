@@ -18,7 +18,7 @@ __extension__ using Wide = __int128;
 
 /// What a replica has, beyond its own limit, for hashing its outputs and handing them over, before
 /// the engine takes it for lost. Executors end a job at its own limit themselves.
-constexpr core::Duration hand_over = core::seconds(120);
+constexpr core::Duration hand_over_time = core::seconds(120);
 
 core::Error blame(core::ErrorCode code, std::string pointer, std::string message,
                   std::string hint) {
@@ -247,7 +247,7 @@ Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user
     }
     plan.request.gpu_type = type->second;
   }
-  plan.limit = job.time_limit + hand_over;
+  plan.limit = job.time_limit + hand_over_time;
   plan.comparator = comparator_text(job) == "exact" ? validator::ComparatorKind::exact
                                                     : validator::ComparatorKind::tolerance;
   plan.value = value_of(setup_.validation.value_per_core_hour, plan.request, job.time_limit);

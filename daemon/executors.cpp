@@ -22,7 +22,7 @@ namespace {
 using core::Result;
 
 /// What an executor has, once it was asked to end, to kill its sandbox and to say so.
-constexpr core::Duration patience = core::seconds(10);
+constexpr core::Duration time_to_stop = core::seconds(10);
 constexpr std::size_t longest_record = std::size_t{8} << 20;
 
 /// At once. When thousands of results come together, more of them would only keep nexad from taking
@@ -200,7 +200,7 @@ void Executors::stop(const Key& key, core::Time now) {
   const auto found = replicas_.find(key);
   if (found == replicas_.end() || found->second.kill_at) return;
   found->second.process.signal(SIGTERM);
-  found->second.kill_at = now + patience;
+  found->second.kill_at = now + time_to_stop;
 }
 
 void Executors::stop_all(core::Time now) {
@@ -211,7 +211,7 @@ void Executors::advance(core::Time now) {
   for (auto& [key, running] : replicas_) {
     if (!running.kill_at || *running.kill_at > now) continue;
     running.process.signal(SIGKILL);
-    running.kill_at = now + patience;
+    running.kill_at = now + time_to_stop;
   }
 }
 

@@ -26,8 +26,8 @@ constexpr std::size_t challenge_bytes = 32;
 constexpr std::string_view signed_domain{"nexapod/node-link/v1\0", 21};
 // Each side says which one it is. Otherwise whoever pretends to be nexad could let one node make
 // the credential that another one wants to see.
-constexpr std::string_view of_node = "nexapod node at ";
-constexpr std::string_view of_nexad = "nexapod nexad ";
+constexpr std::string_view node_greeting = "nexapod node at ";
+constexpr std::string_view nexad_greeting = "nexapod nexad ";
 
 /// What a node signs: it speaks as this node, on this connection.
 std::string signed_text(std::string_view nexads, std::string_view nodes, std::string_view name) {
@@ -61,7 +61,7 @@ core::Error error_of(const Json& message) {
 /// What a node has a credential made for. It names the address that was called, so that nobody who
 /// listens at another one can stand between a node and nexad.
 std::string text_of_node(const std::string& address, const std::string& challenge) {
-  return std::string(of_node) + address + ' ' + challenge;
+  return std::string(node_greeting) + address + ' ' + challenge;
 }
 
 /// Root may speak for both sides, and this user for this one.
@@ -184,7 +184,7 @@ Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
                       "who speaks for node '" + name + "' has not signed with its key",
                       "the key file of a node must be the one that nexad knows it by");
   }
-  const auto own = credentials.encode(std::string(of_nexad) + nodes);
+  const auto own = credentials.encode(std::string(nexad_greeting) + nodes);
   if (!own) return own.error();
   auto sent = send_message(stream, {{"credential", *own}});
   if (!sent) return sent.error();
@@ -207,7 +207,7 @@ Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentia
                             {"credential", *credential},
                             {"signature", io::hex_of(node.key.sign(core::bytes_of(text)).bytes)}});
   if (!sent) return sent;
-  const auto user = hear_user_of_nexad(stream, credentials, std::string(of_nexad) + *own);
+  const auto user = hear_user_of_nexad(stream, credentials, std::string(nexad_greeting) + *own);
   if (!user) return user.error();
   return check_user(*user, node.nexad_user);
 }

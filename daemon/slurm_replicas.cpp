@@ -17,7 +17,7 @@ namespace {
 using core::Result;
 
 /// How long a node has to hand in what Slurm says has ended, and what has no result.
-constexpr core::Duration patience = core::seconds(10);
+constexpr core::Duration patience_without_results = core::seconds(10);
 constexpr core::Duration longest_pause = core::seconds(300);
 /// Before Slurm is offered again what it has not taken: so long at least, and longer in a crowd.
 constexpr core::Duration pause_after_refusal = core::seconds(10);
@@ -303,7 +303,7 @@ void SlurmReplicas::refused(const Executors::Key& key, const std::string& messag
 }
 
 void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
-  const core::Duration time = has_result(job) ? patience_with_results : patience;
+  const core::Duration time = has_result(job) ? patience_with_results : patience_without_results;
   give_up_at_.try_emplace(job.key, host_.now() + time);
 }
 

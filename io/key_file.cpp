@@ -25,7 +25,7 @@ using core::ErrorCode;
 using core::Result;
 
 constexpr std::size_t most_key_file_bytes = 4096;
-constexpr mode_t others = S_IRWXG | S_IRWXO;
+constexpr mode_t rights_of_others = S_IRWXG | S_IRWXO;
 
 /// Text that is wiped when it goes. It never grows, so that no copy is left behind.
 class SecretText {
@@ -74,7 +74,7 @@ Result<FileDescriptor> open_private(const std::string& path) {
     return refusal(path, "it belongs to another user",
                    "run as the user who owns it (number " + std::to_string(status.st_uid) + ")");
   }
-  if ((status.st_mode & others) != 0) {
+  if ((status.st_mode & rights_of_others) != 0) {
     return refusal(path, "others may read or write it",
                    "make a new key if others could have read it; chmod 600 closes it");
   }

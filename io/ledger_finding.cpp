@@ -11,10 +11,10 @@ namespace {
 
 using core::Digest;
 
-constexpr std::array<std::string_view, 9> names{"malformed", "changed",   "inserted",
-                                                "missing",   "moved",     "forbidden",
-                                                "rewritten", "truncated", "unproven"};
-static_assert(names.size() == static_cast<std::size_t>(Tampering::unproven) + 1);
+constexpr std::array<std::string_view, 9> tampering_names{"malformed", "changed",   "inserted",
+                                                          "missing",   "moved",     "forbidden",
+                                                          "rewritten", "truncated", "unproven"};
+static_assert(tampering_names.size() == static_cast<std::size_t>(Tampering::unproven) + 1);
 
 /// What a line says of its place, and its own hash.
 struct Link {
@@ -182,7 +182,7 @@ class Diagnosis {
 }  // namespace
 
 std::string_view name(Tampering tampering) {
-  return names[static_cast<std::size_t>(tampering)];
+  return tampering_names[static_cast<std::size_t>(tampering)];
 }
 
 LedgerFinding diagnose(const WrongLine& wrong, const Surroundings& lines) {

@@ -17,10 +17,11 @@ struct Slot {
   std::string_view doc;
 };
 
-constexpr std::array<Slot, 4> slots{{{"order", "the order of the queue"},
-                                     {"backfill", "which jobs may overtake the head of the queue"},
-                                     {"filter", "which nodes a job must not use"},
-                                     {"score", "which nodes a job should use first"}}};
+constexpr std::array<Slot, 4> policy_slots{
+    {{"order", "the order of the queue"},
+     {"backfill", "which jobs may overtake the head of the queue"},
+     {"filter", "which nodes a job must not use"},
+     {"score", "which nodes a job should use first"}}};
 
 constexpr std::array<std::string_view, 3> file_keys{"name", "description", "provenance"};
 
@@ -60,7 +61,7 @@ Shape component_shape() {
 Shape mapping_shape() {
   Shape shape;
   shape.kind = ShapeKind::mapping;
-  for (const Slot& slot : slots) {
+  for (const Slot& slot : policy_slots) {
     shape.fields.push_back(
         {std::string(slot.key), std::string(slot.doc), {}, false, component_shape()});
   }
@@ -68,7 +69,8 @@ Shape mapping_shape() {
 }
 
 bool is_slot(std::string_view key) {
-  return std::any_of(slots.begin(), slots.end(), [&](const Slot& slot) { return slot.key == key; });
+  return std::any_of(policy_slots.begin(), policy_slots.end(),
+                     [&](const Slot& slot) { return slot.key == key; });
 }
 
 /// Reads what the mapping form consists of into the text form.
@@ -84,7 +86,7 @@ class MappingReader {
     }
     const std::size_t errors_before = at.diagnostics().count();
     std::vector<std::string_view> known;
-    for (const Slot& slot : slots) known.push_back(slot.key);
+    for (const Slot& slot : policy_slots) known.push_back(slot.key);
     if (in_file) known.insert(known.end(), file_keys.begin(), file_keys.end());
     for (const YamlEntry& entry : at.node().entries) {
       if (std::find(known.begin(), known.end(), entry.key) == known.end()) {

@@ -10,7 +10,7 @@ namespace {
 // The levels of a class whose nodes are taken whole. A node that is at none of the others is taken,
 // so that level needs no set of nodes.
 constexpr std::uint32_t idle = 0;
-constexpr std::uint32_t taken = 1;
+constexpr std::uint32_t online_taken = 1;
 constexpr std::uint32_t offline_idle = 2;
 constexpr std::uint32_t offline_taken = 3;
 
@@ -58,7 +58,7 @@ void NodeClass::remove_node(std::uint32_t node) {
 }
 
 void NodeClass::allocate(core::Interval nodes, const core::Resources& amount) {
-  if (taken_whole_) return move_whole(nodes, idle, taken);
+  if (taken_whole_) return move_whole(nodes, idle, online_taken);
   shift(nodes, [&amount](const Level& level) {
     NEXA_ASSERT(level.free.contains(amount), "a node was given more work than it has room for");
     return level.free - amount;
@@ -66,11 +66,12 @@ void NodeClass::allocate(core::Interval nodes, const core::Resources& amount) {
 }
 
 void NodeClass::release(core::Interval nodes, const core::Resources& amount) {
-  if (taken_whole_ && offline_count_ == 0) return move_whole(nodes, taken, idle);
+  if (taken_whole_ && offline_count_ == 0) return move_whole(nodes, online_taken, idle);
   if (taken_whole_) {
     for (std::uint32_t node = nodes.first; node <= nodes.last; ++node) {
       const bool offline = levels_[offline_taken].nodes.contains(node);
-      move_whole({node, node}, offline ? offline_taken : taken, offline ? offline_idle : idle);
+      move_whole({node, node}, offline ? offline_taken : online_taken,
+                 offline ? offline_idle : idle);
     }
     return;
   }
@@ -94,7 +95,7 @@ std::uint32_t NodeClass::whole_level_of(std::uint32_t node) const {
   for (const std::uint32_t level : {idle, offline_idle, offline_taken}) {
     if (levels_[level].nodes.contains(node)) return level;
   }
-  return taken;
+  return online_taken;
 }
 
 void NodeClass::move_whole(core::Interval nodes, std::uint32_t from, std::uint32_t to) {
@@ -103,8 +104,8 @@ void NodeClass::move_whole(core::Interval nodes, std::uint32_t from, std::uint32
   NEXA_ASSERT(levels_[from].count >= count, "more nodes change their state than are in it");
   levels_[from].count -= count;
   levels_[to].count += count;
-  if (from != taken) levels_[from].nodes.erase(nodes);
-  if (to != taken) levels_[to].nodes.insert(nodes);
+  if (from != online_taken) levels_[from].nodes.erase(nodes);
+  if (to != online_taken) levels_[to].nodes.insert(nodes);
   if (from == idle) free_cores_ -= count;
   if (to == idle) free_cores_ += count;
 }
@@ -214,7 +215,7 @@ void NodeClass::check() const {
     const Level& level = level_of(node);
     ++counted[static_cast<std::size_t>(&level - levels_.data())];
     NEXA_ASSERT(spec_.capacity.contains(level.free), "a node has more free than it has");
-    const bool has_set = !taken_whole_ || &level != &levels_[taken];
+    const bool has_set = !taken_whole_ || &level != &levels_[online_taken];
     NEXA_ASSERT(!has_set || level.nodes.contains(node), "a level lost a node");
     if (level.offline) {
       ++offline;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/rng.hpp"
+#include "simulator/amounts.hpp"
 
 namespace nexa::simulator {
 namespace {
@@ -70,7 +71,6 @@ std::optional<core::Duration> Requesters::cancelled_after(core::JobId job,
                                                           const core::WorkloadJob& of) const {
   const core::RequesterGroup& terms = terms_of(of.user);
   if (!happens(terms.cancel_ppm, job, cancel_draw)) return std::nullopt;
-  __extension__ using Wide = __int128;
   return core::Duration{
       static_cast<std::int64_t>(Wide{of.run_time.count()} * terms.cancel_at_permille / 1000)};
 }

@@ -4,6 +4,7 @@
 #include <variant>
 
 #include "core/assert.hpp"
+#include "simulator/amounts.hpp"
 #include "simulator/validated_simulation.hpp"
 
 namespace nexa::simulator {
@@ -43,7 +44,6 @@ void ValidatedSimulation::watch_stakes(std::span<const scheduler::CoordinatorCom
 
 void ValidatedSimulation::note_claim(Run& run, const Report& report) const {
   run.computed = run.computed && report.computed;
-  __extension__ using Wide = __int128;
   // A20 and A17 gain only by what the defences leave them: usage by the node's own word.
   if (!setup_.defences.usage_by_peers) {
     const Wide beyond = Wide{run.run_time.count()} * (report.claimed_permille - std::int64_t{1000});

@@ -11,12 +11,12 @@ namespace {
 
 using core::Result;
 
-constexpr std::string_view scheme = "https://";
+constexpr std::string_view identity_scheme = "https://";
 
 /// Whether a key of this name speaks for the identity.
 bool is_name_of(std::string_view name, std::string_view identity) {
-  if (identity.starts_with(scheme) && !name.starts_with(scheme)) {
-    identity.remove_prefix(scheme.size());
+  if (identity.starts_with(identity_scheme) && !name.starts_with(identity_scheme)) {
+    identity.remove_prefix(identity_scheme.size());
   }
   return name == identity;
 }

@@ -17,7 +17,7 @@ using core::Digest;
 using core::Result;
 using Json = nlohmann::ordered_json;
 
-constexpr JsonLimits limits{.depth = 16, .values = 100'000};
+constexpr JsonLimits statement_limits{.depth = 16, .values = 100'000};
 
 std::string item_path(const JsonFields& fields, std::string_view name, std::size_t i) {
   return (fields.path().empty() ? "" : fields.path() + '.') + std::string(name) + '[' +
@@ -153,7 +153,7 @@ void read_usage(JsonFields& entry, ResultAttestation& attestation) {
   const auto content = from_base64(entry.text("content"));
   if (!content) return entry.fail("content", "base64");
   const std::string text(content->begin(), content->end());
-  const Result<Json> document = parse_strict_json(text, entry.file(), limits);
+  const Result<Json> document = parse_strict_json(text, entry.file(), statement_limits);
   if (!document) return entry.fail("content", "JSON");
   JsonFields fields(*document, entry.file(), entry.path() + ".content");
   attestation.usage = Usage{.wall_us = fields.number("wall_us"),
@@ -285,7 +285,7 @@ Result<Statement> read_statement(const Json& document, const std::string& what) 
 }  // namespace
 
 Result<Statement> parse_unverified_statement(std::string_view json, const std::string& what) {
-  const Result<Json> document = parse_strict_json(json, what, limits);
+  const Result<Json> document = parse_strict_json(json, what, statement_limits);
   if (!document) return document.error();
   return read_statement(*document, what);
 }
