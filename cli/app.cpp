@@ -24,6 +24,7 @@
 #include "cli/commands/schema.hpp"
 #include "cli/commands/sim.hpp"
 #include "cli/commands/slurm_job.hpp"
+#include "cli/commands/slurm_step.hpp"
 #include "cli/commands/submit.hpp"
 #include "cli/commands/tune.hpp"
 #include "cli/errors.hpp"
@@ -208,6 +209,7 @@ int run_app(int argc, char** argv) {
   add_schema_command(root, context);
   add_doctor_command(root, context);
   add_slurm_job_command(root, context);
+  add_slurm_step_command(root, context);
   root.footer(
       "Examples:\n"
       "  nexa run examples/01-monte-carlo/job.yaml\n"

@@ -23,8 +23,7 @@ constexpr const char* wish_prefix = "SLURM_SPANK_NEXA_";
 constexpr std::string_view enter_folder =
     "if [ -d \"$NEXA_INPUT/files\" ]; then\n"
     "  cp -rs --no-preserve=mode \"$NEXA_INPUT/files/.\" . || exit\n"
-    "fi\n"
-    "\"$NEXA_INPUT/script\" \"$@\"";
+    "fi\n";
 /// What a script printed that has failed is only found in its log.
 constexpr std::string_view keep_printed =
     " > stdout.txt || { status=$?; cat stdout.txt; exit $status; }";
@@ -67,7 +66,9 @@ std::string name_of_input(const std::string& path) {
 
 Json inputs_of_job(const SlurmJob& job) {
   Json inputs = Json::array();
-  inputs.push_back({{"from", job.script}, {"name", "script"}, {"executable", true}});
+  if (!job.script.empty()) {
+    inputs.push_back({{"from", job.script}, {"name", "script"}, {"executable", true}});
+  }
   for (const std::string& path : split_list(job.wish("INPUT"))) {
     inputs.push_back({{"from", path}, {"name", name_of_input(path)}});
   }
@@ -172,7 +173,12 @@ void SlurmJob::make_smallest() {
 }
 
 core::Result<std::string> job_file_of(const SlurmJob& job) {
-  if (number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1 ||
+  if (job.step && number_of_text(job.variable("SLURM_STEP_NUM_TASKS")) > 1) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "the step has several tasks, and a replica is one",
+                            "ask for '--ntasks=1'; '--cpus-per-task' gives it more cores");
+  }
+  if ((!job.step && number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1) ||
       !job.variable("SLURM_HET_SIZE").empty()) {
     return core::make_error(core::ErrorCode::unsupported,
                             "the job is one on several nodes, and a replica runs on one",
@@ -183,7 +189,13 @@ core::Result<std::string> job_file_of(const SlurmJob& job) {
                             "replicas cannot keep to the constraint '" + job.constraint + "'",
                             "'--nexa-tier' asks for nodes of a tier, or of a higher one");
   }
+  if (!job.variable("SLURM_CONTAINER").empty()) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "replicas do not run in the bundle of '--container'",
+                            "name an image in a job file, for 'nexa submit'");
+  }
   std::string shell(enter_folder);
+  shell += job.script.empty() ? R"("$@")" : R"("$NEXA_INPUT/script" "$@")";
   if (job.wish("OUTPUT").empty()) shell += keep_printed;
   Json command{"/bin/sh", "-c", shell, "script"};
   for (const std::string& argument : job.arguments) command.push_back(argument);

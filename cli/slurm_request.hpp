@@ -1,6 +1,8 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,10 +11,11 @@
 
 namespace nexa::cli {
 
-/// A job that a user has given to Slurm (`sbatch --nexa-…`), as it sees itself.
+/// A job that a user has given to Slurm (`sbatch --nexa-…`), or a step (`srun`), as it sees itself.
 struct SlurmJob {
   std::map<std::string, std::string> variables;  ///< its environment
-  std::string script;
+  std::optional<std::uint32_t> step;             ///< none: it is the script of the job
+  std::string script;  ///< is sent to the nodes; empty: the first argument is a program of theirs
   std::vector<std::string> arguments;
   // As squeue writes them; the environment does not say them.
   std::string time_limit;
@@ -25,7 +28,7 @@ struct SlurmJob {
   void make_smallest();
   /// Empty where it is not set.
   [[nodiscard]] std::string variable(const std::string& name) const;
-  /// What sbatch was told by `--nexa-…`, e.g. `OUTPUT`.
+  /// What Slurm was told by `--nexa-…`, e.g. `OUTPUT`.
   [[nodiscard]] std::string wish(const std::string& name) const;
   /// What Slurm's commands call this job alone: `12`, and for a task of an array `12_3`.
   [[nodiscard]] std::string name() const;
@@ -38,7 +41,8 @@ inline constexpr const char* squeue_format = "%l|%W|%f";
 inline constexpr const char* printed_output = "stdout.txt";
 
 /// The job file that asks for the same: the script, in a folder with the inputs, on as many cores
-/// and as much memory. Errors: `unsupported` for a job on several nodes, or with a constraint.
+/// and as much memory. Errors: `unsupported` for a job on several nodes, with a constraint or in a
+/// container, and for a step of several tasks.
 core::Result<std::string> job_file_of(const SlurmJob& job);
 
 }  // namespace nexa::cli

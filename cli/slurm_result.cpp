@@ -7,6 +7,8 @@
 #include <optional>
 #include <string>
 #include <system_error>
+#include <utility>
+#include <vector>
 
 #include "cli/exit_code.hpp"
 #include "cli/job_log.hpp"
@@ -38,7 +40,8 @@ Result<void> put_in_place(const fs::path& from, const fs::path& to) {
 Result<void> bring_outputs(daemon::Client& client, std::uint32_t number, const SlurmJob& job) {
   constexpr std::size_t most_printed = std::size_t{1} << 30;
   // Whole files appear, whatever happens to this node meanwhile.
-  const std::string folder = ".nexapod-" + job.name();
+  std::string folder = ".nexapod-" + job.name();
+  if (job.step) folder += '.' + std::to_string(*job.step);
   std::error_code ignored;
   fs::remove_all(folder, ignored);
   const auto written = write_outputs(client, number, folder);
@@ -56,16 +59,20 @@ Result<void> bring_outputs(daemon::Client& client, std::uint32_t number, const S
   return {};
 }
 
-Result<void> print_logs(daemon::Client& client, std::uint32_t number) {
+/// Each text with the stream that it belongs on.
+using ReplicaLogs = std::vector<std::pair<std::string, std::FILE*>>;
+
+Result<ReplicaLogs> fetch_logs(daemon::Client& client, std::uint32_t number) {
+  ReplicaLogs logs;
   const auto replica = replica_to_show(client, number);
-  if (!replica) return {};  // it was cancelled before one ran
+  if (!replica && replica.error().code == core::ErrorCode::unreachable) return replica.error();
+  if (!replica) return logs;  // it was cancelled before one ran
   for (const auto& [stream, file] : {std::pair("stdout", stdout), std::pair("stderr", stderr)}) {
-    const auto text = read_job_log(client, number, *replica, stream);
+    auto text = read_job_log(client, number, *replica, stream);
     if (!text) return text.error();
-    std::fwrite(text->data(), 1, text->size(), file);
-    std::fflush(file);
+    logs.emplace_back(std::move(*text), file);
   }
-  return {};
+  return logs;
 }
 
 }  // namespace
@@ -85,10 +92,15 @@ int exit_status_of(const Answered& verdict) {
 Result<int> bring_result(daemon::Client& client, std::uint32_t number, const SlurmJob& job) {
   const auto verdict = client.call("job.verdict", Answered{{"job", number}});
   if (!verdict) return verdict.error();
+  const auto logs = fetch_logs(client, number);
+  if (!logs) return logs.error();
   if (text_in(verdict->result, "outcome") == "accepted") {
     if (auto done = bring_outputs(client, number, job); !done) return done.error();
   }
-  if (auto done = print_logs(client, number); !done) return done.error();
+  for (const auto& [text, file] : *logs) {
+    std::fwrite(text.data(), 1, text.size(), file);
+    std::fflush(file);
+  }
   std::string line = verdict_line(verdict->result);
   line.pop_back();
   fmt::print(stderr, "nexapod: {}; cost {}\n", line, cost_cell(verdict->result));

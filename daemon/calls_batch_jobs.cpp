@@ -1,4 +1,4 @@
-// Jobs that are asked for by a job of Slurm: `sbatch --nexa-…`.
+// Jobs that are asked for by a job of Slurm: `sbatch --nexa-…`, and `srun`.
 
 #include <utility>
 
@@ -11,7 +11,7 @@ using Json = nlohmann::ordered_json;
 
 std::optional<BatchJob> parse_batch_job(const Json& object) {
   constexpr std::size_t longest = 64;
-  if (!object.is_object() || object.size() != 2) return std::nullopt;
+  if (!object.is_object() || object.size() != 2 + object.count("step")) return std::nullopt;
   const auto id = object.find("id");
   const auto submission = object.find("submission");
   if (id == object.end() || !id->is_number_unsigned()) return std::nullopt;
@@ -22,7 +22,12 @@ std::optional<BatchJob> parse_batch_job(const Json& object) {
                        text.size() <= longest &&
                        text.find_first_not_of("0123456789abcdef") == std::string::npos;
   if (!is_good) return std::nullopt;
-  return BatchJob{static_cast<std::uint32_t>(number), text};
+  BatchJob job{static_cast<std::uint32_t>(number), text};
+  if (const auto step = object.find("step"); step != object.end()) {
+    if (!step->is_number_unsigned() || step->get<std::uint64_t>() > UINT32_MAX) return std::nullopt;
+    job.step = step->get<std::uint32_t>();
+  }
+  return job;
 }
 
 }  // namespace
@@ -33,7 +38,8 @@ bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
   batch_job = parse_batch_job(*found);
   if (!batch_job) {
     refuse(call, core::ErrorCode::invalid_argument,
-           "'batch_job' is not the number of a job of Slurm and a submission in hexadecimal digits",
+           "'batch_job' is not the number of a job of Slurm, a submission in hexadecimal digits, "
+           "and perhaps the number of a step",
            {}, "/batch_job");
   } else if (!call.host.cluster().setup().slurm) {
     refuse(call, core::ErrorCode::unsupported,
@@ -46,9 +52,13 @@ bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
 }
 
 const JobRecord* job_asked_by(const Call& call, const BatchJob& batch_job) {
-  const JobRecord* job = call.host.cluster().find(call.caller.user, batch_job.id);
-  // Slurm has given the number to another job since.
-  return job != nullptr && job->batch_job == batch_job ? job : nullptr;
+  const Cluster& cluster = call.host.cluster();
+  // The others are of other steps, or of a job that had this number earlier.
+  for (const core::JobId id : cluster.asked_with(call.caller.user, batch_job.id)) {
+    const JobRecord* job = cluster.find(id);
+    if (job != nullptr && job->batch_job == batch_job) return job;
+  }
+  return nullptr;
 }
 
 void call_job_find(Call&& call) {

@@ -215,9 +215,11 @@ const JobRecord* Cluster::find(core::JobId job) const {
   return found == jobs_.end() ? nullptr : &found->second;
 }
 
-const JobRecord* Cluster::find(const std::string& user, std::uint32_t batch_job) const {
+std::span<const core::JobId> Cluster::asked_with(const std::string& user,
+                                                 std::uint32_t batch_job) const {
   const auto found = batch_jobs_.find({user, batch_job});
-  return found == batch_jobs_.end() ? nullptr : find(found->second);
+  if (found == batch_jobs_.end()) return {};
+  return found->second;
 }
 
 const NodeRecord* Cluster::find_node(std::string_view name) const {

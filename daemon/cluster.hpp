@@ -116,8 +116,9 @@ class Cluster {
   [[nodiscard]] core::Result<void> accepts(const io::ClusterText& setup) const;
 
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
-  /// The last job that a user has asked for with his job `batch_job` of Slurm; null if none.
-  [[nodiscard]] const JobRecord* find(const std::string& user, std::uint32_t batch_job) const;
+  /// The jobs that a user has asked for with his job `batch_job` of Slurm, the oldest first.
+  [[nodiscard]] std::span<const core::JobId> asked_with(const std::string& user,
+                                                        std::uint32_t batch_job) const;
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
@@ -249,7 +250,7 @@ class Cluster {
   std::set<std::string> welcomed_;
 
   std::map<core::JobId, JobRecord> jobs_;
-  std::map<std::pair<std::string, std::uint32_t>, core::JobId> batch_jobs_;
+  std::map<std::pair<std::string, std::uint32_t>, std::vector<core::JobId>> batch_jobs_;
   std::map<core::JobId, std::vector<core::JobId>> dependents_;
   std::set<std::pair<core::Time, core::JobId>> deadlines_;
   std::map<core::JobId, DisputeRecord> disputes_;

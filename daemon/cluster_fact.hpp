@@ -36,11 +36,13 @@ struct Restarted {
   std::string version;
 };
 
-/// A job that a user has given to Slurm himself (`sbatch --nexa-…`), and that waits there for the
-/// verdict of a job of nexad.
+/// A job that a user has given to Slurm himself (`sbatch --nexa-…`), or a step of one (`srun`),
+/// that waits there for the verdict of a job of nexad.
 struct BatchJob {
   std::uint32_t id = 0;    ///< Slurm's, which gives it to another job some day
-  std::string submission;  ///< drawn at random by sbatch
+  std::string submission;  ///< drawn at random by Slurm's command
+  /// A step waits on its node. None: the whole job waits in the queue, and has to be released.
+  std::optional<std::uint32_t> step = std::nullopt;
   friend bool operator==(const BatchJob&, const BatchJob&) = default;
 };
 

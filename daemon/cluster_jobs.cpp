@@ -97,7 +97,7 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   job.array_first = fact.array_first;
   job.array_index = fact.array_index;
   job.batch_job = fact.batch_job;
-  if (job.batch_job) batch_jobs_.insert_or_assign({job.user, job.batch_job->id}, job.id);
+  if (job.batch_job) batch_jobs_[{job.user, job.batch_job->id}].push_back(job.id);
   job.submitted = now;
   const std::optional<core::Time> deadline = job.deadline();
   if (deadline) deadlines_.emplace(*deadline, job.id);

@@ -60,6 +60,7 @@ Json members(const JobAsked& fact) {
   }
   if (fact.batch_job) {
     json["batch_job"] = {{"id", fact.batch_job->id}, {"submission", fact.batch_job->submission}};
+    if (fact.batch_job->step) json["batch_job"]["step"] = *fact.batch_job->step;
   }
   return json;
 }
@@ -231,6 +232,11 @@ void read(FactReader& from, JobAsked& fact) {
   const std::uint64_t id = batch_job.number("id");
   if (id == 0 || id > UINT32_MAX) batch_job.fail("id", "a number from 1 and below 2^32");
   fact.batch_job = {static_cast<std::uint32_t>(id), batch_job.text("submission")};
+  if (batch_job.has("step")) {
+    const std::uint64_t step = batch_job.number("step");
+    if (step > UINT32_MAX) batch_job.fail("step", "a number below 2^32");
+    fact.batch_job->step = static_cast<std::uint32_t>(step);
+  }
   from.fields().adopt(batch_job);
 }
 void read(FactReader& from, JobWithdrawn& fact) {

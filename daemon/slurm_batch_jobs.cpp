@@ -11,7 +11,7 @@ void SlurmBatchJobs::watch(const JobRecord& job) {
 }
 
 void SlurmBatchJobs::decided(const JobRecord& job) {
-  if (job.batch_job) gateway_.release(job.batch_job->id, job.user);
+  if (job.batch_job && !job.batch_job->step) gateway_.release(job.batch_job->id, job.user);
 }
 
 /// What was said to the last gateway may be lost. Slurm says which of its jobs may still wait, so
@@ -23,16 +23,18 @@ void SlurmBatchJobs::compare(const std::vector<std::uint32_t>& open) {
     if (!job.decided) {
       watch(job);
     } else if (may_wait.contains(job.batch_job->id) &&
-               host_.cluster().find(job.user, job.batch_job->id) == &job) {
+               host_.cluster().asked_with(job.user, job.batch_job->id).back() == id) {
       decided(job);
     }
   }
 }
 
 void SlurmBatchJobs::ended(std::uint32_t id, const std::string& user) {
-  const JobRecord* job = host_.cluster().find(user, id);
-  if (job == nullptr || job->decided) return;
-  static_cast<void>(host_.tell(JobWithdrawn{job->id, "scancel"}).has_value());
+  for (const core::JobId asked : host_.cluster().asked_with(user, id)) {
+    const JobRecord* job = host_.cluster().find(asked);
+    if (job == nullptr || job->decided) continue;
+    static_cast<void>(host_.tell(JobWithdrawn{asked, "scancel"}).has_value());
+  }
 }
 
 }  // namespace nexa::daemon

@@ -11,8 +11,8 @@ namespace nexa::daemon {
 
 class Host;
 
-/// The jobs that users have given to Slurm themselves (`BatchJob`). Each is deferred there until
-/// the job that it has asked nexad for is decided. Who ends it ends that job, too.
+/// The jobs that users have given to Slurm themselves (`BatchJob`). Each waits there until the
+/// jobs that it has asked nexad for are decided. Who ends it ends those jobs, too.
 class SlurmBatchJobs {
  public:
   /// Both must outlive this.

@@ -14,7 +14,7 @@ namespace nexa::io {
 namespace {
 
 constexpr std::size_t most_behaviours = 32;
-constexpr std::uint32_t whole_ppm = 1'000'000;
+constexpr std::uint32_t all_nodes_ppm = 1'000'000;
 constexpr std::string_view kind_doc = "what the nodes do";
 
 bool is_hostile(const core::Behaviour& behaviour) {
@@ -60,7 +60,7 @@ std::uint32_t nodes_of(const BehaviourEntry& entry, std::uint32_t count, Diagnos
   }
   if (!entry.share_ppm) return count;
   const std::uint64_t scaled = std::uint64_t{count} * entry.share_ppm->value;
-  const auto nodes = static_cast<std::uint32_t>((scaled + whole_ppm / 2) / whole_ppm);
+  const auto nodes = static_cast<std::uint32_t>((scaled + all_nodes_ppm / 2) / all_nodes_ppm);
   if (nodes == 0) {
     diagnostics.add(entry.share_ppm->place,
                     fmt::format("a share of {} of {} nodes is no node",

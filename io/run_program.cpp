@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -11,7 +12,9 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <cstdlib>
 #include <optional>
+#include <string_view>
 #include <utility>
 
 #include "io/posix_file.hpp"
@@ -153,6 +156,23 @@ Result<std::string> run_program(const ProgramRun& run) {
   auto result = running.result();
   if (stopped) return *stopped;
   return result;
+}
+
+std::string find_in_path(const std::string& name, PathFolders folders) {
+  const char* const path = std::getenv("PATH");
+  std::string_view rest = path == nullptr ? "/usr/bin:/bin" : path;
+  while (true) {
+    const std::size_t end = rest.find(':');
+    const std::string folder(rest.substr(0, end));
+    const bool counts = folders == PathFolders::all ? !folder.empty() : folder.starts_with('/');
+    std::string file = folder + '/' + name;
+    struct stat about {};
+    const bool is_program = counts && ::stat(file.c_str(), &about) == 0 && S_ISREG(about.st_mode) &&
+                            ::access(file.c_str(), X_OK) == 0;
+    if (is_program) return file;
+    if (end == std::string_view::npos) return {};
+    rest.remove_prefix(end + 1);
+  }
 }
 
 }  // namespace nexa::io

@@ -25,4 +25,10 @@ struct ProgramRun {
 /// was cancelled.
 core::Result<std::string> run_program(const ProgramRun& run);
 
+/// Which folders of PATH count. Relative ones are for what a user has typed.
+enum class PathFolders : bool { absolute, all };
+
+/// The file of a program in these folders of PATH; empty if there is none.
+std::string find_in_path(const std::string& name, PathFolders folders);
+
 }  // namespace nexa::io

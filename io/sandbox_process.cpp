@@ -1,4 +1,5 @@
 #include "io/sandbox_process.hpp"
+#include "io/run_program.hpp"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -26,19 +27,6 @@ using core::Result;
 /// What the child exits with where it cannot even start bubblewrap.
 constexpr int exit_unreadable_input = 121;
 constexpr int exit_not_prepared = 122;
-
-std::string find_bubblewrap() {
-  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing in this program changes the environment.
-  const char* const path = std::getenv("PATH");
-  std::string_view rest = path == nullptr ? "/usr/bin:/bin" : path;
-  while (true) {
-    const std::size_t end = rest.find(':');
-    const std::string file = std::string(rest.substr(0, end)) + "/bwrap";
-    if (file.front() == '/' && ::access(file.c_str(), X_OK) == 0) return file;
-    if (end == std::string_view::npos) return {};
-    rest.remove_prefix(end + 1);
-  }
-}
 
 /// Moves a descriptor out of the way of those that the child gets.
 FileDescriptor high(int fd) {
@@ -197,7 +185,7 @@ void SandboxProcess::become(const SandboxLaunch& launch, const std::string& comm
 }
 
 Result<SandboxProcess> SandboxProcess::start(const SandboxLaunch& launch) {
-  const std::string command = find_bubblewrap();
+  const std::string command = find_in_path("bwrap", PathFolders::absolute);
   if (command.empty()) {
     return sandbox_unsupported("bubblewrap (bwrap) was not found",
                                "install Debian's package 'bubblewrap'; programs of others are "

@@ -1,65 +1,23 @@
 #include "cli/commands/slurm_job.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <CLI/CLI.hpp>
 #include <cstdio>
-#include <memory>
 #include <string>
-#include <string_view>
 #include <utility>
-#include <vector>
 
-#include "cli/answer.hpp"
 #include "cli/ask.hpp"
 #include "cli/daemon_link.hpp"
 #include "cli/errors.hpp"
-#include "cli/job_inputs.hpp"
-#include "cli/job_submission.hpp"
 #include "cli/slurm_request.hpp"
 #include "cli/slurm_result.hpp"
-#include "core/error_names.hpp"
-#include "io/job_file.hpp"
-#include "io/run_program.hpp"
+#include "cli/slurm_submission.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using core::Result;
-
-Result<std::string> ask_slurm(std::vector<std::string> words) {
-  constexpr core::Duration longest = core::seconds(900);  // Slurm's own patience with slurmctld
-  return io::run_program({.words = std::move(words), .folder = {}, .longest = longest});
-}
-
-SlurmJob this_job(const std::vector<std::string>& words) {
-  SlurmJob job;
-  for (char** entry = environ; *entry != nullptr; ++entry) {
-    const std::string_view text = *entry;
-    const std::size_t equals = text.find('=');
-    if (equals == std::string_view::npos) continue;
-    job.variables.emplace(text.substr(0, equals), text.substr(equals + 1));
-  }
-  if (words.empty()) return job;
-  job.script = words.front();
-  job.arguments.assign(words.begin() + 1, words.end());
-  return job;
-}
-
-/// The job file is nothing that the user has ever seen.
-core::Error without_place(core::Error error) {
-  error.where = {};
-  return error;
-}
-
-Result<io::JobFile> decoded_file_of(const SlurmJob& job, io::Diagnostics& diagnostics) {
-  const auto text = job_file_of(job);
-  if (!text) return text.error();
-  auto file = io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
-  if (!file) return without_place(file.error());
-  return file;
-}
 
 /// Runs twice in the life of a job of Slurm: first it asks nexad for the job, and has Slurm begin
 /// its own again much later, so that this takes no cores from the replicas. When nexad has decided,
@@ -67,10 +25,7 @@ Result<io::JobFile> decoded_file_of(const SlurmJob& job, io::Diagnostics& diagno
 class SlurmJobCommand {
  public:
   SlurmJobCommand(SlurmJob job, const GlobalOptions& options)
-      : job_(std::move(job)), options_(options) {
-    asked_by_ = {{"id", std::strtoul(job_.variable("SLURM_JOB_ID").c_str(), nullptr, 10)},
-                 {"submission", job_.wish("SUBMISSION")}};
-  }
+      : job_(std::move(job)), options_(options) {}
 
   int run() {
     if (job_.script.empty() || job_.name().empty() || job_.wish("SUBMISSION").empty()) {
@@ -94,37 +49,10 @@ class SlurmJobCommand {
   Result<int> go_on() {
     auto link = connect_daemon("");
     if (!link) return std::move(link).error();
-    const auto found = link->client.call("job.find", Answered{{"batch_job", asked_by_}});
-    if (!found && found.error().code != core::ErrorCode::not_found) return found.error();
-    if (!found) return submit(link->client);
-    const auto number = static_cast<std::uint32_t>(number_in(found->result, "job").value_or(0));
-    const std::string state = text_in(found->result, "state");
-    const bool is_decided = state == "accepted" || state == "failed" || state == "cancelled";
-    if (is_decided) return bring_result(link->client, number, job_);
-    return wait_for(number);
-  }
-
-  Result<int> submit(daemon::Client& client) {
-    const std::string format = std::string("--format=") + squeue_format;
-    if (auto line = ask_slurm({"squeue", "--noheader", "--job=" + job_.name(), format})) {
-      job_.take_from_squeue(*line);
-    }
-    io::Diagnostics diagnostics;
-    const auto file = decoded_file_of(job_, diagnostics);
-    if (!file) return file.error();
-    auto prepared = find_inputs(*file, "", true, options_, diagnostics);
-    if (!prepared) return without_place(prepared.error());
-    if (auto sent = send_inputs(client, *prepared, *file, diagnostics); !sent) {
-      return without_place(sent.error());
-    }
-    const auto answer = client.call(
-        "job.submit", Answered{{"description", Answered::parse(io::to_json(prepared->description))},
-                               {"batch_job", asked_by_}});
-    if (!answer) return answer.error();
-    const std::vector<std::uint32_t> jobs = submitted_jobs(answer->result);
-    if (!jobs.empty()) return wait_for(jobs.front());
-    return core::make_error(core::ErrorCode::corrupt,
-                            "nexad does not say which job it has made of it");
+    const auto verified = find_or_submit(link->client, job_, options_);
+    if (!verified) return verified.error();
+    if (verified->is_decided) return bring_result(link->client, verified->number, job_);
+    return wait_for(verified->number);
   }
 
   /// Slurm ends this process as soon as the job is in the queue again, but gives it some seconds. A
@@ -154,31 +82,7 @@ class SlurmJobCommand {
 
   SlurmJob job_;
   const GlobalOptions& options_;
-  Answered asked_by_;
 };
-
-/// Whether nexad takes the smallest job that sbatch's options can stand for: cores, memory and time
-/// are not known before Slurm has started it, and its inputs may not be there yet.
-Result<void> check_wishes(SlurmJob job) {
-  job.make_smallest();
-  io::Diagnostics diagnostics;
-  auto file = decoded_file_of(job, diagnostics);
-  if (!file) return file.error();
-  // Without a digest nexad would ask for the file.
-  for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
-  auto link = connect_daemon("");
-  if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
-  const auto answer = link->client.call(
-      "job.submit",
-      Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}});
-  if (!answer) return answer.error();
-  const Answered reasons = rows_in(answer->result, "reasons");
-  if (reasons.empty()) return {};
-  const Answered& why = reasons.front();
-  return core::make_error(
-      core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
-      text_in(why, "text"), text_in(why, "hint"));
-}
 
 void add_slurm_check_command(CLI::App& root, CommandContext& context) {
   CLI::App* command = root.add_subcommand(

@@ -22,11 +22,11 @@ struct SubmitOption {
 /// with commas.
 std::span<const SubmitOption> submit_options();
 
-/// What sbatch passes on an option as, to the command that stands for the script. The job finds it
+/// What an option is passed on as, to the command that stands for the script. The job finds it
 /// behind SLURM_SPANK_, whatever `--export` says.
 std::string variable_of(const SubmitOption& option);
 
-/// Passed on with them, and new for each use of sbatch.
+/// Passed on with them, and new for each use of a command.
 inline constexpr const char* submission_variable = "NEXA_SUBMISSION";
 
 }  // namespace nexa::slurm

@@ -13,7 +13,7 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "job show", "job verdict", "job result", "job log", "node list", "node drain", "credit",
             "credit balance", "credit statement", "credit grant", "credit transfer", "dispute",
             "dispute open", "dispute list", "node join", "doctor", "slurm-job", "tune",
-            "tune apply", "tune evaluate", "slurm-check"]
+            "tune apply", "tune evaluate", "slurm-check", "slurm-step"]
 
 
 class Help(CommandTest):
@@ -67,6 +67,7 @@ class Mistakes(CommandTest):
     def test_what_stands_for_a_script_of_slurm_needs_its_job(self):
         for words in ([], ["/tmp/script.sh", "--json", "run"]):
             self.fails(2, "slurm-job", *words, says="this is no job that 'sbatch --nexa-…' has")
+            self.fails(2, "slurm-step", *words, says="this is no step that 'srun --nexa-…' has")
 
     def test_a_group_of_commands_alone_is_not_enough(self):
         self.fails(2, "sim", says="'nexa sim' needs a command behind it")

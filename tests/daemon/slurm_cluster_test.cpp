@@ -200,17 +200,30 @@ TEST(SlurmCluster, ATrustedNodeDecidesWhereTwoDisagree) {
   EXPECT_EQ(cluster[job].replicas[1].verdict.state, validator::ReplicaState::invalid);
 }
 
+TEST(SlurmCluster, EachStepOfAJobOfSlurmHasAJobOfItsOwn) {
+  TestCluster cluster(slurm_setup());
+  for (const std::uint32_t step : {0U, 1U}) {
+    JobAsked asked{.job = cluster->next_job(), .user = "alice", .description = small_job()};
+    asked.batch_job = BatchJob{.id = 7, .submission = "c0ffee", .step = step};
+    ASSERT_TRUE(cluster.tell(asked));
+    const auto read = parse_fact_line(to_line(cluster.log().back()), "facts", 1);
+    ASSERT_TRUE(read) << read.error().message;
+    EXPECT_EQ(std::get<JobAsked>(read->fact).batch_job, asked.batch_job);
+  }
+  EXPECT_EQ(cluster->asked_with("alice", 7).size(), 2U);
+}
+
 TEST(SlurmCluster, AJobIsFoundByTheOneOfSlurmThatHasAskedForIt) {
   TestCluster cluster(slurm_setup());
   const BatchJob batch_job{.id = 7, .submission = "c0ffee"};
   JobAsked asked{.job = cluster->next_job(), .user = "alice", .description = small_job()};
   asked.batch_job = batch_job;
   ASSERT_TRUE(cluster.tell(asked));
-  ASSERT_NE(cluster->find("alice", 7), nullptr);
-  EXPECT_EQ(cluster->find("alice", 7)->id, asked.job);
-  EXPECT_EQ(cluster->find("alice", 7)->batch_job, batch_job);
-  EXPECT_EQ(cluster->find("mallory", 7), nullptr);
-  EXPECT_EQ(cluster->find("alice", 8), nullptr);
+  ASSERT_EQ(cluster->asked_with("alice", 7).size(), 1U);
+  EXPECT_EQ(cluster->asked_with("alice", 7).front(), asked.job);
+  EXPECT_EQ(cluster->find(asked.job)->batch_job, batch_job);
+  EXPECT_TRUE(cluster->asked_with("mallory", 7).empty());
+  EXPECT_TRUE(cluster->asked_with("alice", 8).empty());
 
   const std::string line = to_line(cluster.log().back());
   EXPECT_NE(line.find(R"("batch_job":{"id":7,"submission":"c0ffee"})"), std::string::npos);

@@ -3,6 +3,7 @@
 How jobs are submitted and journals are checked is the same as where nexad runs replicas itself.
 """
 
+import json
 import os
 import shutil
 import signal
@@ -12,7 +13,7 @@ import unittest
 import unittest.mock
 from pathlib import Path
 
-from slurm_lab import BUILD, PLUGINS, SOURCES, SanitizerReports
+from slurm_lab import BUILD, NOBODY, PLUGINS, SOURCES, SanitizerReports
 
 sys.path += [str(SOURCES / "tests/cli"), str(SOURCES / "packaging/slurm")]
 
@@ -94,3 +95,27 @@ class NexapodTest(daemon_lab.DaemonTest):
         return {int(row["name"].rpartition(".")[2]): row
                 for row in sorted(rows, key=lambda row: int(row["id"]))
                 if row["name"].startswith(f"nexa-{job}.")}
+
+
+class UserTest(NexapodTest):
+    """A test of Slurm's commands by an ordinary user, who has the file `words` in `home`, and finds
+    nexad by the file `client`."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0})
+
+    def setUp(self):
+        super().setUp()
+        self.client = self.write("client.yaml", json.dumps(
+            {"nexad": self.lab.read_cluster()["slurm"]["listen"],
+             "munge_socket": str(self.lab.munge_socket)}))
+        self.home = self.folder / "home"
+        self.home.mkdir(mode=0o700)
+        self.write("home/words", "b\na\n")
+        for path in (self.home, self.home / "words"):
+            os.chown(path, NOBODY, NOBODY)
+
+    def last_job(self):
+        """nexad's number of the last job; 0 if there is none."""
+        return max((row["job"] for row in self.document("queue", "--all")["jobs"]), default=0)

@@ -1,32 +1,19 @@
 #!/usr/bin/env python3
 """`sbatch --nexa-…`: a job that users give to Slurm themselves, and that nexad has verified."""
 
-import json
 import os
 import signal
 import time
 
 import slurm_lab
-from nexapod_lab import NexapodTest
+from nexapod_lab import UserTest
 from slurm_lab import NOBODY, wait_until
 
 
-class SbatchTest(NexapodTest):
-    @classmethod
-    def setUpClass(cls):
-        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0})
-
+class SbatchTest(UserTest):
     def setUp(self):
         super().setUp()
-        self.client = self.write("client.yaml", json.dumps(
-            {"nexad": self.lab.read_cluster()["slurm"]["listen"],
-             "munge_socket": str(self.lab.munge_socket)}))
-        self.home = self.folder / "home"
-        self.home.mkdir(mode=0o700)
         self.output = self.home / "slurm.out"
-        self.write("home/words", "b\na\n")
-        for path in (self.home, self.home / "words"):
-            os.chown(path, NOBODY, NOBODY)
 
     def call_sbatch(self, *words):
         return self.lab.call("env", f"NEXA_SOCKET={self.client}", "sbatch", *words, user=NOBODY)
@@ -64,10 +51,6 @@ class SbatchTest(NexapodTest):
 
     def said(self):
         return self.output.read_text() if self.output.exists() else ""
-
-    def last_job(self):
-        """nexad's number of the last job; 0 if there is none."""
-        return max((row["job"] for row in self.document("queue", "--all")["jobs"]), default=0)
 
     def submit_and_wait(self, script):
         """A job that waits in Slurm for its result, and nexad's number of what it waits for."""

@@ -243,13 +243,22 @@ class SpankTest(unittest.TestCase):
         self.assertIn("--nexa-quorum: '0' is no number of replicas; write a whole number from 1",
                       bad.stderr)
 
-    def test_only_sbatch_takes_options(self):
+    def test_a_step_with_options_is_handed_over_and_not_run(self):
         self.tell_plugin("options=on")
-        for command in ("srun", "salloc"):
-            refused = self.lab.call(command, "--nexa-redundancy=3", "true")
-            self.assertNotEqual(refused.returncode, 0)
-            self.assertIn("--nexa-redundancy: only scripts are run as replicas; give one to "
-                          "sbatch", refused.stderr)
+        command = self.lab.folder / "nexa"
+        self.addCleanup(command.unlink)
+        command.write_text('#!/bin/sh\necho "$1 $3:$SLURM_SPANK_NEXA_REDUNDANCY"\n')
+        command.chmod(0o755)
+        for export in ("ALL", "NONE", "HOME", "ALL,A=1"):
+            for start in (["srun", "--nexa-redundancy=3"],
+                          ["salloc", "--nexa-redundancy=3", "srun"],
+                          ["salloc", "--nexa-redundancy=2", "srun", "--nexa-redundancy=3"]):
+                printed = self.lab.succeeds(*start, f"--export={export}", "/bin/echo", "run",
+                                            user=NOBODY)
+                self.assertEqual(printed.strip(), "slurm-step run:3", (start, export))
+        shell = self.lab.succeeds("salloc", "--nexa-redundancy=3", "srun", "--interactive",
+                                  "echo", "run", user=NOBODY)
+        self.assertEqual(shell.strip(), "run")
 
     def test_a_script_with_options_is_handed_over_and_not_run(self):
         self.tell_plugin("options=on")

@@ -11,7 +11,7 @@
 //
 // `sbatch --nexa-…` leaves its options in the environment of the job, which is the user's own.
 // There the script is not run, but `nexa slurm-job SCRIPT`, as the user: it has replicas run the
-// script.
+// script. `nexa slurm-step` does so for the program of srun, which inherits the options of salloc.
 //
 // All other jobs cost a look for two variables. Only the checks of options can stop them.
 
@@ -80,7 +80,7 @@ struct Replica {
 
 std::optional<Replica> replica;
 
-/// What sbatch was asked for, by the names of variables.
+/// What sbatch, srun or salloc was asked for, by the names of variables.
 std::map<std::string, std::string> wishes;
 
 std::string line_of(const Error& error) {
@@ -191,22 +191,12 @@ bool await_start(const std::array<int, 2>& go) noexcept {
   return got == 1;
 }
 
-/// srun and salloc have no script that could be run several times.
-Result<void> check_command() {
-  const bool has_script = spank_context() == S_CTX_ALLOCATOR &&
-                          std::string_view(program_invocation_short_name) != "salloc";
-  if (has_script) return {};
-  return make_error(ErrorCode::unsupported, "only scripts are run as replicas",
-                    "give one to sbatch, or write a job file for `nexa submit`");
-}
-
 int check_option(int index, const char* value, int is_remote) {
   bool is_good = true;
   guard.run("check_option", [&] {
     if (is_remote != 0) return;  // it was checked where it was typed
     const auto& option = nexa::slurm::submit_options()[static_cast<std::size_t>(index)];
-    Result<void> checked = check_command();
-    if (checked) checked = option.check(value == nullptr ? "" : value);
+    const Result<void> checked = option.check(value == nullptr ? "" : value);
     if (checked) {
       wishes.insert_or_assign(nexa::slurm::variable_of(option), value);
       return;
@@ -252,7 +242,7 @@ bool is_refused_by_nexad(int count, char** words) {
   return true;
 }
 
-/// Into the environment of the job that sbatch is about to submit.
+/// Into the environment of the job, or of the step, that is about to be asked for.
 void pass_on_wishes(spank_t spank) {
   std::array<std::uint8_t, 16> random{};
   if (::getrandom(random.data(), random.size(), 0) != static_cast<ssize_t>(random.size())) {
@@ -264,9 +254,12 @@ void pass_on_wishes(spank_t spank) {
   }
   wishes.insert_or_assign(nexa::slurm::submission_variable, submission);
   for (const auto& [variable, value] : wishes) {
-    if (spank_job_control_setenv(spank, variable.c_str(), value.c_str(), 1) != ESPANK_SUCCESS) {
-      throw std::runtime_error("Slurm does not pass on " + variable);
-    }
+    // srun gives the first to no task, but its own SLURM_… to all, whatever --export says.
+    const bool is_set =
+        spank_job_control_setenv(spank, variable.c_str(), value.c_str(), 1) == ESPANK_SUCCESS &&
+        (spank_context() != S_CTX_LOCAL ||
+         ::setenv(("SLURM_SPANK_" + variable).c_str(), value.c_str(), 1) == 0);
+    if (!is_set) throw std::runtime_error("Slurm does not pass on " + variable);
   }
 }
 
@@ -276,9 +269,16 @@ bool has_variable(spank_t spank, const std::string& name) {
   return got == ESPANK_SUCCESS || got == ESPANK_NOSPACE;
 }
 
-bool is_batch_script(spank_t spank) {
+bool is_step(spank_t spank, std::uint32_t wanted) {
   std::uint32_t step = 0;
-  return spank_get_item(spank, S_JOB_STEPID, &step) == ESPANK_SUCCESS && step == SLURM_BATCH_SCRIPT;
+  return spank_get_item(spank, S_JOB_STEPID, &step) == ESPANK_SUCCESS && step == wanted;
+}
+
+/// The environment of a step says at most what its allocation has.
+void tell_memory_of_step(spank_t spank) {
+  std::uint64_t mib = 0;
+  if (spank_get_item(spank, S_STEP_ALLOC_MEM, &mib) != ESPANK_SUCCESS || mib == 0) return;
+  spank_setenv(spank, "SLURM_MEM_PER_NODE", std::to_string(mib).c_str(), 1);
 }
 
 /// The replica that a step is to run; nothing for any other step.
@@ -287,7 +287,7 @@ void find_replica(spank_t spank) {
   const spank_err_t got = spank_getenv(spank, "NEXA_REPLICA", key.data(), key.size());
   if (got != ESPANK_SUCCESS && got != ESPANK_NOSPACE) return;
   // Other steps are programs that the user starts beside it, as the user.
-  if (!is_batch_script(spank)) return;
+  if (!is_step(spank, SLURM_BATCH_SCRIPT)) return;
   std::array<int, 2> go{};
   if (::pipe2(go.data(), O_CLOEXEC) != 0) throw std::runtime_error("there can be no pipe");
   replica.emplace();
@@ -324,6 +324,8 @@ int slurm_spank_init_post_opt(spank_t spank, int count, char** words) {
     if (wishes.empty() || is_refused_by_nexad(count, words)) return;
     pass_on_wishes(spank);
     is_passed_on = true;
+    if (std::string_view(program_invocation_short_name) != "salloc") return;
+    slurm_info("nexapod: what srun and sbatch start from this shell is verified, and nothing else");
   });
   if (is_passed_on) return 0;
   // Slurm would submit the job all the same if the plugin is optional, and run it once.
@@ -363,8 +365,11 @@ int slurm_spank_task_post_fork(spank_t /*spank*/, int /*count*/, char** /*words*
 /// Slurm has done all but the user's limits and TaskProlog, which are for what is not run here.
 int slurm_spank_task_init(spank_t spank, int count, char** words) {
   const std::string mark = std::string("SLURM_SPANK_") + nexa::slurm::submission_variable;
-  if (!has_variable(spank, mark) || !is_batch_script(spank)) return 0;
+  // The interactive step is the shell of salloc, where a site has it run on a node.
+  if (!has_variable(spank, mark) || is_step(spank, SLURM_INTERACTIVE_STEP)) return 0;
+  const bool is_script = is_step(spank, SLURM_BATCH_SCRIPT);
   guard.run("slurm_spank_task_init", [&] {
+    if (!is_script) tell_memory_of_step(spank);
     int size = 0;
     char** script = nullptr;
     char** environment = nullptr;
@@ -372,11 +377,11 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
         spank_get_item(spank, S_JOB_ENV, &environment) != ESPANK_SUCCESS) {
       throw std::runtime_error("Slurm does not say what the script is");
     }
-    std::vector<std::string> command = nexa_command(count, words, "slurm-job");
+    auto command = nexa_command(count, words, is_script ? "slurm-job" : "slurm-step");
     command.insert(command.end(), script, script + size);
     nexa::slurm::replace_task(std::move(command), environment);
   });
-  slurm_error("nexapod: the script is not run, since it cannot be verified");
+  slurm_error("nexapod: the task is not run, since it cannot be verified");
   ::_exit(nexa::slurm::not_run_status);
 }
 
