@@ -26,6 +26,11 @@ class Placement(NexapodTest):
     def test_the_cheapest_nodes_of_two_owners_are_taken(self):
         self.assertEqual(self.nodes_under("cheapest_first"), {"n6", "n4"})
 
+    def test_ranks_come_before_the_weights_of_slurm(self):
+        self.addCleanup(self.slurm, "scontrol", "update", "nodename=n4,n6", "weight=1")
+        self.slurm("scontrol", "update", "nodename=n4,n6", "weight=100")
+        self.assertEqual(self.nodes_under("cheapest_first"), {"n6", "n4"})
+
     def test_scores_add_up(self):
         self.assertEqual(self.nodes_under("cheapest_first+lowest_tier:weight=2.5"), {"n1", "n4"})
 
