@@ -28,20 +28,18 @@ target_include_directories(nexa_compiler INTERFACE "${PROJECT_SOURCE_DIR}")
 target_compile_options(nexa_compiler INTERFACE -ffp-contract=off -Wall -Wextra)
 if(NEXA_DEVELOPER_MODE)
   target_compile_options(nexa_compiler INTERFACE
-    -Wpedantic -Wconversion -Wold-style-cast -Werror)
-  if(NOT NEXA_UNITY_BUILD)  # where a local name may be that of a constant of another source
-    target_compile_options(nexa_compiler INTERFACE -Wshadow)
-  endif()
+    -Wpedantic -Wconversion -Wshadow -Wold-style-cast -Werror)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # These come from the optimiser, depend on what it inlines, and are often wrong in g++ 12
     # about std::string and std::fill_n: shown, but no errors. -Wrestrict is wrong about every
     # `"a" + std::string` (GCC bug 105651).
     target_compile_options(nexa_compiler INTERFACE -Wno-restrict -Wno-error=array-bounds
       -Wno-error=stringop-overflow -Wno-error=stringop-overread -Wno-error=maybe-uninitialized)
-    if(NEXA_UNITY_BUILD)  # where g++ takes each source for a header, with types that others see
-      target_compile_options(nexa_compiler INTERFACE -Wno-subobject-linkage)
-    endif()
   endif()
+endif()
+if(NEXA_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # It takes each source for a header, with types that others see.
+  target_compile_options(nexa_compiler INTERFACE -Wno-subobject-linkage)
 endif()
 
 # nexa_instrument(flag...): compiles and links every target with these flags.
@@ -68,7 +66,6 @@ if(NEXA_FUZZERS)
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     message(FATAL_ERROR "the fuzzers need clang, found ${CMAKE_CXX_COMPILER_ID}: use --preset dev")
   endif()
-  target_compile_options(nexa_compiler INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
 if(NEXA_CLANG_TIDY)

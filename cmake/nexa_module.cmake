@@ -15,19 +15,25 @@ function(nexa_module name)
   add_library(nexa_${name} STATIC ${sources})
   target_sources(nexa_${name} PUBLIC
     FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
-  # What a build of everything spends most of its time on are headers, again for each source.
-  # Helpers of two sources of one module must not have the same name for this.
-  if(NEXA_CLANG_TIDY)  # whose findings nothing keeps, so that a change costs no more than no change
-    set(sources_at_once 40)
-  else()
-    set(sources_at_once 8)
-  endif()
-  set_target_properties(nexa_${name} PROPERTIES
-    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE ${sources_at_once})
+  nexa_unity(nexa_${name})
   target_compile_options(nexa_${name} PRIVATE ${NEXA_TESTED_CODE_OPTIONS})
   list(TRANSFORM arg_DEPENDS PREPEND nexa_)
   target_link_libraries(nexa_${name} PUBLIC ${arg_DEPENDS} PRIVATE nexa_compiler ${arg_LIBRARIES})
   nexa_lint(nexa_${name})
+endfunction()
+
+# nexa_unity(TARGET...)
+#
+# Compiles the sources of each target several at a time, unless NEXA_UNITY_BUILD is off. Two thirds
+# of what a source takes alone are its headers and their templates.
+function(nexa_unity)
+  set(sources_at_once 24)
+  if(NEXA_CLANG_TIDY)
+    # All, so that two helpers of one name are found now, and not when a new file makes them meet.
+    set(sources_at_once 0)
+  endif()
+  set_target_properties(${ARGN} PROPERTIES
+    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE ${sources_at_once})
 endfunction()
 
 # Runs clang-tidy on a target's sources where that was asked for. That sources include sources is

@@ -21,7 +21,8 @@ list(FILTER headers EXCLUDE REGEX "/slurm_[^/]*api\\.hpp$")  # those that includ
 add_library(nexa_slurm_common STATIC ${sources})
 target_sources(nexa_slurm_common PUBLIC
   FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
-target_link_libraries(nexa_slurm_common PUBLIC nexa_slurm_modules PRIVATE nexa_compiler)
+target_link_libraries(nexa_slurm_common PUBLIC nexa_slurm_modules Boost::headers Threads::Threads
+  PRIVATE nexa_compiler)
 nexa_lint(nexa_slurm_common)
 
 # Only these files of the gateway speak to Slurm.
@@ -43,13 +44,10 @@ file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
 foreach(name atomic_file event_log policy_check policy_text posix_file values)
   list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
 endforeach()
-set_source_files_properties(${io_sources} PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON)  # their helpers may be named as those of the engine
-list(APPEND sources ${io_sources})
-add_library(nexa_slurm_engine STATIC ${sources}
-  "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp" "${build_info_source}")
-set_target_properties(nexa_slurm_engine PROPERTIES
-  UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 8)
+add_library(nexa_slurm_engine STATIC ${sources} "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp"
+  ${io_sources} "${build_info_source}")
+set_source_files_properties("${build_info_source}" PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON)  # it changes with each commit
 add_dependencies(nexa_slurm_engine nexa_write_build_info)
 target_link_libraries(nexa_slurm_engine PUBLIC nexa_slurm_modules
   PRIVATE nexa_compiler nlohmann_json::nlohmann_json ${NEXA_YAML_CPP_TARGET} fmt::fmt-header-only)
@@ -66,6 +64,9 @@ target_sources(nexa_slurm_scheduling PUBLIC
   FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
 target_link_libraries(nexa_slurm_scheduling PUBLIC nexa_slurm_engine PRIVATE nexa_compiler)
 nexa_lint(nexa_slurm_scheduling)
+
+# Not the other two, of which each plugin takes only the few objects that it needs.
+nexa_unity(nexa_slurm_gateway nexa_slurm_engine nexa_slurm_scheduling)
 
 add_custom_target(nexa_slurm
   DEPENDS nexa_slurm_common nexa_slurm_gateway nexa_slurm_scheduling)
@@ -100,9 +101,10 @@ foreach(source IN LISTS sources)
     target_link_options(${plugin} PRIVATE -static-libstdc++ -static-libgcc)
   endif()
   if(name MATCHES "^sched_")
-    # Its thread may still run when Slurm lets go of the plugin.
     target_sources(${plugin} PRIVATE ${controller_sources})
     target_link_libraries(${plugin} PRIVATE nexa_slurm_scheduling)
+  endif()
+  if(name MATCHES "^(sched|jobcomp)_")  # whose threads may still run when Slurm lets go of them
     target_link_options(${plugin} PRIVATE -Wl,-z,nodelete)
   endif()
   if(name MATCHES "^select_")  # Slurm finds in its own one what this does not define
