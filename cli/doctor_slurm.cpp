@@ -1,6 +1,7 @@
 #include "cli/doctor_slurm.hpp"
 
 #include <fmt/format.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -174,6 +175,38 @@ Finding look_at_job_submit(const Machine& machine) {
   return {Health::ok, fmt::format("{} has JobSubmitPlugins={}", conf.file, value), ""};
 }
 
+Finding look_at_jobcomp(const Machine& machine) {
+  const SlurmConf& conf = *machine.slurm;
+  if (conf.value("jobcomptype") != "jobcomp/nexapod") {
+    return {Health::skipped,
+            "without JobCompType=jobcomp/nexapod, nexad misses how replicas end while it is away "
+            "for long",
+            ""};
+  }
+  if (!machine.is_controller) return {Health::ok, "JobCompType=jobcomp/nexapod", ""};
+  const std::string folder = conf.value("jobcomploc");
+  const std::string user = conf.value("slurmuser").empty() ? "root" : conf.value("slurmuser");
+  if (!folder.starts_with('/'))
+    return unnamed(conf, "JobCompLoc", folder, "/var/spool/nexapod-slurm");
+  const std::string mend = fmt::format("install -d -o {} -g root -m 750 {}", user, folder);
+  const passwd* const owner = ::getpwnam(user.c_str());
+  struct stat about {};
+  // Who can write there can have the jobs of others cancelled.
+  if (::stat(folder.c_str(), &about) != 0 || !S_ISDIR(about.st_mode) ||
+      (about.st_mode & (S_IWGRP | S_IWOTH)) != 0 ||
+      (owner != nullptr && about.st_uid != owner->pw_uid)) {
+    return {Health::problem,
+            fmt::format("JobCompLoc={} is no folder that {} alone can write to", folder, user),
+            mend};
+  }
+  // nexad is root without the right to read everything.
+  const mode_t to_list = about.st_uid == 0 ? 0500 : about.st_gid == 0 ? 0050 : 0005;
+  if ((about.st_mode & to_list) != to_list) {
+    return {Health::problem, fmt::format("JobCompLoc={} is closed to nexad", folder), mend};
+  }
+  return look_in_plugin_folders(conf, "jobcomp_nexapod.so");
+}
+
 Finding look_at_spank(const Machine& machine) {
   const SlurmConf& conf = *machine.slurm;
   if (!machine.spank) {
@@ -291,6 +324,7 @@ std::vector<Check> slurm_checks(const Machine& machine) {
           {"select plugin", [&machine] { return look_at_select(machine); }},
           {"sched plugin", [&machine] { return look_at_scheduler(machine); }},
           {"job_submit plugin", [&machine] { return look_at_job_submit(machine); }},
+          {"jobcomp plugin", [&machine] { return look_at_jobcomp(machine); }},
           {"spank plugin", [&machine] { return look_at_spank(machine); }},
           {"munge", [&conf] { return look_at_munge(conf); }},
           {"slurmctld", [&conf] { return look_at_slurmctld(conf); }},

@@ -152,6 +152,12 @@ void SlurmGateway::cancel(const Executors::Key& key) {
   send({{"cancel", {{"key", to_text(key)}}}});
 }
 
+void SlurmGateway::recall(const std::vector<Executors::Key>& keys) {
+  Json texts = Json::array();
+  for (const Executors::Key& key : keys) texts.push_back(to_text(key));
+  send({{"recall", {{"keys", std::move(texts)}}}});
+}
+
 void SlurmGateway::prefer(const Executors::Key& key, std::uint32_t site_factor) {
   send({{"prefer", {{"key", to_text(key)}, {"site_factor", site_factor}}}});
 }

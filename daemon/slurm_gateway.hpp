@@ -53,6 +53,11 @@ struct SlurmJob {
   int signal = 0;  ///< that has ended its program; zero: none
 };
 
+/// Whether nothing more will be told of it.
+inline bool is_over(const SlurmJob& job) {
+  return job.state == SlurmState::ended && job.how != "cancelling";
+}
+
 /// The process that speaks to Slurm for nexad (`nexa-slurm`), by JSON lines. It is a process of its
 /// own so that nexad needs none of Slurm's libraries, and never waits for slurmctld.
 ///
@@ -81,6 +86,9 @@ class SlurmGateway {
   /// All of these are lost with a gateway that ends; `known` is the time to say them again.
   void submit(const SlurmSubmission& submission);
   void cancel(const Executors::Key& key);
+  /// Of replicas that Slurm does not know: those whose jobs it has forgotten are told as `changed`,
+  /// if jobcomp/nexapod has recorded their ends. A `submit` behind this makes no job for these.
+  void recall(const std::vector<Executors::Key>& keys);
   /// So much is to be added to the priority of a waiting replica's job. This may come to nothing;
   /// then the job has its old `site_factor`.
   void prefer(const Executors::Key& key, std::uint32_t site_factor);

@@ -3,7 +3,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <set>
 #include <utility>
 
@@ -41,9 +40,23 @@ Executors::Key key_of(const JobRecord& job, const QueuedReplica& replica) {
   return {job.id, replica.replica, replica.attempt};
 }
 
-/// Whether nothing more will be told of it.
-bool is_over(const SlurmJob& job) {
-  return job.state == SlurmState::ended && job.how != "cancelling";
+/// Whether its node has said that it was told to end, and nexad has not done that.
+bool was_interrupted(const ReplicaRecord& replica) {
+  return replica.lost && replica.lost->how == "cancelled" && !replica.stopped;
+}
+
+/// Those that wait, are on a node, or of which only Slurm can say who has ended them.
+std::set<Executors::Key> open_attempts(const Cluster& cluster) {
+  std::set<Executors::Key> keys;
+  for (const auto& [id, job] : cluster.jobs()) {
+    for (const QueuedReplica& replica : job.queued) keys.insert(key_of(job, replica));
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (replica.phase == ReplicaPhase::on_node || (!job.decided && was_interrupted(replica))) {
+        keys.insert({id, replica.replica, replica.attempt});
+      }
+    }
+  }
+  return keys;
 }
 
 /// Whether a node was there until the end, and still has what it could not hand in.
@@ -197,24 +210,19 @@ void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
   std::map<Executors::Key, SlurmJob> known;
   for (const SlurmJob& job : jobs) known.insert_or_assign(job.key, job);
   jobs_ = known;
-  std::set<Executors::Key> wanted;
-  for (const auto& [id, job] : host_.cluster().jobs()) {
-    for (const QueuedReplica& replica : job.queued) {
-      const Executors::Key key = key_of(job, replica);
-      wanted.insert(key);
-      if (!known.contains(key) && !submit_at_.contains(key)) submit(job, replica);
-    }
-    for (const ReplicaRecord& replica : job.replicas) {
-      if (replica.phase != ReplicaPhase::on_node) continue;
-      const Executors::Key key{id, replica.replica, replica.attempt};
-      wanted.insert(key);
-      if (!known.contains(key)) {
-        SlurmJob forgotten;
-        forgotten.key = key;
-        forgotten.how = "vanished";
-        expect_hand_in(forgotten);
-      }
-      if (replica.stopped) gateway_.cancel(key);
+  const std::set<Executors::Key> wanted = open_attempts(host_.cluster());
+  std::vector<Executors::Key> unknown;
+  for (const Executors::Key& key : wanted) {
+    if (!known.contains(key)) unknown.push_back(key);
+  }
+  gateway_.recall(unknown);
+  for (const Executors::Key& key : wanted) {
+    if (const QueuedReplica* queued = find_queued(key)) {
+      if (known.contains(key) || submit_at_.contains(key)) continue;
+      submit(*host_.cluster().find(key.job), *queued);
+    } else if (const ReplicaRecord* replica = find_begun(key)) {
+      if (!known.contains(key)) give_up_at_.try_emplace(key, host_.now() + patience_with_results);
+      if (replica->stopped) gateway_.cancel(key);
     }
   }
   for (const auto& [key, job] : known) {
@@ -261,7 +269,8 @@ bool SlurmReplicas::was_cancelled_by_person(const SlurmJob& job, bool was_open) 
   const ReplicaRecord* replica = find_begun(job.key);
   if (replica == nullptr || replica->stopped || replica->launch != job.launch) return false;
   // Its node may have been the first to tell that it came to nothing.
-  return replica->phase == ReplicaPhase::on_node || (was_open && !replica->commitment);
+  return replica->phase == ReplicaPhase::on_node || was_interrupted(*replica) ||
+         (was_open && !replica->commitment);
 }
 
 /// Its node has not even asked for the task: the SPANK plugin is missing there, or the job could
@@ -288,8 +297,9 @@ void SlurmReplicas::refuse(const Executors::Key& key, const std::string& message
 void SlurmReplicas::ask_anew(const Executors::Key& key) {
   const SlurmJob* job = find(key);
   if (job == nullptr || job->reason != without_nodes || find_queued(key) == nullptr) return;
-  gateway_.cancel(key);
   refuse(key, "Slurm has found no node for it", false);
+  // That is on the disk first, or after a crash this would pass for its user's scancel.
+  if (host_.commit()) gateway_.cancel(key);
 }
 
 void SlurmReplicas::refused(const Executors::Key& key, const std::string& message, bool may_pass) {
@@ -304,7 +314,8 @@ void SlurmReplicas::refused(const Executors::Key& key, const std::string& messag
 
 void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
   const core::Duration time = has_result(job) ? patience_with_results : patience_without_results;
-  give_up_at_.try_emplace(job.key, host_.now() + time);
+  const auto waiting = give_up_at_.try_emplace(job.key, core::Time::max()).first;
+  waiting->second = std::min(waiting->second, host_.now() + time);
 }
 
 /// Of a replica that has ended, and of which Slurm has told how.
@@ -342,77 +353,6 @@ void SlurmReplicas::give_up(const Executors::Key& key) {
                         .has_value());
   look_for_killing(key);
   jobs_.erase(key);
-}
-
-// --- what nodes say
-
-/// Results that came whole when nexad was about to end are not announced again.
-void SlurmReplicas::take_what_is_there() {
-  std::vector<Executors::Key> there;
-  for (const auto& [id, job] : host_.cluster().jobs()) {
-    for (const ReplicaRecord& replica : job.replicas) {
-      if (replica.phase != ReplicaPhase::on_node) continue;
-      if (std::filesystem::exists(host_.folder_of(job, replica))) {
-        there.push_back({id, replica.replica, replica.attempt});
-      }
-    }
-  }
-  for (const Executors::Key& key : there) handed_in(key);
-}
-
-void SlurmReplicas::handed_in(const Executors::Key& key) {
-  give_up_at_.erase(key);
-  host_.replica_ended(key);
-  const SlurmJob* job = find(key);
-  if (job == nullptr || !is_over(*job)) return;
-  look_for_killing(key);
-  jobs_.erase(key);
-}
-
-const ReplicaRecord* SlurmReplicas::find_running(const Executors::Key& key,
-                                                 const std::string& node) const {
-  const ReplicaRecord* replica = find_begun(key);
-  const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node &&
-                    host_.cluster().nodes()[replica->node.value].node.name == node;
-  return runs ? replica : nullptr;
-}
-
-/// A node is no witness for itself: it could choose whose jobs it computes, and with whom.
-Result<void> SlurmReplicas::check_given_to(const Executors::Key& key, const std::string& node) {
-  const SlurmJob* job = find(key);
-  const bool runs = job != nullptr && job->state == SlurmState::running;
-  if (runs && job->node == node) return {};
-  if (runs || (job != nullptr && job->state == SlurmState::ended)) {
-    return core::make_error(core::ErrorCode::refused,
-                            "Slurm has not given replica " + to_text(key) + " to node " + node);
-  }
-  gateway_.look_now();
-  return core::make_error(core::ErrorCode::unreachable,
-                          "Slurm does not say yet where replica " + to_text(key) + " runs");
-}
-
-Result<ReplicaTask> SlurmReplicas::start_on(const Executors::Key& key, const std::string& node) {
-  const ReplicaRecord* replica = find_running(key, node);
-  if (replica == nullptr && find_queued(key) != nullptr) {
-    if (auto given = check_given_to(key, node); !given) return given.error();
-    const auto placed =
-        host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node, find(key)->launch});
-    if (!placed) return placed.error();
-    replica = find_running(key, node);
-  }
-  if (replica == nullptr || replica->stopped) {
-    return core::make_error(core::ErrorCode::refused,
-                            "replica " + to_text(key) + " is not wanted on node " + node);
-  }
-  return host_.task_of(*host_.cluster().find(key.job), *replica);
-}
-
-std::optional<HandInPlace> SlurmReplicas::place_of(const Executors::Key& key,
-                                                   const std::string& node) const {
-  const ReplicaRecord* replica = find_running(key, node);
-  if (replica == nullptr) return std::nullopt;
-  const JobRecord& job = *host_.cluster().find(key.job);
-  return HandInPlace{host_.folder_of(job, *replica), host_.task_of(job, *replica).limits};
 }
 
 }  // namespace nexa::daemon

@@ -51,7 +51,8 @@ DAEMON_MARK = "NEXA_SLURM_DAEMON"
 INHERITED_VARIABLES = ("LD_PRELOAD", "ASAN_OPTIONS", "UBSAN_OPTIONS", "NEXAPOD_TIME_CALLS")
 # With which the plugins of the build are switched on. That for select/cons_tres only has to come
 # before Slurm's own.
-PLUGIN_SETTINGS = {"job_submit_nexapod.so": ("JobSubmitPlugins", "nexapod")}
+PLUGIN_SETTINGS = {"job_submit_nexapod.so": ("JobSubmitPlugins", "nexapod"),
+                   "jobcomp_nexapod.so": ("JobCompType", "jobcomp/nexapod")}
 SPANK_PLUGIN = "spank_nexapod.so"
 
 
@@ -241,7 +242,7 @@ class Cluster:
                                "run this as root")
         if self.folder.exists() and any(self.folder.iterdir()):
             raise ClusterError(f"{self.folder} is not empty: name a folder for this cluster alone")
-        for name in ("etc", "log", "run", "spool", "state", "plugins"):
+        for name in ("etc", "log", "run", "spool", "state", "plugins", "completions"):
             (self.folder / name).mkdir(parents=True)
         key = self.folder / "run/munge.key"
         key.touch(0o400)
@@ -335,6 +336,7 @@ class Cluster:
             "PriorityType": "priority/multifactor",
             "JobAcctGatherType": "jobacct_gather/none",
             "JobCompType": "jobcomp/none",
+            "JobCompLoc": self.folder / "completions",
             "MailProg": "/bin/true",
             "KillWait": 2,
             "GresTypes": "gpu",

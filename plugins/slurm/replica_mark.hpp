@@ -35,6 +35,11 @@ struct ReplicaMark {
   friend bool operator==(const ReplicaMark&, const ReplicaMark&) = default;
 };
 
+/// The comment of a job that is one too many for its replica, and whose end says nothing of that.
+/// Administrators read it, and users of replicas cannot change it.
+inline constexpr std::string_view surplus_note =
+    "nexapod: cancelled, since its replica has another job";
+
 std::string to_text(const ReplicaMark& mark);
 
 /// Nothing for any other text.

@@ -53,11 +53,13 @@ extern "C" {
 #pragma weak node_record_table_ptr
 #pragma weak slurmctld_config
 
-// Parameters that a function has since some version.
+// Parameters that a function has since some version, or had before.
 #if SLURM_VERSION_NUMBER >= SLURM_VERSION_NUM(23, 2, 0)
 #define NEXA_SINCE_23_02(...) __VA_ARGS__
+#define NEXA_BEFORE_23_02(...)
 #else
 #define NEXA_SINCE_23_02(...)
+#define NEXA_BEFORE_23_02(...) __VA_ARGS__
 #endif
 #if SLURM_VERSION_NUMBER >= SLURM_VERSION_NUM(24, 11, 0)
 #define NEXA_SINCE_24_11(...) __VA_ARGS__

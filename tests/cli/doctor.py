@@ -154,6 +154,21 @@ class WithSlurm(DoctorTest):
         self.settings["SchedulerType"] = "sched/nexapod"
         self.assert_problem(self.examine()["sched plugin"], "sched_nexapod.so is not in", "install")
 
+    def test_completions_need_a_folder_that_nobody_else_writes_to(self):
+        self.assertEqual(self.examine()["jobcomp plugin"]["state"], "skipped")
+        folder = self.folder / "completions"
+        self.plugins["jobcomp_nexapod.so"] = VERSION
+        self.settings |= {"JobCompType": "jobcomp/nexapod", "SlurmUser": self.folder.owner()}
+        self.assert_problem(self.examine()["jobcomp plugin"], "has no JobCompLoc", "JobCompLoc=")
+        self.settings["JobCompLoc"] = folder
+        self.assert_problem(self.examine()["jobcomp plugin"], "is no folder", "install -d")
+        folder.mkdir(mode=0o300)
+        self.assert_problem(self.examine()["jobcomp plugin"], "closed to nexad", "-g root")
+        folder.chmod(0o755)
+        self.assertEqual(self.examine()["jobcomp plugin"]["state"], "ok")
+        folder.chmod(0o777)
+        self.assert_problem(self.examine()["jobcomp plugin"], "alone can write", "-m 750")
+
     def test_a_shadow_mode_that_somebody_has_forgotten(self):
         self.settings["SlurmctldParameters"] = "idle_on_node_suspend,nexapod_shadow"
         check = self.examine()["select plugin"]

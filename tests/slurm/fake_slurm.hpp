@@ -42,6 +42,13 @@ class FakeSlurm : public Controller {
     return Accepted{id, 1000};
   }
 
+  core::Result<std::vector<ReplicaJob>> recall(const std::set<ReplicaAttempt>& keys) override {
+    if (!answers) return core::make_error(core::ErrorCode::unreachable, "down");
+    std::vector<ReplicaJob> found = recorded;
+    std::erase_if(found, [&](const ReplicaJob& job) { return !keys.contains(job.key); });
+    return found;
+  }
+
   Answer cancel(std::uint32_t id, const ReplicaAttempt& key) override {
     if (!answers) return NoAnswer{"down", false};
     const auto found = jobs.find(id);
@@ -120,6 +127,7 @@ class FakeSlurm : public Controller {
   std::uint32_t next_priority = 1000;  ///< as priority/basic has it: each behind the one before
   milliseconds cost_of_look{0};
   int looks = 0;
+  std::vector<ReplicaJob> recorded;  ///< by jobcomp/nexapod
   bool answers = true;
   bool loses_answers = false;
   bool loses_requests = false;

@@ -51,7 +51,8 @@ TEST(GatewayProtocol, SaysWhatIsWrongWithACommand) {
   EXPECT_EQ(problem_of(submit_text("1.1.0", R"(,"partition":"a\nb")")),
             "submit: 'partition' is not a text without control characters");
   EXPECT_EQ(problem_of(R"({"cancel":{"key":"1.1.0"},"submit":{}})"),
-            "not an object with the one member 'submit', 'cancel', 'prefer', 'watch' or 'release'");
+            "not an object with the one member 'submit', 'cancel', 'prefer', 'recall', 'watch' or "
+            "'release'");
   EXPECT_EQ(problem_of(R"({"cancel":7})"), "cancel: no object");
   EXPECT_EQ(problem_of(R"({"release":{"job":0,"user":"alice"}})"),
             "release: 'job' is not an integer from 1 to 4294967295");

@@ -43,6 +43,33 @@ TEST_F(GatewayTest, StartsWithWhatSlurmKnows) {
   EXPECT_EQ(slurm_.jobs.size(), 1U);
 }
 
+TEST_F(GatewayTest, MakesNoSecondJobForAReplicaWhoseEndWasRecorded) {
+  slurm_.jobs[1] = FakeSlurm::make(attempt_of(1, 1, 0), 1);
+  slurm_.run(1);
+  slurm_.end(1, JobEnding::completed);
+  slurm_.recorded = {slurm_.jobs.extract(1).mapped()};
+  pass(seconds(1));
+  gateway_.take(R"({"recall":{"keys":["1.1.0","2.1.0"]}})");
+  gateway_.take(submit_text("1.1.0"));
+  slurm_.answers = false;
+  EXPECT_EQ(pass(seconds(5)), Lines{});
+  slurm_.answers = true;
+  EXPECT_EQ(pass(seconds(70)), Lines{completed_1});
+  gateway_.take(submit_text("1.1.0"));
+  EXPECT_EQ(pass(seconds(5)), Lines{});
+  EXPECT_TRUE(slurm_.jobs.empty());
+}
+
+TEST_F(GatewayTest, TellsTheRecordedEndOfAJobThatWasForgottenBetweenTwoLooks) {
+  pass(seconds(1));
+  gateway_.take(submit_text("1.1.0"));
+  pass(seconds(5));
+  slurm_.run(1);
+  slurm_.end(1, JobEnding::completed);
+  slurm_.recorded = {slurm_.jobs.extract(1).mapped()};
+  EXPECT_EQ(pass(seconds(70)), Lines{completed_1});
+}
+
 TEST_F(GatewayTest, KeepsCommandsWhileTheControllerIsDown) {
   slurm_.answers = false;
   gateway_.take(submit_text("1.1.0"));

@@ -7,6 +7,7 @@ import json
 import os
 import shutil
 import signal
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -80,6 +81,15 @@ class NexapodTest(daemon_lab.DaemonTest):
 
     def stop_daemon(self):
         self.assertEqual(self.lab.end(["nexad"]), [], self.daemon_log())
+
+    def deliver(self, node):
+        """As nexad-delivery.service does: as root, without any capability."""
+        service = subprocess.Popen(
+            ["setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all",
+             self.lab.programs / "nexad", "--node-deliver", self.lab.own / "node.yaml", node],
+            stderr=subprocess.DEVNULL)
+        self.addCleanup(service.wait)
+        self.addCleanup(service.kill)
 
     def slurm(self, *words):
         """What a command of Slurm that must succeed has printed."""

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from slurm_lab import PLUGINS, SOURCES, SlurmLab, wait_until
 
-PLUGIN_NAMES = ("select_cons_tres.so", "job_submit_nexapod.so")
+PLUGIN_NAMES = ("select_cons_tres.so", "job_submit_nexapod.so", "jobcomp_nexapod.so")
 
 
 def mark(job, replica, attempt=0, apart="machine,owner", of="1a2b3c4d"):

@@ -284,15 +284,6 @@ class Outage(ReplicasTest):
     def setUpClass(cls):
         cls.bring_up(validation=RULES)
 
-    def deliver(self, node):
-        """As nexad-delivery.service does: as root, without any capability."""
-        service = subprocess.Popen(
-            ["setpriv", "--no-new-privs", "--inh-caps=-all", "--bounding-set=-all",
-             self.lab.programs / "nexad", "--node-deliver", self.lab.own / "node.yaml", node],
-            stderr=subprocess.DEVNULL)
-        self.addCleanup(service.wait)
-        self.addCleanup(service.kill)
-
     def test_results_wait_on_their_nodes_and_a_copied_one_is_found_out(self):
         number = self.submit(job("sleep 7; seq 1000 > out.txt", tier="cpu"))
         self.running(number)

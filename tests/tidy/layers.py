@@ -45,6 +45,7 @@ LIBRARIES = [
     (r"CLI/.+", {"cli", "daemon"}),
     (r"httplib\.h", {"cli", "daemon"}),
     (r"Eigen/.+", {"validator", "tuner"}),
+    (r"boost/lockfree/.+", {"plugins"}),
     (r"boost/.+", {"tuner"}),
     (r"mpi\.h", {"tuner"}),
     (r"slurm/.+|src/.+|config\.h", {"plugins"}),

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "core/result.hpp"
 #include "plugins/slurm/gateway/protocol.hpp"
 
 namespace nexa::slurm {
@@ -82,6 +83,10 @@ class Controller {
   /// everything, whether it has changed or not.
   virtual std::variant<Look, Unchanged, NoAnswer> look(const std::set<std::uint32_t>& users,
                                                        bool needs_all) = 0;
+
+  /// How jobs of these replicas have ended that no look shows any more, as far as jobcomp/nexapod
+  /// has recorded it; none without that plugin. Errors: `io`, `unreachable`.
+  virtual core::Result<std::vector<ReplicaJob>> recall(const std::set<ReplicaAttempt>& keys) = 0;
 };
 
 }  // namespace nexa::slurm

@@ -20,6 +20,7 @@ void Gateway::take(std::string_view line) {
   if (const auto* bad = std::get_if<BadCommand>(&command)) output_ += error_line(bad->message);
   if (const auto* cancelled = std::get_if<CancelCommand>(&command)) cancel(cancelled->key);
   if (auto* submitted = std::get_if<SubmitCommand>(&command)) submit(std::move(*submitted));
+  if (auto* recalled = std::get_if<RecallCommand>(&command)) to_recall_.merge(recalled->keys);
   if (const auto* batch = std::get_if<BatchCommand>(&command)) {
     batch_jobs_.watch({batch->job, batch->user}, batch->may_go);
   }
@@ -58,10 +59,47 @@ bool Gateway::cancel_job(const ReplicaAttempt& key) {
   return job != nullptr;
 }
 
+std::vector<ReplicaJob> Gateway::recorded_ends(const std::set<ReplicaAttempt>& keys) {
+  if (keys.empty()) return {};
+  auto jobs = controller_.recall(keys);
+  if (jobs) return std::move(*jobs);
+  if (jobs.error().code == core::ErrorCode::unreachable) {
+    note_silence(jobs.error().message);
+  } else {
+    note("how jobs have ended that Slurm has forgotten is not known: " + jobs.error().message);
+  }
+  return {};
+}
+
+void Gateway::recall() {
+  std::erase_if(to_recall_, [this](const auto& key) { return table_.find(key) != nullptr; });
+  for (const ReplicaJob& job : recorded_ends(to_recall_)) {
+    recalled_.insert(job.key);
+    output_ += job_line(job);
+  }
+  if (!is_silent_) to_recall_.clear();
+}
+
+/// Jobs may have ended and been forgotten while the controller could not be reached.
+void Gateway::explain_vanished(std::vector<ReplicaJob>& jobs) {
+  std::set<ReplicaAttempt> keys;
+  for (const ReplicaJob& job : jobs) {
+    if (job.ending == JobEnding::vanished) keys.insert(job.key);
+  }
+  std::map<ReplicaAttempt, ReplicaJob> ends;
+  for (const ReplicaJob& end : recorded_ends(keys)) ends.emplace(end.key, end);
+  for (ReplicaJob& job : jobs) {
+    const auto end = ends.find(job.key);
+    if (end != ends.end() && end->second.id == job.id) job = end->second;
+  }
+}
+
 Instant Gateway::step(Instant now) {
   if (batch_jobs_.is_new() && !is_silent_) expect_changes(now);
   if (now >= next_look_) {
     look(now);
+  } else if (!is_silent_ && !to_recall_.empty()) {
+    recall();
   } else if (!is_silent_ && !unwanted_.empty()) {
     end_unwanted(now);
   } else if (!is_silent_ && !to_release_.empty()) {
@@ -72,8 +110,8 @@ Instant Gateway::step(Instant now) {
     if (!is_silent_ && !can_submit()) send_preferences();
   }
   const bool is_busy =
-      !is_silent_ && (!unwanted_.empty() || !to_release_.empty() || !to_line_up_.empty() ||
-                      !preferences_.empty() || can_submit());
+      !is_silent_ && (!to_recall_.empty() || !unwanted_.empty() || !to_release_.empty() ||
+                      !to_line_up_.empty() || !preferences_.empty() || can_submit());
   return is_busy ? now : next_look_;
 }
 
@@ -109,7 +147,8 @@ void Gateway::look(Instant now) {
 
 /// True: something is new.
 bool Gateway::tell(const Look& look, Instant now) {
-  const TableChanges changes = table_.compare(look, now);
+  TableChanges changes = table_.compare(look, now);
+  explain_vanished(changes.jobs);
   unwanted_.assign(changes.unwanted.begin(), changes.unwanted.end());
   if (!std::exchange(has_looked_, true)) {
     output_ += known_line(changes.jobs, open_batch_jobs(look));
@@ -201,6 +240,7 @@ void Gateway::send_submissions(Instant now) {
 /// True when the submission has its answer.
 bool Gateway::send(Submission& submission) {
   const ReplicaAttempt& key = submission.command.key;
+  if (recalled_.contains(key)) return true;
   if (submission.is_cancelled) {
     output_ += refused_line(key, "cancelled before it was submitted", false);
     return true;

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -63,6 +64,10 @@ class Gateway {
   void cancel(const ReplicaAttempt& key);
   bool cancel_job(const ReplicaAttempt& key);
 
+  std::vector<ReplicaJob> recorded_ends(const std::set<ReplicaAttempt>& keys);
+  void recall();
+  void explain_vanished(std::vector<ReplicaJob>& jobs);
+
   void look(Instant now);
   bool tell(const Look& look, Instant now);
   void settle_doubtful(Instant now);
@@ -85,6 +90,8 @@ class Gateway {
   std::vector<std::string> early_;  ///< commands that came before the first look
   std::deque<Submission> submissions_;
   std::deque<UnwantedJob> unwanted_;
+  std::set<ReplicaAttempt> to_recall_;  ///< before anything is submitted
+  std::set<ReplicaAttempt> recalled_;   ///< whose ends have been told, and which get no job again
   std::map<ReplicaAttempt, std::uint32_t> preferences_;  ///< site factors that are to be set
   /// Replicas that were submitted after others of their jobs had started, and since the last look.
   std::vector<ReplicaAttempt> latecomers_;

@@ -113,6 +113,13 @@ JobState job_state(std::uint32_t state) {
   return (state & JOB_CONFIGURING) != 0 ? JobState::pending : JobState::running;
 }
 
+void set_ending(ReplicaJob& job, std::uint32_t state, std::uint32_t wait_status) {
+  job.ending = job_ending(state & JOB_STATE_BASE);
+  const auto status = static_cast<int>(wait_status);
+  if (WIFSIGNALED(status)) job.signal = WTERMSIG(status);
+  if (WIFEXITED(status)) job.exit_status = WEXITSTATUS(status);
+}
+
 }  // namespace
 
 std::optional<ReplicaMark> replica_mark(const slurm_job_info_t& record) {
@@ -137,16 +144,31 @@ ReplicaJob replica_job(const slurm_job_info_t& record, const ReplicaAttempt& key
     job.launch = static_cast<std::uint64_t>(record.start_time);
   }
   if (job.state != JobState::ended) return job;
-  job.ending = job_ending(record.job_state & JOB_STATE_BASE);
-  const auto status = static_cast<int>(record.exit_code);
-  if (WIFSIGNALED(status)) job.signal = WTERMSIG(status);
-  if (WIFEXITED(status)) job.exit_status = WEXITSTATUS(status);
+  set_ending(job, record.job_state, record.exit_code);
   // A node that cannot start a program cancels its job, as a user does. Only a program that has
   // begun leaves a status behind, or else slurmctld notes 1. Who is cancelled ends by a signal.
   const bool has_begun = job.signal != 0 || job.exit_status > 1;
   if (job.ending == JobEnding::cancelled && !job.node.empty() && !has_begun) {
     const bool has_left = (record.job_state & JOB_COMPLETING) == 0;
     job.ending = has_left ? JobEnding::launch_failed : JobEnding::cancelling;
+  }
+  return job;
+}
+
+/// Slurm records a cancelled job before its node has said whether it had begun. nexad knows that.
+ReplicaJob replica_job(const Completion& completion) {
+  ReplicaJob job;
+  job.key = completion.key;
+  job.id = completion.job;
+  job.user = completion.user;
+  job.state = JobState::ended;
+  job.node = completion.node;
+  job.launch = completion.launch;
+  if (job_state(completion.state) == JobState::ended) {
+    set_ending(job, completion.state, completion.wait_status);
+  } else {
+    job.ending = JobEnding::vanished;  // as where a look shows that it waits again
+    job.reason = "Requeued";
   }
   return job;
 }

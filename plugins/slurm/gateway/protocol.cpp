@@ -102,8 +102,9 @@ class MemberReader {
     return found;
   }
 
-  ReplicaAttempt key() {
-    const std::string found = text("key", true);
+  ReplicaAttempt key() { return key_of(text("key", true)); }
+
+  ReplicaAttempt key_of(const std::string& found) {
     const std::optional<ReplicaAttempt> parsed = core::parse_replica_attempt(found);
     if (!parsed) fail("'" + found + "' is not a replica's key, such as 12.1.0");
     return parsed.value_or(ReplicaAttempt{});
@@ -188,6 +189,14 @@ Command read_prefer(const Json& object) {
   return finish_command(members, "prefer", prefer);
 }
 
+Command read_recall(const Json& object) {
+  MemberReader members(object);
+  RecallCommand recall;
+  for (const std::string& key : members.texts("keys", true))
+    recall.keys.insert(members.key_of(key));
+  return finish_command(members, "recall", std::move(recall));
+}
+
 Command read_batch(const char* what, const Json& object, bool may_go) {
   MemberReader members(object);
   BatchCommand batch;
@@ -229,11 +238,12 @@ Command parse_command(std::string_view line) {
     if (document->contains("submit")) return read_submit(document->front());
     if (document->contains("cancel")) return read_cancel(document->front());
     if (document->contains("prefer")) return read_prefer(document->front());
+    if (document->contains("recall")) return read_recall(document->front());
     if (document->contains("watch")) return read_batch("watch", document->front(), false);
     if (document->contains("release")) return read_batch("release", document->front(), true);
   }
   return BadCommand{
-      "not an object with the one member 'submit', 'cancel', 'prefer', 'watch' or "
+      "not an object with the one member 'submit', 'cancel', 'prefer', 'recall', 'watch' or "
       "'release'"};
 }
 

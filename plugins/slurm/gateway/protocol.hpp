@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -56,11 +57,18 @@ struct BatchCommand {
   bool may_go = false;
 };
 
+/// `{"recall":{"keys":["12.1.0",…]}}`: replicas that Slurm does not know, and may have forgotten.
+/// Those whose end was recorded are told, and a `submit` that follows makes no job for them.
+struct RecallCommand {
+  std::set<ReplicaAttempt> keys;
+};
+
 struct BadCommand {
   std::string message;
 };
 
-using Command = std::variant<SubmitCommand, CancelCommand, PreferCommand, BatchCommand, BadCommand>;
+using Command = std::variant<SubmitCommand, CancelCommand, PreferCommand, BatchCommand,
+                             RecallCommand, BadCommand>;
 
 /// Reads a line without its newline. It must be one strict JSON document: no name twice, no
 /// unknown member, every number in its range.

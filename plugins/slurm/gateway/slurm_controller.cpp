@@ -16,8 +16,6 @@ namespace nexa::slurm {
 namespace {
 
 constexpr std::uint16_t show_hidden = SHOW_ALL | SHOW_LOCAL;
-/// In the comment of a job, which administrators read and users of replicas cannot change.
-constexpr std::string_view surplus_note = "nexapod: cancelled, since its replica has another job";
 
 struct FreeJobs {
   void operator()(job_info_msg_t* jobs) const { slurm_free_job_info_msg(jobs); }
@@ -156,6 +154,40 @@ std::variant<Look, Unchanged, NoAnswer> SlurmController::look(const std::set<std
   look.cost = std::chrono::duration_cast<std::chrono::microseconds>(
       std::chrono::steady_clock::now() - start);
   return look;
+}
+
+core::Result<std::vector<ReplicaJob>> SlurmController::recall(
+    const std::set<ReplicaAttempt>& keys) {
+  slurm_conf_t* answer = nullptr;
+  if (slurm_load_ctl_conf(0, &answer) != SLURM_SUCCESS) {
+    return core::make_error(core::ErrorCode::unreachable, slurm_strerror(errno));
+  }
+  const std::unique_ptr<slurm_conf_t, void (*)(slurm_conf_t*)> settings(answer,
+                                                                        slurm_free_ctl_conf);
+  std::vector<ReplicaJob> jobs;
+  if (settings->job_comp_type == nullptr || settings->job_comp_loc == nullptr ||
+      std::string_view(settings->job_comp_type) != "jobcomp/nexapod") {
+    return jobs;
+  }
+  const auto completions = read_spool(settings->job_comp_loc, keys);
+  if (!completions) return completions.error();
+  for (const Completion& completion : *completions) jobs.push_back(replica_job(completion));
+  return jobs;
+}
+
+/// In a thread, since the folder may be on a file server that hangs. A reading that was given up is
+/// not waited for a second time.
+SlurmController::Completions SlurmController::read_spool(const std::string& folder,
+                                                         const std::set<ReplicaAttempt>& keys) {
+  const auto ends_within = [this](int seconds) {
+    return reading_.wait_for(std::chrono::seconds(seconds)) == std::future_status::ready;
+  };
+  constexpr int patience_s = 20;
+  if (!reading_.valid() || ends_within(0)) {
+    reading_ = std::async(std::launch::async, find_completions, folder, nexad_, keys);
+    if (ends_within(patience_s)) return reading_.get();
+  }
+  return core::make_error(core::ErrorCode::io, folder + " takes too long to read");
 }
 
 /// Counted in jobs that slurmctld writes into an answer, 4 µs each. To be asked costs it as much

@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <ctime>
+#include <future>
 #include <map>
 #include <optional>
 #include <span>
 
+#include "plugins/slurm/completion_spool.hpp"
 #include "plugins/slurm/gateway/controller.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 
@@ -27,14 +29,19 @@ class SlurmController : public Controller {
   Answer advance(std::uint32_t id, const ReplicaAttempt& key, std::uint32_t points) override;
   std::variant<Look, Unchanged, NoAnswer> look(const std::set<std::uint32_t>& users,
                                                bool needs_all) override;
+  core::Result<std::vector<ReplicaJob>> recall(const std::set<ReplicaAttempt>& keys) override;
 
  private:
+  using Completions = core::Result<std::vector<Completion>>;
+
+  Completions read_spool(const std::string& folder, const std::set<ReplicaAttempt>& keys);
   [[nodiscard]] std::optional<Answer> answer_unless_its_job(std::uint32_t id,
                                                             const ReplicaAttempt& key) const;
   void append_jobs(std::span<const slurm_job_info_t> records, Look& look) const;
   [[nodiscard]] bool is_cheaper_by_user(const std::set<std::uint32_t>& users) const;
 
   std::uint32_t nexad_;
+  std::future<Completions> reading_;
   std::time_t last_update_ = 0;  ///< of the last complete look, by slurmctld's clock
   // At that look:
   std::size_t jobs_ = 0;
