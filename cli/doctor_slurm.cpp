@@ -186,8 +186,9 @@ Finding look_at_jobcomp(const Machine& machine) {
   if (!machine.is_controller) return {Health::ok, "JobCompType=jobcomp/nexapod", ""};
   const std::string folder = conf.value("jobcomploc");
   const std::string user = conf.value("slurmuser").empty() ? "root" : conf.value("slurmuser");
-  if (!folder.starts_with('/'))
+  if (!folder.starts_with('/')) {
     return unnamed(conf, "JobCompLoc", folder, "/var/spool/nexapod-slurm");
+  }
   const std::string mend = fmt::format("install -d -o {} -g root -m 750 {}", user, folder);
   const passwd* const owner = ::getpwnam(user.c_str());
   struct stat about {};

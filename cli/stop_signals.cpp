@@ -9,13 +9,14 @@ namespace {
 std::atomic<bool> stop{false};
 std::atomic<int> stop_signal{0};
 std::atomic<bool> status_wanted{false};
+std::atomic<bool> is_second_deadly{true};
 
 // A signal handler may only touch atomics that need no lock.
 static_assert(std::atomic<bool>::is_always_lock_free && std::atomic<int>::is_always_lock_free);
 
 void on_stop_signal(int number) {
   // The second signal may be of the other kind, whose default action is back as well by now.
-  if (stop_signal != 0) std::raise(number);
+  if (stop_signal != 0 && is_second_deadly) std::raise(number);
   stop_signal = number;
   stop = true;
 }
@@ -30,7 +31,7 @@ void StopSignals::install() {
   struct sigaction action {};
   sigemptyset(&action.sa_mask);
   // The default action comes back with the first signal, so that the second one is deadly.
-  action.sa_flags = SA_RESTART | static_cast<int>(SA_RESETHAND);
+  action.sa_flags = SA_RESTART | (is_second_deadly ? static_cast<int>(SA_RESETHAND) : 0);
   action.sa_handler = on_stop_signal;
   ::sigaction(SIGINT, &action, nullptr);
   ::sigaction(SIGTERM, &action, nullptr);
@@ -40,6 +41,11 @@ void StopSignals::install() {
   // A file that may not grow is an error of the write, which is reported.
   action.sa_handler = SIG_IGN;
   ::sigaction(SIGXFSZ, &action, nullptr);
+}
+
+void StopSignals::install_for_repeats() {
+  is_second_deadly = false;
+  install();
 }
 
 const std::atomic<bool>& StopSignals::stop_wanted() {

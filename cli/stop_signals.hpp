@@ -11,6 +11,8 @@ class StopSignals {
   /// From now on the process stops as described, and a file that may not grow is an error of the
   /// write instead of the end of the process. May be called more than once.
   static void install();
+  /// The same, but further signals say no more than the first, also after a later `install`.
+  static void install_for_repeats();
 
   /// True once a signal or `request_stop` asked to stop.
   static const std::atomic<bool>& stop_wanted();

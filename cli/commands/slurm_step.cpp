@@ -86,7 +86,7 @@ class SlurmStepCommand {
 
   int run() {
     constexpr int longest_pause_ms = 10'000;
-    StopSignals::install();
+    StopSignals::install_for_repeats();  // scancel sends a step its signal twice
     for (int pause_ms = 100; !StopSignals::stop_wanted();
          pause_ms = std::min(pause_ms + pause_ms / 8, longest_pause_ms)) {
       const auto status = ask_once();

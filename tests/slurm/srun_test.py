@@ -38,8 +38,10 @@ class SrunTest(UserTest):
                 return int(found[1])
         return self.fail("no step waits for a job")
 
-    def allocation(self, name):
-        return self.slurm("squeue", "--noheader", "--format=%i", f"--name={name}").strip()
+    def signal_steps(self, signal, job_name, *steps):
+        job = self.slurm("squeue", "--noheader", "--format=%i", f"--name={job_name}").strip()
+        # scancel sends the signal twice, and fails where the first has ended the step.
+        self.lab.call("scancel", f"--signal={signal}", *(f"{job}.{step}" for step in steps))
 
     def test_a_program_of_the_nodes_prints_what_its_replicas_agree_on(self):
         printed, said = self.ends(self.begin(*SRUN, "--nexa-input=words", "sort", "--", "words"))
@@ -96,7 +98,7 @@ class SrunTest(UserTest):
     def test_a_step_that_is_interrupted_cancels_its_job(self):
         shell = self.begin(*SALLOC, "--job-name=interrupted", "sh", "-c", "srun sleep 100; cat")
         job = self.awaited_job(shell)
-        self.slurm("scancel", "--signal=INT", self.allocation("interrupted") + ".0")
+        self.signal_steps("INT", "interrupted", 0)
         self.assertEqual(self.wait_for([job]), {job: "cancelled"})
         self.ends(shell)
 
@@ -104,8 +106,7 @@ class SrunTest(UserTest):
         steps = "srun --overlap sleep 100 & srun --overlap sleep 100; wait"
         shell = self.begin(*SALLOC, "--job-name=killed", "sh", "-c", steps)
         jobs = [self.awaited_job(shell), self.awaited_job(shell)]
-        allocation = self.allocation("killed")
-        self.slurm("scancel", "--signal=KILL", f"{allocation}.0", f"{allocation}.1")
+        self.signal_steps("KILL", "killed", 0, 1)
         self.ends(shell)
         self.assertEqual(self.wait_for(jobs), dict.fromkeys(jobs, "cancelled"))
 
