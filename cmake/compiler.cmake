@@ -36,6 +36,8 @@ if(NEXA_DEVELOPER_MODE)
     target_compile_options(nexa_compiler INTERFACE -Wno-restrict -Wno-error=array-bounds
       -Wno-error=stringop-overflow -Wno-error=stringop-overread -Wno-error=maybe-uninitialized)
   endif()
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(nexa_compiler INTERFACE -Wno-restrict)  # for the same reason
 endif()
 if(NEXA_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # It takes each source for a header, with types that others see.
