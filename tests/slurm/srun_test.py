@@ -3,11 +3,14 @@
 
 import os
 import re
+import signal
 import subprocess
 
 import slurm_lab
 from nexapod_lab import UserTest
 from slurm_lab import NOBODY, wait_until
+
+from daemon_lab import command_lines  # a module that nexapod_lab lets Python find
 
 SRUN = ("srun", "--nexa-redundancy=2", "--time=5")
 SALLOC = ("salloc", "--nexa-redundancy=2", "--time=5")
@@ -38,10 +41,10 @@ class SrunTest(UserTest):
                 return int(found[1])
         return self.fail("no step waits for a job")
 
-    def signal_steps(self, signal, job_name, *steps):
+    def signal_steps(self, name, job_name, *steps):
         job = self.slurm("squeue", "--noheader", "--format=%i", f"--name={job_name}").strip()
         # scancel sends the signal twice, and fails where the first has ended the step.
-        self.lab.call("scancel", f"--signal={signal}", *(f"{job}.{step}" for step in steps))
+        self.lab.call("scancel", f"--signal={name}", *(f"{job}.{step}" for step in steps))
 
     def test_a_program_of_the_nodes_prints_what_its_replicas_agree_on(self):
         printed, said = self.ends(self.begin(*SRUN, "--nexa-input=words", "sort", "--", "words"))
@@ -101,6 +104,17 @@ class SrunTest(UserTest):
         self.signal_steps("INT", "interrupted", 0)
         self.assertEqual(self.wait_for([job]), {job: "cancelled"})
         self.ends(shell)
+
+    def test_a_second_signal_does_not_keep_a_step_from_cancelling(self):
+        unique = f"0.{os.getpid()}"
+        step = self.begin(*SRUN, "sleep", "100", unique)
+        job = self.awaited_job(step)
+        [task] = [pid for pid, words in command_lines()
+                  if words[1] == b"slurm-step" and unique.encode() in words]
+        # Stopped, it gets both before it can act on either.
+        for number in (signal.SIGSTOP, signal.SIGINT, signal.SIGTERM, signal.SIGCONT):
+            os.kill(task, number)
+        self.assertIn(f"job {job} is cancelled", step.stderr.read())
 
     def test_the_jobs_of_steps_that_were_killed_end_with_the_allocation(self):
         steps = "srun --overlap sleep 100 & srun --overlap sleep 100; wait"
