@@ -1,8 +1,11 @@
 #!/usr/bin/env python3
 """Kills slurmctld on a cluster that has a backup of it, and starts it again.
 
-Both take over with our plugins loaded, the backup more than once in its life. No replica is lost or
-doubled, and replicas stay apart.
+Both take over with our plugins loaded, the backup twice in its life. No replica is lost or doubled,
+and replicas stay apart.
+
+A backup steps down only once here. At a second time Slurm 22.05 may hang, also without any plugin:
+main_sched_fini() joins its thread again, whose handle may be that of another one by then.
 """
 
 import json
@@ -28,10 +31,8 @@ def job(seconds, **keys):
         **keys})
 
 
-class TakeOver:
-    """What holds with each scheduler."""
-
-    scheduler = None
+class FailoverTest(NexapodTest):
+    scheduler = "sched/backfill"
 
     @classmethod
     def setUpClass(cls):
@@ -51,26 +52,44 @@ class TakeOver:
         self.assertEqual([one["state"] for one in replicas], ["valid"] * 3)
         self.assertEqual(len({OWNERS[one["node"]] for one in replicas}), 3)
 
-    def test_each_controller_takes_over_again_and_again(self):
-        for _ in range(2):
-            running, slurm_jobs = self.submit_running(job(25))
-            time.sleep(6)  # jobs are saved 5 s after a change
-            self.lab.end(["slurmctld"], signal.SIGKILL)
-            new = self.submit(job(0))
-            self.check_three_results(new)
-            self.lab.start("slurmctld")
-            self.check_three_results(running)
-            self.assertEqual({one["id"] for one in self.slurm_jobs(running).values()}, slurm_jobs)
+
+class WithBackfill(FailoverTest):
+    def log_of(self, controller):
+        return (self.lab.folder / f"log/{controller}.log").read_text(errors="replace")
+
+    def fail_over(self, then=lambda: None):
+        """Kills the primary while a job runs, which must not notice, nor what happens `then`."""
+        running, slurm_jobs = self.submit_running(job(25))
+        time.sleep(6)  # jobs are saved 5 s after a change
+        self.lab.end(["slurmctld"], signal.SIGKILL)
+        self.check_three_results(self.submit(job(0)))
+        then()
+        self.check_three_results(running)
+        self.assertEqual({one["id"] for one in self.slurm_jobs(running).values()}, slurm_jobs)
+
+    def fail_back(self):
+        self.lab.start("slurmctld")
+        wait_until(lambda: self.log_of("backup").count("running in background mode") == 2)
+
+    def test_each_controller_takes_over_again(self):
+        self.fail_over(then=self.fail_back)
+        self.fail_over()
+        time.sleep(6)
+        self.lab.end(["backup"], signal.SIGKILL)
+        self.lab.start("slurmctld")
+        self.check_three_results(self.submit(job(0)))
         for controller in ("slurmctld", "backup"):
-            said = (self.lab.folder / f"log/{controller}.log").read_text(errors="replace")
+            said = self.log_of(controller)
             self.assertNotIn("failed:", said)
             self.assertEqual("nexapod: started" in said, self.scheduler == "sched/nexapod")
 
 
-class WithBackfill(TakeOver, NexapodTest):
-    scheduler = "sched/backfill"
+class WithOurScheduler(WithBackfill):
+    scheduler = "sched/nexapod"
 
-    @unittest.skipUnless("NEXA_LONG" in os.environ, "it takes four minutes")
+
+@unittest.skipUnless("NEXA_LONG" in os.environ, "it takes four minutes")
+class WithUnsavedJobs(FailoverTest):
     def test_replicas_that_slurm_has_not_saved_are_not_lost(self):
         """Slurm gives the numbers of their jobs to others. Where it looks at their nodes, it ends
         them; else they go on without it, and hand in their results."""
@@ -92,10 +111,6 @@ class WithBackfill(TakeOver, NexapodTest):
         self.stop_daemon()
         self.check_journals()
         self.start_daemon()
-
-
-class WithOurScheduler(TakeOver, NexapodTest):
-    scheduler = "sched/nexapod"
 
 
 if __name__ == "__main__":
