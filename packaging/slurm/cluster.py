@@ -193,9 +193,12 @@ class Cluster:
             else:
                 time.sleep(0.02)
                 continue
-            lines = self.output(name).read_text(errors="replace").splitlines()[-15:]
-            raise ClusterError("\n  ".join([f"{name} {problem}; {self.output(name)} ends with",
-                                            *lines]))
+            raise ClusterError(self.report(name, problem))
+
+    def report(self, name, problem):
+        """What is wrong with a daemon, and the last that it has said."""
+        lines = self.output(name).read_text(errors="replace").splitlines()[-15:]
+        return "\n  ".join([f"{name} {problem}; {self.output(name)} ends with", *lines])
 
     def output(self, name):
         """What a daemon has said, also before it has opened the log beside it."""
@@ -293,6 +296,12 @@ class Cluster:
         while self.children:
             self.children.pop().wait()
         return killed
+
+    def down_or_fail(self):
+        """Ends all that runs, and raises an error if something did not end by itself."""
+        if killed := self.down():
+            raise ClusterError("\n".join(self.report(name, "did not end, and had to be killed")
+                                         for name in killed))
 
     # Settings.
 
@@ -523,8 +532,8 @@ def main():
         if cluster.daemon(options.daemon) is None:
             raise ClusterError(f"{options.daemon} does not run")
         cluster.end([options.daemon], signal.SIGKILL)
-    elif killed := cluster.down():
-        raise ClusterError(f"had to be killed, since they did not end: {', '.join(killed)}")
+    else:
+        cluster.down_or_fail()
 
 
 if __name__ == "__main__":

@@ -102,10 +102,10 @@ def main():
         catch_liar(cluster, folder)
         run_examples(cluster)
     finally:
-        killed = cluster.down()
-        shutil.rmtree(folder, ignore_errors=True)
-    if killed:
-        raise ClusterError(f"had to be killed, since they did not end: {', '.join(killed)}")
+        try:
+            cluster.down_or_fail()
+        finally:
+            shutil.rmtree(folder, ignore_errors=True)
     say("All of it is down again, and nothing is left")
 
 

@@ -42,13 +42,8 @@ class NexapodTest(daemon_lab.DaemonTest):
         variables.start()
         cls.addClassCleanup(variables.stop)
         cls.lab = NexapodCluster(folder / "cluster", BUILD, PLUGINS)
-        cls.addClassCleanup(cls.take_down)
+        cls.addClassCleanup(cls.lab.down_or_fail)
         cls.lab.bring_up(**options)
-
-    @classmethod
-    def take_down(cls):
-        if killed := cls.lab.down():
-            raise AssertionError(f"had to be killed, since they did not end: {killed}")
 
     def setUp(self):
         super().setUp()
