@@ -77,6 +77,22 @@ Finding look_at_version(const SlurmConf& conf) {
   return {Health::ok, fmt::format("{}, with {}", slurm_version_text(*version), conf.file), ""};
 }
 
+/// Slurm's NEWS has both faults, as mended in 23.02.3 and 23.02.4.
+Finding look_at_backup(const SlurmConf& conf) {
+  constexpr std::uint32_t first_sound_version = 0x170204;
+  if (items_of(conf.value("slurmctldhost"), ',').size() < 2 &&
+      conf.value("backupcontroller").empty()) {
+    return {Health::skipped, "there is none", ""};
+  }
+  const auto version = installed_version(conf);
+  if (!version) return {Health::skipped, "Slurm's version is not known", ""};
+  const std::string slurm = "Slurm " + slurm_version_text(*version);
+  if (*version >= first_sound_version) return {Health::ok, "of " + slurm, ""};
+  return {Health::warning,
+          "in " + slurm + " it lacks the main scheduler, and may hang when it steps down again",
+          "on the backup, each time that the primary has come back: systemctl restart slurmctld"};
+}
+
 enum class Match : std::uint8_t { release, micro_release };
 
 /// Whether a plugin of ours is one that Slurm will load.
@@ -329,6 +345,7 @@ std::vector<Check> slurm_checks(const Machine& machine) {
           {"spank plugin", [&machine] { return look_at_spank(machine); }},
           {"munge", [&conf] { return look_at_munge(conf); }},
           {"slurmctld", [&conf] { return look_at_slurmctld(conf); }},
+          {"backup controller", [&conf] { return look_at_backup(conf); }},
           {"clock", [] { return look_at_clock(); }}};
 }
 

@@ -169,6 +169,15 @@ class WithSlurm(DoctorTest):
         folder.chmod(0o777)
         self.assert_problem(self.examine()["jobcomp plugin"], "alone can write", "-m 750")
 
+    def test_a_backup_controller_of_a_slurm_that_hangs_in_it(self):
+        self.assertEqual(self.examine()["backup controller"]["state"], "skipped")
+        self.settings["SlurmctldHost"] += "\nSlurmctldHost=spare"
+        check = self.examine()["backup controller"]
+        self.assertEqual(check["state"], "warning", check)
+        self.assertIn("systemctl restart slurmctld", check["help"])
+        self.plugins["select_linear.so"] = 23 << 16 | 2 << 8 | 4
+        self.assertEqual(self.examine()["backup controller"]["state"], "ok")
+
     def test_a_shadow_mode_that_somebody_has_forgotten(self):
         self.settings["SlurmctldParameters"] = "idle_on_node_suspend,nexapod_shadow"
         check = self.examine()["select plugin"]
