@@ -46,13 +46,7 @@ Finding unpacked(const std::string& text) {
   } catch (const std::exception& error) {
     finding = {Health::problem, std::string("the check has failed: ") + error.what(), ""};
   }
-  const std::string text = packed(finding);
-  std::string_view rest = text;
-  while (!rest.empty()) {
-    const ssize_t count = ::write(pipe, rest.data(), rest.size());
-    if (count < 0 && errno != EINTR) break;
-    rest.remove_prefix(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
-  }
+  io::write_all(pipe, packed(finding));
   ::_exit(0);
 }
 

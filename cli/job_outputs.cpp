@@ -47,17 +47,6 @@ Result<void> read_all(const io::FileDescriptor& from, const std::string& what,
   }
 }
 
-Result<void> write_all(const io::FileDescriptor& to, const std::string& path,
-                       std::string_view bytes) {
-  while (!bytes.empty()) {
-    const ssize_t count = ::write(to.get(), bytes.data(), bytes.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return io::system_error("write", path, errno);
-    bytes.remove_prefix(static_cast<std::size_t>(count));
-  }
-  return {};
-}
-
 Result<void> make_folders(const std::string& path) {
   std::error_code failure;
   fs::create_directories(path, failure);
@@ -138,10 +127,11 @@ class OutputWriter {
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
     if (!to.is_open()) return io::system_error("write", path, errno);
     io::Sha256Stream digest;
-    auto copied = read_all(answer->descriptor, name, [&](std::string_view bytes) {
+    auto copied = read_all(answer->descriptor, name, [&](std::string_view bytes) -> Result<void> {
       digest.add(bytes);
       written_.bytes += bytes.size();
-      return write_all(to, path, bytes);
+      if (!io::write_all(to.get(), bytes)) return io::system_error("write", path, errno);
+      return {};
     });
     if (!copied) return copied;
     const std::string found = to_hex(digest.finish());

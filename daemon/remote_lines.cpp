@@ -83,11 +83,8 @@ class ReceivedFile {
                               std::to_string(left_ >> 20U) + " MiB on its way between machines",
                           "make room there, or name a larger place by $TMPDIR");
     }
-    while (!fault_ && !piece.empty()) {
-      const ssize_t count = ::write(file_.get(), piece.data(), piece.size());
-      if (count < 0 && errno == EINTR) continue;
-      if (count < 0) fault_ = io::system_error("write to", folder_, errno);
-      if (count > 0) piece.remove_prefix(static_cast<std::size_t>(count));
+    if (!fault_ && !io::write_all(file_.get(), piece)) {
+      fault_ = io::system_error("write to", folder_, errno);
     }
     if (fault_) file_.reset(-1);
   }

@@ -19,17 +19,6 @@ core::Error held_folder(const std::string& path, const std::string& why) {
                           "a replica is executed once; another attempt gets another folder");
 }
 
-/// False with errno.
-bool write_all(int file, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t count = ::write(file, text.data(), text.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(count));
-  }
-  return true;
-}
-
 }  // namespace
 
 Result<ReplicaFolder> ReplicaFolder::take(const std::string& path) {
@@ -46,8 +35,8 @@ Result<ReplicaFolder> ReplicaFolder::take(const std::string& path) {
   for (const char* const end : {"/commit.json", "/failed.json"}) {
     if (::access((folder + end).c_str(), F_OK) == 0) return held_folder(folder, "has ended before");
   }
-  const bool is_written =
-      ::ftruncate(lock.get(), 0) == 0 && write_all(lock.get(), std::to_string(::getpid()) + '\n');
+  const bool is_written = ::ftruncate(lock.get(), 0) == 0 &&
+                          io::write_all(lock.get(), std::to_string(::getpid()) + '\n');
   if (!is_written) return io::system_error("write", name, errno);
   return ReplicaFolder(folder, std::move(lock));
 }
@@ -56,7 +45,7 @@ Result<void> write_record(const std::string& path, std::string_view text) {
   const std::string partial = path + ".partial";
   const io::FileDescriptor opened(
       ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
-  const bool is_done = opened.is_open() && write_all(opened.get(), text) &&
+  const bool is_done = opened.is_open() && io::write_all(opened.get(), text) &&
                        std::rename(partial.c_str(), path.c_str()) == 0;
   if (is_done) return {};
   const int reason = errno;

@@ -200,14 +200,7 @@ Error AtomicFile::fail(const std::string& action, int error_number) {
 
 Result<void> AtomicFile::write(std::string_view bytes) {
   if (failure_) return *failure_;
-  while (!bytes.empty()) {
-    const ssize_t count = ::write(file_.get(), bytes.data(), bytes.size());
-    if (count >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(count));
-    } else if (errno != EINTR) {
-      return fail("write", errno);
-    }
-  }
+  if (!write_all(file_.get(), bytes)) return fail("write", errno);
   return {};
 }
 

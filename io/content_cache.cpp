@@ -206,14 +206,7 @@ Result<void> CacheWriter::write(std::string_view bytes) {
   }
   bytes_ += bytes.size();
   stream_.add(bytes);
-  while (!bytes.empty()) {
-    const ssize_t count = ::write(file_.get(), bytes.data(), bytes.size());
-    if (count >= 0) {
-      bytes.remove_prefix(static_cast<std::size_t>(count));
-    } else if (errno != EINTR) {
-      return system_error("write", path_, errno);
-    }
-  }
+  if (!write_all(file_.get(), bytes)) return system_error("write", path_, errno);
   return {};
 }
 

@@ -35,14 +35,8 @@ void JobLog::keep(std::string_view text) {
   tail_.erase(0, tail_.size() - std::min(tail_.size(), most_tail));
   text = text.substr(0, std::min<std::uint64_t>(text.size(), room_));
   room_ -= text.size();
-  while (!text.empty()) {
-    const ssize_t count = ::write(file_.get(), text.data(), text.size());
-    if (count < 0 && errno == EINTR) continue;
-    // A full disk takes what the job says, and not the job.
-    if (count <= 0) room_ = 0;
-    if (count <= 0) return;
-    text.remove_prefix(static_cast<std::size_t>(count));
-  }
+  // A full disk takes what the job says, and not the job.
+  if (!write_all(file_.get(), text)) room_ = 0;
 }
 
 std::string JobLog::last_line() const {

@@ -37,13 +37,7 @@ core::Error stage_forbidden(const std::string& what, int error_number) {
 /// Writes a short file that is there, or makes it. False with errno.
 bool write_short(const std::string& path, std::string_view text, mode_t mode = 0444) {
   const FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, mode));
-  if (!file.is_open()) return false;
-  while (!text.empty()) {
-    const ssize_t count = ::write(file.get(), text.data(), text.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return false;
-    text.remove_prefix(static_cast<std::size_t>(count));
-  }
+  if (!file.is_open() || !write_all(file.get(), text)) return false;
   return ::fchmod(file.get(), mode) == 0 || errno == EPERM;
 }
 

@@ -111,16 +111,11 @@ void put_private_text(const NoteSigner& key, SecretText& text) {
   sodium_memzero(encoded.data(), encoded.size());
 }
 
-Result<void> write_all(const FileDescriptor& file, const std::string& path, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t count = ::write(file.get(), text.data(), text.size());
-    if (count >= 0) {
-      text.remove_prefix(static_cast<std::size_t>(count));
-    } else if (errno != EINTR) {
-      return system_error("write", path, errno);
-    }
+Result<void> write_synced(const FileDescriptor& file, const std::string& path,
+                          std::string_view text) {
+  if (!write_all(file.get(), text) || ::fsync(file.get()) != 0) {
+    return system_error("write", path, errno);
   }
-  if (::fsync(file.get()) != 0) return system_error("write", path, errno);
   return {};
 }
 
@@ -161,7 +156,7 @@ Result<void> write_key_file(const std::string& path, const NoteSigner& key) {
   const FileDescriptor file(
       ::open(partial.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (!file.is_open()) return system_error("create", partial, errno);
-  Result<void> written = write_all(file, partial, text.view());
+  Result<void> written = write_synced(file, partial, text.view());
   if (written && ::link(partial.c_str(), path.c_str()) != 0) {
     written = errno == EEXIST ? Error{.code = ErrorCode::conflict,
                                       .message = "'" + path + "' exists already",

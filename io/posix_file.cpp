@@ -33,6 +33,17 @@ void FileDescriptor::reset(int fd) noexcept {
   fd_ = fd;
 }
 
+bool write_all(int file, std::string_view bytes) noexcept {
+  while (!bytes.empty()) {
+    const ssize_t count = ::write(file, bytes.data(), bytes.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count == 0) errno = ENOSPC;  // a device that takes nothing would be asked forever
+    if (count <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return true;
+}
+
 core::Error system_error(const std::string& action, const std::string& path, int error_number) {
   // std::generic_category is used because strerror may share its buffer between threads.
   const std::string reason = std::generic_category().message(error_number);

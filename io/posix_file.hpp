@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "core/result.hpp"
 
@@ -31,6 +32,10 @@ class FileDescriptor {
  private:
   int fd_ = -1;
 };
+
+/// Writes to a descriptor that blocks, and goes on after signals and short writes. False, with
+/// errno: only a part, or nothing, was written. It allocates nothing, and so may follow a fork().
+bool write_all(int file, std::string_view bytes) noexcept;
 
 /// An `Error` for a failed system call: `cannot <action> '<path>': <reason>`. The code is
 /// `not_found` for ENOENT, otherwise `io`; the hint fits the reason.

@@ -117,13 +117,10 @@ Error sandbox_unsupported(std::string message, std::string hint) {
 
 FileDescriptor memory_file(core::Bytes bytes) {
   FileDescriptor file = high(::memfd_create("program", MFD_CLOEXEC));
-  while (file.is_open() && !bytes.empty()) {
-    const ssize_t count = ::write(file.get(), bytes.data(), bytes.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return FileDescriptor();
-    bytes = bytes.subspan(static_cast<std::size_t>(count));
+  const std::string_view text(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+  if (!file.is_open() || !write_all(file.get(), text) || ::lseek(file.get(), 0, SEEK_SET) != 0) {
+    return FileDescriptor();
   }
-  if (file.is_open() && ::lseek(file.get(), 0, SEEK_SET) != 0) return FileDescriptor();
   return file;
 }
 

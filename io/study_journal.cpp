@@ -100,10 +100,10 @@ Result<void> StudyJournal::add(JournalRun run) {
   Json values = Json::object();
   for (const auto& [name, value] : run.values) values[name] = value;
   Json line{{"run", run.key},
-                  {"block", run.block},
-                  {"values", values},
-                  {"figures", run.figures},
-                  {"s", run.seconds}};
+            {"block", run.block},
+            {"values", values},
+            {"figures", run.figures},
+            {"s", run.seconds}};
   if (!run.problem.empty()) line["error"] = run.problem;
   auto added = append(line.dump(-1, ' ', false, Json::error_handler_t::replace));
   if (added) runs_.insert_or_assign(run.key, std::move(run));
@@ -119,16 +119,7 @@ Result<void> StudyJournal::append(std::string line) {
   // What a killed process has left stays a line of its own.
   if (last != '\n') line.insert(line.begin(), '\n');
   line += '\n';
-  std::string_view rest = line;
-  int error = 0;
-  while (!rest.empty() && error == 0) {
-    const ssize_t count = ::write(file_.get(), rest.data(), rest.size());
-    if (count >= 0) {
-      rest.remove_prefix(static_cast<std::size_t>(count));
-    } else if (errno != EINTR) {
-      error = errno;
-    }
-  }
+  const int error = write_all(file_.get(), line) ? 0 : errno;
   ::flock(file_.get(), LOCK_UN);
   if (error != 0) return system_error("write", path_, error);
   return {};

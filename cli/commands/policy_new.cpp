@@ -205,9 +205,8 @@ core::Result<std::string> write_new_policy(const NewPolicy& policy) {
   }
   if (!file.is_open()) return io::system_error("write", path, errno);
   const std::string source = policy_source(policy.name, policy.kind);
-  const ssize_t written = ::write(file.get(), source.data(), source.size());
-  if (written == static_cast<ssize_t>(source.size())) return path;
-  const int reason = written < 0 ? errno : ENOSPC;
+  if (io::write_all(file.get(), source)) return path;
+  const int reason = errno;
   ::unlink(path.c_str());
   return io::system_error("write", path, reason);
 }

@@ -12,7 +12,7 @@ file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/core/*.cpp")
 foreach(name comparator fields path_pattern)
   list(APPEND sources "${PROJECT_SOURCE_DIR}/validator/compare/${name}.cpp")
 endforeach()
-add_library(nexa_slurm_modules STATIC ${sources})
+add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/posix_file.cpp")
 target_link_libraries(nexa_slurm_modules PRIVATE nexa_compiler)
 
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
@@ -41,7 +41,7 @@ file(GLOB sources CONFIGURE_DEPENDS
   "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/(coordinator|delegated|paymaster|replica_use|verdict)[^/]*$")
 file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
-foreach(name atomic_file event_log policy_check policy_text posix_file values)
+foreach(name atomic_file event_log policy_check policy_text values)
   list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
 endforeach()
 add_library(nexa_slurm_engine STATIC ${sources} "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp"

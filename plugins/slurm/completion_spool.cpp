@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "io/posix_file.hpp"
 #include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {
@@ -24,11 +25,6 @@ using core::Result;
 namespace fs = std::filesystem;
 
 constexpr std::string_view file_prefix = "nexapod-completions-";
-
-core::Error spool_error(const char* verb, const fs::path& path, int code) {
-  return core::make_error(core::ErrorCode::io, std::string("cannot ") + verb + ' ' + path.string() +
-                                                   ": " + std::generic_category().message(code));
-}
 
 /// Names are in the order of their days.
 std::string file_name_of(std::chrono::sys_days day) {
@@ -46,7 +42,7 @@ Result<std::set<std::string>> file_names_in(const fs::path& folder) {
     std::string name = entry->path().filename();
     if (name.starts_with(file_prefix)) names.insert(std::move(name));
   }
-  if (failure) return spool_error("read", folder, failure.value());
+  if (failure) return io::system_error("read", folder, failure.value());
   return names;
 }
 
@@ -90,16 +86,10 @@ std::optional<Completion> parse_completion(std::string_view line) {
 
 /// Opens a file or folder, writes the text, and waits for the disk.
 Result<void> write_durably(const fs::path& path, int flags, std::string_view text) {
-  const int file = ::open(path.c_str(), flags | O_CLOEXEC, 0644);
-  if (file < 0) return spool_error("open", path, errno);
-  while (!text.empty()) {
-    const ssize_t size = ::write(file, text.data(), text.size());
-    if (size < 0 && errno != EINTR) break;
-    if (size > 0) text.remove_prefix(static_cast<std::size_t>(size));
+  const io::FileDescriptor file(::open(path.c_str(), flags | O_CLOEXEC, 0644));
+  if (!file.is_open() || !io::write_all(file.get(), text) || ::fsync(file.get()) != 0) {
+    return io::system_error("write", path, errno);
   }
-  const int failure = text.empty() && ::fsync(file) == 0 ? 0 : errno;
-  ::close(file);
-  if (failure != 0) return spool_error("write", path, failure);
   return {};
 }
 
@@ -129,7 +119,7 @@ Result<std::vector<Completion>> find_completions(const fs::path& folder, std::ui
   for (const std::string& name : *names) {
     std::ifstream file(folder / name);
     // The oldest may have been removed just now.
-    if (!file && errno != ENOENT) return spool_error("read", folder / name, errno);
+    if (!file && errno != ENOENT) return io::system_error("read", folder / name, errno);
     for (std::string line; std::getline(file, line);) {
       auto one = parse_completion(line);
       if (one && one->nexad == nexad && keys.contains(one->key)) found.push_back(std::move(*one));

@@ -34,14 +34,14 @@ struct Completion {
 inline constexpr std::chrono::days completions_kept{14};
 
 /// Appends them to the file of `today`, and returns when they are on the disk. Files that are
-/// older than `completions_kept` are removed. Errors: `io`; a part may have been written then,
-/// which does no harm if all are appended again.
+/// older than `completions_kept` are removed. Errors: `not_found`, `io`; a part may have been
+/// written then, which does no harm if all are appended again.
 core::Result<void> append_completions(const std::filesystem::path& folder,
                                       std::chrono::sys_days today,
                                       std::span<const Completion> completions);
 
 /// The last completion of each of these replicas of a nexad that has one, in their order. Reads
-/// the whole spool, and passes over lines that a crash has cut off. Errors: `io`.
+/// the whole spool, and passes over lines that a crash has cut off. Errors: `not_found`, `io`.
 core::Result<std::vector<Completion>> find_completions(const std::filesystem::path& folder,
                                                        std::uint32_t nexad,
                                                        const std::set<ReplicaAttempt>& keys);

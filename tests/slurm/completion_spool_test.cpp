@@ -67,7 +67,7 @@ TEST_F(CompletionSpool, RemovesItsOldFilesAndNoOthers) {
 TEST_F(CompletionSpool, NamesAFolderThatIsMissing) {
   const std::string folder = scratch_.file("absent");
   EXPECT_EQ(find_completions(folder, nexad, {}).error().message,
-            "cannot read " + folder + ": No such file or directory");
+            "cannot read '" + folder + "': No such file or directory");
 }
 
 TEST(CompletionWriter, StoresAllInTheirOrderAfterFailuresThatItTellsOnce) {

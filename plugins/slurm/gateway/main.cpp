@@ -9,28 +9,18 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <optional>
-#include <string_view>
+#include <string>
 
+#include "io/posix_file.hpp"
 #include "plugins/slurm/gateway/command_reader.hpp"
 #include "plugins/slurm/gateway/gateway.hpp"
 #include "plugins/slurm/gateway/slurm_controller.hpp"
 
 namespace {
-
-/// False: nobody reads any more.
-bool write_whole(int file, std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t size = write(file, text.data(), text.size());
-    if (size < 0 && errno != EINTR) return false;
-    if (size > 0) text.remove_prefix(static_cast<std::size_t>(size));
-  }
-  return true;
-}
 
 nexa::slurm::Instant read_clock() {
   return std::chrono::duration_cast<nexa::slurm::Instant>(
@@ -41,9 +31,10 @@ nexa::slurm::Instant read_clock() {
 
 int main(int count, char** words) {
   using namespace nexa::slurm;
+  using nexa::io::write_all;
   const auto nexad = count == 2 ? parse_nexad(words[1]) : std::nullopt;
   if (!nexad) {
-    write_whole(STDERR_FILENO, "usage: nexa-slurm 1a2b3c4d; nexad starts it, with its own name\n");
+    write_all(STDERR_FILENO, "usage: nexa-slurm 1a2b3c4d; nexad starts it, with its own name\n");
     return 2;
   }
   std::signal(SIGPIPE, SIG_IGN);
@@ -54,8 +45,8 @@ int main(int count, char** words) {
   Gateway gateway(controller);
   while (true) {
     const Instant next = gateway.step(read_clock());
-    write_whole(STDERR_FILENO, gateway.take_notes());
-    if (!write_whole(STDOUT_FILENO, gateway.take_output())) _exit(0);
+    write_all(STDERR_FILENO, gateway.take_notes());
+    if (!write_all(STDOUT_FILENO, gateway.take_output())) _exit(0);
     const Instant now = read_clock();
     const CommandReader::News news = reader.wait(next <= now ? Instant{0} : next - now);
     for (const std::string& line : news.lines) gateway.take(line);
