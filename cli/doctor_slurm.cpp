@@ -242,7 +242,7 @@ Finding look_at_spank(const Machine& machine) {
   Finding finding = look_at_file(conf, plugin, Match::release);
   if (finding.health != Health::ok || !machine.is_node) return finding;
   const std::string program = line.argument("program", "/usr/bin/nexad");
-  if (::access(program.c_str(), X_OK) != 0) {
+  if (!io::is_program(program)) {
     return {Health::problem,
             fmt::format("{} names the program '{}', which is not there", line.file, program),
             "install nexapod on this machine, or correct program= in that line"};

@@ -23,6 +23,7 @@
 #include "daemon/client.hpp"
 #include "io/atomic_file.hpp"
 #include "io/read_file.hpp"
+#include "io/run_program.hpp"
 #include "io/sha256.hpp"
 
 namespace nexa::cli {
@@ -121,24 +122,12 @@ std::string end_of_log(const std::string& file) {
 }  // namespace
 
 Result<std::string> find_nexad() {
-  std::vector<std::string> folders;
-  const std::string own = own_folder();
-  for (const char* beside : {"", "/../sbin", "/../daemon"}) folders.push_back(own + beside);
-  const std::string path = daemon_variable("PATH");
-  for (std::size_t at = 0; at < path.size();) {
-    const std::size_t end = std::min(path.find(':', at), path.size());
-    // An empty part of $PATH means the current folder, where nobody looks for a daemon.
-    if (end > at) folders.push_back(path.substr(at, end - at));
-    at = end + 1;
+  for (const char* beside : {"", "/../sbin", "/../daemon"}) {
+    std::string program = own_folder() + beside + "/nexad";
+    if (io::is_program(program)) return program;
   }
-  for (const std::string& folder : folders) {
-    const std::string program = folder + "/nexad";
-    struct stat status {};
-    if (::stat(program.c_str(), &status) == 0 && S_ISREG(status.st_mode) &&
-        ::access(program.c_str(), X_OK) == 0) {
-      return program;
-    }
-  }
+  std::string in_path = io::find_in_path("nexad", io::PathFolders::all);
+  if (!in_path.empty()) return in_path;
   return make_error(ErrorCode::not_found, "the program nexad is not beside this one nor in $PATH",
                     "install nexad, or name the socket of one that runs with --socket");
 }

@@ -158,6 +158,12 @@ Result<std::string> run_program(const ProgramRun& run) {
   return result;
 }
 
+bool is_program(const std::string& path) {
+  struct stat about {};
+  return ::stat(path.c_str(), &about) == 0 && S_ISREG(about.st_mode) &&
+         ::access(path.c_str(), X_OK) == 0;
+}
+
 std::string find_in_path(const std::string& name, PathFolders folders) {
   const char* const path = std::getenv("PATH");
   std::string_view rest = path == nullptr ? "/usr/bin:/bin" : path;
@@ -166,10 +172,7 @@ std::string find_in_path(const std::string& name, PathFolders folders) {
     const std::string folder(rest.substr(0, end));
     const bool counts = folders == PathFolders::all ? !folder.empty() : folder.starts_with('/');
     std::string file = folder + '/' + name;
-    struct stat about {};
-    const bool is_program = counts && ::stat(file.c_str(), &about) == 0 && S_ISREG(about.st_mode) &&
-                            ::access(file.c_str(), X_OK) == 0;
-    if (is_program) return file;
+    if (counts && is_program(file)) return file;
     if (end == std::string_view::npos) return {};
     rest.remove_prefix(end + 1);
   }

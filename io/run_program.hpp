@@ -28,6 +28,9 @@ core::Result<std::string> run_program(const ProgramRun& run);
 /// Which folders of PATH count. Relative ones are for what a user has typed.
 enum class PathFolders : bool { absolute, all };
 
+/// Whether this is a regular file, or a link to one, that the user may execute.
+bool is_program(const std::string& path);
+
 /// The file of a program in these folders of PATH; empty if there is none.
 std::string find_in_path(const std::string& name, PathFolders folders);
 

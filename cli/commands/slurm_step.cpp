@@ -37,7 +37,7 @@ Result<void> locate_program(SlurmJob& job) {
   const std::string in_path = has_folder ? "" : io::find_in_path(job.script, io::PathFolders::all);
   std::error_code failure;
   const fs::path file = fs::absolute(in_path.empty() ? job.script : in_path, failure);
-  if (!fs::is_regular_file(file, failure) || ::access(file.c_str(), X_OK) != 0) {
+  if (!io::is_program(file)) {
     return core::make_error(core::ErrorCode::not_found, "there is no program '" + job.script + "'",
                             "name an executable file, or a program in $PATH");
   }
