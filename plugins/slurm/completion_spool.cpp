@@ -124,6 +124,7 @@ Result<std::vector<Completion>> find_completions(const fs::path& folder, std::ui
       auto one = parse_completion(line);
       if (one && one->nexad == nexad && keys.contains(one->key)) found.push_back(std::move(*one));
     }
+    if (file.bad()) return io::system_error("read", folder / name, errno);
   }
   // After a crash Slurm may launch a job again, and shows that launch alone from then on.
   std::map<ReplicaAttempt, int> to_come;

@@ -70,6 +70,12 @@ TEST_F(CompletionSpool, NamesAFolderThatIsMissing) {
             "cannot read '" + folder + "': No such file or directory");
 }
 
+TEST_F(CompletionSpool, TakesNoEarlierCompletionForTheLastWhereAFileCannotBeRead) {
+  append({completion_of(1)}, today - std::chrono::days(1));
+  std::filesystem::create_directory(scratch_.file("nexapod-completions-2026-03-20"));
+  EXPECT_FALSE(find_completions(scratch_.path(), nexad, {attempt_of(1, 1, 0)}));
+}
+
 TEST(CompletionWriter, StoresAllInTheirOrderAfterFailuresThatItTellsOnce) {
   Completions stored;
   std::vector<std::string> said;
