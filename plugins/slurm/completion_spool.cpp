@@ -10,8 +10,6 @@
 #include <ctime>
 #include <fstream>
 #include <map>
-#include <optional>
-#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -46,11 +44,20 @@ Result<std::set<std::string>> file_names_in(const fs::path& folder) {
   return names;
 }
 
-/// The line break comes first, and so ends what an earlier write has left unfinished. The semicolon
-/// shows that a line is whole.
+/// Opens a file or folder, writes the text, and waits for the disk.
+Result<void> write_durably(const fs::path& path, int flags, std::string_view text) {
+  const io::FileDescriptor file(::open(path.c_str(), flags | O_CLOEXEC, 0644));
+  if (!file.is_open() || !io::write_all(file.get(), text) || ::fsync(file.get()) != 0) {
+    return io::system_error("write", path, errno);
+  }
+  return {};
+}
+
+}  // namespace
+
 std::string to_line(const Completion& one) {
   using std::to_string;
-  return "\nreplica=" + to_text(one.key) + " nexad=" + to_string(one.nexad) +
+  return "replica=" + to_text(one.key) + " nexad=" + to_string(one.nexad) +
          " job=" + to_string(one.job) + " user=" + to_string(one.user) +
          " state=" + to_string(one.state) + " status=" + to_string(one.wait_status) +
          " launch=" + to_string(one.launch) + " node=" + one.node + ';';
@@ -84,17 +91,6 @@ std::optional<Completion> parse_completion(std::string_view line) {
   return one;
 }
 
-/// Opens a file or folder, writes the text, and waits for the disk.
-Result<void> write_durably(const fs::path& path, int flags, std::string_view text) {
-  const io::FileDescriptor file(::open(path.c_str(), flags | O_CLOEXEC, 0644));
-  if (!file.is_open() || !io::write_all(file.get(), text) || ::fsync(file.get()) != 0) {
-    return io::system_error("write", path, errno);
-  }
-  return {};
-}
-
-}  // namespace
-
 Result<void> append_completions(const fs::path& folder, std::chrono::sys_days today,
                                 std::span<const Completion> completions) {
   const auto names = file_names_in(folder);
@@ -104,7 +100,8 @@ Result<void> append_completions(const fs::path& folder, std::chrono::sys_days to
     if (name < oldest) ::unlink((folder / name).c_str());
   }
   std::string text;
-  for (const Completion& one : completions) text += to_line(one);
+  // The line break comes first, and so ends what an earlier write has left unfinished.
+  for (const Completion& one : completions) text.append("\n").append(to_line(one));
   const std::string name = file_name_of(today);
   auto written = write_durably(folder / name, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW, text);
   if (!written || names->contains(name)) return written;

@@ -4,9 +4,11 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/result.hpp"
@@ -30,6 +32,13 @@ struct Completion {
   std::string node;               ///< empty: it has only waited
   friend bool operator==(const Completion&, const Completion&) = default;
 };
+
+/// `replica=12.1.0 nexad=7 job=40 user=1000 state=3 status=0 launch=1774000000 node=n1;`, without a
+/// line break. The semicolon shows that a line is whole.
+std::string to_line(const Completion& one);
+
+/// Nothing for any other text.
+std::optional<Completion> parse_completion(std::string_view line);
 
 inline constexpr std::chrono::days completions_kept{14};
 
