@@ -65,6 +65,9 @@ class WhileNexadIsAway(NexapodTest):
         self.slurm("scontrol", "update", f"nodename={node}", "state=down", "reason=test")
         for number in (running, waiting, unlucky):
             wait_until(lambda number=number: 1 not in self.slurm_jobs(number))
+        # Unlike a node that has died, this one would still tell nexad of the signal that it got.
+        words = (b"--node-replica", bytes(self.lab.own / "node.yaml"), f"{unlucky}.1.0".encode())
+        wait_until(lambda: not self.programs(*words))
         self.start_daemon()
 
         self.assertEqual(set(self.wait_for([running, waiting]).values()), {"cancelled"})

@@ -68,7 +68,7 @@ class Faults(NexapodTest):
         return self.slurm_jobs(number)
 
     def test_replicas_that_lose_their_nodes_are_replaced(self):
-        number = self.submit(job(5))
+        number = self.submit(job(15))
         failed, requeued, preempted = self.running(number).values()
         self.slurm("scontrol", "update", f"nodename={failed['node']}", "state=down", "reason=test")
         self.slurm("scontrol", "update", f"jobid={requeued['id']}", "requeue=1")

@@ -182,6 +182,9 @@ class Outcomes(ReplicasTest):
         self.fails(3, "submit", path, says="the nodes of tier 'hpc' arbitrate")
 
     def test_who_lies_is_convicted_and_pays_for_the_arbiter(self):
+        document = self.lab.read_cluster()
+        document["validation"]["wrong"] = {"first": "10s", "longest": "10s"}  # to be seen
+        self.lab.change_cluster(document)
         self.let_nodes_behave(n4={"as": "lies"})
         verdict, replicas = self.run_job(job(tier="consumer_gpu"))
         liar = self.document("node", "show", "n4")
@@ -321,8 +324,8 @@ class Boundaries(ReplicasTest):
         return done.stderr
 
     def test_users_and_their_replicas(self):
-        own = self.submit_as(NOBODY, job("sleep 8; seq 1000 > out.txt", tier="cpu"))
-        others = self.submit(job("sleep 20; seq 1000 > out.txt", tier="consumer_gpu"))
+        own = self.submit_as(NOBODY, job("sleep 250", tier="cpu", time_limit="5m"))
+        others = self.submit(job("sleep 250", tier="consumer_gpu", time_limit="5m"))
         first, second = self.running(own)
         with self.subTest("no replica is changed, or run again"):
             for change in ("name=x", "nice=100", "timelimit=1", "nodelist=n5", "comment=x",

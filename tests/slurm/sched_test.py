@@ -52,6 +52,9 @@ class Scheduling(unittest.TestCase):
 
     def setUp(self):
         self.addCleanup(self.end_jobs)
+        # A job that runs this command keeps others waiting for as long as the test looks at them.
+        self.gate = self.lab.folder / self.id()
+        self.wait_at_gate = f"until test -e {self.gate}; do sleep 0.1; done"
 
     def end_jobs(self):
         self.lab.succeeds("scancel", "--user=root")
@@ -86,8 +89,9 @@ class Scheduling(unittest.TestCase):
     def test_jobs_start_in_the_order_of_the_policy(self):
         self.use_one_node()
         long, short, middle = self.submit_at_once(
-            *(("--exclusive", f"--time={minutes}", "sleep 0.5") for minutes in (9, 3, 6)))
+            *(("--exclusive", f"--time={minutes}", self.wait_at_gate) for minutes in (9, 3, 6)))
         wait_until(lambda: (self.reason(middle), self.reason(long)) == ("Resources", "Priority"))
+        self.gate.touch()
         self.assertEqual(self.order_of_starts([long, short, middle]), [short, middle, long])
 
     def change_parameters(self, parameters):
@@ -129,13 +133,14 @@ class Scheduling(unittest.TestCase):
         before = self.lab.submit("sleep 1")
         after = self.lab.submit("exit 0", f"--dependency=afterok:{before}")
         later = self.lab.submit("exit 0", "--begin=now+1hour")
-        solvers = [self.lab.submit("sleep 1", "--licenses=solver") for _ in range(2)]
+        solvers = [self.lab.submit(self.wait_at_gate, "--licenses=solver") for _ in range(2)]
         with_feature = self.lab.submit("exit 0", "--constraint=nexa_tier_hpc")
         on_node = self.lab.submit("exit 0", "--nodelist=n4")
         on_three = self.lab.submit("exit 0", "--nodes=3")
         never = self.lab.call("sbatch", "--mem=1T", "--wrap", "exit 0")
         self.assertIn("Requested node configuration is not available", never.stderr)
         wait_until(lambda: self.reason(solvers[1]) == "Licenses")
+        self.gate.touch()
         self.assertEqual(self.order_of_starts([before, after]), [before, after])
         self.assertEqual(self.order_of_starts(solvers), solvers)
         self.assertIn(self.lab.wait_for_state(with_feature, "COMPLETED")["NodeList"], ("n5", "n6"))
@@ -153,8 +158,10 @@ class Scheduling(unittest.TestCase):
     def test_limits_of_a_user_hold(self):
         self.limit_jobs(1)
         self.addCleanup(self.limit_jobs, -1)
-        jobs = self.submit_at_once(*[("--time=1", "sleep 1")] * 2)
+        wait_until(lambda: " MaxJobs=1(" in self.lab.succeeds("scontrol", "show", "assoc_mgr"))
+        jobs = self.submit_at_once(*[("--time=1", self.wait_at_gate)] * 2)
         wait_until(lambda: self.reason(jobs[1]) == "AssocMaxJobsLimit")
+        self.gate.touch()
         self.assertEqual(self.order_of_starts(jobs), jobs)
 
     def test_limits_of_a_qos_hold(self):
@@ -164,8 +171,9 @@ class Scheduling(unittest.TestCase):
         # slurmctld hears of it a little later.
         wait_until(lambda: self.lab.call("sbatch", "--test-only", "--qos=one",
                                          "--wrap=exit").returncode == 0)
-        jobs = self.submit_at_once(*[("--qos=one", "--time=1", "sleep 1")] * 2)
+        jobs = self.submit_at_once(*[("--qos=one", "--time=1", self.wait_at_gate)] * 2)
         wait_until(lambda: self.reason(jobs[1]) == "QOSGrpJobsLimit")
+        self.gate.touch()
         self.assertEqual(self.order_of_starts(jobs), jobs)
 
     def test_reserved_nodes_are_for_those_who_name_the_reservation(self):
