@@ -76,6 +76,23 @@ class WhileNexadIsAway(NexapodTest):
         self.assertEqual(self.told("replica_lost", unlucky)[0]["how"], "node_fail")
         self.succeeds("cancel", unlucky)
 
+    def test_a_spool_that_hangs_keeps_no_job_from_its_end(self):
+        self.addCleanup(self.slurm, "scontrol", "update", "partition=main", "state=up")
+        self.slurm("scontrol", "update", "partition=main", "state=down")
+        number = self.submit(job(0))
+        wait_until(lambda: len(self.slurm_jobs(number)) == 2)
+        self.kill_daemon()
+        self.slurm("scancel", self.slurm_jobs(number)[1]["id"])
+        wait_until(lambda: 1 not in self.slurm_jobs(number))
+        hanging = self.lab.folder / "completions/nexapod-completions-9999-01-01"
+        os.mkfifo(hanging)
+        for step in (self.start_daemon, self.stop_daemon, hanging.unlink):
+            self.addCleanup(step)
+        self.start_daemon()
+        wait_until(lambda: "takes too long to read" in self.daemon_log())
+        self.slurm("scontrol", "update", "partition=main", "state=up")
+        self.assertEqual(self.wait_for([number]), {number: "accepted"})
+
 
 def recorded(lab):
     """Replicas, each with the exit status and the node."""

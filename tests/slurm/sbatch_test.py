@@ -154,6 +154,9 @@ class SbatchTest(UserTest):
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--constraint=nexa_tier_cpu"))
         self.assertEqual(self.ending(job)[0], "FAILED")
         self.assertIn("replicas cannot keep to the constraint 'nexa_tier_cpu'", self.said())
+        job = self.sbatch("true", options=("--nexa-redundancy=3", "--container=/tmp"))
+        self.assertEqual(self.ending(job)[0], "FAILED")
+        self.assertIn("'--container'", self.said())
 
 
 if __name__ == "__main__":

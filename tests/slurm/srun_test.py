@@ -89,6 +89,11 @@ class SrunTest(UserTest):
             self.assertEqual(self.slurm("squeue", "--noheader", "--states=all", "--format=%l",
                                         f"--jobs={replicas}").split(), limits)
 
+    def test_a_script_that_is_submitted_from_an_allocation_is_verified(self):
+        self.ends(self.begin(*SALLOC, "sbatch", "--wait", "--output=out", "--wrap=echo 42"))
+        self.assertRegex((self.home / "out").read_text(),
+                         r"^42\nnexapod: job \d+: accepted .*2 of 2 replicas")
+
     def test_replicas_have_the_cores_and_the_memory_of_the_step(self):
         for words in ([*SRUN, "--cpus-per-task=2", "--mem=200"],
                       [*SRUN, "--cpus-per-task=2", "--mem-per-cpu=100"],
