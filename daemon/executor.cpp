@@ -97,14 +97,15 @@ io::JobSandboxLimits sandbox_limits(const TaskLimits& limits) {
   return out;
 }
 
-/// Slurm ends a job by a signal to all of its processes, and this one may get it last. What a shell
-/// says of a program that a signal has ended is a status above 128.
+/// Slurm ends a job by a signal to all of its processes, and this one may get it last.
+constexpr core::Duration patience_with_signals{200'000};
+
+/// What a shell says of a program that a signal has ended is a status above 128.
 core::Duration patience_after(const io::SandboxedRun& outcome) {
   constexpr int ended_by_signal = 128;
-  constexpr core::Duration little{200'000};
   const bool by_signal = outcome.end == io::JobEnd::signalled ||
                          (outcome.end == io::JobEnd::exited && outcome.status > ended_by_signal);
-  return by_signal ? little : core::Duration{};
+  return by_signal ? patience_with_signals : core::Duration{};
 }
 
 std::string absolute_copy_from(const ReplicaTask& task, const std::string& folder) {
@@ -173,6 +174,7 @@ class Executor {
     if (!key) return failure_of_node(key.error());
     fault_ = fault_of(task_);
     auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
+    if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_node(ran.error());
     const io::SandboxedRun& outcome = ran->outcome;
     if (outcome.end != io::JobEnd::exited || outcome.status != 0) {

@@ -296,6 +296,26 @@ TEST_P(Executor, ABubblewrapThatFailsIsTheNodesFaultAndAJobThatLooksLikeItIsNot)
   EXPECT_EQ(alike.how, FailedHow::exit_status);
 }
 
+TEST_P(Executor, ASignalThatEndsBubblewrapFirstIsACancellationToo) {
+  // It closes its pipes as one that dies, and stays until the executor has its signal.
+  const std::string dying = runner_.scratch().file("bwrap", R"(#!/bin/bash
+{ for file in /proc/$$/fd/*; do eval "exec ${file##*/}>&-"; done; /bin/sleep 0.1
+  echo > "$0.gate"; while test -e "$0.gate"; do /bin/sleep 0.01; done; exit; })");
+  const std::string gate = runner_.scratch().file("bwrap.gate", "");
+  fs::permissions(gate, fs::perms(0666));
+  fs::permissions(dying, fs::perms(0755));
+  fs::permissions(runner_.scratch().path(), fs::perms(0755));
+  const std::string folder = runner_.prepare(runner_.task("true"));
+  const std::string path = std::getenv("PATH");
+  ::setenv("PATH", runner_.scratch().path().c_str(), 1);
+  const pid_t child = runner_.start(folder);
+  ::setenv("PATH", path.c_str(), 1);
+  EXPECT_TRUE(comes_true([&] { return !fs::is_empty(gate); }));
+  ::kill(child, SIGTERM);
+  fs::remove(gate);
+  EXPECT_EQ(ReplicaRunner::finish(child, folder).failure().how, FailedHow::cancelled);
+}
+
 TEST_P(Executor, AKeyThatCannotBeUsedIsTheNodesFault) {
   ReplicaTask task = runner_.task("true");
   task.node_key_file = runner_.scratch().file("no-key");
