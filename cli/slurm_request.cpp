@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string_view>
 #include <utility>
 
+#include "daemon/job_plan.hpp"
 #include "io/values.hpp"
 
 namespace nexa::cli {
@@ -99,6 +102,17 @@ Json resources_of_job(const SlurmJob& job) {
   const std::uint64_t gpus = number_of_text(job.variable("SLURM_GPUS_ON_NODE"));
   if (gpus != 0) resources["gpus"] = gpus;
   return resources;
+}
+
+/// How long the program may run; nothing where Slurm does not limit the job.
+std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
+  // sched/backfill writes YEAR_MINUTES into a job without a limit when it starts that.
+  constexpr std::chrono::days unlimited{365};
+  const auto limit = io::parse_duration(job.time_limit);
+  if (!limit || *limit == unlimited) return std::nullopt;
+  // By default a job has the longest time that Slurm allows, and a replica that asks for more never
+  // starts. So its hand-over is a part of that time, unless it would be more than a fifth.
+  return std::max(*limit - daemon::hand_over_time, std::min(*limit, 4 * daemon::hand_over_time));
 }
 
 /// Who asks for N replicas gets N, whatever the cluster does else; most of them have to agree.
@@ -211,8 +225,7 @@ core::Result<std::string> job_file_of(const SlurmJob& job) {
   if (const Json environment = environment_of_job(job); !environment.empty()) {
     file["environment"] = environment;
   }
-  // Slurm may also say that there is none.
-  if (io::parse_duration(job.time_limit)) file["time_limit"] = job.time_limit;
+  if (const auto limit = time_limit_of_job(job)) file["time_limit"] = io::to_text(*limit);
   if (const auto tier = job.wish("TIER"); !tier.empty()) file["tier"] = tier;
   if (const auto price = job.wish("PRICE_CAP"); !price.empty()) file["price"] = {{"max", price}};
   return file.dump(1, ' ', false, Json::error_handler_t::replace);

@@ -16,10 +16,6 @@ using core::Result;
 
 __extension__ using Wide = __int128;
 
-/// What a replica has, beyond its own limit, for hashing its outputs and handing them over, before
-/// the engine takes it for lost. Executors end a job at its own limit themselves.
-constexpr core::Duration hand_over_time = core::seconds(120);
-
 core::Error blame(core::ErrorCode code, std::string pointer, std::string message,
                   std::string hint) {
   return {.code = code,

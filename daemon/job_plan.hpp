@@ -13,6 +13,10 @@
 
 namespace nexa::daemon {
 
+/// What a replica has, beyond its own limit, for hashing its outputs and handing them over, before
+/// the engine takes it for lost. Executors end a job at its own limit themselves.
+inline constexpr core::Duration hand_over_time = core::seconds(120);
+
 /// What a cluster makes of a job: where it may run, by which rules, at what price.
 struct JobPlan {
   core::Request request;

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <memory>
+#include <string>
+#include <utility>
 
 #include "cli/slurm_result.hpp"
 #include "io/job_file.hpp"
@@ -53,7 +56,7 @@ TEST(SlurmRequest, AsksForWhatTheJobHasInSlurm) {
             job.arguments);
   EXPECT_EQ(asked.resources.cores, 4U);
   EXPECT_EQ(asked.resources.memory_kib, 400U << 10U);
-  EXPECT_EQ(asked.time_limit, core::seconds(26 * 3600));
+  EXPECT_EQ(asked.time_limit, core::seconds(26 * 3600 - 120));
   EXPECT_EQ(asked.redundancy.target_nresults, 3U);
   EXPECT_EQ(asked.redundancy.min_quorum, 2U);
   EXPECT_EQ(asked.money.max_price, core::Credits::from_micro(2'500'000));
@@ -68,7 +71,7 @@ TEST(SlurmRequest, ReplicasTakeLicensesAndKeepToNoConstraint) {
   SlurmJob job = sample_slurm_job();
   job.take_from_squeue("2:00:00|matlab:1,idl|(null)");
   const core::JobDescription asked = description_of_slurm_job(job);
-  EXPECT_EQ(asked.time_limit, core::seconds(2 * 3600));
+  EXPECT_EQ(asked.time_limit, core::seconds(2 * 3600 - 120));
   EXPECT_EQ(asked.slurm.licenses, "matlab:1,idl");
   job.take_from_squeue("2:00:00|(null)|avx512|avx2");
   EXPECT_EQ(job.licenses, "");
@@ -93,6 +96,22 @@ TEST(SlurmRequest, WithoutOutputsTheResultIsWhatTheScriptPrints) {
   ASSERT_EQ(asked.outputs.size(), 1U);
   EXPECT_EQ(asked.outputs[0].path, printed_output);
   EXPECT_NE(asked.command[2].find(printed_output), std::string::npos);
+}
+
+core::Duration time_of_program(const std::string& time_of_job) {
+  SlurmJob job = sample_slurm_job();
+  job.time_limit = time_of_job;
+  return description_of_slurm_job(job).time_limit;
+}
+
+TEST(SlurmRequest, TheHandOverIsAPartOfAllButShortTimeLimits) {
+  for (const auto& [job, program] : {std::pair(1, 1), {8, 8}, {9, 8}, {10, 8}, {11, 9}, {30, 28}}) {
+    EXPECT_EQ(time_of_program(std::to_string(job) + ":00"), std::chrono::minutes(program)) << job;
+  }
+}
+
+TEST(SlurmRequest, TheYearOfTheBackfillSchedulerIsNoTimeLimit) {
+  EXPECT_EQ(time_of_program("365-00:00:00"), core::JobDescription{}.time_limit);
 }
 
 TEST(SlurmRequest, WhatSlurmDoesNotLimitHasTheUsualLimits) {

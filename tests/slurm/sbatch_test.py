@@ -27,7 +27,7 @@ class SbatchTest(UserTest):
     def sbatch(self, script, *words, options=("--nexa-redundancy=3",)):
         """Submits a script as an ordinary user, and gives Slurm's number of the job."""
         path = self.write("script.sh", "#!/bin/sh\n" + script + "\n")
-        done = self.call_sbatch("--parsable", "--time=2", f"--chdir={self.home}",
+        done = self.call_sbatch("--parsable", f"--chdir={self.home}",
                                 f"--output={self.output}", *options, str(path), *words)
         self.assertEqual(done.returncode, 0, done.stderr)
         return int(done.stdout)
@@ -82,6 +82,11 @@ class SbatchTest(UserTest):
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
         self.assertEqual(self.said().splitlines()[0], "42")
         self.assertFalse((self.home / "stdout.txt").exists())
+
+    def test_a_job_may_have_all_the_time_that_its_partition_allows(self):
+        self.addCleanup(self.slurm, "scontrol", "update", "partition=main", "maxtime=infinite")
+        self.slurm("scontrol", "update", "partition=main", "maxtime=30")
+        self.assertEqual(self.ending(self.sbatch("true")), ("COMPLETED", "0:0"), self.said())
 
     def test_a_script_that_fails_gives_its_exit_status_to_the_job(self):
         job = self.sbatch("echo before; exit 3")
