@@ -155,6 +155,8 @@ Json quote_json(const ledger::Quote& quote, std::uint32_t jobs) {
 std::string reason_text(const Cluster& cluster, const JobRecord& job) {
   if (!job.decided) return waiting_text(cluster, job);
   if (!job.decided->reason.empty() || job.phase() != JobPhase::failed) return job.decided->reason;
+  const validator::FailedBecause why = job.decided->why;
+  if (why == validator::FailedBecause::unplaceable && !job.refused.empty()) return job.refused;
   // The last replica that failed says most: those before it failed likewise, or were replaced.
   for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
     const bool was_stopped =
@@ -162,7 +164,6 @@ std::string reason_text(const Cluster& cluster, const JobRecord& job) {
     if (replica->lost && !was_stopped) return replica->lost->message;
     if (!replica->problem.empty()) return replica->problem;
   }
-  const validator::FailedBecause why = job.decided->why;
   const bool differ = why == validator::FailedBecause::no_agreement ||
                       why == validator::FailedBecause::arbiters_disagree;
   return differ ? "its results differ; a comparator can say which differences do not matter" : "";

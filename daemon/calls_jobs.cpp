@@ -5,7 +5,7 @@
 #include "core/error_names.hpp"
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
-#include "daemon/slurm_gateway.hpp"
+#include "daemon/slurm_submission.hpp"
 #include "io/job_file.hpp"
 
 namespace nexa::daemon {
@@ -256,10 +256,8 @@ namespace {
 
 /// Where a replica waits that the cluster's own scheduler is to start, as a line.
 std::string queue_text(const Host& host, const JobRecord& job, const QueuedReplica& replica) {
-  std::string text = "replica " + std::to_string(replica.replica.value) + " waits in Slurm";
-  const SlurmJob* slurm = host.slurm_job({job.id, replica.replica, replica.attempt});
-  if (slurm != nullptr && slurm->id != 0) text += " as job " + std::to_string(slurm->id);
-  if (slurm != nullptr && !slurm->reason.empty()) text += ": " + slurm->reason;
+  std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
+                     host.waiting_text({job.id, replica.replica, replica.attempt});
   if (!replica.refused.empty()) text += "\n  before: " + replica.refused;
   return text + '\n';
 }
@@ -299,6 +297,7 @@ void call_job_explain(Call&& call) {
     if (!reason.empty()) text += ": " + reason;
     text += '\n';
     for (const QueuedReplica& replica : job->queued) text += queue_text(call.host, *job, replica);
+    if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
     answer.result["text"] = text;
   }
   call.answer(std::move(answer));

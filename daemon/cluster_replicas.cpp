@@ -279,7 +279,10 @@ Result<void> Cluster::on(const ReplicaRefused& fact, core::Time now) {
   });
   if (replica == queued.end()) return no_such_replica(fact.job, fact.replica);
   replica->refused = fact.message;
-  if (fact.for_good) queued.erase(replica);
+  if (fact.for_good) {
+    job->second.refused = fact.message;
+    queued.erase(replica);
+  }
   coordinator_->replica_refused(fact.job, fact.replica, fact.for_good, now);
   return {};
 }

@@ -235,8 +235,8 @@ Result<io::SignedCheckpoint> Host::sign_ledger() {
   return ledger_->file().sign_checkpoint(ledger_key_, now());
 }
 
-const SlurmJob* Host::slurm_job(const Executors::Key& key) const {
-  return slurm_ == nullptr ? nullptr : slurm_->find(key);
+std::string Host::waiting_text(const Executors::Key& key) const {
+  return slurm_ == nullptr ? "waits" : slurm_->waiting_text(key);
 }
 
 void Host::advance() {

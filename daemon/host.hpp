@@ -21,7 +21,6 @@
 
 namespace nexa::daemon {
 
-struct SlurmJob;
 class SlurmReplicas;
 
 struct HostOptions {
@@ -86,8 +85,8 @@ class Host {
   /// Who runs the replicas of a cluster with `ClusterFile::slurm`; until then none are. It must
   /// outlive the host's last commit; null: nobody any more.
   void attach(SlurmReplicas* slurm) { slurm_ = slurm; }
-  /// What Slurm said last of a replica's job; null if nothing.
-  [[nodiscard]] const SlurmJob* slurm_job(const Executors::Key& key) const;
+  /// See `SlurmReplicas::waiting_text`.
+  [[nodiscard]] std::string waiting_text(const Executors::Key& key) const;
   /// What a node needs to know to run a replica.
   [[nodiscard]] ReplicaTask task_of(const JobRecord& job, const ReplicaRecord& replica) const;
   /// A replica has left what it left in its folder.

@@ -96,6 +96,7 @@ struct JobRecord {
   bool held = false;      ///< for jobs that it comes after
   std::string withdrawn;  ///< why it was given up before its verdict: who cancelled it, a deadline
   std::vector<QueuedReplica> queued;  ///< empty where nexad places replicas itself
+  std::string refused;                ///< why the last replica was given up that never got a node
   std::vector<ReplicaRecord> replicas;
   std::optional<JobDecided> decided;
   std::vector<JobRevised> revisions;

@@ -155,6 +155,7 @@ void SlurmReplicas::submit(const JobRecord& job, const QueuedReplica& replica) {
 
 void SlurmReplicas::cancel(const Executors::Key& key) {
   submit_at_.erase(key);
+  refusals_.erase(key);
   gateway_.cancel(key);
 }
 
@@ -240,6 +241,7 @@ void SlurmReplicas::changed(const SlurmJob& job) {
   const SlurmJob* before = find(job.key);
   const bool was_open = before != nullptr && !is_over(*before);
   jobs_.insert_or_assign(job.key, job);
+  refusals_.erase(job.key);
   if (job.state == SlurmState::pending && job.reason == without_nodes) {
     ask_anew_at_.try_emplace(job.key, host_.now() + longest_pause * (job.key.attempt + 1));
   }
@@ -303,13 +305,28 @@ void SlurmReplicas::ask_anew(const Executors::Key& key) {
 }
 
 void SlurmReplicas::refused(const Executors::Key& key, const std::string& message, bool may_pass) {
+  refusals_.erase(key);
+  const bool is_wanted = find_queued(key) != nullptr;  // it may have been cancelled
   if (may_pass) {
     spdlog::info("Slurm does not take replica {} now: {}", to_text(key), message);
+    if (is_wanted) refusals_.emplace(key, message);
     return offer_later(key);
   }
-  if (find_queued(key) == nullptr) return;  // it was cancelled
+  if (!is_wanted) return;
   spdlog::warn("Slurm can never run replica {}: {}", to_text(key), message);
-  refuse(key, message, true);
+  const std::string request = slurm_request_text(*host_.cluster().find(key.job));
+  refuse(key, "Slurm says '" + message + "'; " + request, true);
+}
+
+std::string SlurmReplicas::waiting_text(const Executors::Key& key) const {
+  if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
+    return "waits until Slurm takes it: " + refusal->second;
+  }
+  std::string text = "waits in Slurm";
+  const SlurmJob* job = find(key);
+  if (job != nullptr && job->id != 0) text += " as job " + std::to_string(job->id);
+  if (job != nullptr && !job->reason.empty()) text += ": " + job->reason;
+  return text;
 }
 
 void SlurmReplicas::expect_hand_in(const SlurmJob& job) {

@@ -56,6 +56,8 @@ class SlurmReplicas {
   [[nodiscard]] std::optional<core::Time> next_event() const;
   /// What Slurm said last of a replica that waits or runs; null if nothing.
   [[nodiscard]] const SlurmJob* find(const Executors::Key& key) const;
+  /// Where a replica waits, and why: `waits in Slurm as job 5: Resources`.
+  [[nodiscard]] std::string waiting_text(const Executors::Key& key) const;
 
  private:
   SlurmReplicas(Poller& poller, Host& host);
@@ -95,6 +97,7 @@ class SlurmReplicas {
   std::unique_ptr<NodeServer> nodes_;
   std::map<Executors::Key, SlurmJob> jobs_;
   std::map<Executors::Key, core::Time> submit_at_;    ///< what Slurm would not take
+  std::map<Executors::Key, std::string> refusals_;    ///< what it said then
   std::map<Executors::Key, core::Time> ask_anew_at_;  ///< what Slurm has no node for
   /// Jobs that have ended, and when their replicas are given up that nobody has handed in.
   std::map<Executors::Key, core::Time> give_up_at_;

@@ -10,12 +10,19 @@
 #include <vector>
 
 #include "io/name_list.hpp"
+#include "io/values.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 /// Slurm counts the time in which a node fetches the image of a container, if it has not got it.
 constexpr core::Duration time_for_image = core::seconds(600);
+
+std::uint32_t minutes_in_slurm(const JobRecord& job) {
+  const core::Duration fetching = job.description.container ? time_for_image : core::Duration{};
+  return static_cast<std::uint32_t>(
+      std::chrono::ceil<std::chrono::minutes>(job.plan.limit + fetching).count());
+}
 
 std::vector<std::string> domain_words(unsigned distinct) {
   constexpr std::array<std::pair<validator::Distinct, const char*>, 4> words{
@@ -101,15 +108,19 @@ SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
   submission.gpus = replica.request.per_slot.gpus;
   submission.memory_mib =
       std::max<std::uint64_t>((replica.request.per_slot.memory_kib + 1023) >> 10U, 1);
-  const core::Duration fetching = job.description.container ? time_for_image : core::Duration{};
-  submission.time_limit_min = static_cast<std::uint32_t>(
-      std::chrono::ceil<std::chrono::minutes>(job.plan.limit + fetching).count());
+  submission.time_limit_min = minutes_in_slurm(job);
   submission.partition = cluster.setup().slurm->partition;
   submission.wishes = job.description.slurm;
   const NodeRanks ranks = cluster.coordinator().ranked_nodes(replica.request, replica.avoid);
   restrict_to(ranks, cluster.nodes(), submission);
   submission.ranking = ranking_of(coarsened(ranks), cluster.nodes());
   return submission;
+}
+
+std::string slurm_request_text(const JobRecord& job) {
+  return "with hand-over and working folder, a replica asks for " +
+         std::to_string(minutes_in_slurm(job)) + " minutes and " +
+         io::memory_text(job.plan.request.per_slot.memory_kib);
 }
 
 }  // namespace nexa::daemon

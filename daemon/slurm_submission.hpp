@@ -1,5 +1,7 @@
 #pragma once
 
+#include <string>
+
 #include "daemon/cluster.hpp"
 #include "daemon/slurm_gateway.hpp"
 
@@ -9,5 +11,9 @@ namespace nexa::daemon {
 /// things stand. Costs a sort of the nodes.
 SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
                               const QueuedReplica& replica);
+
+/// Time and memory of a job's replicas, for its user: Slurm holds these against its limits, and
+/// they are more than the job says.
+std::string slurm_request_text(const JobRecord& job);
 
 }  // namespace nexa::daemon

@@ -12,7 +12,7 @@ namespace nexa::slurm {
 namespace {
 
 /// The words of squeue and scontrol, which Slurm's public interface does not offer.
-constexpr std::array<std::pair<int, const char*>, 40> reason_words{{
+constexpr std::array<std::pair<int, const char*>, 48> reason_words{{
     {WAIT_PRIORITY, "Priority"},
     {WAIT_DEPENDENCY, "Dependency"},
     {WAIT_RESOURCES, "Resources"},
@@ -35,10 +35,18 @@ constexpr std::array<std::pair<int, const char*>, 40> reason_words{{
     {WAIT_QOS_GRP_MEM, "QOSGrpMemLimit"},
     {WAIT_QOS_MAX_CPU_PER_USER, "QOSMaxCpuPerUserLimit"},
     {WAIT_QOS_MAX_JOB_PER_USER, "QOSMaxJobsPerUserLimit"},
+    {WAIT_QOS_MAX_CPU_PER_JOB, "QOSMaxCpuPerJobLimit"},
+    {WAIT_QOS_MAX_CPU_MINS_PER_JOB, "QOSMaxCpuMinutesPerJobLimit"},
+    {WAIT_QOS_MAX_MEM_PER_JOB, "QOSMaxMemoryPerJob"},
+    {WAIT_QOS_MAX_WALL_PER_JOB, "QOSMaxWallDurationPerJobLimit"},
     {WAIT_ASSOC_GRP_CPU, "AssocGrpCpuLimit"},
     {WAIT_ASSOC_GRP_JOB, "AssocGrpJobsLimit"},
     {WAIT_ASSOC_GRP_MEM, "AssocGrpMemLimit"},
     {WAIT_ASSOC_MAX_JOBS, "AssocMaxJobsLimit"},
+    {WAIT_ASSOC_MAX_CPU_PER_JOB, "AssocMaxCpuPerJobLimit"},
+    {WAIT_ASSOC_MAX_CPU_MINS_PER_JOB, "AssocMaxCpuMinutesPerJobLimit"},
+    {WAIT_ASSOC_MAX_MEM_PER_JOB, "AssocMaxMemPerJob"},
+    {WAIT_ASSOC_MAX_WALL_PER_JOB, "AssocMaxWallDurationPerJobLimit"},
     {WAIT_MAX_REQUEUE, "JobHoldMaxRequeue"},
     {WAIT_PART_CONFIG, "PartitionConfig"},
     {WAIT_ACCOUNT_POLICY, "AccountingPolicy"},
