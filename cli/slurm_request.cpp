@@ -92,11 +92,21 @@ Json outputs_of_job(const SlurmJob& job) {
   return outputs;
 }
 
+/// What is left for the program of the time or memory of its job. By default a job has the most
+/// that Slurm allows, and a replica that asks for more never starts. So the overhead is a part of
+/// it, as far as that leaves four times as much.
+template <class Amount>
+Amount without_overhead(Amount whole, Amount overhead) {
+  const Amount uncut = 4 * overhead;
+  return whole <= uncut ? whole : std::max(whole - overhead, uncut);
+}
+
 Json resources_of_job(const SlurmJob& job) {
   const std::uint64_t cores =
       std::max<std::uint64_t>(number_of_text(job.variable("SLURM_CPUS_ON_NODE")), 1);
   std::uint64_t memory_mib = number_of_text(job.variable("SLURM_MEM_PER_NODE"));
   if (memory_mib == 0) memory_mib = cores * number_of_text(job.variable("SLURM_MEM_PER_CPU"));
+  memory_mib = without_overhead(memory_mib, core::JobResources{}.disk_kib >> 10U);
   Json resources{{"cores", cores}};
   if (memory_mib != 0) resources["memory"] = std::to_string(memory_mib) + " MiB";
   const std::uint64_t gpus = number_of_text(job.variable("SLURM_GPUS_ON_NODE"));
@@ -110,9 +120,7 @@ std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
   constexpr std::chrono::days unlimited{365};
   const auto limit = io::parse_duration(job.time_limit);
   if (!limit || *limit == unlimited) return std::nullopt;
-  // By default a job has the longest time that Slurm allows, and a replica that asks for more never
-  // starts. So its hand-over is a part of that time, unless it would be more than a fifth.
-  return std::max(*limit - daemon::hand_over_time, std::min(*limit, 4 * daemon::hand_over_time));
+  return without_overhead(*limit, daemon::hand_over_time);
 }
 
 /// Who asks for N replicas gets N, whatever the cluster does else; most of them have to agree.

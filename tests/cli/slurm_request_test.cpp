@@ -110,6 +110,14 @@ TEST(SlurmRequest, TheHandOverIsAPartOfAllButShortTimeLimits) {
   }
 }
 
+TEST(SlurmRequest, TheWorkingFolderIsAPartOfAllButSmallMemories) {
+  SlurmJob job = sample_slurm_job();
+  for (const auto& [mib, left] : {std::pair(100U, 100U), {1100, 1024}, {4096, 3840}}) {
+    job.variables["SLURM_MEM_PER_NODE"] = std::to_string(mib);
+    EXPECT_EQ(description_of_slurm_job(job).resources.memory_kib, left << 10U) << mib;
+  }
+}
+
 TEST(SlurmRequest, TheYearOfTheBackfillSchedulerIsNoTimeLimit) {
   EXPECT_EQ(time_of_program("365-00:00:00"), core::JobDescription{}.time_limit);
 }

@@ -88,6 +88,11 @@ class SbatchTest(UserTest):
         self.slurm("scontrol", "update", "partition=main", "maxtime=30")
         self.assertEqual(self.ending(self.sbatch("true")), ("COMPLETED", "0:0"), self.said())
 
+    def test_a_job_may_have_all_the_memory_of_a_node(self):
+        job = self.sbatch("ulimit -d", options=("--nexa-redundancy=2", "--mem=0", "--nodelist=n1"))
+        self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
+        self.assertEqual(int(self.said().split()[0]) >> 10, 2000 - 256)
+
     def test_a_script_that_fails_gives_its_exit_status_to_the_job(self):
         job = self.sbatch("echo before; exit 3")
         self.assertEqual(self.ending(job), ("FAILED", "3:0"), self.said())

@@ -274,7 +274,8 @@ bool is_step(spank_t spank, std::uint32_t wanted) {
   return spank_get_item(spank, S_JOB_STEPID, &step) == ESPANK_SUCCESS && step == wanted;
 }
 
-/// The environment of a step says at most what its allocation has.
+/// The environment of a step says at most what its allocation has, and that of a script nothing
+/// where it has all of its node, or memory by GPU.
 void tell_memory_of_step(spank_t spank) {
   std::uint64_t mib = 0;
   if (spank_get_item(spank, S_STEP_ALLOC_MEM, &mib) != ESPANK_SUCCESS || mib == 0) return;
@@ -369,7 +370,7 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
   if (!has_variable(spank, mark) || is_step(spank, SLURM_INTERACTIVE_STEP)) return 0;
   const bool is_script = is_step(spank, SLURM_BATCH_SCRIPT);
   guard.run("slurm_spank_task_init", [&] {
-    if (!is_script) tell_memory_of_step(spank);
+    tell_memory_of_step(spank);
     int size = 0;
     char** script = nullptr;
     char** environment = nullptr;
