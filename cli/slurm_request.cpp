@@ -26,7 +26,35 @@ constexpr const char* wish_prefix = "SLURM_SPANK_NEXA_";
 constexpr std::string_view enter_folder =
     "if [ -d \"$NEXA_INPUT/files\" ]; then\n"
     "  cp -rs --no-preserve=mode \"$NEXA_INPUT/files/.\" . || exit\n"
-    "fi\n";
+    "fi\n"
+    "export SLURM_SUBMIT_DIR=\"$PWD\"\n";
+/// Scripts start their programs by srun, which finds no Slurm in a sandbox. This one runs a single
+/// task. Anything else fails the whole job, or replicas would agree on a script that has left out
+/// its work.
+constexpr std::string_view provide_srun = R"(bin=$(mktemp -d) || exit
+cat > "$bin/srun" <<'END' && chmod +x "$bin/srun" || exit
+#!/bin/sh
+refuse() { echo "nexapod: srun in a replica runs one task, $1" >&2; : > "$0.refused"; exit 2; }
+tasks=${SLURM_NTASKS:-1}
+while :; do
+  case $1 in
+    -n|--ntasks) tasks=$2; shift ;;
+    -n*) tasks=${1#-n} ;;
+    --ntasks=*) tasks=${1#*=} ;;
+    -c|--cpus-per-task) shift ;;
+    -c*|--cpus-per-task=*|--cpu-bind=*|-N1|--nodes=1|-u|--unbuffered) ;;
+    --) shift; break ;;
+    -*) refuse "without the option $1" ;;
+    *) break ;;
+  esac
+  shift
+done
+[ "$tasks" = 1 ] || refuse "and not $tasks"
+exec "$@"
+END
+trap '[ ! -e "$bin/srun.refused" ] || exit 2' EXIT
+PATH=$bin:$PATH
+)";
 /// What a script printed that has failed is only found in its log.
 constexpr std::string_view keep_printed =
     " > stdout.txt || { status=$?; cat stdout.txt; exit $status; }";
@@ -151,11 +179,14 @@ Json slurm_of_job(const SlurmJob& job) {
   return wishes;
 }
 
-/// Tells the tasks of an array apart, and is the same for all replicas of one.
+/// What scripts ask Slurm about their job, as far as it is the same for all replicas.
 Json environment_of_job(const SlurmJob& job) {
   Json environment = Json::object();
   for (const auto& [name, value] : job.variables) {
-    if (name.starts_with("SLURM_ARRAY_")) environment[name] = value;
+    if (name.starts_with("SLURM_ARRAY_") || name == "SLURM_CPUS_PER_TASK" ||
+        name == "SLURM_NTASKS") {
+      environment[name] = value;
+    }
   }
   return environment;
 }
@@ -217,6 +248,7 @@ core::Result<std::string> job_file_of(const SlurmJob& job) {
                             "name an image in a job file, for 'nexa submit'");
   }
   std::string shell(enter_folder);
+  if (!job.step) shell += provide_srun;
   shell += job.script.empty() ? R"("$@")" : R"("$NEXA_INPUT/script" "$@")";
   if (job.wish("OUTPUT").empty()) shell += keep_printed;
   Json command{"/bin/sh", "-c", shell, "script"};

@@ -93,6 +93,19 @@ class SbatchTest(UserTest):
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
         self.assertEqual(int(self.said().split()[0]) >> 10, 2000 - 256)
 
+    def test_a_script_starts_its_program_as_those_for_slurm_do(self):
+        job = self.sbatch('set -u; cd "$SLURM_SUBMIT_DIR"; srun echo a; '
+                          'srun -n 1 -c "$SLURM_CPUS_PER_TASK" echo "$SLURM_CPUS_PER_TASK"',
+                          options=("--nexa-redundancy=2", "--cpus-per-task=2"))
+        self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
+        self.assertEqual(self.said().splitlines()[:2], ["a", "2"])
+
+    def test_a_script_whose_step_was_not_run_is_not_accepted(self):
+        for step, why in (("srun true", "and not 2"), ("srun -n1 --mpi=pmi2 true", "--mpi=pmi2")):
+            job = self.sbatch(f"{step}; echo done", options=("--nexa-redundancy=2", "-N1", "-n2"))
+            self.assertEqual(self.ending(job), ("FAILED", "2:0"), self.said())
+            self.assertIn(why, self.said())
+
     def test_a_script_that_fails_gives_its_exit_status_to_the_job(self):
         job = self.sbatch("echo before; exit 3")
         self.assertEqual(self.ending(job), ("FAILED", "3:0"), self.said())
