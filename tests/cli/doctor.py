@@ -271,16 +271,19 @@ class WithNexad(DaemonTest):
         self.start_daemon()
         features = [",".join(f"nexa_{kind}_{entry[kind]}" for kind in ("tier", "owner", "site"))
                     for entry in entries]
-        sinfo = self.write("bin/sinfo",
-                           f"#!/bin/sh\necho n1 {features[0]}\necho n2 {features[1]}\n")
+        sinfo = self.write("bin/sinfo", f"#!/bin/sh\necho 'n1 main* 1000 {features[0]}'\n"
+                                        f"echo 'n2 main* 2000 {features[1]}'\n")
         sinfo.chmod(0o755)
         checks = self.examine("n1")
         for name in ("munge", "node settings", "node key", "spool", "nexad of the cluster", "nexad",
                      "cluster file", "port", "gateway", "node features"):
             self.assertEqual(checks[name]["state"], "ok", checks[name])
-        sinfo.write_text(sinfo.read_text().replace("nexa_owner_lab-n2", "nexa_owner_lab-n1"))
-        found = self.examine("n1")["node features"]["found"]
-        self.assertEqual(found, "Slurm does not know that n2 has the feature nexa_owner_lab-n2")
+        for right, wrong, found in (
+                ("n1 main*", "n1 gpu", "n1 is not in the partition of replicas"),
+                ("2000", "1", "Slurm knows no memory of n2"),
+                ("lab-n2", "lab-n1", "does not know that n2 has the feature nexa_owner_lab-n2")):
+            sinfo.write_text(sinfo.read_text().replace(right, wrong))
+            self.assertIn(found, self.examine("n1")["node features"]["found"])
         shutil.copy(self.folder / "n2.key", self.folder / "n1.key")
         checks = self.examine("n1")
         self.assertEqual(checks["node key"]["state"], "problem", checks["node key"])
