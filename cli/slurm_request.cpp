@@ -208,7 +208,7 @@ std::string SlurmJob::name() const {
 }
 
 void SlurmJob::take_from_squeue(std::string_view line) {
-  for (std::string* const field : {&time_limit, &licenses, &constraint}) {
+  for (std::string* const field : {&time_limit, &asked_memory, &licenses, &constraint}) {
     const bool is_last = field == &constraint;
     const std::size_t end = is_last ? line.size() : std::min(line.find('|'), line.size());
     *field = line.substr(0, end);
@@ -223,6 +223,14 @@ void SlurmJob::make_smallest() {
   variables["SLURM_MEM_PER_NODE"] = "16";
   script = "script";
   time_limit = "1:00";
+}
+
+bool SlurmJob::halve_unasked_memory() {
+  if (asked_memory != "0" || !variable("SLURM_MEM_PER_GPU").empty()) return false;
+  const std::uint64_t half_mib = number_of_text(variable("SLURM_MEM_PER_NODE")) / 2;
+  if (half_mib < core::JobResources{}.memory_kib >> 10U) return false;
+  variables["SLURM_MEM_PER_NODE"] = std::to_string(half_mib);
+  return true;
 }
 
 core::Result<std::string> job_file_of(const SlurmJob& job) {

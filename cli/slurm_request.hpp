@@ -19,13 +19,17 @@ struct SlurmJob {
   std::vector<std::string> arguments;
   // As squeue writes them; the environment does not say them.
   std::string time_limit;
-  std::string licenses;    ///< empty: none
-  std::string constraint;  ///< likewise
+  std::string asked_memory;  ///< `0`: all that its node has
+  std::string licenses;      ///< empty: none
+  std::string constraint;    ///< likewise
 
   /// Takes these from what squeue prints in `squeue_format`.
   void take_from_squeue(std::string_view line);
   /// Keeps its wishes alone, and lets it ask for one core, little memory and one minute.
   void make_smallest();
+  /// A job that names no memory has all of the node that it happens to be on, which others may
+  /// lack. Halves that; false for any other job, and below the default of job files.
+  bool halve_unasked_memory();
   /// Empty where it is not set.
   [[nodiscard]] std::string variable(const std::string& name) const;
   /// What Slurm was told by `--nexa-…`, e.g. `OUTPUT`.
@@ -35,7 +39,7 @@ struct SlurmJob {
 };
 
 /// Constraints come last, since only they may hold the character between the fields.
-inline constexpr const char* squeue_format = "%l|%W|%f";
+inline constexpr const char* squeue_format = "%l|%m|%W|%f";
 
 /// Where a job leaves what it prints if no outputs were named.
 inline constexpr const char* printed_output = "stdout.txt";

@@ -61,6 +61,39 @@ Result<SlurmJob> completed_by_squeue(SlurmJob job) {
   return job;
 }
 
+Result<Answered> dry_run_of(const SlurmJob& job) {
+  io::Diagnostics diagnostics;
+  auto file = decoded_file_of(job, diagnostics);
+  if (!file) return file.error();
+  // Without a digest nexad would ask for the file.
+  for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
+  return Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}};
+}
+
+/// Errors: why nexad would not take the job, and those of the call.
+Result<void> try_out(daemon::Client& client, const Answered& dry_run) {
+  const auto answer = client.call("job.submit", dry_run);
+  if (!answer) return answer.error();
+  const Answered reasons = rows_in(answer->result, "reasons");
+  if (reasons.empty()) return {};
+  const Answered& why = reasons.front();
+  return core::make_error(
+      core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
+      text_in(why, "text"), text_in(why, "hint"));
+}
+
+/// With less of the memory that it has not asked for, if too few nodes have as much. What else is
+/// wrong with it, its submission says.
+SlurmJob fitted_to_nodes(daemon::Client& client, SlurmJob job) {
+  for (SlurmJob smaller = job; smaller.halve_unasked_memory(); job = smaller) {
+    const auto request = dry_run_of(job);
+    if (!request) break;
+    const auto taken = try_out(client, *request);
+    if (taken || taken.error().code != core::ErrorCode::unsatisfiable) break;
+  }
+  return job;
+}
+
 Result<VerifiedJob> submit_slurm_job(daemon::Client& client, const SlurmJob& job,
                                      const GlobalOptions& options) {
   io::Diagnostics diagnostics;
@@ -117,28 +150,16 @@ Result<VerifiedJob> find_or_submit(daemon::Client& client, const SlurmJob& job,
   if (found || found.error().code != core::ErrorCode::not_found) return found;
   const auto completed = completed_by_squeue(job);
   if (!completed) return completed.error();
-  return submit_slurm_job(client, *completed, options);
+  return submit_slurm_job(client, fitted_to_nodes(client, *completed), options);
 }
 
 Result<void> check_wishes(SlurmJob job) {
   job.make_smallest();
-  io::Diagnostics diagnostics;
-  auto file = decoded_file_of(job, diagnostics);
-  if (!file) return file.error();
-  // Without a digest nexad would ask for the file.
-  for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
+  const auto request = dry_run_of(job);
+  if (!request) return request.error();
   auto link = connect_daemon("");
   if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
-  const auto answer = link->client.call(
-      "job.submit",
-      Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}});
-  if (!answer) return answer.error();
-  const Answered reasons = rows_in(answer->result, "reasons");
-  if (reasons.empty()) return {};
-  const Answered& why = reasons.front();
-  return core::make_error(
-      core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
-      text_in(why, "text"), text_in(why, "hint"));
+  return try_out(link->client, *request);
 }
 
 }  // namespace nexa::cli

@@ -69,11 +69,11 @@ TEST(SlurmRequest, AsksForWhatTheJobHasInSlurm) {
 
 TEST(SlurmRequest, ReplicasTakeLicensesAndKeepToNoConstraint) {
   SlurmJob job = sample_slurm_job();
-  job.take_from_squeue("2:00:00|matlab:1,idl|(null)");
+  job.take_from_squeue("2:00:00|100M|matlab:1,idl|(null)");
   const core::JobDescription asked = description_of_slurm_job(job);
   EXPECT_EQ(asked.time_limit, core::seconds(2 * 3600 - 120));
   EXPECT_EQ(asked.slurm.licenses, "matlab:1,idl");
-  job.take_from_squeue("2:00:00|(null)|avx512|avx2");
+  job.take_from_squeue("2:00:00|100M|(null)|avx512|avx2");
   EXPECT_EQ(job.licenses, "");
   const auto text = job_file_of(job);
   ASSERT_FALSE(text);

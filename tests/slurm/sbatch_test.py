@@ -88,10 +88,14 @@ class SbatchTest(UserTest):
         self.slurm("scontrol", "update", "partition=main", "maxtime=30")
         self.assertEqual(self.ending(self.sbatch("true")), ("COMPLETED", "0:0"), self.said())
 
-    def test_a_job_may_have_all_the_memory_of_a_node(self):
-        job = self.sbatch("ulimit -d", options=("--nexa-redundancy=2", "--mem=0", "--nodelist=n1"))
-        self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
-        self.assertEqual(int(self.said().split()[0]) >> 10, 2000 - 256)
+    def test_a_job_may_have_all_the_memory_of_the_nodes_that_can_run_it(self):
+        for node in ("n1", "n5"):  # which has twice as much, and only arbitrates
+            job = self.sbatch("ulimit -d", options=("--nexa-redundancy=2", "--mem=0", "-w", node))
+            self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
+            self.assertEqual(int(self.said().split()[0]) >> 10, 2000 - 256)
+        job = self.sbatch("true", options=("--nexa-redundancy=2", "--mem=4000"))
+        self.assertEqual(self.ending(job)[0], "FAILED")
+        self.assertIn("no node is large enough", self.said())
 
     def test_a_script_starts_its_program_as_those_for_slurm_do(self):
         job = self.sbatch('set -u; cd "$SLURM_SUBMIT_DIR"; srun echo a; '
