@@ -279,11 +279,12 @@ class WithNexad(DaemonTest):
                      "cluster file", "port", "gateway", "node features"):
             self.assertEqual(checks[name]["state"], "ok", checks[name])
         for right, wrong, found in (
-                ("n1 main*", "n1 gpu", "n1 is not in the partition of replicas"),
-                ("2000", "1", "Slurm knows no memory of n2"),
-                ("lab-n2", "lab-n1", "does not know that n2 has the feature nexa_owner_lab-n2")):
+                ("n1 main*", "n1 gpu", "n1 is not in the partition of replicas, and gets none"),
+                ("2000", "1", "Slurm knows no memory of n2, and replicas ask for some"),
+                ("lab-n2", "lab-n1",
+                 "Slurm does not know that n2 has the feature nexa_owner_lab-n2")):
             sinfo.write_text(sinfo.read_text().replace(right, wrong))
-            self.assertIn(found, self.examine("n1")["node features"]["found"])
+            self.assertEqual(self.examine("n1")["node features"]["found"], found)
         shutil.copy(self.folder / "n2.key", self.folder / "n1.key")
         checks = self.examine("n1")
         self.assertEqual(checks["node key"]["state"], "problem", checks["node key"])
