@@ -43,7 +43,7 @@ BAD = [
     ({"docs/a.md": "FIXME\n"}, "FIXME"),
     ({"cmake/a.cmake": "\n# XXX\n"}, ":2: 'XXX'"),
     ({"core/a.hpp": "<<<<<<< HEAD\n"}, "conflict marker"),
-    ({"configs/a.yaml": "path: /work/main\n"}, "path of one machine"),
+    ({"configs/a.yaml": "path: /work/example\n"}, "path of one machine"),
     ({"tests/cli/a.sh": "cat '/root/data'\n"}, "path of one machine"),
 ]
 
