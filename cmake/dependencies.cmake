@@ -57,6 +57,12 @@ nexa_pkg_config(munge libmunge-dev munge)
 add_library(nexa_munge_headers INTERFACE)
 target_include_directories(nexa_munge_headers SYSTEM INTERFACE ${NEXA_munge_INCLUDE_DIRS})
 target_link_libraries(nexa_munge_headers INTERFACE ${CMAKE_DL_LIBS})
+# Likewise, for outputs that are compared by their content (io/compare/archive_reader.hpp).
+nexa_pkg_config(libarchive libarchive-dev libarchive)
+add_library(nexa_archive_headers INTERFACE)
+target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchive_INCLUDE_DIRS})
+# For users' regular expressions, which it matches in linear time.
+nexa_pkg_config(re2 libre2-dev re2)
 # Debian's hdf5.pc is an alternative that an installed MPI flavour may take over.
 nexa_pkg_config(hdf5 libhdf5-dev hdf5-serial hdf5)
 include(static_libraries)

@@ -2,8 +2,8 @@
 # 20 ms, and loading a library takes 0.1 ms, that of C++ 0.4 ms. Debian's shared HDF5 even brings
 # libcurl and with it thirty more libraries, which is 3 ms. What has no archive is linked as it is.
 #
-# Sets NEXA_YAML_CPP_TARGET, NEXA_SODIUM_TARGET, NEXA_HDF5_TARGET and NEXA_FMT_TARGET, and defines
-# nexa_link_cxx_statically(TARGET).
+# Sets NEXA_YAML_CPP_TARGET, NEXA_SODIUM_TARGET, NEXA_HDF5_TARGET, NEXA_RE2_TARGET and
+# NEXA_FMT_TARGET, and defines nexa_link_cxx_statically(TARGET).
 
 find_library(NEXA_YAML_CPP_ARCHIVE libyaml-cpp.a)
 find_library(NEXA_SODIUM_ARCHIVE libsodium.a HINTS ${NEXA_sodium_LIBRARY_DIRS})
@@ -40,6 +40,14 @@ if(NEXA_HDF5_ARCHIVE AND NEXA_SZ AND NEXA_AEC)
 else()
   set(NEXA_HDF5_TARGET nexa::hdf5)
 endif()
+
+# Not nexa::re2, whose flags would set the C++ standard to 11.
+find_library(NEXA_RE2_LIBRARY NAMES libre2.a re2 HINTS ${NEXA_re2_LIBRARY_DIRS})
+mark_as_advanced(NEXA_RE2_LIBRARY)
+add_library(nexa_re2 INTERFACE)
+target_include_directories(nexa_re2 SYSTEM INTERFACE ${NEXA_re2_INCLUDE_DIRS})
+target_link_libraries(nexa_re2 INTERFACE ${NEXA_RE2_LIBRARY})
+set(NEXA_RE2_TARGET nexa_re2)
 
 # fmt has no archive. To compile it anew in each source that uses it doubles what most of them take,
 # which is well spent on a program that is shipped, and not on one that is only tested.

@@ -36,9 +36,12 @@ struct JobInput {
 
 /// A file or folder that the job leaves in its working folder, and how two of them are compared.
 struct JobOutput {
-  std::string path;                  ///< relative to the working folder
+  std::string path;                  ///< relative to the working folder; may be a glob pattern
   std::string comparator = "exact";  ///< text form, see `validator::compare::parse_comparator`
   bool optional = false;             ///< a result without it is a result
+  bool compare = true;               ///< false: delivered, but neither compared nor verified
+  bool unpack = false;               ///< an archive or compressed file, compared by its content
+  std::vector<std::string> ignore_lines{};  ///< regular expressions for lines that may differ
   friend bool operator==(const JobOutput&, const JobOutput&) = default;
 };
 

@@ -99,10 +99,18 @@ Codec<core::JobOutput> output_codec() {
   Table<O> table("a mapping that describes an output");
   table
       .required("path", &O::path, text("a relative path"),
-                "file or folder that the job leaves, relative to its working folder")
+                "file, directory or glob pattern, relative to the job's working directory")
       .optional("comparator", &O::comparator, text("a comparator such as absrel:rtol=1e-6"),
                 "how two of them are compared; `nexa result comparators` lists them")
-      .optional("optional", &O::optional, boolean(), "a result without it is a result");
+      .optional("optional", &O::optional, boolean(), "a result without it is a result")
+      .optional("compare", &O::compare, boolean(),
+                "false: the output is delivered, but not compared and not verified")
+      .optional("unpack", &O::unpack, boolean(),
+                "compare the content of a tar, zip or compressed file, without its metadata")
+      .optional("ignore_lines", &O::ignore_lines,
+                list_of(text("a regular expression"), "a list of regular expressions",
+                        {0, Limits::line_patterns}),
+                "lines that match one of these are not compared and not verified");
   return short_or_long(table, &O::path, text("a relative path"),
                        "a path, or a mapping with 'path'");
 }

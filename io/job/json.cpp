@@ -63,6 +63,9 @@ Json outputs_json(const core::JobDescription& job) {
     object["path"] = output.path;
     object["comparator"] = output.comparator;
     object["optional"] = output.optional;
+    if (!output.compare) object["compare"] = false;
+    if (output.unpack) object["unpack"] = true;
+    if (!output.ignore_lines.empty()) object["ignore_lines"] = output.ignore_lines;
     list.push_back(std::move(object));
   }
   return list;

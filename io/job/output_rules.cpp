@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -11,6 +13,7 @@
 
 #include "core/suggest.hpp"
 #include "io/characters.hpp"
+#include "io/compare/line_filter.hpp"
 #include "io/job/text_rules.hpp"
 #include "io/yaml/source.hpp"
 #include "validator/compare/comparator.hpp"
@@ -25,9 +28,10 @@ std::string member(std::string_view list, std::size_t index, std::string_view ke
 }
 
 /// Reports names of a list that are taken twice, or lie inside of each other. Sorted by their
-/// parts, a path stands right before the first one inside of it.
+/// parts, a path stands right before the first one inside of it. `may_nest` allows exceptions.
 void check_overlaps(const std::vector<std::string_view>& paths, std::string_view list,
-                    std::string_view key, std::vector<Problem>& found) {
+                    std::string_view key, std::vector<Problem>& found,
+                    const std::function<bool(std::size_t outer, std::size_t inner)>& may_nest) {
   std::vector<std::pair<std::string, std::size_t>> sorted;
   for (std::size_t i = 0; i < paths.size(); ++i) {
     if (paths[i].empty()) continue;
@@ -40,13 +44,14 @@ void check_overlaps(const std::vector<std::string_view>& paths, std::string_view
   for (std::size_t i = 1; i < sorted.size(); ++i) {
     const std::string& above = sorted[outer].first;
     const std::string& path = sorted[i].first;
-    const std::size_t later = std::max(sorted[outer].second, sorted[i].second);
-    const std::size_t earlier = std::min(sorted[outer].second, sorted[i].second);
-    if (path == above) {
+    const std::size_t later = std::max(sorted[i - 1].second, sorted[i].second);
+    const std::size_t earlier = std::min(sorted[i - 1].second, sorted[i].second);
+    if (path == sorted[i - 1].first) {
       found.push_back({{member(list, later, key), member(list, earlier, key)},
                        fmt::format("{} is listed twice", in_quotes(paths[later])),
                        "keep one of the two"});
     } else if (path.starts_with(above + '\1')) {
+      if (may_nest && may_nest(sorted[outer].second, sorted[i].second)) continue;
       found.push_back(
           {{member(list, sorted[i].second, key), member(list, sorted[outer].second, key)},
            fmt::format("{} lies inside of {}, which is listed too",
@@ -133,6 +138,60 @@ void check_comparator(const core::JobDescription& job, std::size_t index,
                                  : core::suggestion(*file, names)});
 }
 
+/// Whether the comparator takes a directory as a whole, and not file by file.
+bool takes_whole_output(const core::JobOutput& output) {
+  const auto comparator = validator::compare::parse_comparator(output.comparator);
+  return comparator && file_of(*comparator) != nullptr;
+}
+
+/// A path inside a listed directory is useful only to give it other rules.
+bool overrides(const core::JobOutput& outer, const core::JobOutput& inner) {
+  const auto rules = [](const core::JobOutput& output) {
+    return std::tie(output.comparator, output.compare, output.unpack, output.ignore_lines);
+  };
+  return rules(outer) != rules(inner) && !takes_whole_output(outer);
+}
+
+void check_exclusions(const core::JobOutput& output, std::size_t index,
+                      std::vector<Problem>& found) {
+  const bool filters = output.unpack || !output.ignore_lines.empty();
+  const char* const key = output.unpack ? "unpack" : "ignore_lines";
+  if (!output.compare && (filters || output.comparator != "exact")) {
+    found.push_back({{member("outputs", index, "compare")},
+                     fmt::format("'{}' has no effect on an output with 'compare: false'",
+                                 filters ? key : "comparator"),
+                     "remove one of the two"});
+  } else if (filters && (takes_whole_output(output) || output.comparator.starts_with("hdf5"))) {
+    found.push_back({{member("outputs", index, key)},
+                     fmt::format("'{}' works only with the comparators exact, ulp and absrel", key),
+                     "remove it, or choose one of these comparators"});
+  }
+}
+
+/// Each distinct pattern is compiled once, and their number is limited, since nexad checks them.
+void check_line_patterns(const core::JobDescription& job, std::vector<Problem>& found) {
+  std::set<std::string_view> seen;
+  for (std::size_t i = 0; i < job.outputs.size(); ++i) {
+    const std::vector<std::string>& patterns = job.outputs[i].ignore_lines;
+    for (std::size_t k = 0; k < patterns.size(); ++k) {
+      if (!seen.insert(patterns[k]).second) continue;
+      const std::string pointer = fmt::format("{}/{}", member("outputs", i, "ignore_lines"), k);
+      if (seen.size() > Limits::distinct_line_patterns) {
+        found.push_back({{pointer},
+                         fmt::format("the job has more than {} different line patterns",
+                                     Limits::distinct_line_patterns),
+                         "use more general patterns, or 'compare: false'"});
+        return;
+      }
+      if (auto problem = text_problem(patterns[k], Limits::line_pattern_bytes, "the pattern")) {
+        found.push_back({{pointer}, std::move(problem->message), std::move(problem->hint)});
+      } else if (const auto filter = compare::LineFilter::compile({patterns[k]}); !filter) {
+        found.push_back({{pointer}, filter.error().message, filter.error().hint});
+      }
+    }
+  }
+}
+
 }  // namespace
 
 std::optional<Problem> path_problem(std::string_view path) {
@@ -199,7 +258,7 @@ void check_inputs(const core::JobDescription& job, std::vector<Problem>& found) 
       names.back() = input.name;
     }
   }
-  check_overlaps(names, "inputs", "name", found);
+  check_overlaps(names, "inputs", "name", found, nullptr);
 }
 
 void check_outputs(const core::JobDescription& job, std::vector<Problem>& found) {
@@ -217,8 +276,12 @@ void check_outputs(const core::JobDescription& job, std::vector<Problem>& found)
       }
     }
     check_comparator(job, i, found);
+    check_exclusions(output, i, found);
   }
-  check_overlaps(paths, "outputs", "path", found);
+  check_line_patterns(job, found);
+  check_overlaps(paths, "outputs", "path", found, [&](std::size_t outer, std::size_t inner) {
+    return overrides(job.outputs[outer], job.outputs[inner]);
+  });
 }
 
 }  // namespace nexa::io::job

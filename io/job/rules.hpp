@@ -26,6 +26,9 @@ struct Limits {
   static constexpr std::size_t path_part_bytes = 255;  ///< NAME_MAX of Linux
   static constexpr std::size_t source_bytes = 4096;
   static constexpr std::size_t comparator_bytes = 4096;
+  static constexpr std::size_t line_patterns = 100;           ///< of one output
+  static constexpr std::size_t distinct_line_patterns = 200;  ///< of all outputs together
+  static constexpr std::size_t line_pattern_bytes = 1024;
   static constexpr std::size_t variables = 1000;
   static constexpr std::size_t variable_name_bytes = 255;
   static constexpr std::size_t tags = 100;

@@ -37,6 +37,7 @@ LIBRARIES = [
     (r"sodium(\.h|/.+)", {"io"}),
     (r"curl/.+", {"io"}),
     (r"munge\.h", {"io"}),
+    (r"archive(_entry)?\.h|re2/.+", {"io"}),
     (r"openssl/.+", {"io"}),
     (r"(sqlite3|libpq-fe)\.h", {"io"}),
     (r"nlohmann/.+", {"io", "cli", "daemon", "plugins"}),
