@@ -203,6 +203,37 @@ void add_convictions(Table<Fields>& table) {
                 "part of a node's record that fades with each new result");
 }
 
+void add_attribution(Table<Fields>& table) {
+  table
+      .optional("rules", inherited<Fields>(&ValidatorConfig::rule_set),
+                choice<validator::RuleSet>(
+                    {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
+                "attribution penalizes only confirmed faults; strikes, every lost vote and crash")
+      .optional("controls_per_loss", inherited<Fields>(&ValidatorConfig::controls_per_loss),
+                number({1, 1000}), "control jobs that a suspect node must pass for each lost vote")
+      .optional("keep_off_after", inherited<Fields>(&ValidatorConfig::keep_off_after),
+                number({1, 16}), "losses on one submitter's jobs that keep a node off them")
+      .optional("confirm_submitters", inherited<Fields>(&ValidatorConfig::confirm_submitters),
+                number({2, most_results}),
+                "submitters needed to confirm a fault by its mismatch rate")
+      .optional("poison_alike", inherited<Fields>(&ValidatorConfig::poison_alike),
+                number({2, most_nodes}), "a job that fails alike on so many nodes is at fault")
+      .optional("check_budget", inherited<Fields>(&ValidatorConfig::check_budget),
+                number({1, most_results}),
+                "control jobs and audits that one submitter can cause at once")
+      .optional("check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
+                "part of a control job or audit that each job adds to its submitter's check budget")
+      .optional("circuit_breaker", inherited<Fields>(&ValidatorConfig::breaker_ppm), part_ppm(),
+                "part of a tier that may be quarantined automatically; at least one node")
+      .optional("control_interval", inherited<Fields>(&ValidatorConfig::control_interval),
+                time_span(),
+                "least time between automatic screenings of a node that is not suspect")
+      .optional("nondeterministic_for", inherited<Fields>(&ValidatorConfig::nondeterministic_for),
+                time_span(), "how long a job family stays labelled nondeterministic")
+      .optional("evidence_memory", inherited<Fields>(&ValidatorConfig::evidence_memory),
+                time_span(), "how long a lost vote counts against a node");
+}
+
 void add_credibility(Table<Fields>& table) {
   table
       .optional("theta", inherited<Fields>(&ValidatorConfig::theta_ppm),
@@ -283,6 +314,7 @@ Codec<ValidationSource> validation_codec() {
   add_comparator(table);
   add_audits(table);
   add_convictions(table);
+  add_attribution(table);
   add_credibility(table);
   add_imitations(table);
   add_worth(table);
@@ -296,6 +328,7 @@ Codec<ValidationSource> cluster_validation_codec() {
   add_rules(table, policies_of_clusters);
   add_audits(table);
   add_convictions(table);
+  add_attribution(table);
   add_credibility(table);
   add_worth(table);
   refuse_simulated_world(table);

@@ -62,7 +62,10 @@ void Coordinator::submit(const JobContracted& fact, core::Time now) {
                                                   .rules = fact.rules,
                                                   .value = fact.value,
                                                   .comparator = fact.comparator,
-                                                  .job_class = fact.job_class},
+                                                  .job_class = fact.job_class,
+                                                  .submitter = fact.job.user,
+                                                  .program = fact.program,
+                                                  .control_of = fact.control_of},
                           now);
   state_->forget_if_over(fact.job.id);  // unless the validator has taken it
 }

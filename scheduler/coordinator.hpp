@@ -26,6 +26,10 @@ struct JobContracted {
   core::Credits value;  ///< see `validator::JobSubmitted`, as for the two below
   validator::ComparatorKind comparator = validator::ComparatorKind::exact;
   validator::JobClass job_class;
+  validator::ProgramId program{};
+  /// Set for a control job, whose request must name the tier of this node. It goes to the head of
+  /// the queue.
+  std::optional<core::NodeId> control_of = std::nullopt;
 };
 
 /// A replica waits for a node that the host's own scheduler is to find, see `Placement::by_host`.
@@ -49,13 +53,12 @@ void add_to_hash(core::StreamHash& hash, const WithdrawReplica& withdraw);
 
 /// What a coordinator asks of its host, or tells it. Replicas are named by job and number, as the
 /// validator numbers them. Spans are valid until the coordinator is called again.
-using CoordinatorCommand =
-    std::variant<StartReplica, CancelReplica, validator::Verdict, validator::VerdictRevised,
-                 validator::Convict, validator::Quarantine, validator::Release,
-                 validator::TrustChanged, validator::Diagnosed, validator::ClassSuspected,
-                 validator::Vested, validator::Forfeited, validator::SeedCommitted,
-                 validator::SeedRevealed, validator::DisputeDecided, validator::Leaning,
-                 PlaceReplica, WithdrawReplica>;
+using CoordinatorCommand = std::variant<
+    StartReplica, CancelReplica, validator::Verdict, validator::VerdictRevised, validator::Convict,
+    validator::Quarantine, validator::Release, validator::TrustChanged, validator::Diagnosed,
+    validator::ClassSuspected, validator::Vested, validator::Forfeited, validator::SeedCommitted,
+    validator::SeedRevealed, validator::DisputeDecided, validator::Leaning, PlaceReplica,
+    WithdrawReplica, validator::ControlWanted, validator::NodeAssessed, validator::FamilyLabelled>;
 
 /// Who finds nodes for replicas, and the time to start them.
 enum class Placement : std::uint8_t {

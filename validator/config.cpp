@@ -35,6 +35,8 @@ core::Result<void> check(const ValidatorConfig& config) {
                           {"newcomer_share_ppm", config.newcomer_share_ppm},
                           {"established_quantile_ppm", config.established_quantile_ppm},
                           {"arbiter_check_ppm", config.arbiter_check_ppm},
+                          {"check_share_ppm", config.check_share_ppm},
+                          {"breaker_ppm", config.breaker_ppm},
                           {"cross_class_ppm", config.cross_class_ppm},
                           {"suspected_share_ppm", config.suspected_share_ppm}};
   for (const Share& share : shares) {
@@ -65,8 +67,12 @@ core::Result<void> check(const ValidatorConfig& config) {
       config.soft_strikes_to_hard == 0 || config.in_flight_at_first == 0 ||
       config.admission_burst == 0 || config.class_mismatches == 0 ||
       config.class_clean_samples == 0 || config.poison_errors == 0 ||
-      config.boinc_trusted_from == 0) {
+      config.boinc_trusted_from == 0 || config.controls_per_loss == 0 ||
+      config.keep_off_after == 0 || config.check_budget == 0) {
     return unusable("a count of the validator", 0, "these counts begin at 1");
+  }
+  if (config.confirm_submitters < 2 || config.poison_alike < 2) {
+    return unusable("confirm_submitters or poison_alike", 1, "these counts begin at 2");
   }
   if (config.poco_trust < 2 || config.poco_trust > 1'000'000) {
     return unusable("poco_trust", config.poco_trust, "between 2 and 1000000");

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
+#include <string_view>
 
 #include "core/digest.hpp"
 #include "core/result.hpp"
@@ -18,6 +20,19 @@ struct BackOff {
   core::Duration longest{};
 };
 
+/// How wrong results and failures are attributed to nodes. A released rule set never changes: event
+/// logs that were recorded under it must replay.
+enum class RuleSet : std::uint8_t {
+  strikes,      ///< release 0.1.0: every lost vote is a strike, every crash counts against the node
+  attribution,  ///< a node is penalized only on evidence that no single submitter controls
+};
+
+inline constexpr std::array<std::string_view, 2> rule_set_names{"strikes", "attribution"};
+
+constexpr std::string_view name_of(RuleSet rules) {
+  return rule_set_names[static_cast<std::size_t>(rules)];
+}
+
 /// The parameters of validation that are not a job's own. docs/validation.md says where each
 /// default comes from.
 struct ValidatorConfig {
@@ -30,6 +45,20 @@ struct ValidatorConfig {
   /// the next one is asked for when the last one has its place, and is told where to keep away
   /// from.
   bool replicas_wait_together = false;
+
+  RuleSet rule_set = RuleSet::attribution;
+
+  // Fault attribution. Check work is counted in replicas: control jobs and audits.
+  std::uint32_t controls_per_loss = 3;     ///< that a suspect must pass for each lost vote
+  std::uint32_t keep_off_after = 3;        ///< losses on one submitter's jobs
+  std::uint32_t confirm_submitters = 3;    ///< needed to confirm a fault by its mismatch rate
+  std::uint32_t poison_alike = 2;          ///< nodes on which a job fails alike to be at fault
+  std::uint32_t check_budget = 600;        ///< check work that one submitter can cause at once
+  std::uint32_t check_share_ppm = 50'000;  ///< each job of the submitter restores so much of it
+  std::uint32_t breaker_ppm = 250'000;     ///< of a tier may be quarantined automatically
+  core::Duration control_interval = core::seconds(600);          ///< between screenings of one node
+  core::Duration nondeterministic_for = core::seconds(604'800);  ///< lifetime of a family's label
+  core::Duration evidence_memory = core::seconds(2'592'000);     ///< lifetime of a node's losses
 
   // What a node has to do before one result of its own is enough (V5).
   std::uint32_t newcomer_results = 10;    ///< k0: checked results since it joined, or was struck

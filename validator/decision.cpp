@@ -194,6 +194,26 @@ std::string line(const Leaning& it) {
   return std::move(text).text();
 }
 
+std::string line(const ControlWanted& it) {
+  Line text("control_wanted");
+  text.id("node", it.node);
+  return std::move(text).text();
+}
+
+std::string line(const NodeAssessed& it) {
+  Line text("assessed");
+  text.id("node", it.node).add("status", to_text(it.status)).add("evidence", to_text(it.evidence));
+  text.id("job", it.job).id("replica", it.replica).id("submitter", it.submitter);
+  return std::move(text).text();
+}
+
+std::string line(const FamilyLabelled& it) {
+  Line text("family_labelled");
+  text.id("job", it.job).id("submitter", it.submitter);
+  text.add("until_us", std::to_string(it.until.time_since_epoch().count()));
+  return std::move(text).text();
+}
+
 }  // namespace
 
 std::string to_text(const Decision& decision) {

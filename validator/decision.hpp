@@ -33,6 +33,7 @@ enum class Purpose : std::uint8_t {
   revalidation,   ///< a node was convicted, its earlier results are computed anew
   cross_class,    ///< does another host class get the same?
   rerun,          ///< the same node again: does it agree with itself?
+  control,        ///< a job with a known answer tests the node
 };
 
 /// Run one more replica. Replicas of a job count from 1.
@@ -45,7 +46,7 @@ struct SendReplica {
   std::span<const core::FaultDomain> avoid;
   core::HostClassId host_class;           ///< only this one; zero: any
   core::HostClassId other_than;           ///< any but this one; zero: any
-  std::optional<core::NodeId> only_node;  ///< `rerun` only
+  std::optional<core::NodeId> only_node;  ///< `rerun` and `control` only
 };
 
 /// A replica is not needed any more. If it was placed, its end is a fact as any other.
@@ -84,6 +85,7 @@ enum class Ground : std::uint8_t {
   not_independent,  ///< shares a fault domain with the replica `against`
   expelled,         ///< its node was expelled before the job was decided
   undecided,        ///< no class of results has won
+  known_answer,     ///< differs from the expected result of a control job
 };
 
 /// What became of one replica.
@@ -103,13 +105,14 @@ enum class Outcome : std::uint8_t { accepted, failed, cancelled };
 /// Which rule made the verdict.
 enum class Rule : std::uint8_t {
   none,
-  quorum,       ///< V3: strict plurality over enough fault domains
-  arbiter,      ///< V4: a trusted node decided
-  earned,       ///< V5: one result of an established node that the lottery spared
-  spot_check,   ///< V5: a trusted node got the same
-  credibility,  ///< the class is credible enough
-  boinc,        ///< as BOINC's check_set
-  poco,         ///< as iExec's checkConsensus
+  quorum,        ///< V3: strict plurality over enough fault domains
+  arbiter,       ///< V4: a trusted node decided
+  earned,        ///< V5: one result of an established node that the lottery spared
+  spot_check,    ///< V5: a trusted node got the same
+  credibility,   ///< the class is credible enough
+  boinc,         ///< as BOINC's check_set
+  poco,          ///< as iExec's checkConsensus
+  known_answer,  ///< a control job gave the expected result
 };
 
 enum class FailedBecause : std::uint8_t {
@@ -120,6 +123,8 @@ enum class FailedBecause : std::uint8_t {
   poison,             ///< crashes on every node that tries it
   unplaceable,        ///< no nodes that are apart enough
   arbiters_disagree,
+  nondeterministic,  ///< no two replicas agree; no node is blamed
+  wrong_answer,      ///< a control job gave another result than the expected one
 };
 
 /// The decision on a job, with all that is needed to check it again.
@@ -265,11 +270,56 @@ struct DisputeDecided {
   bool computed = false;  ///< a trusted node computed the job for it
 };
 
+/// Submit a control job for this node (`JobSubmitted::control_of`). The validator asks for one at a
+/// time per machine. The job's verdict is `accepted` if the node passes, `failed` if it answers
+/// wrongly or crashes, and `cancelled` if the job could not be run.
+struct ControlWanted {
+  core::NodeId node;
+};
+
+enum class NodeStatus : std::uint8_t {
+  suspect,   ///< works only replicated until it has passed its control jobs
+  cleared,   ///< no longer suspect
+  kept_off,  ///< passes control jobs, but is kept off the jobs of `submitter`
+  faulty,    ///< confirmed; a `Convict` or a `Quarantine` follows
+  spared,    ///< confirmed, but the circuit breaker is open: it stays suspect; alert the operator
+  pardoned,
+};
+
+/// What speaks against a node.
+enum class Evidence : std::uint8_t {
+  none,
+  outvoted,         ///< its result lost a vote
+  failed_alone,     ///< it crashed or timed out where others succeeded
+  bad_proof,        ///< a false signature or commitment
+  wrong_control,    ///< a wrong answer to a control job
+  failed_controls,  ///< control jobs crashed or timed out, several times in a row
+  mismatch_rate,    ///< loses far more votes than other nodes, on the jobs of most submitters
+};
+
+/// Fault attribution has reached a conclusion about a node.
+struct NodeAssessed {
+  core::NodeId node;
+  NodeStatus status = NodeStatus::suspect;
+  Evidence evidence = Evidence::none;
+  core::JobId job{};  ///< with `replica`, where the evidence is
+  core::ReplicaId replica{};
+  core::UserId submitter{};  ///< of `suspect` and `kept_off`
+};
+
+/// The family of this job is labelled nondeterministic: its mismatches count against no node.
+struct FamilyLabelled {
+  core::JobId job;
+  core::UserId submitter;
+  core::Time until{};
+};
+
 /// What the validator asks of its host, or tells it. Spans are valid until the validator is called
 /// again.
 using Decision = std::variant<SendReplica, CancelReplica, Verdict, VerdictRevised, Convict,
                               Quarantine, Release, TrustChanged, Diagnosed, ClassSuspected, Vested,
-                              Forfeited, SeedCommitted, SeedRevealed, DisputeDecided, Leaning>;
+                              Forfeited, SeedCommitted, SeedRevealed, DisputeDecided, Leaning,
+                              ControlWanted, NodeAssessed, FamilyLabelled>;
 
 /// One line of text: `send job=7 replica=1 purpose=work min_trust=newcomer avoid=owner:3,node:5`.
 std::string to_text(const Decision& decision);
@@ -286,5 +336,7 @@ std::string_view to_text(Rule rule);
 std::string_view to_text(FailedBecause why);
 std::string_view to_text(StrikeKind kind);
 std::string_view to_text(QuarantineReason why);
+std::string_view to_text(NodeStatus status);
+std::string_view to_text(Evidence evidence);
 
 }  // namespace nexa::validator

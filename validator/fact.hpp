@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <type_traits>
 #include <variant>
@@ -21,6 +22,10 @@ using MachineId = core::Id<struct MachineTag, std::uint64_t>;
 /// node has earned with one class counts for that class only.
 using JobClass = core::Id<struct JobClassTag, std::uint32_t>;
 
+/// Identifies the program of a job (script, command, image), whatever its inputs and array index.
+/// One submitter's jobs with the same program are a job family.
+using ProgramId = core::Id<struct ProgramTag, std::uint64_t>;
+
 /// Whether results agree only if they are equal byte by byte.
 enum class ComparatorKind : std::uint8_t { exact, tolerance };
 
@@ -33,7 +38,8 @@ struct NodeJoined {
   core::RackId rack;
   MachineId machine;
   core::HostClassId host_class;
-  bool trusted = false;  ///< of the tier that arbitrates
+  bool trusted = false;    ///< of the tier that arbitrates
+  std::uint32_t tier = 0;  ///< the circuit breaker counts nodes by this number
 };
 
 /// The node runs nothing any more. The host reports the ends of its replicas by themselves.
@@ -54,6 +60,10 @@ struct JobSubmitted {
   core::Credits value;  ///< what the result is worth; jobs worth more than most are audited more
   ComparatorKind comparator = ComparatorKind::exact;
   JobClass job_class;
+  core::UserId submitter{};
+  ProgramId program{};
+  /// Set for a control job, the host's answer to `ControlWanted`: one replica runs on this node.
+  std::optional<core::NodeId> control_of = std::nullopt;
 };
 
 /// A person withdraws a job.
@@ -99,6 +109,7 @@ struct ResultReported {
   core::ReplicaId replica;
   core::Digest digest;
   std::span<const Comparison> comparisons = {};
+  bool is_known_answer = false;  ///< of a control job: the result is the expected one
 };
 
 enum class FailureKind : std::uint8_t {
@@ -114,6 +125,8 @@ struct ReplicaFailed {
   core::JobId job;
   core::ReplicaId replica;
   FailureKind how = FailureKind::error;
+  /// Equal for errors that look alike, such as the same exit status; zero: unknown.
+  std::uint32_t symptom = 0;
 };
 
 /// The seed of the lottery changes: the old one is shown, a new one is committed to.
@@ -125,10 +138,28 @@ struct VerdictDisputed {
   core::JobId job;
 };
 
+/// The node takes no new replicas for a reason of the host's, or takes them again. Its control jobs
+/// are held back meanwhile, so that they do not block the queue.
+struct NodePaused {
+  core::NodeId node;
+  bool paused = true;
+};
+
+/// An operator wants a control job on the node now. Ignored for a quarantined or expelled node.
+struct ScreeningRequested {
+  core::NodeId node;
+};
+
+/// An operator drops all that is held against the node's machine, under any rule set.
+struct NodePardoned {
+  core::NodeId node;
+};
+
 /// What a host may tell the validator. The order of alternatives is part of log formats.
-using Fact = std::variant<NodeJoined, NodeLeft, NodeReturned, JobSubmitted, JobCancelled,
-                          ReplicaPlaced, ReplicaUnplaceable, ResultCommitted, ResultReported,
-                          ReplicaFailed, EpochEnded, VerdictDisputed>;
+using Fact =
+    std::variant<NodeJoined, NodeLeft, NodeReturned, JobSubmitted, JobCancelled, ReplicaPlaced,
+                 ReplicaUnplaceable, ResultCommitted, ResultReported, ReplicaFailed, EpochEnded,
+                 VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned>;
 static_assert(std::is_trivially_destructible_v<Fact>);
 
 }  // namespace nexa::validator

@@ -128,6 +128,7 @@ void ValidatorState::on(const ReplicaUnplaceable& fact) {
       break;
     case Purpose::cross_class:
     case Purpose::rerun:
+    case Purpose::control:
       break;
   }
   mark_dirty(slot);

@@ -39,6 +39,30 @@ struct Run {
   friend constexpr auto operator<=>(const Run&, const Run&) = default;
 };
 
+/// A replica that lost a vote, or failed where others succeeded.
+struct Loss {
+  Evidence evidence = Evidence::outvoted;
+  core::JobId job;
+  core::ReplicaId replica;
+  core::UserId submitter;
+  ProgramId program;
+  core::Time time{};
+};
+
+/// What fault attribution knows of a node.
+struct AttributionStanding {
+  bool suspect = false;
+  bool spared = false;  ///< confirmed faulty, but the circuit breaker was open
+  /// The last confirmed fault, until a pardon. `Evidence::none`: there was none.
+  Loss fault{.evidence = Evidence::none, .job = {}, .replica = {}, .submitter = {}, .program = {}};
+  std::vector<Loss> losses{};            ///< those that count, oldest first
+  std::vector<core::UserId> kept_off{};  ///< submitters whose jobs it does not get
+  std::uint32_t controls_owed = 0;       ///< to pass before it is cleared
+  std::uint32_t probation = 0;           ///< agreeing results before it is relied on alone again
+  std::uint64_t controls_passed = 0;
+  std::uint64_t controls_failed = 0;
+};
+
 /// All that made a node what it is to the validator.
 struct NodeStanding {
   core::NodeId node;
@@ -73,6 +97,7 @@ struct NodeStanding {
   std::uint32_t in_flight_cap = 0;
   std::uint32_t unvested = 0;      ///< results that a conviction would reopen
   std::uint64_t intermittent = 0;  ///< re-runs that disagreed with the node's own result
+  AttributionStanding attribution{};
 };
 
 /// How far results of a host class can be trusted to be those of others, and what made it so. All

@@ -72,6 +72,8 @@ struct ValidatorState {
   void on(const ReplicaFailed& fact);
   void on(const EpochEnded& fact);
   void on(const VerdictDisputed& fact);
+  template <class Other>
+  void on(const Other& /*fact*/) {}
   ReplicaRecord* find(core::JobId job, core::ReplicaId replica, JobSlot& slot);
   void end_of(ReplicaRecord& replica);
   [[nodiscard]] bool is_expelled(const ReplicaRecord& replica);

@@ -35,6 +35,8 @@ std::string_view to_text(Purpose purpose) {
       return "cross_class";
     case Purpose::rerun:
       return "rerun";
+    case Purpose::control:
+      return "control";
   }
   return "unknown";
 }
@@ -83,6 +85,8 @@ std::string_view to_text(Ground ground) {
       return "expelled";
     case Ground::undecided:
       return "undecided";
+    case Ground::known_answer:
+      return "known_answer";
   }
   return "unknown";
 }
@@ -117,6 +121,8 @@ std::string_view to_text(Rule rule) {
       return "boinc";
     case Rule::poco:
       return "poco";
+    case Rule::known_answer:
+      return "known_answer";
   }
   return "unknown";
 }
@@ -137,6 +143,10 @@ std::string_view to_text(FailedBecause why) {
       return "unplaceable";
     case FailedBecause::arbiters_disagree:
       return "arbiters_disagree";
+    case FailedBecause::nondeterministic:
+      return "nondeterministic";
+    case FailedBecause::wrong_answer:
+      return "wrong_answer";
   }
   return "unknown";
 }
@@ -167,6 +177,44 @@ std::string_view to_text(QuarantineReason why) {
       return "admission";
     case QuarantineReason::in_flight:
       return "in_flight";
+  }
+  return "unknown";
+}
+
+std::string_view to_text(NodeStatus status) {
+  switch (status) {
+    case NodeStatus::suspect:
+      return "suspect";
+    case NodeStatus::cleared:
+      return "cleared";
+    case NodeStatus::kept_off:
+      return "kept_off";
+    case NodeStatus::faulty:
+      return "faulty";
+    case NodeStatus::spared:
+      return "spared";
+    case NodeStatus::pardoned:
+      return "pardoned";
+  }
+  return "unknown";
+}
+
+std::string_view to_text(Evidence evidence) {
+  switch (evidence) {
+    case Evidence::none:
+      return "none";
+    case Evidence::outvoted:
+      return "outvoted";
+    case Evidence::failed_alone:
+      return "failed_alone";
+    case Evidence::bad_proof:
+      return "bad_proof";
+    case Evidence::wrong_control:
+      return "wrong_control";
+    case Evidence::failed_controls:
+      return "failed_controls";
+    case Evidence::mismatch_rate:
+      return "mismatch_rate";
   }
   return "unknown";
 }

@@ -33,6 +33,8 @@ std::string verdict_text(const NodeEvent& event) {
       return state + ", not independent of " + other_text(event);
     case Ground::expelled:
       return state + ", the node was expelled";
+    case Ground::known_answer:
+      return state + ", a wrong answer to a control job";
     case Ground::none:
     case Ground::undecided:
       break;

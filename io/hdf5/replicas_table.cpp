@@ -76,7 +76,7 @@ Result<void> ReplicasTable::create(const Handle& file, const core::Platform& pla
     tiers.emplace_back(platform.tiers[i], static_cast<std::int8_t>(i));
   }
   name(tier_, "tier", "tier of the machine", enum_type(tiers));
-  name(purpose_, "purpose", "why it was asked for", enum_type_of(Purpose::rerun, purpose_name));
+  name(purpose_, "purpose", "why it was asked for", enum_type_of(Purpose::control, purpose_name));
   name(state_, "state", "what became of it", enum_type_of(ReplicaState::not_needed, state_name));
   make(start_us_, "start_us", "us", "start, since the first submission");
   make(end_us_, "end_us", "us", "when it left its nodes; -1: never");

@@ -43,8 +43,8 @@ Result<void> VerdictsTable::create(const Handle& file, std::size_t jobs) {
   make(job_id_, "job_id", "", "the job, as in /jobs");
   make(time_us_, "time_us", "us", "when it was decided, since the first submission");
   name(outcome_, "outcome", "what was decided", words_to(Outcome::cancelled));
-  name(why_, "why", "why nothing was accepted", words_to(FailedBecause::arbiters_disagree));
-  name(rule_, "rule", "rule that made the first verdict", words_to(Rule::poco));
+  name(why_, "why", "why nothing was accepted", words_to(FailedBecause::wrong_answer));
+  name(rule_, "rule", "rule that made the first verdict", words_to(Rule::known_answer));
   name(revised_, "revised", "why an earlier verdict was looked at again", revised_type());
   make(canonical_, "canonical", "", "replica whose result is accepted; 0: none");
   make(copies_, "copies", "replicas", "replicas that had been started by then");
