@@ -124,8 +124,10 @@ Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::string&
 
 Result<Comparison> compare_numbers(ResultFile a, ResultFile b, const std::string& name,
                                    FileFormat format, const Tolerance& tolerance) {
-  if (format == FileFormat::text) {
-    return compare_texts(std::move(a), std::move(b), name, tolerance);
+  if (format == FileFormat::text || format == FileFormat::text_comma) {
+    using validator::compare::DecimalMark;
+    return compare_texts(std::move(a), std::move(b), name, tolerance,
+                         format == FileFormat::text ? DecimalMark::point : DecimalMark::comma);
   }
   return compare_arrays(std::move(a), std::move(b), name, type_of(format), tolerance);
 }

@@ -6,6 +6,7 @@
 #include "io/compare/result_file.hpp"
 #include "validator/compare/comparison.hpp"
 #include "validator/compare/parameters.hpp"
+#include "validator/compare/text_tokens.hpp"
 
 /// Comparisons of files that have no structure that a library would know. They read each file once,
 /// from front to end, in constant memory. `name` is what the pair of files is called in places; it
@@ -23,11 +24,14 @@ core::Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::s
                                         validator::compare::NumberType type,
                                         const validator::compare::Tolerance& tolerance);
 
-/// As text: numbers within the tolerance, all other words and separators exactly, line by line. Two
-/// whole numbers are compared as integers, a whole number and another one as binary64. The first
-/// place where one text has a word and the other none ends the comparison.
-core::Result<Comparison> compare_texts(ResultFile a, ResultFile b, const std::string& name,
-                                       const validator::compare::Tolerance& tolerance);
+/// As text: numbers within the tolerance, all other words, separators and cells exactly, line by
+/// line. Two integers get `atol` only; an integer and another number are compared as binary64.
+/// What can be read in two ways, like `0,5`, must be equal in both. The first place where one text
+/// has a word and the other none ends the comparison.
+core::Result<Comparison> compare_texts(
+    ResultFile a, ResultFile b, const std::string& name,
+    const validator::compare::Tolerance& tolerance,
+    validator::compare::DecimalMark mark = validator::compare::DecimalMark::point);
 
 /// As whatever `format` says.
 core::Result<Comparison> compare_numbers(ResultFile a, ResultFile b, const std::string& name,

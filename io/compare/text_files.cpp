@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -5,29 +6,35 @@
 
 #include "io/compare/plain_files.hpp"
 #include "io/compare/read_ahead.hpp"
-#include "validator/compare/text_tokens.hpp"
+#include "validator/compare/text_values.hpp"
 
 namespace nexa::io::compare {
 
 namespace {
 
 using core::Result;
-using validator::compare::number_in;
+using validator::compare::Agreement;
+using validator::compare::as_real;
+using validator::compare::Component;
+using validator::compare::DecimalMark;
+using validator::compare::deviation;
 using validator::compare::NumberComparison;
 using validator::compare::NumberPair;
+using validator::compare::TextNumber;
+using validator::compare::TextValue;
 using validator::compare::Token;
 using validator::compare::TokenKind;
-using validator::compare::TokenScanner;
 using validator::compare::Tolerance;
+using validator::compare::ValueScanner;
 
-/// The tokens of a file.
-class FileTokens {
+/// The values of a file.
+class FileValues {
  public:
-  explicit FileTokens(ResultFile file) : source_(std::move(file)) {}
+  FileValues(ResultFile file, DecimalMark mark) : source_(std::move(file)), scanner_(mark) {}
 
-  Result<Token> next() {
+  Result<TextValue> next() {
     while (true) {
-      if (const auto token = scanner_.next()) return *token;
+      if (const auto value = scanner_.next()) return *value;
       const auto piece = source_.next();
       if (!piece) return piece.error();
       scanner_.feed({reinterpret_cast<const char*>(piece->data()), piece->size()});
@@ -37,27 +44,24 @@ class FileTokens {
 
  private:
   ReadAhead source_;
-  TokenScanner scanner_;
+  ValueScanner scanner_;
 };
 
 /// Numbers are handed over by the thousand, and where they stand is remembered as long as one of
 /// them may be the first or the worst.
 class NumberBatches {
  public:
-  explicit NumberBatches(const Tolerance& tolerance) : numbers_(tolerance) {}
+  explicit NumberBatches(const Tolerance& tolerance) : tolerance_(tolerance), numbers_(tolerance) {}
 
-  using Value = std::variant<std::int64_t, double>;
-
-  void add(const Value& a, const Value& b, std::uint64_t line) {
+  void add(const TextNumber& a, const TextNumber& b, std::uint64_t line) {
     if (std::holds_alternative<std::int64_t>(a) && std::holds_alternative<std::int64_t>(b)) {
       if (!reals_a_.empty()) flush();
       integers_a_.push_back(std::get<std::int64_t>(a));
       integers_b_.push_back(std::get<std::int64_t>(b));
     } else {
       if (!integers_a_.empty()) flush();
-      const auto as_real = [](auto value) { return static_cast<double>(value); };
-      reals_a_.push_back(std::visit(as_real, a));
-      reals_b_.push_back(std::visit(as_real, b));
+      reals_a_.push_back(as_real(a));
+      reals_b_.push_back(as_real(b));
     }
     lines_.push_back(line);
     if (lines_.size() == 1024) flush();
@@ -65,8 +69,11 @@ class NumberBatches {
 
   void flush() {
     const std::uint64_t before = numbers_.progress().count;
+    // Integers are IDs, indices and counts. They have no rounding error that grows with them.
+    numbers_.set_tolerance({.atol = tolerance_.atol});
     numbers_.add(std::span<const std::int64_t>(integers_a_),
                  std::span<const std::int64_t>(integers_b_));
+    numbers_.set_tolerance(tolerance_);
     numbers_.add(std::span<const double>(reals_a_), std::span<const double>(reals_b_));
     const auto remember = [&](const std::optional<NumberPair>& pair, std::uint64_t& line) {
       if (pair && pair->index >= before) line = lines_[pair->index - before];
@@ -86,6 +93,7 @@ class NumberBatches {
   }
 
  private:
+  Tolerance tolerance_;
   NumberComparison numbers_;
   std::vector<std::int64_t> integers_a_, integers_b_;
   std::vector<double> reals_a_, reals_b_;
@@ -100,39 +108,110 @@ std::string token_text(const Token& token) {
   return shown(token.text);
 }
 
+/// How many digits a number has before its point or exponent, and whether zeros pad them.
+std::pair<std::size_t, bool> whole_digits(std::string_view word) {
+  if (word[0] == '+' || word[0] == '-') word.remove_prefix(1);
+  std::size_t count = 0;
+  while (count < word.size() && word[count] >= '0' && word[count] <= '9') ++count;
+  return {count, count > 1 && word[0] == '0'};
+}
+
+/// `007` is not the ID `7`, and `005` is not the fraction `5`.
+bool padding_differs(std::string_view a, std::string_view b) {
+  const auto [digits_a, padded_a] = whole_digits(a);
+  const auto [digits_b, padded_b] = whole_digits(b);
+  return (padded_a || padded_b) && digits_a != digits_b;
+}
+
 class TextComparison {
  public:
-  TextComparison(ResultFile a, ResultFile b, std::string name, const Tolerance& tolerance)
-      : name_(std::move(name)), a_(std::move(a)), b_(std::move(b)), batches_(tolerance) {}
+  TextComparison(ResultFile a, ResultFile b, std::string name, const Tolerance& tolerance,
+                 DecimalMark mark)
+      : name_(std::move(name)),
+        tolerance_(tolerance),
+        a_(std::move(a), mark),
+        b_(std::move(b), mark),
+        batches_(tolerance) {}
 
   Result<Comparison> run() {
     while (true) {
-      const Result<Token> a = a_.next();
+      const Result<TextValue> a = a_.next();
       if (!a) return a.error();
-      const Result<Token> b = b_.next();
+      const Result<TextValue> b = b_.next();
       if (!b) return b.error();
-      if (a->kind != b->kind) {
-        note(*a, *b);
+      if (a->comma_number && b->comma_number)
+        compare_comma_numbers(*a->comma_number, *b->comma_number);
+      if (a->token.kind != b->token.kind || a->component != b->component) {
+        note(a->token, b->token);
         break;
       }
-      if (a->kind == TokenKind::end) break;
-      if (a->kind == TokenKind::word) {
-        compare_words(*a, *b);
-      } else if (a->text != b->text) {
-        note(*a, *b);
+      if (a->token.kind == TokenKind::end) break;
+      compare_gaps(a->token, b->token);
+      if (a->number && b->number) {
+        compare_values(*a, *b);
+      } else if (a->token.text != b->token.text) {
+        note(a->token, b->token);
+      } else if (previous_kind_ == TokenKind::word && a->token.kind == TokenKind::word &&
+                 a->token.after_blank != b->token.after_blank) {
+        differ(a_.line(), "a long word ends in only one text, before " + token_text(a->token));
       }
+      previous_kind_ = a->token.kind;
     }
     return result();
   }
 
  private:
-  void compare_words(const Token& a, const Token& b) {
-    const auto number_a = number_in(a.text);
-    const auto number_b = number_in(b.text);
-    if (number_a && number_b) {
-      batches_.add(*number_a, *number_b, a_.line());
-    } else if (a.text != b.text) {
-      note(a, b);
+  void compare_values(const TextValue& a, const TextValue& b) {
+    const std::string_view text_a = a.token.text;
+    const std::string_view text_b = b.token.text;
+    bool differs = padding_differs(text_a, text_b) ||
+                   (a.component != Component::real && text_a.back() != text_b.back());
+    if (a.may_be_range && b.may_be_range) {
+      // As numbers, the ranges 0.5-100 and 0.5-200 would both be zero within any `atol`.
+      const Tolerance relative{.rtol = tolerance_.rtol, .ulps = tolerance_.ulps};
+      differs = differs || !deviation(as_real(*a.number), as_real(*b.number), relative).within;
+    }
+    if (differs) {
+      note(a.token, b.token);
+    } else {
+      batches_.add(*a.number, *b.number, a_.line());
+    }
+  }
+
+  /// Tabs delimit cells. A text without any tab may have blanks where the other has single tabs
+  /// between values; that is known only at the end, so such a difference waits until both have one.
+  void compare_gaps(const Token& a, const Token& b) {
+    if (a.tabs == 0 && b.tabs == 0) return;
+    a_has_tabs_ = a_has_tabs_ || a.tabs > 0;
+    b_has_tabs_ = b_has_tabs_ || b.tabs > 0;
+    if (a_has_tabs_ && b_has_tabs_ && lone_tab_) {
+      differ(lone_tab_->first, lone_tab_->second);
+      lone_tab_.reset();
+    }
+    if (a.tabs == b.tabs) return;
+    const bool leaves_empty_cell = std::max(a.tabs, b.tabs) > 1 ||
+                                   previous_kind_ == TokenKind::line_end ||
+                                   a.kind == TokenKind::line_end;
+    const bool counts = leaves_empty_cell || (a_has_tabs_ && b_has_tabs_);
+    if (!counts && lone_tab_) return;
+    std::string what = "the columns differ: " + std::to_string(a.tabs) + " and " +
+                       std::to_string(b.tabs) + " tabs before " + token_text(a);
+    if (counts) {
+      differ(a_.line(), std::move(what));
+    } else {
+      lone_tab_.emplace(a_.line(), std::move(what));
+    }
+  }
+
+  /// `-0,5` and `0,5` are equal as two cells each, but not as one number each.
+  void compare_comma_numbers(double a, double b) {
+    if (a == b) return;
+    if (deviation(a, b, tolerance_).within) {
+      if (close_comma_line_ == 0) close_comma_line_ = a_.line();
+    } else if (commas_.difference_count == 0) {
+      commas_.differ(place(a_.line()), validator::compare::to_text(a) + " and " +
+                                           validator::compare::to_text(b) +
+                                           ", if the comma is a decimal mark");
     }
   }
 
@@ -140,9 +219,23 @@ class TextComparison {
     return name_.empty() ? "line " + std::to_string(line) : name_ + ':' + std::to_string(line);
   }
 
+  void differ(std::uint64_t line, std::string what) {
+    if (words_.difference_count == 0) first_line_ = line;
+    words_.differ(place(line), std::move(what));
+  }
+
   void note(const Token& a, const Token& b) {
-    if (words_.difference_count == 0) first_line_ = a_.line();
-    words_.differ(place(a_.line()), token_text(a) + " and " + token_text(b));
+    differ(a_.line(), token_text(a) + " and " + token_text(b));
+  }
+
+  /// Why the tolerance did not apply to the first mismatch, if the user may have expected it to.
+  [[nodiscard]] std::string remark_on(const NumberPair& pair) const {
+    if (batches_.line_of(pair.index) == close_comma_line_)
+      return "; for decimal commas use format=text_comma";
+    const auto* a = std::get_if<std::int64_t>(&pair.a);
+    const bool would_pass =
+        a != nullptr && deviation(*a, std::get<std::int64_t>(pair.b), tolerance_).within;
+    return would_pass ? "; only atol applies to integers" : "";
   }
 
   /// What differs in numbers and in words, in the order of the lines.
@@ -154,23 +247,33 @@ class TextComparison {
         words_.difference_count > 0 && first && first_line_ < batches_.line_of(first->index);
     Comparison numbers;
     numbers.add_part(name_, batches_.numbers(), where);
+    if (first) numbers.differences.front().what += remark_on(*first);
     Comparison whole = words_first ? words_ : numbers;
     whole.add(words_first ? numbers : words_);
+    if (whole.agreement == Agreement::equal) whole.add(commas_);
     return whole;
   }
 
   std::string name_;
-  FileTokens a_, b_;
+  Tolerance tolerance_;
+  FileValues a_, b_;
   NumberBatches batches_;
   Comparison words_;  ///< what differs besides numbers
   std::uint64_t first_line_ = 0;
+  TokenKind previous_kind_ = TokenKind::line_end;
+  bool a_has_tabs_ = false;
+  bool b_has_tabs_ = false;
+  /// The first tab that stood against blanks while only one text had tabs: line and message.
+  std::optional<std::pair<std::uint64_t, std::string>> lone_tab_;
+  Comparison commas_;  ///< the first difference if commas are read as decimal marks
+  std::uint64_t close_comma_line_ = 0;  ///< the first line where they differ within the tolerance
 };
 
 }  // namespace
 
 Result<Comparison> compare_texts(ResultFile a, ResultFile b, const std::string& name,
-                                 const Tolerance& tolerance) {
-  return TextComparison(std::move(a), std::move(b), name, tolerance).run();
+                                 const Tolerance& tolerance, DecimalMark mark) {
+  return TextComparison(std::move(a), std::move(b), name, tolerance, mark).run();
 }
 
 }  // namespace nexa::io::compare

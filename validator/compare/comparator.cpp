@@ -26,8 +26,11 @@ const auto& table_of(const Kind& kind) {
 template <class Kind>
 ComparatorInfo info_of(std::string_view name, std::string_view doc, std::string_view example) {
   using Table = std::remove_cvref_t<decltype(table_of(Kind{}))>;
+  // Version 2 of these two respects the cells of a text, and reads complex and Fortran numbers.
+  const bool reads_text =
+      std::is_same_v<Kind, UlpParameters> || std::is_same_v<Kind, AbsRelParameters>;
   return {.name = name,
-          .version = 1,
+          .version = reads_text ? 2U : 1U,
           .doc = doc,
           .fields = describe_fields<Table>(),
           .has_rules = std::is_same_v<Kind, Hdf5Parameters>,

@@ -49,6 +49,9 @@ class NumberComparison {
  public:
   explicit NumberComparison(const Tolerance& tolerance) : tolerance_(tolerance) {}
 
+  /// Applies to the numbers that are added from now on.
+  void set_tolerance(const Tolerance& tolerance) { tolerance_ = tolerance; }
+
   /// The next numbers of both; the spans are equally long. O(size), and quickest for binary64,
   /// binary32 and integers of up to 32 bits whose tolerance is either of shares and amounts or of
   /// steps.

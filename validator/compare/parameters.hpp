@@ -15,8 +15,21 @@
 /// The parameters of each comparator, with their one table.
 namespace nexa::validator::compare {
 
-/// What the bytes of a file are.
-enum class FileFormat : std::uint8_t { text, f32, f64, i8, i16, i32, i64, u8, u16, u32, u64 };
+/// What the bytes of a file are. `text_comma` is text whose numbers have a decimal comma.
+enum class FileFormat : std::uint8_t {
+  text,
+  f32,
+  f64,
+  i8,
+  i16,
+  i32,
+  i64,
+  u8,
+  u16,
+  u32,
+  u64,
+  text_comma
+};
 /// What is compared of a dataset of HDF5. Where it is there and what type it has always is.
 enum class DatasetCheck : std::uint8_t { values, shape, presence };
 /// How attributes of HDF5 are compared: as they are, within the tolerance of what they are at, or
@@ -24,8 +37,8 @@ enum class DatasetCheck : std::uint8_t { values, shape, presence };
 enum class AttributeCheck : std::uint8_t { exact, close, ignore };
 
 inline constexpr std::array<std::string_view, 3> nan_policies{"reject", "equal", "bitwise"};
-inline constexpr std::array<std::string_view, 11> file_formats{
-    "text", "f32", "f64", "i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64"};
+inline constexpr std::array<std::string_view, 12> file_formats{
+    "text", "f32", "f64", "i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64", "text_comma"};
 inline constexpr std::array<std::string_view, 3> dataset_checks{"values", "shape", "presence"};
 inline constexpr std::array<std::string_view, 3> attribute_checks{"exact", "close", "ignore"};
 
@@ -50,7 +63,8 @@ inline constexpr std::string_view rtol_doc =
     "numbers may differ by this share of the larger magnitude";
 inline constexpr std::string_view atol_doc = "numbers may differ by this much, whatever they are";
 inline constexpr std::string_view nan_doc = "what a NaN is equal to: nothing, any NaN, its bits";
-inline constexpr std::string_view format_doc = "what the files hold: text or an array of numbers";
+inline constexpr std::string_view format_doc =
+    "what the files hold: text, an array of numbers, or text with decimal commas";
 
 }  // namespace detail
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <utility>
 
 #include "core/assert.hpp"
 
@@ -24,13 +25,14 @@ constexpr std::array<Class, 256> classes = [] {
   return table;
 }();
 
-Class class_of(char c) {
+Class class_of(char c, DecimalMark mark) {
+  if (c == ',' && mark == DecimalMark::comma) return Class::inner;
   return classes[static_cast<unsigned char>(c)];
 }
 
-std::size_t word_length(std::string_view text) {
+std::size_t word_length(std::string_view text, DecimalMark mark) {
   std::size_t length = 0;
-  while (length < text.size() && class_of(text[length]) == Class::inner) ++length;
+  while (length < text.size() && class_of(text[length], mark) == Class::inner) ++length;
   return length;
 }
 
@@ -52,18 +54,22 @@ void TokenScanner::feed(std::string_view piece) {
   at_end_ = piece.empty();
 }
 
+Token TokenScanner::token(TokenKind kind, std::string_view text) {
+  return {kind, text, std::exchange(after_blank_, false), std::exchange(tabs_, 0)};
+}
+
 std::optional<Token> TokenScanner::word() {
   const std::size_t room = longest_word - carried_.size();
-  const std::size_t length = word_length(rest_.substr(0, room));
+  const std::size_t length = word_length(rest_.substr(0, room), mark_);
   const std::string_view here = rest_.substr(0, length);
   // Only a separator or a full word says that no more of it will come.
   const bool is_whole = length < rest_.size() || length == room || at_end_;
   rest_.remove_prefix(length);
-  if (is_whole && carried_.empty()) return Token{TokenKind::word, here};
+  if (is_whole && carried_.empty()) return token(TokenKind::word, here);
   carried_ += here;
   if (!is_whole) return std::nullopt;
   carried_is_out_ = true;
-  return Token{TokenKind::word, carried_};
+  return token(TokenKind::word, carried_);
 }
 
 std::optional<Token> TokenScanner::next() {
@@ -72,25 +78,33 @@ std::optional<Token> TokenScanner::next() {
   if (count_line_) ++line_;
   count_line_ = false;
   if (!carried_.empty() && (at_end_ || !rest_.empty())) return word();
-  while (!rest_.empty() && class_of(rest_.front()) == Class::blank) rest_.remove_prefix(1);
+  while (!rest_.empty() && class_of(rest_.front(), mark_) == Class::blank) {
+    after_blank_ = true;
+    if (rest_.front() == '\t') ++tabs_;
+    rest_.remove_prefix(1);
+  }
   if (rest_.empty()) {
     if (!at_end_) return std::nullopt;
-    const bool ends_line = line_is_open_;
+    const bool ends_line = line_is_open_ || tabs_ > 0;
     line_is_open_ = false;
-    return Token{ends_line ? TokenKind::line_end : TokenKind::end, {}};
+    return token(ends_line ? TokenKind::line_end : TokenKind::end, {});
   }
   line_is_open_ = true;
-  const Class first = class_of(rest_.front());
+  const Class first = class_of(rest_.front(), mark_);
   if (first == Class::inner) return word();
   const std::string_view text = rest_.substr(0, 1);
   rest_.remove_prefix(1);
-  if (first == Class::separator) return Token{TokenKind::separator, text};
+  if (first == Class::separator) return token(TokenKind::separator, text);
   line_is_open_ = false;
   count_line_ = true;
-  return Token{TokenKind::line_end, {}};
+  return token(TokenKind::line_end, {});
 }
 
-std::optional<std::variant<std::int64_t, double>> number_in(std::string_view word) {
+double as_real(const TextNumber& number) {
+  return std::visit([](auto value) { return static_cast<double>(value); }, number);
+}
+
+std::optional<TextNumber> number_in(std::string_view word) {
   // from_chars takes no plus.
   if (word.size() > 1 && word[0] == '+' && word[1] != '-') word.remove_prefix(1);
   const char* const end = word.data() + word.size();

@@ -18,15 +18,25 @@ enum class TokenKind : std::uint8_t {
 
 struct Token {
   TokenKind kind = TokenKind::end;
-  std::string_view text;  ///< valid until the scanner is used again
+  std::string_view text;     ///< valid until the scanner is used again
+  bool after_blank = false;  ///< blanks or tabs separate it from the token before it
+  std::uint64_t tabs = 0;    ///< how many of those are tabs, which delimit cells
 };
 
-/// Cuts a text that comes in pieces into tokens. Blanks, tabs, carriage returns and form feeds only
-/// separate words; how many there are does not matter. Words longer than `longest_word` come in
+/// What stands between the whole part of a number and its fraction.
+enum class DecimalMark : std::uint8_t {
+  point,
+  comma,  ///< the comma is then part of words, not a separator
+};
+
+/// Cuts a text that comes in pieces into tokens. Blanks, tabs, carriage returns and form feeds
+/// separate words and are not tokens themselves. Words longer than `longest_word` come in
 /// pieces of that length. The tokens do not depend on the pieces of the text.
 class TokenScanner {
  public:
   static constexpr std::size_t longest_word = 4096;
+
+  explicit TokenScanner(DecimalMark mark = DecimalMark::point) : mark_(mark) {}
 
   /// The next piece, once `next` has returned nothing; an empty one is the end of the text. It must
   /// stay unchanged until it has been used up.
@@ -38,7 +48,11 @@ class TokenScanner {
 
  private:
   std::optional<Token> word();
+  Token token(TokenKind kind, std::string_view text);
 
+  DecimalMark mark_;
+  bool after_blank_ = false;  ///< of the next token, as is `tabs_`
+  std::uint64_t tabs_ = 0;
   std::string_view rest_;  ///< of the piece
   bool at_end_ = false;
   bool line_is_open_ = false;  ///< the line has characters
@@ -48,9 +62,14 @@ class TokenScanner {
   bool carried_is_out_ = false;
 };
 
+using TextNumber = std::variant<std::int64_t, double>;
+
+/// The nearest binary64.
+double as_real(const TextNumber& number);
+
 /// A word as a number: an integer of 64 bits, or binary64 for all other decimal numbers, of which
 /// `1.5`, `.5`, `1e-3`, Fortran's `1.5D+3`, `inf`, `Infinity` and `nan` are understood. Nothing for
 /// other words, and for numbers beyond the range of their type: those are compared as text.
-std::optional<std::variant<std::int64_t, double>> number_in(std::string_view word);
+std::optional<TextNumber> number_in(std::string_view word);
 
 }  // namespace nexa::validator::compare
