@@ -42,20 +42,6 @@ std::string cache_folder() {
   return (given.empty() ? input_variable("HOME") + "/.cache" : given) + "/nexapod";
 }
 
-/// What the user's environment says about the network, since it is the user who fetches.
-io::FetchLimits limits_of_user() {
-  io::FetchLimits limits;
-  limits.ipfs_gateway = input_variable("NEXA_IPFS_GATEWAY");
-  limits.s3_endpoint = input_variable("NEXA_S3_ENDPOINT");
-  limits.s3_keys.id = input_variable("AWS_ACCESS_KEY_ID");
-  limits.s3_keys.secret = input_variable("AWS_SECRET_ACCESS_KEY");
-  limits.s3_keys.session_token = input_variable("AWS_SESSION_TOKEN");
-  if (std::string region = input_variable("AWS_REGION"); !region.empty()) {
-    limits.s3_keys.region = std::move(region);
-  }
-  return limits;
-}
-
 /// A regular file that is open for reading.
 Result<io::FileDescriptor> open_input(const std::string& path) {
   // A pipe must not keep the command waiting for somebody who writes to it.
@@ -118,11 +104,12 @@ class InputFinder {
       fmt::print(stderr, "note: fetching {}\n", shown(input.source));
     }
     DownloadMeter meter(options_);
-    const auto progress = [&meter](const io::FetchProgress& now) {
+    const auto progress = [&](const io::FetchProgress& now) {
+      if (!now.retry.empty() && !options_.quiet) meter.note(shown(now.retry));
       meter.update(now.bytes, now.of);
       return !StopSignals::stop_wanted();
     };
-    const io::FetchLimits limits = limits_of_user();
+    const io::FetchLimits limits = io::fetch_limits_from_environment();
     if (auto done = io::fetch(input.source, *input.sha256, *cache_, limits, progress); !done) {
       return done;
     }

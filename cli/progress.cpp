@@ -109,6 +109,11 @@ DownloadMeter::~DownloadMeter() {
   if (line_is_open_) fmt::print(stderr, "\r\033[K");
 }
 
+void DownloadMeter::note(std::string_view text) {
+  fmt::print(stderr, "{}note: {}\n", line_is_open_ ? "\r\033[K" : "", text);
+  line_is_open_ = false;
+}
+
 void DownloadMeter::update(std::uint64_t bytes, std::uint64_t of) {
   const Clock::time_point now = Clock::now();
   if (!is_shown_ || now < next_show_) return;

@@ -48,6 +48,8 @@ class DownloadMeter {
 
   /// `of` is zero where nobody knows how many there are.
   void update(std::uint64_t bytes, std::uint64_t of);
+  /// Prints a note on a line of its own, on a terminal or not.
+  void note(std::string_view text);
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -210,6 +210,15 @@ Result<void> CacheWriter::write(std::string_view bytes) {
   return {};
 }
 
+Result<void> CacheWriter::restart() {
+  bytes_ = 0;
+  stream_ = Sha256Stream();
+  if (::ftruncate(file_.get(), 0) != 0 || ::lseek(file_.get(), 0, SEEK_SET) != 0) {
+    return system_error("write", path_, errno);
+  }
+  return {};
+}
+
 Result<Digest> CacheWriter::finish(const std::optional<Digest>& expected) {
   const Digest digest = stream_.finish();
   if (expected && *expected != digest) return wrong_digest(digest, *expected);

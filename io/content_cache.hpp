@@ -23,6 +23,8 @@ class CacheWriter {
 
   /// Errors: `limit_exceeded`; `io`.
   core::Result<void> write(std::string_view bytes);
+  /// Discards what was written. Errors: `io`.
+  core::Result<void> restart();
   /// Gives the file the name of its digest, on disk. Errors: `refused` where `expected` is another
   /// digest; `io`.
   core::Result<core::Digest> finish(const std::optional<core::Digest>& expected);

@@ -27,6 +27,11 @@ struct FetchLimits {
   core::Duration stall = core::seconds(30);  ///< without `least_rate` for so long: given up
   std::uint64_t least_rate = 1024;           ///< bytes per second
   unsigned redirects = 5;
+  /// Attempts in a row that may fail without getting further into the file.
+  unsigned attempts = 5;
+  /// Before the second attempt. It doubles with each failure, and `Retry-After` may lengthen it.
+  core::Duration first_pause = core::Duration{500'000};
+  core::Duration longest_pause = core::seconds(300);  ///< a longer `Retry-After` ends the fetch
   /// Addresses of this machine and of private networks are refused, before and after a redirect,
   /// unless this is set, which is for tests.
   bool private_addresses = false;
@@ -37,12 +42,19 @@ struct FetchLimits {
   std::string ipfs_gateway;  ///< `https://host` that serves `/ipfs/<cid>`; empty: no ipfs
   std::string s3_endpoint;   ///< `https://host`; empty: `https://<bucket>.s3.amazonaws.com`
   S3Keys s3_keys;
-  std::string ca_file;  ///< certificates to trust; empty: the system's
+  std::string ca_file;   ///< certificates to trust; empty: the system's
+  std::string proxy;     ///< as curl takes it, such as `http://host:3128`; empty: none
+  std::string no_proxy;  ///< hosts that are reached directly, see `bypasses_proxy`
 };
+
+/// The default limits with the settings of the user's environment: proxies, certificates, the
+/// variables of AWS, `NEXA_S3_ENDPOINT` and `NEXA_IPFS_GATEWAY`.
+FetchLimits fetch_limits_from_environment();
 
 struct FetchProgress {
   std::uint64_t bytes = 0;
   std::uint64_t of = 0;  ///< zero: not known
+  std::string retry{};   ///< set once before each further attempt: what failed, and the pause
 };
 
 /// Is told at least about once a second how much has come, also while nothing comes. False ends the
@@ -54,9 +66,10 @@ bool is_remote(const std::string& source);
 
 /// Fetches a source on the network into the cache. `pin` is what it must be; a file that the cache
 /// has already is not fetched. Plain http, other schemes, and redirects to them are refused.
-/// Nothing is inflated: what is hashed is what was sent. No proxy is used, no cookie is kept, no
-/// variable of the environment and no file of credentials is looked at. Keys of S3 sign requests to
-/// the host that the source names, and none that it redirects to.
+/// Nothing is inflated: what is hashed is what was sent. No cookie is kept, and no variable of the
+/// environment or file of credentials is read. Keys of S3 sign requests to the host that the source
+/// names, in the region that it reports for the bucket, and none that it redirects to. After a
+/// temporary failure the fetch pauses, tries again, and resumes where the transfer stopped.
 ///
 /// Errors: `invalid_argument` for a source that cannot be read as one; `refused` for a wrong
 /// digest, a forbidden address, scheme or redirect, or a certificate that is not trusted;

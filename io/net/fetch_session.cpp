@@ -4,10 +4,13 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
+#include <charconv>
 #include <csignal>
 #include <ctime>
 #include <utility>
 
+#include "io/net/proxy.hpp"
 #include "io/net/public_address.hpp"
 #include "io/net/source_url.hpp"
 
@@ -20,6 +23,7 @@ using core::ErrorCode;
 using core::Result;
 
 constexpr long status_ok = 200;
+constexpr long status_partial = 206;
 // More than any server sends; libcurl itself limits a single header only.
 constexpr std::uint64_t most_header_bytes = std::uint64_t{256} << 10;
 // So much of a page that goes with a redirect or an error is read to keep the connection.
@@ -63,6 +67,32 @@ long whole_seconds(Duration time) {
       std::max<std::int64_t>(std::chrono::ceil<std::chrono::seconds>(time).count(), 1));
 }
 
+/// The number after the first `mark` of a header such as `bytes 100-999/1000`.
+std::optional<std::uint64_t> number_after(char mark, std::string_view text) {
+  const std::size_t at = text.find(mark);
+  if (at == std::string_view::npos) return std::nullopt;
+  std::uint64_t number = 0;
+  const auto read = std::from_chars(text.data() + at + 1, text.data() + text.size(), number);
+  return read.ec == std::errc{} ? std::optional(number) : std::nullopt;
+}
+
+bool is_temporary_code(CURLcode code) {
+  switch (code) {
+    case CURLE_COULDNT_CONNECT:
+    case CURLE_OPERATION_TIMEDOUT:
+    case CURLE_SSL_CONNECT_ERROR:
+    case CURLE_SEND_ERROR:
+    case CURLE_RECV_ERROR:
+    case CURLE_GOT_NOTHING:
+    case CURLE_PARTIAL_FILE:
+    case CURLE_HTTP2:
+    case CURLE_HTTP2_STREAM:
+      return true;
+    default:
+      return false;
+  }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<FetchSession>> FetchSession::make(const FetchLimits& limits,
@@ -91,19 +121,19 @@ bool FetchSession::set_up() {
   detail_.resize(CURL_ERROR_SIZE);
   bool done = option(CURLOPT_NOSIGNAL, 1L) && option(CURLOPT_ERRORBUFFER, detail_.data()) &&
               option(CURLOPT_USERAGENT, "nexa");
-  // Only https, and never further by itself: each redirect is looked at first.
-  done = done && option(CURLOPT_PROTOCOLS_STR, "https") &&
-         option(CURLOPT_REDIR_PROTOCOLS_STR, "https") && option(CURLOPT_FOLLOWLOCATION, 0L);
+  // libcurl follows no redirect by itself: each redirect is looked at first.
+  done = done && option(CURLOPT_REDIR_PROTOCOLS_STR, "https") && option(CURLOPT_FOLLOWLOCATION, 0L);
   done = done && option(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2)) &&
          option(CURLOPT_SSL_VERIFYPEER, 1L) && option(CURLOPT_SSL_VERIFYHOST, 2L);
   if (!limits_.ca_file.empty()) {
     // Those of the system are in both a file and a folder.
     done = done && option(CURLOPT_CAINFO, limits_.ca_file.c_str()) &&
            option(CURLOPT_CAPATH, static_cast<char*>(nullptr));
+    // Fails where libcurl has no TLS to proxies, which matters only if one is used.
+    option(CURLOPT_PROXY_CAINFO, limits_.ca_file.c_str());
   }
-  // A proxy would look names up, and no address could be checked. Neither variables of the
-  // environment nor files of the user's home say what is sent.
-  done = done && option(CURLOPT_PROXY, "") && option(CURLOPT_NOPROXY, "*") &&
+  // `choose_route` decides on the proxy. libcurl reads neither the environment nor ~/.netrc.
+  done = done && option(CURLOPT_NOPROXY, "") && option(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L) &&
          option(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_IGNORED));
   // What is hashed is what was sent.
   done = done && option(CURLOPT_HTTP_CONTENT_DECODING, 0L) && option(CURLOPT_HTTP09_ALLOWED, 0L);
@@ -148,6 +178,30 @@ bool FetchSession::sign_requests(bool sign) {
          option(CURLOPT_USERNAME, keys.id.c_str()) && option(CURLOPT_PASSWORD, keys.secret.c_str());
 }
 
+/// Chooses between the proxy and a direct connection. With a proxy `on_socket` never sees the
+/// address of the server, so it is checked here, as far as this machine can look it up.
+Result<void> FetchSession::choose_route(const std::string& url) {
+  const std::string authority = authority_of(url);
+  const auto trusts = [&](const std::string& name) {
+    return std::find(limits_.trusted_hosts.begin(), limits_.trusted_hosts.end(), name) !=
+           limits_.trusted_hosts.end();
+  };
+  is_trusted_ = limits_.private_addresses || trusts(authority) ||
+                trusts(authority.substr(0, authority.rfind(':')));
+  // Only a configured server on this machine has such a URL.
+  const bool is_plain = url.starts_with("http://");
+  is_proxied_ = !limits_.proxy.empty() && !is_plain && !bypasses_proxy(limits_.no_proxy, authority);
+  if (is_proxied_ && !is_trusted_) {
+    forbidden_ = private_address_of(host_of_authority(authority));
+    if (!forbidden_.empty()) return error_of(CURLE_COULDNT_CONNECT, url);
+  }
+  if (option(CURLOPT_PROXY, is_proxied_ ? limits_.proxy.c_str() : "") &&
+      option(CURLOPT_PROTOCOLS_STR, is_plain ? "http" : "https")) {
+    return {};
+  }
+  return core::make_error(ErrorCode::io, "cannot ask for '" + url + "'");
+}
+
 Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration time,
                                  CacheWriter& writer) {
   writer_ = &writer;
@@ -155,36 +209,88 @@ Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration tim
   unused_bytes_ = 0;
   forbidden_.clear();
   failure_.reset();
+  is_temporary_ = false;
+  body_is_file_.reset();
+  content_range_.clear();
+  s3_region_.clear();
   detail_.assign(CURL_ERROR_SIZE, '\0');
-  const std::string authority = authority_of(url);
-  const std::string host = authority.substr(0, authority.rfind(':'));
-  const auto trusts = [&](const std::string& name) {
-    return std::find(limits_.trusted_hosts.begin(), limits_.trusted_hosts.end(), name) !=
-           limits_.trusted_hosts.end();
-  };
-  is_trusted_ = limits_.private_addresses || trusts(authority) || trusts(host);
+  if (const Result<void> routed = choose_route(url); !routed) return routed.error();
+  const std::string rest = std::to_string(writer.bytes()) + '-';
   const bool ready =
       option(CURLOPT_ERRORBUFFER, detail_.data()) && option(CURLOPT_URL, url.c_str()) &&
-      sign_requests(sign) && option(CURLOPT_TIMEOUT_MS, whole_milliseconds(time)) &&
+      option(CURLOPT_RANGE, writer.bytes() > 0 ? rest.c_str() : nullptr) && sign_requests(sign) &&
+      option(CURLOPT_TIMEOUT_MS, whole_milliseconds(time)) &&
       option(CURLOPT_CONNECTTIMEOUT_MS, whole_milliseconds(std::min(time, limits_.stall)));
   if (!ready) return core::make_error(ErrorCode::io, "cannot ask for '" + url + "'");
-  CURLcode code = CURLE_OK;
-  {
-    const NoPipeSignal guard;
-    code = curl_.perform(handle_);
-  }
-  if (failure_) return *failure_;
+  const NoPipeSignal guard;
+  return answer_of(curl_.perform(handle_), url);
+}
+
+Result<Answer> FetchSession::answer_of(CURLcode code, const std::string& url) {
   Answer answer;
+  // An empty body has not been begun.
+  answer.is_file = code == CURLE_OK && begin_body();
+  if (failure_) return *failure_;
   const char* redirect = nullptr;
+  curl_off_t retry_after = 0;
   curl_.get(handle_, CURLINFO_RESPONSE_CODE, &answer.status);
   curl_.get(handle_, CURLINFO_REDIRECT_URL, &redirect);
+  curl_.get(handle_, CURLINFO_RETRY_AFTER, &retry_after);
   if (redirect != nullptr) answer.redirect = redirect;
+  answer.retry_after = core::seconds(std::clamp<curl_off_t>(retry_after, 0, INT32_MAX));
+  answer.s3_region = s3_region_;
+  // A server may answer with a shorter range than was asked for.
+  if (answer.is_file && writer_->bytes() < file_size_) code = CURLE_PARTIAL_FILE;
   // The body of another answer is of no use, and was not read to its end if it was a long one.
   const bool unread = code == CURLE_WRITE_ERROR || code == CURLE_FILESIZE_EXCEEDED;
-  if (code == CURLE_OK || (unread && answer.status != status_ok && answer.status != 0)) {
-    return answer;
-  }
+  const bool is_other =
+      answer.status != status_ok && answer.status != status_partial && answer.status != 0;
+  if (code == CURLE_OK || (unread && is_other)) return answer;
+  is_temporary_ = is_temporary_code(code) && forbidden_.empty();
+  if (auto error = proxy_error_of(code, authority_of(url))) return *std::move(error);
   return error_of(code, url);
+}
+
+void FetchSession::take_header(std::string_view line) {
+  std::string text(line.substr(0, line.find_last_not_of(" \t\r\n") + 1));
+  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto take = [&](std::string_view name, std::string& value) {
+    if (!text.starts_with(name)) return;
+    value = text.substr(std::min(text.find_first_not_of(" \t", name.size()), text.size()));
+  };
+  take("content-range:", content_range_);
+  take("x-amz-bucket-region:", s3_region_);
+}
+
+/// Whether the body of this answer goes into the file. Prepares the writer on the first call.
+bool FetchSession::begin_body() {
+  if (body_is_file_) return *body_is_file_;
+  long status = 0;
+  curl_.get(handle_, CURLINFO_RESPONSE_CODE, &status);
+  const bool is_rest = status == status_partial && writer_->bytes() > 0;
+  body_is_file_ =
+      status == status_ok || (is_rest && number_after(' ', content_range_) == writer_->bytes());
+  if (is_rest && *body_is_file_) {
+    file_size_ = number_after('/', content_range_).value_or(0);
+    return true;
+  }
+  if (status == status_ok) {
+    curl_off_t length = 0;
+    curl_.get(handle_, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
+    file_size_ = static_cast<std::uint64_t>(std::max<curl_off_t>(length, 0));
+  } else if (is_rest) {
+    failure_ =
+        core::make_error(ErrorCode::io, "the server sends the wrong part of the file", "try again");
+    is_temporary_ = true;
+  } else {
+    return false;
+  }
+  // The server ignores ranges or gets them wrong, so the file starts again.
+  if (const Result<void> emptied = writer_->restart(); !emptied) {
+    failure_ = emptied.error();
+    body_is_file_ = false;
+  }
+  return *body_is_file_;
 }
 
 std::size_t FetchSession::on_body(char* bytes, std::size_t size, std::size_t count, void* self) {
@@ -193,9 +299,8 @@ std::size_t FetchSession::on_body(char* bytes, std::size_t size, std::size_t cou
 
 /// Another count than that of the bytes ends the request.
 std::size_t FetchSession::take_body(std::string_view bytes) {
-  long status = 0;
-  curl_.get(handle_, CURLINFO_RESPONSE_CODE, &status);
-  if (status != status_ok) {
+  if (!begin_body()) {
+    if (failure_) return bytes.size() + 1;
     // libcurl says where a redirect leads when its body has come to an end.
     unused_bytes_ += bytes.size();
     return unused_bytes_ <= most_unused_bytes ? bytes.size() : bytes.size() + 1;
@@ -207,10 +312,10 @@ std::size_t FetchSession::take_body(std::string_view bytes) {
   return bytes.size();
 }
 
-std::size_t FetchSession::on_header(char* /*bytes*/, std::size_t size, std::size_t count,
-                                    void* self) {
+std::size_t FetchSession::on_header(char* bytes, std::size_t size, std::size_t count, void* self) {
   auto& session = *static_cast<FetchSession*>(self);
   session.header_bytes_ += size * count;
+  session.take_header({bytes, size * count});
   if (session.header_bytes_ <= most_header_bytes) return size * count;
   session.failure_ = core::make_error(
       ErrorCode::limit_exceeded,
@@ -224,82 +329,20 @@ std::size_t FetchSession::on_header(char* /*bytes*/, std::size_t size, std::size
 curl_socket_t FetchSession::on_socket(void* self, curlsocktype /*purpose*/,
                                       curl_sockaddr* address) {
   auto& session = *static_cast<FetchSession*>(self);
-  if (!session.is_trusted_ && !is_public_address(address->addr, address->addrlen)) {
+  const bool is_checked = !session.is_trusted_ && !session.is_proxied_;
+  if (is_checked && !is_public_address(address->addr, address->addrlen)) {
     session.forbidden_ = address_text(address->addr, address->addrlen);
     return CURL_SOCKET_BAD;
   }
   return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
 
-int FetchSession::on_progress(void* self, curl_off_t total, curl_off_t now, curl_off_t /*up_total*/,
-                              curl_off_t /*up_now*/) {
+int FetchSession::on_progress(void* self, curl_off_t /*total*/, curl_off_t /*now*/,
+                              curl_off_t /*up_total*/, curl_off_t /*up_now*/) {
   const auto& session = *static_cast<const FetchSession*>(self);
-  const bool goes_on = session.progress_(
-      {.bytes = static_cast<std::uint64_t>(now), .of = static_cast<std::uint64_t>(total)});
+  const bool goes_on =
+      session.progress_({.bytes = session.writer_->bytes(), .of = session.file_size_});
   return goes_on ? 0 : 1;
-}
-
-std::string FetchSession::detail() const {
-  return detail_.substr(0, detail_.find('\0'));
-}
-
-Error FetchSession::tls_error_of(CURLcode code, const std::string& host) const {
-  switch (code) {
-    case CURLE_PEER_FAILED_VERIFICATION:
-      return core::make_error(
-          ErrorCode::refused, "the certificate of '" + host + "' is not trusted: " + detail(),
-          "check the address and this machine's clock; a site's own authority is trusted when its "
-          "certificate is among the system's");
-    case CURLE_SSL_CACERT_BADFILE:
-      return core::make_error(ErrorCode::io, "cannot read the trusted certificates: " + detail(),
-                              "install Debian's package 'ca-certificates'");
-    default:
-      return core::make_error(ErrorCode::io, "no secure connection to '" + host + "': " + detail(),
-                              "TLS 1.2 or newer is spoken");
-  }
-}
-
-Error FetchSession::error_of(CURLcode code, const std::string& url) const {
-  const std::string host = authority_of(url);
-  const std::string said = detail();
-  const std::string reason = said.empty() ? curl_.text_of(code) : said;
-  switch (code) {
-    case CURLE_COULDNT_RESOLVE_HOST:
-      return core::make_error(ErrorCode::io, "the host '" + host + "' is not known",
-                              "check its name, and that this machine has a network");
-    case CURLE_COULDNT_CONNECT:
-      if (!forbidden_.empty()) {
-        return core::make_error(
-            ErrorCode::refused,
-            "'" + host + "' has the address " + forbidden_ +
-                ", which is of this machine or of a network that is not public",
-            "copy the file to the machine you submit from, and name it by its path");
-      }
-      return core::make_error(ErrorCode::io, "cannot connect to '" + host + "': " + reason,
-                              "check that it is up, and that this machine may reach it");
-    case CURLE_OPERATION_TIMEDOUT:
-      return core::make_error(ErrorCode::limit_exceeded, "'" + host + "' took too long: " + reason,
-                              "try again later, or fetch from a server that is nearer");
-    case CURLE_ABORTED_BY_CALLBACK:
-      return core::make_error(ErrorCode::conflict,
-                              "interrupted while fetching from '" + host + "'");
-    case CURLE_FILESIZE_EXCEEDED:
-      return core::make_error(
-          ErrorCode::limit_exceeded,
-          "the source has more than " + std::to_string(limits_.bytes) + " bytes",
-          "use a smaller input, or have the limit raised");
-    case CURLE_PARTIAL_FILE:
-      return core::make_error(ErrorCode::io,
-                              "'" + host + "' stopped before the end of the file: " + reason,
-                              "try again");
-    case CURLE_SSL_CONNECT_ERROR:
-    case CURLE_PEER_FAILED_VERIFICATION:
-    case CURLE_SSL_CACERT_BADFILE:
-      return tls_error_of(code, host);
-    default:
-      return core::make_error(ErrorCode::io, "cannot fetch from '" + host + "': " + reason,
-                              "try again");
-  }
 }
 
 }  // namespace nexa::io

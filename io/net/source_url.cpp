@@ -12,6 +12,7 @@ using core::ErrorCode;
 using core::Result;
 
 constexpr std::string_view https_scheme = "https://";
+constexpr std::string_view http_scheme = "http://";
 constexpr std::string_view s3_scheme = "s3://";
 constexpr std::string_view ipfs_scheme = "ipfs://";
 
@@ -86,9 +87,12 @@ Result<SourceUrl> s3_url(std::string_view source, const FetchLimits& limits) {
     url.is_configured = true;
     return url;
   }
-  const std::string host = limits.s3_keys.id.empty()
-                               ? "s3.amazonaws.com"
-                               : "s3." + limits.s3_keys.region + ".amazonaws.com";
+  const std::string& region = limits.s3_keys.region;
+  const bool is_global = limits.s3_keys.id.empty() && region == S3Keys{}.region;
+  const std::string host =
+      is_global
+          ? "s3.amazonaws.com"
+          : "s3." + region + (region.starts_with("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com");
   // The certificate of that host has room for one part in front of it only.
   const bool as_path = bucket.find('.') != std::string::npos;
   url.url = as_path ? "https://" + host + "/" + bucket + "/" + escaped_path(key)
@@ -118,8 +122,12 @@ Result<SourceUrl> ipfs_url(std::string_view source, const FetchLimits& limits) {
                    .is_configured = true};
 }
 
+bool is_loopback_name(std::string_view host) {
+  return host == "127.0.0.1" || host == "::1" || host == "localhost";
+}
+
 std::string_view raw_authority_of(std::string_view url) {
-  const std::string_view rest = url.substr(https_scheme.size());
+  const std::string_view rest = url.substr(url.find("://") + 3);
   return rest.substr(0, rest.find_first_of("/?#"));
 }
 
@@ -163,12 +171,23 @@ std::string authority_of(std::string_view url) {
   return authority;
 }
 
+std::string host_of_authority(std::string_view authority) {
+  if (authority.starts_with('[')) return std::string(authority.substr(1, authority.find(']') - 1));
+  return std::string(authority.substr(0, authority.find(':')));
+}
+
 Result<SourceUrl> url_of_source(const std::string& source, const FetchLimits& limits) {
   Result<SourceUrl> url = SourceUrl{.url = source, .is_s3 = false, .is_configured = false};
   if (has_scheme(source, s3_scheme)) url = s3_url(source, limits);
   if (has_scheme(source, ipfs_scheme)) url = ipfs_url(source, limits);
   if (!url) return url;
-  if (const Result<void> checked = check_url(url->url); !checked) return checked.error();
+  // A gateway or an object store on this machine usually has no certificate, and needs none.
+  const bool is_local = url->is_configured && has_scheme(url->url, http_scheme) &&
+                        is_loopback_name(host_of_authority(authority_of(url->url)));
+  const std::string as_https =
+      is_local ? std::string(https_scheme) + url->url.substr(http_scheme.size()) : url->url;
+  if (const Result<void> checked = check_url(as_https); !checked) return checked.error();
+  if (is_local) url->url.replace(0, http_scheme.size(), http_scheme);
   return url;
 }
 

@@ -10,7 +10,7 @@ namespace nexa::io {
 
 /// Where on the network a source is.
 struct SourceUrl {
-  std::string url;  ///< `https://…`, as it is asked for
+  std::string url;  ///< `https://…`; `http://…` only for a configured server on this machine
   bool is_s3 = false;
   bool is_configured = false;  ///< the limits name the host, and not the source
 };
@@ -24,5 +24,8 @@ core::Result<void> check_url(std::string_view url);
 
 /// `host` or `host:port` of a URL that was checked, in lower case.
 std::string authority_of(std::string_view url);
+
+/// The host of `host:port` or `[address]:port`, without port and brackets.
+std::string host_of_authority(std::string_view authority);
 
 }  // namespace nexa::io

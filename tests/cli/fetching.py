@@ -30,6 +30,9 @@ class Fetching(CommandTest):
         self.addCleanup(self.nexad.close)
         self.set(NEXA_SOCKET="socket", XDG_CACHE_HOME=str(self.folder / "cache"),
                  NEXA_S3_ENDPOINT=self.url)
+        self.set(**dict.fromkeys(("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY",
+                                  "no_proxy", "NO_PROXY", "AWS_ENDPOINT_URL",
+                                  "AWS_ENDPOINT_URL_S3", "AWS_REGION"), ""))
 
     def set(self, **variables):
         patch = unittest.mock.patch.dict(common.ENVIRONMENT, variables)
@@ -77,6 +80,28 @@ class Fetching(CommandTest):
         self.set(NEXA_S3_ENDPOINT="", AWS_ACCESS_KEY_ID="key", AWS_SECRET_ACCESS_KEY="secret",
                  AWS_REGION="no where")
         self.fails(2, "submit", "job.yaml", says="bucket.s3.no where.amazonaws.com")
+
+    def test_the_default_region_counts_without_keys(self):
+        self.write_job("s3://bucket/key")
+        self.set(NEXA_S3_ENDPOINT="", AWS_ACCESS_KEY_ID="", AWS_DEFAULT_REGION="no where")
+        self.fails(2, "submit", "job.yaml", says="bucket.s3.no where.amazonaws.com")
+
+    def test_the_proxy_of_the_environment_is_asked_and_asked_again(self):
+        self.write_job("s3://bucket/key")
+        with socket.create_server(("127.0.0.1", 0)) as proxy:
+            proxy.settimeout(60)
+            self.set(NEXA_S3_ENDPOINT="", AWS_ENDPOINT_URL=self.url,
+                     HTTPS_PROXY=f"127.0.0.1:{proxy.getsockname()[1]}")
+            process = self.start("submit", "job.yaml")
+            self.addCleanup(process.kill)
+            for status in (b"502", b"403"):
+                with proxy.accept()[0] as client:
+                    self.assertIn(f"CONNECT {self.url[8:]} ".encode(), client.recv(4096))
+                    client.sendall(b"HTTP/1.1 " + status + b" No\r\nContent-Length: 0\r\n\r\n")
+            _, err = process.communicate(timeout=60)
+        self.assertNotEqual(process.returncode, 0)
+        self.assertRegex(err, r"note: the proxy .* answers 502 .*; retrying in 0.5 s\n")
+        self.assertRegex(err, r"the proxy .* answers 403 for ")
 
 
 if __name__ == "__main__":

@@ -3,15 +3,20 @@
     fetch_server.py FOLDER
 
 FOLDER has good.pem, expired.pem and stranger.pem, each a key and a certificate. The first line of
-the output has the ports of five servers: two with the good certificate, one with each of the
-others, and one that takes connections and says nothing. Each request that came is a line of
-FOLDER/requests, each connection without TLS one too.
+the output has the ports of seven servers: two with the good certificate, one with each of the
+others, one that takes connections and says nothing, a proxy that leads to the first server only,
+and one without TLS. Each request that came is a line of FOLDER/requests, each connection to the
+silent server one too.
 """
 
+import base64
+import collections
+import contextlib
 import gzip
 import hashlib
 import hmac
 import re
+import select
 import socket
 import ssl
 import sys
@@ -20,6 +25,7 @@ import time
 
 BODY = b"the file\n" * 1000
 CREDENTIALS = ("TESTKEYID", "test/secret+key", "eu-north-7")
+VISITS = collections.Counter()
 
 
 def answer(status, body, headers=()):
@@ -101,8 +107,46 @@ STREAMS = {"/endless": endless, "/slow": slow, "/header-flood": header_flood,
            "/endless-redirect": endless_redirect}
 
 
+def first_byte(request):
+    """Where the range starts that a request asks for."""
+    match = re.search(r"(?im)^range: bytes=(\d+)-", request)
+    return int(match[1]) if match else 0
+
+
+def part(first, end=len(BODY)):
+    end = min(end, len(BODY))
+    return answer(206, BODY[first:end], [f"Content-Range: bytes {first}-{end - 1}/{len(BODY)}"])
+
+
+def unreliable(how, visit, first):
+    """The answer to the visit of that number, from 1, which asks for the file from `first` on."""
+    whole = answer(200, BODY)
+    if how.isdigit():
+        return answer(int(how), b"later") if visit < 3 else whole
+    if how.startswith("after-"):
+        return answer(503, b"later", [f"Retry-After: {how[6:]}"]) if visit == 1 else whole
+    if how == "hangs-up":
+        return b"" if visit == 1 else whole
+    if not first:
+        return whole[:-8000] if visit == 1 else whole
+    return {"cuts": (part(first) if first == 8000 else part(first)[:first - 8000]),
+            "short-ranges": part(first, first + 5000),
+            "no-ranges": whole,
+            "wrong-range": part(first + 1),
+            "other-file": part(first).replace(b"file", b"fake"),
+            "refuses-ranges": answer(416, b"")}[how]
+
+
 def reply(request, ports):
     path = request.split(" ")[1]
+    if path.startswith("/unreliable/"):
+        VISITS[path] += 1
+        return unreliable(path[12:], VISITS[path], first_byte(request))
+    if path.startswith("/elsewhere/"):  # /elsewhere/STATUS/REGION
+        _, _, status, region = path.split("/", 3)
+        if signature_is_right(request):
+            return answer(200, BODY)
+        return answer(int(status), b"<Error/>", [f"x-amz-bucket-region: {region}"])
     if path.startswith("/to/"):  # /to/file:%2Fx leads to file:/x
         return redirect(path[4:].replace("%2F", "/"))
     if path.startswith("/count/"):
@@ -154,6 +198,18 @@ class Server:
         with open(self.requests, "a", encoding="utf-8") as file:
             file.write(f"{self.port} {what}\n")
 
+    def read_request(self, connection):
+        request = b""
+        while b"\r\n\r\n" not in request:
+            piece = connection.recv(65536)
+            if not piece:
+                raise ConnectionResetError
+            request += piece
+        text = request.decode("latin-1").split("\r\n\r\n")[0]
+        first = first_byte(text)
+        self.record(text.split("\r\n", maxsplit=1)[0] + (f" from {first}" if first else ""))
+        return text
+
     def serve(self, connection):
         try:
             if self.context is None:
@@ -161,20 +217,13 @@ class Server:
                 time.sleep(600)
                 return
             with self.context.wrap_socket(connection, server_side=True) as secure:
-                request = b""
-                while b"\r\n\r\n" not in request:
-                    piece = secure.recv(65536)
-                    if not piece:
-                        return
-                    request += piece
-                text = request.decode("latin-1").split("\r\n\r\n")[0]
-                self.record(text.split("\r\n", maxsplit=1)[0])
+                text = self.read_request(secure)
                 stream = STREAMS.get(text.split(" ")[1])
                 if stream:
                     stream(secure.sendall)
                 else:
                     secure.sendall(reply(text, self.ports))
-                    if "/short" not in text:
+                    if "/short" not in text and "/unreliable/" not in text:
                         secure.unwrap()
         except OSError:
             pass  # the client has gone, as it should
@@ -182,10 +231,41 @@ class Server:
             connection.close()
 
 
+class Proxy(Server):
+    """Wants the password p@ss of the user me, and connects to the first server only."""
+
+    def serve(self, connection):
+        with contextlib.suppress(OSError), connection:
+            text = self.read_request(connection)
+            if base64.b64encode(b"me:p@ss").decode() not in text:
+                connection.sendall(answer(407, b"", ["Proxy-Authenticate: Basic"]))
+            elif not text.startswith(f"CONNECT 127.0.0.1:{self.ports[0]} "):
+                connection.sendall(answer(403, b""))
+            else:
+                self.tunnel(connection)
+
+    def tunnel(self, client):
+        with socket.create_connection(("127.0.0.1", self.ports[0])) as server:
+            client.sendall(b"HTTP/1.1 200 Connected\r\n\r\n")
+            while True:
+                ready = select.select([client, server], [], [])[0][0]
+                piece = ready.recv(65536)
+                if not piece:
+                    return
+                (server if ready is client else client).sendall(piece)
+
+
+class PlainServer(Server):
+    def serve(self, connection):
+        with contextlib.suppress(OSError), connection:
+            connection.sendall(reply(self.read_request(connection), self.ports))
+
+
 def main():
     ports = []
     servers = [Server(sys.argv[1], certificate, ports)
                for certificate in ("good", "good", "expired", "stranger", None)]
+    servers += [kind(sys.argv[1], None, ports) for kind in (Proxy, PlainServer)]
     ports.extend(server.port for server in servers)
     for server in servers:
         threading.Thread(target=server.run, daemon=True).start()

@@ -65,7 +65,9 @@ class Servers {
     ::close(out[1]);
     keeps_alive_.reset(in[1]);
     FILE* const ports = ::fdopen(out[0], "r");
-    EXPECT_EQ(std::fscanf(ports, "%d %d %d %d %d", &good, &second, &expired, &stranger, &mute), 5);
+    EXPECT_EQ(std::fscanf(ports, "%d %d %d %d %d %d %d", &good, &second, &expired, &stranger, &mute,
+                          &proxy, &plain),
+              7);
     std::fclose(ports);
   }
   Servers(const Servers&) = delete;
@@ -80,6 +82,8 @@ class Servers {
   int expired = 0;
   int stranger = 0;
   int mute = 0;
+  int proxy = 0;
+  int plain = 0;
 
  private:
   pid_t child_ = -1;
@@ -105,6 +109,7 @@ class Fetch : public ::testing::Test {
     limits_.trusted_hosts = {host_of(servers_->good)};
     limits_.ca_file = scratch_.file("ca.crt");
     limits_.stall = core::seconds(20);
+    limits_.first_pause = core::Duration{1000};
   }
 
   [[nodiscard]] std::string url(const std::string& path) const {
@@ -229,6 +234,7 @@ TEST_F(Fetch, DoesNotBelieveALengthThatIsWrong) {
 }
 
 TEST_F(Fetch, GivesUpWhoIsSlowOrSilent) {
+  limits_.attempts = 1;
   limits_.stall = core::seconds(1);
   limits_.least_rate = 100'000;
   EXPECT_EQ(code(url("/slow")), ErrorCode::limit_exceeded);
@@ -336,15 +342,105 @@ TEST_F(Fetch, TrustsAServerThatWasConfiguredButNotWhereItLeadsTo) {
   EXPECT_EQ(code(url("/file")), ErrorCode::refused);  // the job's file names this one
 }
 
-TEST_F(Fetch, MindsNoProxyOfTheEnvironment) {
-  const std::string proxy = "http://" + host_of(servers_->mute);
-  for (const char* const name : {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}) {
-    ::setenv(name, proxy.c_str(), 1);
+TEST_F(Fetch, RetriesTemporaryFailuresOnly) {
+  for (const std::string how : {"408", "429", "500", "502", "503", "504", "hangs-up"}) {
+    ASSERT_TRUE(get(url("/unreliable/" + how))) << how;
+    fs::remove(*cache_->find(pin_));
   }
+  std::size_t before = requests().size();
+  EXPECT_TRUE(failure(url("/status/503")).message.ends_with("(5 attempts)"));
+  EXPECT_EQ(requests().size(), before + 5);
+  before = requests().size();
+  EXPECT_EQ(code(url("/unreliable/403")), ErrorCode::io);
+  EXPECT_EQ(code(url("/unreliable/404")), ErrorCode::not_found);
+  EXPECT_EQ(requests().size(), before + 2);
+}
+
+TEST_F(Fetch, PausesAsLongAsTheServerAsksAndCanBeInterruptedMeanwhile) {
+  std::string note;
+  const auto progress = [&note](const FetchProgress& now) {
+    note += now.retry;
+    return note.empty();
+  };
+  const auto stopped = fetch(url("/unreliable/after-120"), pin_, *cache_, limits_, progress);
+  ASSERT_FALSE(stopped);
+  EXPECT_EQ(stopped.error().code, ErrorCode::conflict);
+  EXPECT_TRUE(note.ends_with("; retrying in 120 s")) << note;
+  EXPECT_EQ(failure(url("/unreliable/after-9000")).hint, "try again in 9000 s, as the server asks");
+  EXPECT_EQ(requests().size(), 2U);
+}
+
+TEST_F(Fetch, ResumesWhereATransferStoppedHoweverOftenItIsCut) {
+  const core::Result<void> done = get(url("/to/" + url("/unreliable/cuts")));
+  ASSERT_TRUE(done) << done.error().message;
+  EXPECT_EQ(testing::bytes_of(*cache_->find(pin_)), file_of_server());
+  ASSERT_EQ(requests().size(), 18U);  // a redirect and 1000 bytes, nine times
+  EXPECT_TRUE(requests().back().ends_with("/unreliable/cuts HTTP/1.1 from 8000"));
+}
+
+TEST_F(Fetch, CopesWithServersThatGetRangesWrong) {
+  for (const std::string how : {"short-ranges", "no-ranges", "wrong-range", "refuses-ranges"}) {
+    const core::Result<void> done = get(url("/unreliable/" + how));
+    ASSERT_TRUE(done) << how << ": " << done.error().message;
+    EXPECT_EQ(testing::bytes_of(*cache_->find(pin_)), file_of_server()) << how;
+    fs::remove(*cache_->find(pin_));
+  }
+  EXPECT_EQ(code(url("/unreliable/other-file")), ErrorCode::refused);
+}
+
+TEST_F(Fetch, SignsAgainForTheRegionThatS3Reports) {
+  limits_.s3_endpoint = url("");
+  limits_.s3_keys.id = "TESTKEYID";
+  limits_.s3_keys.secret = "test/secret+key";
+  for (const std::string status : {"301", "400"}) {
+    ASSERT_TRUE(get("s3://elsewhere/" + status + "/eu-north-7")) << status;
+    fs::remove(*cache_->find(pin_));
+  }
+  EXPECT_EQ(requests().size(), 4U);
+  EXPECT_EQ(code("s3://elsewhere/301/not.a/region"), ErrorCode::io);
+  EXPECT_EQ(requests().size(), 5U);
+  EXPECT_EQ(code("s3://elsewhere/301/still-wrong-1"), ErrorCode::io);
+  EXPECT_EQ(requests().size(), 7U);
+}
+
+TEST_F(Fetch, GoesThroughTheProxyUnlessTheHostIsExempt) {
+  limits_.proxy = "http://me:p%40ss@" + host_of(servers_->proxy);
+  ASSERT_TRUE(get(url("/unreliable/short-ranges")));
+  EXPECT_EQ(requests().at(0),
+            std::to_string(servers_->proxy) + " CONNECT " + host_of(servers_->good) + " HTTP/1.1");
+  fs::remove(*cache_->find(pin_));
+  // No resolver is asked for a label of that length; the proxy is.
+  const std::string unknown = std::string(64, 'x') + ".invalid";
+  EXPECT_EQ(failure("https://" + unknown + "/file").message,
+            "the proxy '" + host_of(servers_->proxy) + "' answers 403 for '" + unknown + "'");
+  for (const std::string scheme : {"http", "nonsense"}) {
+    limits_.proxy = scheme + "://me:hushhush@" + host_of(servers_->proxy);
+    const core::Error error = failure(url("/file"));
+    EXPECT_NE(error.message.find("the proxy"), std::string::npos) << error.message;
+    EXPECT_EQ(error.message.find("hushhush"), std::string::npos) << error.message;
+  }
+  limits_.no_proxy = "example.invalid, 127.0.0.0/8";
   EXPECT_TRUE(get(url("/file")));
-  for (const char* const name : {"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}) {
-    ::unsetenv(name);
+}
+
+TEST_F(Fetch, RefusesAddressesOfThisMachineBehindAProxyToo) {
+  limits_.proxy = "http://me:p%40ss@" + host_of(servers_->proxy);
+  const std::string port = ':' + std::to_string(servers_->second);
+  for (const std::string host : {"127.0.0.1", "127.0.0.1.", "localhost", "[::1]", "2130706433"}) {
+    EXPECT_EQ(code("https://" + host + port + "/file"), ErrorCode::refused) << host;
   }
+  EXPECT_TRUE(requests().empty());
+  EXPECT_EQ(code(url("/to/https://127.0.0.1" + port + "/file")), ErrorCode::refused);
+  EXPECT_EQ(requests().size(), 2U);  // the tunnel and the request that redirects
+}
+
+TEST_F(Fetch, AsksAConfiguredServerOnThisMachineWithoutTls) {
+  const std::string plain = "http://" + host_of(servers_->plain);
+  limits_.ipfs_gateway = limits_.s3_endpoint = plain;
+  limits_.proxy = "http://" + host_of(servers_->proxy);
+  EXPECT_EQ(code(plain + "/file"), ErrorCode::refused);
+  EXPECT_EQ(code("s3://signed-redirect/key"), ErrorCode::refused);
+  EXPECT_TRUE(get("ipfs://bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi"));
 }
 
 }  // namespace

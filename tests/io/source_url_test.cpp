@@ -6,6 +6,7 @@
 
 #include <string>
 
+#include "io/net/proxy.hpp"
 #include "io/net/public_address.hpp"
 
 namespace nexa::io::source_url_test {
@@ -135,6 +136,41 @@ TEST(SourceUrl, OfS3IsVirtualHostedUnlessTheBucketHasADotOrThereIsAnEndpoint) {
   }
   limits.s3_endpoint = "http://store.example";
   EXPECT_EQ(code_of("s3://data/a", limits), ErrorCode::refused);
+}
+
+TEST(SourceUrl, OfS3IsInTheRegionAlsoWithoutKeys) {
+  FetchLimits limits;
+  limits.s3_keys.region = "eu-west-1";
+  EXPECT_EQ(url_of("s3://my.data/a", limits), "https://s3.eu-west-1.amazonaws.com/my.data/a");
+  limits.s3_keys.region = "cn-north-1";
+  EXPECT_EQ(url_of("s3://data/a", limits), "https://data.s3.cn-north-1.amazonaws.com.cn/a");
+}
+
+TEST(SourceUrl, IsPlainHttpOnlyForAConfiguredServerOnThisMachine) {
+  FetchLimits limits;
+  limits.s3_endpoint = "http://[::1]:9000";
+  EXPECT_EQ(url_of("s3://data/a", limits), "http://[::1]:9000/data/a");
+  for (const char* const endpoint :
+       {"http://localhost.example", "http://localhost:1@store.example"}) {
+    limits.s3_endpoint = endpoint;
+    EXPECT_EQ(code_of("s3://data/a", limits), ErrorCode::refused) << endpoint;
+  }
+}
+
+TEST(NoProxy, ListsDomainsAddressesAndNetworks) {
+  const std::string list =
+      "Lab.Example, .site.example,,*.wild.example store.example:9000,10.16.0.0/12,fd00::/8,::1";
+  for (const char* const host :
+       {"lab.example", "a.lab.example:8443", "site.example", "a.wild.example.",
+        "store.example:9000", "10.31.0.1:443", "[fd12::1]:1", "[::1]"}) {
+    EXPECT_TRUE(bypasses_proxy(list, host)) << host;
+    EXPECT_TRUE(bypasses_proxy("*", host)) << host;
+    EXPECT_FALSE(bypasses_proxy("", host)) << host;
+  }
+  for (const char* const host :
+       {"otherlab.example", "lab.example.org", "store.example", "10.32.0.1", "[::2]"}) {
+    EXPECT_FALSE(bypasses_proxy(list, host)) << host;
+  }
 }
 
 TEST(SourceUrl, OfIpfsIsThatOfTheGateway) {

@@ -1,0 +1,108 @@
+// What a user is told when a request fails.
+
+#include <optional>
+#include <string>
+
+#include "io/net/fetch_session.hpp"
+#include "io/net/proxy.hpp"
+#include "io/net/source_url.hpp"
+
+namespace nexa::io {
+
+using core::Error;
+using core::ErrorCode;
+
+std::string FetchSession::detail() const {
+  std::string text = detail_.substr(0, detail_.find('\0'));
+  // libcurl quotes a proxy that it cannot use, password included, and may cut the quote short.
+  return is_proxied_ && text.find("Unsupported proxy") != std::string::npos ? "" : text;
+}
+
+Error FetchSession::tls_error_of(CURLcode code, const std::string& host) const {
+  switch (code) {
+    case CURLE_PEER_FAILED_VERIFICATION:
+      return core::make_error(
+          ErrorCode::refused, "the certificate of '" + host + "' is not trusted: " + detail(),
+          "check the address and this machine's clock; a site's own authority is trusted when its "
+          "certificate is among the system's, or in the file that $SSL_CERT_FILE names");
+    case CURLE_SSL_CACERT_BADFILE:
+      return core::make_error(ErrorCode::io, "cannot read the trusted certificates: " + detail(),
+                              limits_.ca_file.empty() ? "install Debian's package 'ca-certificates'"
+                                                      : "check $CURL_CA_BUNDLE and $SSL_CERT_FILE");
+    default:
+      return core::make_error(ErrorCode::io, "no secure connection to '" + host + "': " + detail(),
+                              "TLS 1.2 or newer is spoken");
+  }
+}
+
+Error FetchSession::error_of(CURLcode code, const std::string& url) const {
+  const std::string host = authority_of(url);
+  const std::string said = detail();
+  const std::string reason = said.empty() ? curl_.text_of(code) : said;
+  switch (code) {
+    case CURLE_COULDNT_RESOLVE_HOST:
+      return core::make_error(ErrorCode::io, "the host '" + host + "' is not known",
+                              "check its name, and that this machine has a network");
+    case CURLE_COULDNT_CONNECT:
+      if (!forbidden_.empty()) {
+        return core::make_error(
+            ErrorCode::refused,
+            "'" + host + "' has the address " + forbidden_ +
+                ", which is of this machine or of a network that is not public",
+            "copy the file to the machine you submit from, and name it by its path");
+      }
+      return core::make_error(ErrorCode::io, "cannot connect to '" + host + "': " + reason,
+                              "check that it is up, and that this machine may reach it");
+    case CURLE_OPERATION_TIMEDOUT:
+      return core::make_error(ErrorCode::limit_exceeded, "'" + host + "' took too long: " + reason,
+                              "try again later, or fetch from a server that is nearer");
+    case CURLE_ABORTED_BY_CALLBACK:
+      return core::make_error(ErrorCode::conflict,
+                              "interrupted while fetching from '" + host + "'");
+    case CURLE_FILESIZE_EXCEEDED:
+      return core::make_error(
+          ErrorCode::limit_exceeded,
+          "the source has more than " + std::to_string(limits_.bytes) + " bytes",
+          "use a smaller input, or have the limit raised");
+    case CURLE_PARTIAL_FILE:
+      return core::make_error(ErrorCode::io,
+                              "'" + host + "' stopped before the end of the file: " + reason,
+                              "try again");
+    case CURLE_SSL_CONNECT_ERROR:
+    case CURLE_PEER_FAILED_VERIFICATION:
+    case CURLE_SSL_CACERT_BADFILE:
+      return tls_error_of(code, host);
+    default:
+      return core::make_error(ErrorCode::io, "cannot fetch from '" + host + "': " + reason,
+                              "try again");
+  }
+}
+
+std::optional<Error> FetchSession::proxy_error_of(CURLcode code, const std::string& host) {
+  if (!is_proxied_) return std::nullopt;
+  const std::string proxy = "the proxy '" + proxy_name(limits_.proxy) + "'";
+  const std::string hint = "check $https_proxy, or list the host in $no_proxy";
+  constexpr long first_failure = 300;
+  constexpr long authentication_required = 407;
+  constexpr long first_server_error = 500;
+  long status = 0;
+  curl_.get(handle_, CURLINFO_HTTP_CONNECTCODE, &status);
+  if (status >= first_failure) {
+    is_temporary_ = status >= first_server_error;
+    return core::make_error(
+        ErrorCode::io, proxy + " answers " + std::to_string(status) + " for '" + host + "'",
+        status == authentication_required ? "set https_proxy=http://USER:PASSWORD@HOST:PORT"
+                                          : hint);
+  }
+  if (code != CURLE_COULDNT_CONNECT && code != CURLE_COULDNT_RESOLVE_PROXY && code != CURLE_PROXY) {
+    return std::nullopt;
+  }
+  const std::string said = detail();
+  is_temporary_ = is_temporary_ && !said.empty();
+  return core::make_error(
+      ErrorCode::io,
+      "cannot connect to " + proxy + ": " + (said.empty() ? "its address is not valid" : said),
+      hint);
+}
+
+}  // namespace nexa::io
