@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "core/plain_decimal.hpp"
 #include "core/suggest.hpp"
 
 namespace nexa::core {
@@ -25,9 +26,10 @@ namespace {
 
 template <class T>
 Result<void> read_number(std::string_view text, const FieldInfo& info, T& out) {
-  const char* const end = text.data() + text.size();
+  const std::string digits = std::is_integral_v<T> ? plain_decimal(text) : std::string(text);
+  const char* const end = digits.data() + digits.size();
   T value{};
-  const auto [stop, status] = std::from_chars(text.data(), end, value);
+  const auto [stop, status] = std::from_chars(digits.data(), end, value);
   const bool in_range =
       static_cast<double>(value) >= info.minimum && static_cast<double>(value) <= info.maximum;
   if (status != std::errc{} || stop != end || !in_range) {

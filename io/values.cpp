@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/plain_decimal.hpp"
 #include "io/characters.hpp"
 #include "io/yaml/source.hpp"
 
@@ -241,7 +242,7 @@ core::Result<std::int64_t> parse_decimal(std::string_view text, int decimals) {
   NEXA_ASSERT(decimals >= 0 && decimals <= 9, "ten to the power of `decimals` fits");
   std::int64_t factor = 1;
   for (int i = 0; i < decimals; ++i) factor *= 10;
-  const std::string_view whole_text = trimmed(text);
+  const std::string whole_text = core::plain_decimal(trimmed(text));
   std::string_view rest = whole_text;
   const bool negative = rest.starts_with('-');
   if (negative) rest.remove_prefix(1);

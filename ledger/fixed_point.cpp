@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "core/plain_decimal.hpp"
 #include "core/policy_component.hpp"
 
 namespace nexa::ledger {
@@ -13,7 +14,7 @@ constexpr int decimal_places = 6;
 core::Error no_fixed(std::string_view text) {
   return {.code = core::ErrorCode::invalid_argument,
           .message = "'" + std::string(text) + "' is no amount",
-          .hint = "write digits, with at most six after the point, and no sign or exponent",
+          .hint = "write a number without a sign and with at most six decimals",
           .where = {}};
 }
 
@@ -25,10 +26,12 @@ bool add_digit(std::int64_t& value, char digit) {
 }  // namespace
 
 core::Result<std::int64_t> parse_fixed(std::string_view text) {
-  const std::size_t point = std::min(text.find('.'), text.size());
-  const std::string_view whole = text.substr(0, point);
-  const std::string_view fraction = text.substr(std::min(point + 1, text.size()));
-  const bool dangling = point < text.size() && fraction.empty();
+  const std::string digits = core::plain_decimal(text);
+  const std::string_view plain = digits;
+  const std::size_t point = std::min(plain.find('.'), plain.size());
+  const std::string_view whole = plain.substr(0, point);
+  const std::string_view fraction = plain.substr(std::min(point + 1, plain.size()));
+  const bool dangling = point < plain.size() && fraction.empty();
   if (whole.empty() || dangling || fraction.size() > decimal_places) return no_fixed(text);
   std::int64_t value = 0;
   for (const char digit : whole) {

@@ -15,9 +15,8 @@ namespace nexa::ledger {
 /// verifies a price gets the same integers from the same texts, on any machine.
 inline constexpr std::int64_t fixed_one = 1'000'000;
 
-/// Reads `12`, `0.25` or `3.000001` exactly, as millionths. Errors: `invalid_argument` for a sign,
-/// an exponent, more than six digits after the point, or a number from 2^63 millionths on. Nothing
-/// is ever rounded.
+/// Reads `12`, `0.25` or `1e-06` exactly, as millionths. Errors: `invalid_argument` for a sign,
+/// more than six decimals, or a number from 2^63 millionths on. Nothing is ever rounded.
 core::Result<std::int64_t> parse_fixed(std::string_view text);
 
 /// The shortest text that `parse_fixed` reads back; `value` is not negative.

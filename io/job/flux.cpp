@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/plain_decimal.hpp"
 #include "io/characters.hpp"
 #include "io/field_helpers.hpp"
 #include "io/job/decode.hpp"
@@ -125,7 +126,14 @@ Codec<core::Duration> flux_duration() {
   codec.decode = [decode = codec.decode, range](const Cursor& at, core::Duration& out) {
     const std::string* value = scalar_text(at, "a number of seconds");
     if (value == nullptr) return;
-    const auto seconds = parse_decimal(*value, 6);
+    // A duration that a program has computed may have digits below a microsecond.
+    constexpr int decimals = 6;
+    const std::string plain = core::plain_decimal(*value);
+    const std::size_t point = std::min(plain.find('.'), plain.size());
+    const bool is_cut = !plain.starts_with('0') &&
+                        plain.find_first_not_of("0123456789", point + 1) == std::string::npos;
+    const auto seconds =
+        parse_decimal(is_cut ? plain.substr(0, point + 1 + decimals) : plain, decimals);
     if (seconds && *seconds == 0) return;
     if (!seconds) {
       decode(at, out);

@@ -4,11 +4,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "core/plain_decimal.hpp"
 #include "io/field_helpers.hpp"
 #include "io/job/decode.hpp"
 #include "io/job/rules.hpp"
@@ -46,7 +48,7 @@ struct PodData {
 };
 
 struct PodValidation {
-  std::optional<std::int64_t> tolerance_nano;
+  std::optional<double> tolerance;
   std::optional<std::uint32_t> redundancy_factor;
 };
 
@@ -92,9 +94,33 @@ Codec<std::string> pod_tier() {
   return codec;
 }
 
-/// Gigabytes with three decimals. A unit that could be 10^9 or 2^30 bytes is taken for the larger.
+/// Descriptors are written by programs, so their numbers may have any number of decimals.
+Codec<double> pod_number(double low, double high) {
+  Codec<double> codec = real();
+  codec.shape.expected = fmt::format("a number from {} to {}", low, high);
+  codec.decode = [decode = codec.decode, expected = codec.shape.expected, low, high](
+                     const Cursor& at, double& out) {
+    double value = low;
+    decode(at, value);
+    if (value < low || value > high) return at.mismatch(expected);
+    out = value;
+  };
+  return codec;
+}
+
+/// Gigabytes, rounded up to thousandths. A unit that could be 10^9 or 2^30 bytes is taken for the
+/// larger.
 Codec<std::int64_t> pod_gigabytes() {
-  return decimal(3, {1, std::int64_t{1} << 40});
+  constexpr std::int64_t most = std::int64_t{1} << 40;
+  Codec<std::int64_t> codec = decimal(3, {1, most});
+  codec.decode = [decode = pod_number(0.001, static_cast<double>(most) / 1000).decode](
+                     const Cursor& at, std::int64_t& out) {
+    double gigabytes = 0;
+    decode(at, gigabytes);
+    // The error of binary64, as in 0.30000000000000004, must not round up.
+    out = static_cast<std::int64_t>(std::ceil(gigabytes * 1000 * (1 - 1e-14)));
+  };
+  return codec;
 }
 
 std::uint64_t kib_of(std::int64_t milli_gb) {
@@ -132,8 +158,8 @@ void add_pod_data(Table<T>& table) {
 template <class T>
 void add_pod_validation(Table<T>& table) {
   table
-      .optional("tolerance", inherited<T>(&PodValidation::tolerance_nano),
-                decimal(9, {0, 1'000'000'000}), "share by which numbers may differ")
+      .optional("tolerance", inherited<T>(&PodValidation::tolerance), pod_number(0, 1),
+                "share by which numbers may differ")
       .optional("redundancy_factor", inherited<T>(&PodValidation::redundancy_factor),
                 number({1, 48}), "replicas that must agree")
       .refused("result_checker", "is not supported",
@@ -281,8 +307,9 @@ void take_data(const Found<PodData>& found, const PodValidation& validation, Imp
     job.fields.inputs.push_back({file, folder + file, std::nullopt, false});
   }
   std::string comparator = "exact";
-  if (validation.tolerance_nano && *validation.tolerance_nano > 0) {
-    comparator = "absrel:rtol=" + decimal_text(*validation.tolerance_nano, 9);
+  if (validation.tolerance && *validation.tolerance > 0) {
+    const std::string rtol = fmt::format("{}", *validation.tolerance);
+    comparator = "absrel:rtol=" + (*validation.tolerance < 1e-9 ? rtol : core::plain_decimal(rtol));
   }
   for (const std::string& file : data.expected_outputs) {
     job.fields.outputs.push_back({file, comparator, false});

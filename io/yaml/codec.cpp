@@ -7,6 +7,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "core/plain_decimal.hpp"
 #include "core/suggest.hpp"
 #include "io/values.hpp"
 
@@ -166,7 +167,13 @@ Codec<std::int64_t> integer(Range<std::int64_t> range) {
   shape.minimum = std::to_string(range.low);
   shape.maximum = std::to_string(range.high);
   shape.expected = range_text("a whole number", shape.minimum, shape.maximum);
-  return unquoted(parsed<std::int64_t>(shape, range, parse_integer,
+  // JSON has one type of number, and many writers give 3600 as 3600.0.
+  const auto parse = [](std::string_view value) {
+    const std::string plain = core::plain_decimal(value);
+    auto number = parse_integer(plain);
+    return number || plain == value ? number : parse_integer(value);
+  };
+  return unquoted(parsed<std::int64_t>(shape, range, parse,
                                        [](std::int64_t value) { return std::to_string(value); }));
 }
 

@@ -59,7 +59,7 @@ TEST(JobTraps, NumbersThatYamlReadsInAnotherBase) {
                    "octal");
   expect_one_error(wrong_job(small_job("resources: {cores: 0x10}\n")), 4, 20, "whole number");
   expect_one_error(wrong_job(small_job("resources: {cores: 1:30}\n")), 4, 20, "whole number");
-  expect_one_error(wrong_job(small_job("resources: {cores: 1e1}\n")), 4, 20, "whole number");
+  expect_one_error(wrong_job(small_job("resources: {cores: 1e-1}\n")), 4, 20, "whole number");
   expect_one_error(wrong_job(small_job("resources: {cores: 1_000}\n")), 4, 20, "whole number");
   expect_one_error(wrong_job(small_job("after: [007]\n")), 4, 9, "leading zero");
 }

@@ -166,7 +166,7 @@ TEST(PlatformFile, RefusesWrongUnitsAndNumbers) {
   expect_one_error(errors_with("cores: 32", "cores: -32"), 6, 12, "found '-32'");
   expect_one_error(errors_with("speed: 1.25", "speed: 0"), 15, 12, "from 0.001 to 1000");
   expect_one_error(errors_with("speed: 1.25", "speed: 1.2345"), 15, 12, "more than 3 decimals");
-  expect_one_error(errors_with("price: 0.02", "price: 1e-3"), 18, 12, "not a decimal number");
+  expect_one_error(errors_with("price: 0.02", "price: 1e-x"), 18, 12, "not a decimal number");
 }
 
 TEST(PlatformFile, RefusesUnknownAndMissingKeys) {

@@ -171,8 +171,8 @@ TEST(Money, IsReadExactly) {
 }
 
 TEST(Money, IsNeverRounded) {
-  for (const char* text : {"0.0000001", "9223372036854.775808", "1,5", "1e3", "", "-", ".5", "5.",
-                           "0x1", "007", "1 000", "--1", "nan", "inf"}) {
+  for (const char* text : {"0.0000001", "9223372036854.775808", "1,5", "1e-7", "", "-", ".", "1e",
+                           "e3", "1e13", "0x1", "007", "1 000", "--1", "nan", "inf"}) {
     EXPECT_FALSE(parse_credits(text)) << text;
   }
 }

@@ -147,7 +147,7 @@ TEST(YamlTable, KeepsUnquotedWordsAsTextWhereTextIsMeant) {
 TEST(YamlTable, RefusesNumbersThatMeanDifferentThings) {
   expect_one_error(errors_of("name: x\nlimit: 010\n"), 2, 8, "'010' has a leading zero", "octal");
   expect_one_error(errors_of("name: x\nspeed: 01.5\n"), 2, 8, "'01.5' has a leading zero");
-  for (const char* number : {"0x5", "0o5", "1e0", "5.0", "1_0", "1:00", "+5", "5s", ".5"}) {
+  for (const char* number : {"0x5", "0o5", "1e-1", "5.5", "1_0", "1:00", "+5", "5s", ".5"}) {
     expect_one_error(errors_of("name: x\nlimit: " + std::string(number) + "\n"), 2, 8,
                      "is not a whole number");
   }

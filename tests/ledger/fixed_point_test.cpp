@@ -13,9 +13,11 @@ namespace {
 TEST(FixedPoint, reads_decimal_text_exactly_or_not_at_all) {
   EXPECT_EQ(*parse_fixed("12"), 12'000'000);
   EXPECT_EQ(*parse_fixed("0.25"), 250'000);
+  EXPECT_EQ(*parse_fixed("1e-06"), 1);
+  EXPECT_EQ(*parse_fixed("5."), 5'000'000);
   EXPECT_EQ(*parse_fixed("3.000001"), 3'000'001);
   EXPECT_EQ(*parse_fixed("9223372036854.775807"), INT64_MAX);
-  for (const char* const bad : {"", ".5", "5.", "-1", "+1", "1e3", "0.0000001", "1,5", " 1", "1.-1",
+  for (const char* const bad : {"", ".", "1e", "-1", "+1", "1e-7", "0.0000001", "1,5", " 1", "1.-1",
                                 "9223372036854.775808", "99999999999999999999"}) {
     EXPECT_FALSE(parse_fixed(bad)) << bad;
   }

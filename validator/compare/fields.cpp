@@ -4,6 +4,7 @@
 #include <array>
 #include <charconv>
 
+#include "core/plain_decimal.hpp"
 #include "core/suggest.hpp"
 
 namespace nexa::validator::compare {
@@ -18,9 +19,10 @@ core::Error bad_value(const FieldInfo& info, std::string_view text, std::string 
 
 template <class T>
 core::Result<void> read_number(std::string_view text, const FieldInfo& info, T& out) {
-  const char* const end = text.data() + text.size();
+  const std::string digits = std::is_integral_v<T> ? core::plain_decimal(text) : std::string(text);
+  const char* const end = digits.data() + digits.size();
   T value{};
-  const auto [stop, status] = std::from_chars(text.data(), end, value);
+  const auto [stop, status] = std::from_chars(digits.data(), end, value);
   const bool in_range =
       static_cast<double>(value) >= info.minimum && static_cast<double>(value) <= info.maximum;
   if (status != std::errc{} || stop != end || !in_range) {
