@@ -7,6 +7,7 @@
 #include "daemon/cluster.hpp"
 #include "io/sha256.hpp"
 #include "io/values.hpp"
+#include "scheduler/price_terms.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -131,36 +132,19 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
 }
 
 ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
-  const io::CreditSource& credits = setup_.credits;
-  ledger::JobTerms terms;
-  terms.price = price_;
-  terms.reward = reward_;
-  terms.about.job = id;
   const core::TierMask trusted = tiers_.numbers_of(setup_.trusted_tier);
-  std::set<core::TierId> ranks;
+  core::TierMask ranks = 0;
   for (const NodeRecord& node : nodes_) {
-    const core::TierMask own = core::TierMask{1} << node.spec.tier.value;
-    if (((plan.request.tiers | trusted) & own) != 0) ranks.insert(tiers_.rank_of(node.spec.tier));
+    if (((plan.request.tiers | trusted) >> node.spec.tier.value & 1) == 0) continue;
+    ranks |= core::TierMask{1} << tiers_.rank_of(node.spec.tier).value;
   }
-  const ledger::Usage usage = scheduler::usage_of(plan.request, plan.request.cores(), plan.limit);
-  for (const core::TierId rank : ranks) {
-    terms.limits.push_back({.tier = rank, .work = usage.core_time.count(), .usage = usage});
-  }
-  terms.max_replicas = plan.rules.max_total_results;
-  terms.fee = credits.fee;
-  terms.refunds = credits.refunds;
-  terms.vesting = {.dispute_window = credits.dispute_window, .longest = credits.longest_vesting};
-  terms.vesting.by_word = true;
-  terms.stake_per_replica = static_cast<ledger::Amount>(credits.stake_per_replica.micro());
-  terms.stream = credits.stream;
-  terms.stream_grace = credits.stream_grace;
-  terms.bond = static_cast<ledger::Amount>(credits.bond.micro());
-  terms.dispute_timeout = credits.dispute_timeout;
-  // One look prices a replica, the next one the whole.
-  if (const auto quote = ledger::quote(terms)) {
-    terms.arbitration_reserve = quote->replica * credits.arbitration_copies;
-  }
-  return terms;
+  return scheduler::price_terms({.id = id,
+                                 .request = plan.request,
+                                 .cores_held = plan.request.cores(),
+                                 .time_limit = plan.limit,
+                                 .tiers = ranks,
+                                 .max_replicas = plan.rules.max_total_results},
+                                setup_.credits, price_, reward_);
 }
 
 Result<void> Cluster::check_dependencies(const JobDescription& job) const {

@@ -16,7 +16,9 @@ PriceView view_of(const JobRecord& job, const ReplicaReport& report) {
       std::find_if(job.limits.begin(), job.limits.end(),
                    [&](const PriceView& view) { return view.tier == report.tier; });
   const PriceView& limit = of_tier == job.limits.end() ? job.limits.front() : *of_tier;
-  return {.tier = report.tier, .work = limit.work, .usage = report.usage};
+  const std::int64_t work =
+      std::clamp<std::int64_t>(report.work.value_or(limit.work), 0, limit.work);
+  return {.tier = report.tier, .work = work, .usage = report.usage};
 }
 
 core::Error bad_report(const JobRecord& job, const ReplicaReport& report, std::string why,

@@ -54,7 +54,8 @@ struct Contract {
 struct JobTerms : Contract {
   core::UserId user{};
   RewardedJob about;  ///< names the job
-  /// What a replica may use at most, one entry for each tier that it may run on, with the work.
+  /// What a replica may use at most, one entry for each tier that it may run on, with the most
+  /// work.
   std::vector<PriceView> limits;
   Amount arbitration_reserve = 0;
   std::vector<BountyPledge> bounties;
@@ -88,6 +89,8 @@ struct ReplicaReport {
   bool on_gpu = false;
   std::uint64_t claimed_flops = 0;
   std::uint32_t valid_in_a_row = 0;
+  /// In millionths of a unit, see `PriceView::work`. None: all that the job's limits allow.
+  std::optional<std::int64_t> work{};
   friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
 };
 

@@ -156,6 +156,7 @@ void report_fields(Codec& codec, Report& it) {
   codec(it.replica, it.outcome, it.tier);
   usage_fields(codec, it.usage);
   codec(it.progress, it.quality, it.version, it.on_gpu, it.claimed_flops, it.valid_in_a_row);
+  codec.optional(it.work, [&](auto& work) { codec(work); });
 }
 
 template <class Codec, class Job>

@@ -144,6 +144,7 @@ ledger::ReplicaReport Paymaster::report_on(const Copy& copy, const JobDecision& 
   report.outcome = outcome_of(copy.state, copy.use->ending, decision);
   report.tier = copy.use->tier;
   report.usage = copy.use->usage;
+  report.work = copy.use->work;
   return report;
 }
 

@@ -50,6 +50,11 @@ ledger::Usage usage_of(const core::Request& request, std::uint64_t cores, core::
           .gib_seconds = gib_seconds(elapsed, request.slots * request.per_slot.memory_kib)};
 }
 
+std::int64_t work_of(const core::Request& request, core::Duration elapsed,
+                     std::uint32_t speed_permille) {
+  return saturated(Wide{time_of_cores(elapsed, request.cores()).count()} * speed_permille / 1000);
+}
+
 ReplicaOutcome outcome_of(ReplicaState state, ReplicaEnding ending, const JobDecision& decision) {
   switch (state) {
     case ReplicaState::valid:

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "core/ids.hpp"
 #include "core/request.hpp"
@@ -25,11 +26,17 @@ core::Duration time_of_cores(core::Duration elapsed, std::uint64_t cores);
 /// What a replica of the request uses in that time on so many cores.
 ledger::Usage usage_of(const core::Request& request, std::uint64_t cores, core::Duration elapsed);
 
+/// The work that a replica of the request does in that time on nodes of that speed (the reference
+/// is 1000), see `ledger::PriceView::work`.
+std::int64_t work_of(const core::Request& request, core::Duration elapsed,
+                     std::uint32_t speed_permille);
+
 /// What a replica used, measured from outside, and how it ended.
 struct ReplicaUse {
   core::TierId tier;
   ledger::Usage usage;
   ReplicaEnding ending = ReplicaEnding::result;
+  std::optional<std::int64_t> work{};  ///< see `ledger::ReplicaReport::work`
 };
 
 /// How a job was decided, as far as it matters for what its replicas are charged.

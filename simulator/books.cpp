@@ -7,6 +7,7 @@
 
 #include "core/assert.hpp"
 #include "ledger/check.hpp"
+#include "scheduler/price_terms.hpp"
 #include "simulator/amounts.hpp"
 #include "simulator/coordinator_faults.hpp"
 
@@ -94,30 +95,18 @@ ledger::JobTerms Books::terms_of(core::JobId id, std::uint32_t most_replicas, co
   const std::uint64_t cores = request.sharing == core::Sharing::whole_nodes
                                   ? std::uint64_t{request.slots} * widest_node_
                                   : request.cores();
-  ledger::JobTerms terms;
+  const auto of_platform =
+      static_cast<core::TierMask>((std::uint64_t{1} << platform_.tiers.size()) - 1);
+  ledger::JobTerms terms = scheduler::price_terms({.id = id,
+                                                   .request = request,
+                                                   .cores_held = cores,
+                                                   .time_limit = job.time_limit,
+                                                   .tiers = tiers & of_platform,
+                                                   .max_replicas = most_replicas,
+                                                   .vests_by_word = vests_by_word_},
+                                                  setup_, setup_.price, setup_.reward);
   terms.user = core::UserId{job.user};
-  terms.price = setup_.price;
-  terms.reward = setup_.reward;
-  terms.about.job = id;
-  for (std::uint32_t tier = 0; tier < platform_.tiers.size(); ++tier) {
-    if ((tiers >> tier & 1) == 0) continue;
-    // What a run on the trusted tier has found the job to be.
-    const std::int64_t work = scheduler::time_of_cores(job.run_time, request.cores()).count();
-    terms.limits.push_back({.tier = core::TierId{static_cast<std::uint8_t>(tier)},
-                            .work = work,
-                            .usage = scheduler::usage_of(request, cores, job.time_limit)});
-  }
-  terms.max_replicas = most_replicas;
-  terms.fee = setup_.fee;
-  terms.refunds = setup_.refunds;
-  terms.vesting = {.dispute_window = setup_.dispute_window, .longest = setup_.longest_vesting};
-  terms.vesting.by_word = vests_by_word_;
   terms.purses = {user};
-  terms.stake_per_replica = amount_of(setup_.stake_per_replica);
-  terms.stream = setup_.stream;
-  terms.stream_grace = setup_.stream_grace;
-  terms.bond = amount_of(setup_.bond);
-  terms.dispute_timeout = setup_.dispute_timeout;
   return terms;
 }
 
@@ -127,11 +116,7 @@ Books::Admission Books::submit(core::JobId job, std::uint32_t most_replicas, cor
   const std::uint32_t user = workload_.jobs[job.value].user;
   const ledger::AccountId account = user_account(user, now);
   ledger::JobTerms terms = terms_of(job, most_replicas, tiers, account);
-  auto quote = ledger::quote(terms);
-  if (quote) {
-    terms.arbitration_reserve = quote->replica * setup_.arbitration_copies;
-    quote = ledger::quote(terms);
-  }
+  const auto quote = ledger::quote(terms);
   const Amount bounty = amount_of(requesters_.bounty_of(user));
   if (bounty > 0) terms.bounties = {{.account = account, .amount = bounty}};
   if (quote && !requesters_.budget_of(user)) {

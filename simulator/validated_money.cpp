@@ -56,10 +56,16 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
   const core::WorkloadJob& job = workload_.jobs[run.job.value];
   const core::NodeId node = run.nodes.front();
   const core::Duration elapsed = std::max(now - run.start + run.inflation, core::Duration::zero());
-  const scheduler::ReplicaUse use{
-      .tier = spec_of(node).tier,
-      .usage = scheduler::usage_of(workload_.request_of(job), run.cores_held, elapsed),
-      .ending = run.ended};
+  // A replica runs at the pace of its slowest node.
+  std::uint32_t speed_permille = spec_of(node).speed_permille;
+  for (const core::NodeId other : run.nodes) {
+    speed_permille = std::min(speed_permille, spec_of(other).speed_permille);
+  }
+  const core::Request request = workload_.request_of(job);
+  const scheduler::ReplicaUse use{.tier = spec_of(node).tier,
+                                  .usage = scheduler::usage_of(request, run.cores_held, elapsed),
+                                  .ending = run.ended,
+                                  .work = scheduler::work_of(request, elapsed, speed_permille)};
   books_->replica_ended(run.job, run.replica, node, use, run.computed, now);
 }
 

@@ -7,9 +7,8 @@ namespace {
 using core::field;
 using core::Range;
 
-/// floor(rate work). The work of a job is known from trusted re-execution before it starts, so time
-/// does not matter: a slow, idle or lying node earns as much as a fast one, for the same result.
-/// Against: credit by elapsed time and peak speed, which pays for idling (Gridcoin-Tasks#245).
+/// floor(rate work). The work of a replica is its measured core time times the speed that the
+/// operator has configured for its node, so a job costs the same on a slow node as on a fast one.
 struct WorkUnit {
   struct Params {
     std::int64_t rate = 300;
@@ -32,4 +31,4 @@ struct WorkUnit {
 }  // namespace nexa::ledger
 
 NEXA_PRICE_POLICY(work_unit, nexa::ledger::WorkUnit,
-                  "A rate per unit of work, which trusted re-execution calibrates.")
+                  "A rate per unit of work: core time, weighted by the speed of the node.")

@@ -6,7 +6,6 @@
 
 #include "core/rng.hpp"
 #include "ledger/policy_descriptor.hpp"
-#include "ledger/work_calibration.hpp"
 
 namespace nexa::ledger::policies_test {
 namespace {
@@ -187,44 +186,20 @@ TEST(Price, refuses_what_is_no_price_policy) {
   EXPECT_FALSE(make_price_policy("linear:per_second"));
 }
 
-TEST(Price, A20_work_units_pay_alike_whatever_a_node_claims) {
-  WorkCalibration calibration;
-  // A trusted node, twice as fast as the reference, takes 50 s for 1000 steps: 100 units.
-  ASSERT_TRUE(calibration.add(3, 1000, seconds(50), 2000));
-  ASSERT_TRUE(calibration.add(3, 500, seconds(26), 2000));
-  ASSERT_TRUE(calibration.add(3, 1000, seconds(500), 2000));
-  EXPECT_EQ(calibration.samples(3), 3U);
-  EXPECT_EQ(calibration.work(4, 1), std::nullopt);
-  const auto work = calibration.work(3, 2000);
-  ASSERT_EQ(work, 208'000'000) << "the median sample is 0.104 units a step";
-  PriceView honest = view_of(seconds(100), 4);
-  honest.work = *work;
-  PriceView inflated = view_of(seconds(150), 4);
-  inflated.work = *work;
-  EXPECT_EQ(price_of("work_unit:rate=10", honest), 2080U);
-  EXPECT_EQ(price_of("work_unit:rate=10", inflated), price_of("work_unit:rate=10", honest));
-  EXPECT_GT(price_of("posted_stream", inflated), price_of("posted_stream", honest));
+TEST(Price, work_units_depend_on_the_work_alone) {
+  PriceView fast = view_of(seconds(26), 4);
+  PriceView slow = view_of(seconds(104), 4);
+  fast.work = slow.work = 208'000'000;
+  EXPECT_EQ(price_of("work_unit:rate=10", fast), 2080U);
+  EXPECT_EQ(price_of("work_unit:rate=10", slow), 2080U);
 }
 
 TEST(Price, A21_a_long_job_pays_as_well_as_many_short_ones) {
-  WorkCalibration calibration;
-  ASSERT_TRUE(calibration.add(1, 100, seconds(10), 1000));
   PriceView view;
-  view.work = calibration.work(1, 1'000'000).value();
+  view.work = 100'000'000'000;
   const Amount long_job = price_of("work_unit", view);
-  view.work = calibration.work(1, 1000).value();
+  view.work = 100'000'000;
   EXPECT_EQ(long_job, 1000 * price_of("work_unit", view));
-}
-
-TEST(Price, calibration_refuses_samples_that_say_nothing) {
-  WorkCalibration calibration(2);
-  EXPECT_FALSE(calibration.add(1, 0, seconds(1), 1000));
-  EXPECT_FALSE(calibration.add(1, 1, seconds(1), 0));
-  EXPECT_FALSE(calibration.add(1, 1, seconds(-1), 1000));
-  for (int i = 1; i <= 5; ++i) ASSERT_TRUE(calibration.add(1, 1, seconds(i), 1000));
-  EXPECT_EQ(calibration.samples(1), 2U);
-  EXPECT_EQ(calibration.work(1, 1), 4'000'000);
-  EXPECT_EQ(calibration.work(1, UINT64_MAX), std::int64_t{1} << 62);
 }
 
 std::vector<Amount> rewards(std::string_view policy, std::vector<RewardView> views) {
