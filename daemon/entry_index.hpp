@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
+#include "core/stored.hpp"
 #include "ledger/journal.hpp"
 #include "ledger/transfer.hpp"
 
@@ -39,6 +40,9 @@ class EntryIndex final : public ledger::Journal {
   [[nodiscard]] std::span<const JobEntry> of(core::JobId job) const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   ledger::Journal* next_ = nullptr;
   std::uint64_t count_ = 0;
   std::map<core::JobId, std::vector<JobEntry>> of_job_;

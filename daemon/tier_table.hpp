@@ -9,6 +9,7 @@
 #include "core/ids.hpp"
 #include "core/request.hpp"
 #include "core/result.hpp"
+#include "core/stored.hpp"
 
 namespace nexa::daemon {
 
@@ -44,6 +45,9 @@ class TierTable {
   }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   [[nodiscard]] core::Result<std::size_t> position_of(std::string_view tier) const;
 
   std::vector<std::string> tiers_;

@@ -47,6 +47,8 @@ class LedgerLineWriter {
   /// Tells of an account that was opened in an earlier life. Accounts come in the order of their
   /// ids.
   void learn(std::string_view account_name) { names_.emplace_back(account_name); }
+  /// Takes all names from a ledger from now on, which must live as long as entries are appended.
+  void use(const ledger::AccountNames& names) { borrowed_ = &names; }
   [[nodiscard]] std::size_t accounts() const { return names_.size(); }
 
   /// Appends the line with its line break, or leaves `out` as it was and says what cannot be
@@ -57,6 +59,7 @@ class LedgerLineWriter {
 
  private:
   std::vector<std::string> names_;
+  const ledger::AccountNames* borrowed_ = nullptr;
 };
 
 /// What a line says. The views point into the line.

@@ -176,8 +176,10 @@ std::string_view type_of(const ledger::EntryBody& body) {
 struct MemberWriter {
   Pen& pen;
   const std::vector<std::string>& names;
+  const ledger::AccountNames* borrowed;
 
   [[nodiscard]] std::string_view name_of(ledger::AccountId account) const {
+    if (borrowed != nullptr) return (*borrowed)[account];
     NEXA_ASSERT(account.value >= 1 && account.value <= names.size(),
                 "an account is opened before it is used");
     return names[account.value - 1];
@@ -234,14 +236,15 @@ std::optional<Error> LedgerLineWriter::append(std::string& out, std::uint64_t se
   if (auto wrong = std::visit([](const auto& body) { return check(body); }, entry.body)) {
     return wrong;
   }
-  if (const auto* const opened = std::get_if<ledger::AccountOpened>(&entry.body)) {
+  const auto* const opened = std::get_if<ledger::AccountOpened>(&entry.body);
+  if (opened != nullptr && borrowed_ == nullptr) {
     NEXA_ASSERT(opened->account.value == names_.size() + 1, "accounts are numbered in order");
     learn(opened->name);
   }
   std::array<char, longest_own_line> line;  // NOLINT(cppcoreguidelines-pro-type-member-init)
   Pen pen(line.data());
   write_front(pen, seq, prev, entry.time, type_of(entry.body));
-  std::visit(MemberWriter{pen, names_}, entry.body);
+  std::visit(MemberWriter{pen, names_, borrowed_}, entry.body);
 
   const std::size_t begin = out.size();
   out.append(static_cast<const char*>(line.data()), pen.at());

@@ -80,7 +80,7 @@ std::optional<AccountId> AccountNames::find(std::string_view name) const {
   const std::uint32_t place =
       places_.find(hash_of(name), [&](std::uint32_t at) { return names_[at] == name; });
   if (place == SlotTable::none) return std::nullopt;
-  return AccountId{place + 1};
+  return at_place(place);
 }
 
 AccountId AccountNames::add(std::string_view name) {
@@ -89,6 +89,28 @@ AccountId AccountNames::add(std::string_view name) {
   places_.add(hash_of(name));
   names_.emplace_back(name);
   return AccountId{size()};
+}
+
+std::uint32_t AccountNames::place_among_kept(AccountId account) const {
+  const auto found = std::lower_bound(kept_.begin(), kept_.end(), account);
+  if (found == kept_.end() || *found != account) return SlotTable::none;
+  return static_cast<std::uint32_t>(found - kept_.begin());
+}
+
+void AccountNames::keep_only(std::span<const AccountId> accounts) {
+  std::deque<std::string> names;
+  for (const AccountId account : accounts) names.push_back(std::move(names_[place_of(account)]));
+  last_kept_ = size();
+  names_ = std::move(names);
+  kept_.assign(accounts.begin(), accounts.end());
+  dropped_ = last_kept_ - count();
+  index_names();
+}
+
+void AccountNames::index_names() {
+  places_ = {};
+  places_.reserve(names_.size(), [&](std::uint32_t at) { return hash_of(names_[at]); });
+  for (const std::string& name : names_) places_.add(hash_of(name));
 }
 
 }  // namespace nexa::ledger

@@ -3,10 +3,13 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "ledger/slot_table.hpp"
 #include "ledger/transfer.hpp"
 
@@ -81,19 +84,39 @@ class AccountNames {
   /// The name of an account that exists.
   [[nodiscard]] std::string_view operator[](AccountId account) const {
     NEXA_ASSERT(contains(account), "the account exists");
-    return names_[account.value - 1];
+    return names_[place_of(account)];
   }
   [[nodiscard]] bool contains(AccountId account) const {
-    return account.value != 0 && account.value <= names_.size();
+    return account.value > last_kept_ ? account.value <= size() : place_of(account) < kept_.size();
   }
-  /// Accounts are numbered from 1 to this.
-  [[nodiscard]] std::uint32_t size() const { return static_cast<std::uint32_t>(names_.size()); }
+  /// Accounts are numbered from 1 to this. There are gaps after `keep_only`.
+  [[nodiscard]] std::uint32_t size() const { return count() + dropped_; }
+  /// How many accounts exist.
+  [[nodiscard]] std::uint32_t count() const { return static_cast<std::uint32_t>(names_.size()); }
+  /// The rank of an account among those that exist, from 0 and below `count`; and the reverse.
+  [[nodiscard]] std::uint32_t place_of(AccountId account) const {
+    return account.value > last_kept_ ? account.value - 1 - dropped_ : place_among_kept(account);
+  }
+  [[nodiscard]] AccountId at_place(std::uint32_t place) const {
+    return place < kept_.size() ? kept_[place] : AccountId{place + 1 + dropped_};
+  }
+  /// Drops all accounts but these, which are sorted. No number is used again.
+  void keep_only(std::span<const AccountId> accounts);
 
   /// Gives the next number to a name that is new.
   AccountId add(std::string_view name);
 
  private:
+  template <class>
+  friend struct core::Stored;
+
+  [[nodiscard]] std::uint32_t place_among_kept(AccountId account) const;
+  void index_names();
+
   std::deque<std::string> names_;
+  std::vector<AccountId> kept_;  ///< by the last `keep_only`
+  std::uint32_t last_kept_ = 0;  ///< `size` at that time
+  std::uint32_t dropped_ = 0;
   SlotTable places_;
 };
 

@@ -67,7 +67,7 @@ void Books::reserve(std::size_t more) {
 void Books::prefetch(const Transfer& transfer) const {
   places_.prefetch(hash_of(transfer.id.value, key_));
   for (const AccountId id : {transfer.debit, transfer.credit}) {
-    if (names_.contains(id)) __builtin_prefetch(&accounts_[id.value - 1], 1);
+    if (names_.contains(id)) __builtin_prefetch(&accounts_[names_.place_of(id)], 1);
   }
 }
 
@@ -193,6 +193,60 @@ std::uint32_t Books::expire_next() {
   pendings_.resolve(pending, PendingState::expired, no_place);
   release_amount(pending_record(pending));
   return pending;
+}
+
+std::vector<Books::OpenPending> Books::open_pendings() const {
+  std::vector<OpenPending> open;
+  for (std::uint32_t place = 0; place < pendings_.size(); ++place) {
+    if (pendings_[place].state != PendingState::open) continue;
+    open.push_back({transfer(pendings_[place].record), pending_record(place).time});
+  }
+  return open;
+}
+
+void Books::start_from(std::span<const OpenPending> open) {
+  for (Account& sums : accounts_) sums.debits_pending = sums.credits_pending = 0;
+  carried_ = accounts_;
+  records_ = {};
+  places_ = {};
+  pendings_ = PendingBook(key_);
+  reserve(open.size());
+  for (const OpenPending& one : open) {
+    const bool expires = one.transfer.timeout != core::Duration{};
+    add_pending(one.transfer, one.time, expires ? one.time + one.transfer.timeout : core::never);
+  }
+  settle(0);
+}
+
+void Books::compact(std::span<const AccountId> finished) {
+  const std::vector<OpenPending> open = open_pendings();
+  std::vector<AccountId> named;
+  for (const OpenPending& one : open) {
+    named.insert(named.end(), {one.transfer.debit, one.transfer.credit});
+  }
+  std::sort(named.begin(), named.end());
+
+  std::vector<AccountId> kept;
+  std::vector<Account> accounts;
+  std::vector<Flags> kept_flags;
+  for (std::uint32_t place = 0; place < names_.count(); ++place) {
+    const AccountId id = names_.at_place(place);
+    const bool is_empty = accounts_[place].balance() == Balance{} &&
+                          !std::binary_search(named.begin(), named.end(), id);
+    if (is_empty && std::binary_search(finished.begin(), finished.end(), id)) continue;
+    kept.push_back(id);
+    accounts.push_back(accounts_[place]);
+    kept_flags.push_back(flags_[place]);
+  }
+  names_.keep_only(kept);
+  accounts_ = std::move(accounts);
+  flags_ = std::move(kept_flags);
+  start_from(open);
+}
+
+Account Books::carried(AccountId id) const {
+  const std::uint32_t place = names_.place_of(id);
+  return place < carried_.size() ? carried_[place] : Account{};
 }
 
 void Books::reserve_amount(const Record& record) {

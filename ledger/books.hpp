@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "core/chunks.hpp"
+#include "core/stored.hpp"
 #include "ledger/account.hpp"
 #include "ledger/pending_book.hpp"
 #include "ledger/slot_table.hpp"
@@ -41,7 +43,9 @@ class Books {
 
   [[nodiscard]] const AccountNames& names() const { return names_; }
   /// The account must exist.
-  [[nodiscard]] const Account& account(AccountId id) const { return accounts_[id.value - 1]; }
+  [[nodiscard]] const Account& account(AccountId id) const {
+    return accounts_[names_.place_of(id)];
+  }
   [[nodiscard]] bool is_limited(AccountId id) const { return flags(id).limited; }
   [[nodiscard]] bool is_closed(AccountId id) const { return flags(id).closed; }
 
@@ -63,7 +67,7 @@ class Books {
 
   /// Adds an account; the name is new, and well-formed.
   AccountId add_account(std::string_view name, bool limited);
-  void close_account(AccountId id) { flags_[id.value - 1].closed = true; }
+  void close_account(AccountId id) { flags_[names_.place_of(id)].closed = true; }
 
   /// Makes room for more records, which the changes below rely on.
   void reserve(std::size_t more);
@@ -90,14 +94,31 @@ class Books {
   /// Must follow changes before `PendingBook::next_due` is asked.
   void tidy() { pendings_.tidy(); }
 
+  /// Drops all records but those of open pending transfers, and the `finished` accounts (sorted)
+  /// that have and reserve nothing. All changes must be settled.
+  void compact(std::span<const AccountId> finished);
+  /// What the records that were dropped have posted to an account.
+  [[nodiscard]] Account carried(AccountId id) const;
+
  private:
+  template <class>
+  friend struct core::Stored;
+
   struct Flags {
     bool limited = true;
     bool closed = false;
   };
 
-  [[nodiscard]] const Flags& flags(AccountId id) const { return flags_[id.value - 1]; }
-  Account& sums(AccountId id) { return accounts_[id.value - 1]; }
+  [[nodiscard]] const Flags& flags(AccountId id) const { return flags_[names_.place_of(id)]; }
+  Account& sums(AccountId id) { return accounts_[names_.place_of(id)]; }
+  struct OpenPending {
+    Transfer transfer;
+    core::Time time{};
+  };
+
+  [[nodiscard]] std::vector<OpenPending> open_pendings() const;
+  /// Makes them the only records; the posted sums of the accounts stay.
+  void start_from(std::span<const OpenPending> open);
   void add(const Record& record);
   void reserve_amount(const Record& record);
   void release_amount(const Record& record);
@@ -108,6 +129,7 @@ class Books {
   std::uint64_t key_;
   AccountNames names_;
   std::vector<Account> accounts_;
+  std::vector<Account> carried_;  // empty unless the books were compacted
   std::vector<Flags> flags_;
   core::Chunks<Record> records_;
   SlotTable places_;

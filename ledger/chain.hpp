@@ -5,6 +5,7 @@
 
 #include "core/digest.hpp"
 #include "core/sha256_port.hpp"
+#include "core/stored.hpp"
 #include "ledger/merkle.hpp"
 
 namespace nexa::ledger {
@@ -29,6 +30,9 @@ class Chain {
   [[nodiscard]] TreeHead tree_head() const { return {tree_.size(), tree_.root()}; }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   core::Sha256 sha256_;
   TreeFrontier tree_;
   core::Digest head_;

@@ -38,7 +38,11 @@ class Recount {
       : ledger_(ledger),
         books_(ledger.books()),
         pendings_(books_.pendings()),
-        accounts_(ledger.names().size()) {}
+        accounts_(ledger.names().count()) {
+    for (std::uint32_t i = 0; i < accounts_.size(); ++i) {
+      accounts_[i] = books_.carried(ledger.names().at_place(i));
+    }
+  }
 
   core::Result<void> run() {
     for (std::uint32_t i = 0; i < books_.size(); ++i) {
@@ -58,7 +62,7 @@ class Recount {
   [[nodiscard]] std::string name_of(std::uint32_t record) const {
     return "transfer '" + to_hex(books_[record].id.value) + "'";
   }
-  Account& account(AccountId id) { return accounts_[id.value - 1]; }
+  Account& account(AccountId id) { return accounts_[ledger_.names().place_of(id)]; }
 
   void post(const Record& record, Amount amount) {
     account(record.debit).debits_posted += amount;
@@ -137,7 +141,7 @@ class Recount {
 
   [[nodiscard]] Check compare_accounts() const {
     for (std::uint32_t i = 0; i < accounts_.size(); ++i) {
-      const AccountId id{i + 1};
+      const AccountId id = ledger_.names().at_place(i);
       const Account& kept = books_.account(id);
       const std::string name = "account '" + std::string(ledger_.names()[id]) + "'";
       if (kept != accounts_[i]) return broken("the sums of " + name + " are not its transfers'");
@@ -186,8 +190,8 @@ class Recount {
     Sum credits_pending;
     Sum held_or_gone;
     Sum made;
-    for (std::uint32_t i = 1; i <= accounts_.size(); ++i) {
-      const Account& account = books_.account(AccountId{i});
+    for (std::uint32_t i = 0; i < accounts_.size(); ++i) {
+      const Account& account = books_.account(ledger_.names().at_place(i));
       debits_posted.add(account.debits_posted);
       credits_posted.add(account.credits_posted);
       debits_pending.add(account.debits_pending);
@@ -240,8 +244,8 @@ Totals totals(const Ledger& ledger) {
   Totals totals;
   Sum held;
   Sum reserved;
-  for (std::uint32_t i = 1; i <= ledger.names().size(); ++i) {
-    const AccountId id{i};
+  for (std::uint32_t i = 0; i < ledger.names().count(); ++i) {
+    const AccountId id = ledger.names().at_place(i);
     const Account& account = ledger.account(id);
     reserved.add(account.debits_pending);
     if (ledger.books().is_limited(id)) held.add(account.balance().magnitude);
@@ -263,14 +267,15 @@ std::uint64_t state_hash(const Ledger& ledger) {
   core::StreamHash hash;
   const Books& books = ledger.books();
   hash.add(static_cast<std::uint64_t>(ledger.time().time_since_epoch().count()));
-  for (std::uint32_t i = 1; i <= ledger.names().size(); ++i) {
-    for (const char c : ledger.names()[AccountId{i}]) hash.add(static_cast<unsigned char>(c));
-    const Account& account = books.account(AccountId{i});
+  for (std::uint32_t i = 0; i < ledger.names().count(); ++i) {
+    const AccountId id = ledger.names().at_place(i);
+    for (const char c : ledger.names()[id]) hash.add(static_cast<unsigned char>(c));
+    const Account& account = books.account(id);
     add(hash, account.debits_pending);
     add(hash, account.debits_posted);
     add(hash, account.credits_pending);
     add(hash, account.credits_posted);
-    hash.add(books.is_closed(AccountId{i}) ? 1 : 0);
+    hash.add(books.is_closed(id) ? 1 : 0);
   }
   for (std::uint32_t i = 0; i < books.size(); ++i) {
     add(hash, books.transfer(i));

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 #include <vector>
+#include "core/stored.hpp"
 
 /// BOINC's CreditNew, for comparison with the other rewards: the one place of the ledger where
 /// real numbers stand for an amount, as they do in BOINC. They become micro-credits at the very end
@@ -113,6 +114,9 @@ class CreditNew {
   double& application_average(std::uint32_t application);
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   using VersionKey = std::pair<std::uint32_t, std::uint32_t>;
   using HostKey = std::pair<std::uint32_t, VersionKey>;
 

@@ -28,6 +28,10 @@ class IdTable {
     return *found;
   }
 
+  /// Records are numbered from 0 in the order in which they were added.
+  [[nodiscard]] std::uint32_t size() const { return records_.size(); }
+  Record& operator[](std::uint32_t place) { return records_[place]; }
+  const Record& operator[](std::uint32_t place) const { return records_[place]; }
   /// Adds a record whose id is new.
   Record& add(Record&& record) {
     const std::uint64_t hash = hash_of(record.id().value);

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/stored.hpp"
 #include "ledger/bank.hpp"
 #include "ledger/id_table.hpp"
 #include "ledger/job_charge.hpp"
@@ -148,6 +149,13 @@ class JobMoney {
   /// When `advance` has something to do next; the origin of time: now; `core::never`: nothing.
   [[nodiscard]] core::Time next_event() const;
 
+  /// Whether nothing of a job moves any more unless its verdict is revised, and nobody can dispute
+  /// it. True of a job that is not known.
+  [[nodiscard]] bool is_final(core::JobId job, core::Time now) const;
+  /// Drops the records of such jobs, which are sorted; they must never be named again. Takes linear
+  /// time in the jobs that are known.
+  void forget(std::span<const core::JobId> jobs);
+
   /// Null for a job that was never submitted with success. The record stays where it is until the
   /// next `advance`, which packs those of resolved jobs; `totals` costs less for them.
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
@@ -158,6 +166,9 @@ class JobMoney {
   [[nodiscard]] Amount locked_stake(core::NodeId node) const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   struct House {
     AccountId fee{};
     AccountId slash{};

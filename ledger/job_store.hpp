@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/chunks.hpp"
+#include "core/stored.hpp"
 #include "ledger/contracts.hpp"
 #include "ledger/id_table.hpp"
 #include "ledger/job_record.hpp"
@@ -29,10 +30,15 @@ class JobStore {
   /// Packs records that can be. Linear in the jobs that were resolved or unpacked since the last
   /// call.
   void tidy();
+  /// All jobs, in the order in which they were added.
+  [[nodiscard]] std::vector<core::JobId> ids() const;
   /// How many records are not packed.
   [[nodiscard]] std::size_t unpacked() const { return open_.size() - free_.size(); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   static constexpr std::uint32_t none = UINT32_MAX;
   static constexpr std::uint64_t nowhere = UINT64_MAX;
   struct Place {

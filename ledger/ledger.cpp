@@ -30,6 +30,7 @@ std::size_t end_of_chain(std::span<const Transfer> batch, std::size_t begin) {
 void Ledger::attach(Journal* journal) {
   NEXA_ASSERT(chain_.empty(), "an unfinished chain is dropped first");
   journal_ = journal;
+  if (journal != nullptr) journal->attached(names());
 }
 
 void Ledger::append(core::Time time, EntryBody body) {

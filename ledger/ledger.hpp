@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/account.hpp"
 #include "ledger/books.hpp"
@@ -94,6 +95,11 @@ class Ledger {
   [[nodiscard]] std::size_t unfinished_chain() const { return chain_.size(); }
   void drop_unfinished_chain() { chain_.clear(); }
 
+  /// Forgets history, which the journal keeps: all transfers but open pending ones, and the
+  /// `finished` accounts (sorted) that have and reserve nothing. Balances do not change. The caller
+  /// must never use those ids and names again, and `statement` needs the whole journal afterwards.
+  void compact(std::span<const AccountId> finished) { books_.compact(finished); }
+
   /// The time of the last entry.
   [[nodiscard]] core::Time time() const { return time_; }
   [[nodiscard]] const AccountNames& names() const { return books_.names(); }
@@ -106,6 +112,9 @@ class Ledger {
   [[nodiscard]] const Books& books() const { return books_; }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   core::Time advance(core::Time now);
   void append(core::Time time, EntryBody body);
   void book_chain(std::span<const Transfer> chain, core::Time time, Status* statuses);

@@ -8,6 +8,7 @@
 
 #include "core/digest.hpp"
 #include "core/sha256_port.hpp"
+#include "core/stored.hpp"
 
 /// The hash tree over the lines of a journal, and the proofs that it gives.
 ///
@@ -33,6 +34,9 @@ class TreeFrontier {
   [[nodiscard]] core::Digest root() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   core::Sha256 sha256_;
   std::uint64_t size_ = 0;
   std::vector<core::Digest> subtrees_;  ///< whole subtrees, largest first

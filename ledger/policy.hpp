@@ -90,7 +90,8 @@ concept Streams = requires(const P policy) {
 /// std::span<const Factors>)` sees all valid replicas of a job at once, in the order of their ids.
 /// `charges` starts as their prices and ends as what the requester pays for each; what a node gets
 /// is that less the platform's fee. Each replica has its `Factors`. A policy that learns keeps its
-/// state in itself and is asked once per verdict, in the order of verdicts.
+/// state in itself and is asked once per verdict, in the order of verdicts. Its member
+/// `void store(core::Serializer&)` lists that state for the snapshots of nexad.
 template <class P>
 concept SetsReward = requires(P policy, const RewardedJob& job, std::span<const RewardView> views,
                               std::span<Amount> charges, std::span<const Factors> factors) {

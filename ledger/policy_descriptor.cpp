@@ -40,7 +40,10 @@ core::Result<std::shared_ptr<const PricePolicy>> make_price_policy(std::string_v
   if (!policy) return policy.error();
   const auto parameters = core::policy_parameters_of(text);
   if (!parameters) return parameters.error();
-  return (*policy)->make_price(*parameters);
+  auto made = (*policy)->make_price(*parameters);
+  // Nobody else has it yet.
+  if (made) std::const_pointer_cast<PricePolicy>(*made)->text = text;
+  return made;
 }
 
 core::Result<std::unique_ptr<RewardPolicy>> make_reward_policy(std::string_view text) {
@@ -48,7 +51,9 @@ core::Result<std::unique_ptr<RewardPolicy>> make_reward_policy(std::string_view 
   if (!policy) return policy.error();
   const auto parameters = core::policy_parameters_of(text);
   if (!parameters) return parameters.error();
-  return (*policy)->make_reward(*parameters);
+  auto made = (*policy)->make_reward(*parameters);
+  if (made) (*made)->text = text;
+  return made;
 }
 
 }  // namespace nexa::ledger

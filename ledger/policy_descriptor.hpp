@@ -9,6 +9,7 @@
 
 #include "core/policy_fields.hpp"
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "ledger/policy.hpp"
 
 namespace nexa::ledger {
@@ -24,6 +25,8 @@ class PricePolicy {
   [[nodiscard]] virtual Amount price(const PriceView& view, Factors factors) const = 0;
   /// None: this price is not known while a replica runs.
   [[nodiscard]] virtual std::optional<StreamRate> stream_rate() const = 0;
+
+  std::string text;  ///< that `make_price_policy` has read
 };
 
 /// A reward policy with its parameters set, and what it has learnt.
@@ -37,6 +40,10 @@ class RewardPolicy {
   virtual void reward(const RewardedJob& job, std::span<const RewardView> views,
                       std::span<Amount> charges, std::span<const Factors> factors) = 0;
   [[nodiscard]] virtual Amount most(Amount price) const = 0;
+  /// Writes what it has learnt to a snapshot, or reads it.
+  virtual void store(core::Serializer& /*serializer*/) {}
+
+  std::string text;  ///< that `make_reward_policy` has read
 };
 
 /// A policy before its parameters are set: what `nexa policy list|doc` prints, and how to make it.
@@ -129,6 +136,9 @@ class RewardModel final : public RewardPolicy {
   Amount most(Amount price) const override {
     if constexpr (RaisesReward<P>) return policy_.most(price);
     return price;
+  }
+  void store(core::Serializer& serializer) override {
+    if constexpr (requires { policy_.store(serializer); }) policy_.store(serializer);
   }
 
  private:

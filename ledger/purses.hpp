@@ -8,6 +8,7 @@
 
 #include "core/ids.hpp"
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/transfer.hpp"
 
@@ -61,6 +62,9 @@ class Sponsors {
   void note_freed(AccountId account, core::UserId user, Amount amount);
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   std::map<AccountId, SponsorTerms> terms_;
   std::map<std::pair<AccountId, core::UserId>, Amount> committed_;
 };

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/amount.hpp"
 
@@ -64,6 +65,9 @@ class Stream {
   [[nodiscard]] bool closed() const { return end_.has_value(); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   Terms terms_;
   core::Time start_;
   std::uint64_t last_tick_ = 0;

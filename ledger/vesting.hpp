@@ -7,6 +7,7 @@
 
 #include "core/chunks.hpp"
 #include "core/ids.hpp"
+#include "core/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/id_table.hpp"
 #include "ledger/transfer.hpp"
@@ -72,7 +73,13 @@ class Vesting {
   /// `core::never` if nothing is pending, or only what waits for a word and has no latest time.
   [[nodiscard]] core::Time next_event() const;
 
+  /// Gives back the memory of rewards that are gone. Returns the new handles, by the old ones.
+  [[nodiscard]] std::vector<RewardHandle> compact();
+
  private:
+  template <class>
+  friend struct core::Stored;
+
   /// An entry's window is open, or it waits for results of its node, for the word or for its latest
   /// time, or it may be released.
   enum class State : std::uint8_t { free, open, waiting, ready };

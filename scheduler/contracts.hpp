@@ -9,6 +9,7 @@
 #include "core/interval_set.hpp"
 #include "core/request.hpp"
 #include "core/short_list.hpp"
+#include "core/stored.hpp"
 #include "validator/decision.hpp"
 
 namespace nexa::scheduler {
@@ -85,6 +86,9 @@ class Contracts {
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   static constexpr std::uint32_t none = UINT32_MAX;
   struct TaskName {
     core::JobId job;

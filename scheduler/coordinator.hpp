@@ -11,6 +11,7 @@
 
 #include "core/request.hpp"
 #include "core/sha256_port.hpp"
+#include "core/stored.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/explanation.hpp"
 #include "scheduler/policy_set.hpp"
@@ -150,9 +151,15 @@ class Coordinator {
   /// Of the engine's commands, as `add_to_hash` folds them.
   [[nodiscard]] std::uint64_t command_hash() const;
 
+  /// See `Engine::rebuild`.
+  void rebuild_engine();
+
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   struct State;
   std::unique_ptr<State> state_;
 };

@@ -100,6 +100,9 @@ struct Coordinator::State {
   std::uint64_t steps = 0;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   struct Node {
     core::NodeSpec spec;
     core::NodeAvailability availability = core::NodeAvailability::up;  ///< as the host says

@@ -10,6 +10,7 @@
 #include "core/fault_domain.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
+#include "core/stored.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/event.hpp"
 #include "scheduler/policy_set.hpp"
@@ -74,6 +75,9 @@ class DelegatedQueue {
   [[nodiscard]] std::size_t running_jobs() const { return running_; }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   struct Job {
     core::Request request;
     std::vector<core::FaultDomain> avoid;

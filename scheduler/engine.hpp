@@ -5,6 +5,7 @@
 #include <span>
 
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/event.hpp"
 #include "scheduler/explanation.hpp"
@@ -12,6 +13,7 @@
 
 namespace nexa::scheduler {
 
+struct EngineImage;
 struct EngineState;
 
 /// The decision core: a state machine without a clock, I/O or threads. A host tells it facts, asks
@@ -57,10 +59,20 @@ class Engine {
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;
 
+  /// Builds all data structures again from the nodes and jobs, as restoring a snapshot does: both
+  /// engines then decide alike. Reservations are made again at the next step, which is due at once.
+  /// Must follow a step.
+  void rebuild();
+
   /// Checks every invariant by a recount. For tests and chaos runs: costs a step per node and job.
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
+  [[nodiscard]] EngineImage image();
+  void restore(const EngineImage& image);
   void advance_to(core::Time time);
   void on(const JobSubmitted& fact, core::Time now);
   void on(const JobCancelled& fact, core::Time now);

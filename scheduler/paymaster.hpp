@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/stored.hpp"
 #include "ledger/job_money.hpp"
 #include "scheduler/coordinator.hpp"
 #include "scheduler/replica_use.hpp"
@@ -82,6 +83,12 @@ class Paymaster {
   /// back.
   [[nodiscard]] core::Time next_event() const;
 
+  /// Whether nothing will ever be booked for a job again, given that the validator has forgotten it
+  /// and all its replicas have ended.
+  [[nodiscard]] bool is_final(core::JobId job, core::Time now) const;
+  /// Drops the records of such jobs, which are sorted. See `JobMoney::forget`.
+  void forget(std::span<const core::JobId> jobs);
+
   [[nodiscard]] ledger::JobMoney& money() { return money_; }
   [[nodiscard]] const ledger::JobMoney& money() const { return money_; }
   /// Owed for copies after a verdict, for which the platform had no money.
@@ -92,6 +99,9 @@ class Paymaster {
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   /// A replica that was started.
   struct Copy {
     core::ReplicaId replica;

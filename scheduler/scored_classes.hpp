@@ -7,6 +7,7 @@
 
 #include "core/node.hpp"
 #include "core/request.hpp"
+#include "core/stored.hpp"
 #include "scheduler/node_preference.hpp"
 #include "scheduler/reject.hpp"
 
@@ -39,6 +40,9 @@ class ScoredClasses {
   }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   std::map<core::NodeSpec, std::uint32_t> class_of_spec_;
   std::vector<NodeClassView> views_;
 };

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
+#include "core/stored.hpp"
 #include "ledger/ledger.hpp"
 #include "scheduler/coordinator.hpp"
 #include "validator/lottery.hpp"
@@ -33,8 +34,16 @@ class VerdictNotes {
   void write(core::Time now);
   /// Nobody is judged any more: shows the seed of the epoch that is not over, too.
   void close(core::Time now);
+  /// Drops the nodes of a job about which nothing more will be decided.
+  void forget(core::JobId job) {
+    nodes_.erase(nodes_.lower_bound({job, core::ReplicaId{0}}),
+                 nodes_.upper_bound({job, core::ReplicaId{UINT32_MAX}}));
+  }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   void add(const scheduler::StartReplica& start);
   void add(const validator::Verdict& verdict);
   void add(const validator::VerdictRevised& revised);

@@ -4,6 +4,7 @@
 #include <deque>
 #include <span>
 #include <vector>
+#include "core/stored.hpp"
 
 namespace nexa::validator {
 
@@ -43,6 +44,9 @@ class CrowdBlame {
   [[nodiscard]] std::uint32_t wrong_crowds(std::uint32_t machine) const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   /// Before anything is known: a hundredth, held as firmly as two results would.
   static constexpr std::uint64_t prior_results = 2;
   static constexpr std::uint32_t prior_ppm = 10'000;

@@ -7,6 +7,7 @@
 
 #include "core/chunks.hpp"
 #include "core/short_list.hpp"
+#include "core/stored.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
 #include "validator/id_table.hpp"
@@ -152,6 +153,9 @@ class JobBook {
   [[nodiscard]] std::size_t slot_limit() const { return records_.size(); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   core::Chunks<JobRecord, 64> records_;
   std::vector<JobHold> holds_;
   std::vector<JobSlot> spare_;

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include "core/stored.hpp"
 
 namespace nexa::validator {
 
@@ -37,6 +38,9 @@ class LeanTest {
   [[nodiscard]] std::uint32_t comparisons() const { return static_cast<std::uint32_t>(count_); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   [[nodiscard]] bool is_significant() const;
   bool was_lately(std::uint32_t other);
 

@@ -5,6 +5,7 @@
 #include "core/digest.hpp"
 #include "core/ids.hpp"
 #include "core/sha256_port.hpp"
+#include "core/stored.hpp"
 
 namespace nexa::validator {
 
@@ -64,6 +65,9 @@ class Lottery {
                                    core::NodeId node) const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   core::Digest secret_;
   core::Sha256 sha256_;
   core::Digest seed_;

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/crowd_blame.hpp"
 #include "validator/job_book.hpp"
@@ -147,6 +148,9 @@ class NodeBook {
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   void admit(MachineRecord& machine, bool is_new_owner, core::Time now);
   void count(const MachineRecord& machine, std::int32_t sign);
   void follow_majority();

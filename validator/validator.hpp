@@ -6,6 +6,7 @@
 
 #include "core/result.hpp"
 #include "core/sha256_port.hpp"
+#include "core/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
@@ -75,6 +76,9 @@ class Validator {
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   std::unique_ptr<ValidatorState> state_;
 };
 
