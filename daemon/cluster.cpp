@@ -55,6 +55,7 @@ Cluster::Cluster(io::ClusterFile setup, const Founded& fact, ledger::Journal* jo
     : setup_(std::move(setup)),
       setup_text_(fact.setup),
       secret_(fact.secret),
+      rules_(fact.rules),
       tiers_(io::tier_names(tier::default_catalog())) {
   entries_.pass_on_to(journal);
   // The reader of the file has made them once already.
@@ -73,15 +74,14 @@ Result<std::unique_ptr<Cluster>> Cluster::found(const Founded& fact, core::Time 
   return cluster;
 }
 
-Result<void> Cluster::on(const Founded& fact, core::Time now) {
+Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
   if (coordinator_) {
     return core::make_error(core::ErrorCode::conflict, "the cluster was founded already");
   }
   auto policies = scheduler::parse_policy_set(setup_.policy.text);
   if (!policies) return policies.error();
   policies->numbers_per_tier = tiers_.numbers_per_tier();
-  validator::ValidatorConfig config = setup_.validation.config();
-  config.lottery_secret = fact.secret;
+  const validator::ValidatorConfig config = validation_of(setup_);
   ledger_.attach(&entries_);
   if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
   mint_ = *ledger_.open("op:mint", now);
@@ -112,6 +112,19 @@ Result<void> Cluster::on(const Founded& fact, core::Time now) {
   for (const core::VirtualNode& node : setup_.nodes) {
     if (auto done = join(node, now); !done) return done;
   }
+  return {};
+}
+
+validator::ValidatorConfig Cluster::validation_of(const io::ClusterFile& setup) const {
+  validator::ValidatorConfig config = setup.validation.config();
+  config.lottery_secret = secret_;
+  config.rule_set = rules_;
+  return config;
+}
+
+Result<void> Cluster::on(const RulesChanged& fact, core::Time /*now*/) {
+  rules_ = fact.rules;
+  coordinator_->reload(validation_of(setup_));
   return {};
 }
 

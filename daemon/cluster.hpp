@@ -13,6 +13,7 @@
 
 #include "core/digest.hpp"
 #include "core/result.hpp"
+#include "core/stored.hpp"
 #include "daemon/cluster_fact.hpp"
 #include "daemon/entry_index.hpp"
 #include "daemon/job_record.hpp"
@@ -125,6 +126,8 @@ class Cluster {
   /// The last dispute about each job.
   [[nodiscard]] const std::map<core::JobId, DisputeRecord>& disputes() const { return disputes_; }
   [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }
+  /// The rule set in effect. It changes only by `RulesChanged`, whatever `setup` asks for.
+  [[nodiscard]] validator::RuleSet rules() const { return rules_; }
   [[nodiscard]] const io::ClusterText& setup_text() const { return setup_text_; }
   /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
   [[nodiscard]] const std::multimap<std::string, io::NoteKey>& former_keys() const {
@@ -150,10 +153,14 @@ class Cluster {
   void check() const;
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   Cluster(io::ClusterFile setup, const Founded& fact, ledger::Journal* journal);
 
   core::Result<void> on(const Founded& fact, core::Time now);
   core::Result<void> on(const SetupChanged& fact, core::Time now);
+  core::Result<void> on(const RulesChanged& fact, core::Time now);
   core::Result<void> on(const Restarted& fact, core::Time now);
   core::Result<void> on(const JobAsked& fact, core::Time now);
   core::Result<void> on(const JobWithdrawn& fact, core::Time now);
@@ -215,6 +222,7 @@ class Cluster {
   void fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how, core::Time now);
   void note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas);
   void keep_former_keys(const io::ClusterFile& next);
+  [[nodiscard]] validator::ValidatorConfig validation_of(const io::ClusterFile& setup) const;
   void follow_rules(const io::ClusterFile& next, core::Time now);
   core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
   [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
@@ -229,6 +237,7 @@ class Cluster {
   io::ClusterText setup_text_;
   std::multimap<std::string, io::NoteKey> former_keys_;
   core::Digest secret_;
+  validator::RuleSet rules_;
   TierTable tiers_;
   EntryIndex entries_;
   ledger::Ledger ledger_;

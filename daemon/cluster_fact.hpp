@@ -13,6 +13,7 @@
 #include "core/time.hpp"
 #include "io/cluster_file.hpp"
 #include "scheduler/replica_use.hpp"
+#include "validator/config.hpp"
 #include "validator/fact.hpp"
 
 // What has happened to a cluster that runs real jobs, as its journal keeps it. The state of a
@@ -24,6 +25,12 @@ namespace nexa::daemon {
 struct Founded {
   io::ClusterText setup;
   core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
+  validator::RuleSet rules = validator::RuleSet::attribution;
+};
+
+/// Another rule set takes effect. What was decided before stands.
+struct RulesChanged {
+  validator::RuleSet rules = validator::RuleSet::attribution;
 };
 
 /// The daemon has read other files, see `Cluster::accepts`.
@@ -168,7 +175,7 @@ struct Woke {};
 using ClusterFact =
     std::variant<Founded, SetupChanged, Restarted, JobAsked, JobWithdrawn, ReplicaCommitted,
                  ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
-                 NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke>;
+                 NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

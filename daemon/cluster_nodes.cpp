@@ -125,7 +125,7 @@ void Cluster::follow_rules(const io::ClusterFile& next, core::Time now) {
   if (next.policy.text != setup_.policy.text) coordinator_->reload(next.policy.text, now);
   const auto codec = io::validation_codec();
   if (io::written(codec, next.validation) != io::written(codec, setup_.validation)) {
-    coordinator_->reload(next.validation.config());
+    coordinator_->reload(validation_of(next));
   }
   // A reward policy may have learned from earlier jobs.
   if (next.credits.reward != setup_.credits.reward) {

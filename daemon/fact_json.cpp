@@ -1,5 +1,6 @@
 #include "daemon/fact_json.hpp"
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -24,7 +25,8 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "founded",         "setup_changed",  "restarted",       "job_asked",
     "job_withdrawn",   "committed",      "revealed",        "replica_lost",
     "replica_retried", "replica_placed", "replica_refused", "node_drained",
-    "credit_granted",  "credit_moved",   "dispute_opened",  "woke"};
+    "credit_granted",  "credit_moved",   "dispute_opened",  "woke",
+    "rules_changed"};
 
 // --- writing
 
@@ -43,7 +45,12 @@ Json setup_members(const io::ClusterText& setup) {
 Json members(const Founded& fact) {
   Json json = setup_members(fact.setup);
   json["secret"] = core::to_hex(fact.secret);
+  json["rules"] = name_of(fact.rules);
   return json;
+}
+
+Json members(const RulesChanged& fact) {
+  return {{"rules", name_of(fact.rules)}};
 }
 Json members(const SetupChanged& fact) {
   return setup_members(fact.setup);
@@ -197,7 +204,21 @@ io::ClusterText read_setup(FactReader& from) {
           .policy = from.has("policy") ? from.text("policy") : std::string()};
 }
 
+validator::RuleSet read_rule_set(FactReader& from) {
+  const auto& names = validator::rule_set_names;
+  const auto* const found = std::find(names.begin(), names.end(), from.text("rules"));
+  if (found != names.end()) return static_cast<validator::RuleSet>(found - names.begin());
+  from.fields().fail("rules", "a rule set that this release knows");
+  return {};
+}
+
+void read(FactReader& from, RulesChanged& fact) {
+  fact.rules = read_rule_set(from);
+}
+
 void read(FactReader& from, Founded& fact) {
+  // Format 1 had one rule set, and did not name it.
+  fact.rules = from.has("rules") ? read_rule_set(from) : validator::RuleSet::strikes;
   fact.setup = read_setup(from);
   fact.secret = from.digest("secret");
 }

@@ -1,5 +1,6 @@
 #include "daemon/host.hpp"
 
+#include <spdlog/spdlog.h>
 #include <sys/random.h>
 
 #include <algorithm>
@@ -96,6 +97,7 @@ Result<void> Host::recover(const HostOptions& options) {
       if (auto fits = cluster_->accepts(options.setup); !fits) return fits;
       if (auto done = tell(SetupChanged{options.setup}); !done) return done;
     }
+    if (auto done = follow_rule_set(); !done) return done;
     if (auto done = tell(Restarted{options.version}); !done) return done;
   }
   if (auto made = make_node_keys(); !made) return made;
@@ -107,13 +109,25 @@ Result<void> Host::recover(const HostOptions& options) {
 Result<void> Host::found(const io::ClusterText& setup) {
   const auto secret = random_secret();
   if (!secret) return secret.error();
-  const Founded fact{.setup = setup, .secret = *secret};
+  io::Diagnostics diagnostics;
+  const auto file = io::decode_cluster(setup, "cluster.yaml", tier::default_catalog(), diagnostics);
+  if (!file) return file.error();
+  const Founded fact{
+      .setup = setup, .secret = *secret, .rules = file->validation.config().rule_set};
   const core::Time now = clock_->now();
   auto cluster = Cluster::found(fact, now, ledger_.get());
   if (!cluster) return cluster.error();
   cluster_ = std::move(*cluster);
   record(now, fact);
   return {};
+}
+
+Result<void> Host::follow_rule_set() {
+  const validator::RuleSet wanted = cluster_->setup().validation.config().rule_set;
+  if (wanted == cluster_->rules()) return {};
+  spdlog::info("the rule set changes from '{}' to '{}'; earlier decisions stand",
+               name_of(cluster_->rules()), name_of(wanted));
+  return tell(RulesChanged{wanted});
 }
 
 Result<void> Host::make_node_keys() {
@@ -226,6 +240,7 @@ Result<void> Host::commit_ledger_if_due() {
 
 Result<void> Host::change_setup(const io::ClusterText& setup) {
   if (auto done = tell(SetupChanged{setup}); !done) return done;
+  if (auto done = follow_rule_set(); !done) return done;
   return make_node_keys();
 }
 

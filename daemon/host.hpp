@@ -105,6 +105,7 @@ class Host {
 
   core::Result<void> recover(const HostOptions& options);
   core::Result<void> found(const io::ClusterText& setup);
+  core::Result<void> follow_rule_set();
   core::Result<void> make_node_keys();
   core::Result<void> resume_replicas();
   void note(const ClusterFact& fact);

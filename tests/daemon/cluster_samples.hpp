@@ -28,7 +28,12 @@ class TestCluster {
   explicit TestCluster(const std::string& setup = four_nodes,
                        core::Time founded = core::at_seconds(1'700'000'000))
       : time_(founded) {
-    const Founded fact{.setup = {.file = setup}, .secret = io::sha256("a secret for tests")};
+    Founded fact{.setup = {.file = setup}, .secret = io::sha256("a secret for tests")};
+    io::Diagnostics diagnostics;
+    if (const auto file =
+            io::decode_cluster(fact.setup, "", tier::default_catalog(), diagnostics)) {
+      fact.rules = file->validation.config().rule_set;
+    }
     auto made = Cluster::found(fact, time_, nullptr);
     if (!made) throw std::runtime_error(made.error().message);
     cluster_ = std::move(*made);
