@@ -1,0 +1,14 @@
+#pragma once
+
+namespace nexa::core {
+
+class Serializer;
+
+/// The list of the members of `T` that a snapshot holds; see `core/serializer.hpp`. A class with
+/// private members declares `template <class> friend struct core::Stored;`.
+template <class T>
+struct Stored {
+  static void fields(Serializer& serializer, T& stored);
+};
+
+}  // namespace nexa::core
