@@ -8,6 +8,7 @@
 #include <ctime>
 #include <utility>
 
+#include "io/plain_text.hpp"
 #include "io/rfc3339.hpp"
 
 namespace nexa::cli {
@@ -62,15 +63,7 @@ Answered for_programs(const Answered& value) {
 }  // namespace
 
 std::string shown(std::string_view text) {
-  std::string safe;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    const bool is_c1 =
-        byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-    if (is_c1) ++i;
-    safe += is_c1 || byte < 0x20 || byte == 0x7f ? '?' : text[i];
-  }
-  return safe;
+  return io::plain_line(text);
 }
 
 std::string cell(const Answered& object, const char* name) {

@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/words.hpp"
+#include "io/plain_text.hpp"
 
 namespace nexa::cli {
 
@@ -21,21 +22,21 @@ using validator::compare::to_text;
 using Json = nlohmann::ordered_json;
 
 std::string line_of(const Difference& difference) {
-  if (difference.where.empty()) return difference.what;
-  return difference.where + ": " + difference.what;
+  return io::plain_line(difference.where + (difference.where.empty() ? "" : ": ") +
+                        difference.what);
 }
 
 std::string verdict_text(const Comparison& comparison, const ComparatorIdentity& comparator) {
   std::string text = to_string(comparison.agreement);
-  if (!comparison.differences.empty()) return text + ": " + comparison.reason();
+  if (!comparison.differences.empty()) return text + ": " + line_of(comparison.differences.front());
   if (comparison.values > 0) text += ": " + counted(comparison.values, "number");
   return text + ", by " + comparator.name;
 }
 
 std::string largest_text(const LargestDeviation& largest) {
   const auto& pair = largest.pair;
-  std::string text = fmt::format("  largest deviation: {}: {} and {}", largest.where,
-                                 to_text(pair.a), to_text(pair.b));
+  std::string text = fmt::format("  largest deviation: {}: {} and {}",
+                                 io::plain_line(largest.where), to_text(pair.a), to_text(pair.b));
   const double apart = pair.absolute_difference();
   if (std::isfinite(apart)) text += fmt::format(", {:.6g} apart", apart);
   const double ratio = std::abs(pair.residual);
@@ -45,7 +46,7 @@ std::string largest_text(const LargestDeviation& largest) {
 
 std::string bias_text(const Bias& bias) {
   const auto& residuals = bias.residuals;
-  const std::string where = bias.where.empty() ? "" : bias.where + ": ";
+  const std::string where = bias.where.empty() ? "" : io::plain_line(bias.where) + ": ";
   const std::string errors = std::isfinite(residuals.score)
                                  ? fmt::format("{:.1f} standard errors", residuals.score)
                                  : "the same for all";

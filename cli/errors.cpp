@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "core/error_names.hpp"
+#include "io/plain_text.hpp"
 #include "io/yaml/diagnostics.hpp"
 
 namespace nexa::cli {
@@ -82,8 +83,8 @@ std::string error_text(const core::Error& error) {
     text += ':' + std::to_string(error.where.line);
     if (error.where.column > 0) text += ':' + std::to_string(error.where.column);
   }
-  text += ": error: " + error.message + '\n';
-  if (!error.hint.empty()) text += "     = help: " + error.hint + '\n';
+  text = io::plain_line(text + ": error: " + error.message) + '\n';
+  if (!error.hint.empty()) text += "     = help: " + io::plain_lines(error.hint) + '\n';
   return text;
 }
 

@@ -15,7 +15,9 @@
 #include "cli/sim_summary.hpp"
 #include "cli/sim_validation.hpp"
 #include "cli/stop_signals.hpp"
+#include "cli/words.hpp"
 #include "core/build_info.hpp"
+#include "io/plain_text.hpp"
 #include "simulator/simulation.hpp"
 #include "simulator/validated_simulation.hpp"
 
@@ -155,7 +157,7 @@ simulator::SimulationResult simulate(const SimInputs& inputs,
 
 void print_notes(const SimInputs& inputs, const GlobalOptions& options) {
   if (options.quiet) return;
-  for (const std::string& note : inputs.notes) fmt::print(stderr, "note: {}\n", note);
+  for (const std::string& note : inputs.notes) print_note("note", note);
 }
 
 std::string check_text(const SimInputs& inputs, bool as_json) {
@@ -169,7 +171,7 @@ std::string check_text(const SimInputs& inputs, bool as_json) {
         inputs.platform.core_count());
   }
   return fmt::format("ok: {}, {} jobs, {} repairs, on {} nodes with {} cores, policy {}\n",
-                     inputs.workload_name, inputs.workload.jobs.size(), repairs,
+                     io::plain_line(inputs.workload_name), inputs.workload.jobs.size(), repairs,
                      inputs.platform.node_count(), inputs.platform.core_count(),
                      inputs.policies.text);
 }

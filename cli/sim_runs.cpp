@@ -13,6 +13,7 @@
 
 #include "cli/errors.hpp"
 #include "cli/sim_run.hpp"
+#include "io/plain_text.hpp"
 
 namespace nexa::cli {
 
@@ -93,7 +94,7 @@ class RunTable {
     for (const std::string_view ending : {".yaml", ".yml"}) {
       if (name.ends_with(ending)) name.resize(name.size() - ending.size());
     }
-    return name;
+    return io::plain_line(name);
   }
 
   void print_head() const {
@@ -120,8 +121,10 @@ class DocumentList {
 
   void add(const std::string& scenario, std::string_view document) {
     if (!std::exchange(is_first_, false)) text_ += ',';
-    text_ += fmt::format("{{\"scenario\":{},\"{}\":{}}}", nlohmann::json(scenario).dump(), element_,
-                         document.substr(0, document.find_last_not_of('\n') + 1));
+    text_ += fmt::format(
+        "{{\"scenario\":{},\"{}\":{}}}",
+        nlohmann::json(scenario).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
+        element_, document.substr(0, document.find_last_not_of('\n') + 1));
   }
   void print() { fmt::print("{}]}}\n", text_); }
 

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "io/plain_text.hpp"
+
 namespace nexa::cli {
 
 namespace {
@@ -33,7 +35,9 @@ std::string parsable(const Row& row) {
   std::string line;
   for (const std::string& cell : row) {
     if (&cell != row.data()) line += '|';
-    line += cell;
+    for (const char c : io::plain_cell(cell)) {
+      line += c == '|' ? std::string_view("\\x7c") : std::string_view(&c, 1);
+    }
   }
   return line + '\n';
 }
@@ -65,8 +69,9 @@ std::string Table::text(const GlobalOptions& options, std::size_t width) const {
   if (!options.no_header) rows.push_back(header_);
   rows.insert(rows.end(), rows_.begin(), rows_.end());
   std::vector<std::size_t> widths(header_.size());
-  for (const Row& row : rows) {
+  for (Row& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) {
+      row[i] = io::plain_line(row[i]);
       widths[i] = std::max(widths[i], character_count(row[i]));
     }
   }

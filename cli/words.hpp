@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdio>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,7 +19,9 @@ std::string counted(std::uint64_t count, std::string_view noun);
 std::string labelled_line(std::string_view label, const std::string& value);
 /// An instant, as the time since the beginning.
 std::string time_text(core::Time time);
-/// Writes to standard output.
-void print(const std::string& text);
+/// Writes the bytes unchanged to a file or pipe, and without control characters to a terminal.
+void print(const std::string& text, std::FILE* stream = stdout);
+/// Writes `kind: text` to standard error, as one line without control characters.
+void print_note(std::string_view kind, std::string_view text);
 
 }  // namespace nexa::cli

@@ -1,6 +1,3 @@
-#include <spdlog/sinks/stdout_color_sinks.h>
-#include <spdlog/spdlog.h>
-
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <exception>
@@ -13,7 +10,9 @@
 #include "daemon/child_main.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/fork_server.hpp"
+#include "daemon/log_format.hpp"
 #include "daemon/node_replica.hpp"
+#include "io/plain_text.hpp"
 
 namespace {
 
@@ -34,8 +33,8 @@ void print_error(const nexa::core::Error& error) {
   std::string text = error.where.file.empty() ? "nexad" : error.where.file;
   if (error.where.line > 0) text += ':' + std::to_string(error.where.line);
   if (error.where.column > 0) text += ':' + std::to_string(error.where.column);
-  text += ": error: " + error.message + '\n';
-  if (!error.hint.empty()) text += "     = help: " + error.hint + '\n';
+  text = nexa::io::plain_line(text + ": error: " + error.message) + '\n';
+  if (!error.hint.empty()) text += "     = help: " + nexa::io::plain_lines(error.hint) + '\n';
   std::fputs(text.c_str(), stderr);
 }
 
@@ -88,8 +87,7 @@ int run(int argc, char** argv) {
       "  nexad --cluster configs/local.yaml --state ~/nexad --socket ~/nexad/socket\n"
       "  nexa queue --socket ~/nexad/socket");
   CLI11_PARSE(app, argc, argv);
-  spdlog::set_default_logger(spdlog::stderr_color_mt("nexad"));
-  spdlog::set_pattern("%Y-%m-%dT%H:%M:%S.%e %l %v");
+  nexa::daemon::start_log();
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();
   if (const std::string faults = nexa::daemon::faults_of_cluster_file(options.cluster);
       !faults.empty()) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/interval_set.hpp"
+#include "io/plain_text.hpp"
 #include "scheduler/command.hpp"
 
 namespace nexa::io {
@@ -74,8 +75,9 @@ void put_ratio(std::string& out, core::Duration numerator, core::Duration denomi
 
 }  // namespace
 
-std::string csv_field(std::string_view text) {
-  if (text.find_first_of(",\"\r\n") == std::string_view::npos) return std::string(text);
+std::string csv_field(std::string_view name) {
+  std::string text = plain_cell(name);
+  if (text.find_first_of(",\"") == std::string::npos) return text;
   std::string quoted = "\"";
   for (const char c : text) {
     if (c == '"') quoted += '"';

@@ -10,10 +10,12 @@
 #include "cli/commands/signing.hpp"
 #include "cli/errors.hpp"
 #include "cli/subcommand.hpp"
+#include "cli/words.hpp"
 #include "io/atomic_file.hpp"
 #include "io/attest/archive.hpp"
 #include "io/attest/statement.hpp"
 #include "io/minisign.hpp"
+#include "io/plain_text.hpp"
 #include "io/read_file.hpp"
 
 namespace nexa::cli {
@@ -80,8 +82,7 @@ int archive_result(const ArchiveArguments& arguments, const GlobalOptions& optio
                         {"signature", signer ? Json(signature) : Json(nullptr)}};
     std::fputs((document.dump(2) + '\n').c_str(), stdout);
   } else {
-    std::fputs(("wrote " + arguments.file + (signer ? " and " + signature : "") + '\n').c_str(),
-               stdout);
+    print(io::plain_line("wrote " + arguments.file + (signer ? " and " + signature : "")) + '\n');
   }
   return exit_done;
 }

@@ -6,6 +6,7 @@
 
 #include "cli/commands/attest_report.hpp"
 #include "cli/errors.hpp"
+#include "cli/words.hpp"
 #include "io/attest/archive.hpp"
 #include "io/key_records.hpp"
 #include "io/minisign.hpp"
@@ -219,7 +220,7 @@ int verify_attestations(const AttestVerifyArguments& arguments, const GlobalOpti
   const Result<AttestReport> report = verify(arguments);
   if (!report) return report_error(report.error(), options);
   const std::string text = options.json ? to_json(*report) : to_text(*report);
-  std::fputs(text.c_str(), stdout);
+  print(text);
   return report->found.holds() ? exit_done : exit_failed;
 }
 

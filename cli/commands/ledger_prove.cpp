@@ -8,6 +8,7 @@
 #include "cli/commands/ledger_report.hpp"
 #include "cli/errors.hpp"
 #include "cli/table.hpp"
+#include "cli/words.hpp"
 #include "core/suggest.hpp"
 #include "io/atomic_file.hpp"
 #include "io/ledger_proof.hpp"
@@ -73,7 +74,7 @@ int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& opt
   } else if (arguments.output.empty()) {
     std::fputs(proof->text.c_str(), stdout);
   } else {
-    std::fputs(("wrote " + arguments.output + '\n').c_str(), stdout);
+    print("wrote " + arguments.output + '\n');
   }
   return exit_done;
 }
@@ -91,10 +92,8 @@ int export_ledger(const LedgerExportArguments& arguments, const GlobalOptions& o
     std::fputs((document.dump(2, ' ', false, Json::error_handler_t::replace) + '\n').c_str(),
                stdout);
   } else {
-    std::fputs(("wrote " + std::to_string(done->entries) + " entries as " +
-                std::to_string(done->files) + " files in " + arguments.folder + '\n')
-                   .c_str(),
-               stdout);
+    print("wrote " + std::to_string(done->entries) + " entries as " + std::to_string(done->files) +
+          " files in " + arguments.folder + '\n');
   }
   return exit_done;
 }

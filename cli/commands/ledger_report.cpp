@@ -7,6 +7,7 @@
 
 #include "cli/errors.hpp"
 #include "io/base64.hpp"
+#include "io/plain_text.hpp"
 #include "io/rfc3339.hpp"
 
 namespace nexa::cli {
@@ -28,8 +29,8 @@ std::string place(const core::SourcePos& where) {
 }
 
 std::string to_text(const LedgerProblem& problem) {
-  std::string text =
-      fmt::format("{}: {}: {}\n", place(problem.where), problem.kind, problem.message);
+  std::string text = fmt::format("{}: {}: {}\n", io::plain_line(place(problem.where)), problem.kind,
+                                 io::plain_line(problem.message));
   if (!problem.expected.empty()) text += fmt::format("     = expected {}\n", problem.expected);
   if (!problem.found.empty()) text += fmt::format("     = found    {}\n", problem.found);
   if (!problem.hint.empty()) text += fmt::format("     = help: {}\n", problem.hint);

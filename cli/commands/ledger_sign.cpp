@@ -9,6 +9,7 @@
 #include "cli/commands/ledger_report.hpp"
 #include "cli/commands/signing.hpp"
 #include "cli/errors.hpp"
+#include "cli/words.hpp"
 #include "io/atomic_file.hpp"
 #include "io/checkpoint_memory.hpp"
 #include "io/ledger_audit.hpp"
@@ -168,10 +169,8 @@ int sign_ledger(const LedgerCheckpointArguments& arguments, const GlobalOptions&
     document["file"] = output;
     print_document(document);
   } else {
-    std::fputs(("wrote " + output + ": " + std::to_string(made->checkpoint.tree.size) +
-                " entries of " + made->checkpoint.origin + '\n')
-                   .c_str(),
-               stdout);
+    print("wrote " + output + ": " + std::to_string(made->checkpoint.tree.size) + " entries of " +
+          made->checkpoint.origin + '\n');
   }
   return exit_done;
 }
@@ -226,7 +225,7 @@ int witness_ledger(const LedgerWitnessArguments& arguments, const GlobalOptions&
   } else if (arguments.output.empty()) {
     std::fputs(text.c_str(), stdout);
   } else {
-    std::fputs(("wrote " + arguments.output + '\n').c_str(), stdout);
+    print("wrote " + arguments.output + '\n');
   }
   return exit_done;
 }

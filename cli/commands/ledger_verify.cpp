@@ -8,6 +8,7 @@
 #include "cli/commands/ledger_inputs.hpp"
 #include "cli/commands/ledger_report.hpp"
 #include "cli/errors.hpp"
+#include "cli/words.hpp"
 #include "io/ledger_audit.hpp"
 #include "io/receipt.hpp"
 #include "ledger/ledger.hpp"
@@ -158,7 +159,7 @@ Result<LedgerReport> verify(const LedgerVerifyArguments& arguments) {
 int verify_ledger(const LedgerVerifyArguments& arguments, const GlobalOptions& options) {
   const Result<LedgerReport> report = verify(arguments);
   if (!report) return report_error(report.error(), options);
-  std::fputs((options.json ? to_json(*report) : to_text(*report)).c_str(), stdout);
+  print(options.json ? to_json(*report) : to_text(*report));
   return report->problems.empty() ? exit_done : exit_failed;
 }
 

@@ -125,7 +125,7 @@ Result<void> make_folder_above(const std::string& file) {
 }
 
 void tell_made(const std::string& file, const GlobalOptions& options) {
-  if (!options.quiet) std::fprintf(stderr, "note: made %s\n", file.c_str());
+  if (!options.quiet) print_note("note", "made " + file);
 }
 
 /// Makes what is missing, and gives the public key.

@@ -15,6 +15,7 @@
 #include "cli/scenario_options.hpp"
 #include "cli/sim_validation.hpp"
 #include "cli/stop_signals.hpp"
+#include "cli/words.hpp"
 #include "io/values.hpp"
 #include "simulator/population.hpp"
 #include "simulator/validated_simulation.hpp"
@@ -118,8 +119,7 @@ class Show {
           global_);
     }
     if (!global_.quiet) {
-      for (const std::string& note : inputs_->notes)
-        std::fprintf(stderr, "note: %s\n", note.c_str());
+      for (const std::string& note : inputs_->notes) print_note("note", note);
     }
     return show(*at);
   }
@@ -173,7 +173,7 @@ class Show {
                         .host_class = validator.standing(group.spec.host_class),
                         .behaviours = {behaviours.begin(), behaviours.end()}};
     const std::string text = global_.json ? json_text(to_json(show)) : to_text(show, global_);
-    std::fputs(text.c_str(), stdout);
+    cli::print(text);
     return exit_done;
   }
 

@@ -126,7 +126,7 @@ int run_explain(const ReplayArguments& arguments, const GlobalOptions& options) 
     text = options.json ? history_json(*history, at.has_value())
                         : history_text(*history, at.has_value());
   }
-  std::fputs(text.c_str(), stdout);
+  print(text);
   return replayed.divergence ? exit_failed : exit_done;
 }
 
@@ -164,7 +164,7 @@ int run_replay(const std::string& path, const GlobalOptions& options) {
   const auto result = replay(path);
   if (!result) return report_error(result.error(), options);
   const std::string text = options.json ? to_json(*result) : to_text(*result, path);
-  std::fputs(text.c_str(), stdout);
+  print(text);
   print_notes(*result, options);
   return result->divergence ? exit_failed : exit_done;
 }

@@ -61,7 +61,7 @@ int run_compare(const CompareArguments& arguments, const GlobalOptions& options)
   if (!found) return report_error(found.error(), options);
   const std::string text = options.json ? comparison_json(*found, comparer->identity())
                                         : comparison_text(*found, comparer->identity());
-  std::fputs(text.c_str(), stdout);
+  print(text);
   return verdict_exit_code(found->agreement);
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdio>
 
+#include "cli/words.hpp"
 #include "io/key_file.hpp"
 #include "io/secrets.hpp"
 
@@ -9,7 +10,7 @@ namespace nexa::cli {
 namespace {
 
 void warn(const std::string& text, const GlobalOptions& options) {
-  if (!options.quiet) std::fputs(("warning: " + text + '\n').c_str(), stderr);
+  if (!options.quiet) print_note("warning", text);
 }
 
 }  // namespace

@@ -149,7 +149,7 @@ int search(const io::Study& study, StudyRuns& runs, const TuneFlags& flags,
            const GlobalOptions& options) {
   const StudyOutcome outcome = conclude(study, runs);
   for (const std::string& problem : runs.problems()) {
-    fmt::print(stderr, "note: a run failed: {}\n", problem);
+    print_note("note", "a run failed: " + problem);
   }
   if (outcome.search.is_complete || !outcome.search.best.empty()) {
     if (!flags.report.empty()) {

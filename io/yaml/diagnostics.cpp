@@ -6,6 +6,8 @@
 #include <tuple>
 #include <utility>
 
+#include "io/plain_text.hpp"
+
 namespace nexa::io {
 namespace {
 
@@ -129,16 +131,17 @@ core::Error Diagnostics::first_error() const {
 std::string Diagnostics::to_text() const {
   std::string text;
   for (const Diagnostic& entry : entries_) {
-    if (!entry.file.empty()) text += entry.file + ":";
+    if (!entry.file.empty()) text += plain_line(entry.file) + ":";
     if (entry.line > 0) text += fmt::format("{}:{}:", entry.line, std::max(entry.column, 1));
-    text +=
-        fmt::format("{}error: {}\n", text.empty() || text.back() == '\n' ? "" : " ", entry.message);
+    text += fmt::format("{}error: {}\n", text.empty() || text.back() == '\n' ? "" : " ",
+                        plain_line(entry.message));
     if (!entry.excerpt.empty()) text += entry.excerpt + "\n";
-    if (!entry.hint.empty()) text += fmt::format("     = help: {}\n", entry.hint);
+    if (!entry.hint.empty()) text += fmt::format("     = help: {}\n", plain_lines(entry.hint));
   }
   for (std::size_t i = 0; i < files_.size(); ++i) {
     if (!located_[i]) continue;
-    text += fmt::format("{}: {} error{}\n", files_[i], counts_[i], counts_[i] == 1 ? "" : "s");
+    text += fmt::format("{}: {} error{}\n", plain_line(files_[i]), counts_[i],
+                        counts_[i] == 1 ? "" : "s");
   }
   if (count_ > entries_.size()) {
     text += fmt::format("the first {} of {} errors are shown\n", entries_.size(), count_);

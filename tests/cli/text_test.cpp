@@ -62,6 +62,16 @@ TEST(Table, IsWholeAndSeparatedByBarsForScripts) {
   EXPECT_EQ(sample().text(options, 12), "größer|first\nb|second entry\n");
 }
 
+TEST(Table, KeepsTheTextOfACellInItsCell) {
+  Table table({"NAME", "AMOUNT", "WHY"});
+  table.add({"=A1|b", "-0.500000", "two\nlines\033[2J"});
+  GlobalOptions options;
+  options.no_header = true;
+  EXPECT_EQ(table.text(options, 0), "=A1|b  -0.500000  two?lines?[2J\n");
+  options.parsable = true;
+  EXPECT_EQ(table.text(options, 0), "'=A1\\x7cb|-0.500000|two?lines?[2J\n");
+}
+
 TEST(NewPolicy, NamesTheStructInTheStyleOfTheSources) {
   const std::string source = policy_source("my_2nd_policy", "score");
   EXPECT_NE(source.find("struct My2ndPolicy {"), std::string::npos);

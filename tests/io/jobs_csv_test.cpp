@@ -128,7 +128,9 @@ TEST_F(JobsCsv, QuotesNamesThatNeedIt) {
   EXPECT_EQ(line.rfind("4711,\"a,b\",delay,", 0), 0U);
   EXPECT_NE(line.find(",\"big, \"\"fat\"\"\",order,"), std::string::npos) << line;
   EXPECT_EQ(csv_field("plain"), "plain");
-  EXPECT_EQ(csv_field("two\nlines"), "\"two\nlines\"");
+  EXPECT_EQ(csv_field("two\nlines"), "two?lines");
+  EXPECT_EQ(csv_field("=2+3"), "'=2+3");
+  EXPECT_EQ(csv_field("@a,b"), "\"'@a,b\"");
 }
 
 TEST_F(JobsCsv, NumbersAnUnknownJobByItsId) {
