@@ -43,8 +43,8 @@ constexpr bool is_negative(const Usage& usage) {
 /// One replica, as a price policy sees it.
 struct PriceView {
   core::TierId tier{};
-  /// The work of the job in millionths of a unit, as calibrated when it was submitted (see
-  /// `ledger/work_calibration.hpp`); the same for all its replicas.
+  /// Core time weighted by the speed of the node, in millionths of what one core of reference speed
+  /// does in a second. In a job's limits, the most that a replica is paid for.
   std::int64_t work = 0;
   Usage usage;
   friend constexpr auto operator<=>(const PriceView&, const PriceView&) = default;
