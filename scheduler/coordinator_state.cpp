@@ -43,6 +43,7 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
+      numbers_per_tier(config.policies.numbers_per_tier),
       engine(std::move(config.policies)),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
@@ -74,20 +75,29 @@ void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
   known.spec.trust_bucket =
       bucket_number(trusted ? validator::TrustBucket::trusted : validator::TrustBucket::newcomer);
   tell_engine(NodeAdded{node, known.spec}, now);
-  validator.apply(validator::NodeJoined{.node = node,
-                                        .owner = spec.owner,
-                                        .site = spec.site,
-                                        .rack = spec.rack,
-                                        .machine = machine,
-                                        .host_class = spec.host_class,
-                                        .trusted = trusted},
-                  now);
+  validator.apply(
+      validator::NodeJoined{.node = node,
+                            .owner = spec.owner,
+                            .site = spec.site,
+                            .rack = spec.rack,
+                            .machine = machine,
+                            .host_class = spec.host_class,
+                            .trusted = trusted,
+                            .tier = static_cast<std::uint32_t>(spec.tier.value / numbers_per_tier)},
+      now);
 }
 
 void Coordinator::State::set_availability(core::NodeId node, core::NodeAvailability wanted,
                                           core::Time now) {
-  if (node.value >= nodes_.size() || !nodes_[node.value].known) return;
+  if (node.value >= nodes_.size()) return;
   Node& known = nodes_[node.value];
+  if (!known.known && !known.expelled) return;
+  // An expelled node may be pardoned, and is then as available as its host has said.
+  validator.apply(validator::NodePaused{node, wanted != core::NodeAvailability::up}, now);
+  if (!known.known) {
+    known.wanted_while_expelled = wanted;
+    return;
+  }
   const bool was_down = known.availability == core::NodeAvailability::down;
   const bool is_down = wanted == core::NodeAvailability::down;
   known.availability = wanted;
@@ -162,7 +172,11 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
   core::Job task = contract.job;
   task.id = jobs.new_task(contract, wanted);
   task.request = wanted.request;
-  const std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
+  std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
+  if (wanted.purpose == validator::Purpose::control) {  // it must not wait behind a long queue
+    task.submit = {};
+    place = contract.arrival;
+  }
   tell_engine(JobSubmitted{.job = task, .place = place, .avoid = wanted.avoid}, now);
 }
 
@@ -310,6 +324,18 @@ void Coordinator::State::on(const validator::Release& release, core::Time now) {
   Node& node = nodes_[release.node.value];
   if (!std::exchange(node.quarantined, node.expelled) || node.expelled) return;
   tell_availability(release.node, now);
+}
+
+void Coordinator::State::on(const validator::NodeAssessed& assessed, core::Time now) {
+  commands.add(assessed);
+  Node& node = nodes_[assessed.node.value];
+  if (assessed.status != validator::NodeStatus::pardoned || !node.expelled) return;
+  node.expelled = false;
+  std::erase(leaving_, assessed.node);
+  if (std::exchange(node.known, true)) return;
+  tell_engine(NodeAdded{assessed.node, node.spec}, now);
+  const auto wanted = std::exchange(node.wanted_while_expelled, std::nullopt);
+  set_availability(assessed.node, wanted.value_or(node.availability), now);
 }
 
 void Coordinator::State::on(const validator::TrustChanged& changed, core::Time now) {

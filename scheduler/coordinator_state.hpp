@@ -89,6 +89,7 @@ struct Coordinator::State {
   bool place(core::Time now);
 
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
+  std::uint32_t numbers_per_tier;           ///< see `PolicySet`
   Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;
@@ -107,8 +108,9 @@ struct Coordinator::State {
     core::NodeSpec spec;
     core::NodeAvailability availability = core::NodeAvailability::up;  ///< as the host says
     bool quarantined = false;
-    bool expelled = false;  ///< for ever; it is removed as soon as nothing runs on it
+    bool expelled = false;  ///< until a pardon; it is removed as soon as nothing runs on it
     bool known = false;     ///< to the engine
+    std::optional<core::NodeAvailability> wanted_while_expelled = std::nullopt;
   };
 
   [[nodiscard]] bool is_trusted(const core::NodeSpec& spec) const {
@@ -138,6 +140,7 @@ struct Coordinator::State {
   void on(const validator::CancelReplica& cancel, core::Time now);
   void on(const validator::Quarantine& quarantine, core::Time now);
   void on(const validator::Release& release, core::Time now);
+  void on(const validator::NodeAssessed& assessed, core::Time now);
   void on(const validator::TrustChanged& changed, core::Time now);
   template <class OtherDecision>
   void on(const OtherDecision& decision, core::Time /*now*/) {

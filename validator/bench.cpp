@@ -38,15 +38,6 @@ Majority majority_of_judges(const Case& results) {
   return best;
 }
 
-/// Whether each of several results is another one.
-bool all_differ(const Case& results) {
-  if (results.votes.size() < 3) return false;
-  for (std::size_t i = 0; i < results.votes.size(); ++i) {
-    if ((results.equality.row(i) & ~mask_of(i)) != 0) return false;
-  }
-  return true;
-}
-
 }  // namespace
 
 bool ValidatorState::bench_is_sitting(const JobRecord& job) {
@@ -87,11 +78,12 @@ void ValidatorState::hear_bench(JobSlot slot) {
     job.arbiter_drawn = true;
     if (wants_second && may_ask) return send(slot, Purpose::arbiter_check);
     // Such a job gives another answer each time, and no answer of it proves another one wrong.
-    if (wants_second && all_differ(results)) {
+    if (wants_second && results.votes.size() >= 3 && no_two_agree(results)) {
       return fail(slot, Outcome::failed, FailedBecause::no_agreement);
     }
   } else if (majority.size < 2 || !majority.strict) {
-    if (may_ask) return send(slot, Purpose::arbiter_check);
+    const bool is_hopeless = attributes(job) && no_two_agree(results);
+    if (may_ask && !is_hopeless) return send(slot, Purpose::arbiter_check);
     return fail(slot, Outcome::failed, FailedBecause::arbiters_disagree);
   }
   const Agreement agreement = agree(results.votes, results.equality, mask_of(majority.judge));

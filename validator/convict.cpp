@@ -13,6 +13,7 @@ void ValidatorState::strike(JobSlot slot, std::size_t index, core::ReplicaId aga
   const bool proven = replica.ground == Ground::bad_proof;
   const std::vector<NodeSlot> crowd = machines_of(replica);
   const bool one_culprit = crowd.size() == 1;
+  const bool attributed = attributes(job);
   // What an arbiter's or a plurality's word proves of one machine is a hard strike; numerics, and
   // those of a crowd who are likely to be the culprit, get a soft one.
   const bool hard = one_culprit && (proven || job.comparator == ComparatorKind::exact);
@@ -33,7 +34,15 @@ void ValidatorState::strike(JobSlot slot, std::size_t index, core::ReplicaId aga
   }
   for (const NodeSlot node : one_culprit ? crowd : nodes.culprits(crowd)) {
     MachineRecord& machine = nodes.machine_of(node);
+    if (attributed && !proven) {
+      attribute_mismatch(slot, index, node);
+      continue;
+    }
     if (!nodes.strike(machine, node, evidence, now)) continue;
+    if (attributed) {
+      note_fault(machine, node,
+                 {Evidence::bad_proof, job.id, replica_id(index), job.submitter, job.program, now});
+    }
     ask_again = ask_again || !machine.expelled;
     backtrack(machine);  // which may send another replica of this job, and move its records
     if (machine.expelled) withdraw(machine);

@@ -8,7 +8,10 @@
 namespace nexa::validator {
 
 ValidatorState::ValidatorState(const ValidatorConfig& given_config, core::Sha256 sha256)
-    : config(given_config), lottery(config.lottery_secret, sha256), nodes(config, building) {}
+    : config(given_config),
+      lottery(config.lottery_secret, sha256),
+      nodes(config, building),
+      families(config) {}
 
 void ValidatorState::on(const NodeJoined& fact) {
   nodes.join(fact, now);
@@ -16,6 +19,8 @@ void ValidatorState::on(const NodeJoined& fact) {
 
 void ValidatorState::on(const NodeLeft& fact) {
   nodes.leave(fact.node);
+  const NodeSlot node = nodes.find(fact.node);
+  if (node != no_slot) reconsider_control(nodes.machine_of(node));
 }
 
 void ValidatorState::on(const NodeReturned& fact) {
@@ -24,13 +29,24 @@ void ValidatorState::on(const NodeReturned& fact) {
 
 void ValidatorState::on(const JobSubmitted& fact) {
   if (!validator::check(fact.rules) || jobs.find(fact.job) != no_slot) return;
+  if (fact.control_of && nodes.find(*fact.control_of) == no_slot) return;
   const JobSlot slot = jobs.add(fact.job);
   JobRecord& job = jobs[slot];
   job.rules = fact.rules;
   job.value = fact.value;
   job.comparator = fact.comparator;
   job.job_class = fact.job_class;
+  job.submitter = fact.submitter;
+  job.program = fact.program;
   ++undecided;
+  if (fact.control_of) {
+    job.control_of = nodes.find(*fact.control_of);
+    Suspicion& suspicion = nodes.machine_of(*job.control_of).suspicion;
+    if (!suspicion.control_job) suspicion.control_job = fact.job;
+    suspicion.control_wanted = true;
+    return mark_dirty(slot);
+  }
+  if (attributes(job)) families.job_submitted(fact.submitter, now);
   // The mean follows the last thousand jobs or so; what nobody could pay does not move it.
   constexpr std::int64_t memory = 1024;
   constexpr std::int64_t most = std::int64_t{1} << 50;
@@ -112,6 +128,8 @@ void ValidatorState::on(const ReplicaUnplaceable& fact) {
     case Purpose::audit:
       if (replica->kept_away) {
         job.may_use_suspects = true;  // one relaxation at a time
+      } else if (replica->kept_off && replica->min_trust == TrustBucket::newcomer) {
+        job.may_use_kept_off = true;
       } else if (replica->min_trust == TrustBucket::newcomer) {
         job.unplaceable = true;
       } else {
@@ -166,6 +184,7 @@ void ValidatorState::on(const ResultReported& fact) {
     return;
   }
   replica->has_result = true;
+  job.has_known_answer = fact.is_known_answer;
   replica->digest = fact.digest;
   replica->order = ++job.results;
   if (replica->state != ReplicaState::not_needed) replica->state = ReplicaState::revealed;
@@ -185,6 +204,10 @@ void ValidatorState::on(const ResultReported& fact) {
     replica->newcomer = replica->newcomer || machine.bucket == TrustBucket::newcomer;
     replica->checks = std::min(replica->checks, machine.earned_with(job.job_class));
     score = std::min(score, machine.poco_score);
+    if (machine.suspicion.needs_replication()) {
+      replica->newcomer = true;
+      replica->checks = 0;
+    }
   });
   replica->weight = policy.weight(replica->newcomer, score);
   if (replica->votes) job.error_run = 0;
@@ -200,13 +223,15 @@ void ValidatorState::on(const ReplicaFailed& fact) {
   end_of(*replica);
   mark_dirty(slot);
   if (replica->state == ReplicaState::not_needed) return;
-  for_each_machine(*replica, [this, &fact](MachineRecord& machine, NodeSlot) {
-    nodes.failed(machine, fact.how, now);
-  });
+  for_each_machine(*replica,
+                   [&](MachineRecord& machine, NodeSlot) { note_error(job, machine, fact.how); });
+  // Its owner, site and rack are open to another replica now.
+  if (attributes(job) && replica->votes) job.unplaceable = false;
   if (replica->judges) ++job.arbiter_failures;
   switch (fact.how) {
     case FailureKind::error:
       replica->state = ReplicaState::error;
+      replica->symptom = fact.symptom;
       if (!replica->votes) break;
       ++job.errors;
       ++job.error_run;
@@ -260,8 +285,8 @@ void ValidatorState::expire_deadlines() {
     replica->state = ReplicaState::no_reply;
     building.emplace_back(CancelReplica{who.first, who.second});
     if (replica->judges) ++jobs[slot].arbiter_failures;
-    for_each_machine(*replica, [this](MachineRecord& machine, NodeSlot) {
-      nodes.failed(machine, FailureKind::no_reply, now);
+    for_each_machine(*replica, [this, slot](MachineRecord& machine, NodeSlot) {
+      note_error(jobs[slot], machine, FailureKind::no_reply);
     });
   }
 }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/assert.hpp"
+#include "validator/policies/vote.hpp"
 #include "validator/state.hpp"
 
 namespace nexa::validator {
@@ -60,7 +61,8 @@ Candidate ValidatorState::candidate_of(const JobRecord& job, std::size_t index) 
     candidate.earned_needed = std::max(candidate.earned_needed, machine.earned_needed);
     candidate.boinc_consecutive_valid =
         std::min(candidate.boinc_consecutive_valid, machine.boinc_consecutive_valid);
-    candidate.in_good_standing = candidate.in_good_standing && machine.in_good_standing();
+    candidate.in_good_standing =
+        candidate.in_good_standing && machine.in_good_standing() && may_stand_alone(job, machine);
   };
   add(replica.node);
   for (const NodeSlot node : replica.more_nodes) add(node);
@@ -92,15 +94,8 @@ bool ValidatorState::has_arbiter(const JobRecord& job) const {
          job.arbiter_failures < most_arbiter_failures;
 }
 
-void ValidatorState::consider(JobSlot slot) {
+void ValidatorState::strike_bad_proofs(JobSlot slot) {
   JobRecord& job = jobs[slot];
-  job.dirty = false;
-  fresh_draw.reset();
-  if (job.phase == JobPhase::gone) return;
-  if (!job.undecided()) return judge_late_results(slot);
-  if (job.cancel_wanted && job.phase == JobPhase::open) {
-    return fail(slot, Outcome::cancelled, FailedBecause::none);
-  }
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     if (replica.ground != Ground::bad_proof || replica.struck) continue;
@@ -110,15 +105,43 @@ void ValidatorState::consider(JobSlot slot) {
     strike(slot, i, replica_id(i));
     job.replicas[i].struck = true;  // by its number, since a strike may send another
   }
+}
+
+FailedBecause ValidatorState::reason_to_stop(const JobRecord& job) const {
+  const bool attributed = attributes(job);
+  if (attributed && job.results == 0 && fails_alike(job)) return FailedBecause::poison;
+  if (job.errors > job.rules.max_error_results) return FailedBecause::too_many_errors;
+  if (job.error_run >= config.poison_errors && job.error_nodes.size() >= config.poison_nodes) {
+    return FailedBecause::poison;
+  }
+  if (!job.unplaceable) return FailedBecause::none;
+  if (!attributed) return FailedBecause::unplaceable;
+  // No node is left for another replica, but those that have one may still reach the quorum.
+  const auto may_vote =
+      std::count_if(job.replicas.begin(), job.replicas.end(), [](const ReplicaRecord& replica) {
+        return votes_and_runs(replica) || (replica.votes && replica.has_result);
+      });
+  const bool may_reach =
+      may_vote > 0 && may_vote + (has_arbiter(job) ? 1 : 0) >= job.rules.min_quorum;
+  return may_reach ? FailedBecause::none : FailedBecause::unplaceable;
+}
+
+void ValidatorState::consider(JobSlot slot) {
+  JobRecord& job = jobs[slot];
+  job.dirty = false;
+  fresh_draw.reset();
+  if (job.phase == JobPhase::gone) return;
+  if (job.control_of) return consider_control(slot);
+  if (!job.undecided()) return judge_late_results(slot);
+  if (job.cancel_wanted && job.phase == JobPhase::open) {
+    return fail(slot, Outcome::cancelled, FailedBecause::none);
+  }
+  strike_bad_proofs(slot);
   look_at_placement(job);
   if (bench_is_sitting(job)) return hear_bench(slot);
-  if (job.errors > job.rules.max_error_results) {
-    return fail(slot, Outcome::failed, FailedBecause::too_many_errors);
+  if (const FailedBecause why = reason_to_stop(job); why != FailedBecause::none) {
+    return fail(slot, Outcome::failed, why);
   }
-  if (job.error_run >= config.poison_errors && job.error_nodes.size() >= config.poison_nodes) {
-    return fail(slot, Outcome::failed, FailedBecause::poison);
-  }
-  if (job.unplaceable) return fail(slot, Outcome::failed, FailedBecause::unplaceable);
 
   const Case results = gather(job, false);
   const Agreement agreement = agree(results.votes, results.equality);
@@ -147,8 +170,15 @@ void ValidatorState::consider(JobSlot slot) {
                         .relied_on = relied_on,
                         .earned = earned,
                         .has_arbiter = asks_arbiters(policy) && has_arbiter(job),
-                        .reopened = job.reopened};
-  carry_out(slot, hearing, policy.rule(hearing), results);
+                        .reopened = job.reopened,
+                        .out_of_nodes = job.unplaceable};
+  if (hearing.outstanding == 0 && attributes(job) && shows_nondeterminism(job, results)) {
+    return fail(slot, Outcome::failed, FailedBecause::nondeterministic);
+  }
+  const Ruling ruling = policy.rule(hearing);
+  const bool cannot_send = ruling.move == Move::send && job.unplaceable;
+  carry_out(slot, hearing, cannot_send ? at_limit(hearing, FailedBecause::unplaceable) : ruling,
+            results);
 }
 
 void ValidatorState::carry_out(JobSlot slot, const Hearing& hearing, const Ruling& ruling,
@@ -201,13 +231,18 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
             .replica = vote.replica,
             .node = nodes.node(replica.node).id};
   bool only_newcomers = true;
+  bool only_suspects = true;
   for (std::size_t i = 0; i < hearing.votes.size(); ++i) {
-    if ((ruling.members >> i & 1) != 0 && !hearing.votes[i].newcomer) only_newcomers = false;
+    if ((ruling.members >> i & 1) == 0) continue;
+    if (!hearing.votes[i].newcomer) only_newcomers = false;
+    const MachineRecord& machine = nodes.machine_of(job.replicas[hearing.votes[i].entry].node);
+    if (!machine.suspicion.needs_replication()) only_suspects = false;
   }
   if (hearing.has_arbiter) {
     draw.spot_check_below = threshold_of_ppm(alone && replica.trusted ? config.arbiter_check_ppm
                                              : only_newcomers ? config.newcomer_spot_check_ppm
                                                               : config.spot_check_ppm);
+    if (only_suspects) draw.spot_check_below = every_draw;
   }
   draw.audit_below = draw.spot_check_below;
   if (alone && !replica.trusted) {

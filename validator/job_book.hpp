@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -38,6 +39,8 @@ struct ReplicaRecord {
   std::uint8_t order = 0;  ///< of its result among those of the job, from 1
   TrustBucket min_trust = TrustBucket::newcomer;
   bool machines_repeat = false;  ///< several of its nodes are names of one machine
+  bool kept_off = false;         ///< was asked for away from nodes that are kept off its submitter
+  std::uint32_t symptom = 0;     ///< of its error, see `ReplicaFailed`
   std::uint32_t weight = 0;      ///< of its vote, as it was when the result came
   std::uint32_t checks = 0;      ///< checked results of its node, then
   core::ReplicaId against;
@@ -80,9 +83,15 @@ struct JobRecord {
   core::Credits value;
   ComparatorKind comparator = ComparatorKind::exact;
   JobClass job_class;
-  bool replicated = false;     ///< one result will not do
-  bool drawn = false;          ///< the lottery has spoken
-  bool cross_checked = false;  ///< a cross-class copy was asked for
+  core::UserId submitter;
+  ProgramId program;
+  std::optional<NodeSlot> control_of;  ///< the node that this control job tests
+  bool has_known_answer = false;       ///< the result of this control job is the expected one
+  bool audited = false;                ///< was computed again because its node became suspect
+  bool may_use_kept_off = false;       ///< no other nodes were found
+  bool replicated = false;             ///< one result will not do
+  bool drawn = false;                  ///< the lottery has spoken
+  bool cross_checked = false;          ///< a cross-class copy was asked for
   bool cross_counted = false;
   bool cross_mismatch = false;   ///< another host class got something else
   bool cross_suspected = false;  ///< ... and that was said

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "core/assert.hpp"
+#include "validator/family_book.hpp"
 
 namespace nexa::validator {
 namespace {
@@ -13,10 +14,6 @@ core::Duration length_of(const BackOff& rule, std::uint32_t level) {
   core::Duration length = rule.first;
   for (std::uint32_t i = 0; i < level && length < rule.longest; ++i) length *= 2;
   return std::min(length, rule.longest);
-}
-
-core::Time later(core::Time now, core::Duration length) {
-  return length >= core::never - now ? core::never : now + length;
 }
 
 }  // namespace
@@ -50,8 +47,8 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
     if (fact.machine.value != 0) by_fingerprint_.try_emplace(fact.machine, index);
   }
   MachineRecord& machine = machines_[index];
-  nodes_.push_back(
-      {fact.node, fact.owner, fact.site, fact.rack, fact.host_class, index, fact.trusted, true});
+  nodes_.push_back({fact.node, fact.owner, fact.site, fact.rack, fact.host_class, index,
+                    fact.trusted, true, false, fact.tier});
   count(machine, -1);
   machine.nodes.push_back(slot);
   if (machine.owner != fact.owner) {  // what the last owner earned is not for sale
@@ -66,6 +63,7 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
     out_.emplace_back(Quarantine{fact.node, *machine.quarantined_until, machine.quarantined_for});
     return;
   }
+  want_control(machine);
   if (machine.capped) {  // another name is no way around the cap
     out_.emplace_back(Quarantine{fact.node, core::never, QuarantineReason::in_flight});
   }
@@ -119,6 +117,7 @@ void NodeBook::come_back(core::NodeId id) {
   if (machine.quarantined_until) {
     out_.emplace_back(Quarantine{id, *machine.quarantined_until, machine.quarantined_for});
   }
+  owe_controls(machine, 0);
 }
 
 void NodeBook::count(const MachineRecord& machine, std::int32_t sign) {
@@ -135,7 +134,8 @@ void NodeBook::rebucket(MachineRecord& machine) {
   TrustBucket bucket = TrustBucket::newcomer;
   if (machine.trusted) {
     bucket = TrustBucket::trusted;
-  } else if (machine.earned_needed > 0 && machine.earned_total >= machine.earned_needed) {
+  } else if (machine.earned_needed > 0 && machine.earned_total >= machine.earned_needed &&
+             !is_demoted(machine)) {
     if (machine.bucket == TrustBucket::established ||
         reputation_ppm(machine.evidence) >= config_.established_quantile_ppm) {
       bucket = TrustBucket::established;
@@ -203,6 +203,13 @@ void NodeBook::run_of(MachineRecord& machine, Run& run, const BackOff& rule, Qua
   ++run.level;
 }
 
+void NodeBook::back_off(MachineRecord& machine, FailureKind how, core::Time now) {
+  const bool is_error = how == FailureKind::error;
+  Run& run = is_error ? machine.errors : machine.late;
+  quarantine(machine, later(now, length_of(is_error ? config_.errors : config_.late, run.level++)),
+             is_error ? QuarantineReason::errors : QuarantineReason::late);
+}
+
 void NodeBook::failed(MachineRecord& machine, FailureKind how, core::Time now) {
   switch (how) {
     case FailureKind::error:
@@ -227,7 +234,8 @@ void NodeBook::reported(MachineRecord& machine) {
   machine.late.length = machine.late.level = 0;
 }
 
-void NodeBook::judged(MachineRecord& machine, ReplicaState state, bool was_replicated) {
+void NodeBook::judged(MachineRecord& machine, ReplicaState state, bool was_replicated,
+                      bool conclusive) {
   if (state == ReplicaState::valid) {
     ++machine.judged;
     ++machine.valid;
@@ -240,7 +248,7 @@ void NodeBook::judged(MachineRecord& machine, ReplicaState state, bool was_repli
   } else if (state == ReplicaState::invalid) {
     ++machine.judged;
     ++machine.invalid;
-    machine.evidence.add(false, config_.forget_permille);
+    if (conclusive) machine.evidence.add(false, config_.forget_permille);
     machine.boinc_consecutive_valid = 0;
     machine.poco_score = machine.poco_score * 2 / 3;
   } else {
@@ -385,6 +393,7 @@ void NodeBook::release(MachineRecord& machine) {
       out_.emplace_back(Release{nodes_[slot].id});
     }
   }
+  owe_controls(machine, 0);
 }
 
 std::optional<core::Time> NodeBook::next_release() const {
@@ -427,7 +436,8 @@ NodeStanding NodeBook::standing(NodeSlot slot) const {
                       .in_flight = machine.in_flight,
                       .in_flight_cap = cap_of(machine),
                       .unvested = static_cast<std::uint32_t>(machine.window.size()),
-                      .intermittent = machine.intermittent};
+                      .intermittent = machine.intermittent,
+                      .attribution = static_cast<const AttributionStanding&>(machine.suspicion)};
   return result;
 }
 
@@ -447,7 +457,8 @@ void NodeBook::check() const {
     std::uint64_t total = 0;
     for (const Earned& entry : machine.earned) total += entry.checked;
     NEXA_ASSERT(total == machine.earned_total, "what was earned adds up over job classes");
-    NEXA_ASSERT(machine.window.size() <= config_.vest_results, "a vesting window has its size");
+    NEXA_ASSERT(machine.window.size() <= config_.vest_results || machine.suspicion.suspect,
+                "a vesting window has its size");
     NEXA_ASSERT(!machine.expelled || machine.quarantined_until == core::never,
                 "who was expelled gets no work");
   }

@@ -14,9 +14,13 @@
 #include "validator/lean.hpp"
 #include "validator/reputation.hpp"
 #include "validator/standing.hpp"
+#include "validator/suspicion.hpp"
 #include "validator/vesting_window.hpp"
 
 namespace nexa::validator {
+
+/// After so many control jobs in a row that could not be run, the next waits for a new reason.
+inline constexpr std::uint32_t most_control_aborts = 3;
 
 struct NodeRecord {
   core::NodeId id;
@@ -27,6 +31,8 @@ struct NodeRecord {
   std::uint32_t machine = 0;
   bool trusted = false;
   bool present = true;
+  bool paused = false;
+  std::uint32_t tier = 0;
 };
 
 /// A replica that a machine runs, or whose job is undecided.
@@ -69,6 +75,7 @@ struct MachineRecord {
   LeanTest lean;
   VestingWindow window;
   std::vector<ActiveEntry> active;
+  Suspicion suspicion;
 
   [[nodiscard]] std::uint32_t earned_with(JobClass job_class) const;
   /// Neither expelled nor waiting for the end of a quarantine.
@@ -107,6 +114,7 @@ class NodeBook {
   [[nodiscard]] const MachineRecord& machine_of(NodeSlot slot) const {
     return machines_[nodes_[slot].machine];
   }
+  [[nodiscard]] MachineRecord& machine(std::uint32_t number) { return machines_[number]; }
   [[nodiscard]] const NodeCounts& counts() const { return counts_; }
   /// Whether enough nodes have earned trust to give newcomers a small share of the work only. So it
   /// is from when they were the majority until half of them have gone; newcomers, who may be many
@@ -123,7 +131,9 @@ class NodeBook {
   /// What a replica's end says of the machine.
   void failed(MachineRecord& machine, FailureKind how, core::Time now);
   void reported(MachineRecord& machine);
-  void judged(MachineRecord& machine, ReplicaState state, bool was_replicated);
+  /// An invalid result that is not `conclusive` leaves the reputation alone.
+  void judged(MachineRecord& machine, ReplicaState state, bool was_replicated,
+              bool conclusive = true);
   /// A result of the node agrees with another one's within the tolerance, so far above or below it.
   void compared(NodeSlot node, NodeSlot other, std::int32_t lean_permille);
   /// A result of several machines was wrong: those that are to be held responsible for it, because
@@ -139,6 +149,23 @@ class NodeBook {
   /// Notes a strike and its consequences for the machine alone. Returns whether it was convicted:
   /// whether this is a hard strike, or the soft one that makes a hard one of several.
   bool strike(MachineRecord& machine, NodeSlot node, Strike strike, core::Time now);
+
+  // Fault attribution.
+  [[nodiscard]] bool takes_work(NodeSlot slot) const;
+  void pause(NodeSlot slot, bool paused);
+  /// Adds to the control jobs that the machine must pass, and asks for the next one.
+  void owe_controls(MachineRecord& machine, std::uint32_t more);
+  /// Asks for the next control job, if one is owed and can run.
+  void want_control(MachineRecord& machine);
+  /// Counts a failure without a quarantine. True: there have been too many in a row.
+  bool count_failure(MachineRecord& machine, FailureKind how);
+  /// Quarantines the machine for errors or for being late, twice as long as last time.
+  void back_off(MachineRecord& machine, FailureKind how, core::Time now);
+  /// Whether the machine may be quarantined automatically. Costs a pass over all machines.
+  [[nodiscard]] bool breaker_allows(const MachineRecord& machine, core::Time now) const;
+  /// To be called after `machine.suspicion` has changed.
+  void follow_suspicion(MachineRecord& machine) { rebucket(machine); }
+  void pardon(MachineRecord& machine);
 
   /// Ends quarantines that are over.
   void release_until(core::Time now);
@@ -162,6 +189,7 @@ class NodeBook {
   void release(MachineRecord& machine);
   void recap(MachineRecord& machine);
   void expel(MachineRecord& machine);
+  [[nodiscard]] bool is_demoted(const MachineRecord& machine) const;
   [[nodiscard]] std::uint32_t cap_of(const MachineRecord& machine) const;
   [[nodiscard]] std::uint32_t strikes_that_count(const MachineRecord& machine) const;
 

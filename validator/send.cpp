@@ -65,6 +65,22 @@ std::span<const core::FaultDomain> ValidatorState::domains_to_avoid(const JobRec
   return domain_arena.copy(avoid);
 }
 
+bool ValidatorState::avoid_kept_off(const JobRecord& job, SendReplica& wish) {
+  if (job.may_use_kept_off || !attributes(job)) return false;
+  const SubmitterRecord* const submitter = families.find(job.submitter);
+  if (submitter == nullptr || submitter->kept_off.empty()) return false;
+  std::vector<core::FaultDomain>& avoid = domain_scratch;
+  avoid.assign(wish.avoid.begin(), wish.avoid.end());
+  for (const std::uint32_t machine : submitter->kept_off) {
+    for (const NodeSlot name : nodes.machines()[machine].nodes) {
+      avoid.push_back(core::FaultDomain::of(nodes.node(name).id));
+    }
+  }
+  core::canonicalise(avoid);
+  wish.avoid = domain_arena.copy(avoid);
+  return true;
+}
+
 void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size_t> about) {
   JobRecord& job = jobs[slot];
   SendReplica wish;
@@ -75,9 +91,12 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   if (job.replicas.empty()) job.open_to_newcomers = false;
   if (purpose == Purpose::rerun) {
     wish.only_node = nodes.node(job.replicas[*about].node).id;
+  } else if (purpose == Purpose::control) {
+    wish.only_node = nodes.node(*job.control_of).id;
   } else {
     wish.avoid = domains_to_avoid(job, purpose);
   }
+  const bool kept_off = is_for_vote(purpose) && avoid_kept_off(job, wish);
   const bool between_classes = job.cross_mismatch && is_for_judge(purpose);
   if (purpose == Purpose::cross_class || between_classes) {
     wish.other_than = job.host_class;  // such results are compared with a tolerance
@@ -92,6 +111,7 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   replica.purpose = purpose;
   replica.min_trust = wish.min_trust;
   replica.kept_away = is_for_vote(purpose) && wish.other_than.value != 0;
+  replica.kept_off = kept_off;
   replica.votes = is_for_vote(purpose);
   replica.judges = is_for_judge(purpose);
   if (about) replica.against = replica_id(*about);

@@ -37,6 +37,10 @@ Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, cons
     if (results.equality.equal(i, how.canonical) || !how.others_are_wrong) {
       return {ReplicaState::inconclusive, Ground::undecided, canonical.replica};
     }
+    if (job.replicas[index].state != ReplicaState::invalid &&
+        is_excused(job, job.replicas[index])) {
+      return {ReplicaState::inconclusive, Ground::disagrees, canonical.replica};
+    }
     if (how.judge && i != *how.judge) {
       return {ReplicaState::invalid, Ground::arbiter, results.votes[*how.judge].replica};
     }
@@ -65,8 +69,12 @@ void ValidatorState::take_findings(JobSlot slot, const Case& results, const Sett
     if (replica.purpose != Purpose::rerun) replica.against = finding.against;
     if (job.phase != JobPhase::open) changed.push_back(i);
     if (finding.ground == Ground::expelled) continue;
-    for_each_machine(replica, [this, &finding, was_replicated](MachineRecord& machine, NodeSlot) {
-      nodes.judged(machine, finding.state, was_replicated);
+    for_each_machine(replica, [&](MachineRecord& machine, NodeSlot) {
+      nodes.judged(machine, finding.state, was_replicated, !attributes(job));
+      if (finding.state == ReplicaState::valid) note_success(job, machine);
+      if (finding.state == ReplicaState::inconclusive && finding.ground == Ground::disagrees) {
+        screen(machine, job.submitter);
+      }
     });
   }
   if (job.phase == JobPhase::open) return;
@@ -136,6 +144,7 @@ void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement&
       !first_time && !equal(job, results.votes[how.canonical].entry, job.canonical.value - 1);
   cancel_outstanding(job);
   job.confirmed = job.confirmed || how.judge.has_value();
+  if (attributes(job)) note_quorum(job, results);
   take_findings(slot, results, how);
   job.rule = how.rule;
   job.canonical = results.votes[how.canonical].replica;
@@ -170,6 +179,7 @@ void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement&
       strike(slot, i, replica.against);
     }
   }
+  if (attributes(job)) attribute_failures(slot);
   release_if_done(slot);
 }
 
@@ -182,6 +192,7 @@ void ValidatorState::reward(JobSlot slot, std::uint32_t domains) {
     if ((domains >= 2 || job.confirmed) && !replica.checked) {
       replica.checked = true;
       for_each_machine(replica, [this, &job](MachineRecord& machine, NodeSlot) {
+        if (attributes(job)) note_checked(job, machine);
         nodes.earn(machine, job.job_class);
       });
     }
@@ -195,7 +206,8 @@ void ValidatorState::reward(JobSlot slot, std::uint32_t domains) {
       continue;
     }
     for_each_machine(replica, [this, slot, i](MachineRecord& machine, NodeSlot) {
-      machine.window.push({slot, static_cast<std::uint32_t>(i)}, config.vest_results + 1ULL);
+      const std::size_t most = machine.suspicion.suspect ? SIZE_MAX : config.vest_results + 1ULL;
+      machine.window.push({slot, static_cast<std::uint32_t>(i)}, most);
       ++jobs.hold(slot).pins;
       shorten_window(machine);
     });
@@ -203,6 +215,7 @@ void ValidatorState::reward(JobSlot slot, std::uint32_t domains) {
 }
 
 void ValidatorState::shorten_window(MachineRecord& machine) {
+  if (machine.suspicion.suspect) return;  // its rewards wait
   while (machine.window.size() > config.vest_results) {
     const VestEntry oldest = machine.window.pop();
     vest(oldest.job, oldest.replica);
@@ -219,6 +232,8 @@ void ValidatorState::follow_config() {
 
 void ValidatorState::fail(JobSlot slot, Outcome outcome, FailedBecause why) {
   JobRecord& job = jobs[slot];
+  if (outcome == Outcome::failed && !job.control_of && attributes(job))
+    why = note_failure(job, why);
   if (job.phase == JobPhase::decided) return keep_verdict(slot);
   cancel_outstanding(job);
   for (ReplicaRecord& replica : job.replicas) {
@@ -274,13 +289,14 @@ void ValidatorState::judge_late_results(JobSlot slot) {
     if (replica.state != ReplicaState::not_needed || job.failed) continue;
     const std::size_t canonical = job.canonical.value - 1;
     const bool right = equal(job, i, canonical);
-    const bool proves = right || replica.purpose != Purpose::cross_class;
+    const bool proves =
+        right || (replica.purpose != Purpose::cross_class && !is_excused(job, replica));
     replica.state =
         right ? ReplicaState::valid : (proves ? ReplicaState::invalid : ReplicaState::inconclusive);
     replica.ground = right ? Ground::agrees : (proves ? Ground::disagrees : Ground::undecided);
     replica.against = job.canonical;
-    for_each_machine(replica, [this, &replica](MachineRecord& machine, NodeSlot) {
-      nodes.judged(machine, replica.state, true);
+    for_each_machine(replica, [&](MachineRecord& machine, NodeSlot) {
+      nodes.judged(machine, replica.state, true, !attributes(job));
     });
     verdict_scratch.push_back(verdict_of(job, i));
   }

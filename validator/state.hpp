@@ -10,6 +10,7 @@
 #include "validator/config.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
+#include "validator/family_book.hpp"
 #include "validator/job_book.hpp"
 #include "validator/lottery.hpp"
 #include "validator/node_book.hpp"
@@ -37,6 +38,9 @@ struct Case {
   std::size_t voting = 0;
   Equality equality;
 };
+
+/// Whether there are several results, each of which differs from all others.
+bool no_two_agree(const Case& results);
 
 /// What a replica is found to be.
 struct Finding {
@@ -72,8 +76,6 @@ struct ValidatorState {
   void on(const ReplicaFailed& fact);
   void on(const EpochEnded& fact);
   void on(const VerdictDisputed& fact);
-  template <class Other>
-  void on(const Other& /*fact*/) {}
   ReplicaRecord* find(core::JobId job, core::ReplicaId replica, JobSlot& slot);
   void end_of(ReplicaRecord& replica);
   [[nodiscard]] bool is_expelled(const ReplicaRecord& replica);
@@ -84,6 +86,9 @@ struct ValidatorState {
   [[nodiscard]] bool has_arbiter(const JobRecord& job) const;
   void mark_dirty(JobSlot slot);
   void consider(JobSlot slot);
+  void strike_bad_proofs(JobSlot slot);
+  /// Why the job must end before its results are looked at; `none`: it goes on.
+  [[nodiscard]] FailedBecause reason_to_stop(const JobRecord& job) const;
   void look_at_placement(JobRecord& job);
   void carry_out(JobSlot slot, const Hearing& hearing, const Ruling& ruling, const Case& results);
   bool lottery_wants_more(JobSlot slot, const Hearing& hearing, const Ruling& ruling,
@@ -119,6 +124,8 @@ struct ValidatorState {
   [[nodiscard]] TrustBucket least_trust(JobRecord& job, Purpose purpose);
   [[nodiscard]] std::span<const core::FaultDomain> domains_to_avoid(const JobRecord& job,
                                                                     Purpose purpose);
+  /// Adds the nodes that are kept off the job's submitter. False if there are none.
+  bool avoid_kept_off(const JobRecord& job, SendReplica& wish);
   void cancel_outstanding(JobRecord& job);
 
   // bench.cpp
@@ -160,6 +167,66 @@ struct ValidatorState {
   void forfeit(JobSlot slot, std::size_t index);
   void unpin(JobSlot slot);
 
+  // families.cpp
+  /// Whether fault attribution applies to the job.
+  [[nodiscard]] bool attributes(const JobRecord& job) const;
+  [[nodiscard]] bool is_labelled(const JobRecord& job) const;
+  /// Whether nothing but this family speaks against the machine with this number.
+  [[nodiscard]] bool is_otherwise_clean(std::uint32_t number, core::UserId submitter,
+                                        ProgramId program) const;
+  /// Whether an outvoted replica is paid as inconclusive, because its family is nondeterministic.
+  [[nodiscard]] bool is_excused(const JobRecord& job, const ReplicaRecord& replica) const;
+  [[nodiscard]] bool earns_label(const Family& family, core::UserId submitter,
+                                 ProgramId program) const;
+  void label_if_earned(core::UserId submitter, ProgramId program, core::JobId job);
+  /// The machine is faulty, so its mismatches say nothing about any family.
+  void retract_mismatches_of(std::uint32_t machine);
+  /// Of a decided job only the mismatches between trusted nodes are noted here.
+  void note_mismatches(const JobRecord& job, const Case& results, bool is_decided);
+  void note_quorum(const JobRecord& job, const Case& results);
+  /// Whether further replicas would be wasted.
+  [[nodiscard]] bool shows_nondeterminism(const JobRecord& job, const Case& results) const;
+  [[nodiscard]] bool fails_alike(const JobRecord& job) const;
+  /// Notes a failed job in its family, and returns the reason that describes it best.
+  FailedBecause note_failure(const JobRecord& job, FailedBecause why);
+
+  // suspects.cpp
+  [[nodiscard]] bool may_stand_alone(const JobRecord& job, const MachineRecord& machine) const;
+  /// A result of the machine agrees with an independent one.
+  void note_checked(const JobRecord& job, MachineRecord& machine);
+  void note_success(const JobRecord& job, MachineRecord& machine);
+  void note_error(const JobRecord& job, MachineRecord& machine, FailureKind how);
+  /// A control job without a suspicion, at most one per `control_interval`.
+  void screen(MachineRecord& machine, core::UserId submitter);
+  void suspect(MachineRecord& machine, NodeSlot node, const Loss& loss);
+  void assess(NodeSlot node, NodeStatus status, const Loss& loss);
+  /// The replicas of an accepted job that crashed or timed out.
+  void attribute_failures(JobSlot slot);
+  void attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node);
+  void refund_charges(MachineRecord& machine, std::optional<core::UserId> except);
+  [[nodiscard]] bool rests_on_doubted_nodes(const JobRecord& job) const;
+  /// Has at most so many unconfirmed results computed again, and returns their number.
+  std::uint32_t audit(const MachineRecord& machine, std::uint32_t most);
+  void clear(MachineRecord& machine);
+  /// Derives probation and exclusions from the losses that still count.
+  void review(MachineRecord& machine);
+  void forget_old_evidence();
+
+  // confirm.cpp
+  void on(const ScreeningRequested& fact);
+  void on(const NodePaused& fact);
+  void on(const NodePardoned& fact);
+  [[nodiscard]] bool mismatch_rate_stands_out(const MachineRecord& machine) const;
+  /// True if the circuit breaker is open; the machine then stays suspect.
+  bool is_spared(MachineRecord& machine, NodeSlot node, const Loss& fault);
+  void confirm(MachineRecord& machine, NodeSlot node, const Loss& fault);
+  /// Ends the suspicion of a machine that is convicted.
+  void note_fault(MachineRecord& machine, NodeSlot node, const Loss& fault);
+  void reconsider_control(const MachineRecord& machine);
+  void consider_control(JobSlot slot);
+  void judge_control(JobSlot slot, MachineRecord& machine, NodeSlot node);
+  void pass_control(JobSlot slot, MachineRecord& machine);
+
   template <class Function>
   void for_each_machine(const ReplicaRecord& replica, Function function) {
     if (replica.node == no_slot) return;
@@ -179,6 +246,7 @@ struct ValidatorState {
   std::vector<Decision> building;  ///< for the next `decide` to return
   std::vector<Decision> shown;     ///< what the last one returned
   NodeBook nodes;
+  FamilyBook families;
   JobBook jobs;
   std::vector<core::JobId> forgotten;  ///< in the last `decide`; no fact makes a job forgotten
   std::vector<JobSlot> dirty;

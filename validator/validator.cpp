@@ -40,6 +40,7 @@ std::span<const Decision> Validator::decide(core::Time now) {
   if (!std::exchange(state.seed_is_committed, true)) {
     state.building.emplace_back(SeedCommitted{state.lottery.epoch(), state.lottery.commitment()});
   }
+  if (state.epochs_to_end > 0) state.forget_old_evidence();
   for (; state.epochs_to_end > 0; --state.epochs_to_end) {
     state.building.emplace_back(SeedRevealed{state.lottery.epoch(), state.lottery.seed()});
     state.lottery.next_epoch();

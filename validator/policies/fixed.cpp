@@ -11,7 +11,7 @@ class Fixed final : public Policy {
   [[nodiscard]] Ruling rule(const Hearing& hearing) const override {
     const bool more_at_first = hearing.issued < hearing.rules.target_nresults &&
                                hearing.issued < hearing.rules.max_total_results;
-    if (more_at_first && !hearing.reopened) return {.move = Move::send};
+    if (more_at_first && !hearing.reopened && !hearing.out_of_nodes) return {.move = Move::send};
     return vote(hearing, hearing.rules.min_quorum, Arbitrates::at_the_end);
   }
 };

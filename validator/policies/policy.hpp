@@ -43,6 +43,7 @@ struct Hearing {
   std::uint32_t earned = 0;         ///< what it has, see `Candidate::earned`
   bool has_arbiter = false;         ///< the trusted tier could be asked
   bool reopened = false;            ///< decided before, and looked at again
+  bool out_of_nodes = false;        ///< no node is left for another voting replica
 };
 
 enum class Move : std::uint8_t { wait, send, accept, arbitrate, fail };

@@ -1,0 +1,89 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "core/stored.hpp"
+#include "validator/config.hpp"
+#include "validator/fact.hpp"
+
+namespace nexa::validator {
+
+/// Two machines whose results for one job differed.
+struct Mismatch {
+  std::uint32_t first = 0;
+  std::uint32_t second = 0;
+  bool first_lost = false;  ///< a vote decided against `first`
+  bool trusted = false;     ///< both are of the trusted tier
+  core::Time time{};
+};
+
+/// The record of one submitter's jobs with the same program.
+struct Family {
+  core::Time last_seen{};
+  std::uint64_t compared = 0;    ///< results that were compared with another one
+  std::uint64_t lost = 0;        ///< of those, the outvoted ones
+  std::uint64_t agreed = 0;      ///< jobs whose replicas reached a quorum
+  std::uint64_t disagreed = 0;   ///< jobs of which no two replicas agreed
+  std::uint32_t agreed_run = 0;  ///< jobs in a row without a mismatch
+  core::Time nondeterministic_until{};
+  core::Time crashes_until{};  ///< a job failed on several nodes: failures count against no node
+  std::vector<Mismatch> mismatches;
+
+  [[nodiscard]] bool is_nondeterministic(core::Time now) const {
+    return now < nondeterministic_until;
+  }
+  /// Keeps the latest mismatches, one for each pair of machines.
+  void note(const Mismatch& mismatch);
+};
+
+struct SubmitterRecord {
+  core::Time last_seen{};
+  std::uint64_t spent_ppm = 0;          ///< of the check budget, in millionths of a replica
+  std::vector<std::uint32_t> kept_off;  ///< machines
+  std::map<ProgramId, Family> families;
+};
+
+/// Submitters, their job families, and the budget that caps the checks they can cause. Memory is
+/// bounded per submitter: the least recently used family is dropped.
+class FamilyBook {
+ public:
+  explicit FamilyBook(const ValidatorConfig& config) : config_(config) {}
+
+  /// Each job restores a part of its submitter's budget.
+  void job_submitted(core::UserId submitter, core::Time now);
+  /// Creates the record if necessary. The reference is valid until the next call.
+  Family& family(core::UserId submitter, ProgramId program, core::Time now);
+  [[nodiscard]] const Family* find(core::UserId submitter, ProgramId program) const;
+  [[nodiscard]] const SubmitterRecord* find(core::UserId submitter) const;
+
+  /// Replicas of check work that the submitter can still cause.
+  [[nodiscard]] std::uint32_t budget_of(core::UserId submitter) const;
+  /// May overdraw the budget.
+  void charge(core::UserId submitter, std::uint32_t replicas);
+  void refund(core::UserId submitter, std::uint32_t replicas);
+
+  void set_kept_off(core::UserId submitter, std::uint32_t machine, bool kept_off);
+  /// Drops families and submitters that were idle for `evidence_memory`.
+  void forget_idle(core::Time now);
+
+  [[nodiscard]] std::map<core::UserId, SubmitterRecord>& submitters() { return submitters_; }
+  [[nodiscard]] const std::map<core::UserId, SubmitterRecord>& submitters() const {
+    return submitters_;
+  }
+
+ private:
+  template <class>
+  friend struct core::Stored;
+
+  const ValidatorConfig& config_;
+  std::map<core::UserId, SubmitterRecord> submitters_;
+};
+
+/// `now + length`, or `core::never` if that would overflow.
+constexpr core::Time later(core::Time now, core::Duration length) {
+  return length >= core::never - now ? core::never : now + length;
+}
+
+}  // namespace nexa::validator

@@ -1,0 +1,260 @@
+// A lost vote or a crash makes a node suspect. That costs it nothing but checks, and each submitter
+// can cause only so many of those.
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "validator/state.hpp"
+
+namespace nexa::validator {
+namespace {
+
+constexpr std::size_t most_losses = 64;
+constexpr std::size_t most_tallies = 256;
+/// Results that are audited for a lost vote, however little of the budget is left.
+constexpr std::uint32_t least_audits = 20;
+constexpr std::uint32_t most_probation_doublings = 10;
+
+Loss loss_of(const JobRecord& job, std::size_t index, Evidence evidence, core::Time now) {
+  return {.evidence = evidence,
+          .job = job.id,
+          .replica = replica_id(index),
+          .submitter = job.submitter,
+          .program = job.program,
+          .time = now};
+}
+
+bool is_kept_off(const Suspicion& suspicion, core::UserId submitter) {
+  return std::find(suspicion.kept_off.begin(), suspicion.kept_off.end(), submitter) !=
+         suspicion.kept_off.end();
+}
+
+void add_to_tally(Suspicion& suspicion, const JobRecord& job, bool lost) {
+  std::vector<Tally>& tallies = suspicion.tallies;
+  auto tally = std::find_if(tallies.begin(), tallies.end(), [&job](const Tally& one) {
+    return one.submitter == job.submitter && one.program == job.program;
+  });
+  if (tally == tallies.end()) {
+    if (tallies.size() == most_tallies) tallies.erase(tallies.begin());
+    tally = tallies.insert(tallies.end(), {job.submitter, job.program, 0, 0});
+  }
+  ++tally->compared;
+  if (lost) ++tally->lost;
+}
+
+/// Doubles with each lost vote. One submitter can double it only `keep_off_after` times.
+std::uint32_t probation_for(const Suspicion& suspicion, const ValidatorConfig& config) {
+  std::map<core::UserId, std::uint32_t> lost;
+  std::uint32_t level = 0;
+  for (const Loss& loss : suspicion.losses) {
+    if (loss.evidence != Evidence::outvoted) continue;
+    if (++lost[loss.submitter] <= config.keep_off_after) ++level;
+  }
+  return config.newcomer_results * ((1U << std::min(level, most_probation_doublings)) - 1);
+}
+
+}  // namespace
+
+bool ValidatorState::may_stand_alone(const JobRecord& job, const MachineRecord& machine) const {
+  if (!attributes(job)) return true;
+  const Suspicion& suspicion = machine.suspicion;
+  if (suspicion.needs_replication() || is_kept_off(suspicion, job.submitter)) return false;
+  // A submitter who has used up the check budget can no longer get a liar examined.
+  return !is_labelled(job) && families.budget_of(job.submitter) > 0;
+}
+
+void ValidatorState::note_checked(const JobRecord& job, MachineRecord& machine) {
+  ++families.family(job.submitter, job.program, now).compared;
+  Suspicion& suspicion = machine.suspicion;
+  if (!suspicion.suspect && suspicion.probation > 0) --suspicion.probation;
+  if (!suspicion.tallies.empty()) add_to_tally(suspicion, job, false);
+}
+
+void ValidatorState::note_success(const JobRecord& job, MachineRecord& machine) {
+  // Failures count only in a row: any machine crashes now and then.
+  const auto dropped = std::erase_if(machine.suspicion.losses, [&job](const Loss& loss) {
+    return loss.evidence == Evidence::failed_alone && loss.submitter == job.submitter;
+  });
+  if (dropped > 0 && !machine.suspicion.suspect) review(machine);
+}
+
+void ValidatorState::note_error(const JobRecord& job, MachineRecord& machine, FailureKind how) {
+  if (!attributes(job)) return nodes.failed(machine, how, now);
+  // If every job fails here and on one other node, no job succeeds to show that they are broken.
+  if (nodes.count_failure(machine, how) && !job.control_of) screen(machine, job.submitter);
+}
+
+void ValidatorState::screen(MachineRecord& machine, core::UserId submitter) {
+  if (machine.expelled || now < machine.suspicion.next_screening) return;
+  // The lower half of the budget is kept for lost votes.
+  if (families.budget_of(submitter) <= config.check_budget / 2) return;
+  machine.suspicion.next_screening = later(now, config.control_interval);
+  families.charge(submitter, 1);
+  nodes.owe_controls(machine, machine.suspicion.controls_owed == 0 ? 1 : 0);
+}
+
+void ValidatorState::suspect(MachineRecord& machine, NodeSlot node, const Loss& loss) {
+  Suspicion& suspicion = machine.suspicion;
+  if (suspicion.losses.size() == most_losses) suspicion.losses.erase(suspicion.losses.begin());
+  suspicion.losses.push_back(loss);
+  if (std::exchange(suspicion.suspect, true)) return;
+  assess(node, NodeStatus::suspect, loss);
+}
+
+void ValidatorState::assess(NodeSlot node, NodeStatus status, const Loss& loss) {
+  building.emplace_back(NodeAssessed{.node = nodes.node(node).id,
+                                     .status = status,
+                                     .evidence = loss.evidence,
+                                     .job = loss.job,
+                                     .replica = loss.replica,
+                                     .submitter = loss.submitter});
+}
+
+void ValidatorState::attribute_failures(JobSlot slot) {
+  JobRecord& job = jobs[slot];
+  const Family* const family = families.find(job.submitter, job.program);
+  if ((family != nullptr && now < family->crashes_until) || fails_alike(job)) return;
+  for (std::size_t i = 0; i < job.replicas.size(); ++i) {
+    ReplicaRecord& replica = job.replicas[i];
+    const bool failed = replica.state == ReplicaState::error ||
+                        replica.state == ReplicaState::no_reply ||
+                        replica.state == ReplicaState::too_late;
+    if (!failed || std::exchange(replica.struck, true)) continue;
+    for_each_machine(replica, [&](MachineRecord& machine, NodeSlot node) {
+      if (machine.expelled || is_kept_off(machine.suspicion, job.submitter)) return;
+      if (families.budget_of(job.submitter) <= config.check_budget / 2) return;
+      suspect(machine, node, loss_of(job, i, Evidence::failed_alone, now));
+      if (machine.suspicion.controls_owed > 0) return nodes.owe_controls(machine, 0);
+      families.charge(job.submitter, 1);
+      nodes.owe_controls(machine, 1);
+    });
+  }
+}
+
+void ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node) {
+  const JobRecord& job = jobs[slot];
+  MachineRecord& machine = nodes.machine_of(node);
+  Suspicion& suspicion = machine.suspicion;
+  if (machine.expelled) return;
+  if (is_labelled(job)) return screen(machine, job.submitter);
+  Family& family = families.family(job.submitter, job.program, now);
+  ++family.compared;
+  ++family.lost;
+  family.note({.first = nodes.node(node).machine,
+               .second = nodes.node(job.replicas[job.canonical.value - 1].node).machine,
+               .first_lost = true,
+               .trusted = false,
+               .time = now});
+  const Loss loss = loss_of(job, index, Evidence::outvoted, now);
+  const std::uint32_t budget = families.budget_of(job.submitter);
+  if (budget == 0 || is_kept_off(suspicion, job.submitter)) {
+    return label_if_earned(job.submitter, job.program, job.id);
+  }
+  if (job.audited) {
+    refund_charges(machine, job.submitter);  // another submitter's job bears them out
+  } else if (!suspicion.suspect) {
+    suspicion.charges.clear();
+  }
+  add_to_tally(suspicion, job, true);
+  suspect(machine, node, loss);
+  if (!machine.quarantined_until && mismatch_rate_stands_out(machine)) {
+    return confirm(machine, node, loss_of(job, index, Evidence::mismatch_rate, now));
+  }
+  if (suspicion.spared) return screen(machine, loss.submitter);
+  const std::uint32_t work =
+      config.controls_per_loss + audit(machine, std::max(least_audits, budget / 2));
+  families.charge(loss.submitter, work);
+  if (suspicion.charges.size() < most_losses) suspicion.charges.push_back({loss.submitter, work});
+  nodes.owe_controls(machine, config.controls_per_loss);
+}
+
+void ValidatorState::refund_charges(MachineRecord& machine, std::optional<core::UserId> except) {
+  std::erase_if(machine.suspicion.charges, [&](const Charge& charge) {
+    if (charge.submitter == except) return false;
+    families.refund(charge.submitter, charge.replicas);
+    return true;
+  });
+}
+
+bool ValidatorState::rests_on_doubted_nodes(const JobRecord& job) const {
+  return std::all_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
+    if (replica.state != ReplicaState::valid) return true;
+    const auto is_doubted = [this](NodeSlot node) {
+      return nodes.machine_of(node).suspicion.needs_replication();
+    };
+    return is_doubted(replica.node) ||
+           std::any_of(replica.more_nodes.begin(), replica.more_nodes.end(), is_doubted);
+  });
+}
+
+std::uint32_t ValidatorState::audit(const MachineRecord& machine, std::uint32_t most) {
+  std::uint32_t audits = 0;
+  const std::vector<VestEntry> entries = machine.window.entries();
+  // Newest first: a node that has turned bad has spoilt its last results.
+  for (auto entry = entries.rbegin(); entry != entries.rend() && audits < most; ++entry) {
+    JobRecord& job = jobs[entry->job];
+    const bool stands = job.replicas[entry->replica].state == ReplicaState::valid;
+    if (!stands || job.audited || job.reopened || is_labelled(job)) continue;
+    if (!rests_on_doubted_nodes(job)) continue;
+    reopen(entry->job, entry->replica);
+    if (!job.reopened) continue;
+    job.audited = true;
+    mark_dirty(entry->job);
+    ++audits;
+  }
+  return audits;
+}
+
+void ValidatorState::clear(MachineRecord& machine) {
+  Suspicion& suspicion = machine.suspicion;
+  suspicion.suspect = false;
+  suspicion.controls_owed = 0;
+  suspicion.probation = probation_for(suspicion, config);
+  assess(machine.nodes.back(), NodeStatus::cleared, no_loss);
+  shorten_window(machine);
+  const std::vector<Loss> losses = suspicion.losses;
+  for (const Loss& loss : losses) {
+    const Family* const family = families.find(loss.submitter, loss.program);
+    if (family == nullptr || family->is_nondeterministic(now)) continue;
+    label_if_earned(loss.submitter, loss.program, loss.job);
+  }
+  review(machine);
+}
+
+void ValidatorState::review(MachineRecord& machine) {
+  Suspicion& suspicion = machine.suspicion;
+  if (suspicion.suspect && !suspicion.spared && suspicion.losses.empty()) return clear(machine);
+  if (suspicion.losses.empty()) {
+    suspicion.tallies.clear();
+    suspicion.charges.clear();
+  }
+  suspicion.probation = std::min(suspicion.probation, probation_for(suspicion, config));
+  const std::uint32_t number = nodes.node(machine.nodes.back()).machine;
+  std::map<core::UserId, std::uint32_t> lost;
+  for (const Loss& loss : suspicion.losses) {
+    const bool reaches_limit = ++lost[loss.submitter] == config.keep_off_after;
+    if (!reaches_limit || suspicion.suspect || is_kept_off(suspicion, loss.submitter)) continue;
+    suspicion.kept_off.push_back(loss.submitter);
+    families.set_kept_off(loss.submitter, number, true);
+    assess(machine.nodes.back(), NodeStatus::kept_off, loss);
+  }
+  std::erase_if(suspicion.kept_off, [&](core::UserId submitter) {
+    if (lost[submitter] >= config.keep_off_after) return false;
+    families.set_kept_off(submitter, number, false);
+    return true;
+  });
+  nodes.follow_suspicion(machine);
+}
+
+void ValidatorState::forget_old_evidence() {
+  for (std::uint32_t number = 0; number < nodes.machines().size(); ++number) {
+    MachineRecord& machine = nodes.machine(number);
+    const auto dropped = std::erase_if(machine.suspicion.losses, [this](const Loss& loss) {
+      return later(loss.time, config.evidence_memory) <= now;
+    });
+    if (dropped > 0) review(machine);
+  }
+  families.forget_idle(now);
+}
+
+}  // namespace nexa::validator
