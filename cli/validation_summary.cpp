@@ -65,6 +65,33 @@ std::string leaning_text(const std::vector<BehaviourFigures>& behaviours) {
                      honest, others);
 }
 
+Json attribution_json(const simulator::AttributionFigures& figures) {
+  return {{"control_jobs", figures.control_jobs},
+          {"suspicions", figures.suspicions},
+          {"honest_suspicions", figures.honest_suspicions},
+          {"kept_off", figures.kept_off},
+          {"spared", figures.spared},
+          {"families_labelled", figures.families_labelled},
+          {"honest_quarantined", figures.honest_quarantined},
+          {"honest_expelled", figures.honest_expelled},
+          {"reproducible_accepted", figures.reproducible_accepted},
+          {"reproducible_without_result", figures.reproducible_without_result},
+          {"reproducible_wrong", figures.reproducible_wrong},
+          {"replicas_per_reproducible_job", figures.replicas_per_reproducible_job}};
+}
+
+/// Nothing where no node was suspected or tested.
+std::string attribution_text(const simulator::AttributionFigures& figures) {
+  if (figures.control_jobs + figures.suspicions + figures.families_labelled == 0) return "";
+  return fmt::format(
+             "{:<14}{}, {} of them of honest nodes; {} control jobs; {} spared by the breaker\n",
+             "suspicions", figures.suspicions, figures.honest_suspicions, figures.control_jobs,
+             figures.spared) +
+         fmt::format("{:<14}{} wrong of {} accepted; {:.3f} replicas per job with control jobs\n",
+                     "reproducible", figures.reproducible_wrong, figures.reproducible_accepted,
+                     figures.replicas_per_reproducible_job);
+}
+
 }  // namespace
 
 Json validation_json(const ValidationFigures& figures) {
@@ -88,7 +115,8 @@ Json validation_json(const ValidationFigures& figures) {
             {"p50", figures.detection_s.p50},
             {"p95", figures.detection_s.p95},
             {"max", figures.detection_s.max}}},
-          {"behaviours", behaviours_json(figures.behaviours)}};
+          {"behaviours", behaviours_json(figures.behaviours)},
+          {"attribution", attribution_json(figures.attribution)}};
 }
 
 std::string validation_text(const ValidationFigures& figures) {
@@ -105,7 +133,8 @@ std::string validation_text(const ValidationFigures& figures) {
     text += fmt::format("{:<14}{} in the mean after the first wrong answer\n", "detection",
                         rough_duration(figures.detection_s.mean));
   }
-  return text + leaning_text(figures.behaviours) + behaviours_text(figures.behaviours);
+  return text + attribution_text(figures.attribution) + leaning_text(figures.behaviours) +
+         behaviours_text(figures.behaviours);
 }
 
 }  // namespace nexa::cli

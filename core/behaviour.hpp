@@ -216,7 +216,8 @@ struct BehaviourShare {
   std::uint32_t nodes = 0;  ///< of the group, chosen by the seed
   /// A10: after so many strikes, leaves and comes back under a new identity; 0: never.
   std::uint32_t whitewash_after = 0;
-  Duration whitewash_rest{};  ///< between leaving and coming back
+  Duration whitewash_rest{};         ///< between leaving and coming back
+  bool recognises_controls = false;  ///< does not show this behaviour on control jobs
 
   friend constexpr bool operator==(const BehaviourShare&, const BehaviourShare&) = default;
 };

@@ -97,7 +97,8 @@ std::vector<core::BehaviourShare> resolve_behaviours(const std::vector<Behaviour
   std::uint64_t hostile = 0;
   for (const BehaviourEntry& entry : entries) {
     const std::uint32_t nodes = nodes_of(entry, count, diagnostics);
-    shares.push_back({entry.behaviour, nodes, entry.whitewash_after, entry.whitewash_rest});
+    shares.push_back({entry.behaviour, nodes, entry.whitewash_after, entry.whitewash_rest,
+                      entry.recognises_controls});
     if (!is_hostile(entry.behaviour)) continue;
     hostile += nodes;
     if (hostile > count && hostile - nodes <= count) {

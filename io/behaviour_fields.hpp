@@ -18,6 +18,7 @@ struct BehaviourEntry {
   std::optional<Located<std::uint32_t>> count;
   std::uint32_t whitewash_after = 0;
   core::Duration whitewash_rest{};
+  bool recognises_controls = false;
   Place place;
 };
 

@@ -18,6 +18,7 @@ struct Entry : Knobs {
   std::optional<Located<std::uint32_t>> count;
   std::uint32_t whitewash_after = 0;
   core::Duration whitewash_rest{};
+  bool recognises_controls = false;
 };
 
 /// The keys of one kind.
@@ -35,7 +36,9 @@ class KindTable {
         .optional("whitewash_after", &Entry<Knobs>::whitewash_after, number({0, largest_count}),
                   "strikes after which a node leaves and comes back under a new identity; 0: never")
         .optional("whitewash_rest", &Entry<Knobs>::whitewash_rest, time_span(),
-                  "time between leaving and coming back");
+                  "time between leaving and coming back")
+        .optional("recognises_controls", &Entry<Knobs>::recognises_controls, boolean(),
+                  "the node tells control jobs from other work, and behaves well on them");
   }
 
   template <class V>
@@ -66,6 +69,7 @@ class KindTable {
               out.count = entry.count;
               out.whitewash_after = entry.whitewash_after;
               out.whitewash_rest = entry.whitewash_rest;
+              out.recognises_controls = entry.recognises_controls;
             }};
   }
 

@@ -45,7 +45,17 @@ Table<Group> requester_table() {
       .optional("slanders", &Group::slander_ppm, part_ppm(),
                 "part of the jobs that are followed by an invented rating of a node")
       .optional("burst", &Group::burst, number({1, 1'000'000}),
-                "so many jobs of a user are submitted at one instant");
+                "so many jobs of a user are submitted at one instant")
+      .optional("users", &Group::users, number({0, 1'000'000}),
+                "exactly so many users, the first that no group before it took; 0: as share says")
+      .optional("nondeterministic", &Group::nondeterministic_ppm, part_ppm(),
+                "part of the replicas whose answer is right but agrees with no other")
+      .optional("changes_every", &Group::changes_every, time_span(),
+                "the answer depends on the time of day, and changes so often; 0s: never")
+      .optional("crashes", &Group::crash_ppm, part_ppm(),
+                "part of the replicas that crash at random")
+      .optional("frames", &Group::frames, number({0, 1'000'000'000}),
+                "number of a node on which the jobs give another answer than on all others");
   return table;
 }
 

@@ -6,7 +6,7 @@
 namespace nexa::simulator {
 
 double distance(const Answer& a, const Answer& b) {
-  if (a.value != b.value || a.structure != b.structure) {
+  if (a.value != b.value || a.structure != b.structure || a.variant != b.variant) {
     return std::numeric_limits<double>::infinity();
   }
   return std::abs(a.deviation - b.deviation);

@@ -10,6 +10,7 @@ struct Answer {
   std::uint64_t value = 0;      ///< zero: the right one; others name wrong ones, equal ones agree
   double deviation = 0;         ///< from `value`, in units of the comparator's tolerance
   std::uint32_t structure = 0;  ///< zero: the right shape, type and names; others name wrong ones
+  std::uint32_t variant = 0;    ///< which of the right answers of a nondeterministic job
 
   friend constexpr bool operator==(const Answer&, const Answer&) = default;
 };

@@ -58,6 +58,7 @@ Conduct begin(std::span<const core::BehaviourShare> behaviours, const Assignment
   if (assignment.poison) return crash_of_poison(assignment);
   Conduct conduct{Ending::result, assignment.run_time};
   for (const core::BehaviourShare& share : behaviours) {
+    if (assignment.control && share.recognises_controls) continue;
     begin_one(share.behaviour, assignment, conduct);
     if (conduct.ending != Ending::result) break;
   }
@@ -73,6 +74,7 @@ Report finish(std::span<const core::BehaviourShare> behaviours, NodeState& state
   models::Scene scene{assignment, disclosure, state, report};
   for (const bool on_purpose : {false, true}) {
     for (const core::BehaviourShare& share : behaviours) {
+      if (assignment.control && share.recognises_controls) continue;
       if (is_hostile(share) == on_purpose) finish_one(share.behaviour, scene);
     }
   }

@@ -31,6 +31,7 @@ struct Assignment {
   std::uint32_t answer_bits = 256;  ///< entropy of the answer to somebody who does not compute it
   bool poison = false;              ///< A16: the job crashes wherever it runs
   core::Time now{};
+  bool control = false;  ///< known only to nodes that recognise control jobs
 };
 
 /// How a replica ends, seen from outside.

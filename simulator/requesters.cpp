@@ -17,6 +17,9 @@ constexpr std::uint32_t dispute_draw = 2;
 constexpr std::uint32_t notice_draw = 3;
 constexpr std::uint32_t slander_draw = 4;
 constexpr std::uint32_t slandered_job_draw = 5;
+// The number of the replica is added to these.
+constexpr std::uint32_t crash_draws = 1U << 24;
+constexpr std::uint32_t variant_draws = 2U << 24;
 
 }  // namespace
 
@@ -28,10 +31,15 @@ Requesters::Requesters(std::span<const core::RequesterGroup> groups, const core:
   for (const core::WorkloadJob& job : workload.jobs) users.push_back(job.user);
   std::sort(users.begin(), users.end());
   users.erase(std::unique(users.begin(), users.end()), users.end());
+  std::vector<std::uint32_t> taken(groups_.size());
   for (const std::uint32_t user : users) {
     for (std::uint32_t group = 0; group < groups_.size(); ++group) {
       const core::DrawKey key{seed_, core::RandomStream::requester_mix, user, group};
-      if (core::random_below(key, ppm_of_all) >= groups_[group].share_ppm) continue;
+      const bool joins = groups_[group].users > 0
+                             ? taken[group] < groups_[group].users
+                             : core::random_below(key, ppm_of_all) < groups_[group].share_ppm;
+      if (!joins) continue;
+      ++taken[group];
       group_of_user_.emplace(user, group);
       break;
     }
@@ -65,6 +73,33 @@ core::Credits Requesters::bounty_of(std::uint32_t user) const {
 
 bool Requesters::is_poison(core::JobId job, std::uint32_t user) const {
   return happens(terms_of(user).poison_ppm, job, poison_draw);
+}
+
+bool Requesters::is_reproducible(std::uint32_t user) const {
+  const core::RequesterGroup& terms = terms_of(user);
+  return terms.poison_ppm == 0 && terms.crash_ppm == 0 && terms.nondeterministic_ppm == 0 &&
+         terms.changes_every == core::Duration{} && !terms.frames;
+}
+
+bool Requesters::crashes(core::JobId job, core::ReplicaId replica, std::uint32_t user) const {
+  return happens(terms_of(user).crash_ppm, job, crash_draws + replica.value);
+}
+
+std::uint32_t Requesters::variant_of(core::JobId job, core::ReplicaId replica, std::uint32_t user,
+                                     core::Time start, bool is_framed) const {
+  const core::RequesterGroup& terms = terms_of(user);
+  // The two highest bits keep the three causes apart.
+  if (happens(terms.nondeterministic_ppm, job, variant_draws + replica.value)) {
+    return 1U << 31 | replica.value;
+  }
+  if (is_framed) return 1U << 30;
+  if (terms.changes_every == core::Duration{}) return 0;
+  return static_cast<std::uint32_t>(start.time_since_epoch() / terms.changes_every % (1 << 30));
+}
+
+std::optional<core::NodeId> Requesters::framed_by(std::uint32_t user) const {
+  const std::optional<std::uint32_t>& node = terms_of(user).frames;
+  return node ? std::optional(core::NodeId{*node}) : std::nullopt;
 }
 
 std::optional<core::Duration> Requesters::cancelled_after(core::JobId job,

@@ -38,6 +38,17 @@ class Requesters {
 
   /// A16: whether the job crashes on every node.
   [[nodiscard]] bool is_poison(core::JobId job, std::uint32_t user) const;
+  /// Whether the user's jobs give the same result on every healthy node, and never crash.
+  [[nodiscard]] bool is_reproducible(std::uint32_t user) const;
+  /// Whether this replica crashes by the job's fault, although others may not.
+  [[nodiscard]] bool crashes(core::JobId job, core::ReplicaId replica, std::uint32_t user) const;
+  /// Which of the job's right answers a replica gives, see `Answer::variant`. `is_framed`: it runs
+  /// on the node of `framed_by`.
+  [[nodiscard]] std::uint32_t variant_of(core::JobId job, core::ReplicaId replica,
+                                         std::uint32_t user, core::Time start,
+                                         bool is_framed) const;
+  /// The node on which the user's jobs give another answer.
+  [[nodiscard]] std::optional<core::NodeId> framed_by(std::uint32_t user) const;
   /// A22: how long after its start the job is cancelled, if it is.
   [[nodiscard]] std::optional<core::Duration> cancelled_after(core::JobId job,
                                                               const core::WorkloadJob& of) const;

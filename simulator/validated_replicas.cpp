@@ -25,6 +25,7 @@ core::Digest digest_of(const Answer& answer) {
   put(8, answer.structure);
   // Deviations are finite, and a millionth of the tolerance apart at the least where they differ.
   put(16, static_cast<std::uint64_t>(std::llround(answer.deviation * 1e6)));
+  put(24, answer.variant);
   return digest;
 }
 
@@ -124,7 +125,7 @@ void ValidatedSimulation::end_run(std::uint32_t number, core::Time now) {
 void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
   Run& run = runs_[number];
   coordinator_.replica_left(run.job, run.replica, now);
-  if (books_) tell_books(run, now);
+  if (books_ && !is_control(run.job)) tell_books(run, now);
   const double held_s = core::to_seconds(now - run.start) * static_cast<double>(run.cores_held);
   Given& given = given_of(run.job, run.replica);
   given.end = now;
@@ -140,7 +141,7 @@ void ValidatedSimulation::fail(const Run& run, validator::FailureKind how, Repli
                                core::Time now) {
   Given& given = given_of(run.job, run.replica);
   given.fate = fate;
-  tell(validator::ReplicaFailed{run.job, run.replica, how}, now);
+  tell(validator::ReplicaFailed{run.job, run.replica, how, symptom_of(run)}, now);
 }
 
 bool ValidatedSimulation::proof_holds(const Report& report, const Run& run, core::NodeId node,
@@ -202,6 +203,7 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
       }
     }
   }
+  if (!is_wrong(answer)) answer.variant = variant_of(run);
   given.answer = answer;
   given.handed_in = true;
   if (options_.observer != nullptr) {
@@ -224,7 +226,8 @@ void ValidatedSimulation::tell_result(const Run& run, const Answer& answer, std:
     tell(validator::ResultReported{.job = run.job,
                                    .replica = run.replica,
                                    .digest = digest_of(answer),
-                                   .comparisons = scratch_comparisons_},
+                                   .comparisons = scratch_comparisons_,
+                                   .is_known_answer = is_control(run.job) && !is_wrong(answer)},
          now);
   }
 }
@@ -258,6 +261,7 @@ void ValidatedSimulation::judge(core::JobId job, const validator::ReplicaVerdict
 }
 
 void ValidatedSimulation::on(const validator::Verdict& verdict, core::Time now) {
+  if (is_control(verdict.job)) return end_control(verdict, now);
   Job& job = jobs_[verdict.job.value];
   job.decided = true;
   --undecided_;
@@ -316,7 +320,7 @@ void ValidatedSimulation::on(const validator::Leaning& leaning, core::Time /*now
 void ValidatedSimulation::on(const validator::Vested& vested, core::Time /*now*/) {
   // Of a job that ran once nothing can be asked any more, so what was handed in need not be kept.
   Job& job = jobs_[vested.job.value];
-  if (job.given.size() != 1) return;
+  if (job.given.size() != 1 || is_control(vested.job)) return;
   if (options_.record_replicas) record_replicas(vested.job);
   job.given.clear();
   spare_given_.push_back(std::exchange(job.given, {}));

@@ -79,7 +79,8 @@ SimulationResult ValidatedSimulation::run() {
     submit_jobs(now);
     step(now);
     // What is cancelled ends at once, and is a fact of the same instant.
-    while (!killed_.empty()) {
+    while (!killed_.empty() || !controls_wanted_.empty()) {
+      for (const core::NodeId node : std::exchange(controls_wanted_, {})) submit_control(node, now);
       for (const std::uint32_t run : std::exchange(killed_, {})) end_run(run, now);
       step(now);
     }
@@ -283,6 +284,7 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
     }
   }
   ++undecided_;
+  if (!requesters_.is_reproducible(job.user)) collector_.is_irreproducible(id.value);
   coordinator_.submit({.job = {.id = id,
                                .user = core::UserId{job.user},
                                .submit = job.submit,
@@ -291,7 +293,8 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
                        .rules = setup_.rules,
                        .value = value_of(job),
                        .comparator = setup_.comparator,
-                       .job_class = validator::JobClass{class_of(id)}},
+                       .job_class = validator::JobClass{class_of(id)},
+                       .program = validator::ProgramId{class_of(id)}},
                       now);
 }
 

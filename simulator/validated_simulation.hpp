@@ -83,6 +83,7 @@ class ValidatedSimulation {
     std::uint64_t end_number = 0;  ///< of the event that ends it; another run may take its place
     bool active = false;
     bool overlong = false;  ///< computes beyond its time limit
+    bool crashes = false;   ///< by the fault of its job, and not on every node
   };
 
   /// What a replica handed in; kept while its verdict may be looked at again.
@@ -145,6 +146,18 @@ class ValidatedSimulation {
   void on(const validator::SeedCommitted& committed, core::Time now);
   void on(const validator::SeedRevealed& revealed, core::Time now);
   void on(const validator::DisputeDecided& decided, core::Time now);
+  void on(const validator::ControlWanted& wanted, core::Time /*now*/) {
+    controls_wanted_.push_back(wanted.node);
+  }
+  void on(const validator::NodeAssessed& assessed, core::Time /*now*/) {
+    collector_.note(assessed);
+  }
+  void on(const validator::Quarantine& quarantine, core::Time /*now*/) {
+    collector_.note(quarantine);
+  }
+  void on(const validator::FamilyLabelled& /*labelled*/, core::Time /*now*/) {
+    collector_.family_labelled();
+  }
   template <class Other>
   void on(const Other& /*command*/, core::Time /*now*/) {}
 
@@ -176,6 +189,19 @@ class ValidatedSimulation {
   void note_job(core::JobId job, core::JobState state, core::Time now);
   void note_load(Run& run, const scheduler::StartReplica& start);
   void sample_reputation(core::Time now);
+
+  // Control jobs and irreproducible jobs; see validated_attribution.cpp.
+  /// Control jobs are numbered after the jobs of the workload, and appear in no table.
+  [[nodiscard]] bool is_control(core::JobId job) const {
+    return job.value >= workload_.jobs.size();
+  }
+  [[nodiscard]] const core::WorkloadJob& job_of(core::JobId job) const;
+  [[nodiscard]] core::Request request_of(core::JobId job) const;
+  void submit_control(core::NodeId node, core::Time now);
+  void end_control(const validator::Verdict& verdict, core::Time now);
+  [[nodiscard]] std::uint32_t variant_of(const Run& run) const;
+  /// See `validator::ReplicaFailed::symptom`.
+  [[nodiscard]] std::uint32_t symptom_of(const Run& run) const;
 
   // Money, where there are books; see validated_money.cpp.
   void stop_unpaid(std::span<const scheduler::RefusedStart> refused);
@@ -233,6 +259,7 @@ class ValidatedSimulation {
   std::vector<std::uint32_t> spare_runs_;
   std::vector<std::uint32_t> killed_;
   std::vector<Job> jobs_;
+  std::vector<core::NodeId> controls_wanted_;
   std::vector<std::vector<Given>> spare_given_;  ///< of jobs that are over, for their memory
   std::vector<scheduler::NodeShare> scratch_shares_;
   std::vector<core::Interval> scratch_intervals_;

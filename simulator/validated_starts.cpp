@@ -29,19 +29,21 @@ std::vector<scheduler::NodeShare> merged(std::vector<scheduler::NodeShare> share
 
 Assignment ValidatedSimulation::assignment(const Run& run, core::NodeId node,
                                            core::Time now) const {
-  const core::WorkloadJob& job = workload_.jobs[run.job.value];
-  return {.job = run.job,
-          .replica = run.replica.value,
-          .attempt = 0,
-          .node = identities_[node.value].machine,
-          .host_class = spec_of(node).host_class.value,
-          .job_class = class_of(run.job),
-          .value = value_of(job),
-          .run_time = run.run_time,
-          .time_limit = job.time_limit,
-          .answer_bits = setup_.answer_bits,
-          .poison = requesters_.is_poison(run.job, job.user),
-          .now = now};
+  const core::WorkloadJob& job = job_of(run.job);
+  return {
+      .job = run.job,
+      .replica = run.replica.value,
+      .attempt = 0,
+      .node = identities_[node.value].machine,
+      .host_class = spec_of(node).host_class.value,
+      .job_class = class_of(run.job),
+      .value = value_of(job),
+      .run_time = run.run_time,
+      .time_limit = job.time_limit,
+      .answer_bits = setup_.answer_bits,
+      .poison = run.crashes || (!is_control(run.job) && requesters_.is_poison(run.job, job.user)),
+      .now = now,
+      .control = is_control(run.job)};
 }
 
 std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& start, core::Time now) {
@@ -52,12 +54,13 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
   const std::uint32_t number = spare_runs_.back();
   spare_runs_.pop_back();
   Run& run = runs_[number];
-  const core::WorkloadJob& job = workload_.jobs[start.job.value];
+  const core::WorkloadJob& job = job_of(start.job);
   run.job = start.job;
   run.replica = start.replica;
   run.start = now;
   run.active = true;
   run.computed = true;
+  run.crashes = !is_control(start.job) && requesters_.crashes(start.job, start.replica, job.user);
   run.inflation = {};
   run.nodes.clear();
   scratch_shares_.clear();
@@ -68,7 +71,7 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
       scratch_shares_.push_back({{machine, machine}, share.slots_per_node});
     }
   }
-  run.cores_held = index_.cores_held(scratch_shares_, workload_.request_of(job));
+  run.cores_held = index_.cores_held(scratch_shares_, request_of(start.job));
   run.run_time = index_.run_time_on(scratch_shares_, job.run_time);
   if (options_.record_load) note_load(run, start);
   return number;
@@ -107,7 +110,7 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
   core::NodeId responsible;
   const Conduct conduct = conduct_of(run, now, responsible);
   run.ending = conduct.ending;
-  const core::WorkloadJob& job = workload_.jobs[start.job.value];
+  const core::WorkloadJob& job = job_of(start.job);
   Job& record = jobs_[start.job.value];
   Given& given = give_to(record);
   given = {.replica = start.replica, .node = responsible, .run = number, .start = now};
@@ -115,7 +118,7 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
   if (options_.record_replicas) {
     given.purpose = coordinator_.purpose_of(start.job, start.replica);
   }
-  if (record.first_start == core::never) {
+  if (record.first_start == core::never && !is_control(start.job)) {
     record.first_start = now;
     record.selected_by = start.selected_by;
     if (const auto after = requesters_.cancelled_after(start.job, job)) {
@@ -123,7 +126,11 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
     }
   }
   idle_changes_ = 0;
-  collector_.replica_started(run.nodes, start.job.value, is_trusted(run.nodes.front()));
+  if (is_control(start.job)) {
+    collector_.control_started(next_job_);
+  } else {
+    collector_.replica_started(run.nodes, start.job.value, is_trusted(run.nodes.front()));
+  }
   // One that takes longer than its limit ends when the engine cancels it.
   const bool ends_by_itself =
       conduct.ending != Ending::no_reply && conduct.duration <= job.time_limit;
@@ -133,7 +140,7 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
 }
 
 void ValidatedSimulation::note_load(Run& run, const scheduler::StartReplica& start) {
-  const core::Request request = workload_.request_of(workload_.jobs[start.job.value]);
+  const core::Request request = request_of(start.job);
   for (const scheduler::NodeShare& share : scratch_shares_) {
     const core::NodeSpec& spec = platform_.groups[index_.group_of(share.nodes.first)].spec;
     const std::uint32_t cores = request.sharing == core::Sharing::whole_nodes

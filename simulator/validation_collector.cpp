@@ -61,6 +61,7 @@ void ValidationCollector::replica_started(std::span<const core::NodeId> nodes, s
   ++figures_.replicas;
   if (trusted) ++figures_.trusted_replicas;
   if (is_late(job)) ++late_replicas_;
+  if (is_late(job) && !irreproducible_[job]) ++late_reproducible_replicas_;
   ++series_.replicas[bucket_of(job)];
   for (const core::NodeId node : nodes) identities_[node.value].computed = true;
 }
@@ -95,13 +96,44 @@ void ValidationCollector::leaned(core::NodeId node) {
   identities_[node.value].leaned = true;
 }
 
-void ValidationCollector::accepted(std::size_t job, bool wrong, core::Credits value) {
+void ValidationCollector::control_started(std::size_t next_job) {
+  ++figures_.attribution.control_jobs;
+  if (is_late(next_job)) ++late_reproducible_replicas_;
+}
+
+void ValidationCollector::note(const validator::NodeAssessed& assessed) {
+  AttributionFigures& figures = figures_.attribution;
+  if (assessed.status == validator::NodeStatus::kept_off) ++figures.kept_off;
+  if (assessed.status == validator::NodeStatus::spared) ++figures.spared;
+  if (assessed.status != validator::NodeStatus::suspect) return;
+  ++figures.suspicions;
+  if (identities_[assessed.node.value].intent == core::Intent::honest) ++figures.honest_suspicions;
+}
+
+void ValidationCollector::note(const validator::Quarantine& quarantine) {
+  using validator::QuarantineReason;
+  if (quarantine.why == QuarantineReason::admission ||
+      quarantine.why == QuarantineReason::in_flight) {
+    return;
+  }
+  Identity& identity = identities_[quarantine.node.value];
+  (quarantine.why == QuarantineReason::expelled ? identity.expelled : identity.quarantined) = true;
+}
+
+void ValidationCollector::count_verdict(std::size_t job) {
   ++verdicts_;
   if (is_late(job)) ++late_verdicts_;
   ++series_.verdicts[bucket_of(job)];
+  if (is_late(job) && !irreproducible_[job]) ++late_reproducible_verdicts_;
+}
+
+void ValidationCollector::accepted(std::size_t job, bool wrong, core::Credits value) {
+  count_verdict(job);
   ++figures_.jobs_accepted;
   figures_.value_accepted += value;
+  if (!irreproducible_[job]) ++figures_.attribution.reproducible_accepted;
   if (!wrong) return;
+  if (!irreproducible_[job]) ++figures_.attribution.reproducible_wrong;
   ++figures_.wrong_accepted;
   ++figures_.wrong_at_first;
   ++series_.wrong[bucket_of(job)];
@@ -110,10 +142,9 @@ void ValidationCollector::accepted(std::size_t job, bool wrong, core::Credits va
 }
 
 void ValidationCollector::without_result(std::size_t job) {
-  ++verdicts_;
-  if (is_late(job)) ++late_verdicts_;
-  ++series_.verdicts[bucket_of(job)];
+  count_verdict(job);
   ++figures_.jobs_without_result;
+  if (!irreproducible_[job]) ++figures_.attribution.reproducible_without_result;
 }
 
 void ValidationCollector::revised(std::size_t job, bool was_wrong, bool is_wrong,
@@ -121,10 +152,12 @@ void ValidationCollector::revised(std::size_t job, bool was_wrong, bool is_wrong
   ++figures_.revised;
   if (was_wrong == is_wrong) return;
   if (is_wrong) {
+    if (!irreproducible_[job]) ++figures_.attribution.reproducible_wrong;
     ++figures_.wrong_accepted;
     ++series_.wrong_at_end[bucket_of(job)];
     figures_.value_wrong += value;
   } else {
+    if (!irreproducible_[job]) --figures_.attribution.reproducible_wrong;
     --figures_.wrong_accepted;
     --series_.wrong_at_end[bucket_of(job)];
     figures_.value_wrong -= value;
@@ -146,6 +179,8 @@ void ValidationCollector::count_identities() {
     if (identity.intent == core::Intent::honest && identity.computed) {
       ++figures_.honest_identities;
       if (convicted) ++figures_.honest_convicted;
+      if (identity.quarantined) ++figures_.attribution.honest_quarantined;
+      if (identity.expelled) ++figures_.attribution.honest_expelled;
     }
     if (identity.first_wrong == core::never) continue;
     if (convicted) {
@@ -161,6 +196,8 @@ void ValidationCollector::count_identities() {
 ValidationFigures ValidationCollector::summarise() {
   figures_.copies_per_job = ratio(figures_.replicas, verdicts_);
   figures_.copies_per_job_steady = ratio(late_replicas_, late_verdicts_);
+  figures_.attribution.replicas_per_reproducible_job =
+      ratio(late_reproducible_replicas_, late_reproducible_verdicts_);
   if (core_seconds_ > 0) figures_.trusted_core_share = trusted_core_seconds_ / core_seconds_;
   count_identities();
   return figures_;

@@ -8,6 +8,7 @@
 
 #include "core/ids.hpp"
 #include "simulator/validation_statistics.hpp"
+#include "validator/decision.hpp"
 
 namespace nexa::simulator {
 
@@ -16,7 +17,7 @@ namespace nexa::simulator {
 class ValidationCollector {
  public:
   /// `jobs` of the workload, for the division into its halves.
-  explicit ValidationCollector(std::size_t jobs) : jobs_(jobs) {}
+  explicit ValidationCollector(std::size_t jobs) : jobs_(jobs), irreproducible_(jobs) {}
 
   /// `label` lives as long as the collector.
   void identity_joined(core::NodeId node, std::string_view label, core::Intent intent,
@@ -29,6 +30,13 @@ class ValidationCollector {
   void ended_otherwise(core::NodeId node, ReplicaFate before, ReplicaFate after);
   void convicted(core::NodeId node, core::Time now);
   void leaned(core::NodeId node);
+  /// To be said before anything else of the job.
+  void is_irreproducible(std::size_t job) { irreproducible_[job] = true; }
+  /// `next_job` of the workload says in which half it falls.
+  void control_started(std::size_t next_job);
+  void note(const validator::NodeAssessed& assessed);
+  void note(const validator::Quarantine& quarantine);
+  void family_labelled() { ++figures_.attribution.families_labelled; }
 
   void accepted(std::size_t job, bool wrong, core::Credits value);
   void without_result(std::size_t job);
@@ -54,18 +62,24 @@ class ValidationCollector {
     core::Time first_convicted = core::never;
     bool computed = false;
     bool leaned = false;
+    bool quarantined = false;
+    bool expelled = false;
   };
   [[nodiscard]] bool is_late(std::size_t job) const { return job >= jobs_ / 2; }
   [[nodiscard]] std::size_t bucket_of(std::size_t job) const;
   BehaviourFigures& behaviour_of(core::NodeId node);
   void count_identities();
+  void count_verdict(std::size_t job);
 
   std::size_t jobs_;
+  std::vector<bool> irreproducible_;  ///< by job
   std::vector<Identity> identities_;  ///< by node id
   ValidationFigures figures_;
   std::uint64_t verdicts_ = 0;
   std::uint64_t late_replicas_ = 0;
   std::uint64_t late_verdicts_ = 0;
+  std::uint64_t late_reproducible_replicas_ = 0;  ///< with control jobs
+  std::uint64_t late_reproducible_verdicts_ = 0;
   double core_seconds_ = 0;
   double trusted_core_seconds_ = 0;
   TrustSeries series_;

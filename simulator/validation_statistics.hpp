@@ -41,6 +41,25 @@ struct BehaviourFigures {
   }
 };
 
+/// What fault attribution did. Reproducible jobs are those of users whose jobs neither crash nor
+/// vary (`Requesters::is_reproducible`).
+struct AttributionFigures {
+  std::uint64_t control_jobs = 0;  ///< started; no other count of replicas includes them
+  std::uint64_t suspicions = 0;
+  std::uint64_t honest_suspicions = 0;
+  std::uint64_t kept_off = 0;  ///< times that a node was excluded from a submitter's jobs
+  std::uint64_t spared = 0;    ///< by the circuit breaker
+  std::uint64_t families_labelled = 0;
+  std::uint64_t honest_quarantined = 0;  ///< identities; for errors, wrong or late results
+  std::uint64_t honest_expelled = 0;     ///< identities
+  std::uint64_t reproducible_accepted = 0;
+  std::uint64_t reproducible_without_result = 0;
+  std::uint64_t reproducible_wrong = 0;  ///< accepted, and not revised by the end
+  /// In the second half of the workload: replicas of reproducible jobs and all control jobs, per
+  /// reproducible job with a verdict.
+  double replicas_per_reproducible_job = 0;
+};
+
 /// What redundancy achieved and cost. A result is *wrong* if it is none that an honest node could
 /// have given; only a simulation knows.
 struct ValidationFigures {
@@ -66,6 +85,7 @@ struct ValidationFigures {
   Distribution detection_s;
   std::uint64_t undetected = 0;  ///< identities that gave a wrong answer and were never convicted
 
+  AttributionFigures attribution;
   std::vector<BehaviourFigures> behaviours;  ///< in the order of their first node
 
   [[nodiscard]] double wrong_share() const {
