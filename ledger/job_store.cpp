@@ -68,6 +68,12 @@ std::uint64_t JobStore::keep_bytes(std::uint64_t earlier) {
   return where;
 }
 
+std::vector<core::JobId> JobStore::ids() const {
+  std::vector<core::JobId> all;
+  for (std::uint32_t place = 0; place < places_.size(); ++place) all.push_back(places_[place].job);
+  return all;
+}
+
 void JobStore::tidy() {
   for (const core::JobId id : unpacked_) {
     Place& place = places_.at(id);

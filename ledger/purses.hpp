@@ -45,6 +45,9 @@ class Purses {
   void add(const PurseShare& share) { shares_.push_back(share); }
 
  private:
+  template <class>
+  friend struct core::Stored;
+
   std::vector<PurseShare> shares_;
 };
 

@@ -44,6 +44,7 @@ class Stream {
     core::Duration grace{};  ///< after the last valid tick, accrual goes on this long
   };
 
+  Stream() = default;
   Stream(const Terms& terms, core::Time start) : terms_(terms), start_(start) {}
 
   /// Tick `count` was found valid at `now`; ticks may be reported late, twice or out of order, and

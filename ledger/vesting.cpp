@@ -148,6 +148,42 @@ void Vesting::remove(RewardHandle reward) {
   drop_dead_timers();
 }
 
+std::vector<RewardHandle> Vesting::compact() {
+  const auto is_dead = [this](const auto& it) { return !waits(it.reward, it.serial); };
+  std::erase_if(timers_, is_dead);
+  std::make_heap(timers_.begin(), timers_.end(), later);
+  for (std::uint32_t place = 0; place < nodes_.size(); ++place) {
+    std::vector<Node::Waiting>& waiting = nodes_[place].waiting;
+    std::erase_if(waiting, is_dead);
+    std::make_heap(waiting.begin(), waiting.end(), needs_more);
+  }
+
+  std::vector<RewardHandle> handles(entries_.size(), no_reward);
+  decltype(entries_) kept;
+  for (RewardHandle old = 0; old < entries_.size(); ++old) {
+    if (entries_[old].state == State::free) continue;
+    handles[old] = kept.size();
+    kept.push_back(entries_[old]);
+  }
+  entries_ = std::move(kept);
+  first_free_ = no_reward;
+
+  const auto renumber = [&](RewardHandle& reward) {
+    if (reward != no_reward) reward = handles[reward];
+  };
+  for (RewardHandle reward = 0; reward < entries_.size(); ++reward) {
+    renumber(entries_[reward].next);
+    renumber(entries_[reward].previous);
+  }
+  for (Timer& timer : timers_) renumber(timer.reward);
+  for (RewardHandle& reward : ready_) renumber(reward);
+  for (std::uint32_t place = 0; place < nodes_.size(); ++place) {
+    renumber(nodes_[place].first);
+    for (Node::Waiting& one : nodes_[place].waiting) renumber(one.reward);
+  }
+  return handles;
+}
+
 const PendingReward& Vesting::at(RewardHandle reward) const {
   NEXA_ASSERT(entries_[reward].state != State::free, "the reward is pending");
   return entries_[reward].reward;

@@ -5,6 +5,7 @@
 #include "core/time.hpp"
 #include "ledger/fixed_point.hpp"
 #include "ledger/policy_descriptor.hpp"
+#include "ledger/stored_fields.hpp"
 
 namespace nexa::ledger {
 namespace {
@@ -60,6 +61,11 @@ class CreditNewReward {
       factors[i].add("rate", static_cast<Amount>(params.rate), "micro-credits per Cobblestone");
       charges[i] = std::min(views[i].price, granted);
     }
+  }
+
+  void store(core::Serializer& serializer) {
+    serializer.field("jobs", jobs_);
+    serializer.field("averages", averages());
   }
 
  private:

@@ -1,0 +1,154 @@
+// What a snapshot holds of a validator.
+
+#include "validator/stored_fields.hpp"
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "validator/state.hpp"
+
+namespace nexa::core {
+
+NEXA_STORED(validator::Quarantine, node, until, why);
+NEXA_STORED(validator::ReplicaVerdict, replica, state, ground, against, class_number, domain,
+            weight, trusted);
+NEXA_STORED(validator::Redundancy, policy, target_nresults, min_quorum, max_error_results,
+            max_total_results, max_success_results, delay_bound, distinct, host_class);
+NEXA_STORED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_below,
+            cross_class_from, value);
+
+NEXA_STORED_BY_HAND(validator::Lottery) {
+  NEXA_STORE_ALL_BUT((secret_, sha256_, seed_, key_), epoch_);
+  if (!serializer.is_reading() || stored.epoch_ == 0) return;
+  --stored.epoch_;
+  stored.next_epoch();
+}
+
+// --- jobs
+
+NEXA_STORED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
+            judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
+            min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline, digest,
+            kept_off, symptom);
+NEXA_STORED(validator::PairRecord, a, b, equal, distance);
+NEXA_STORED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
+            replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
+            cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
+            arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed, no_second_arbiter,
+            results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs,
+            submitter, program, control_of, has_known_answer, audited, may_use_kept_off);
+NEXA_STORED(validator::JobHold, pins, vested_early);
+
+// Jobs keep their slots, by which others refer to them. Free slots are not stored.
+NEXA_STORED_BY_HAND(validator::JobBook) {
+  NEXA_MEMBERS_ARE(records_, holds_, spare_, by_id_);
+  std::map<validator::JobSlot, std::pair<validator::JobRecord, validator::JobHold>> jobs;
+  for (validator::JobSlot slot = 0; slot < stored.records_.size(); ++slot) {
+    if (stored[slot].phase == validator::JobPhase::gone) continue;
+    jobs[slot] = {std::move(stored[slot]), stored.hold(slot)};  // until the loop below
+  }
+  serializer.field("jobs", jobs);
+  for (auto& [slot, job] : jobs) {
+    while (stored.records_.size() <= slot) {
+      if (stored.records_.size() < slot) stored.spare_.push_back(stored.records_.size());
+      stored.records_.grow();
+      stored.holds_.emplace_back();
+    }
+    stored[slot] = std::move(job.first);
+    stored.hold(slot) = job.second;
+    if (serializer.is_reading()) stored.by_id_.put(stored[slot].id.value, slot);
+  }
+  // The lowest slots are used first, so that the table shrinks after a burst of jobs.
+  if (serializer.is_reading()) std::reverse(stored.spare_.begin(), stored.spare_.end());
+}
+
+// --- fault attribution
+
+NEXA_STORED(validator::Mismatch, first, second, first_lost, trusted, time);
+NEXA_STORED(validator::Family, last_seen, compared, lost, agreed, disagreed, agreed_run,
+            nondeterministic_until, crashes_until, mismatches);
+NEXA_STORED(validator::SubmitterRecord, last_seen, spent_ppm, kept_off, families);
+
+NEXA_STORED_BY_HAND(validator::FamilyBook) {
+  NEXA_STORE_ALL_BUT((config_), submitters_);
+}
+
+NEXA_STORED(validator::Loss, evidence, job, replica, submitter, program, time);
+NEXA_STORED(validator::Tally, submitter, program, compared, lost);
+NEXA_STORED(validator::Charge, submitter, replicas);
+NEXA_STORED(validator::AttributionStanding, suspect, spared, fault, losses, kept_off, controls_owed,
+            probation, controls_passed, controls_failed);
+
+// The members of a derived struct cannot be counted; its size stands in for that.
+NEXA_STORED_BY_HAND(validator::Suspicion) {
+  static_assert(
+      sizeof stored - sizeof(validator::AttributionStanding) == 2 * sizeof(std::vector<int>) + 32,
+      "list the new member below");
+  Stored<validator::AttributionStanding>::fields(serializer, stored);
+  NEXA_STORE_MEMBERS(tallies, charges, control_wanted, control_job, control_errors, control_aborts,
+                     next_screening);
+}
+
+// --- nodes
+
+NEXA_STORED(validator::BetaEvidence, good, bad);
+NEXA_STORED(validator::Earned, job_class, checked);
+NEXA_STORED(validator::Run, length, level, total);
+NEXA_STORED(validator::Strike, kind, job, replica, against, time, at_result);
+NEXA_STORED(validator::LeanTest, count_, sum_, squares_, leans_, lately_, oldest_);
+NEXA_STORED(validator::VestEntry, job, replica);
+NEXA_STORED(validator::ActiveEntry, job, replica);
+
+NEXA_STORED_BY_HAND(validator::VestingWindow) {
+  std::vector<validator::VestEntry> entries = stored.entries();
+  serializer.field("entries", entries);
+  if (!serializer.is_reading()) return;
+  for (const validator::VestEntry entry : entries) stored.push(entry, entries.size());
+}
+
+NEXA_STORED(validator::NodeRecord, id, owner, site, rack, host_class, machine, trusted, present,
+            paused, tier);
+NEXA_STORED(validator::MachineRecord, id, owner, nodes, trusted, bucket, earned, earned_total,
+            earned_needed, owner_history, evidence, valid, invalid, inconclusive, judged, aborted,
+            intermittent, errors, wrong, late, strikes, soft_strikes, inherited, expelled,
+            quarantined_until, quarantined_for, capped, in_flight, boinc_consecutive_valid,
+            poco_score, lean, window, active, suspicion);
+NEXA_STORED(validator::OwnerRecord, expelled, admissions, next_admission);
+NEXA_STORED(validator::NodeCounts, newcomers, established, trusted);
+NEXA_STORED(validator::CrowdBlame::Member, right, wrong_alone, wrong_crowds, suspicion_ppm,
+            blame_ppm);
+
+NEXA_STORED_BY_HAND(validator::CrowdBlame) {
+  NEXA_STORE_ALL_BUT((touched_), members_, crowds_);
+}
+
+NEXA_STORED_BY_HAND(validator::NodeBook) {
+  NEXA_STORE_ALL_BUT((config_, out_, by_id_), crowds_, nodes_, machines_, by_fingerprint_, owners_,
+                     releases_, counts_, most_established_);
+  if (!serializer.is_reading()) return;
+  for (validator::NodeSlot slot = 0; slot < stored.nodes_.size(); ++slot) {
+    stored.by_id_.put(stored.nodes_[slot].id.value, slot);
+  }
+}
+
+// --- the whole
+
+NEXA_STORED(validator::HostClassRecord, evidence, samples, mismatches, clean_run, suspected);
+
+NEXA_STORED_BY_HAND(validator::ValidatorState) {
+  NEXA_ASSERT(stored.building.empty(), "all decisions are taken before a snapshot");
+  NEXA_STORE_ALL_BUT(
+      (config, building, shown, forgotten, batch, fresh_draw, domain_arena, verdict_arena,
+       domain_scratch, other_domain_scratch, verdict_scratch, machine_scratch),
+      lottery, nodes, jobs, families, dirty, deadlines, host_classes, now, undecided,
+      suspect_tokens, newcomer_tokens, mean_value, values_seen, epochs_to_end, seed_is_committed,
+      is_reloaded);
+}
+
+NEXA_STORED_BY_HAND(validator::Validator) {
+  NEXA_MEMBERS_ARE(state_);
+  Stored<validator::ValidatorState>::fields(serializer, *stored.state_);
+}
+
+}  // namespace nexa::core
