@@ -208,10 +208,11 @@ bool Cluster::take_commands(core::Time now) {
     leave_node(record, copy, scheduler::ReplicaEnding::aborted, {}, now);
     fail(record, copy, validator::FailureKind::aborted, now);
   }
-  watch_stakes(now);
+  // Waiting jobs can use a node at once that has its stake back.
+  const bool stakes_changed = watch_stakes(now) && rules_ != validator::RuleSet::strikes;
   const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
   for (const core::JobId job : decided) release_dependents(job, now);
-  return had_refused || !decided.empty();
+  return had_refused || stakes_changed || !decided.empty();
 }
 
 void Cluster::check() const {

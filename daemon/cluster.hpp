@@ -68,6 +68,7 @@ struct NodeRecord {
   std::uint32_t running = 0;
   /// The last replica of which it has committed to a result.
   std::optional<std::pair<core::JobId, core::ReplicaId>> last_result;
+  NodeScreening screening;
 };
 
 /// Somebody has contested a verdict.
@@ -123,6 +124,9 @@ class Cluster {
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
+  [[nodiscard]] const ControlState& controls() const { return controls_; }
+  /// Empty for a number that no user has.
+  [[nodiscard]] std::string submitter_name(core::UserId user) const;
   /// The last dispute about each job.
   [[nodiscard]] const std::map<core::JobId, DisputeRecord>& disputes() const { return disputes_; }
   [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }
@@ -171,6 +175,9 @@ class Cluster {
   core::Result<void> on(const ReplicaPlaced& fact, core::Time now);
   core::Result<void> on(const ReplicaRefused& fact, core::Time now);
   core::Result<void> on(const NodeDrained& fact, core::Time now);
+  core::Result<void> on(const ControlAsked& fact, core::Time now);
+  core::Result<void> on(const ScreeningAsked& fact, core::Time now);
+  core::Result<void> on(const PardonGranted& fact, core::Time now);
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
@@ -185,6 +192,8 @@ class Cluster {
   void on(const validator::Quarantine& quarantine, core::Time now);
   void on(const validator::Release& release, core::Time now);
   void on(const validator::DisputeDecided& decided, core::Time now);
+  void on(const validator::ControlWanted& wanted, core::Time now);
+  void on(const validator::NodeAssessed& assessed, core::Time now);
   template <class Other>
   void on(const Other& /*command*/, core::Time /*now*/) {}
 
@@ -198,9 +207,12 @@ class Cluster {
   core::Result<void> join(const core::VirtualNode& node, core::Time now);
   core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node);
   void tell_availability(const NodeRecord& node, core::Time now);
-  void watch_stakes(core::Time now);
+  /// Whether a node's availability has changed.
+  bool watch_stakes(core::Time now);
+  [[nodiscard]] core::Credits missing_stake(const NodeRecord& node) const;
   /// The owner of a node pledges what the cluster's file says, as far as it is not there.
-  core::Result<void> put_up_stake(const NodeRecord& node, core::Time now);
+  core::Result<void> put_up_stake(const NodeRecord& node, core::Time now,
+                                  ledger::Reason reason = ledger::Reason::grant);
   [[nodiscard]] bool can_answer_for_more(core::NodeId node) const;
 
   // Jobs.
@@ -226,6 +238,11 @@ class Cluster {
   void follow_rules(const io::ClusterFile& next, core::Time now);
   core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
   [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
+
+  // Control jobs.
+  /// Cancels a control job whose replica has ended badly for a reason that need not be the node's.
+  bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);
+  void count_control(const JobRecord& job);
 
   // Money.
   core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
@@ -263,6 +280,7 @@ class Cluster {
   std::map<core::JobId, std::vector<core::JobId>> dependents_;
   std::set<std::pair<core::Time, core::JobId>> deadlines_;
   std::map<core::JobId, DisputeRecord> disputes_;
+  ControlState controls_;
   std::uint32_t last_job_ = 0;
   std::uint64_t moves_ = 0;
   std::uint32_t stakings_ = 0;

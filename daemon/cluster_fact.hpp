@@ -151,6 +151,28 @@ struct NodeDrained {
   std::string by;
 };
 
+/// The host's answer to a control job that the cluster wants (`ControlState::wanted`).
+struct ControlAsked {
+  core::JobId job;
+  std::string node;
+  std::string user;  ///< as whom Slurm runs it
+  core::JobDescription description;
+  core::Digest answer;  ///< of the correct result
+};
+
+/// An administrator wants a control job on the node now.
+struct ScreeningAsked {
+  std::string node;
+  std::string by;
+};
+
+/// An administrator restores a node and its stake.
+struct PardonGranted {
+  std::string node;
+  std::string reason;
+  std::string by;
+};
+
 struct CreditGranted {
   std::string user;
   core::Credits amount;
@@ -175,7 +197,8 @@ struct Woke {};
 using ClusterFact =
     std::variant<Founded, SetupChanged, Restarted, JobAsked, JobWithdrawn, ReplicaCommitted,
                  ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
-                 NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged>;
+                 NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged,
+                 ControlAsked, ScreeningAsked, PardonGranted>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

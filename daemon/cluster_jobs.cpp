@@ -5,6 +5,7 @@
 
 #include "core/assert.hpp"
 #include "daemon/cluster.hpp"
+#include "daemon/job_family.hpp"
 
 namespace nexa::daemon {
 
@@ -148,7 +149,8 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
                         .rules = job.plan.rules,
                         .value = job.plan.value,
                         .comparator = job.plan.comparator,
-                        .job_class = {}},
+                        .job_class = {},
+                        .program = program_of(job.description)},
                        now);
   return {};
 }

@@ -58,18 +58,21 @@ Result<void> Cluster::join(const core::VirtualNode& node, core::Time now) {
   return put_up_stake(nodes_.back(), now);
 }
 
-Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now) {
-  const std::string number = std::to_string(node.id.value);
-  const auto pledged = ledger_.names().find("stake:" + number);
+core::Credits Cluster::missing_stake(const NodeRecord& node) const {
+  const auto pledged = ledger_.names().find("stake:" + std::to_string(node.id.value));
   const ledger::Amount there = pledged ? ledger_.account(*pledged).balance().magnitude : 0;
   const auto wanted = static_cast<ledger::Amount>(node.node.stake.micro());
-  if (wanted <= there) return {};
-  const ledger::Amount missing = wanted - there;
-  const auto own = ledger_.open("node:" + number, now);
+  return core::Credits::from_micro(static_cast<std::int64_t>(wanted - std::min(wanted, there)));
+}
+
+Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledger::Reason reason) {
+  const core::Credits missing = missing_stake(node);
+  if (missing.micro() == 0) return {};
+  const auto own = ledger_.open("node:" + std::to_string(node.id.value), now);
   if (!own) return own.error();
-  const auto grant = core::Credits::from_micro(static_cast<std::int64_t>(missing));
-  if (auto done = move(mint_, *own, grant, ledger::Reason::grant, now); !done) return done;
-  return paymaster_->money().stake(node.id, *own, missing, ++stakings_, now);
+  if (auto done = move(mint_, *own, missing, reason, now); !done) return done;
+  return paymaster_->money().stake(node.id, *own, static_cast<ledger::Amount>(missing.micro()),
+                                   ++stakings_, now);
 }
 
 void Cluster::tell_availability(const NodeRecord& node, core::Time now) {
@@ -151,8 +154,9 @@ bool Cluster::can_answer_for_more(core::NodeId node) const {
   return free >= static_cast<ledger::Amount>(setup_.credits.stake_per_replica.micro());
 }
 
-void Cluster::watch_stakes(core::Time now) {
-  if (setup_.credits.stake_per_replica.micro() == 0) return;
+bool Cluster::watch_stakes(core::Time now) {
+  if (setup_.credits.stake_per_replica.micro() == 0) return false;
+  bool changed = false;
   // A node gets no more replicas than it can answer for, rather than being refused one by one.
   for (NodeRecord& node : nodes_) {
     if (node.node.tier == setup_.trusted_tier) continue;
@@ -160,7 +164,9 @@ void Cluster::watch_stakes(core::Time now) {
     if (lacks == node.without_stake) continue;
     node.without_stake = lacks;
     tell_availability(node, now);
+    changed = true;
   }
+  return changed;
 }
 
 void Cluster::on(const validator::Quarantine& quarantine, core::Time /*now*/) {

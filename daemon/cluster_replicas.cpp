@@ -9,6 +9,7 @@
 #include "core/big_endian.hpp"
 #include "core/sha256_port.hpp"
 #include "daemon/cluster.hpp"
+#include "daemon/job_family.hpp"
 #include "io/hex.hpp"
 #include "io/sha256.hpp"
 
@@ -133,6 +134,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   decided.confirmed = verdict.confirmed;
   if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
   job.decided = std::move(decided);
+  if (job.control) count_control(job);
   effects_.emplace_back(JobWasDecided{job.id});
   newly_decided_.push_back(job.id);
 }
@@ -179,7 +181,9 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, scheduler::Repl
 void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how,
                    core::Time now) {
   replica.phase = ReplicaPhase::ended;
-  coordinator_->tell(validator::ReplicaFailed{job.id, replica.replica, how}, now);
+  if (excuses_control(job, replica, now)) how = validator::FailureKind::aborted;
+  const std::uint32_t symptom = replica.lost ? symptom_of(*replica.lost) : 0;
+  coordinator_->tell(validator::ReplicaFailed{job.id, replica.replica, how, symptom}, now);
 }
 
 Result<void> Cluster::on(const ReplicaCommitted& fact, core::Time now) {
@@ -222,6 +226,13 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
   replica.phase = ReplicaPhase::ended;
   replica.digest = fact.digest;
   replica.comparisons = fact.comparisons;
+  JobRecord& job = jobs_.at(fact.job);
+  if (excuses_control(job, replica, now)) {
+    coordinator_->tell(
+        validator::ReplicaFailed{job.id, fact.replica, validator::FailureKind::aborted}, now);
+    return {};
+  }
+  const bool is_known_answer = job.control && job.control->answer == fact.digest;
   std::vector<validator::Comparison> comparisons;
   comparisons.reserve(fact.comparisons.size());
   for (const ResultComparison& one : fact.comparisons) {
@@ -233,7 +244,8 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
   coordinator_->tell(validator::ResultReported{.job = fact.job,
                                                .replica = fact.replica,
                                                .digest = fact.digest,
-                                               .comparisons = comparisons},
+                                               .comparisons = comparisons,
+                                               .is_known_answer = is_known_answer},
                      now);
   return {};
 }

@@ -26,7 +26,7 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "job_withdrawn",   "committed",      "revealed",        "replica_lost",
     "replica_retried", "replica_placed", "replica_refused", "node_drained",
     "credit_granted",  "credit_moved",   "dispute_opened",  "woke",
-    "rules_changed"};
+    "rules_changed",   "control_asked",  "screening_asked", "pardon_granted"};
 
 // --- writing
 
@@ -128,6 +128,19 @@ Json members(const ReplicaRefused& fact) {
 Json members(const NodeDrained& fact) {
   return {{"node", fact.node}, {"undo", fact.undo}, {"by", fact.by}};
 }
+Json members(const ControlAsked& fact) {
+  return {{"job", fact.job.value},
+          {"node", fact.node},
+          {"user", fact.user},
+          {"description", Json::parse(io::to_json(fact.description))},
+          {"answer", core::to_hex(fact.answer)}};
+}
+Json members(const ScreeningAsked& fact) {
+  return {{"node", fact.node}, {"by", fact.by}};
+}
+Json members(const PardonGranted& fact) {
+  return {{"node", fact.node}, {"reason", fact.reason}, {"by", fact.by}};
+}
 Json members(const CreditGranted& fact) {
   return {{"user", fact.user}, {"amount", io::to_text(fact.amount)}, {"by", fact.by}};
 }
@@ -228,9 +241,7 @@ void read(FactReader& from, SetupChanged& fact) {
 void read(FactReader& from, Restarted& fact) {
   fact.version = from.text("version");
 }
-void read(FactReader& from, JobAsked& fact) {
-  fact.job = from.job();
-  fact.user = from.text("user");
+void read_description(FactReader& from, core::JobDescription& out) {
   const auto description = from.json().find("description");
   if (description == from.json().end()) {
     from.fields().fail("description", "a job");
@@ -240,8 +251,13 @@ void read(FactReader& from, JobAsked& fact) {
   if (!job) {
     from.fields().fail("description", "a job: " + job.error().message);
   } else {
-    fact.description = std::move(*job);
+    out = std::move(*job);
   }
+}
+void read(FactReader& from, JobAsked& fact) {
+  fact.job = from.job();
+  fact.user = from.text("user");
+  read_description(from, fact.description);
   if (from.has("array")) {
     io::JsonFields array = from.fields().object("array");
     fact.array_first = static_cast<std::uint32_t>(array.number("first"));
@@ -333,6 +349,22 @@ void read(FactReader& from, ReplicaRefused& fact) {
 void read(FactReader& from, NodeDrained& fact) {
   fact.node = from.text("node");
   fact.undo = from.flag("undo");
+  fact.by = from.text("by");
+}
+void read(FactReader& from, ControlAsked& fact) {
+  fact.job = from.job();
+  fact.node = from.text("node");
+  fact.user = from.text("user");
+  read_description(from, fact.description);
+  fact.answer = from.digest("answer");
+}
+void read(FactReader& from, ScreeningAsked& fact) {
+  fact.node = from.text("node");
+  fact.by = from.text("by");
+}
+void read(FactReader& from, PardonGranted& fact) {
+  fact.node = from.text("node");
+  fact.reason = from.text("reason");
   fact.by = from.text("by");
 }
 void read(FactReader& from, CreditGranted& fact) {

@@ -13,6 +13,7 @@
 #include "core/time.hpp"
 #include "daemon/cluster_fact.hpp"
 #include "daemon/job_plan.hpp"
+#include "daemon/screening_record.hpp"
 #include "validator/decision.hpp"
 
 namespace nexa::daemon {
@@ -100,6 +101,7 @@ struct JobRecord {
   std::vector<ReplicaRecord> replicas;
   std::optional<JobDecided> decided;
   std::vector<JobRevised> revisions;
+  std::optional<ControlRecord> control;  ///< none: a user's job
 
   [[nodiscard]] JobPhase phase() const;
   /// When it is given up if there is no verdict.

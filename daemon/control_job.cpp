@@ -1,0 +1,30 @@
+#include "daemon/control_job.hpp"
+
+#include <cstdint>
+
+#include "io/hex.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+constexpr const char* control_command = "nexapod-control-kernels-v1";
+
+}  // namespace
+
+core::JobDescription builtin_control(const core::Digest& seed) {
+  core::JobDescription job;
+  job.name = "control";
+  job.command = {control_command, core::to_hex(seed)};
+  job.resources.memory_kib = std::uint64_t{128} << 10U;
+  job.resources.disk_kib = std::uint64_t{1} << 10U;
+  job.time_limit = core::seconds(60);
+  job.outputs = {{.path = control_output}};
+  return job;
+}
+
+std::optional<core::Digest> control_seed_of(const std::vector<std::string>& command) {
+  if (command.size() != 2 || command.front() != control_command) return std::nullopt;
+  return io::digest_of_hex(command.back());
+}
+
+}  // namespace nexa::daemon
