@@ -11,6 +11,7 @@
 
 #include "cli/daemon_link.hpp"
 #include "cli/doctor_features.hpp"
+#include "cli/doctor_screening.hpp"
 #include "daemon/node_link.hpp"
 #include "daemon/node_stream.hpp"
 #include "daemon/sandbox_trial.hpp"
@@ -112,6 +113,8 @@ std::vector<Check> nexad_checks(const Machine& machine) {
   std::vector<Check> checks;
   if (machine.has_nexad) {
     checks.push_back({"nexad", [&machine] { return look_at_socket(machine); }});
+    checks.push_back(
+        {"screening", [&machine] { return look_at_screening(machine.places.socket); }});
     // One that was started by hand may read another file.
     if (::access(machine.places.cluster.c_str(), F_OK) == 0) {
       checks.push_back({"cluster file", [&machine] { return look_at_cluster_file(machine); }});

@@ -36,6 +36,7 @@ std::string cut_to(std::size_t width, const std::string& line) {
 
 JobProgress::JobProgress(const GlobalOptions& options, std::size_t jobs)
     : style_(::isatty(STDERR_FILENO) == 1 ? Style::terminal : Style::plain),
+      quiet_(options.quiet),
       jobs_count_(jobs),
       next_draw_(Clock::now() + shown_after) {
   const char* const ci = std::getenv("CI");
@@ -46,8 +47,23 @@ void JobProgress::say(const std::string& line) const {
   if (style_ == Style::plain) fmt::print(stderr, "{}\n", line);
 }
 
+void JobProgress::note_wait(std::int64_t number, const Answered& event) {
+  const std::string reason =
+      is_over(text_in(event, "state")) ? "" : shown(text_in(event, "reason"));
+  if (style_ != Style::none) {
+    changed_ = changed_ || jobs_[number].waits_for != reason;
+    jobs_[number].waits_for = reason;
+  }
+  if (quiet_ || !flag_in(event, "blocked") || reason == last_blocked_) return;
+  last_blocked_ = reason;
+  // In full, and above the lines that are redrawn.
+  if (drawn_lines_ > 0) fmt::print(stderr, "\033[{}A\r\033[J", std::exchange(drawn_lines_, 0));
+  fmt::print(stderr, "note: job {} waits: {}\n", number, reason);
+}
+
 void JobProgress::update(const Answered& event) {
   const auto number = number_in(event, "job");
+  if (number) note_wait(*number, event);
   if (style_ == Style::none || !number) return;
   const Clock::time_point now = Clock::now();
   const bool details = jobs_count_ == 1;
@@ -68,7 +84,10 @@ void JobProgress::update(const Answered& event) {
   if (state == job.state.text) return;
   job.state = {.text = state, .since = now};
   changed_ = true;
-  if (!details || !is_over(state)) say(fmt::format("job {}: {}", *number, state));
+  const bool explains = details && !job.waits_for.empty() && !flag_in(event, "blocked");
+  if (!details || !is_over(state)) {
+    say(fmt::format("job {}: {}{}", *number, state, explains ? ": " + job.waits_for : ""));
+  }
 }
 
 void JobProgress::tick() {
@@ -105,6 +124,7 @@ std::vector<std::string> JobProgress::lines() const {
   for (const auto& [number, job] : jobs_) {
     lines.push_back(fmt::format("job {}  {:<10} {:>6}", number, job.state.text,
                                 is_over(job.state.text) ? "" : elapsed(job.state)));
+    if (!job.waits_for.empty()) lines.back() += "  " + job.waits_for;
     if (jobs_count_ > 1) continue;
     for (const auto& [replica, each] : job.replicas) {
       lines.push_back(fmt::format("  replica {}  {:<10} {:>6}  {}", replica, each.state.text,

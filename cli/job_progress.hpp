@@ -16,8 +16,7 @@ namespace nexa::cli {
 /// On a terminal: a line per replica of one job, or a line per job of a few, or one line that
 /// counts many; redrawn at most ten times a second, from half a second on. Elsewhere: a plain line
 /// when a replica of a job, or a job of several, is in another state. Nothing where $CI is set or
-/// with
-/// `--quiet`.
+/// with `--quiet`. That a job waits for unavailable nodes is printed even where $CI is set.
 class JobProgress {
  public:
   JobProgress(const GlobalOptions& options, std::size_t jobs);
@@ -45,14 +44,18 @@ class JobProgress {
   struct Job {
     State state;
     std::map<std::int64_t, Replica> replicas;
+    std::string waits_for;
   };
 
   void say(const std::string& line) const;
+  void note_wait(std::int64_t number, const Answered& event);
   void draw();
   [[nodiscard]] std::vector<std::string> lines() const;
   [[nodiscard]] std::string summary() const;
 
   Style style_;
+  bool quiet_;
+  std::string last_blocked_;  ///< the reason that was printed last
   std::size_t jobs_count_;
   std::map<std::int64_t, Job> jobs_;
   Clock::time_point next_draw_;

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/job_waiting.hpp"
 #include "io/job_file.hpp"
 #include "io/values.hpp"
 
@@ -125,6 +126,11 @@ Json quorum_json(const JobRecord& job) {
   return {{"agreeing", agreeing}, {"of", of}};
 }
 
+/// That the next replica of a running job waits for a busy node is normal.
+bool is_worth_showing(const Wait& wait, const JobRecord& job) {
+  return wait.is_blocked || job.phase() == JobPhase::waiting;
+}
+
 /// Why a job waits; empty where it does not.
 std::string waiting_text(const Cluster& cluster, const JobRecord& job) {
   if (job.held) {
@@ -136,9 +142,22 @@ std::string waiting_text(const Cluster& cluster, const JobRecord& job) {
     }
     return text;
   }
-  if (job.phase() != JobPhase::waiting) return {};
-  const auto why = cluster.coordinator().explain(job.id, cluster.time());
-  return why ? std::string(scheduler::info(why->decisive).sentence) : std::string();
+  const auto wait = wait_of(cluster, job);
+  return wait && is_worth_showing(*wait, job) ? wait->reason : std::string();
+}
+
+/// Adds `reason`, and what else is known of a wait.
+void add_reason(Json& json, const Cluster& cluster, const JobRecord& job) {
+  if (job.decided || job.held) {
+    if (std::string text = reason_text(cluster, job); !text.empty())
+      json["reason"] = std::move(text);
+    return;
+  }
+  const auto wait = wait_of(cluster, job);
+  if (!wait || !is_worth_showing(*wait, job)) return;
+  json["reason"] = wait->reason;
+  if (wait->is_blocked) json["blocked"] = true;
+  if (wait->until) json["until_us"] = us(*wait->until);
 }
 
 }  // namespace
@@ -175,9 +194,7 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
             {"user", job.user},
             {"state", to_text(job.phase())},
             {"submitted_us", us(job.submitted)}};
-  if (std::string reason = reason_text(cluster, job); !reason.empty()) {
-    json["reason"] = std::move(reason);
-  }
+  add_reason(json, cluster, job);
   if (!job.replicas.empty()) json["started_us"] = us(job.replicas.front().started);
   if (job.decided) json["ended_us"] = us(job.decided->time);
   json["cores"] = job.description.resources.cores;
@@ -199,9 +216,7 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
 
 Json progress_json(const Cluster& cluster, const JobRecord& job) {
   Json json{{"job", job.id.value}, {"state", to_text(job.phase())}};
-  if (std::string reason = reason_text(cluster, job); !reason.empty()) {
-    json["reason"] = std::move(reason);
-  }
+  add_reason(json, cluster, job);
   json["replicas"] = Json::array();
   for (const ReplicaRecord& replica : job.replicas) {
     Json one = where_json(cluster, replica);
@@ -220,6 +235,7 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
   json["description"] = Json::parse(io::to_json(job.description));
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
+  if (job.control) json["control_of"] = cluster.nodes()[job.control->node.value].node.name;
   const Json money = money_json(cluster, job.id);
   if (!money.is_null()) json["money"] = money;
   // In place of the counts of the row.

@@ -19,7 +19,7 @@ struct NamedCall {
   void (*serve)(Call&& call);
 };
 
-constexpr std::array<NamedCall, 24> all_calls{{{"hello", call_hello},
+constexpr std::array<NamedCall, 26> all_calls{{{"hello", call_hello},
                                                {"input.put", call_input_put},
                                                {"job.submit", call_job_submit},
                                                {"job.find", call_job_find},
@@ -36,6 +36,8 @@ constexpr std::array<NamedCall, 24> all_calls{{{"hello", call_hello},
                                                {"node.list", call_node_list},
                                                {"node.show", call_node_show},
                                                {"node.drain", call_node_drain},
+                                               {"node.screen", call_node_screen},
+                                               {"node.pardon", call_node_pardon},
                                                {"credit.balance", call_credit_balance},
                                                {"credit.statement", call_credit_statement},
                                                {"credit.grant", call_credit_grant},
@@ -119,7 +121,7 @@ std::optional<bool> flag_of(const Call& call, const char* name) {
 }
 
 bool may_see(const Caller& caller, const JobRecord& job) {
-  return caller.is_admin || caller.user == job.user;
+  return caller.is_admin || (caller.user == job.user && !job.control);
 }
 
 const JobRecord* job_of(const Call& call) {

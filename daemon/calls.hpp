@@ -31,6 +31,8 @@ void call_job_explain(Call&& call);
 void call_node_list(Call&& call);
 void call_node_show(Call&& call);
 void call_node_drain(Call&& call);
+void call_node_screen(Call&& call);
+void call_node_pardon(Call&& call);
 
 void call_credit_balance(Call&& call);
 void call_credit_statement(Call&& call);

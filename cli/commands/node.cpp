@@ -9,6 +9,7 @@
 #include "cli/commands/node_cluster.hpp"
 #include "cli/commands/node_join.hpp"
 #include "cli/commands/node_report.hpp"
+#include "cli/commands/node_screen.hpp"
 #include "cli/commands/node_show.hpp"
 #include "cli/commands/node_slurm.hpp"
 #include "cli/errors.hpp"
@@ -111,6 +112,7 @@ void add_node_commands(CLI::App& root, CommandContext& context) {
   profile->callback([options, &context] { run_profile(*options, context); });
   add_node_join_command(*node, context);
   add_cluster_node_commands(*node, context);
+  add_node_screening_commands(*node, context);
   add_node_show_command(*node, context);
 }
 

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "cli/ask.hpp"
 #include "cli/daemon_link.hpp"
@@ -34,16 +36,30 @@ std::string reputation_cell(const Answered& node) {
   return ppm ? io::decimal_text(*ppm, 6) : "-";
 }
 
+/// Evidence is long: people get it below the table, programs in two more columns.
 std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
-  Table table({"NODE", "TIER", "OWNER", "SITE", "CORES", "MEMORY", "STATE", "RUNNING", "TRUST",
-               "REPUTATION", "PRICE", "STAKE"});
-  for (const Answered& node : rows_in(answer, "nodes")) {
-    table.add({cell(node, "name"), cell(node, "tier"), cell(node, "owner"), cell(node, "site"),
-               cell(node, "cores"), memory_cell(node), cell(node, "state"), cell(node, "running"),
-               cell(node, "trust"), reputation_cell(node), cell(node, "price"),
-               cell(node, "stake")});
+  const Answered nodes = rows_in(answer, "nodes");
+  const bool in_columns = options.parsable && !nodes.empty() && nodes[0].contains("assessment");
+  std::vector<std::string> header{"NODE",  "TIER",    "OWNER", "SITE",       "CORES", "MEMORY",
+                                  "STATE", "RUNNING", "TRUST", "REPUTATION", "PRICE", "STAKE"};
+  if (in_columns) header.insert(header.end(), {"STATUS", "EVIDENCE"});
+  Table table(std::move(header));
+  std::string findings;
+  for (const Answered& node : nodes) {
+    std::vector<std::string> row{cell(node, "name"),    cell(node, "tier"),    cell(node, "owner"),
+                                 cell(node, "site"),    cell(node, "cores"),   memory_cell(node),
+                                 cell(node, "state"),   cell(node, "running"), cell(node, "trust"),
+                                 reputation_cell(node), cell(node, "price"),   cell(node, "stake")};
+    const Answered& assessment = member(node, "assessment");
+    if (in_columns) {
+      row.insert(row.end(), {cell(assessment, "status"), cell(assessment, "evidence")});
+    } else if (!text_in(assessment, "evidence").empty()) {
+      findings += fmt::format("{}: {}: {}\n", cell(node, "name"), cell(assessment, "status"),
+                              cell(assessment, "evidence"));
+    }
+    table.add(std::move(row));
   }
-  return table.text(options);
+  return table.text(options) + (findings.empty() || options.no_header ? "" : '\n' + findings);
 }
 
 int list_nodes(const ClusterNodeArguments& given, const GlobalOptions& options) {
