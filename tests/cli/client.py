@@ -339,7 +339,7 @@ class Shown(ClientTest):
         self.assertIn("closing", self.succeeds("credit", "statement"))
         self.fails(2, "credit", "statement", "--since", "yesterday", says="is no time")
         self.assertEqual(self.document("credit", "grant", "bob", "1.5")["amount"], "1.500000")
-        self.fails(2, "credit", "grant", "bob", "1e3", says="1e3")
+        self.fails(2, "credit", "grant", "bob", "1e-7", says="1e-7")
         self.assertIn("1.000000", self.succeeds("dispute", "open", 17))
         self.assertEqual(self.document("dispute", "list")["disputes"], [])
 
