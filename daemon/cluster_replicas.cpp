@@ -170,12 +170,15 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, scheduler::Repl
   coordinator_->replica_left(job.id, replica.replica, now);
   // What counts for money is measured here, and not what a node says of itself.
   const core::Duration elapsed = paid_until(job, replica, now) - replica.started;
-  paymaster_->replica_ended(
-      job.id, replica.replica,
-      {.tier = tiers_.rank_of(node.spec.tier),
-       .usage = scheduler::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
-       .ending = ending},
-      now);
+  scheduler::ReplicaUse use{
+      .tier = tiers_.rank_of(node.spec.tier),
+      .usage = scheduler::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
+      .ending = ending};
+  // Release 0.1.0 reported no work, so `work_unit` billed the time limit.
+  if (rules() != validator::RuleSet::strikes) {
+    use.work = scheduler::work_of(job.plan.request, elapsed, node.spec.speed_permille);
+  }
+  paymaster_->replica_ended(job.id, replica.replica, use, now);
 }
 
 void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how,
