@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "cli/exit_code.hpp"
+#include "cli/machine_nodes.hpp"
 #include "cli/stop_signals.hpp"
 #include "daemon/client.hpp"
 #include "io/atomic_file.hpp"
@@ -67,6 +68,13 @@ Result<std::string> default_cluster() {
   }
   return make_error(ErrorCode::not_found, "no cluster file comes with this program",
                     "name one with --cluster; configs/local.yaml of the sources is an example");
+}
+
+Result<void> size_cluster_for(const std::string& file, const core::JobDescription& job) {
+  const auto text = io::read_file(file, largest_cluster);
+  if (!text) return text.error();
+  const std::string sized = with_machine_nodes(*text, job, machine_resources());
+  return sized == *text ? Result<void>{} : io::write_file(file, sized);
 }
 
 Result<void> make_private_folder(const std::string& path) {
@@ -180,6 +188,9 @@ Result<PrivateDaemon> PrivateDaemon::start(const PrivateDaemonOptions& options) 
     auto kept = daemon.keep_default_cluster();
     if (!kept) return std::move(kept).error();
     cluster = *std::move(kept);
+    if (options.job) {
+      if (auto sized = size_cluster_for(cluster, *options.job); !sized) return sized.error();
+    }
   }
   if (auto launched = daemon.launch(*program, cluster); !launched) return launched.error();
   if (auto ready = daemon.wait_until_ready(); !ready) return ready.error();

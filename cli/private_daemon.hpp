@@ -1,7 +1,9 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
+#include "core/job_description.hpp"
 #include "core/result.hpp"
 #include "io/posix_file.hpp"
 
@@ -12,6 +14,7 @@ struct PrivateDaemonOptions {
   std::string cluster;     ///< file; empty: the one of the state, at first that of nexapod
   bool keep = false;       ///< what a folder that was made for this run holds
   bool only_asks = false;  ///< for a moment, in a folder that `nexa run` has left
+  std::optional<core::JobDescription> job{};  ///< that the default cluster gets nodes for
 };
 
 /// The user's own folder for a cluster file, `$XDG_STATE_HOME/nexapod/private` (by default

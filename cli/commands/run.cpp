@@ -73,7 +73,9 @@ class RunCommand {
         return link;
       }
     }
-    auto own = PrivateDaemon::start(given_.own);
+    PrivateDaemonOptions wanted = given_.own;
+    wanted.job = submission_.job();
+    auto own = PrivateDaemon::start(wanted);
     if (!own) return std::move(own).error();
     own_.emplace(*std::move(own));
     if (own_->own_folder_was_in_use() && !options_.quiet) {
