@@ -18,6 +18,7 @@
 #include "io/content_cache.hpp"
 #include "io/fetch.hpp"
 #include "io/hex.hpp"
+#include "io/job/job_source.hpp"
 #include "io/posix_file.hpp"
 #include "io/sha256.hpp"
 
@@ -71,6 +72,10 @@ class InputFinder {
   Result<PreparedJob> run(io::Diagnostics& diagnostics) {
     for (at_ = 0; at_ < file_.job.inputs.size(); ++at_) {
       const JobInput& input = file_.job.inputs[at_];
+      if (io::job::is_job_source(input.source)) {
+        add(input, "");  // nexad has the files
+        continue;
+      }
       auto found = io::is_remote(input.source) ? add_remote(input) : add_local(input);
       if (!found && StopSignals::stop_wanted()) return found.error();
       if (!found) diagnostics.add(file_.inputs.at(at_), found.error());
@@ -242,14 +247,14 @@ Result<PreparedJob> find_inputs(const io::JobFile& file, const std::string& path
 Result<void> send_inputs(daemon::Client& client, PreparedJob& job, const io::JobFile& file,
                          io::Diagnostics& diagnostics) {
   return for_each_input(job, file, diagnostics, [&](JobInput& input, const std::string& path) {
-    return send_input(client, input, path);
+    return path.empty() ? Result<void>{} : send_input(client, input, path);
   });
 }
 
 Result<void> hash_inputs(PreparedJob& job, const io::JobFile& file, io::Diagnostics& diagnostics) {
   return for_each_input(job, file, diagnostics,
                         [](JobInput& input, const std::string& path) -> Result<void> {
-                          if (path.empty()) return {};  // on the network, and pinned
+                          if (path.empty()) return {};  // pinned, or from another job
                           const auto digest = io::sha256_file(path);
                           if (!digest) return digest.error();
                           return note_digest(input, path, *digest);

@@ -28,7 +28,7 @@ struct JobResources {
 /// A file or folder that the job reads, below `/input` in its sandbox.
 struct JobInput {
   std::string name;              ///< where the job finds it: a relative path below `/input`
-  std::string source;            ///< a path of the submitter, `https://`, `s3://` or `ipfs://`
+  std::string source;            ///< a submitter's path, `https://`, `s3://`, `ipfs://`, `job://`
   std::optional<Digest> sha256;  ///< the pin; sources on the network must have one
   bool executable = false;
   friend bool operator==(const JobInput&, const JobInput&) = default;
@@ -108,7 +108,7 @@ struct JobDependency {
 struct JobDescription {
   std::string name;
   std::vector<std::string> command;
-  std::string script;  ///< text of a script; without `#!` it is one of `/bin/sh -eu`
+  std::string script;  ///< text of a script; without `#!` it runs in `bash -eu`
   std::optional<JobContainer> container;
   JobResources resources;
   std::string tier;        ///< the lowest that will do; empty: any
@@ -126,6 +126,7 @@ struct JobDescription {
   JobSlurmWishes slurm;
   std::vector<std::pair<std::string, std::string>> environment;  ///< sorted by name
   std::vector<std::pair<std::string, std::string>> tags;         ///< sorted by name
+  std::vector<std::string> software{};  ///< absolute directories of the node, mounted read-only
   friend bool operator==(const JobDescription&, const JobDescription&) = default;
 };
 

@@ -5,7 +5,9 @@
 #include "core/error_names.hpp"
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
+#include "daemon/job_sources.hpp"
 #include "daemon/slurm_submission.hpp"
+#include "io/job/job_source.hpp"
 #include "io/job_file.hpp"
 
 namespace nexa::daemon {
@@ -28,6 +30,7 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
   }
   for (std::size_t i = 0; i < job->inputs.size(); ++i) {
     const core::JobInput& input = job->inputs[i];
+    if (io::job::is_job_source(input.source)) continue;
     // Whoever knows a digest need not know the file.
     const bool is_here = input.sha256 &&
                          call.server.input_owners().may_use(call.caller.user, *input.sha256) &&
@@ -86,12 +89,27 @@ core::Result<void> check_size(const core::JobDescription& job, std::uint32_t tas
 core::Result<JobPlan> plan_of(const Call& call, const core::JobDescription& job,
                               std::uint32_t tasks) {
   if (auto allowed = check_rights(call, job); !allowed) return allowed.error();
+  if (auto there = check_sources(call.host, job); !there) return there.error();
   if (auto fits = check_size(job, tasks); !fits) return fits.error();
   if (job.deadline && *job.deadline <= call.host.now()) {
     return fault_at("/deadline", core::ErrorCode::invalid_argument,
                     "the deadline has passed already", "leave it out, or name a later time");
   }
   return call.host.cluster().plan(job, call.caller.user, tasks);
+}
+
+/// A private nexad grants its only user the credits that a job has to reserve.
+void grant_missing_credits(const Call& call, core::JobDescription job, std::uint32_t tasks) {
+  if (!call.host.is_private()) return;
+  // A sponsor's limits may leave the whole cost to the user.
+  job.money.sponsor.clear();
+  for (std::int64_t credits = 1000; credits <= 1'000'000'000'000; credits *= 10) {
+    const auto plan = call.host.cluster().plan(job, call.caller.user, tasks);
+    if (plan || plan.error().where.file != "/price") return;
+    const CreditGranted grant{
+        .user = call.caller.user, .amount = core::Credits::whole(credits), .by = call.caller.user};
+    if (!call.host.tell(grant)) return;
+  }
 }
 
 /// What would become of it, without it being taken.
@@ -153,6 +171,7 @@ void call_job_submit(Call&& call) {
   }
   const std::vector<std::uint32_t> indexes = indexes_of(*job);
   const auto tasks = static_cast<std::uint32_t>(indexes.size());
+  grant_missing_credits(call, *job, tasks);
   if (const auto plan = plan_of(call, *job, tasks); !plan) {
     refuse(call, plan.error(), plan.error().where.file);
     return;

@@ -74,7 +74,8 @@ class Daemon {
                             .setup = *setup,
                             .setup_file = options_.cluster,
                             .program = options_.program,
-                            .version = std::string(core::build_version())},
+                            .version = std::string(core::build_version()),
+                            .is_private = options_.for_one},
                            *poller);
     if (!host) return host.error();
     host_ = std::move(*host);

@@ -1,6 +1,7 @@
 #include <poll.h>
 #include <sys/random.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -126,7 +127,9 @@ io::JobRun run_of(const ReplicaTask& task, const ReplicaFolder& folder, const io
                  .output_file = folder.file("stdout"),
                  .error_file = folder.file("stderr"),
                  .cancel_fd = cancel_fd,
-                 .used = {folder.path()}};
+                 .used = {folder.path()},
+                 .software = task.software,
+                 .secrets = {task.node_key_file, folder.path()}};
   // Of two values of one name, the later one holds.
   const auto add = [&run](const auto& more) {
     run.environment.insert(run.environment.end(), more.begin(), more.end());
@@ -134,6 +137,7 @@ io::JobRun run_of(const ReplicaTask& task, const ReplicaFolder& folder, const io
   add(std::initializer_list<std::pair<std::string, std::string>>{
       {"NEXA_JOB_ID", task.invocation.job},
       {"NEXA_CORES", cores},
+      {"NEXA_MEMORY_KIB", std::to_string(task.limits.memory_bytes >> 10U)},
       {"NEXA_INPUT", "/input"},
       {"OMP_NUM_THREADS", cores},
       {"OPENBLAS_NUM_THREADS", cores},
@@ -153,6 +157,29 @@ io::JobRun run_of(const ReplicaTask& task, const ReplicaFolder& folder, const io
   return run;
 }
 
+/// Checks the inputs that are outputs of earlier jobs, and makes them readable for the job.
+Result<void> prepare_sources(const ReplicaTask& task) {
+  if (!task.unavailable.empty())
+    return core::make_error(core::ErrorCode::refused, task.unavailable);
+  for (const TaskInput& input : task.inputs) {
+    if (!input.from_job) continue;
+    const auto digest = io::sha256_file(input.path);
+    if (!digest || *digest != input.sha256) {
+      return core::make_error(
+          core::ErrorCode::refused,
+          "the stored file behind the input '" + input.name + "' differs from the verified result",
+          "run the earlier job again");
+    }
+    // The directory around it stays closed to other users.
+    struct stat status {};
+    if (::stat(input.path.c_str(), &status) != 0 ||
+        ::chmod(input.path.c_str(), (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644) != 0) {
+      return io::system_error("change the mode of", input.path, errno);
+    }
+  }
+  return {};
+}
+
 core::Time time_now() {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   return core::Time{std::chrono::duration_cast<core::Duration>(now)};
@@ -163,6 +190,7 @@ class Executor {
   Executor(const ReplicaFolder& folder, const ReplicaTask& task) : folder_(folder), task_(task) {}
 
   Ending execute() {
+    if (auto ready = prepare_sources(task_); !ready) return failure_of_source(ready.error());
     io::OciImage image;
     if (!task_.container.empty()) {
       auto provided = io::provide_image(task_.images, task_.container, cancellation_.descriptor());
@@ -175,7 +203,12 @@ class Executor {
     fault_ = fault_of(task_);
     auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
-    if (!ran) return failure_of_node(ran.error());
+    if (!ran) return failure_of_source(ran.error());
+    for (const io::JobStage::Software& software : ran->stage.software()) {
+      software_.push_back({.name = "software:" + software.path,
+                           .uri = "file://" + software.real_path,
+                           .sha256 = software.listing});
+    }
     const io::SandboxedRun& outcome = ran->outcome;
     if (outcome.end != io::JobEnd::exited || outcome.status != 0) {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
@@ -257,6 +290,7 @@ class Executor {
     for (const TaskInput& input : task_.inputs) {
       attestation.materials.push_back({.name = input.name, .uri = "", .sha256 = input.sha256});
     }
+    attestation.materials.insert(attestation.materials.end(), software_.begin(), software_.end());
     attestation.node = task_.node_uri;
     attestation.started = outcome.started;
     attestation.finished = std::max(time_now(), outcome.started);
@@ -284,6 +318,7 @@ class Executor {
   const ReplicaTask& task_;
   Cancellation cancellation_;
   VirtualFault fault_ = VirtualFault::none;
+  std::vector<io::Material> software_;
 };
 
 Result<void> write_ending(const ReplicaFolder& folder, const Ending& ending) {

@@ -106,6 +106,8 @@ std::string word_of(FailedHow how) {
       return "image";
     case FailedHow::machine:
       return "machine";
+    case FailedHow::unavailable:
+      return "unavailable";
     case FailedHow::cancelled:
       break;
   }

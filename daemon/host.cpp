@@ -38,7 +38,8 @@ core::Error diverged(const FactDivergence& divergence, const std::string& file) 
 
 Host::Host(const HostOptions& options, Poller& poller, StateFolder state, io::ContentCache cache,
            io::NoteSigner coordinator_key, io::NoteSigner ledger_key)
-    : state_(std::move(state)),
+    : is_private_(options.is_private),
+      state_(std::move(state)),
       cache_(std::move(cache)),
       coordinator_key_(std::move(coordinator_key)),
       ledger_key_(std::move(ledger_key)),

@@ -29,6 +29,7 @@ struct HostOptions {
   std::string setup_file;  ///< name of the cluster's file, for messages
   std::string program;     ///< that runs executors: nexad itself
   std::string version;
+  bool is_private = false;  ///< started by `nexa run`, for its user alone
 };
 
 /// A cluster on this machine: facts come in, are decided on by `Cluster`, put on disk, and only
@@ -46,6 +47,7 @@ class Host {
   static core::Result<std::unique_ptr<Host>> open(const HostOptions& options, Poller& poller);
 
   [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
+  [[nodiscard]] bool is_private() const { return is_private_; }
   [[nodiscard]] const StateFolder& state() const { return state_; }
   [[nodiscard]] const io::ContentCache& cache() const { return cache_; }
   [[nodiscard]] const io::NoteSigner& coordinator_key() const { return coordinator_key_; }
@@ -130,6 +132,7 @@ class Host {
                                                          const ReplicaRecord& replica) const;
   void examined(const Executors::Key& key, const core::Result<Examined>& result);
 
+  bool is_private_;
   StateFolder state_;
   io::ContentCache cache_;
   io::NoteSigner coordinator_key_;

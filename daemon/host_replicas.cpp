@@ -7,7 +7,9 @@
 
 #include "core/assert.hpp"
 #include "daemon/host.hpp"
+#include "daemon/job_sources.hpp"
 #include "daemon/slurm_replicas.hpp"
+#include "io/job/job_source.hpp"
 #include "io/sha256.hpp"
 #include "validator/compare/comparator.hpp"
 
@@ -133,6 +135,7 @@ ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) co
   task.images = state_.images();
   task.environment = environment_of(job);
   for (const core::JobInput& input : job.description.inputs) {
+    if (io::job::is_job_source(input.source)) continue;
     const auto path = input.sha256 ? cache_.find(*input.sha256) : std::nullopt;
     task.inputs.push_back({.name = input.name,
                            .path = path.value_or(cache_.folder() + "/absent"),
@@ -142,6 +145,7 @@ ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) co
   for (const core::JobOutput& output : job.description.outputs) {
     task.outputs.push_back({.path = output.path, .optional = output.optional});
   }
+  add_sources(*this, job.description, task);
   task.limits = limits_of(job.description);
   task.network = job.description.network;
   task.misbehaviour = node.misbehaviour;

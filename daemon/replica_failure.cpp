@@ -1,7 +1,10 @@
 #include "daemon/replica_failure.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 #include <cstring>
+#include <initializer_list>
 
 #include "io/values.hpp"
 
@@ -21,6 +24,34 @@ std::string with_last_words(std::string message, const io::SandboxedRun& outcome
          fmt::format("; the last line of its standard error was '{}'", outcome.last_words);
 }
 
+/// Names the limit behind an error message that does not name it.
+std::string likely_limit(const io::SandboxedRun& outcome, const TaskLimits& limits) {
+  const auto said = [&](std::initializer_list<const char*> texts) {
+    return std::any_of(texts.begin(), texts.end(), [&](const char* text) {
+      return outcome.error_tail.find(text) != std::string::npos;
+    });
+  };
+  if (said({"Cannot fork", "fork: ", "can't start new thread", "Thread creation failed",
+            "pthread_create failed", "unable to create native thread"})) {
+    return fmt::format("; it may have reached its limit of {} processes (resources.processes)",
+                       limits.processes);
+  }
+  if (said({"MemoryError", "bad_alloc", "annot allocate", "ut of memory", "memory exhausted"})) {
+    return fmt::format("; it ran out of memory, and its memory limit is {} (resources.memory)",
+                       io::memory_text(limits.memory_bytes >> 10U));
+  }
+  return {};
+}
+
+std::string disk_limit_text(io::DiskFull which, const TaskLimits& limits) {
+  if (which == io::DiskFull::files) {
+    return fmt::format("the job exceeded its limit of {} files on disk (raise resources.files)",
+                       limits.files);
+  }
+  return fmt::format("the job exceeded its disk limit of {} (raise resources.disk)",
+                     io::memory_text(limits.disk_bytes >> 10U));
+}
+
 }  // namespace
 
 ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits& limits) {
@@ -31,7 +62,8 @@ ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits&
     case io::JobEnd::exited:
       failure.how = FailedHow::exit_status;
       failure.message =
-          with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome);
+          with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome) +
+          likely_limit(outcome, limits);
       failure.hint = outcome.status == 126 || outcome.status == 127
                          ? "a command must be a program of this machine's /usr, or an input that "
                            "is declared as executable"
@@ -40,7 +72,8 @@ ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits&
     case io::JobEnd::signalled:
       failure.how = FailedHow::signal;
       failure.message =
-          with_last_words("the job was killed by " + signal_text(outcome.status), outcome);
+          with_last_words("the job was killed by " + signal_text(outcome.status), outcome) +
+          likely_limit(outcome, limits);
       failure.hint = "all that it printed is in its stdout and stderr";
       break;
     case io::JobEnd::wall_limit:
@@ -52,16 +85,13 @@ ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits&
     case io::JobEnd::memory_limit:
       failure.how = FailedHow::memory_limit;
       failure.message =
-          fmt::format("the job was killed since its processes held more than {} of memory together",
+          fmt::format("the job exceeded its memory limit of {} (raise resources.memory)",
                       io::memory_text(limits.memory_bytes >> 10U));
       failure.hint = "give it more memory, or let it use less";
       break;
     case io::JobEnd::disk_limit:
       failure.how = FailedHow::disk_limit;
-      failure.message = with_last_words(
-          fmt::format("the job failed when it had filled its disk of {} and {} files",
-                      io::memory_text(limits.disk_bytes >> 10U), limits.files),
-          outcome);
+      failure.message = with_last_words(disk_limit_text(outcome.disk, limits), outcome);
       failure.hint = "give it more disk or files, or let it write less to /work and /tmp";
       break;
     case io::JobEnd::cancelled:
@@ -84,6 +114,15 @@ ReplicaFailure failure_of_node(const core::Error& error) {
 ReplicaFailure failure_of_image(const core::Error& error) {
   ReplicaFailure failure = failure_of_node(error);
   if (failure.how == FailedHow::sandbox) failure.how = FailedHow::image;
+  return failure;
+}
+
+ReplicaFailure failure_of_source(const core::Error& error) {
+  ReplicaFailure failure = failure_of_node(error);
+  if (error.code != core::ErrorCode::refused) return failure;
+  failure.how = FailedHow::unavailable;
+  // The verdict shows only the message.
+  if (!error.hint.empty()) failure.message += "; " + error.hint;
   return failure;
 }
 

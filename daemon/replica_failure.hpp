@@ -16,6 +16,8 @@ ReplicaFailure failure_of_image(const core::Error& error);
 /// Of what copying or hashing the outputs said; `folder`, where they lie, is left out of the
 /// message.
 ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& folder);
+/// Of a software directory or an input from an earlier job.
+ReplicaFailure failure_of_source(const core::Error& error);
 ReplicaFailure failure_of_missing_output(const std::string& path);
 ReplicaFailure failure_by_cancellation();
 

@@ -13,6 +13,7 @@
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "io/attest/statement.hpp"
+#include "io/sandbox/software_directory.hpp"
 
 // What passes between nexad and the executor of one replica, as files of the replica's folder:
 //
@@ -36,6 +37,7 @@ struct TaskInput {
   std::string path;  ///< on this machine, readable
   core::Digest sha256;
   bool executable = false;
+  bool from_job = false;  ///< a stored output of another job; the executor checks its digest
   friend bool operator==(const TaskInput&, const TaskInput&) = default;
 };
 
@@ -77,6 +79,8 @@ struct ReplicaTask {
   core::VirtualMisbehaviour misbehaviour;
   std::string
       copy_from;  ///< folder of another replica, for a node that copies or replays; or empty
+  std::vector<io::SoftwareDirectory> software{};
+  std::string unavailable{};  ///< why the replica cannot run, such as a missing input; or empty
   friend bool operator==(const ReplicaTask&, const ReplicaTask&) = default;
 };
 
@@ -110,6 +114,7 @@ enum class FailedHow : std::uint8_t {
   cancelled,       ///< SIGTERM of nexad
   image,           ///< the container image is not to be had, or is another one
   machine,         ///< this machine could not read or write, as with a full disk: it may pass
+  unavailable,     ///< a software directory or an output of an earlier job cannot be provided
 };
 
 /// `failed.json`.

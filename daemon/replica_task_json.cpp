@@ -30,7 +30,7 @@ constexpr std::array<std::pair<core::VirtualFault, std::string_view>, 8> fault_n
      {core::VirtualFault::colludes, "colludes"},
      {core::VirtualFault::replays, "replays"}}};
 
-constexpr std::array<std::pair<FailedHow, std::string_view>, 11> how_names{
+constexpr std::array<std::pair<FailedHow, std::string_view>, 12> how_names{
     {{FailedHow::exit_status, "exit_status"},
      {FailedHow::signal, "signal"},
      {FailedHow::wall_limit, "wall_limit"},
@@ -41,6 +41,7 @@ constexpr std::array<std::pair<FailedHow, std::string_view>, 11> how_names{
      {FailedHow::sandbox, "sandbox"},
      {FailedHow::image, "image"},
      {FailedHow::machine, "machine"},
+     {FailedHow::unavailable, "unavailable"},
      {FailedHow::cancelled, "cancelled"}}};
 
 template <class Names, class Value>
@@ -177,9 +178,19 @@ std::vector<TaskInput> inputs_of(JsonFields& fields) {
     input.path = entry.text("path");
     input.sha256 = digest(entry, "sha256");
     input.executable = truth(entry, item, "executable");
+    input.from_job = entry.has("from_job") && truth(entry, item, "from_job");
     inputs.push_back(std::move(input));
   });
   return inputs;
+}
+
+std::vector<io::SoftwareDirectory> task_software_of(JsonFields& fields) {
+  std::vector<io::SoftwareDirectory> software;
+  if (!fields.has("software")) return software;
+  each_object(fields, "software", [&](JsonFields& entry, const Json&) {
+    software.push_back({.path = entry.text("path"), .allowed = entry.text("allowed")});
+  });
+  return software;
 }
 
 std::vector<TaskOutput> outputs_of(JsonFields& fields) {
@@ -243,7 +254,12 @@ std::string to_json(const ReplicaTask& task) {
     inputs.push_back(Json{{"name", input.name},
                           {"path", input.path},
                           {"sha256", to_hex(input.sha256)},
-                          {"executable", input.executable}});
+                          {"executable", input.executable},
+                          {"from_job", input.from_job}});
+  }
+  Json software = Json::array();
+  for (const io::SoftwareDirectory& directory : task.software) {
+    software.push_back(Json{{"path", directory.path}, {"allowed", directory.allowed}});
   }
   Json outputs = Json::array();
   for (const TaskOutput& output : task.outputs) {
@@ -278,7 +294,9 @@ std::string to_json(const ReplicaTask& task) {
                                  {"probability_ppm", task.misbehaviour.probability_ppm},
                                  {"group", task.misbehaviour.group},
                                  {"delay_us", task.misbehaviour.delay.count()}}},
-           {"copy_from", task.copy_from}});
+           {"copy_from", task.copy_from},
+           {"software", std::move(software)},
+           {"unavailable", task.unavailable}});
 }
 
 std::string to_json(const ReplicaCommit& commit) {
@@ -326,6 +344,8 @@ Result<ReplicaTask> parse_replica_task(std::string_view json, const std::string&
   task.network = truth(fields, *document, "network");
   task.misbehaviour = misbehaviour_of(fields);
   task.copy_from = fields.text("copy_from");
+  task.software = task_software_of(fields);
+  if (fields.has("unavailable")) task.unavailable = fields.text("unavailable");
   return checked(fields, std::move(task));
 }
 

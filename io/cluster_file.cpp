@@ -12,6 +12,7 @@
 #include "io/cluster_nodes.hpp"
 #include "io/field_helpers.hpp"
 #include "io/file_beside.hpp"
+#include "io/job/software_rules.hpp"
 #include "io/policy_check.hpp"
 #include "io/values.hpp"
 #include "io/yaml/table.hpp"
@@ -22,6 +23,7 @@ namespace {
 constexpr std::size_t longest_cluster_name = 100;
 constexpr std::size_t most_sponsors = 1000;
 constexpr std::size_t most_administrators = 1000;
+constexpr std::size_t most_software_roots = 1000;
 
 struct SponsorFields {
   Located<std::string> name;
@@ -40,6 +42,7 @@ struct ClusterFields {
   core::Credits welcome;
   std::vector<std::string> administrators;
   std::optional<SlurmFields> slurm;
+  std::vector<std::string> software;
 };
 
 /// The name of a ledger and of its checkpoints, which the URIs of nodes contain.
@@ -64,6 +67,16 @@ Codec<std::string> ledger_name() {
     } else {
       at.mismatch(expected);
     }
+  };
+  return codec;
+}
+
+Codec<std::string> software_root() {
+  Codec<std::string> codec = text("an absolute path");
+  codec.decode = [decode = codec.decode](const Cursor& at, std::string& out) {
+    decode(at, out);
+    if (out.empty() || !job::software_path_problem(out)) return;
+    at.mismatch("the absolute path of a software directory, such as /opt");
   };
   return codec;
 }
@@ -108,6 +121,9 @@ Table<ClusterFields> cluster_table() {
           list_of(name(), "a list of users", {0, most_administrators}),
           "users who may drain nodes, grant credits and see all jobs; root and who runs the daemon "
           "may do so in any case")
+      .optional("software", &ClusterFields::software,
+                list_of(software_root(), "a list of directories", {0, most_software_roots}),
+                "directories that jobs may mount read-only, with their subdirectories")
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
                 "the Slurm cluster whose nodes these are; without it they are virtual nodes on the "
                 "daemon's own machine")
@@ -260,6 +276,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
   }
   cluster.welcome = fields.welcome;
   cluster.administrators = std::move(fields.administrators);
+  cluster.software = std::move(fields.software);
   return cluster;
 }
 

@@ -28,6 +28,7 @@ struct ClusterFile {
   core::Credits welcome{};                  ///< granted to each user who submits for the first time
   std::vector<std::string> administrators;  ///< users who may do what root may
   std::optional<SlurmSettings> slurm;       ///< its nodes run the replicas; none: this machine does
+  std::vector<std::string> software{};      ///< directories that jobs may mount, and those below
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have

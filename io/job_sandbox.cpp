@@ -11,8 +11,11 @@
 #include <csignal>
 #include <filesystem>
 
+#include "io/job/software_rules.hpp"
 #include "io/job_log.hpp"
 #include "io/process_family.hpp"
+#include "io/sandbox/job_defaults.hpp"
+#include "io/sandbox/system_files.hpp"
 #include "io/sandbox_arguments.hpp"
 #include "io/sandbox_process.hpp"
 #include "io/system_call_filter.hpp"
@@ -32,6 +35,30 @@ void set_variable(std::vector<std::string>& words, const std::string& name,
   words.insert(words.end(), {"--setenv", name, value});
 }
 
+std::string job_search_path(const JobStage& stage) {
+  std::string path;
+  for (const JobStage::Software& software : stage.software()) {
+    std::error_code ignored;
+    if (std::filesystem::is_directory(software.source + "/bin", ignored)) {
+      path += software.path + "/bin:";
+    }
+  }
+  return path + "/usr/local/bin:/usr/bin:/bin";
+}
+
+/// The node's own software, for a job without an image.
+std::vector<std::string> node_software_arguments(const JobStage& stage) {
+  std::vector<std::string> words = system_folder_arguments();
+  words.insert(words.end(), {"--symlink", "/tmp", "/var/tmp"});
+  for (const JobStage::Software& software : stage.software()) {
+    // Installed programs refer to their files by either path.
+    words.insert(words.end(), {"--ro-bind", software.source, software.real_path});
+    if (software.path == software.real_path || job::is_within(software.path, "/usr")) continue;
+    words.insert(words.end(), {"--ro-bind", software.source, software.path});
+  }
+  return words;
+}
+
 /// All but the command itself. It goes through a file in memory, so that no other user of the
 /// machine reads the job's environment from the list of processes.
 std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage) {
@@ -42,24 +69,29 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
   if (run.network) add({"--share-net"});
   if (!job_call_filter().empty()) add({"--seccomp", std::to_string(filter_fd)});
   add({"--clearenv"});
-  set_variable(words, "PATH", "/usr/local/bin:/usr/bin:/bin");
-  set_variable(words, "HOME", "/work");
-  set_variable(words, "LC_ALL", "C.UTF-8");
+  set_variable(words, "PATH", job_search_path(stage));
+  for (const auto& [name, value] : default_job_environment()) set_variable(words, name, value);
   for (const auto& [name, value] : run.environment) set_variable(words, name, value);
   if (!run.root.empty()) add({"--ro-bind", stage.root(), "/"});
   add({"--proc", "/proc", "--dev", "/dev"});
   for (const std::string& device : run.devices) add({"--dev-bind", device, device});
   // There the libraries of GPUs look for what they are. Not every image has a place for it.
   const bool has_place = run.root.empty() || std::filesystem::is_directory(run.root + "/sys");
-  if (!run.devices.empty() && has_place) add({"--ro-bind", "/sys", "/sys"});
+  if (!run.devices.empty() && has_place) {
+    add({"--ro-bind", "/sys", "/sys"});
+  } else if (has_place) {
+    add({"--tmpfs", "/sys"});
+    for (const std::string& path : topology_directories()) add({"--ro-bind", path, path});
+    add({"--remount-ro", "/sys"});
+  }
   for (const JobStage::Binding& binding : stage.bindings()) {
     add({binding.read_only ? "--ro-bind" : "--bind", binding.source, binding.inside});
   }
-  if (run.root.empty()) add(system_folder_arguments());
+  if (run.root.empty()) add(node_software_arguments(stage));
   if (run.network) {
     add({"--ro-bind-try", "/etc/resolv.conf", "/etc/resolv.conf"});
     // An image that speaks TLS brings the certificates that it trusts.
-    if (run.root.empty()) add({"--ro-bind-try", "/etc/ssl", "/etc/ssl"});
+    if (run.root.empty()) add({"--ro-bind-try", "/etc/ssl/certs", "/etc/ssl/certs"});
   }
   add({"--dir", "/input"});
   // What bubblewrap itself makes lies in memory and would otherwise be room without a limit.
@@ -68,9 +100,7 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
 }
 
 std::vector<std::string> job_command(const JobRun& run) {
-  if (run.script.empty()) return run.command;
-  if (run.script.starts_with("#!")) return {"/script"};
-  return {"/bin/sh", "-eu", "/script"};
+  return run.script.empty() ? run.command : script_command(run.script);
 }
 
 /// A zero byte within a word would end it, and what is behind would be an option of bubblewrap.
@@ -155,6 +185,7 @@ class JobWatch {
     outcome_.output_bytes = output_.bytes();
     outcome_.error_bytes = errors_.bytes();
     outcome_.last_words = errors_.last_line();
+    outcome_.error_tail = errors_.tail();
     // Bubblewrap says how a program ended only if it came to the point of becoming it. What went
     // wrong before is the node's fault, what goes wrong from then on the job's; nothing that the
     // job does can make one look as the other.
@@ -275,10 +306,24 @@ class JobWatch {
       outcome_.end = JobEnd::exited;
       outcome_.status = status;
     }
+    outcome_.disk = disk_limit_reached(status);
+    if (outcome_.disk != DiskFull::no) outcome_.end = JobEnd::disk_limit;
+  }
+
+  [[nodiscard]] DiskFull disk_limit_reached(int status) const {
+    const DiskFull now = stage_.disk_full();
+    // Many programs ignore failed writes. Their replicas would agree on a truncated output.
+    if (status == 0) return now == DiskFull::bytes ? now : DiskFull::no;
+    if (now != DiskFull::no) return now;
+    // Others remove their partial files before they exit.
+    const auto said = [this](const char* text) {
+      return errors_.tail().find(text) != std::string::npos;
+    };
     const bool is_file_too_long = outcome_.end == JobEnd::signalled && outcome_.status == SIGXFSZ;
-    if (is_file_too_long || (status != 0 && stage_.is_disk_full())) {
-      outcome_.end = JobEnd::disk_limit;
-    }
+    return is_file_too_long || said("No space left on device") || said("File too large") ||
+                   said("File size limit exceeded")
+               ? DiskFull::bytes
+               : DiskFull::no;
   }
 
   SandboxProcess sandbox_;
@@ -301,8 +346,8 @@ class JobWatch {
 ProcessLimits process_limits_of(const JobSandboxLimits& limits) {
   return {.cpu_s = limits.cpu_s,
           .address_bytes = ProcessLimits::none,
-          .data_bytes = limits.memory_bytes,
-          .file_bytes = limits.disk_bytes,
+          // More than fits, so that a write beyond the limit leaves the disk full.
+          .file_bytes = limits.disk_bytes + (std::uint64_t{64} << 10),
           .open_files = limits.open_files,
           .processes = limits.processes};
 }
@@ -322,7 +367,10 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
                                 .files = run.limits.files,
                                 .shared_bytes = run.limits.memory_bytes,
                                 .network = run.network,
-                                .used = run.used});
+                                .used = run.used,
+                                .software_config = run.root.empty(),
+                                .software = run.software,
+                                .secrets = run.secrets});
   if (!stage) return std::move(stage).error();
   // What bubblewrap leaves behind is waited for by this process.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);

@@ -13,11 +13,16 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <memory>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
+#include "io/job/software_rules.hpp"
 #include "io/posix_file.hpp"
+#include "io/read_file.hpp"
+#include "io/sandbox/system_files.hpp"
 #include "io/sandbox_process.hpp"
 
 namespace nexa::io {
@@ -77,10 +82,6 @@ Result<void> become_private() {
   return {};
 }
 
-bool is_below(const std::string& path, std::string_view folder) {
-  return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
-}
-
 std::string real_path(const std::string& path) {
   const std::unique_ptr<char, void (*)(void*)> real(::realpath(path.c_str(), nullptr), std::free);
   return real != nullptr ? std::string(real.get()) : path;
@@ -93,7 +94,7 @@ std::string place_of_stage(const std::vector<std::string>& used) {
     struct stat status {};
     if (::lstat(folder, &status) != 0 || !S_ISDIR(status.st_mode)) continue;
     const bool is_used = std::any_of(used.begin(), used.end(), [&](const std::string& path) {
-      return is_below(path, folder) || is_below(real_path(path), folder);
+      return job::is_within(path, folder) || job::is_within(real_path(path), folder);
     });
     if (!is_used) return folder;
   }
@@ -159,12 +160,41 @@ Result<InputTrees> take_inputs(const std::vector<StageInput>& inputs) {
   return trees;
 }
 
+/// The same for software directories, with the file systems that are mounted below them.
+Result<std::vector<OpenSoftware>> take_software(const StagePlan& plan) {
+  std::vector<OpenSoftware> trees;
+  for (const SoftwareDirectory& software : plan.software) {
+    auto opened = open_software(software, plan.secrets);
+    if (!opened) return std::move(opened).error();
+    opened->directory = FileDescriptor(
+        ::open_tree(opened->directory.get(), "",
+                    OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_EMPTY_PATH | AT_RECURSIVE));
+    if (!opened->directory.is_open()) return stage_forbidden("mount", errno);
+    trees.push_back(std::move(*opened));
+  }
+  return trees;
+}
+
+/// Makes the files of the stage readable for the job, whatever umask nexad was started with.
+class PublicUmask {
+ public:
+  PublicUmask() = default;
+  PublicUmask(const PublicUmask&) = delete;
+  PublicUmask& operator=(const PublicUmask&) = delete;
+  ~PublicUmask() { ::umask(before_); }
+
+ private:
+  mode_t before_ = ::umask(0022);
+};
+
 }  // namespace
 
 Result<JobStage> JobStage::enter(const StagePlan& plan) {
   if (auto done = become_private(); !done) return done.error();
   auto trees = take_inputs(plan.inputs);
   if (!trees) return std::move(trees).error();
+  const auto software = take_software(plan);
+  if (!software) return software.error();
   const FileDescriptor root(plan.root.empty() ? -1
                                               : ::open_tree(AT_FDCWD, plan.root.c_str(),
                                                             OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
@@ -179,10 +209,16 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   const std::uint64_t inputs = plan.inputs.size();
   const std::uint64_t bytes =
       trees->copied_bytes + plan.script.size() + (own_pages + inputs) * page_bytes;
-  if (auto done = mount_memory(stage.folder_, bytes, own_pages + 2 * inputs); !done) {
+  if (auto done = mount_memory(stage.folder_, bytes, own_pages + 2 * inputs + software->size());
+      !done) {
     return done.error();
   }
+  const PublicUmask mask;
   if (auto done = stage.build(plan, trees->numbers); !done) return done.error();
+  for (std::size_t i = 0; i < software->size(); ++i) {
+    const auto done = stage.place_software(plan.software[i].path, (*software)[i]);
+    if (!done) return done.error();
+  }
   if (root.is_open()) {
     if (auto done = stage.place_root(root.get()); !done) return done.error();
   }
@@ -212,7 +248,9 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
     return stage_forbidden("make", errno);
   }
   constexpr std::uint64_t own_folders = 3;
-  if (auto done = mount_memory(disk, plan.disk_bytes, plan.files + own_folders); !done) return done;
+  // With one spare page, a full disk means that the job wrote more than its limit.
+  const std::uint64_t bytes = plan.disk_bytes + page_bytes;
+  if (auto done = mount_memory(disk, bytes, plan.files + own_folders); !done) return done;
   constexpr std::uint64_t most_shared_files = 4096;
   if (auto done = mount_memory(shared, plan.shared_bytes, most_shared_files); !done) return done;
   if (!make_open_folder(disk + "/work", 0700) || !make_open_folder(disk + "/tmp", 01777) ||
@@ -228,8 +266,12 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
 // Libraries ask for the user's name and for the own host's number, and MPI needs both.
 Result<void> JobStage::make_system_files(const StagePlan& plan) {
   const std::string etc = folder_ + "/etc";
+  if (::mkdir(etc.c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (plan.software_config) {
+    if (auto done = make_software_config(); !done) return done;
+  }
   bool is_done =
-      ::mkdir(etc.c_str(), 0755) == 0 && ::mkdir((etc + "/alternatives").c_str(), 0755) == 0 &&
+      ::mkdir((etc + "/alternatives").c_str(), 0755) == 0 &&
       write_short(etc + "/ld.so.cache", "") &&
       write_short(etc + "/passwd",
                   "root:x:0:0:root:/:/usr/sbin/nologin\n"
@@ -238,7 +280,9 @@ Result<void> JobStage::make_system_files(const StagePlan& plan) {
       write_short(etc + "/hosts", "127.0.0.1 localhost sandbox\n::1 localhost\n") &&
       write_short(etc + "/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
   if (is_done && plan.network) {
-    is_done = write_short(etc + "/resolv.conf", "") && ::mkdir((etc + "/ssl").c_str(), 0755) == 0;
+    std::error_code error;
+    std::filesystem::create_directories(etc + "/ssl/certs", error);
+    is_done = !error && write_short(etc + "/resolv.conf", "");
   }
   if (!is_done) return stage_forbidden("write", errno);
   if (plan.root.empty()) {
@@ -249,6 +293,47 @@ Result<void> JobStage::make_system_files(const StagePlan& plan) {
   for (const char* const name : {"/passwd", "/group", "/hosts", "/nsswitch.conf"}) {
     bindings_.push_back({.source = etc + name, .inside = std::string("/etc") + name});
   }
+  return {};
+}
+
+Result<void> JobStage::make_software_config() {
+  const std::string etc = folder_ + "/etc";
+  constexpr std::uint64_t most_bytes = std::uint64_t{256} << 20;
+  constexpr std::uint64_t most_files = 100'000;
+  if (auto done = mount_memory(etc, most_bytes, most_files); !done) return done;
+  if (auto done = copy_software_config("/etc", etc); !done) return done;
+  // Nodes in different time zones must print the same times.
+  bool is_done = ::symlink("/usr/share/zoneinfo/Etc/UTC", (etc + "/localtime").c_str()) == 0 &&
+                 write_short(etc + "/timezone", "Etc/UTC\n") &&
+                 ::symlink("/proc/self/mounts", (etc + "/mtab").c_str()) == 0;
+  // Without a salt, matplotlib writes random IDs into SVG files.
+  const std::string plots = etc + "/matplotlibrc";
+  const auto settings = read_file(plots, most_bytes);
+  if (is_done && settings && settings->find("\nsvg.hashsalt") == std::string::npos) {
+    is_done =
+        ::unlink(plots.c_str()) == 0 && write_short(plots, *settings + "\nsvg.hashsalt: nexapod\n");
+  }
+  if (!is_done) return stage_forbidden("write", errno);
+  return {};
+}
+
+Result<void> JobStage::place_software(const std::string& path, const OpenSoftware& tree) {
+  const std::string source = folder_ + "/software-" + std::to_string(software_.size());
+  if (::mkdir(source.c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (::move_mount(tree.directory.get(), "", AT_FDCWD, source.c_str(), MOVE_MOUNT_F_EMPTY_PATH) !=
+      0) {
+    return stage_forbidden("mount", errno);
+  }
+  // Bubblewrap cannot create a mount point in the read-only /etc. It reports what is missing.
+  for (const std::string& inside : {path, tree.real_path}) {
+    std::error_code ignored;
+    if (!job::is_within(inside, "/etc")) continue;
+    std::filesystem::create_directories(folder_ + inside, ignored);
+  }
+  const auto listing = software_listing_digest(source, path);
+  if (!listing) return listing.error();
+  software_.push_back(
+      {.source = source, .path = path, .real_path = tree.real_path, .listing = *listing});
   return {};
 }
 
@@ -279,10 +364,11 @@ Result<void> JobStage::place_input(const StageInput& input, int tree, const std:
   return {};
 }
 
-bool JobStage::is_disk_full() const {
+DiskFull JobStage::disk_full() const {
   struct statvfs status {};
-  if (::statvfs((folder_ + "/disk").c_str(), &status) != 0) return false;
-  return status.f_bfree == 0 || status.f_ffree == 0;
+  if (::statvfs((folder_ + "/disk").c_str(), &status) != 0) return DiskFull::no;
+  if (status.f_bfree == 0) return DiskFull::bytes;
+  return status.f_ffree == 0 ? DiskFull::files : DiskFull::no;
 }
 
 std::uint64_t JobStage::shared_bytes() const {

@@ -4,7 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "core/digest.hpp"
 #include "core/result.hpp"
+#include "io/sandbox/software_directory.hpp"
 
 namespace nexa::io {
 
@@ -25,7 +27,13 @@ struct StagePlan {
   std::uint64_t shared_bytes = 0;  ///< of `/dev/shm`
   bool network = false;
   std::vector<std::string> used;  ///< absolute paths that this process goes on to use
+  bool software_config = false;   ///< copy the configuration of the node's software into `/etc`
+  std::vector<SoftwareDirectory> software{};
+  std::vector<std::string> secrets{};  ///< paths that no software directory may contain
 };
+
+/// Which limit of the job's disk has been reached.
+enum class DiskFull : std::uint8_t { no, bytes, files };
 
 /// The places of a job's files, which only this process and its descendants see, and which are gone
 /// with the last of them, however it ends: they are mounted in a mount namespace of their own. What
@@ -36,7 +44,8 @@ class JobStage {
   /// which the user has the number as outside; this is for good, so a process does it once. Inputs
   /// that are to be executable and are not get a copy in memory.
   ///
-  /// Errors: `unsupported` where the kernel forbids it; `not_found`, `io` for inputs.
+  /// Errors: `unsupported` where the kernel forbids it; `not_found`, `io` for inputs; `refused`
+  /// for software directories.
   static core::Result<JobStage> enter(const StagePlan& plan);
 
   /// An image's files, which are to be the root; empty: there is none.
@@ -50,8 +59,16 @@ class JobStage {
   };
   [[nodiscard]] const std::vector<Binding>& bindings() const { return bindings_; }
 
-  /// Whether no byte or no file more fits into what the job writes to.
-  [[nodiscard]] bool is_disk_full() const;
+  /// A software directory of the plan, as it is mounted.
+  struct Software {
+    std::string source;     ///< where this process finds it
+    std::string path;       ///< as the job names it
+    std::string real_path;  ///< the same without symbolic links
+    core::Digest listing;   ///< see `software_listing_digest`
+  };
+  [[nodiscard]] const std::vector<Software>& software() const { return software_; }
+
+  [[nodiscard]] DiskFull disk_full() const;
   /// Bytes that lie in `/dev/shm`.
   [[nodiscard]] std::uint64_t shared_bytes() const;
 
@@ -60,12 +77,15 @@ class JobStage {
   core::Result<void> build(const StagePlan& plan, const std::vector<int>& inputs);
   core::Result<void> make_disk(const StagePlan& plan);
   core::Result<void> make_system_files(const StagePlan& plan);
+  core::Result<void> make_software_config();
   core::Result<void> place_root(int tree);
+  core::Result<void> place_software(const std::string& path, const OpenSoftware& tree);
   core::Result<void> place_input(const StageInput& input, int tree, const std::string& target);
 
   std::string folder_;
   std::string root_;
   std::vector<Binding> bindings_;
+  std::vector<Software> software_;
 };
 
 }  // namespace nexa::io

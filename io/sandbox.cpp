@@ -133,7 +133,6 @@ Result<SandboxOutcome> run_sandboxed(const SandboxRun& run) {
                        .passed = {program.get()},
                        .limits = {.cpu_s = run.limits.cpu_s,
                                   .address_bytes = run.limits.memory_bytes,
-                                  .data_bytes = ProcessLimits::none,
                                   .file_bytes = run.limits.disk_bytes,
                                   .open_files = run.limits.open_files,
                                   .processes = run.limits.processes}};

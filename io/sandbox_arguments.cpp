@@ -4,6 +4,8 @@
 #include <system_error>
 #include <utility>
 
+#include "io/sandbox/system_files.hpp"
+
 namespace nexa::io {
 
 namespace {
@@ -43,6 +45,9 @@ std::vector<std::string> system_folder_arguments() {
   for (const char* const name : {"/etc/alternatives", "/etc/ld.so.cache"}) {
     arguments.add({"--ro-bind-try", name, name});
   }
+  for (const std::string& path : software_data_directories()) {
+    arguments.add({"--ro-bind-try", path, path});
+  }
   return arguments.take();
 }
 
@@ -65,6 +70,9 @@ std::vector<std::string> sandbox_arguments(const SandboxRun& run) {
     arguments.add({"--setenv", threads, "1"});
   }
   arguments.add(system_folder_arguments());
+  for (const std::string& name : software_config_in("/etc")) {
+    arguments.add({"--ro-bind-try", "/etc/" + name, "/etc/" + name});
+  }
   arguments.add({"--proc", "/proc", "--dev", "/dev", "--size",
                  std::to_string(run.limits.disk_bytes), "--tmpfs", "/tmp"});
   for (const SandboxInput& input : run.inputs) {

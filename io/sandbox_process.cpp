@@ -59,9 +59,8 @@ std::optional<int> status_number(std::string_view status, std::string_view key) 
 /// Sets the limits of the process that will become the program. They are set from outside once it
 /// has its own user namespace, in which its processes are counted apart from those of its user.
 bool set_limits(pid_t process, const ProcessLimits& limits) {
-  const std::array<std::pair<__rlimit_resource, rlim_t>, 7> all{{{RLIMIT_CPU, limits.cpu_s},
+  const std::array<std::pair<__rlimit_resource, rlim_t>, 6> all{{{RLIMIT_CPU, limits.cpu_s},
                                                                  {RLIMIT_AS, limits.address_bytes},
-                                                                 {RLIMIT_DATA, limits.data_bytes},
                                                                  {RLIMIT_FSIZE, limits.file_bytes},
                                                                  {RLIMIT_NOFILE, limits.open_files},
                                                                  {RLIMIT_NPROC, limits.processes},

@@ -32,7 +32,6 @@ struct ProcessLimits {
   static constexpr rlim_t none = RLIM_INFINITY;
   rlim_t cpu_s = none;
   rlim_t address_bytes = none;  ///< of memory that is mapped in any way
-  rlim_t data_bytes = none;     ///< of memory that it alone can write to
   rlim_t file_bytes = none;
   rlim_t open_files = none;
   rlim_t processes = none;  ///< and threads

@@ -77,7 +77,7 @@ Codec<core::JobInput> input_codec() {
   Table<I> table("a mapping that describes an input");
   table
       .required("from", &I::source, text("a path or an address"),
-                "a path, relative to the job file, or https://, s3://, ipfs://")
+                "a path, relative to the job file, or https://, s3://, ipfs://, job://ID/OUTPUT")
       .optional("name", &I::name, any_text("a relative path"),
                 "path below /input in the sandbox; the last part of 'from' if left out")
       .optional("sha256", &I::sha256, sha256(), "what the file must be; required from the network")
@@ -182,9 +182,12 @@ void add_work(Table<Fields>& table, bool required) {
       .optional("command", inherited<Fields>(&Fields::command), arguments(),
                 "program and arguments; either this or 'script'")
       .optional("script", inherited<Fields>(&Fields::script), text("text of a script"),
-                "lines of a script; without #! for /bin/sh -eu")
+                "lines of a script; without #! for bash -eu")
       .optional("container", inherited<Fields>(&Fields::container), container_table().codec(),
                 "where the job runs; on the node's own /usr if left out")
+      .optional("software", inherited<Fields>(&Fields::software),
+                list_of(text("an absolute path"), "a list of directories", {0, Limits::software}),
+                "directories of the node to mount read-only, such as a conda environment")
       .optional("resources", inherited<Fields>(&Fields::resources), resources_table().codec(),
                 "what one replica may use, all of it on one node")
       .optional("tier", inherited<Fields>(&Fields::tier), name(),

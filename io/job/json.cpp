@@ -113,6 +113,7 @@ Json job_json(const core::JobDescription& job) {
   if (!job.command.empty()) object["command"] = job.command;
   if (!job.script.empty()) object["script"] = job.script;
   if (job.container) object["container"] = {{"image", job.container->image}};
+  if (!job.software.empty()) object["software"] = job.software;
   object["resources"] = resources_json(job.resources);
   if (!job.tier.empty()) object["tier"] = job.tier;
   if (!job.capability.empty()) object["capability"] = job.capability;

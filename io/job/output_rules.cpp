@@ -14,6 +14,7 @@
 #include "core/suggest.hpp"
 #include "io/characters.hpp"
 #include "io/compare/line_filter.hpp"
+#include "io/job/job_source.hpp"
 #include "io/job/text_rules.hpp"
 #include "io/yaml/source.hpp"
 #include "validator/compare/comparator.hpp"
@@ -69,8 +70,9 @@ std::optional<Problem> remote_problem(std::string_view source, std::string_view 
   if (scheme != "https" && scheme != "s3" && scheme != "ipfs") {
     return Problem{{},
                    fmt::format("inputs cannot come by {}://", scheme),
-                   scheme == "file" ? "write the path alone"
-                                    : "use https://, s3://BUCKET/KEY, ipfs://CID, or a path"};
+                   scheme == "file"
+                       ? "write the path alone"
+                       : "use https://, s3://BUCKET/KEY, ipfs://CID, job://ID/OUTPUT, or a path"};
   }
   if (host.empty()) {
     return Problem{{}, fmt::format("{} names no host", in_quotes(source)), ""};
@@ -91,7 +93,7 @@ void check_source(const core::JobInput& input, std::size_t index, std::vector<Pr
     return;
   }
   const std::string_view scheme = scheme_of(input.source);
-  if (scheme.empty()) return;
+  if (scheme.empty() || is_job_source(input.source)) return;
   if (auto problem = remote_problem(input.source, scheme)) {
     found.push_back({{from}, std::move(problem->message), std::move(problem->hint)});
   } else if (!input.sha256) {
@@ -129,7 +131,17 @@ void check_comparator(const core::JobDescription& job, std::size_t index,
   const std::string* file = file_of(*comparator);
   if (file == nullptr) return;
   std::vector<std::string_view> names;
-  for (const core::JobInput& input : job.inputs) names.push_back(input.name);
+  for (const core::JobInput& input : job.inputs) {
+    if (!is_job_source(input.source)) {
+      names.push_back(input.name);
+    } else if (input.name == *file) {
+      found.push_back(
+          {{pointer},
+           fmt::format("the comparator's file {} is an output of another job", in_quotes(*file)),
+           "download it with 'nexa job result' and list it as a local input"});
+      return;
+    }
+  }
   if (std::find(names.begin(), names.end(), *file) != names.end()) return;
   found.push_back({{pointer, "/inputs"},
                    fmt::format("the comparator needs the file {}, which is no input of the job",

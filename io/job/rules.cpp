@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "io/characters.hpp"
+#include "io/job/job_source.hpp"
 #include "io/job/output_rules.hpp"
+#include "io/job/software_rules.hpp"
 #include "io/job/text_rules.hpp"
 #include "io/yaml/source.hpp"
 
@@ -162,8 +164,10 @@ std::vector<Problem> problems(const JobDescription& job) {
   Problems found;
   check_program(job, found);
   check_container(job, found);
+  check_software(job, found);
   check_gpus(job, found);
   check_inputs(job, found);
+  check_job_sources(job, found);
   check_outputs(job, found);
   check_redundancy(job, found);
   check_times(job, found);

@@ -84,18 +84,20 @@ TEST_P(Escape, KeysAndResultsOfOthersAreOutOfReach) {
       "done\n"
       "echo end");
   task.environment = {{"SECRETS", task.node_key_file + " " + other.folder + "/outputs/out " +
-                                      other.folder + "/task.json /etc/shadow /home /var"}};
+                                      other.folder +
+                                      "/task.json /etc/shadow /home /var/log /var/lib/dpkg"}};
   EXPECT_EQ(said(task), "end\n");
 }
 
 TEST_P(Escape, AForkBombIsStopped) {
-  ReplicaTask task =
-      runner_.task("n=0; while [ $n -lt 500 ]; do sleep 1000 & n=$((n + 1)); done; echo all");
+  ReplicaTask task = runner_.task(
+      "#!/bin/sh\nn=0; while [ $n -lt 500 ]; do sleep 1000 & n=$((n + 1)); done; echo all");
   task.limits.processes = 40;
   const Executed executed = runner_.execute(task);
   EXPECT_EQ(executed.failure().how, FailedHow::exit_status);
   EXPECT_NE(executed.failure().message.find("fork"), std::string::npos)
       << executed.failure().message;
+  EXPECT_NE(executed.failure().message.find("limit of 40 processes"), std::string::npos);
   EXPECT_EQ(executed.text("stdout"), "");
 }
 
@@ -110,7 +112,8 @@ TEST_P(Escape, TheDiskIsLimitedInBytesAndFiles) {
   files.limits.files = 500;
   const ReplicaFailure failure = runner_.execute(files).failure();
   EXPECT_EQ(failure.how, FailedHow::disk_limit);
-  EXPECT_NE(failure.message.find("cannot create 500"), std::string::npos) << failure.message;
+  EXPECT_NE(failure.message.find("limit of 500 files"), std::string::npos) << failure.message;
+  EXPECT_NE(failure.message.find("500: No space left"), std::string::npos) << failure.message;
 }
 
 TEST_P(Escape, HolesCountAsBytes) {

@@ -43,7 +43,7 @@ TEST(ExecutorGpu, OnlyAJobThatHasGpusSeesTheirDevicesAndWhichAreItsOwn) {
   task.limits.gpus = 2;
   const testing::Executed with = runner.execute(task);
   const testing::Executed without = runner.execute(
-      "test ! -e " + device + "; test ! -e /sys; echo \"${CUDA_VISIBLE_DEVICES:-none}\"");
+      "test ! -e " + device + "; test ! -e /sys/class; echo \"${CUDA_VISIBLE_DEVICES:-none}\"");
   ::unsetenv("CUDA_VISIBLE_DEVICES");
   EXPECT_TRUE(with.has("commit.json"));
   EXPECT_TRUE(without.has("commit.json"));

@@ -90,7 +90,8 @@ class SbatchTest(UserTest):
 
     def test_a_job_may_have_all_the_memory_of_the_nodes_that_can_run_it(self):
         for node in ("n1", "n5"):  # which has twice as much, and only arbitrates
-            job = self.sbatch("ulimit -d", options=("--nexa-redundancy=2", "--mem=0", "-w", node))
+            job = self.sbatch("echo $NEXA_MEMORY_KIB",
+                              options=("--nexa-redundancy=2", "--mem=0", "-w", node))
             self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
             self.assertEqual(int(self.said().split()[0]) >> 10, 2000 - 256)
         job = self.sbatch("true", options=("--nexa-redundancy=2", "--mem=4000"))

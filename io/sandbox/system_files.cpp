@@ -1,0 +1,135 @@
+#include "io/sandbox/system_files.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <initializer_list>
+#include <system_error>
+
+#include "io/posix_file.hpp"
+#include "validator/compare/path_pattern.hpp"
+
+namespace nexa::io {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Patterns for names directly in /etc.
+constexpr std::array software_config_patterns{
+    // Languages and compilers
+    "R", "octave", "octave*.conf", "julia", "java", "java-*", "python*", "pypy*", "ipython", "perl",
+    "php", "ruby*", "lua*", "tcltk", "mono", "erlang", "racket", "sbcl*", "ocamlfind.conf*",
+    "fpc*.cfg", "gnucobol", "clang", "gdb", "groovy", "scala*",
+    // Mathematics, science and parallel computing
+    "scilab", "maxima", "gap", "gprc", "singular", "Macaulay2", "gnudatalanguage", "yorick", "ncbi",
+    "emboss", "gmt", "openmpi", "mpich", "pmix", "ucx", "libibverbs.d", "OpenCL", "glvnd", "vulkan",
+    // Plots, fonts and documents
+    "matplotlibrc", "gnuplot", "fonts", "texmf", "ghostscript", "papersize", "paperspecs",
+    "ImageMagick-*", "povray", "libreoffice", "groff", "enscript.cfg", "asciidoc", "docutils",
+    "xml", "sgml",
+    // Tables of the system
+    "os-release", "debian_version", "lsb-release", "redhat-release", "ld.so.conf", "ld.so.conf.d",
+    "locale.alias", "magic", "magic.mime", "mime.types", "protocols", "services", "terminfo",
+    "crypto-policies"};
+
+/// Single entries of directories that also hold credentials.
+constexpr std::array software_config_paths{"maven/m2.conf", "maven/logging", "ssl/openssl.cnf",
+                                           "pki/tls/openssl.cnf"};
+
+/// Credentials that can lie inside the directories above.
+constexpr std::array credential_patterns{"*.password", "*.key", "*.keystore", ".netrc"};
+
+template <std::size_t count>
+bool matches_one_of(const std::array<const char*, count>& patterns, const std::string& name) {
+  return std::any_of(patterns.begin(), patterns.end(), [&](const char* pattern) {
+    return validator::compare::matches_path(name, pattern);
+  });
+}
+
+std::vector<std::string> existing_directories(std::initializer_list<const char*> paths) {
+  std::vector<std::string> found;
+  for (const char* const path : paths) {
+    struct stat status {};
+    const bool is_public = ::stat(path, &status) == 0 && S_ISDIR(status.st_mode) &&
+                           (status.st_mode & (S_IROTH | S_IXOTH)) == (S_IROTH | S_IXOTH);
+    if (is_public) found.emplace_back(path);
+  }
+  return found;
+}
+
+/// Creates a directory that every user can read, whatever the umask is.
+void create_public_directory(const fs::path& path, std::error_code& error) {
+  if (!fs::exists(path.parent_path(), error)) create_public_directory(path.parent_path(), error);
+  if (!error) fs::create_directory(path, error);
+  if (!error) fs::permissions(path, fs::perms{0755}, error);
+}
+
+void copy_if_public(const fs::path& from, const fs::path& to, std::error_code& error) {
+  struct stat status {};
+  if (::lstat(from.c_str(), &status) != 0) return;
+  if (matches_one_of(credential_patterns, from.filename().string())) return;
+  if (S_ISLNK(status.st_mode)) return fs::copy_symlink(from, to, error);
+  if ((status.st_mode & S_IROTH) == 0) return;
+  if (S_ISREG(status.st_mode)) {
+    fs::copy_file(from, to, error);
+  } else if (S_ISDIR(status.st_mode) && (status.st_mode & S_IXOTH) != 0) {
+    create_public_directory(to, error);
+    std::error_code unreadable;
+    for (fs::directory_iterator at(from, unreadable);
+         !error && !unreadable && at != fs::directory_iterator(); at.increment(unreadable)) {
+      copy_if_public(at->path(), to / at->path().filename(), error);
+    }
+  }
+  // A package upgrade can remove a file at any time.
+  if (error == std::errc::no_such_file_or_directory) error.clear();
+}
+
+}  // namespace
+
+std::vector<std::string> software_config_in(const std::string& etc) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (fs::directory_iterator at(etc, error); !error && at != fs::directory_iterator();
+       at.increment(error)) {
+    const std::string name = at->path().filename().string();
+    if (!matches_one_of(software_config_patterns, name)) continue;
+    std::error_code dangling;
+    const fs::perms mode = at->status(dangling).permissions();
+    if (!dangling && (mode & fs::perms::others_read) != fs::perms::none) names.push_back(name);
+  }
+  for (const char* const path : software_config_paths) {
+    if (fs::exists(fs::path(etc) / path, error)) names.emplace_back(path);
+  }
+  std::sort(names.begin(), names.end());
+  return names;
+}
+
+core::Result<void> copy_software_config(const std::string& etc, const std::string& target) {
+  for (const std::string& name : software_config_in(etc)) {
+    const fs::path to = fs::path(target) / name;
+    std::error_code error;
+    if (name.find('/') != std::string::npos) create_public_directory(to.parent_path(), error);
+    // Configuration management often replaces these entries by links to a place outside /usr.
+    std::error_code vanished;
+    const fs::path from = fs::canonical(fs::path(etc) / name, vanished);
+    if (!error && !vanished) copy_if_public(from, to, error);
+    if (error) return system_error("copy into the sandbox", etc + '/' + name, error.value());
+  }
+  return {};
+}
+
+std::vector<std::string> software_data_directories() {
+  return existing_directories({"/var/cache/fontconfig", "/var/lib/texmf", "/var/lib/ghostscript",
+                               "/var/lib/ghc", "/var/lib/gems", "/var/lib/octave", "/var/lib/ocaml",
+                               "/var/lib/sgml-base", "/var/lib/aspell", "/var/lib/ispell",
+                               "/var/lib/dictionaries-common", "/var/lib/libreoffice"});
+}
+
+std::vector<std::string> topology_directories() {
+  return existing_directories({"/sys/devices/system/cpu", "/sys/devices/system/node",
+                               "/sys/bus/cpu/devices", "/sys/bus/node/devices", "/sys/kernel/mm"});
+}
+
+}  // namespace nexa::io
