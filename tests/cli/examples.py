@@ -96,6 +96,13 @@ class Examples(ExampleTest):
             self.assertIn("status 3", message)
             self.assertIn("'---' is no reading", message)
 
+    @unittest.skipUnless(shutil.which("samtools"), "samtools is not installed")
+    def test_samtools_of_the_distribution_agrees_to_the_byte(self):
+        job = self.only_job("07-samtools")
+        self.assert_agreed(job)
+        self.assertEqual(len(self.digests(job)), 1)
+        self.assertEqual(self.result("counts.tsv"), "chrA\t120\t8\t0\nchrB\t80\t4\t0\n*\t0\t0\t0\n")
+
 
 class Liar(ExampleTest):
     def test_it_is_outvoted_and_pays(self):

@@ -1,0 +1,13 @@
+# yaml-language-server: $schema=../../schemas/job.schema.json
+name: samtools
+
+# Without pipefail, a failure of 'samtools view' would go unnoticed.
+script: |
+  set -o pipefail
+  samtools view -u -F UNMAP /input/reads.sam | samtools sort -o sorted.bam
+  samtools index sorted.bam
+  samtools idxstats sorted.bam > counts.tsv
+
+inputs: [reads.sam]
+outputs: [sorted.bam, sorted.bam.bai, counts.tsv]
+time_limit: 1m
