@@ -33,6 +33,12 @@ constexpr core::Duration longest_trial = core::seconds(10);
 Finding look_at_cluster_file(const Machine& machine) {
   const auto cluster = cluster_of(machine);
   if (cluster) {
+    io::Diagnostics diagnostics;
+    const auto controls = io::load_controls(cluster->controls, machine.places.cluster, diagnostics);
+    if (!controls) {
+      return {Health::problem, controls.error().where.file + ": " + controls.error().message,
+              controls.error().hint};
+    }
     return {Health::ok, fmt::format("{}: {} nodes", machine.places.cluster, cluster->nodes.size()),
             ""};
   }

@@ -6,6 +6,7 @@
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
 #include "daemon/job_sources.hpp"
+#include "daemon/job_waiting.hpp"
 #include "daemon/slurm_submission.hpp"
 #include "io/job/job_source.hpp"
 #include "io/job_file.hpp"
@@ -63,7 +64,7 @@ core::Error fault_at(const char* pointer, core::ErrorCode code, std::string mess
 core::Result<void> check_rights(const Call& call, const core::JobDescription& job) {
   for (const core::JobDependency& dependency : job.after) {
     const JobRecord* earlier = call.host.cluster().find(core::JobId{dependency.job});
-    if (earlier != nullptr && may_see(call.caller, *earlier)) continue;
+    if (earlier != nullptr && !earlier->control && may_see(call.caller, *earlier)) continue;
     return fault_at("/after", core::ErrorCode::not_found,
                     "there is no job " + std::to_string(dependency.job),
                     "'nexa queue --all' shows yours");
@@ -211,10 +212,15 @@ void call_job_list(Call&& call) {
   CallAnswer answer;
   answer.result["jobs"] = Json::array();
   for (const auto& [id, job] : call.host.cluster().jobs()) {
-    if (!may_see(call.caller, job)) continue;
+    if (job.control || !may_see(call.caller, job)) continue;
     if (!user->empty() && job.user != *user) continue;
     if (!*all && job.decided) continue;
-    answer.result["jobs"].push_back(row_json(call.host.cluster(), job));
+    Json row = row_json(call.host.cluster(), job);
+    if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
+      const QueuedReplica& first = job.queued.front();
+      row["reason"] = call.host.waiting_text({id, first.replica, first.attempt});
+    }
+    answer.result["jobs"].push_back(std::move(row));
   }
   call.answer(std::move(answer));
 }
@@ -292,7 +298,9 @@ void call_job_explain(Call&& call) {
   answer.result = {{"job", job->id.value}, {"state", to_text(job->phase())}};
   const auto why = cluster.coordinator().explain(job->id, now);
   if (why) {
-    answer.result["text"] = scheduler::to_text(*why, now);
+    const auto wait = wait_of(cluster, *job);
+    answer.result["text"] = scheduler::to_text(*why, now) +
+                            (wait && wait->is_blocked ? "  " + wait->reason + '\n' : "");
     Json& json = answer.result["explanation"];
     json = {{"decisive", scheduler::info(why->decisive).name},
             {"position", why->position},

@@ -2,7 +2,10 @@
 
 #include <cstdint>
 
+#include "io/hardware/control_kernels.hpp"
 #include "io/hex.hpp"
+#include "io/output_tree.hpp"
+#include "io/sha256.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -25,6 +28,15 @@ core::JobDescription builtin_control(const core::Digest& seed) {
 std::optional<core::Digest> control_seed_of(const std::vector<std::string>& command) {
   if (command.size() != 2 || command.front() != control_command) return std::nullopt;
   return io::digest_of_hex(command.back());
+}
+
+core::Digest builtin_control_answer(const core::Digest& seed) {
+  const std::string text = io::run_control_kernels(seed);
+  return io::digest_of({{.name = control_output,
+                         .kind = io::TreeEntryKind::file,
+                         .executable = false,
+                         .bytes = text.size(),
+                         .sha256 = io::sha256(text)}});
 }
 
 }  // namespace nexa::daemon

@@ -20,4 +20,7 @@ core::JobDescription builtin_control(const core::Digest& seed);
 /// The seed in the command of a built-in control job; nothing for any other command.
 std::optional<core::Digest> control_seed_of(const std::vector<std::string>& command);
 
+/// The digest of the correct result. Runs the kernels.
+core::Digest builtin_control_answer(const core::Digest& seed);
+
 }  // namespace nexa::daemon

@@ -6,12 +6,14 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
 #include "core/build_info.hpp"
 #include "daemon/host.hpp"
 #include "daemon/relay.hpp"
+#include "daemon/screener.hpp"
 #include "daemon/server.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/slurm_replicas.hpp"
@@ -24,6 +26,8 @@ namespace {
 using core::Result;
 
 constexpr unsigned worker_threads = 2;
+/// How long a private daemon delays its end for control jobs. The rest run at its next start.
+constexpr core::Duration time_for_controls = core::seconds(5);
 
 /// What asks the daemon to do something from outside, as descriptors.
 class Signals {
@@ -81,6 +85,8 @@ class Daemon {
     host_ = std::move(*host);
     auto workers = Workers::create(*poller, worker_threads);
     if (!workers) return workers.error();
+    screener_ = std::make_unique<Screener>(*host_, **workers);
+    load_named_controls();
     if (host_->cluster().setup().slurm) {
       auto slurm = SlurmReplicas::open(*poller, *host_,
                                        [this](io::FileDescriptor connection, std::uint32_t user) {
@@ -105,6 +111,7 @@ class Daemon {
     relays_.reset();
     server_.reset();
     workers->reset();
+    screener_.reset();
     host_->attach(nullptr);
     slurm_.reset();
     host_.reset();
@@ -126,7 +133,9 @@ class Daemon {
   void on_signal(int number) {
     if (number == SIGHUP) {
       reload();
+      load_named_controls();
     } else {
+      was_signalled_ = true;
       server_->ask_to_stop();
     }
   }
@@ -153,12 +162,38 @@ class Daemon {
                  host_->cluster().nodes().size(), host_->cluster().setup().policy.text);
   }
 
+  /// After an error the control jobs stay as they were.
+  void load_named_controls() {
+    io::Diagnostics diagnostics;
+    auto named =
+        io::load_controls(host_->cluster().setup().controls, options_.cluster, diagnostics);
+    if (named) return screener_->use(std::move(*named));
+    spdlog::error("cannot read the control jobs\n{}", diagnostics.to_text());
+  }
+
+  /// Without this, a node that lies in each `nexa run` would never get to fail a control job.
+  Result<void> finish_controls(Poller& poller) {
+    const core::Time end = host_->now() + time_for_controls;
+    while (!was_signalled_ && screener_->is_busy()) {
+      const core::Duration left = end - host_->now();
+      if (left <= core::Duration{}) break;
+      const auto waited = poller.wait(std::min(left, host_->until_next_event().value_or(left)));
+      if (!waited) return waited;
+      if (auto done = settle(); !done) return done;
+    }
+    return {};
+  }
+
   Result<void> loop(Poller& poller) {
+    screener_->advance();
     while (!server_->is_asked_to_stop()) {
       if (auto waited = poller.wait(host_->until_next_event()); !waited) return waited;
       if (auto done = settle(); !done) return done;
     }
     if (auto done = settle(); !done) return done;
+    if (options_.for_one) {
+      if (auto done = finish_controls(poller); !done) return done;
+    }
     return host_->commit_ledger();
   }
 
@@ -167,23 +202,31 @@ class Daemon {
     host_->advance();
     if (auto done = host_->commit(); !done) return done;
     if (auto done = host_->commit_ledger_if_due(); !done) return done;
+    screener_->advance();
     server_->flush();
     return {};
   }
 
   DaemonOptions options_;
+  bool was_signalled_ = false;
   std::unique_ptr<Host> host_;
   std::unique_ptr<SlurmReplicas> slurm_;  ///< none where replicas run on this machine
+  std::unique_ptr<Screener> screener_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Relays> relays_;  ///< of users of other machines
 };
 
 }  // namespace
 
-std::string faults_of_cluster_file(const std::string& path) {
+std::string faults_of_cluster_file(const std::string& path, const std::string& state) {
   if (!io::check_readable(path)) return {};
   io::Diagnostics diagnostics;
-  static_cast<void>(io::load_cluster(path, tier::default_catalog(), diagnostics).has_value());
+  const auto cluster = io::load_cluster(path, tier::default_catalog(), diagnostics);
+  // The copy that `nexa run` keeps in the state directory has no job files beside it.
+  const bool is_copy = path == state + "/cluster.yaml";
+  if (cluster && !is_copy) {
+    static_cast<void>(io::load_controls(cluster->controls, path, diagnostics).has_value());
+  }
   return diagnostics.to_text();
 }
 

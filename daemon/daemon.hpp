@@ -16,7 +16,7 @@ struct DaemonOptions {
 
 /// All that is wrong with a cluster file, each with its place; empty where nothing is, or where the
 /// file cannot be read.
-std::string faults_of_cluster_file(const std::string& path);
+std::string faults_of_cluster_file(const std::string& path, const std::string& state);
 
 /// Runs the daemon until it is asked to stop (SIGTERM, SIGINT, `daemon.stop`); SIGHUP reads the
 /// cluster's file again. What runs then goes on, and is found again by the next daemon. Errors:

@@ -15,14 +15,17 @@
 #include <variant>
 
 #include "core/gpu_variables.hpp"
+#include "daemon/control_job.hpp"
 #include "daemon/replica_failure.hpp"
 #include "daemon/replica_fault.hpp"
 #include "daemon/replica_folder.hpp"
 #include "daemon/replica_task.hpp"
+#include "daemon/result_statement.hpp"
 #include "daemon/result_subjects.hpp"
 #include "io/attest/dsse.hpp"
 #include "io/boot_id.hpp"
 #include "io/gpu_devices.hpp"
+#include "io/hardware/control_kernels.hpp"
 #include "io/job_sandbox.hpp"
 #include "io/key_file.hpp"
 #include "io/oci_image.hpp"
@@ -201,6 +204,8 @@ class Executor {
     auto key = io::read_key_file(task_.node_key_file);
     if (!key) return failure_of_node(key.error());
     fault_ = fault_of(task_);
+    if (const auto seed = control_seed_of(task_.command))
+      return run_control(*seed, key->signing_key());
     auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
@@ -214,7 +219,7 @@ class Executor {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
       return failure_of_job(outcome, task_.limits);
     }
-    Ending ending = collect(*ran, key->signing_key());
+    Ending ending = collect(ran->stage.work(), outcome, key->signing_key());
     if (auto* const failure = std::get_if<ReplicaFailure>(&ending)) {
       failure->usage = outcome.usage;
       std::error_code ignored;
@@ -224,14 +229,30 @@ class Executor {
   }
 
  private:
+  /// The kernels are nexad's own code and read nothing but the seed, so they need no sandbox.
+  Ending run_control(const core::Digest& seed, const io::SigningKey& key) {
+    io::SandboxedRun outcome;
+    outcome.started = time_now();
+    const std::string answer = io::run_control_kernels(seed);
+    const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});
+    outcome.usage.wall_us = outcome.usage.core_us = static_cast<std::uint64_t>(wall.count());
+    const std::string work = folder_.file("work");
+    std::error_code ignored;  // writing reports it
+    fs::create_directory(work, ignored);
+    const auto written = write_record(work + '/' + control_output, answer);
+    Ending ending = written ? collect(work, outcome, key) : failure_of_node(written.error());
+    fs::remove_all(work, ignored);
+    return ending;
+  }
+
   /// Copies the outputs and hashes the copy, so that what is kept is what was hashed.
-  Ending collect(const io::JobResult& ran, const io::SigningKey& key) {
+  Ending collect(const std::string& work, const io::SandboxedRun& outcome,
+                 const io::SigningKey& key) {
     std::vector<std::string> declared;
     for (const TaskOutput& output : task_.outputs) declared.push_back(output.path);
     const std::string outputs = folder_.file("outputs");
-    const auto found =
-        io::copy_tree(ran.stage.work(), outputs, declared,
-                      {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
+    const auto found = io::copy_tree(
+        work, outputs, declared, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
     if (!found) return failure_of_outputs(found.error(), outputs);
     for (const TaskOutput& output : task_.outputs) {
       const bool is_there = std::find(found->begin(), found->end(), output.path) != found->end();
@@ -246,7 +267,7 @@ class Executor {
     limits.entries = task_.limits.files;
     const auto tree = io::hash_tree(outputs, *found, limits);
     if (!tree) return failure_of_outputs(tree.error(), outputs);
-    return hand_in(ran.outcome, *tree, key);
+    return hand_in(outcome, *tree, key);
   }
 
   Ending hand_in(const io::SandboxedRun& outcome, const io::OutputTree& tree,
@@ -300,8 +321,9 @@ class Executor {
     if (::getrandom(reveal.salt.data(), reveal.salt.size(), 0) != std::ssize(reveal.salt)) {
       return failure_of_node(io::system_error("read", "the system's random numbers", errno));
     }
-    reveal.envelope = io::to_json(
-        io::sign_envelope(std::string(io::statement_payload_type), io::to_json(attestation), key));
+    auto envelope = sign_result(std::move(attestation), key);
+    if (!envelope) return failure_of_outputs(envelope.error(), folder_.file("outputs"));
+    reveal.envelope = std::move(*envelope);
     reveal.usage = outcome.usage;
     const core::Digest commitment =
         validator::commitment(io::sha256_of_parts,

@@ -271,10 +271,12 @@ void Executors::examined(const Key& key) {
   const auto log = io::read_file(folder + "/examiner.log", 4096);
   const std::string said = log ? log->substr(0, log->find('\n')) : std::string();
   if (end == -SIGSEGV || end == -SIGBUS || end == -SIGABRT || end == -SIGXCPU) {
-    // It died of what it looked at, which no result that can be used makes it do.
-    Examined broken;
-    broken.problem = "its outputs could not be examined: " + said;
-    result_examined_(key, broken);
+    // The job chose the outputs and their comparators, and the file at fault may be that of an
+    // earlier replica: this proves nothing against the node.
+    const std::string what = end == -SIGXCPU ? "ran out of time" : "crashed";
+    result_examined_(key, core::make_error(core::ErrorCode::unsupported,
+                                           "the comparison of its outputs " + what +
+                                               (said.empty() ? "" : ": " + said)));
     return;
   }
   const bool will_not_pass = end == exit_will_not_pass;

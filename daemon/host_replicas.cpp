@@ -8,6 +8,7 @@
 #include "core/assert.hpp"
 #include "daemon/host.hpp"
 #include "daemon/job_sources.hpp"
+#include "daemon/result_statement.hpp"
 #include "daemon/slurm_replicas.hpp"
 #include "io/job/job_source.hpp"
 #include "io/sha256.hpp"
@@ -124,7 +125,7 @@ ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) co
   task.invocation = invocation_of(job, replica);
   task.binding = {.contract = job.plan.contract_digest,
                   .nonce = replica.nonce,
-                  .comparator = comparator_text(job.description)};
+                  .comparator = bound_comparator(job.description)};
   task.node_name = node.name;
   task.node_uri = uri(node_name(cluster, node.name));
   task.node_key_file = state_.node_key_file(node.name);
@@ -284,7 +285,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.invocation = invocation_of(job, replica);
   wanted.binding = {.contract = job.plan.contract_digest,
                     .nonce = replica.nonce,
-                    .comparator = comparator_text(job.description)};
+                    .comparator = bound_comparator(job.description)};
   wanted.handed_in = cluster_->setup().slurm.has_value();
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;

@@ -89,7 +89,8 @@ int run(int argc, char** argv) {
   CLI11_PARSE(app, argc, argv);
   nexa::daemon::start_log();
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();
-  if (const std::string faults = nexa::daemon::faults_of_cluster_file(options.cluster);
+  if (const std::string faults =
+          nexa::daemon::faults_of_cluster_file(options.cluster, options.state);
       !faults.empty()) {
     std::fputs(faults.c_str(), stderr);
     return exit_usage;

@@ -41,6 +41,7 @@ struct ClusterFields {
   std::vector<SponsorFields> sponsors;
   core::Credits welcome;
   std::vector<std::string> administrators;
+  ControlSettings controls;
   std::optional<SlurmFields> slurm;
   std::vector<std::string> software;
 };
@@ -124,6 +125,8 @@ Table<ClusterFields> cluster_table() {
       .optional("software", &ClusterFields::software,
                 list_of(software_root(), "a list of directories", {0, most_software_roots}),
                 "directories that jobs may mount read-only, with their subdirectories")
+      .optional("controls", &ClusterFields::controls, controls_codec(),
+                "control jobs, whose known results test nodes; built-in kernels if left out")
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
                 "the Slurm cluster whose nodes these are; without it they are virtual nodes on the "
                 "daemon's own machine")
@@ -275,6 +278,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
         {std::move(sponsor.name.value), sponsor.amount, sponsor.per_job, sponsor.per_user});
   }
   cluster.welcome = fields.welcome;
+  cluster.controls = std::move(fields.controls);
   cluster.administrators = std::move(fields.administrators);
   cluster.software = std::move(fields.software);
   return cluster;

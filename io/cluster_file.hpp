@@ -7,6 +7,7 @@
 
 #include "core/cluster_setup.hpp"
 #include "core/result.hpp"
+#include "io/cluster_controls.hpp"
 #include "io/cluster_slurm.hpp"
 #include "io/credit_fields.hpp"
 #include "io/policy_text.hpp"
@@ -27,8 +28,9 @@ struct ClusterFile {
   std::vector<core::SponsorPurse> sponsors;
   core::Credits welcome{};                  ///< granted to each user who submits for the first time
   std::vector<std::string> administrators;  ///< users who may do what root may
-  std::optional<SlurmSettings> slurm;       ///< its nodes run the replicas; none: this machine does
-  std::vector<std::string> software{};      ///< directories that jobs may mount, and those below
+  ControlSettings controls;
+  std::optional<SlurmSettings> slurm;   ///< its nodes run the replicas; none: this machine does
+  std::vector<std::string> software{};  ///< directories that jobs may mount, and those below
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have
