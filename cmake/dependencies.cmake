@@ -61,6 +61,8 @@ target_link_libraries(nexa_munge_headers INTERFACE ${CMAKE_DL_LIBS})
 nexa_pkg_config(libarchive libarchive-dev libarchive)
 add_library(nexa_archive_headers INTERFACE)
 target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchive_INCLUDE_DIRS})
+# For the history of nexad.
+nexa_find(SQLite3 SQLite::SQLite3 libsqlite3-dev)
 # For users' regular expressions, which it matches in linear time.
 nexa_pkg_config(re2 libre2-dev re2)
 # Debian's hdf5.pc is an alternative that an installed MPI flavour may take over.

@@ -59,8 +59,17 @@ void add_end(Json& json, const ReplicaRecord& replica) {
   }
 }
 
+Json purge_json(const PurgeRecord& purged) {
+  Json json{{"time_us", us(purged.time)},
+            {"outputs", purged.outputs},
+            {"logs", purged.logs},
+            {"inputs", purged.inputs}};
+  if (!purged.by.empty()) json["by"] = purged.by;
+  return json;
+}
+
 Json money_json(const Cluster& cluster, core::JobId job) {
-  const auto totals = cluster.paymaster().money().totals(job);
+  const auto totals = cluster.totals_of(job);
   if (!totals) return nullptr;
   return {{"held", credit_text(totals->held)},
           {"reward", credit_text(totals->reward)},
@@ -208,6 +217,7 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
     ended += replica.phase == ReplicaPhase::ended ? 1 : 0;
   }
   json["replicas"] = {{"running", running}, {"committed", committed}, {"ended", ended}};
+  if (job.purged) json["purged"] = purge_json(*job.purged);
   if (job.array_first != 0) {
     json["array"] = {{"first", job.array_first}, {"index", job.array_index}};
   }
@@ -250,14 +260,19 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
   return json;
 }
 
-Json entry_json(const Cluster& cluster, const JobEntry& entry) {
+Json entry_json(const Cluster& cluster, core::JobId job, const JobEntry& entry) {
   Json json{{"entry", entry.number}, {"what", entry.what}};
   if (entry.kind.empty()) return json;
   json["kind"] = entry.kind;
   json["amount"] = credit_text(entry.amount);
   const ledger::AccountNames& names = cluster.ledger().names();
-  if (names.contains(entry.from)) json["from"] = names[entry.from];
-  if (names.contains(entry.to)) json["to"] = names[entry.to];
+  // The only account that the ledger drops is the escrow of a final job.
+  const auto name_of = [&](ledger::AccountId account) {
+    return names.contains(account) ? std::string(names[account])
+                                   : "escrow:" + std::to_string(job.value);
+  };
+  if (entry.from != ledger::AccountId{}) json["from"] = name_of(entry.from);
+  if (entry.to != ledger::AccountId{}) json["to"] = name_of(entry.to);
   return json;
 }
 
@@ -291,8 +306,9 @@ Json verdict_json(const Cluster& cluster, const JobRecord& job, const std::strin
   if (!money.is_null()) json["money"] = money;
   json["ledger"] = {{"journal", journal}, {"entries", Json::array()}};
   for (const JobEntry& entry : cluster.entries_of(job.id)) {
-    json["ledger"]["entries"].push_back(entry_json(cluster, entry));
+    json["ledger"]["entries"].push_back(entry_json(cluster, job.id, entry));
   }
+  if (job.purged) json["purged"] = purge_json(*job.purged);
   json["revised"] = Json::array();
   for (const JobRevised& revised : job.revisions) {
     json["revised"].push_back(

@@ -1,9 +1,12 @@
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
+#include "daemon/workers.hpp"
+#include "io/ledger_statement.hpp"
 #include "io/values.hpp"
 #include "ledger/money_id.hpp"
 #include "ledger/statement.hpp"
@@ -47,17 +50,29 @@ Json empty_balance(const Call& call, const std::string& account) {
   return json;
 }
 
-Json line_json(const ledger::Ledger& ledger, const ledger::StatementLine& line) {
+Json line_json(const io::FileStatement& read, const ledger::StatementLine& line) {
   Json json{{"time_us", line.time.time_since_epoch().count()},
             {"event", ledger::name(line.event)},
             {"what", ledger::name(line.reason)}};
   if (const auto job = ledger::job_of(line.transfer)) json["job"] = job->value;
-  json["other"] = ledger.names()[line.other];
+  json["other"] = read.others[line.other.value];
   json["amount"] = signed_text(line.moved, line.is_debit);
   if (line.reserved > 0) json["reserved"] = credit_text(line.reserved);
   if (line.released > 0) json["released"] = credit_text(line.released);
   json["balance"] = balance_text(line.after.balance());
   json["transfer"] = ledger::to_hex(line.transfer.value);
+  return json;
+}
+
+Json statement_json(const std::string& account, const io::FileStatement& read) {
+  const ledger::Statement& statement = read.statement;
+  Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
+  json["lines"] = Json::array();
+  for (const ledger::StatementLine& line : statement.lines) {
+    json["lines"].push_back(line_json(read, line));
+  }
+  json["closing"] = balance_text(statement.closing.balance());
+  json["held"] = credit_text(statement.closing.debits_pending);
   return json;
 }
 
@@ -117,27 +132,25 @@ void call_credit_statement(Call&& call) {
     if (!given) return;
     since = core::Time{core::Duration{static_cast<std::int64_t>(*given)}};
   }
-  const ledger::Ledger& ledger = call.host.cluster().ledger();
-  const auto id = ledger.names().find(*name);
-  CallAnswer answer;
-  if (!id) {
-    answer.result = {{"account", *name},
-                     {"opening", io::to_text(core::Credits{})},
-                     {"lines", Json::array()},
-                     {"closing", io::to_text(core::Credits{})},
-                     {"held", io::to_text(core::Credits{})}};
-    call.answer(std::move(answer));
-    return;
-  }
-  const ledger::Statement statement = ledger::statement(ledger, *id, since, core::never);
-  answer.result = {{"account", *name}, {"opening", balance_text(statement.opening.balance())}};
-  answer.result["lines"] = Json::array();
-  for (const ledger::StatementLine& line : statement.lines) {
-    answer.result["lines"].push_back(line_json(ledger, line));
-  }
-  answer.result["closing"] = balance_text(statement.closing.balance());
-  answer.result["held"] = credit_text(statement.closing.debits_pending);
-  call.answer(std::move(answer));
+  // Only the ledger's file has all of its history.
+  if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
+  const std::string path = call.host.state().ledger();
+  const std::uint64_t entries = call.host.cluster().entries();
+  const auto asked = std::make_shared<Call>(std::move(call));
+  const auto answer = std::make_shared<core::Result<CallAnswer>>(CallAnswer{});
+  asked->workers.run(
+      [=] {
+        const auto read = io::read_statement(path, entries, *name, since);
+        if (read) {
+          (*answer)->result = statement_json(*name, *read);
+        } else {
+          *answer = read.error();
+        }
+      },
+      [asked, answer] {
+        if (!*answer) return refuse(*asked, answer->error());
+        asked->answer(std::move(**answer));
+      });
 }
 
 void call_credit_grant(Call&& call) {

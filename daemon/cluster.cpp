@@ -51,40 +51,37 @@ struct CommandFolder {
 
 }  // namespace
 
-Cluster::Cluster(io::ClusterFile setup, const Founded& fact, ledger::Journal* journal)
-    : setup_(std::move(setup)),
-      setup_text_(fact.setup),
+Cluster::Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* history)
+    : setup_text_(fact.setup),
       secret_(fact.secret),
       rules_(fact.rules),
-      tiers_(io::tier_names(tier::default_catalog())) {
+      tiers_(io::tier_names(tier::default_catalog())),
+      history_(history) {
   entries_.pass_on_to(journal);
-  // The reader of the file has made them once already.
-  price_ = ledger::make_price_policy(setup_.credits.price).value();
-  reward_ = ledger::make_reward_policy(setup_.credits.reward).value();
 }
 
 Cluster::~Cluster() = default;
 
 Result<std::unique_ptr<Cluster>> Cluster::found(const Founded& fact, core::Time now,
-                                                ledger::Journal* journal) {
-  auto setup = read_setup(fact.setup);
-  if (!setup) return setup.error();
-  std::unique_ptr<Cluster> cluster(new Cluster(std::move(*setup), fact, journal));
+                                                ledger::Journal* journal, JobHistory* history) {
+  std::unique_ptr<Cluster> cluster(new Cluster(fact, journal, history));
   if (auto done = cluster->apply(fact, now); !done) return done.error();
   return cluster;
 }
 
-Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
-  if (coordinator_) {
-    return core::make_error(core::ErrorCode::conflict, "the cluster was founded already");
-  }
+Result<void> Cluster::create_parts_from_text() {
+  auto setup = read_setup(setup_text_);
+  if (!setup) return setup.error();
+  setup_ = std::move(*setup);
+  // The reader of the file has made them once already.
+  price_ = ledger::make_price_policy(setup_.credits.price).value();
+  reward_ = ledger::make_reward_policy(setup_.credits.reward).value();
+
   auto policies = scheduler::parse_policy_set(setup_.policy.text);
   if (!policies) return policies.error();
   policies->numbers_per_tier = tiers_.numbers_per_tier();
   const validator::ValidatorConfig config = validation_of(setup_);
   ledger_.attach(&entries_);
-  if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
-  mint_ = *ledger_.open("op:mint", now);
   notes_.emplace(ledger_, validator::Lottery(config.lottery_secret, io::sha256_of_parts));
   coordinator_ = std::make_unique<scheduler::Coordinator>(scheduler::CoordinatorConfig{
       .policies = std::move(*policies),
@@ -93,6 +90,16 @@ Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
       .sha256 = io::sha256_of_parts,
       .placement = setup_.slurm ? scheduler::Placement::by_host : scheduler::Placement::by_engine});
   paymaster_ = std::make_unique<scheduler::Paymaster>(bank_, paymaster_config(setup_.credits));
+  return {};
+}
+
+Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
+  if (coordinator_) {
+    return core::make_error(core::ErrorCode::conflict, "the cluster was founded already");
+  }
+  if (auto created = create_parts_from_text(); !created) return created;
+  if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
+  mint_ = *ledger_.open("op:mint", now);
   next_epoch_ = now + setup_.validation.epoch;
   for (const core::SponsorPurse& purse : setup_.sponsors) {
     const auto account = ledger_.open("sponsor:" + purse.name, now);
@@ -134,10 +141,12 @@ Result<void> Cluster::apply(const ClusterFact& fact, core::Time now) {
   NEXA_ASSERT(now >= time_, "facts come in the order of their times");
   time_ = now;
   effects_.clear();
+  purges_.clear();
   if (paymaster_) advance(now);
   const Result<void> done =
       std::visit([&](const auto& alternative) { return on(alternative, now); }, fact);
   if (coordinator_) step(now);
+  if (std::holds_alternative<Compacted>(fact)) compact(now);
   return done;
 }
 
@@ -223,18 +232,6 @@ void Cluster::check() const {
 }
 
 // --- what is asked for
-
-const JobRecord* Cluster::find(core::JobId job) const {
-  const auto found = jobs_.find(job);
-  return found == jobs_.end() ? nullptr : &found->second;
-}
-
-std::span<const core::JobId> Cluster::asked_with(const std::string& user,
-                                                 std::uint32_t batch_job) const {
-  const auto found = batch_jobs_.find({user, batch_job});
-  if (found == batch_jobs_.end()) return {};
-  return found->second;
-}
 
 const NodeRecord* Cluster::find_node(std::string_view name) const {
   const auto found = std::find_if(nodes_.begin(), nodes_.end(),

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +17,7 @@
 #include "core/stored.hpp"
 #include "daemon/cluster_fact.hpp"
 #include "daemon/entry_index.hpp"
+#include "daemon/job_history.hpp"
 #include "daemon/job_record.hpp"
 #include "daemon/tier_table.hpp"
 #include "io/cluster_file.hpp"
@@ -84,13 +86,22 @@ struct DisputeRecord {
 /// clock and touches no file. One fact, then its effects, at times that increase.
 ///
 /// A fact costs what coordinator and paymaster cost, some 10 µs, and time in proportion to the
-/// job's replicas. Jobs are kept for ever.
+/// job's replicas. Jobs stay in memory until they are final, and then in a `JobHistory`.
 class Cluster {
  public:
   /// `journal` is told of all entries of the ledger, which begins empty; null: nobody is. It must
-  /// outlive the cluster. Errors: those of reading the file, as the first of `diagnostics`.
+  /// outlive the cluster, as must `history`; without one, final jobs stay in memory. Errors: those
+  /// of reading the file, as the first of `diagnostics`.
   static core::Result<std::unique_ptr<Cluster>> found(const Founded& fact, core::Time now,
-                                                      ledger::Journal* journal);
+                                                      ledger::Journal* journal,
+                                                      JobHistory* history = nullptr);
+  /// A cluster that goes on as the one that gave `bytes` does. `journal` receives the later
+  /// entries. Errors: those of `core::Serializer::read`.
+  static core::Result<std::unique_ptr<Cluster>> restore(std::string_view bytes,
+                                                        ledger::Journal* journal,
+                                                        JobHistory* history);
+  /// The live state. The last event must be `Compacted`.
+  [[nodiscard]] std::string save() const;
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
   ~Cluster();
@@ -101,6 +112,8 @@ class Cluster {
   core::Result<void> apply(const ClusterFact& fact, core::Time now);
   /// What followed from the last fact.
   [[nodiscard]] std::span<const ClusterEffect> effects() const { return effects_; }
+  /// Purged jobs of which more files can be deleted since the last fact.
+  [[nodiscard]] std::span<const core::JobId> purges() const { return purges_; }
   /// When a `Woke` is due; nothing: at no time that is known.
   [[nodiscard]] std::optional<core::Time> next_wakeup() const;
 
@@ -117,10 +130,22 @@ class Cluster {
   /// must not; those of reading them.
   [[nodiscard]] core::Result<void> accepts(const io::ClusterText& setup) const;
 
+  /// Live or final. The record is valid until `Compacted` or `release_final_jobs`.
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
+  /// Frees the final jobs that were read from the history.
+  void release_final_jobs() const;
+  /// Live and final ones, by ID. Reads the whole history.
+  void for_each_job(const std::function<void(const JobRecord&)>& visit) const;
+  /// Whether a replica of the job runs or may still be started, for a dispute or an audit.
+  [[nodiscard]] bool may_run_again(const JobRecord& job) const;
+  /// Nothing for a job for which no credits were held.
+  [[nodiscard]] std::optional<ledger::JobTotals> totals_of(core::JobId job) const;
+  /// Of all users.
+  [[nodiscard]] std::vector<core::JobId> final_jobs_asked_with(std::uint32_t batch_job) const;
   /// The jobs that a user has asked for with his job `batch_job` of Slurm, the oldest first.
-  [[nodiscard]] std::span<const core::JobId> asked_with(const std::string& user,
-                                                        std::uint32_t batch_job) const;
+  [[nodiscard]] std::vector<core::JobId> asked_with(const std::string& user,
+                                                    std::uint32_t batch_job) const;
+  /// The live jobs: all but those that were final at the last `Compacted`.
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
@@ -146,9 +171,7 @@ class Cluster {
   /// Of the ledger.
   [[nodiscard]] std::uint64_t entries() const { return entries_.count(); }
   /// The places in the ledger of the entries that are about a job, in their order.
-  [[nodiscard]] std::span<const JobEntry> entries_of(core::JobId job) const {
-    return entries_.of(job);
-  }
+  [[nodiscard]] std::span<const JobEntry> entries_of(core::JobId job) const;
   [[nodiscard]] core::Time time() const { return time_; }
   /// What somebody who has never submitted a job will be given.
   [[nodiscard]] bool is_welcome(const std::string& user) const { return !welcomed_.contains(user); }
@@ -160,7 +183,9 @@ class Cluster {
   template <class>
   friend struct core::Stored;
 
-  Cluster(io::ClusterFile setup, const Founded& fact, ledger::Journal* journal);
+  Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* history);
+  /// Decodes `setup_text_`, and creates an empty coordinator, paymaster and ledger for it.
+  core::Result<void> create_parts_from_text();
 
   core::Result<void> on(const Founded& fact, core::Time now);
   core::Result<void> on(const SetupChanged& fact, core::Time now);
@@ -181,6 +206,8 @@ class Cluster {
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
+  core::Result<void> on(const JobPurged& fact, core::Time now);
+  core::Result<void> on(const Compacted& fact, core::Time now);
   core::Result<void> on(const Woke& fact, core::Time now);
 
   void on(const scheduler::StartReplica& start, core::Time now);
@@ -244,6 +271,11 @@ class Cluster {
   bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);
   void count_control(const JobRecord& job);
 
+  // Final jobs.
+  void compact(core::Time now);
+  void keep(FinalJob job);
+  [[nodiscard]] const FinalJob* find_final(core::JobId id) const;
+
   // Money.
   core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
   core::Result<void> move(ledger::AccountId from, ledger::AccountId to, core::Credits amount,
@@ -276,6 +308,8 @@ class Cluster {
   std::set<std::string> welcomed_;
 
   std::map<core::JobId, JobRecord> jobs_;
+  JobHistory* history_;
+  mutable std::map<core::JobId, FinalJob> final_jobs_;  ///< read from it; without one, all
   std::map<std::pair<std::string, std::uint32_t>, std::vector<core::JobId>> batch_jobs_;
   std::map<core::JobId, std::vector<core::JobId>> dependents_;
   std::set<std::pair<core::Time, core::JobId>> deadlines_;
@@ -288,6 +322,7 @@ class Cluster {
   core::Time time_{};
   core::StreamHash decisions_;
   std::vector<ClusterEffect> effects_;
+  std::vector<core::JobId> purges_;
   std::vector<std::pair<core::JobId, core::ReplicaId>> refused_;
   std::vector<core::JobId> newly_decided_;
 };

@@ -190,6 +190,19 @@ struct DisputeOpened {
   std::string by;
 };
 
+/// Stored files of a finished job are deleted. Its verdict and its ledger entries stay.
+struct JobPurged {
+  core::JobId job;
+  std::string by;  ///< empty: the retention limits
+  bool outputs = true;
+  bool logs = true;
+  bool inputs = true;
+};
+
+/// Final jobs move to the history, the ledger drops resolved transfers, and the engine is rebuilt.
+/// A cluster is then exactly what its snapshot restores, which is written right after this event.
+struct Compacted {};
+
 /// Nothing happened: time has come for something that was foreseen.
 struct Woke {};
 
@@ -198,7 +211,7 @@ using ClusterFact =
     std::variant<Founded, SetupChanged, Restarted, JobAsked, JobWithdrawn, ReplicaCommitted,
                  ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
                  NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged,
-                 ControlAsked, ScreeningAsked, PardonGranted>;
+                 ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

@@ -69,6 +69,11 @@ Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
     return core::make_error(core::ErrorCode::conflict, "there is no verdict to dispute",
                             "a verdict that accepted a result can be disputed");
   }
+  if (!jobs_.contains(fact.job)) {
+    return core::make_error(core::ErrorCode::conflict,
+                            "job " + std::to_string(fact.job.value) + " cannot be disputed now",
+                            "its dispute window is over");
+  }
   const auto account = welcome(fact.by, now);
   if (!account) return account.error();
   if (auto done = paymaster_->dispute(fact.job, *account, now); !done) return done;
@@ -174,19 +179,23 @@ void Cluster::release_dependents(core::JobId id, core::Time now) {
   dependents_.erase(waiting);
   const bool accepted = jobs_.at(id).phase() == JobPhase::accepted;
   for (const core::JobId dependent : dependents) {
-    JobRecord& job = jobs_.at(dependent);
-    if (!job.held) continue;
+    const auto live = jobs_.find(dependent);
+    if (live == jobs_.end() || !live->second.held) continue;
+    JobRecord& job = live->second;
     const std::string name = "job " + std::to_string(id.value);
     if (!accepted) {
       end_held(job, validator::Outcome::failed, name + ", which it comes after, has no result",
                now);
       continue;
     }
-    const bool all_there =
-        std::all_of(job.description.after.begin(), job.description.after.end(),
-                    [&](const core::JobDependency& one) {
-                      return jobs_.at(core::JobId{one.job}).phase() == JobPhase::accepted;
-                    });
+    const bool all_there = std::all_of(job.description.after.begin(), job.description.after.end(),
+                                       [&](const core::JobDependency& one) {
+                                         // One that is final was accepted, or this job would have
+                                         // ended with it.
+                                         const auto earlier = jobs_.find(core::JobId{one.job});
+                                         return earlier == jobs_.end() ||
+                                                earlier->second.phase() == JobPhase::accepted;
+                                       });
     if (!all_there) continue;
     if (auto released = release(job, now); !released) {
       end_held(job, validator::Outcome::failed, released.error().message, now);
@@ -195,17 +204,17 @@ void Cluster::release_dependents(core::JobId id, core::Time now) {
 }
 
 Result<void> Cluster::on(const JobWithdrawn& fact, core::Time now) {
-  const auto found = jobs_.find(fact.job);
-  if (found == jobs_.end()) {
+  const JobRecord* const found = find(fact.job);
+  if (found == nullptr) {
     return core::make_error(core::ErrorCode::not_found,
                             "there is no job " + std::to_string(fact.job.value));
   }
-  JobRecord& job = found->second;
-  if (job.decided) {
+  if (found->decided) {
     return core::make_error(core::ErrorCode::conflict,
                             "job " + std::to_string(fact.job.value) + " is " +
-                                std::string(to_text(job.phase())) + " already");
+                                std::string(to_text(found->phase())) + " already");
   }
+  JobRecord& job = jobs_.at(fact.job);
   job.withdrawn = "cancelled by " + fact.by;
   if (job.held) {
     end_held(job, validator::Outcome::cancelled, job.withdrawn, now);

@@ -18,7 +18,7 @@ namespace nexa::daemon {
 struct JobEntry {
   std::uint64_t number = 0;  ///< of its line in the journal, from 0
   std::string what;          ///< the reason of a transfer, the type of a note
-  std::string_view kind;     ///< of a transfer: `transfer`, `pending`, `post`, `void`
+  std::string kind;          ///< of a transfer: `transfer`, `pending`, `post`, `void`
   ledger::Amount amount = 0;
   ledger::AccountId from{};  ///< none of a note, and of what is done to a group
   ledger::AccountId to{};
@@ -31,6 +31,9 @@ class EntryIndex final : public ledger::Journal {
   /// Null: to nobody.
   void pass_on_to(ledger::Journal* next) { next_ = next; }
 
+  void attached(const ledger::AccountNames& names) override {
+    if (next_ != nullptr) next_->attached(names);
+  }
   void append(const ledger::Entry& entry) override;
   /// Does nothing: whoever has the journal commits it.
   core::Result<void> commit() override { return {}; }
@@ -38,6 +41,11 @@ class EntryIndex final : public ledger::Journal {
   [[nodiscard]] std::uint64_t count() const { return count_; }
   /// Transfers of the job's money, and what was put on record of its verdict.
   [[nodiscard]] std::span<const JobEntry> of(core::JobId job) const;
+  /// Forgets the entries of all other jobs.
+  template <class Condition>
+  void keep_only(Condition is_kept) {
+    std::erase_if(of_job_, [&](const auto& job) { return !is_kept(job.first); });
+  }
 
  private:
   template <class>

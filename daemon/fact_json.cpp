@@ -26,7 +26,8 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "job_withdrawn",   "committed",      "revealed",        "replica_lost",
     "replica_retried", "replica_placed", "replica_refused", "node_drained",
     "credit_granted",  "credit_moved",   "dispute_opened",  "woke",
-    "rules_changed",   "control_asked",  "screening_asked", "pardon_granted"};
+    "rules_changed",   "control_asked",  "screening_asked", "pardon_granted",
+    "job_purged",      "compacted"};
 
 // --- writing
 
@@ -150,6 +151,18 @@ Json members(const CreditTransferred& fact) {
 Json members(const DisputeOpened& fact) {
   return {{"job", fact.job.value}, {"by", fact.by}};
 }
+Json members(const JobPurged& fact) {
+  return {{"job", fact.job.value},
+          {"by", fact.by},
+          {"outputs", fact.outputs},
+          {"logs", fact.logs},
+          {"inputs", fact.inputs}};
+}
+
+Json members(const Compacted& /*fact*/) {
+  return Json::object();
+}
+
 Json members(const Woke& /*fact*/) {
   return Json::object();
 }
@@ -381,6 +394,16 @@ void read(FactReader& from, DisputeOpened& fact) {
   fact.job = from.job();
   fact.by = from.text("by");
 }
+void read(FactReader& from, JobPurged& fact) {
+  fact.job = from.job();
+  fact.by = from.text("by");
+  fact.outputs = from.flag("outputs");
+  fact.logs = from.flag("logs");
+  fact.inputs = from.flag("inputs");
+}
+
+void read(FactReader& /*from*/, Compacted& /*fact*/) {}
+
 void read(FactReader& /*from*/, Woke& /*fact*/) {}
 
 template <std::size_t index = 0>

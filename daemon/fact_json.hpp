@@ -8,7 +8,7 @@
 
 namespace nexa::daemon {
 
-/// The line of a journal of facts, schema `nexa.facts/1`, with its line break:
+/// The line of a journal of facts, schema `nexa.facts/2`, with its line break:
 ///
 ///   {"t_us":1700000000000000,"job_withdrawn":{"job":17,"by":"alice"},"decisions":"…","entries":96}
 std::string to_line(const RecordedFact& recorded);

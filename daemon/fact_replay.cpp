@@ -10,7 +10,7 @@ namespace nexa::daemon {
 using core::Result;
 
 Result<void> decide_again(FactReplay& replay, const RecordedFact& recorded, int line,
-                          ledger::Journal* journal) {
+                          ledger::Journal* journal, JobHistory* history) {
   if (replay.divergence) return {};
   if (!replay.cluster) {
     const auto* founded = std::get_if<Founded>(&recorded.fact);
@@ -19,7 +19,7 @@ Result<void> decide_again(FactReplay& replay, const RecordedFact& recorded, int 
                               "the journal does not begin with the founding of a cluster", {},
                               {.file = "facts.jsonl", .line = line, .column = 0});
     }
-    auto made = Cluster::found(*founded, recorded.time, journal);
+    auto made = Cluster::found(*founded, recorded.time, journal, history);
     if (!made) return made.error();
     replay.cluster = std::move(*made);
   } else if (recorded.time < replay.cluster->time()) {

@@ -27,7 +27,7 @@ struct FactReplay {
 /// `journal` is told of the ledger's entries; null: nobody is. Errors: `corrupt` for a first fact
 /// that founds nothing; those of reading the cluster's file.
 core::Result<void> decide_again(FactReplay& replay, const RecordedFact& recorded, int line,
-                                ledger::Journal* journal);
+                                ledger::Journal* journal, JobHistory* history = nullptr);
 
 /// Feeds the journal of facts of a daemon to a cluster of its own, up to the first divergence.
 /// The file is only read, and may grow meanwhile. Errors: those of reading it.

@@ -39,6 +39,12 @@ JobPhase JobRecord::phase() const {
   return replicas.empty() ? JobPhase::waiting : JobPhase::running;
 }
 
+bool JobRecord::has_open_replica() const {
+  return !queued.empty() || std::any_of(replicas.begin(), replicas.end(), [](const auto& replica) {
+    return replica.phase != ReplicaPhase::ended;
+  });
+}
+
 const ReplicaRecord* JobRecord::find(core::ReplicaId replica) const {
   const auto found = std::find_if(replicas.begin(), replicas.end(),
                                   [&](const ReplicaRecord& one) { return one.replica == replica; });

@@ -82,9 +82,18 @@ struct JobRevised {
   core::Digest digest;
 };
 
+/// Which stored files of a job were purged, and when and by whom last.
+struct PurgeRecord {
+  core::Time time{};
+  std::string by;  ///< empty: the retention limits
+  bool outputs = false;
+  bool logs = false;
+  bool inputs = false;
+};
+
 enum class JobPhase : std::uint8_t { held, waiting, running, accepted, failed, cancelled };
 
-/// A job that was taken. About 2 KiB and its description, for ever.
+/// A job that was taken. About 2 KiB and its description.
 struct JobRecord {
   core::JobId id;
   std::string user;
@@ -101,9 +110,12 @@ struct JobRecord {
   std::vector<ReplicaRecord> replicas;
   std::optional<JobDecided> decided;
   std::vector<JobRevised> revisions;
+  std::optional<PurgeRecord> purged;
   std::optional<ControlRecord> control;  ///< none: a user's job
 
   [[nodiscard]] JobPhase phase() const;
+  /// Whether a replica is queued, runs, or has a result that was not examined yet.
+  [[nodiscard]] bool has_open_replica() const;
   /// When it is given up if there is no verdict.
   [[nodiscard]] std::optional<core::Time> deadline() const;
   [[nodiscard]] const ReplicaRecord* find(core::ReplicaId replica) const;

@@ -16,17 +16,21 @@ ReplayedLedger::ReplayedLedger(std::unique_ptr<io::LedgerJournal> journal, std::
       chain_(io::sha256_of_parts) {}
 
 Result<std::unique_ptr<ReplayedLedger>> ReplayedLedger::open(io::Storage& storage,
-                                                             const io::LedgerFiles& files) {
-  // The file is checked as any ledger is, and its unfinished end cut; what it says is forgotten.
-  ledger::Ledger scratch;
-  auto journal = io::LedgerJournal::open(storage, files, scratch);
+                                                             const io::LedgerFiles& files,
+                                                             const io::LedgerPosition& from) {
+  auto journal = io::LedgerJournal::resume(storage, files, from);
   if (!journal) return journal.error();
   std::unique_ptr<ReplayedLedger> made(new ReplayedLedger(std::move(*journal), files.journal));
-  if (made->existing_ == 0) return made;
-  auto bytes = io::open_bytes(files.journal);
-  if (!bytes) return bytes.error();
-  made->lines_.emplace(std::move(*bytes), io::longest_ledger_line);
+  made->chain_ = from.chain;
+  if (made->entries_ahead() > 0) {
+    made->lines_.emplace(made->journal_->bytes_from(from.bytes), io::longest_ledger_line);
+  }
   return made;
+}
+
+void ReplayedLedger::attached(const ledger::AccountNames& names) {
+  writer_.use(names);
+  journal_->attached(names);
 }
 
 std::uint64_t ReplayedLedger::entries_ahead() const {

@@ -21,10 +21,12 @@ namespace nexa::daemon {
 /// a crash has left behind is caught up.
 class ReplayedLedger final : public ledger::Journal {
  public:
-  /// Errors: those of `io::LedgerJournal::open`.
+  /// The ledger will append the entries after `from`. Errors: those of `io::LedgerJournal::resume`.
   static core::Result<std::unique_ptr<ReplayedLedger>> open(io::Storage& storage,
-                                                            const io::LedgerFiles& files);
+                                                            const io::LedgerFiles& files,
+                                                            const io::LedgerPosition& from = {});
 
+  void attached(const ledger::AccountNames& names) override;
   void append(const ledger::Entry& entry) override;
   /// Errors: `corrupt` for an entry that is another one in the file; those of the file.
   core::Result<void> commit() override;

@@ -27,6 +27,14 @@ void SlurmBatchJobs::compare(const std::vector<std::uint32_t>& open) {
       decided(job);
     }
   }
+  const Cluster& cluster = host_.cluster();
+  for (const std::uint32_t waiting : may_wait) {
+    for (const core::JobId id : cluster.final_jobs_asked_with(waiting)) {
+      const JobRecord* const job = cluster.find(id);
+      if (job == nullptr || cluster.jobs().contains(id)) continue;
+      if (cluster.asked_with(job->user, waiting).back() == id) decided(*job);
+    }
+  }
 }
 
 void SlurmBatchJobs::ended(std::uint32_t id, const std::string& user) {

@@ -45,6 +45,11 @@ Result<StateFolder> StateFolder::open(std::string path) {
   return StateFolder(std::move(path));
 }
 
+Result<StateFolder> StateFolder::existing(std::string path) {
+  if (auto ours = check_privacy(path); !ours) return ours.error();
+  return StateFolder(std::move(path));
+}
+
 std::string StateFolder::job(core::JobId job) const {
   return path_ + "/jobs/" + std::to_string(job.value);
 }

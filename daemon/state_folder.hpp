@@ -11,8 +11,11 @@ namespace nexa::daemon {
 
 /// Where a daemon keeps what it must not forget. Nobody else may look into it (mode 0700).
 ///
-///   facts.jsonl    the journal of facts, the truth
-///   ledger.jsonl   the journal of the ledger, made from it
+///   facts.jsonl    the event log, which is authoritative
+///   ledger.jsonl   the ledger, derived from it
+///   snapshot       the live state after some event
+///   history.db     the jobs that can no longer change
+///   attestations/  N.jsonl: what the nodes signed for job N, once its directory is purged
 ///   checkpoint     the last signed checkpoint of the ledger, beside what has been signed: signed/
 ///   keys/          coordinator.key, ledger.key, nodes/NAME.key
 ///   cache/         inputs by their content
@@ -26,9 +29,15 @@ class StateFolder {
   /// others; `io`.
   static core::Result<StateFolder> open(std::string path);
 
+  /// Changes nothing. Errors: as above, and `not_found`.
+  static core::Result<StateFolder> existing(std::string path);
+
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] std::string facts() const { return path_ + "/facts.jsonl"; }
   [[nodiscard]] std::string ledger() const { return path_ + "/ledger.jsonl"; }
+  [[nodiscard]] std::string snapshot() const { return path_ + "/snapshot"; }
+  [[nodiscard]] std::string history() const { return path_ + "/history.db"; }
+  [[nodiscard]] std::string attestations() const { return path_ + "/attestations"; }
   [[nodiscard]] std::string checkpoint() const { return path_ + "/checkpoint"; }
   [[nodiscard]] std::string signed_memory() const { return path_ + "/signed"; }
   [[nodiscard]] std::string cache() const { return path_ + "/cache"; }

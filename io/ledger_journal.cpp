@@ -23,7 +23,8 @@ constexpr std::uint64_t reserved_at_once = std::uint64_t{32} << 20;
 /// A file as a stream.
 class FileBytes final : public ByteSource {
  public:
-  FileBytes(StorageFile& file, std::string name) : file_(&file), name_(std::move(name)) {}
+  FileBytes(StorageFile& file, std::string name, std::uint64_t offset)
+      : file_(&file), name_(std::move(name)), offset_(offset) {}
 
   Result<std::size_t> read(std::span<char> buffer) override {
     const Result<std::size_t> count = file_->read(offset_, buffer);
@@ -36,7 +37,7 @@ class FileBytes final : public ByteSource {
  private:
   StorageFile* file_;
   std::string name_;
-  std::uint64_t offset_ = 0;
+  std::uint64_t offset_;
 };
 
 Error refused(const std::string& file, std::string message, std::string hint) {
@@ -61,8 +62,25 @@ LedgerJournal::LedgerJournal(Storage& storage, LedgerFiles files)
 Result<std::unique_ptr<LedgerJournal>> LedgerJournal::open(Storage& storage, LedgerFiles files,
                                                            ledger::Ledger& ledger) {
   std::unique_ptr<LedgerJournal> journal(new LedgerJournal(storage, std::move(files)));
-  if (const auto recovered = journal->recover(ledger); !recovered) return recovered.error();
+  if (const auto recovered = journal->recover(&ledger); !recovered) return recovered.error();
+  for (std::uint32_t id = 1; id <= ledger.names().size(); ++id) {
+    journal->writer_.learn(ledger.names()[ledger::AccountId{id}]);
+  }
   return journal;
+}
+
+Result<std::unique_ptr<LedgerJournal>> LedgerJournal::resume(Storage& storage, LedgerFiles files,
+                                                             const LedgerPosition& from) {
+  std::unique_ptr<LedgerJournal> journal(new LedgerJournal(storage, std::move(files)));
+  journal->size_ = from.bytes;
+  journal->chain_ = from.chain;
+  journal->origin_ = from.origin;
+  if (const auto recovered = journal->recover(nullptr); !recovered) return recovered.error();
+  return journal;
+}
+
+std::unique_ptr<ByteSource> LedgerJournal::bytes_from(std::uint64_t offset) const {
+  return std::make_unique<FileBytes>(*file_, files_.journal, offset);
 }
 
 LedgerJournal::~LedgerJournal() {
@@ -70,7 +88,7 @@ LedgerJournal::~LedgerJournal() {
   static_cast<void>(file_->truncate(size_).has_value());
 }
 
-Result<void> LedgerJournal::recover(ledger::Ledger& ledger) {
+Result<void> LedgerJournal::recover(ledger::Ledger* ledger) {
   const std::string& path = files_.journal;
   auto file = storage_->open(path, Storage::Mode::update);
   if (!file) return std::move(file).error();
@@ -82,10 +100,6 @@ Result<void> LedgerJournal::recover(ledger::Ledger& ledger) {
     memory_ = std::move(*memory);
   }
   if (const auto read = read_lines(ledger); !read) return read;
-  for (std::uint32_t id = static_cast<std::uint32_t>(writer_.accounts()) + 1;
-       id <= ledger.names().size(); ++id) {
-    writer_.learn(ledger.names()[ledger::AccountId{id}]);
-  }
   if (recovery_.torn_bytes > 0) {
     if (const auto cut = file_->truncate(size_); !cut) return cut;
   }
@@ -95,10 +109,13 @@ Result<void> LedgerJournal::recover(ledger::Ledger& ledger) {
   return storage_->sync_folder_of(path);
 }
 
-Result<void> LedgerJournal::read_lines(ledger::Ledger& ledger) {
-  LineReader lines(std::make_unique<FileBytes>(*file_, files_.journal), longest_rest);
-  LedgerWalk walk(&ledger);
-  std::uint64_t bytes = 0;  // of the lines taken in
+Result<void> LedgerJournal::read_lines(ledger::Ledger* ledger) {
+  LineReader lines(bytes_from(size_), longest_rest);
+  LedgerWalk walk(ledger);
+  walk.start_after(chain_);
+  if (const auto checked = check_memory(chain_, true); !checked) return checked;
+  const auto unfinished = [ledger] { return ledger == nullptr ? 0 : ledger->unfinished_chain(); };
+  std::uint64_t bytes = size_;  // of the lines taken in
   std::uint64_t bytes_before_unfinished = 0;
   std::string line;
   while (true) {
@@ -117,16 +134,17 @@ Result<void> LedgerJournal::read_lines(ledger::Ledger& ledger) {
       return error;
     }
     if (walk.chain().size() == 1) origin_ = walk.origin();
-    if (ledger.unfinished_chain() == 1) bytes_before_unfinished = bytes;
+    if (unfinished() == 1) bytes_before_unfinished = bytes;
     bytes += line.size() + 1;
-    if (const auto checked = check_memory(walk.chain()); !checked) return checked;
+    if (const auto checked = check_memory(walk.chain(), walk.chain().size() == 1); !checked)
+      return checked;
   }
   chain_ = walk.chain();
   size_ = bytes;
-  if (ledger.unfinished_chain() > 0) {
-    recovery_.torn_entries = ledger.unfinished_chain();
+  if (unfinished() > 0) {
+    recovery_.torn_entries = unfinished();
     recovery_.torn_bytes += bytes - bytes_before_unfinished;
-    ledger.drop_unfinished_chain();
+    ledger->drop_unfinished_chain();
     chain_ = walk.chain_before_unfinished();
     size_ = bytes_before_unfinished;
   }
@@ -145,13 +163,13 @@ Result<void> LedgerJournal::read_lines(ledger::Ledger& ledger) {
 }
 
 /// Holds the lines read so far against what was signed before.
-Result<void> LedgerJournal::check_memory(const ledger::Chain& chain) {
+Result<void> LedgerJournal::check_memory(const ledger::Chain& chain, bool is_start) {
   if (!memory_ || origin_.empty()) return {};
-  if (chain.size() == 1) {
+  if (is_start) {
     auto last = memory_->last(origin_);
     if (!last) return std::move(last).error();
     if (*last) remembered_ = (*last)->checkpoint.tree;
-    continues_remembered_ = !remembered_ || remembered_->size == 0;
+    continues_remembered_ = !remembered_ || remembered_->size < chain.size();
   }
   if (!remembered_ || remembered_->size != chain.size()) return {};
   if (chain.tree_head() != *remembered_) {

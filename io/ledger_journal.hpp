@@ -8,9 +8,11 @@
 
 #include "core/result.hpp"
 #include "core/time.hpp"
+#include "io/byte_source.hpp"
 #include "io/checkpoint.hpp"
 #include "io/checkpoint_memory.hpp"
 #include "io/ledger_line.hpp"
+#include "io/sha256.hpp"
 #include "io/storage.hpp"
 #include "ledger/chain.hpp"
 #include "ledger/journal.hpp"
@@ -26,6 +28,13 @@ struct LedgerFiles {
   /// So many bytes of a large batch are handed to the system at once, so that the disk writes them
   /// while the ledger books the rest. Few enough to be still in the processor's cache then.
   std::size_t piece = std::size_t{128} << 10;
+};
+
+/// The end of some first lines of a journal.
+struct LedgerPosition {
+  std::uint64_t bytes = 0;
+  ledger::Chain chain{sha256_of_parts};
+  std::string origin;
 };
 
 /// What opening a journal found.
@@ -55,9 +64,15 @@ class LedgerJournal final : public ledger::Journal {
   static core::Result<std::unique_ptr<LedgerJournal>> open(Storage& storage, LedgerFiles files,
                                                            ledger::Ledger& ledger);
 
+  /// The same for a caller that has the books elsewhere and vouches for the lines before `from`.
+  /// Later lines are checked for their form and their hashes alone.
+  static core::Result<std::unique_ptr<LedgerJournal>> resume(Storage& storage, LedgerFiles files,
+                                                             const LedgerPosition& from);
+
   /// Gives back the disk space that was reserved behind the last entry.
   ~LedgerJournal() override;
 
+  void attached(const ledger::AccountNames& names) override { writer_.use(names); }
   void append(const ledger::Entry& entry) override;
   core::Result<void> commit() override;
 
@@ -74,12 +89,16 @@ class LedgerJournal final : public ledger::Journal {
   [[nodiscard]] std::uint64_t committed_entries() const { return committed_; }
   /// Bytes of the entries that are committed.
   [[nodiscard]] std::uint64_t size() const { return size_; }
+  /// All entries must be committed.
+  [[nodiscard]] LedgerPosition position() const { return {size_, chain_, origin_}; }
+  /// The file from an offset on. The journal must outlive the stream.
+  [[nodiscard]] std::unique_ptr<ByteSource> bytes_from(std::uint64_t offset) const;
 
  private:
   LedgerJournal(Storage& storage, LedgerFiles files);
-  core::Result<void> recover(ledger::Ledger& ledger);
-  core::Result<void> read_lines(ledger::Ledger& ledger);
-  core::Result<void> check_memory(const ledger::Chain& chain);
+  core::Result<void> recover(ledger::Ledger* ledger);
+  core::Result<void> read_lines(ledger::Ledger* ledger);
+  core::Result<void> check_memory(const ledger::Chain& chain, bool is_start);
   core::Error fail(core::Error error);
   core::Result<void> write_buffer();
   void add_leaves_to_tree();

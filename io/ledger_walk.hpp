@@ -34,6 +34,8 @@ class LedgerWalk {
   /// walk.
   explicit LedgerWalk(ledger::Ledger* ledger);
 
+  /// Continues after the lines of `chain`, without a ledger.
+  void start_after(const ledger::Chain& chain) { chain_ = chain; }
   /// Takes the next line, without its line break. After a wrong one the walk is over.
   std::optional<WrongLine> add(std::string_view line);
 

@@ -135,12 +135,16 @@ int run_fact_replay(const std::string& path, const GlobalOptions& options) {
   const auto replayed = daemon::replay_facts(path);
   if (!replayed) return report_error(replayed.error(), options);
   const daemon::Cluster& cluster = *replayed->cluster;
+  std::size_t jobs = 0;
+  cluster.for_each_job([&jobs](const daemon::JobRecord&) { ++jobs; });
   if (options.json) {
-    Json document{
-        {"schema", "nexa.fact_replay/1"},     {"identical", !replayed->divergence.has_value()},
-        {"cluster", cluster.setup().name},    {"facts", replayed->facts},
-        {"jobs", cluster.jobs().size()},      {"decisions", core::to_hex(cluster.decisions())},
-        {"ledger_entries", cluster.entries()}};
+    Json document{{"schema", "nexa.fact_replay/1"},
+                  {"identical", !replayed->divergence.has_value()},
+                  {"cluster", cluster.setup().name},
+                  {"facts", replayed->facts},
+                  {"jobs", jobs},
+                  {"decisions", core::to_hex(cluster.decisions())},
+                  {"ledger_entries", cluster.entries()}};
     document["divergence"] = Json();
     if (replayed->divergence) {
       document["divergence"] = {{"line", replayed->divergence->line},
@@ -152,8 +156,7 @@ int run_fact_replay(const std::string& path, const GlobalOptions& options) {
                       replayed->divergence->line, replayed->divergence->what));
   } else {
     print(fmt::format("identical: {}, {}, {}, decisions {}\n", counted(replayed->facts, "fact"),
-                      counted(cluster.jobs().size(), "job"),
-                      counted(cluster.entries(), "ledger line"),
+                      counted(jobs, "job"), counted(cluster.entries(), "ledger line"),
                       core::to_hex(cluster.decisions())));
   }
   return replayed->divergence ? exit_failed : exit_done;

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+#include "ledger/statement.hpp"
+
+namespace nexa::io {
+
+/// A statement whose lines name the other account in `others`: `other` is an index into it.
+struct FileStatement {
+  ledger::Statement statement;
+  std::vector<std::string> others;
+};
+
+/// What `ledger::statement` gives for an account from `since` on, from the first `entries` lines of
+/// a ledger file. Takes one pass over the file, and memory for the account's open pending transfers
+/// and the result. Errors: `corrupt`, those of reading.
+core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
+                                           const std::string& account, core::Time since);
+
+}  // namespace nexa::io
