@@ -60,7 +60,7 @@ class Documents(CommandTest):
         return re.findall(rf"^```{language}\n(.*?)^```$", text, re.M | re.S)
 
     def test_first_job(self):
-        document = "docs/first-job.md"
+        document = "docs/user/quickstart.md"
         blocks = self.blocks(document, "sh")
         self.assertGreaterEqual(len(blocks), 6, f"{document} lost some commands")
         said = []
@@ -90,7 +90,7 @@ class Documents(CommandTest):
         self.check("docs/research/compare-policies.md", 4)
 
     def test_jobs(self):
-        self.check("docs/jobs.md", at_least=1)
+        self.check("docs/user/job-files.md", at_least=1)
 
     def test_comparators(self):
         self.check("docs/comparators.md", 2)

@@ -33,7 +33,7 @@ std::vector<std::string> yaml_blocks(const std::string& page) {
 }
 
 TEST(JobDocuments, ShowJobsThatCanBeRead) {
-  const std::vector<std::string> blocks = yaml_blocks(source_file("docs/jobs.md"));
+  const std::vector<std::string> blocks = yaml_blocks(source_file("docs/user/job-files.md"));
   EXPECT_GE(blocks.size(), 8U);
   for (const std::string& block : blocks) {
     Diagnostics diagnostics;
@@ -43,7 +43,7 @@ TEST(JobDocuments, ShowJobsThatCanBeRead) {
 }
 
 TEST(JobDocuments, NameEveryKey) {
-  const std::string page = source_file("docs/jobs.md");
+  const std::string page = source_file("docs/user/job-files.md");
   const std::string reference = job_reference();
   std::size_t keys = 0;
   constexpr std::string_view row = "\n| `";
