@@ -58,6 +58,8 @@ class HostFromHell {
     config.in_flight_at_first = static_cast<std::uint32_t>(1 + below(5));
     config.errors.first = core::seconds(static_cast<std::int64_t>(below(300)));
     config.theta_ppm = 900'000;
+    config.rule_set = below(4) == 0 ? RuleSet::strikes : RuleSet::attribution;
+    config.evidence_memory = core::seconds(static_cast<std::int64_t>(below(20'000)));
     EXPECT_TRUE(check(config));
     return config;
   }
@@ -115,9 +117,32 @@ class HostFromHell {
     return {any_job(), static_cast<std::uint32_t>(below(8))};
   }
 
+  /// Control jobs, asked for or not, and what an operator does.
+  void operate() {
+    const core::NodeId node{1 + static_cast<std::uint32_t>(below(nodes_))};
+    const std::uint64_t what = below(8);
+    if (what == 0) return desk_.tell(NodePardoned{node});
+    if (what == 1) return desk_.tell(NodePaused{node, below(2) == 0});
+    if (what == 2) return desk_.tell(ScreeningRequested{node});
+    if (what == 3) desk_.controls_wanted.push_back(node);
+    for (const core::NodeId tested : std::exchange(desk_.controls_wanted, {})) {
+      const std::uint32_t job = next_job_++;
+      desk_.tell(JobSubmitted{.job = core::JobId{job},
+                              .rules = {},
+                              .value = {},
+                              .job_class = {},
+                              .control_of = tested});
+      note(desk_.step());
+      if (below(4) == 0) continue;
+      desk_.place(job, 1, {tested.value});
+      if (below(4) == 0) continue;
+      desk_.tell(ResultReported{core::JobId{job}, core::ReplicaId{1}, {}, {}, below(3) > 0});
+    }
+  }
+
   void disturb() {
     const auto [job, replica] = any_replica();
-    switch (below(14)) {
+    switch (below(16)) {
       case 0:
         return join();
       case 1:
@@ -148,6 +173,9 @@ class HostFromHell {
         return desk_.report(job, replica, below(3), any_comparisons());
       case 12:
         return desk_.fail(job, replica, static_cast<FailureKind>(below(5)));
+      case 13:
+      case 14:
+        return operate();
       default:
         if (below(10) == 0) desk_.tell(EpochEnded{});
         if (next_job_ > 0 && below(4) == 0) resubmit(static_cast<std::uint32_t>(below(next_job_)));

@@ -113,6 +113,12 @@ class Desk {
         commitments[committed->epoch] = committed->commitment;
       } else if (const auto* revealed = std::get_if<SeedRevealed>(&decision)) {
         seeds[revealed->epoch] = revealed->seed;
+      } else if (const auto* wanted = std::get_if<ControlWanted>(&decision)) {
+        controls_wanted.push_back(wanted->node);
+      } else if (const auto* status = std::get_if<NodeAssessed>(&decision)) {
+        assessed.push_back(*status);
+      } else if (const auto* label = std::get_if<FamilyLabelled>(&decision)) {
+        labelled.push_back(*label);
       }
     }
     for (const core::JobId job : validator.forgotten()) forgotten.push_back(job.value);
@@ -178,6 +184,9 @@ class Desk {
   std::vector<ClassSuspected> suspicions;
   std::map<std::uint64_t, core::Digest> commitments;
   std::map<std::uint64_t, core::Digest> seeds;
+  std::vector<core::NodeId> controls_wanted;
+  std::vector<NodeAssessed> assessed;
+  std::vector<FamilyLabelled> labelled;
 };
 
 /// No lottery but the audits by record, which are rare for large k.

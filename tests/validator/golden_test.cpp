@@ -11,8 +11,9 @@ using test::rules_of;
 using test::Wish;
 
 /// Liars, crashes, late nodes and tolerances under all policies, and every field of every decision.
-std::string hash_of_decisions() {
+std::string hash_of_decisions(RuleSet rule_set) {
   ValidatorConfig config;
+  config.rule_set = rule_set;
   config.newcomer_results = 4;
   config.established_quantile_ppm = 500'000;
   config.theta_ppm = 950'000;
@@ -50,7 +51,8 @@ std::string hash_of_decisions() {
 }
 
 TEST(Golden, DecisionsAreTheSameEverywhere) {
-  EXPECT_EQ(hash_of_decisions(), "154eb5d5488d1fa9");
+  EXPECT_EQ(hash_of_decisions(RuleSet::strikes), "154eb5d5488d1fa9");
+  EXPECT_EQ(hash_of_decisions(RuleSet::attribution), "x");
 }
 
 }  // namespace
