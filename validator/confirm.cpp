@@ -8,8 +8,6 @@
 namespace nexa::validator {
 namespace {
 
-/// A family is reproducible once so many of its jobs have reached a quorum.
-constexpr std::uint64_t agreements_of_reproducible = 10;
 /// The accusers must be a majority of at least so many submitters, or of all. Submitters who frame
 /// one node together also give it a significant mismatch rate.
 constexpr std::size_t least_submitters_asked = 20;
@@ -31,7 +29,7 @@ bool ValidatorState::mismatch_rate_stands_out(const MachineRecord& machine) cons
   double expected = 0;
   for (const Tally& tally : machine.suspicion.tallies) {
     const Family* const family = families.find(tally.submitter, tally.program);
-    if (family == nullptr || family->agreed < agreements_of_reproducible ||
+    if (family == nullptr || !family->has_record_of_agreement() ||
         family->is_nondeterministic(now) || family->compared < tally.compared ||
         family->lost < tally.lost) {
       continue;
@@ -74,7 +72,7 @@ void ValidatorState::confirm(MachineRecord& machine, NodeSlot node, const Loss& 
                {.kind = StrikeKind::hard,
                 .job = fault.job,
                 .replica = fault.replica,
-                .against = fault.replica,
+                .against = {},
                 .time = {},
                 .at_result = 0},
                now);

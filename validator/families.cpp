@@ -150,6 +150,8 @@ bool ValidatorState::shows_nondeterminism(const JobRecord& job, const Case& resu
   if (family != nullptr && family->is_nondeterministic(now) && family->disagreed > family->agreed) {
     return true;
   }
+  // Here several wrong results at once are the better explanation.
+  if (family != nullptr && family->has_record_of_agreement()) return false;
   std::size_t clean = 0;
   for (const Vote& vote : results.votes) {
     const std::uint32_t machine = nodes.node(job.replicas[vote.entry].node).machine;

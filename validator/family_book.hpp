@@ -34,6 +34,10 @@ struct Family {
   [[nodiscard]] bool is_nondeterministic(core::Time now) const {
     return now < nondeterministic_until;
   }
+  /// At least ten jobs have reached a quorum, and at most one in twenty has not.
+  [[nodiscard]] bool has_record_of_agreement() const {
+    return agreed >= 10 && 20 * disagreed <= agreed;
+  }
   /// Keeps the latest mismatches, one for each pair of machines.
   void note(const Mismatch& mismatch);
 };

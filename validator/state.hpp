@@ -202,7 +202,8 @@ struct ValidatorState {
   void assess(NodeSlot node, NodeStatus status, const Loss& loss);
   /// The replicas of an accepted job that crashed or timed out.
   void attribute_failures(JobSlot slot);
-  void attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node);
+  /// False if the lost vote does not count against the node.
+  bool attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node);
   void refund_charges(MachineRecord& machine, std::optional<core::UserId> except);
   [[nodiscard]] bool rests_on_doubted_nodes(const JobRecord& job) const;
   /// Has at most so many unconfirmed results computed again, and returns their number.

@@ -131,12 +131,15 @@ void ValidatorState::attribute_failures(JobSlot slot) {
   }
 }
 
-void ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node) {
+bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node) {
   const JobRecord& job = jobs[slot];
   MachineRecord& machine = nodes.machine_of(node);
   Suspicion& suspicion = machine.suspicion;
-  if (machine.expelled) return;
-  if (is_labelled(job)) return screen(machine, job.submitter);
+  if (machine.expelled) return false;
+  if (is_labelled(job)) {
+    screen(machine, job.submitter);
+    return false;
+  }
   Family& family = families.family(job.submitter, job.program, now);
   ++family.compared;
   ++family.lost;
@@ -148,7 +151,8 @@ void ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   const Loss loss = loss_of(job, index, Evidence::outvoted, now);
   const std::uint32_t budget = families.budget_of(job.submitter);
   if (budget == 0 || is_kept_off(suspicion, job.submitter)) {
-    return label_if_earned(job.submitter, job.program, job.id);
+    label_if_earned(job.submitter, job.program, job.id);
+    return false;
   }
   if (job.audited) {
     refund_charges(machine, job.submitter);  // another submitter's job bears them out
@@ -158,14 +162,17 @@ void ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   add_to_tally(suspicion, job, true);
   suspect(machine, node, loss);
   if (!machine.quarantined_until && mismatch_rate_stands_out(machine)) {
-    return confirm(machine, node, loss_of(job, index, Evidence::mismatch_rate, now));
+    confirm(machine, node, loss_of(job, index, Evidence::mismatch_rate, now));
+  } else if (suspicion.spared) {
+    screen(machine, loss.submitter);
+  } else {
+    const std::uint32_t work =
+        config.controls_per_loss + audit(machine, std::max(least_audits, budget / 2));
+    families.charge(loss.submitter, work);
+    if (suspicion.charges.size() < most_losses) suspicion.charges.push_back({loss.submitter, work});
+    nodes.owe_controls(machine, config.controls_per_loss);
   }
-  if (suspicion.spared) return screen(machine, loss.submitter);
-  const std::uint32_t work =
-      config.controls_per_loss + audit(machine, std::max(least_audits, budget / 2));
-  families.charge(loss.submitter, work);
-  if (suspicion.charges.size() < most_losses) suspicion.charges.push_back({loss.submitter, work});
-  nodes.owe_controls(machine, config.controls_per_loss);
+  return true;
 }
 
 void ValidatorState::refund_charges(MachineRecord& machine, std::optional<core::UserId> except) {

@@ -67,6 +67,7 @@ std::string share_text(std::uint32_t ppm) {
 std::string against_text(core::ReplicaId replica, core::ReplicaId against,
                          std::optional<core::NodeId> node) {
   if (against == replica) return "its own proof was false";
+  if (against == core::ReplicaId{}) return "confirmed by a control job or its mismatch rate";
   std::string text = fmt::format("against replica {}", against.value);
   if (node) text += fmt::format(" on node {}", node->value);
   return text;

@@ -187,9 +187,17 @@ TEST(Coordinator, OwnersWhoHaveLostAReplicaMayRunAnother) {
   EXPECT_TRUE(host.verdicts.empty());
 }
 
-TEST(Coordinator, EndsAJobThatCannotBeKeptApart) {
+TEST(Coordinator, TheTrustedTierCompletesAQuorumForWhichNoOtherOwnerIsLeft) {
   Host host(1, 4, 1);
   host.submit(0, {.policy = validator::RedundancyPolicy::fixed});
+  for (int i = 0; i < 50; ++i) host.advance();
+  EXPECT_EQ(host.verdicts.at(core::JobId{0}), validator::Outcome::accepted);
+}
+
+TEST(Coordinator, EndsAJobThatCannotBeKeptApart) {
+  Host host(1, 4, 1);
+  host.submit(
+      0, {.policy = validator::RedundancyPolicy::fixed, .target_nresults = 3, .min_quorum = 3});
   for (int i = 0; i < 50; ++i) host.advance();
   ASSERT_EQ(host.verdicts.size(), 1U);
   EXPECT_EQ(host.verdicts.at(core::JobId{0}), validator::Outcome::failed);

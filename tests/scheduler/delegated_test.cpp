@@ -281,9 +281,10 @@ TEST(Delegated, AJobWhoseReplicasTheHostCanNeverRunFails) {
   EXPECT_EQ(host.verdicts.begin()->second, validator::Outcome::failed);
 }
 
-TEST(Delegated, AJobThatNoTwoOwnersCanRunFailsAtOnce) {
+TEST(Delegated, AJobWhoseQuorumNeedsMoreOwnersThanThereAreFailsAtOnce) {
   OtherScheduler host(1, 4, 1);
-  host.submit(0, {.policy = validator::RedundancyPolicy::fixed});
+  host.submit(
+      0, {.policy = validator::RedundancyPolicy::fixed, .target_nresults = 3, .min_quorum = 3});
   host.step();
   host.start({core::JobId{0}, core::ReplicaId{1}}, core::NodeId{0});
   host.start({core::JobId{0}, core::ReplicaId{2}}, core::NodeId{1});

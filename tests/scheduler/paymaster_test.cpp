@@ -25,8 +25,10 @@ constexpr core::TierId volunteers{0};
 constexpr core::TierId arbiters{1};
 constexpr Amount stake_of_each = 50'000;
 
-CoordinatorConfig config_of(RedundancyPolicy policy) {
+CoordinatorConfig config_of(RedundancyPolicy policy, std::uint64_t seed) {
   validator::ValidatorConfig validation{.newcomer_results = 2};
+  // With strikes a lost vote convicts; with attribution verdicts are revised without a conviction.
+  if (seed % 2 == 0) validation.rule_set = validator::RuleSet::strikes;
   validation.vest_results = 5;
   validation.in_flight_at_first = 8;
   const bool has_arbiters = policy != RedundancyPolicy::fixed;
@@ -40,7 +42,7 @@ CoordinatorConfig config_of(RedundancyPolicy policy) {
 class Host {
  public:
   Host(std::uint64_t seed, RedundancyPolicy policy)
-      : seed_(seed), policy_(policy), coordinator_(config_of(policy)) {
+      : seed_(seed), policy_(policy), coordinator_(config_of(policy, seed)) {
     desk_.bank.repeat = false;
     for (std::uint32_t node = 0; node < 14; ++node) {
       core::NodeSpec spec;

@@ -136,8 +136,7 @@ TEST(NodeHistory, EveryStrikeIsThereWithItsEvidence) {
       EXPECT_EQ(event.replica, strike.replica);
       EXPECT_EQ(event.against, strike.against);
       EXPECT_EQ(change.last, strike.time);
-      ASSERT_TRUE(event.against_node.has_value());
-      EXPECT_NE(event.against_node, core::NodeId{node});
+      EXPECT_FALSE(event.against_node.has_value()) << "a control job has one replica";
       EXPECT_TRUE(event.wrong) << "an honest answer was struck";
     }
   }

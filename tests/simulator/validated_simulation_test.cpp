@@ -112,6 +112,8 @@ TEST(ValidatedSimulation, JobsDoNotWaitForNodesThatWereExpelled) {
   setup.rules.target_nresults = 4;
   setup.rules.min_quorum = 3;
   setup.trusted_tiers = 0;
+  setup.config.rule_set =
+      validator::RuleSet::strikes;  // by which the majority expels the honest node
   setup.config.strikes_to_expel = 1;
   const SimulationResult result = run(platform, setup);
   const ValidationFigures& figures = *result.validation;
@@ -128,6 +130,7 @@ TEST(ValidatedSimulation, AllNodesOfAWideJobCountAsNodesThatComputed) {
   workload.jobs.resize(workload.jobs.size() / 4);
   for (core::WorkloadJob& job : workload.jobs) job.slots = 4;
   ValidationSetup setup = setup_of(validator::RedundancyPolicy::arbitrated);
+  setup.config.rule_set = validator::RuleSet::strikes;
   setup.config.crowd_blame_ppm = 0;  // so that whoever works with liars is convicted with them
   const ValidationFigures figures =
       *ValidatedSimulation(platform, workload, *scheduler::parse_policy_set("fcfs+easy"), setup, 5,

@@ -138,7 +138,8 @@ TEST(Suspects, ACheatThatPassesControlJobsHasItsWrongResultsRevised) {
   Site site(4, 2);
   site.rules = test::rules_of(RedundancyPolicy::arbitrated);
   site.run(400, 1, 1, reproducible);
-  site.run(400, 1, 1, differs_on(1));
+  // Some lies are compared at once; others are accepted alone, and found by the next audit.
+  site.run(1000, 1, 1, differs_on(1));
   std::map<std::uint32_t, core::Digest> results;
   for (const auto& [job, said] : site.desk.verdicts) results[job] = said.verdict.digest;
   std::size_t revised = 0;
@@ -239,6 +240,16 @@ TEST(Confirmation, TwoLiarsDoNotShieldEachOtherByALabel) {
   site.settle();
   EXPECT_TRUE(site.desk.labelled.empty());
   EXPECT_EQ(site.nodes_that_were(NodeStatus::faulty), (Nodes{1, 4}));
+}
+
+TEST(Confirmation, AnOutvotedTrustedNodeIsTestedAndItsLabelIsRetracted) {
+  Site site(4, 3);
+  site.rules = test::rules_of(RedundancyPolicy::arbitrated);
+  site.defects[101] = [] { return 5; };
+  EXPECT_EQ(site.run(1, 1, differs_on(1)).verdict.outcome, Outcome::accepted);
+  EXPECT_EQ(site.nodes_that_were(NodeStatus::faulty), Nodes{101});
+  site.run(4, 1, 1, differs_on(2));
+  EXPECT_FALSE(site.standing(2).attribution.losses.empty());
 }
 
 TEST(Confirmation, AFalseProofNeedsNoControlJob) {

@@ -250,7 +250,7 @@ TEST(ClosedForms, SpotChecksWithBlacklistingAreSarmentas) {
               0.00841, 5e-6);
   EXPECT_NEAR(f / ((1 - f) * q * units * std::exp(1.0)), 0.00920, 5e-6);
 
-  ValidatorConfig config;
+  ValidatorConfig config = test::by_strikes();  // the formula blacklists at the first mismatch
   config.newcomer_results = 1;
   config.established_quantile_ppm = 0;
   config.audit_min_ppm = 1;

@@ -97,7 +97,7 @@ TEST(Trust, IsEarnedForAClassOfJobs) {
 
 // V8
 TEST(Trust, AWrongResultBacksOffTwiceAsLongUntilACheckedRightOne) {
-  ValidatorConfig config = quiet();
+  ValidatorConfig config = test::by_strikes(quiet());
   config.wrong = {.after = 1, .first = core::seconds(100), .longest = core::seconds(350)};
   config.strikes_to_expel = 50;
   Office desk(config);
@@ -146,7 +146,7 @@ void lie_and_be_found(Office& desk) {
 }
 
 TEST(Conviction, ReopensWhatNobodyHasChecked) {
-  Office desk(quiet());
+  Office desk(test::by_strikes(quiet()));
   lie_and_be_found(desk);
   std::size_t changed = 0;
   for (const test::Revised& revised : desk.revisions) {
@@ -223,7 +223,7 @@ TEST(Conviction, WithoutATrustedTierOthersComputeItAgain) {
 }
 
 TEST(Conviction, ASecondStrikeExpelsAndTheMachineIsKnownAgain) {
-  ValidatorConfig config = quiet();
+  ValidatorConfig config = test::by_strikes(quiet());
   Office desk(config);
   desk.work(0, 1, 5);
   ASSERT_EQ(desk.convicts.size(), 1U);
@@ -267,7 +267,7 @@ void compute_in_pairs(Office& desk, std::uint32_t job, std::vector<std::uint32_t
 }
 
 TEST(Conviction, OfSeveralMachinesEachGetsASoftStrikeIfAllAreToBeBlamed) {
-  ValidatorConfig config = quiet();
+  ValidatorConfig config = test::by_strikes(quiet());
   config.crowd_blame_ppm = 0;
   Office desk(config);
   for (std::uint32_t job = 0; job < 3; ++job) {
@@ -284,7 +284,7 @@ TEST(Conviction, OfSeveralMachinesEachGetsASoftStrikeIfAllAreToBeBlamed) {
 }
 
 TEST(Conviction, OfSeveralMachinesTheOneThatIsAlwaysThereIsBlamed) {
-  Office desk(quiet());
+  Office desk(test::by_strikes(quiet()));
   std::uint32_t job = 0;
   for (int round = 0; round < 5; ++round) {
     for (std::uint32_t partner = 2; partner <= 6; ++partner) {

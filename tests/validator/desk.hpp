@@ -202,6 +202,12 @@ inline ValidatorConfig quiet() {
   return config;
 }
 
+/// For tests of the rule set of release 0.1.0, under which its event logs are replayed.
+inline ValidatorConfig by_strikes(ValidatorConfig config = {}) {
+  config.rule_set = RuleSet::strikes;
+  return config;
+}
+
 inline Redundancy rules_of(RedundancyPolicy policy, std::uint32_t target = 2,
                            std::uint32_t quorum = 2) {
   Redundancy rules;

@@ -96,7 +96,7 @@ TEST(HostClass, ANodeThatIsReliedOnHasItsResultComputedByAnotherOfItsClass) {
   EXPECT_EQ(desk.verdicts.at(10).verdict.digest, test::digest_of(10, 0));
 }
 
-TEST(HostClass, ALiarOfASoundClassIsStruckAndItsClassIsNotSuspected) {
+TEST(HostClass, ALiarOfASoundClassIsSuspectAndItsClassIsNot) {
   TwoClasses desk(sampled());
   for (std::uint32_t job = 0; job < 4; ++job) desk.work(job, 1, false);
   Redundancy rules = test::rules_of(RedundancyPolicy::arbitrated);
@@ -104,8 +104,8 @@ TEST(HostClass, ALiarOfASoundClassIsStruckAndItsClassIsNotSuspected) {
   desk.submit(10, rules);
   desk.run([](const Wish& wish) { return TwoClasses::node_for(wish, 1); },
            [](const Wish&, std::uint32_t id) { return id == 1 ? 3ULL : 0ULL; });
-  ASSERT_EQ(desk.convicts.size(), 1U);
-  EXPECT_EQ(desk.convicts[0].node, core::NodeId{1});
+  ASSERT_EQ(desk.assessed.size(), 1U);
+  EXPECT_EQ(desk.assessed[0].node, core::NodeId{1});
   EXPECT_TRUE(desk.suspicions.empty());
 }
 

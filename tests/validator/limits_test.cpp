@@ -136,7 +136,7 @@ TEST(Limits, WhoHasCommittedInTimeIsNotLate) {
 }
 
 TEST(Limits, ErrorsInARowQuarantineANodeLongerEachTime) {
-  ValidatorConfig config;
+  ValidatorConfig config = test::by_strikes();
   config.errors = {.after = 2, .first = core::seconds(100), .longest = core::seconds(350)};
   config.poison_errors = 100;
   Redundancy rules = rules_of(RedundancyPolicy::fixed);

@@ -136,6 +136,7 @@ void Population::drain() {
     std::vector<SendReplica> wishes;
     std::vector<std::vector<core::FaultDomain>> avoid;
     std::vector<Convict> convicted;
+    std::vector<core::NodeId> to_test;
     for (const Decision& decision : decisions) {
       hash.add(decision.index());
       if (const auto* wish = std::get_if<SendReplica>(&decision)) {
@@ -156,15 +157,27 @@ void Population::drain() {
         member.answered = 0;
       } else if (const auto* convict = std::get_if<Convict>(&decision)) {
         convicted.push_back(*convict);
+      } else if (const auto* wanted = std::get_if<ControlWanted>(&decision)) {
+        to_test.push_back(wanted->node);
       }
     }
     for (const Convict& convict : convicted) on(convict);
+    for (const core::NodeId node : to_test) submit_control(node);
     for (std::size_t i = 0; i < wishes.size(); ++i) {
       wishes[i].avoid = avoid[i];
       place(wishes[i]);
     }
   }
   tally_.digest_of_decisions = hash.value();
+}
+
+void Population::submit_control(core::NodeId node) {
+  const core::JobId job{static_cast<std::uint32_t>(runs_.size())};
+  runs_.emplace_back();
+  validator_.apply(
+      JobSubmitted{
+          .job = job, .rules = mix_.rules, .value = {}, .job_class = {}, .control_of = node},
+      now_);
 }
 
 bool Population::may_run(const SendReplica& wish, const Member& member) const {
@@ -178,8 +191,9 @@ bool Population::may_run(const SendReplica& wish, const Member& member) const {
 }
 
 void Population::place(const SendReplica& wish) {
-  const std::vector<std::uint32_t>& pool =
-      wish.min_trust == TrustBucket::trusted ? arbiters_ : workers_;
+  const bool is_trusted = wish.only_node ? members_[wish.only_node->value].trusted
+                                         : wish.min_trust == TrustBucket::trusted;
+  const std::vector<std::uint32_t>& pool = is_trusted ? arbiters_ : workers_;
   std::uint32_t chosen = UINT32_MAX;
   const std::uint64_t begin =
       core::random_below({.seed = mix_.seed + 1, .entity = draws_++}, pool.size());
@@ -209,8 +223,9 @@ void Population::place(const SendReplica& wish) {
   if (second_half_) ++tally_.steady_copies;
   const core::NodeId nodes[] = {member.id};
   validator_.apply(ReplicaPlaced{wish.job, wish.replica, nodes}, now_);
-  validator_.apply(
-      ResultReported{wish.job, wish.replica, answer(wish.job, wish.replica, member), {}}, now_);
+  const core::Digest result = answer(wish.job, wish.replica, member);
+  const bool is_right = result == digest_of(wish.job.value, 0);
+  validator_.apply(ResultReported{wish.job, wish.replica, result, {}, is_right}, now_);
 }
 
 core::Digest Population::answer(core::JobId job, core::ReplicaId replica, Member& member) {
@@ -240,6 +255,7 @@ void Population::note_canonical(core::JobId job, const core::Digest& digest) {
 }
 
 void Population::on(const Verdict& verdict) {
+  if (verdict.job.value >= mix_.jobs) return;  // a control job
   if (verdict.outcome != Outcome::accepted) {
     ++tally_.failed;
     return;

@@ -94,6 +94,7 @@ class Population {
 
   std::uint32_t join(Kind kind, bool trusted, MachineId machine);
   void drain();
+  void submit_control(core::NodeId node);
   void place(const SendReplica& wish);
   [[nodiscard]] bool may_run(const SendReplica& wish, const Member& member) const;
   core::Digest answer(core::JobId job, core::ReplicaId replica, Member& member);

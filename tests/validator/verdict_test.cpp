@@ -100,7 +100,7 @@ TEST(Verdict, VotesOfOneOwnerCountOnceEvenIfTheHostMixesThem) {
 }
 
 TEST(Verdict, AMismatchIsSettledByAThirdAndTheLoserIsConvictedOnce) {
-  Desk desk;
+  Desk desk(test::by_strikes());
   desk.join(1, 3);
   desk.submit(0, rules_of(RedundancyPolicy::fixed));
   std::uint32_t next = 1;
@@ -134,11 +134,11 @@ TEST(Verdict, WithoutAgreementTheJobFailsAtItsLimitAndNobodyIsBlamed) {
            [](const Wish& wish, std::uint32_t) { return wish.send.replica.value; });
   EXPECT_EQ(next, 5U);  // four replicas, not one more
   EXPECT_EQ(desk.verdicts.at(0).verdict.outcome, Outcome::failed);
-  EXPECT_EQ(desk.verdicts.at(0).verdict.why, FailedBecause::no_agreement);
+  EXPECT_EQ(desk.verdicts.at(0).verdict.why, FailedBecause::nondeterministic);
   for (std::uint32_t replica = 1; replica <= 4; ++replica) {
     EXPECT_EQ(desk.verdicts.at(0).of(replica).state, ReplicaState::inconclusive);
   }
-  EXPECT_TRUE(desk.convicts.empty());
+  EXPECT_TRUE(desk.assessed.empty());
   EXPECT_EQ(desk.validator.known_jobs(), 0U);
 }
 
@@ -165,7 +165,7 @@ TEST(Verdict, BeyondTheLimitTheTrustedTierArbitrates) {
   EXPECT_EQ(said.of(1).state, ReplicaState::invalid);
   EXPECT_EQ(said.of(1).ground, Ground::arbiter);
   EXPECT_TRUE(said.of(said.of(1).against.value).trusted);
-  EXPECT_EQ(desk.convicts.size(), 2U);
+  EXPECT_EQ(desk.assessed.size(), 2U);
 }
 
 TEST(Verdict, UnderArbitrationAMajorityOfLiarsConvictsNobodyHonest) {
@@ -182,12 +182,12 @@ TEST(Verdict, UnderArbitrationAMajorityOfLiarsConvictsNobodyHonest) {
   const Said& said = desk.verdicts.at(0);
   EXPECT_EQ(said.verdict.digest, test::digest_of(0, 0));
   EXPECT_EQ(said.of(1).state, ReplicaState::valid);
-  for (const Convict& convict : desk.convicts) EXPECT_NE(convict.node, core::NodeId{1});
-  EXPECT_FALSE(desk.convicts.empty());
+  for (const NodeAssessed& suspect : desk.assessed) EXPECT_NE(suspect.node, core::NodeId{1});
+  EXPECT_FALSE(desk.assessed.empty());
 }
 
 TEST(Verdict, AnArbiterThatNobodyConfirmsIsLookedAt) {
-  Desk desk;
+  Desk desk(test::by_strikes());
   desk.join(1, 5);
   desk.join(90, 95, true);
   desk.submit(0, rules_of(RedundancyPolicy::arbitrated));
@@ -215,7 +215,7 @@ TEST(Verdict, AnArbiterThatNobodyConfirmsIsLookedAt) {
 }
 
 TEST(Verdict, ArbitersThatNeverAgreeEndTheJobWithoutBlame) {
-  ValidatorConfig config;
+  ValidatorConfig config = test::by_strikes();
   config.max_arbiters = 3;
   Desk desk(config);
   desk.join(1, 5);
