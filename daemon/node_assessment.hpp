@@ -9,13 +9,19 @@
 
 namespace nexa::daemon {
 
-/// The members `assessment` and `controls` of a node's row, and `pardon` if it had one. `viewer` is
-/// the only submitter that the evidence may name; empty: any.
+struct Assessment {
+  /// `ok`, `suspect`, `kept_off`, `faulty`, `released` or `penalized`.
+  std::string status = "ok";
+  std::string evidence;       ///< empty for `ok`
+  bool breaker_open = false;  ///< faulty, and not quarantined
+};
+
+/// `viewer` is the only submitter that the evidence may name; empty: any.
+Assessment assessment_of(const Cluster& cluster, const NodeRecord& node, const std::string& viewer);
+
+/// The members `assessment` and `controls` of a node's row, and `pardon` if it had one.
 nlohmann::ordered_json assessment_json(const Cluster& cluster, const NodeRecord& node,
                                        const std::string& viewer);
-
-/// A line for nexad's log.
-std::string assessed_text(const Cluster& cluster, const validator::NodeAssessed& assessed);
 
 /// The time in UTC, rounded up to a second.
 std::string until_text(core::Time time);

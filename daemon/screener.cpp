@@ -82,6 +82,7 @@ std::optional<io::NamedControl> Screener::named_control_for(const NodeRecord& no
 
 void Screener::advance() {
   const Cluster& cluster = host_.cluster();
+  log_.update(cluster);
   if (is_preparing_ || cluster.controls().wanted.empty() || host_.now() < retry_at_) return;
   is_preparing_ = true;
   const NodeRecord& node = cluster.nodes()[cluster.controls().wanted.front().value];

@@ -7,6 +7,7 @@
 
 #include "core/result.hpp"
 #include "daemon/host.hpp"
+#include "daemon/node_log.hpp"
 #include "daemon/workers.hpp"
 #include "io/cluster_controls.hpp"
 
@@ -24,7 +25,7 @@ class Screener {
   /// The operator's job files, used from now on.
   void use(std::vector<io::NamedControl> named) { named_ = std::move(named); }
 
-  /// Starts to prepare the next control job, if one is wanted.
+  /// Logs what has changed about nodes, and starts to prepare the next control job.
   void advance();
 
   /// Whether a control job is being prepared, runs, or is being verified. Those that wait for
@@ -37,6 +38,7 @@ class Screener {
 
   Host& host_;
   Workers& workers_;
+  NodeLog log_;
   std::vector<io::NamedControl> named_;
   std::size_t turn_ = 0;
   bool is_preparing_ = false;
