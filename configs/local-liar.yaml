@@ -6,7 +6,10 @@
 #   nexa run --cluster configs/local-liar.yaml examples/01-monte-carlo/job.yaml
 #
 # The first replicas go to three nodes of three owners and the liar is one of them; the other two
-# agree, so it is found out at once, loses its stake and gets no more work for a while.
+# agree, so it is outvoted and earns nothing. That alone could be the job's fault, so nexad sends it
+# a control job with a known answer. It fails that too, loses its stake and is quarantined;
+# `nexa node list --state DIR` shows the evidence. After repeated faults it is expelled, and jobs run
+# on the two honest nodes.
 
 name: nexapod.local/liar
 policy: fcfs+easy
