@@ -46,13 +46,12 @@ std::string control_problem(const JobRecord& job) {
 }
 
 ledger::Note pardon_note(const NodeRecord& node) {
-  using Json = nlohmann::ordered_json;
   const PardonRecord& pardon = *node.screening.pardon;
-  const std::string object = Json{{"node", std::to_string(node.id.value)},
-                                  {"by", pardon.by},
-                                  {"reason", pardon.reason},
-                                  {"refund", io::to_text(pardon.refund)}}
-                                 .dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string object = nlohmann::ordered_json{{"node", std::to_string(node.id.value)},
+                                                    {"by", pardon.by},
+                                                    {"reason", pardon.reason},
+                                                    {"refund", io::to_text(pardon.refund)}}
+                                 .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return {.type = "pardon", .body = object.substr(1, object.size() - 2)};
 }
 
