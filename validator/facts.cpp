@@ -28,7 +28,9 @@ void ValidatorState::on(const NodeReturned& fact) {
 }
 
 void ValidatorState::on(const JobSubmitted& fact) {
-  if (!validator::check(fact.rules) || jobs.find(fact.job) != no_slot) return;
+  // A control job has one replica, whatever its rules say.
+  if (!fact.control_of && !validator::check(fact.rules)) return;
+  if (jobs.find(fact.job) != no_slot) return;
   if (fact.control_of && nodes.find(*fact.control_of) == no_slot) return;
   const JobSlot slot = jobs.add(fact.job);
   JobRecord& job = jobs[slot];

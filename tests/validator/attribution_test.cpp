@@ -137,8 +137,8 @@ TEST(Suspects, TheRewardsOfASuspectWait) {
 TEST(Suspects, ACheatThatPassesControlJobsHasItsWrongResultsRevised) {
   Site site(4, 2);
   site.rules = test::rules_of(RedundancyPolicy::arbitrated);
-  site.run(400, 1, 1, reproducible);
-  // Some lies are compared at once; others are accepted alone, and found by the next audit.
+  site.run(1000, 1, 1, reproducible);
+  // Its lies are accepted until one is compared; the audit that follows finds the others.
   site.run(1000, 1, 1, differs_on(1));
   std::map<std::uint32_t, core::Digest> results;
   for (const auto& [job, said] : site.desk.verdicts) results[job] = said.verdict.digest;
