@@ -83,6 +83,7 @@ validator::ProgramId program_of(const core::JobDescription& job) {
   hash.add_all(job.command);
   hash.add(job.script);
   hash.add(job.container ? job.container->image : std::string());
+  if (!job.software.empty()) hash.add_all(job.software);
   hash.add(std::to_string(job.outputs.size()));
   for (const core::JobOutput& output : job.outputs) {
     hash.add(output.path);

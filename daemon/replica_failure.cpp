@@ -24,8 +24,8 @@ std::string with_last_words(std::string message, const io::SandboxedRun& outcome
          fmt::format("; the last line of its standard error was '{}'", outcome.last_words);
 }
 
-/// Names the limit behind an error message that does not name it.
-std::string likely_limit(const io::SandboxedRun& outcome, const TaskLimits& limits) {
+/// Names the limit or the missing software behind a program's own error message.
+std::string likely_cause(const io::SandboxedRun& outcome, const TaskLimits& limits) {
   const auto said = [&](std::initializer_list<const char*> texts) {
     return std::any_of(texts.begin(), texts.end(), [&](const char* text) {
       return outcome.error_tail.find(text) != std::string::npos;
@@ -39,6 +39,11 @@ std::string likely_limit(const io::SandboxedRun& outcome, const TaskLimits& limi
   if (said({"MemoryError", "bad_alloc", "annot allocate", "ut of memory", "memory exhausted"})) {
     return fmt::format("; it ran out of memory, and its memory limit is {} (resources.memory)",
                        io::memory_text(limits.memory_bytes >> 10U));
+  }
+  constexpr int command_not_found = 127;
+  const bool lacks_directory = said({"/opt/", "/home/", "/etc/"}) && said({"No such file"});
+  if (outcome.status == command_not_found || lacks_directory) {
+    return "; a job sees programs outside /usr only if it lists their directory under 'software'";
   }
   return {};
 }
@@ -63,7 +68,7 @@ ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits&
       failure.how = FailedHow::exit_status;
       failure.message =
           with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome) +
-          likely_limit(outcome, limits);
+          likely_cause(outcome, limits);
       failure.hint = outcome.status == 126 || outcome.status == 127
                          ? "a command must be a program of this machine's /usr, or an input that "
                            "is declared as executable"
@@ -73,7 +78,7 @@ ReplicaFailure failure_of_job(const io::SandboxedRun& outcome, const TaskLimits&
       failure.how = FailedHow::signal;
       failure.message =
           with_last_words("the job was killed by " + signal_text(outcome.status), outcome) +
-          likely_limit(outcome, limits);
+          likely_cause(outcome, limits);
       failure.hint = "all that it printed is in its stdout and stderr";
       break;
     case io::JobEnd::wall_limit:

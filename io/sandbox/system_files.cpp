@@ -6,22 +6,22 @@
 #include <array>
 #include <filesystem>
 #include <initializer_list>
+#include <string_view>
 #include <system_error>
 
 #include "io/posix_file.hpp"
-#include "validator/compare/path_pattern.hpp"
 
 namespace nexa::io {
 namespace {
 
 namespace fs = std::filesystem;
 
-/// Patterns for names directly in /etc.
+/// Names directly in /etc. A pattern has at most one `*`.
 constexpr std::array software_config_patterns{
     // Languages and compilers
-    "R", "octave", "octave*.conf", "julia", "java", "java-*", "python*", "pypy*", "ipython", "perl",
-    "php", "ruby*", "lua*", "tcltk", "mono", "erlang", "racket", "sbcl*", "ocamlfind.conf*",
-    "fpc*.cfg", "gnucobol", "clang", "gdb", "groovy", "scala*",
+    "R", "octave*", "julia", "java", "java-*", "python*", "pypy*", "ipython", "perl", "php",
+    "ruby*", "lua*", "tcltk", "mono", "erlang", "racket", "sbcl*", "ocamlfind.conf*", "fpc*.cfg",
+    "gnucobol", "clang", "gdb", "groovy", "scala*",
     // Mathematics, science and parallel computing
     "scilab", "maxima", "gap", "gprc", "singular", "Macaulay2", "gnudatalanguage", "yorick", "ncbi",
     "emboss", "gmt", "openmpi", "mpich", "pmix", "ucx", "libibverbs.d", "OpenCL", "glvnd", "vulkan",
@@ -36,15 +36,18 @@ constexpr std::array software_config_patterns{
 
 /// Single entries of directories that also hold credentials.
 constexpr std::array software_config_paths{"maven/m2.conf", "maven/logging", "ssl/openssl.cnf",
-                                           "pki/tls/openssl.cnf"};
+                                           "pki/tls/openssl.cnf", "X11/rgb.txt"};
 
 /// Credentials that can lie inside the directories above.
 constexpr std::array credential_patterns{"*.password", "*.key", "*.keystore", ".netrc"};
 
 template <std::size_t count>
-bool matches_one_of(const std::array<const char*, count>& patterns, const std::string& name) {
-  return std::any_of(patterns.begin(), patterns.end(), [&](const char* pattern) {
-    return validator::compare::matches_path(name, pattern);
+bool matches_one_of(const std::array<const char*, count>& patterns, std::string_view name) {
+  return std::any_of(patterns.begin(), patterns.end(), [&](std::string_view pattern) {
+    const std::size_t star = pattern.find('*');
+    if (star == std::string_view::npos) return name == pattern;
+    return name.starts_with(pattern.substr(0, star)) &&
+           name.substr(star).ends_with(pattern.substr(star + 1));
   });
 }
 

@@ -136,10 +136,11 @@ class PrivateCluster(RunTest):
     def test_a_software_directory_is_read_only_on_the_path_and_attested(self):
         tool = self.folder / "env"
         install_tool(tool)
+        self.assertIn("under 'software'", self.failure(f"{tool}/bin/answer > out")["message"])
         script = f"answer > out; if touch {tool}/new; then exit 1; fi"
         self.assertEqual(self.output(script, "--archive", "a.tar", software=[f"{tool}/"]), "42\n")
         with tarfile.open(self.folder / "a.tar") as archive:
-            envelope = json.loads(archive.extractfile("1.intoto.jsonl").readline())
+            envelope = json.loads(archive.extractfile("2.intoto.jsonl").readline())
         statement = json.loads(base64.b64decode(envelope["payload"]))
         listing = subprocess.check_output(
             r"find . ! -type d -printf '%P %s %Ts\n' | LC_ALL=C sort", shell=True, cwd=tool)

@@ -36,6 +36,14 @@ TEST(JobFamily, InputsCountOnlyIfTheyAreCode) {
   EXPECT_TRUE(content_matters({"sh", "-c", "$NEXA_INPUT/script"}, "script", true));
 }
 
+TEST(JobFamily, OtherSoftwareIsAnotherProgram) {
+  core::JobDescription job = job_with({"simulate"}, "data", "1");
+  core::JobDescription other = job;
+  job.software = {"/opt/simulate-1"};
+  other.software = {"/opt/simulate-2"};
+  EXPECT_NE(program_of(job), program_of(other));
+}
+
 TEST(JobFamily, NameResourcesAndArrayDoNotCountButComparatorsDo) {
   const core::JobDescription job = job_with({"simulate"}, "data", "1");
   core::JobDescription other = job;
