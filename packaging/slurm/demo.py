@@ -56,19 +56,25 @@ def wait(cluster, states, seconds=300):
 
 
 def catch_liar(cluster, folder):
-    """One job alone, so that it is this one for which the liar is convicted."""
+    """One job alone, so that it is this one that makes the liar suspect."""
     say(f"A job for nodes of the tier consumer_gpu, of which {LIAR} changes its results")
     file = folder / "pi.yaml"
     file.write_text(PI)
     job, = submit(cluster, file)
     wait(cluster, {job: "accepted"})
     show(cluster, "job", "verdict", job)
-    say("Two owners had different results. A trusted node has decided, and the liar is convicted")
+    say("Two owners had different results, and a trusted node has decided. "
+        "The suspect gets a control job, whose answer is known")
+    end = time.monotonic() + 120
+    while json.loads(cluster.succeeds("--json", "node", "show", LIAR))["state"] == "up":
+        if time.monotonic() > end:
+            raise ClusterError(f"{LIAR} has lied, and was not convicted")
+        time.sleep(0.2)
     show(cluster, "node", "show", LIAR)
     verdict = json.loads(cluster.succeeds("--json", "job", "verdict", job))
     states = {replica["node"]: replica["state"] for replica in verdict["replicas"]}
     if states.get(LIAR) != "invalid":
-        raise ClusterError(f"{LIAR} has lied, and was not convicted: {states}")
+        raise ClusterError(f"{LIAR} has lied, and was not outvoted: {states}")
 
 
 def run_examples(cluster):

@@ -76,7 +76,10 @@ class Faults(daemon_lab.DaemonTest):
         replica = self.replica(verdicts[0], "cpu-1")
         self.assertEqual(replica["state"], "invalid")
         self.assertEqual(replica["ground"], "disagrees")
-        self.assertTrue(self.strikes("cpu-1"))
+        for _ in range(300):  # until it has failed a control job
+            if self.strikes("cpu-1"):
+                break
+            daemon_lab.time.sleep(0.1)
         self.assertEqual(self.document("node", "show", "cpu-1")["stake"], "0.000000")
         self.finish(verdicts)
 

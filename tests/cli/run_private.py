@@ -195,20 +195,21 @@ class Afterwards(PrivateTest):
         liars = ["--cluster", SOURCES / "configs/local-liar.yaml"]
         self.document("run", "job.yaml", *liars, "--state", "liars")
         self.assertIn("mallory", self.succeeds("node", "list", "--state", "liars"))
-        self.assertEqual(self.document("run", "job.yaml", "--state", "liars")["jobs"][0]["job"], 2)
+        # Job 2 was the liar's control job.
+        self.assertEqual(self.document("run", "job.yaml", "--state", "liars")["jobs"][0]["job"], 3)
         self.fails(2, "queue", "--state", "nowhere", says="no 'nexa run' has worked in 'nowhere'")
         self.assertFalse((self.folder / "nowhere").exists())
 
     def test_each_cluster_file_has_a_folder_of_its_own(self):
         self.document("run", "job.yaml")
         liars = ["--cluster", SOURCES / "configs/local-liar.yaml"]
-        for number in (1, 2):
+        for number in (1, 3):  # 2 is the liar's control job
             done = self.nexa("run", "job.yaml", "--json", *liars)
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(json.loads(done.stdout)["jobs"][0]["job"], number)
         [state] = self.private.parent.glob("private-local-liar-*")
         self.assertIn(f"stays in {state}, ", done.stderr)
-        self.assertIn("job 2: accepted", self.succeeds("job", "verdict", 2, "--state", state))
+        self.assertIn("job 3: accepted", self.succeeds("job", "verdict", 3, "--state", state))
         self.assertEqual(self.document("run", "job.yaml")["jobs"][0]["job"], 2)
 
     def test_a_run_that_goes_on_answers_itself(self):

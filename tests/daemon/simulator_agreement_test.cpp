@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "cluster_samples.hpp"
+#include "daemon/control_job.hpp"
 #include "simulator/validated_simulation.hpp"
 #include "simulator/validation_observer.hpp"
 
@@ -26,7 +27,7 @@ constexpr std::uint32_t jobs_of_a_run = 100;
 /// More nodes than are ever needed at once: a daemon's node is free a moment before its result
 /// counts and a simulated one in the same moment, which could be seen if replicas waited for nodes.
 /// Each has a speed of its own, and each job a length, so that no two replicas end at one instant.
-std::string many_nodes() {
+std::string many_nodes(validator::RuleSet rules) {
   std::string text = "name: test.example/main\npolicy: fcfs+easy\nnodes:\n";
   for (int node = 10; node < 26; ++node) {
     const std::string number = std::to_string(node);
@@ -40,7 +41,9 @@ std::string many_nodes() {
   }
   return text +
          "validation: {policy: fixed, target_nresults: 2, min_quorum: 2, trusted_tier: hpc, "
-         "value: 3}\n"
+         "value: 3, rules: " +
+         std::string(name_of(rules)) +
+         "}\n"
          "credits: {price: 'flat_per_tier:rates=3600000,fixed=10000', fee: 0.025}\n"
          "welcome: 100000\n";
 }
@@ -50,6 +53,8 @@ struct Scene {
   std::map<NodeId, core::Behaviour> behaviours;
   std::optional<core::Outage> outage;  ///< of one node, by its number
   bool unseen = false;  ///< what is given back was computed, but could not be looked at here
+  std::uint32_t jobs = jobs_of_a_run;
+  validator::RuleSet rules = validator::RuleSet::attribution;
 };
 
 struct TimedFact {
@@ -61,7 +66,8 @@ struct TimedFact {
 /// decided as the records that it would keep.
 class Witness final : public simulator::ValidationObserver {
  public:
-  explicit Witness(bool unseen) : unseen_(unseen) {}
+  Witness(const Cluster& cluster, const Scene& scene)
+      : cluster_(cluster), last_job_(scene.jobs), unseen_(scene.unseen) {}
 
   void on_identity(NodeId, NodeId, core::OwnerId, const validator::Validator&,
                    core::Time) override {}
@@ -73,6 +79,9 @@ class Witness final : public simulator::ValidationObserver {
   void on_commands(std::span<const scheduler::CoordinatorCommand> commands,
                    const validator::Validator&, core::Time now) override {
     for (const scheduler::CoordinatorCommand& command : commands) {
+      if (const auto* control = std::get_if<validator::ControlWanted>(&command)) {
+        note(*control, now);
+      }
       if (const auto* start = std::get_if<scheduler::StartReplica>(&command)) note(*start, now);
       if (const auto* verdict = std::get_if<validator::Verdict>(&command)) note(*verdict, now);
       if (const auto* revised = std::get_if<validator::VerdictRevised>(&command)) {
@@ -89,7 +98,20 @@ class Witness final : public simulator::ValidationObserver {
     facts.push_back(
         {now, ReplicaCommitted{.job = job, .replica = replica, .commitment = {}, .usage = {}}});
   }
+  void note(const validator::ControlWanted& wanted, core::Time now) {
+    facts.push_back({now, ControlAsked{.job = JobId{++last_job_},
+                                       .node = cluster_.nodes()[wanted.node.value].node.name,
+                                       .user = "root",
+                                       .description = builtin_control({}),
+                                       .answer = {}}});
+  }
   void note(const validator::ResultReported& result, core::Time now) {
+    for (TimedFact& earlier : facts) {
+      auto* const control = std::get_if<ControlAsked>(&earlier.fact);
+      if (control != nullptr && control->job == result.job && result.is_known_answer) {
+        control->answer = result.digest;
+      }
+    }
     commit(result.job, result.replica, now);
     ResultRevealed fact;
     fact.job = result.job;
@@ -162,6 +184,8 @@ class Witness final : public simulator::ValidationObserver {
     }
   }
 
+  const Cluster& cluster_;
+  std::uint32_t last_job_;
   bool unseen_;
 };
 
@@ -233,7 +257,7 @@ core::Platform platform_of(const Cluster& cluster, const Scene& scene) {
   return platform;
 }
 
-core::Workload workload_of(const JobPlan& plan) {
+core::Workload workload_of(const JobPlan& plan, std::uint32_t jobs) {
   core::Workload workload;
   core::Request impossible = plan.request;
   impossible.per_slot.memory_kib = std::uint64_t{1} << 40;
@@ -246,7 +270,7 @@ core::Workload workload_of(const JobPlan& plan) {
   job.request_class = 1;
   workload.jobs.push_back(job);
   job.request_class = 0;
-  for (std::uint32_t number = 1; number <= jobs_of_a_run; ++number) {
+  for (std::uint32_t number = 1; number <= jobs; ++number) {
     job.submit = submission_of(number);
     job.run_time += core::Duration{1013};
     workload.jobs.push_back(job);
@@ -289,7 +313,7 @@ struct Simulated {
 
 Simulated simulate(TestCluster& cluster, const JobPlan& plan, const Scene& scene) {
   const core::Platform platform = platform_of(*cluster, scene);
-  const core::Workload workload = workload_of(plan);
+  const core::Workload workload = workload_of(plan, scene.jobs);
   simulator::ValidationSetup setup = setup_of(cluster, plan);
   core::FailureTrace trace;
   if (scene.outage) {
@@ -301,7 +325,7 @@ Simulated simulate(TestCluster& cluster, const JobPlan& plan, const Scene& scene
     availability.trace = &trace;
     setup.availability = {availability};
   }
-  Witness witness(scene.unseen);
+  Witness witness(*cluster, scene);
   simulator::SimulationOptions options;
   options.observer = &witness;
   simulator::ValidatedSimulation simulation(
@@ -324,7 +348,7 @@ class SimulatorAgreement : public ::testing::Test {
  protected:
   /// Lets both hosts decide, compares, and returns what the simulator's has decided.
   Simulated compare(const Scene& scene) {
-    TestCluster cluster(many_nodes(), core::Time{});
+    TestCluster cluster(many_nodes(scene.rules), core::Time{});
     const JobPlan plan = cluster->plan(job_, "alice").value();
     Simulated simulated = simulate(cluster, plan, scene);
     for (const TimedFact& one : facts_of(*cluster, scene, simulated)) {
@@ -333,7 +357,7 @@ class SimulatorAgreement : public ::testing::Test {
       EXPECT_TRUE(told) << told.error().message;
       if (!told) return simulated;
     }
-    EXPECT_EQ(simulated.jobs.size(), jobs_of_a_run);
+    EXPECT_EQ(simulated.jobs.size() + 1, cluster->next_job().value);
     for (const auto& [id, job] : simulated.jobs) {
       const std::string decided = text_of(cluster[id]);
       EXPECT_EQ(decided, text_of(job)) << "job " << id.value;
@@ -352,7 +376,7 @@ class SimulatorAgreement : public ::testing::Test {
   std::vector<TimedFact> facts_of(const Cluster& cluster, const Scene& scene,
                                   const Simulated& simulated) const {
     std::vector<TimedFact> facts;
-    for (std::uint32_t number = 1; number <= jobs_of_a_run; ++number) {
+    for (std::uint32_t number = 1; number <= scene.jobs; ++number) {
       facts.push_back({submission_of(number),
                        JobAsked{.job = JobId{number}, .user = "alice", .description = job_}});
     }
@@ -373,6 +397,19 @@ TEST_F(SimulatorAgreement, OnHonestNodes) {
   const Simulated simulated = compare({});
   EXPECT_TRUE(simulated.has(ReplicaState::valid));
   EXPECT_FALSE(simulated.has(ReplicaState::invalid));
+}
+
+// The simulator numbers control jobs after its whole workload, and nexad as they come. The IDs
+// agree only if all jobs are submitted before the first fault, so the long runs below use
+// `strikes`.
+TEST_F(SimulatorAgreement, OnALiarThatFailsItsControlJob) {
+  Scene scene;
+  scene.jobs = 2;
+  const NodeId node = compare(scene).first_of(1).node;
+  scene.behaviours = {{node, core::Saboteur{.rate_ppm = 1'000'000}}};
+  const Simulated simulated = compare(scene);
+  EXPECT_EQ(simulated.first_of(3).node, node);
+  EXPECT_EQ(simulated.jobs.at(JobId{3}).decided->why, validator::FailedBecause::wrong_answer);
 }
 
 TEST_F(SimulatorAgreement, OnANodeThatMisbehaves) {
@@ -399,6 +436,7 @@ TEST_F(SimulatorAgreement, OnANodeThatMisbehaves) {
     SCOPED_TRACE(one.name);
     Scene scene;
     scene.behaviours = {{node, one.behaviour}};
+    scene.rules = validator::RuleSet::strikes;
     EXPECT_TRUE(compare(scene).has(one.leads_to));
   }
 }
@@ -411,6 +449,7 @@ TEST_F(SimulatorAgreement, OnNodesThatCollude) {
     scene.behaviours[replica.node] = colluder;
   }
   scene.behaviours[honest.first_of(2).node] = colluder;
+  scene.rules = validator::RuleSet::strikes;
   const Simulated simulated = compare(scene);
   EXPECT_NE(simulated.jobs.at(JobId{1}).decided->digest, honest.jobs.at(JobId{1}).decided->digest);
   EXPECT_TRUE(simulated.has(ReplicaState::invalid));

@@ -108,9 +108,7 @@ class UserTest(NexapodTest):
 
     @classmethod
     def setUpClass(cls):
-        # Programs that fail on purpose would have nodes quarantined for the tests behind them.
-        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0,
-                                 "errors": {"first": "0s"}})
+        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0})
 
     def setUp(self):
         super().setUp()

@@ -24,7 +24,7 @@ import containers  # a module that nexapod_lab lets Python find
 # itself, and who was convicted comes back soon.
 RULES = {"p_trusted": 0, "p_trusted_newcomers": 0, "p_arbiter": 0,
          "newcomer_results": 1_000_000, "strikes_to_expel": 1_000_000,
-         "wrong": {"first": "1s", "longest": "1s"}, "errors": {"after": 1_000_000}}
+         "wrong": {"first": "1s", "longest": "1s"}}
 TWO_OF_THREE = {"target_nresults": 3, "min_quorum": 2}
 
 
@@ -181,12 +181,13 @@ class Outcomes(ReplicasTest):
         path = self.write("job.yaml", job(tier="hpc"))
         self.fails(3, "submit", path, says="the nodes of tier 'hpc' arbitrate")
 
-    def test_who_lies_is_convicted_and_pays_for_the_arbiter(self):
+    def test_who_lies_is_overruled_by_the_arbiter_and_convicted_by_a_control_job(self):
         document = self.lab.read_cluster()
         document["validation"]["wrong"] = {"first": "10s", "longest": "10s"}  # to be seen
         self.lab.change_cluster(document)
         self.let_nodes_behave(n4={"as": "lies"})
         verdict, replicas = self.run_job(job(tier="consumer_gpu"))
+        wait_until(lambda: self.document("node", "show", "n4")["state"] == "quarantined")
         liar = self.document("node", "show", "n4")
         self.assertEqual((verdict["outcome"], verdict["rule"]), ("accepted", "arbiter"))
         self.assertEqual(verdict["digest"], replicas["n3"]["digest"])
@@ -195,12 +196,13 @@ class Outcomes(ReplicasTest):
         arbiter = next(one for one in replicas.values() if one["tier"] == "hpc")
         self.assertEqual((arbiter["purpose"], arbiter["state"]), ("arbitration", "valid"))
         self.assertEqual(self.paid_to(verdict), {self.account("n3")})
-        self.assertEqual([one["job"] for one in liar["strikes"]][-1], verdict["job"])
+        control = self.document("job", "show", liar["strikes"][-1]["job"])
+        self.assertEqual((control["control_of"], control["state"]), ("n4", "failed"))
         self.assertEqual((liar["state"], liar["stake"]), ("quarantined", "0.000000"))
-        # What the arbiter costs is taken from what the liar had pledged, and not from the user.
+        # No stake was slashed yet at the verdict, so the job's reserve pays the arbiter.
         costs = {(one["from"], one["to"]) for one in verdict["ledger"]["entries"]
                  if one["what"] == "arbitration"}
-        self.assertEqual(costs, {("slash:pool", "arb:cost"),
+        self.assertEqual(costs, {(f"escrow:{verdict['job']}", "arb:cost"),
                                  ("arb:cost", self.account(arbiter["node"]))})
 
     def test_who_flips_a_bit_now_and_then_is_found_each_time(self):
