@@ -70,7 +70,11 @@ class TreeCopy {
     if (::fstatat(from, name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
       return system_error("read", printable_name(path), errno);
     }
-    if (++entries_ > limits_.entries) {
+    // Two of the paths may lie in each other. What was copied before does not count again.
+    struct stat copied {};
+    const bool is_copied = ::fstatat(to, name.c_str(), &copied, AT_SYMLINK_NOFOLLOW) == 0;
+    if (is_copied && !S_ISDIR(status.st_mode)) return {};
+    if (!is_copied && ++entries_ > limits_.entries) {
       return core::make_error(
           ErrorCode::limit_exceeded,
           "the outputs hold more than " + std::to_string(limits_.entries) + " files and folders");
@@ -90,7 +94,7 @@ class TreeCopy {
     std::array<char, PATH_MAX> target{};
     const ssize_t length = ::readlinkat(from, name.c_str(), target.data(), target.size() - 1);
     if (length < 0) return system_error("read", printable_name(path), errno);
-    if (::symlinkat(target.data(), to, name.c_str()) != 0 && errno != EEXIST) {
+    if (::symlinkat(target.data(), to, name.c_str()) != 0) {
       return system_error("copy", printable_name(path), errno);
     }
     return {};
@@ -109,8 +113,6 @@ class TreeCopy {
     if (!source.is_open()) return system_error("read", printable_name(path), errno);
     const FileDescriptor copy(
         ::openat(to, name.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-    // Two of the paths may lie in each other; then it was copied before.
-    if (!copy.is_open() && errno == EEXIST) return {};
     if (!copy.is_open()) return system_error("copy", printable_name(path), errno);
     const bool is_done = ::ftruncate(copy.get(), status.st_size) == 0 &&
                          copy_data(source.get(), copy.get(), status.st_size) &&

@@ -52,7 +52,7 @@ LIBRARIES = [
     (r"slurm/.+|src/.+|config\.h", {"plugins"}),
     (r"(\w+mmintrin|arm_neon)\.h", {"io"}),
     # POSIX and Linux
-    (r"(unistd|fcntl|signal|termios|dirent|dlfcn|poll|pwd|grp|netdb|sched|spawn|cpuid)\.h",
+    (r"(unistd|fcntl|signal|termios|dirent|dlfcn|fnmatch|poll|pwd|grp|netdb|sched|spawn|cpuid)\.h",
      {"io", "tuner", "cli", "daemon", "plugins"}),
     (r"(sys|netinet|arpa|linux)/.+", {"io", "tuner", "cli", "daemon", "plugins"}),
 ]

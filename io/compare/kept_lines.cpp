@@ -1,0 +1,58 @@
+#include "io/compare/kept_lines.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+namespace nexa::io::compare {
+
+KeptLines::KeptLines(ResultFile file, const LineFilter& filter, WorkBudget& budget)
+    : file_(std::move(file)), filter_(&filter), budget_(&budget) {}
+
+core::Result<KeptLines> KeptLines::open(const std::string& path, const LineFilter& filter,
+                                        WorkBudget& budget) {
+  auto file = open_result_file(path, Links::refuse);
+  if (!file) return file.error();
+  return KeptLines(std::move(*file), filter, budget);
+}
+
+core::Result<std::string_view> KeptLines::next_piece() {
+  while (true) {
+    const std::string_view rest = std::string_view(buffer_).substr(begin_, longest_line);
+    const std::size_t end = rest.find('\n');
+    if (end != std::string_view::npos || rest.size() == longest_line || at_end_) {
+      const std::string_view piece = end == std::string_view::npos ? rest : rest.substr(0, end + 1);
+      begin_ += piece.size();
+      return piece;
+    }
+    buffer_.erase(0, std::exchange(begin_, 0));
+    const std::size_t kept = buffer_.size();
+    buffer_.resize(kept + longest_line);
+    const ssize_t count = ::read(file_.descriptor.get(), buffer_.data() + kept, longest_line);
+    if (count < 0 && errno != EINTR) return system_error("read", file_.path, errno);
+    buffer_.resize(kept + static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+    at_end_ = count == 0;
+  }
+}
+
+core::Result<std::string_view> KeptLines::next() {
+  while (true) {
+    auto piece = next_piece();
+    if (!piece) return piece;
+    offset_ = next_offset_;
+    next_offset_ += piece->size();
+    const bool continues = in_long_line_;
+    if (!continues) ++number_;
+    in_long_line_ = piece->size() == longest_line && !piece->ends_with('\n');
+    is_whole_ = !continues && !in_long_line_;
+    if (!budget_->spend(piece->size())) {
+      return core::make_error(core::ErrorCode::limit_exceeded,
+                              "matching its lines takes too long; simplify 'ignore_lines'");
+    }
+    if (piece->empty() || !is_whole_ || !filter_->matches(*piece)) return piece;
+  }
+}
+
+}  // namespace nexa::io::compare

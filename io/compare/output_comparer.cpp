@@ -1,0 +1,244 @@
+#include "io/compare/output_comparer.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <variant>
+
+#include "io/compare/archive_reader.hpp"
+#include "io/compare/kept_lines.hpp"
+#include "io/compare/plain_files.hpp"
+#include "io/compare/result_tree.hpp"
+#include "io/job/output_patterns.hpp"
+
+namespace nexa::io::compare {
+namespace {
+
+using core::Result;
+using OutputListing = std::map<std::string, EntryKind>;
+
+FileOutcome unequal(std::string reason) {
+  return {.equal = false, .distance = 0, .reason = std::move(reason)};
+}
+
+Result<ScratchFile> without_ignored_lines(const std::string& path, const LineFilter& filter,
+                                          const std::string& scratch, WorkBudget& budget) {
+  auto lines = KeptLines::open(path, filter, budget);
+  if (!lines) return lines.error();
+  auto copy = ScratchFile::create(scratch);
+  if (!copy) return copy;
+  while (true) {
+    const auto line = lines->next();
+    if (!line) return line.error();
+    const auto written = line->empty() ? copy->finish() : copy->write(*line);
+    if (!written) return written.error();
+    if (line->empty()) return copy;
+  }
+}
+
+/// A result without any of its optional outputs may have no directory.
+Result<OutputListing> list_outputs(const std::string& directory) {
+  std::error_code ignored;
+  if (!std::filesystem::exists(directory, ignored)) return OutputListing();
+  return list_tree(directory);
+}
+
+Result<std::string> kind_in(const OutputListing& listing, const std::string& directory,
+                            const std::string& name, bool with_mode) {
+  namespace fs = std::filesystem;
+  const auto found = listing.find(name);
+  if (found == listing.end()) return std::string("missing");
+  const std::string path = directory + '/' + name;
+  if (found->second == EntryKind::link) {
+    const auto target = link_target(path);
+    if (!target) return target.error();
+    return "a link to '" + *target + "'";
+  }
+  if (found->second == EntryKind::folder) return std::string("a directory");
+  std::error_code ignored;
+  const bool is_executable =
+      with_mode && (fs::status(path, ignored).permissions() & fs::perms::owner_exec) != fs::perms{};
+  return std::string(is_executable ? "an executable file" : to_string(found->second));
+}
+
+}  // namespace
+
+Result<bool> have_same_bytes(const std::string& a, const std::string& b) {
+  auto file_a = open_result_file(a, Links::follow);
+  if (!file_a) return file_a.error();
+  auto file_b = open_result_file(b, Links::follow);
+  if (!file_b) return file_b.error();
+  const auto comparison = compare_bytes(std::move(*file_a), std::move(*file_b), "");
+  if (!comparison) return comparison.error();
+  return comparison->agreement == validator::compare::Agreement::equal;
+}
+
+std::uint64_t size_of_both(const std::string& a, const std::string& b) {
+  std::uint64_t bytes = 0;
+  for (const std::string* path : {&a, &b}) {
+    std::error_code error;
+    const std::uint64_t size = std::filesystem::file_size(*path, error);
+    if (!error) bytes += size;
+  }
+  return bytes;
+}
+
+FileComparer::FileComparer(core::JobOutput rules, ResultComparer comparer, LineFilter filter,
+                           std::string scratch)
+    : rules_(std::move(rules)),
+      comparer_(std::move(comparer)),
+      filter_(std::move(filter)),
+      scratch_(std::move(scratch)) {}
+
+Result<FileComparer> FileComparer::prepare(const core::JobOutput& rules, std::string scratch) {
+  auto comparator = validator::compare::parse_comparator(rules.comparator);
+  if (!comparator) return comparator.error();
+  auto comparer = ResultComparer::prepare(std::move(*comparator));
+  if (!comparer) return comparer.error();
+  auto filter = LineFilter::compile(rules.ignore_lines);
+  if (!filter) return filter.error();
+  return FileComparer(rules, std::move(*comparer), std::move(*filter), std::move(scratch));
+}
+
+bool FileComparer::is_script() const {
+  return std::holds_alternative<validator::compare::ScriptParameters>(comparer_.comparator());
+}
+
+Result<FileOutcome> FileComparer::compare(const std::string& a, const std::string& b) const {
+  UnpackLimits limits = UnpackLimits::for_archives(size_of_both(a, b));
+  return compare_at(a, b, 0, limits);
+}
+
+Result<FileOutcome> FileComparer::compare_at(const std::string& a, const std::string& b, int depth,
+                                             UnpackLimits& limits) const {
+  if (!rules_.unpack && filter_.empty()) return compare_content(a, b);
+  if (rules_.unpack && depth < deepest_archive) {
+    const auto packing_a = packing_of(a);
+    if (!packing_a) return packing_a.error();
+    const auto packing_b = packing_of(b);
+    if (!packing_b) return packing_b.error();
+    if (!packing_a->empty() && *packing_a == *packing_b) {
+      return compare_members(a, b, depth, limits);
+    }
+  }
+  if (filter_.empty()) return compare_content(a, b);
+  // Ordinary patterns are matched at hundreds of megabytes per second.
+  WorkBudget budget(20 + (size_of_both(a, b) >> 21U));
+  const auto kept_a = without_ignored_lines(a, filter_, scratch_, budget);
+  const auto kept_b = without_ignored_lines(b, filter_, scratch_, budget);
+  for (const auto* kept : {&kept_a, &kept_b}) {
+    if (*kept) continue;
+    if (budget.is_used_up()) return unequal(kept->error().message);
+    return kept->error();
+  }
+  auto outcome = compare_content(kept_a->path(), kept_b->path());
+  if (outcome && !outcome->equal) outcome->reason += " (after removing ignored lines)";
+  return outcome;
+}
+
+Result<FileOutcome> FileComparer::compare_members(const std::string& a, const std::string& b,
+                                                  int depth, UnpackLimits& limits) const {
+  const auto identical = have_same_bytes(a, b);
+  if (!identical) return identical.error();
+  FileOutcome whole;
+  if (*identical) return whole;
+  const auto members = differing_members(a, b, scratch_, limits);
+  if (!members) {
+    const core::ErrorCode code = members.error().code;
+    const bool is_of_file =
+        code == core::ErrorCode::corrupt || code == core::ErrorCode::limit_exceeded;
+    if (is_of_file) return unequal(members.error().message);
+    return members.error();
+  }
+  for (const DifferingMember& member : *members) {
+    auto outcome = member.a ? compare_at(member.a->path(), member.b->path(), depth + 1, limits)
+                            : unequal(shown(member.kind_a) + " and " + shown(member.kind_b));
+    if (!outcome) return outcome;
+    if (!outcome->equal) {
+      const std::string place = member.name.empty() ? "" : "member " + shown(member.name) + ": ";
+      return unequal(place + outcome->reason);
+    }
+    whole.distance = std::max(whole.distance, outcome->distance);
+  }
+  return whole;
+}
+
+Result<FileOutcome> FileComparer::compare_content(const std::string& a,
+                                                  const std::string& b) const {
+  using validator::compare::Agreement;
+  const auto comparison = comparer_.compare(a, b);
+  if (!comparison) return comparison.error();
+  if (comparison->agreement == Agreement::equal) {
+    return FileOutcome{.equal = true, .distance = comparison->distance, .reason = {}};
+  }
+  // A NaN is all that a tolerance can reject in identical files.
+  const bool has_tolerance =
+      !is_script() &&
+      !std::holds_alternative<validator::compare::EnsembleParameters>(comparer_.comparator());
+  if (has_tolerance && comparison->agreement == Agreement::different &&
+      comparison->mismatches > 0 && rules_.comparator.find("nan=reject") == std::string::npos) {
+    const auto identical = have_same_bytes(a, b);
+    if (!identical) return identical.error();
+    if (*identical) {
+      return FileOutcome{.equal = true,
+                         .distance = 0,
+                         .reason = "contains NaN (" + comparison->differences.front().where +
+                                   "); accepted because the files are identical"};
+    }
+  }
+  return unequal(comparison->reason());
+}
+
+OutputComparer::OutputComparer(std::vector<core::JobOutput> outputs, std::string scratch)
+    : outputs_(std::move(outputs)), scratch_(std::move(scratch)) {}
+
+Result<const FileComparer*> OutputComparer::comparer_of(std::size_t output) {
+  if (!comparers_.contains(output)) {
+    auto comparer = FileComparer::prepare(outputs_[output], scratch_);
+    if (!comparer) return comparer.error();
+    comparers_.emplace(output, std::move(*comparer));
+  }
+  return &comparers_.at(output);
+}
+
+Result<std::vector<ComparedPath>> OutputComparer::compare(const std::string& a,
+                                                          const std::string& b, Until until) {
+  const auto in_a = list_outputs(a);
+  if (!in_a) return in_a.error();
+  const auto in_b = list_outputs(b);
+  if (!in_b) return in_b.error();
+  OutputListing all = *in_a;
+  all.insert(in_b->begin(), in_b->end());
+  std::vector<ComparedPath> paths;
+  for (const auto& [name, kind] : all) {
+    const auto match = job::output_for(outputs_, name);
+    if (!match) continue;  // a directory above an output
+    const core::JobOutput& rules = outputs_[match->index];
+    const auto comparer = comparer_of(match->index);
+    if (!comparer) return comparer.error();
+    const bool is_script = (*comparer)->is_script();
+    if (is_script && !match->is_root) continue;
+    // The digest of a result covers the executable bit, so `exact` does too.
+    const auto kind_a = kind_in(*in_a, a, name, rules.comparator == "exact");
+    if (!kind_a) return kind_a.error();
+    const auto kind_b = kind_in(*in_b, b, name, rules.comparator == "exact");
+    if (!kind_b) return kind_b.error();
+    const bool same_kind = *kind_a == *kind_b;
+    if (kind == EntryKind::folder && !is_script && (same_kind || !rules.compare)) continue;
+    ComparedPath path{name, match->index, *kind_a, *kind_b, same_kind && kind == EntryKind::file,
+                      {}};
+    if (rules.compare && !same_kind) {
+      path.outcome = unequal(*kind_a + " and " + *kind_b);
+    } else if (rules.compare && (path.is_file || kind == EntryKind::folder)) {
+      auto outcome = (*comparer)->compare(a + '/' + name, b + '/' + name);
+      if (!outcome) return outcome.error();
+      path.outcome = std::move(*outcome);
+    }
+    paths.push_back(std::move(path));
+    if (!paths.back().outcome.equal && until == Until::first_difference) break;
+  }
+  return paths;
+}
+
+}  // namespace nexa::io::compare
