@@ -1,0 +1,160 @@
+#include "io/compare/diagnosis/diagnosis.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "io/compare/diagnosis/file_diagnosis.hpp"
+#include "io/compare/output_comparer.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/job/rules.hpp"
+
+namespace nexa::io::compare {
+namespace {
+
+using core::Result;
+
+/// Collects the remedies of files as changes to the job file.
+class OutputChanges {
+ public:
+  explicit OutputChanges(const std::vector<core::JobOutput>& outputs) : outputs_(outputs) {}
+
+  void add(const std::string& name, std::size_t output, const Remedy& remedy) {
+    const std::string path = path_to_change(name, outputs_[output].path, remedy);
+    auto [change, is_new] = changes_.try_emplace(path, OutputChange{output, outputs_[output]});
+    core::JobOutput& rules = change->second.rules;
+    if (is_new) rules.path = path;
+    rules = with_remedy(rules, remedy);
+  }
+
+  /// None if they would not make a valid job file, or a short one.
+  [[nodiscard]] std::vector<OutputChange> result() const {
+    constexpr std::size_t most_changes = 50;
+    std::vector<OutputChange> changes;
+    std::set<std::string> patterns;
+    for (const auto& [path, change] : changes_) {
+      const core::JobOutput& rules = change.rules;
+      const bool filters = rules.unpack || !rules.ignore_lines.empty();
+      if (filters && rules.comparator.starts_with("hdf5")) return {};
+      if (rules.ignore_lines.size() > job::Limits::line_patterns) return {};
+      patterns.insert(rules.ignore_lines.begin(), rules.ignore_lines.end());
+      changes.push_back(change);
+    }
+    if (changes.size() > most_changes || patterns.size() > job::Limits::distinct_line_patterns) {
+      return {};
+    }
+    return changes;
+  }
+
+ private:
+  /// The pattern `*.log` is changed as a whole, since its other files may differ next time. In a
+  /// directory of mixed files, and to exclude a file, only that file gets other rules.
+  static std::string path_to_change(const std::string& name, const std::string& entry,
+                                    const Remedy& remedy) {
+    const bool is_one_kind = job::glob_matches(entry, name) && !entry.ends_with('*');
+    return is_one_kind && !remedy.exclude ? entry : name;
+  }
+
+  const std::vector<core::JobOutput>& outputs_;
+  std::map<std::string, OutputChange> changes_;
+};
+
+class ResultDiagnosis {
+ public:
+  ResultDiagnosis(const std::vector<core::JobOutput>& outputs, const std::string& scratch,
+                  std::time_t now)
+      : outputs_(outputs),
+        comparer_(outputs, scratch),
+        context_{scratch, now, WorkBudget(60)},
+        changes_(outputs) {}
+
+  Result<void> add_pair(const ReplicaOutputs& a, const ReplicaOutputs& b) {
+    const auto paths = comparer_.compare(a.directory, b.directory, OutputComparer::Until::end);
+    if (!paths) return paths.error();
+    for (const ComparedPath& path : *paths) {
+      (outputs_[path.output].compare ? compared_ : uncompared_).insert(path.name);
+      if (path.outcome.equal) continue;
+      auto found = findings_of(path, a.directory, b.directory);
+      if (!found) return found.error();
+      if (found->has_remedy()) {
+        changes_.add(path.name, path.output, found->remedy);
+        if (found->remedy.exclude) excluded_.insert(path.name);
+      } else {
+        has_remedy_ = false;
+      }
+      // What stands in the way of a remedy says more than what an earlier pair has shown.
+      const auto known = differing_.find(path.name);
+      if (known == differing_.end() || (known->second.found.has_remedy() && !found->has_remedy())) {
+        differing_[path.name] = {path.name, a.replica, b.replica, std::move(*found)};
+      }
+    }
+    return {};
+  }
+
+  Diagnosis finish() {
+    Diagnosis diagnosis;
+    for (const std::string& name : compared_) {
+      if (!differing_.contains(name)) diagnosis.agreeing.push_back(name);
+    }
+    for (auto& [name, file] : differing_) diagnosis.differing.push_back(std::move(file));
+    diagnosis.uncompared.assign(uncompared_.begin(), uncompared_.end());
+    if (has_remedy_ && excluded_.size() < compared_.size()) diagnosis.changes = changes_.result();
+    return diagnosis;
+  }
+
+ private:
+  Result<FileFindings> findings_of(const ComparedPath& path, const std::string& a,
+                                   const std::string& b) {
+    FileFindings found;
+    if (path.kind_a != path.kind_b) {
+      found.add({.cause = Cause::file_set, .a = path.kind_a, .b = path.kind_b});
+    } else if (!path.is_file || !context_.budget.spend(std::uint64_t{1} << 20)) {
+      found.add({.cause = Cause::comparator, .detail = path.outcome.reason});
+    } else {
+      auto diagnosed = diagnose_file(a + '/' + path.name, b + '/' + path.name,
+                                     outputs_[path.output], path.outcome.reason, context_);
+      if (!diagnosed) return diagnosed;
+      found = std::move(*diagnosed);
+    }
+    return found;
+  }
+
+  const std::vector<core::JobOutput>& outputs_;
+  OutputComparer comparer_;
+  DiagnosisContext context_;
+  OutputChanges changes_;
+  std::map<std::string, DifferingFile> differing_;
+  std::set<std::string> compared_, uncompared_, excluded_;
+  bool has_remedy_ = true;
+};
+
+}  // namespace
+
+Result<Diagnosis> diagnose(const std::vector<core::JobOutput>& outputs,
+                           const std::vector<ReplicaOutputs>& others, const ReplicaOutputs& last,
+                           const std::string& scratch, std::time_t now) {
+  ResultDiagnosis diagnosis(outputs, scratch, now);
+  for (const ReplicaOutputs& other : others) {
+    const bool is_first = other.replica < last.replica;
+    const auto added = diagnosis.add_pair(is_first ? other : last, is_first ? last : other);
+    if (!added) return added.error();
+  }
+  return diagnosis.finish();
+}
+
+std::vector<core::JobOutput> with_changes(const std::vector<core::JobOutput>& outputs,
+                                          const std::vector<OutputChange>& changes) {
+  std::vector<core::JobOutput> changed = outputs;
+  for (const OutputChange& change : changes) {
+    const core::JobOutput& submitted = outputs[change.output];
+    if (change.rules.path == submitted.path) {
+      changed[change.output] = change.rules;
+    } else {
+      changed.push_back(change.rules);
+    }
+  }
+  return changed;
+}
+
+}  // namespace nexa::io::compare

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <ctime>
+#include <nlohmann/json_fwd.hpp>
+#include <string>
+#include <vector>
+
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "io/compare/diagnosis/finding.hpp"
+
+/// Why the results of replicas differ, and what to put into the job file so that they agree.
+namespace nexa::io::compare {
+
+/// The outputs of one replica.
+struct ReplicaOutputs {
+  std::uint32_t replica = 0;
+  std::string directory;
+};
+
+struct DifferingFile {
+  std::string name;
+  std::uint32_t replica_a = 0, replica_b = 0;  ///< whose values the findings show
+  FileFindings found;
+};
+
+/// A changed or additional entry of a job's `outputs`.
+struct OutputChange {
+  std::size_t output = 0;  ///< index of the entry that is changed, or that the new one overrides
+  core::JobOutput rules;   ///< if its path is not that of the entry, it is an additional one
+};
+
+struct Diagnosis {
+  std::vector<DifferingFile> differing;
+  std::vector<std::string> agreeing;
+  std::vector<std::string> uncompared;
+  /// Makes all these replicas agree, and leaves something to verify. Empty if no job file can.
+  std::vector<OutputChange> changes;
+};
+
+/// Compares the `last` result with each of `others`. `scratch` is a directory for temporary files.
+/// After a minute of processor time, the remaining files are listed without a cause. Errors: those
+/// of `OutputComparer`.
+core::Result<Diagnosis> diagnose(const std::vector<core::JobOutput>& outputs,
+                                 const std::vector<ReplicaOutputs>& others,
+                                 const ReplicaOutputs& last, const std::string& scratch,
+                                 std::time_t now);
+
+/// The outputs of the job with the changes applied.
+std::vector<core::JobOutput> with_changes(const std::vector<core::JobOutput>& outputs,
+                                          const std::vector<OutputChange>& changes);
+
+/// The `outputs` key of a job file, in YAML's block style.
+std::string outputs_yaml(const std::vector<core::JobOutput>& outputs);
+
+/// The member `diagnosis` of a verdict. `outputs` are those of the job as it was submitted. Each
+/// list of files is cut at 1000 entries.
+nlohmann::ordered_json to_json(const Diagnosis& diagnosis,
+                               const std::vector<core::JobOutput>& outputs);
+
+}  // namespace nexa::io::compare

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <ctime>
+#include <string>
+
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "io/compare/diagnosis/finding.hpp"
+#include "io/compare/work_budget.hpp"
+
+namespace nexa::io::compare {
+
+/// What a diagnosis works with.
+struct DiagnosisContext {
+  std::string scratch;  ///< a directory for temporary files
+  std::time_t now = 0;
+  WorkBudget budget;
+};
+
+/// Finds out why two regular files differ under `rules`. `reason` is what their comparator
+/// reported. A remedy is returned only if the files agree once it is applied. Errors: `io`,
+/// `unsupported`.
+core::Result<FileFindings> diagnose_file(const std::string& a, const std::string& b,
+                                         const core::JobOutput& rules, const std::string& reason,
+                                         DiagnosisContext& context);
+
+}  // namespace nexa::io::compare

@@ -1,0 +1,329 @@
+#include "io/compare/diagnosis/text_diagnosis.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "io/compare/diagnosis/line_fields.hpp"
+#include "io/compare/diagnosis/timing_lines.hpp"
+#include "io/compare/kept_lines.hpp"
+
+namespace nexa::io::compare {
+namespace {
+
+using core::Result;
+using validator::compare::Tolerance;
+
+/// With more kinds of varying lines than this, the file is excluded instead.
+constexpr std::size_t most_suggested_patterns = 30;
+constexpr std::size_t longest_suggested_pattern = 400;
+
+bool is_binary_data(std::string_view line) {
+  // Terminal colours and backspaces occur in logs.
+  return std::any_of(line.begin(), line.end(), [](char c) {
+    const auto code = static_cast<unsigned char>(c);
+    return code < '\a' || (code > '\r' && code < ' ' && code != 0x1b);
+  });
+}
+
+/// The part of a line around the byte `at`, printable.
+std::string line_excerpt(std::string_view line, std::size_t at) {
+  constexpr std::size_t width = 100;
+  if (line.empty()) return "(end of file)";
+  const bool is_at_end = at + 2 >= line.size();
+  if (line.ends_with('\n')) line.remove_suffix(1);
+  if (!is_at_end && line.ends_with('\r')) line.remove_suffix(1);
+  const std::size_t begin = std::min(at < width - 20 ? 0 : at - width / 2, line.size());
+  std::string text = begin > 0 ? "…" : "";
+  for (const char c : line.substr(begin, width)) {
+    const auto code = static_cast<unsigned char>(c);
+    if (c == '\t') {
+      text += "\\t";
+    } else {
+      text += code >= ' ' && code < 127 ? std::string(1, c) : fmt::format("\\x{:02x}", code);
+    }
+  }
+  return line.size() > begin + width ? text + "…" : text;
+}
+
+std::string byte_excerpt(std::string_view line, std::size_t at) {
+  std::string text;
+  for (const char c : line.substr(at, 8)) {
+    text += fmt::format("{}{:02x}", text.empty() ? "" : " ", static_cast<unsigned char>(c));
+  }
+  return text.empty() ? "(end of file)" : text;
+}
+
+class TextDiagnosis {
+ public:
+  TextDiagnosis(const LineFilter& filter, const std::optional<Tolerance>& tolerance,
+                std::time_t now, WorkBudget& budget)
+      : filter_(filter), tolerance_(tolerance), now_(now), budget_(budget) {
+    std::tm date{};
+    ::gmtime_r(&now, &date);
+    year_ = std::to_string(date.tm_year + 1900);
+  }
+
+  Result<FileFindings> run(const std::string& path_a, const std::string& path_b) {
+    auto a = KeptLines::open(path_a, filter_, budget_);
+    if (!a) return a.error();
+    auto b = KeptLines::open(path_b, filter_, budget_);
+    if (!b) return b.error();
+    while (found_.has_remedy()) {
+      const auto line_a = a->next();
+      const auto line_b = line_a ? b->next() : line_a;
+      // Of a very large file, the beginning has to do.
+      if (!line_b && budget_.is_used_up()) return std::move(found_);
+      if (!line_b) return line_b.error();
+      if (line_a->empty() && line_b->empty()) break;
+      look_at(*line_a, *line_b, *a, a->is_whole() && b->is_whole());
+    }
+    const auto done = found_.has_remedy() ? choose_patterns(path_a) : check_order(path_a, path_b);
+    if (!done && !budget_.is_used_up()) return done.error();
+    return std::move(found_);
+  }
+
+ private:
+  struct Candidate {
+    LinePatterns patterns;
+    bool has_differed = false;  ///< false: it is suggested as a precaution
+    std::uint64_t prefix_matches = 0;
+    std::uint64_t whole_matches = 0;
+  };
+
+  void look_at(std::string_view a, std::string_view b, const KeptLines& place, bool is_whole) {
+    timing_.advance(a);
+    std::optional<Cause> cause;
+    if (a == b) {
+      if (is_whole) cause = look_at_equal(a);
+    } else if (is_binary_data(a) || is_binary_data(b)) {
+      cause = Cause::binary;
+    } else {
+      cause = is_whole && !a.empty() && !b.empty() ? classify(a, b) : Cause::values;
+    }
+    if (!cause) return;
+    const auto differs = std::mismatch(a.begin(), a.end(), b.begin(), b.end()).first - a.begin();
+    const std::size_t at = a == b ? 0 : static_cast<std::size_t>(differs);
+    Finding finding{.cause = *cause};
+    if (*cause == Cause::binary) {
+      finding.offset = place.offset() + at;
+      finding.a = byte_excerpt(a, at);
+      finding.b = byte_excerpt(b, at);
+    } else {
+      finding.line = place.number();
+      finding.a = line_excerpt(a, at);
+      finding.b = line_excerpt(b, at);
+    }
+    found_.add(std::move(finding));
+  }
+
+  std::optional<Cause> look_at_equal(std::string_view line) {
+    const auto has = [&](std::string_view word) { return line.find(word) != line.npos; };
+    const bool may_have_nan = rejects_nan() && (has("nan") || has("NaN") || has("NAN"));
+    const bool may_have_date = has(year_) && has(":");
+    const bool may_vary = timing_.may_vary(line);
+    if ((!may_have_nan && !may_have_date && !may_vary) || is_binary_data(line)) return std::nullopt;
+    const SplitLine split = split_line(line, now_);
+    const auto any_field = [&](const auto& test) {
+      return std::any_of(split.fields.begin(), split.fields.end(), test);
+    };
+    if (may_vary || any_field([&](const LineField& field) {
+          return field.cause == Cause::timestamp && field.text.find(year_) != line.npos;
+        })) {
+      propose(split, false);
+    }
+    if (!may_have_nan || !any_field([](const LineField& one) { return std::isnan(one.value); })) {
+      return std::nullopt;
+    }
+    return accept_nan();
+  }
+
+  [[nodiscard]] bool rejects_nan() const {
+    return tolerance_ && tolerance_->nan == validator::compare::NanPolicy::reject;
+  }
+
+  Cause accept_nan() {
+    found_.remedy.comparator = "absrel";
+    found_.remedy.nan_equal = true;
+    return Cause::nan;
+  }
+
+  /// Nothing if the lines agree within the tolerance.
+  std::optional<Cause> classify(std::string_view text_a, std::string_view text_b) {
+    const SplitLine a = split_line(text_a, now_);
+    const SplitLine b = split_line(text_b, now_);
+    if (!a.has_shape_of(b)) return Cause::values;
+    for (const LineField& field : a.fields) {
+      if (!field.is_integer && std::isfinite(field.value)) {
+        scale_ = std::max(scale_, std::abs(field.value));
+      }
+    }
+    const Remedy before = found_.remedy;
+    std::optional<Cause> cause;
+    for (std::size_t i = 0; i < a.fields.size(); ++i) {
+      const std::optional<Cause> of_field = classify_field(a, b.fields[i], i);
+      if (of_field == Cause::values) return of_field;
+      // A cause that excludes the whole line takes precedence.
+      if (of_field && (!cause || *of_field < *cause)) cause = of_field;
+    }
+    if (cause && *cause < Cause::last_digits) {
+      found_.remedy = before;
+      propose(a, true);
+    }
+    return cause || tolerance_ ? cause : Cause::values;
+  }
+
+  std::optional<Cause> classify_field(const SplitLine& line, const LineField& b, std::size_t i) {
+    const LineField& a = line.fields[i];
+    if (std::isnan(a.value) && std::isnan(b.value) &&
+        (tolerance_ ? rejects_nan() : a.text != b.text)) {
+      return accept_nan();
+    }
+    if (a.text == b.text) return std::nullopt;
+    if (a.cause) {
+      const bool is_clock = a.text.size() < 10 && a.text.find(':') != std::string_view::npos;
+      return is_clock && timing_.is_timing(line, i) ? Cause::elapsed_time : a.cause;
+    }
+    const bool are_integers = a.is_integer && b.is_integer;
+    if (tolerance_) {
+      Tolerance allowed = *tolerance_;
+      if (are_integers) allowed.rtol = 0;
+      if (validator::compare::deviation(a.value, b.value, allowed).within) return std::nullopt;
+    }
+    const double size = std::max(std::abs(a.value), std::abs(b.value));
+    const double apart = std::abs(a.value - b.value);
+    const double relative = size > 0 ? apart / size : 0;
+    // The remainder of a cancellation has no correct digits, but is tiny beside other numbers.
+    const bool is_near_zero =
+        relative > 1e-9 && (apart <= 1e-12 * scale_ || (size < 1e-12 && apart > 1e-18));
+    const bool is_rounding =
+        !are_integers && std::isfinite(apart) && (is_near_zero || relative <= largest_rounding);
+    const bool is_tiny = is_rounding && (is_near_zero || relative < 1e-7);
+    if (!is_tiny && timing_.is_timing(line, i)) return Cause::elapsed_time;
+    if (!is_rounding) return Cause::values;
+    Remedy& remedy = found_.remedy;
+    remedy.comparator = "absrel";
+    if (is_near_zero) {
+      remedy.absolute = std::max(remedy.absolute, apart);
+    } else {
+      remedy.relative = std::max(remedy.relative, relative);
+    }
+    return Cause::last_digits;
+  }
+
+  void propose(const SplitLine& line, bool has_differed) {
+    LinePatterns patterns = patterns_for(line);
+    for (Candidate& known : candidates_) {
+      if (known.patterns != patterns) continue;
+      known.has_differed = known.has_differed || has_differed;
+      return;
+    }
+    if (patterns.whole.size() > longest_suggested_pattern) patterns.whole = patterns.prefix;
+    // Precautions must leave room for the lines that do differ.
+    const std::size_t room = has_differed ? most_suggested_patterns : most_suggested_patterns / 2;
+    if (candidates_.size() < room && patterns.whole.size() <= longest_suggested_pattern) {
+      candidates_.push_back({std::move(patterns), has_differed, 0, 0});
+    } else if (has_differed) {
+      has_too_many_ = true;
+    }
+  }
+
+  Result<void> for_each_line(const std::string& path,
+                             const std::function<void(std::string_view)>& use) {
+    auto lines = KeptLines::open(path, filter_, budget_);
+    if (!lines) return lines.error();
+    while (true) {
+      const auto line = lines->next();
+      if (!line) return line.error();
+      if (line->empty()) return {};
+      use(*line);
+    }
+  }
+
+  Result<void> count_matches(const std::string& path) {
+    std::vector<std::pair<LineFilter, LineFilter>> filters;
+    for (const Candidate& candidate : candidates_) {
+      auto prefix = LineFilter::compile({candidate.patterns.prefix});
+      auto whole = LineFilter::compile({candidate.patterns.whole});
+      if (!prefix || !whole) return (prefix ? whole : prefix).error();
+      filters.emplace_back(std::move(*prefix), std::move(*whole));
+    }
+    return for_each_line(path, [&](std::string_view line) {
+      for (std::size_t i = 0; i < filters.size(); ++i) {
+        if (!filters[i].first.matches(line)) continue;
+        ++candidates_[i].prefix_matches;
+        if (filters[i].second.matches(line)) ++candidates_[i].whole_matches;
+      }
+    });
+  }
+
+  /// Takes the short form of a pattern unless it would exclude lines of another shape as well.
+  Result<void> choose_patterns(const std::string& path) {
+    constexpr std::uint64_t few_lines = 3;
+    Remedy& remedy = found_.remedy;
+    remedy.exclude = has_too_many_;
+    const bool is_needed = std::any_of(candidates_.begin(), candidates_.end(),
+                                       [](const Candidate& one) { return one.has_differed; });
+    if (!is_needed || remedy.exclude) return {};
+    if (auto counted = count_matches(path); !counted) return counted;
+    for (const Candidate& one : candidates_) {
+      const bool is_frequent = one.whole_matches > few_lines;
+      // Many equal lines are data. So are the rows of a table that has one column of times.
+      if (is_frequent && !one.has_differed) continue;
+      remedy.exclude = remedy.exclude || (is_frequent && !one.patterns.is_named);
+      const bool is_precise = one.prefix_matches == one.whole_matches;
+      remedy.ignore_lines.push_back(is_precise ? one.patterns.prefix : one.patterns.whole);
+    }
+    const auto chosen = LineFilter::compile(remedy.ignore_lines);
+    if (!chosen) return chosen.error();
+    auto counted = for_each_line(path, [&](std::string_view line) {
+      if (line.find_first_not_of(" \t\r\n") == std::string_view::npos) return;
+      ++found_.lines;
+      if (chosen->matches(line)) ++found_.ignored_lines;
+    });
+    remedy.exclude = remedy.exclude || found_.ignored_lines == found_.lines;
+    return counted;
+  }
+
+  /// Sums of hashes do not depend on the order of the lines.
+  Result<void> check_order(const std::string& a, const std::string& b) {
+    if (found_.findings.back().cause != Cause::values) return {};
+    const std::hash<std::string_view> hash;
+    std::size_t sum = 0;
+    if (auto done = for_each_line(a, [&](auto line) { sum += hash(line); }); !done) return done;
+    if (auto done = for_each_line(b, [&](auto line) { sum -= hash(line); }); !done) return done;
+    if (sum != 0) return {};
+    found_.findings.resize(1);
+    found_.findings.front().cause = Cause::line_order;
+    found_.findings.front().count = 1;
+    return {};
+  }
+
+  const LineFilter& filter_;
+  std::optional<Tolerance> tolerance_;
+  std::time_t now_;
+  WorkBudget& budget_;
+  std::string year_;
+  TimingLines timing_;
+  double scale_ = 0;  ///< the largest magnitude in the differing lines so far
+  std::vector<Candidate> candidates_;
+  bool has_too_many_ = false;
+  FileFindings found_;
+};
+
+}  // namespace
+
+Result<FileFindings> diagnose_text(const std::string& a, const std::string& b,
+                                   const core::JobOutput& rules,
+                                   const std::optional<Tolerance>& tolerance, std::time_t now,
+                                   WorkBudget& budget) {
+  const auto filter = LineFilter::compile(rules.ignore_lines);
+  if (!filter) return filter.error();
+  return TextDiagnosis(*filter, tolerance, now, budget).run(a, b);
+}
+
+}  // namespace nexa::io::compare

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <ctime>
+#include <optional>
+#include <string>
+
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "io/compare/diagnosis/finding.hpp"
+#include "io/compare/work_budget.hpp"
+#include "validator/compare/tolerance.hpp"
+
+namespace nexa::io::compare {
+
+/// A larger relative difference is not called rounding.
+inline constexpr double largest_rounding = 1e-4;
+
+/// Compares two files line by line and classifies each line that differs under `rules`. Stops at
+/// the first difference that a job file cannot make up for. `tolerance` is that of the comparator;
+/// none for `exact`. Errors: those of `KeptLines`.
+core::Result<FileFindings> diagnose_text(
+    const std::string& a, const std::string& b, const core::JobOutput& rules,
+    const std::optional<validator::compare::Tolerance>& tolerance, std::time_t now,
+    WorkBudget& budget);
+
+}  // namespace nexa::io::compare
