@@ -20,6 +20,10 @@ core::Result<std::uint32_t> replica_to_show(daemon::Client& client, std::uint32_
     return core::make_error(core::ErrorCode::not_found,
                             fmt::format("job {} has printed nothing: no replica of it ran", job));
   }
+  for (const Answered& replica : replicas) {
+    if (text_in(replica, "digest").empty()) continue;
+    return static_cast<std::uint32_t>(number_in(replica, "replica").value_or(1));
+  }
   return static_cast<std::uint32_t>(number_in(replicas.front(), "replica").value_or(1));
 }
 

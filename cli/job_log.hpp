@@ -9,7 +9,7 @@
 namespace nexa::cli {
 
 /// The replica whose log is meant where none is named: the canonical one, and of a job that failed
-/// the first. Errors: `not_found` if none ran.
+/// the first that left outputs, or else the first. Errors: `not_found` if none ran.
 core::Result<std::uint32_t> replica_to_show(daemon::Client& client, std::uint32_t job);
 
 /// What a replica printed, to `stdout` or `stderr`. Bytes of any kind.

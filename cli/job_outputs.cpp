@@ -68,10 +68,16 @@ class OutputWriter {
     written_.folder = folder;
   }
 
-  Result<WrittenOutputs> run() {
-    const auto answer = client_.call("job.result", Answered{{"job", job_}});
+  Result<WrittenOutputs> run(std::uint32_t replica) {
+    const auto answer = client_.call("job.result", result_request(job_, replica));
     if (!answer) return answer.error();
     if (auto complete = need(answer->result, {"files"}); !complete) return complete.error();
+    // A nexad that does not name the replica would have ignored the request for one.
+    if (replica != 0 && number_in(answer->result, "replica") != replica) {
+      return make_error(ErrorCode::unsupported, "this nexad cannot send the outputs of a replica",
+                        "ask the administrator to upgrade it");
+    }
+    written_.listing = answer->result;
     if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
     const Answered entries = rows_in(answer->result, "files");
     if (entries.empty()) return std::move(written_);
@@ -117,7 +123,9 @@ class OutputWriter {
   }
 
   Result<void> write_file(const Answered& entry, const std::string& name, const std::string& path) {
-    const auto answer = client_.call("job.file", Answered{{"job", job_}, {"name", name}});
+    Answered request{{"job", job_}, {"name", name}};
+    if (const auto replica = number_in(written_.listing, "replica")) request["replica"] = *replica;
+    const auto answer = client_.call("job.file", request);
     if (!answer) return answer.error();
     if (!answer->descriptor.is_open()) {
       return make_error(ErrorCode::corrupt, "nexad did not send the output '" + name + "'");
@@ -169,9 +177,25 @@ Result<void> check_is_free(const std::string& folder) {
                     "name another folder with --output, or remove it", {.file = folder});
 }
 
+Answered result_request(std::uint32_t job, std::uint32_t replica) {
+  Answered request{{"job", job}};
+  if (replica != 0) request["replica"] = replica;
+  return request;
+}
+
+std::string listing_warning(const Answered& listing) {
+  const std::string start = "warning: job " + cell(listing, "job") + ": ";
+  const std::string replica = "replica " + cell(listing, "replica");
+  if (member(listing, "verified") == false) {
+    return start + "these outputs are UNVERIFIED: no quorum confirms " + replica + '\n';
+  }
+  if (text_in(listing, "damage").empty()) return "";
+  return start + cell(listing, "damage") + "; using the intact files of " + replica + '\n';
+}
+
 Result<WrittenOutputs> write_outputs(daemon::Client& client, std::uint32_t job,
-                                     const std::string& folder) {
-  return OutputWriter(client, job, folder).run();
+                                     const std::string& folder, std::uint32_t replica) {
+  return OutputWriter(client, job, folder).run(replica);
 }
 
 Result<void> write_result_archive(daemon::Client& client, std::uint32_t job,

@@ -109,13 +109,30 @@ Json inputs_of_job(const SlurmJob& job) {
 Json outputs_of_job(const SlurmJob& job) {
   std::vector<std::string> paths = split_list(job.wish("OUTPUT"));
   if (paths.empty()) paths.emplace_back(printed_output);
+  const std::vector<std::string> unpacked = split_list(job.wish("UNPACK"));
+  const std::vector<std::string> excluded = split_list(job.wish("NO_COMPARE"));
+  const auto is_in = [](const std::vector<std::string>& list, const std::string& path) {
+    return std::find(list.begin(), list.end(), path) != list.end();
+  };
+  for (const std::vector<std::string>* list : {&unpacked, &excluded}) {
+    for (const std::string& path : *list) {
+      if (!is_in(paths, path)) paths.push_back(path);
+    }
+  }
   Json outputs = Json::array();
   for (const std::string& path : paths) {
-    Json output{{"path", path}};
+    Json& output = outputs.emplace_back(Json{{"path", path}});
+    if (is_in(excluded, path)) {
+      output["compare"] = false;
+      continue;
+    }
     if (const auto comparator = job.wish("COMPARATOR"); !comparator.empty()) {
       output["comparator"] = comparator;
     }
-    outputs.push_back(std::move(output));
+    if (is_in(unpacked, path)) output["unpack"] = true;
+    if (const auto pattern = job.wish("IGNORE_LINES"); !pattern.empty()) {
+      output["ignore_lines"] = Json::array({pattern});
+    }
   }
   return outputs;
 }

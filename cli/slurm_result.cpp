@@ -5,11 +5,13 @@
 #include <cstdio>
 #include <filesystem>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "cli/diagnosis_report.hpp"
 #include "cli/exit_code.hpp"
 #include "cli/job_log.hpp"
 #include "cli/job_outputs.hpp"
@@ -22,6 +24,15 @@ namespace {
 
 using core::Result;
 namespace fs = std::filesystem;
+
+/// Lines in the job's output file are marked as nexapod's, except those that are to be pasted.
+void print_notes(const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.empty()) continue;
+    fmt::print(stderr, "{}{}\n", line.starts_with("#SBATCH") ? "" : "nexapod: ", line);
+  }
+}
 
 /// Moves a file or link. Where it goes may lie on another disk, by a link of the user's.
 Result<void> put_in_place(const fs::path& from, const fs::path& to) {
@@ -37,26 +48,39 @@ Result<void> put_in_place(const fs::path& from, const fs::path& to) {
   return {};
 }
 
-Result<void> bring_outputs(daemon::Client& client, std::uint32_t number, const SlurmJob& job) {
+/// The verified outputs; or of a job without a verdict only what `replica` printed.
+Result<void> bring_outputs(daemon::Client& client, std::uint32_t number, const SlurmJob& job,
+                           std::uint32_t replica) {
   constexpr std::size_t most_printed = std::size_t{1} << 30;
   // Whole files appear, whatever happens to this node meanwhile.
   std::string folder = ".nexapod-" + job.name();
   if (job.step) folder += '.' + std::to_string(*job.step);
   std::error_code ignored;
   fs::remove_all(folder, ignored);
-  const auto written = write_outputs(client, number, folder);
+  const auto written = write_outputs(client, number, folder, replica);
   if (!written) return written.error();
-  if (job.wish("OUTPUT").empty()) {
-    const auto printed = io::read_file(folder + '/' + printed_output, most_printed);
-    if (!printed) return printed.error();
-    std::fwrite(printed->data(), 1, printed->size(), stdout);
-  } else {
-    for (const std::string& name : written->names) {
+  for (const std::string& name : written->names) {
+    if (job.wish("OUTPUT").empty() && name == printed_output) {
+      const auto printed = io::read_file(folder + '/' + name, most_printed);
+      if (!printed) return printed.error();
+      std::fwrite(printed->data(), 1, printed->size(), stdout);
+      std::fflush(stdout);
+    } else if (replica == 0) {
       if (auto done = put_in_place(fs::path(folder) / name, name); !done) return done;
     }
   }
   fs::remove_all(folder, ignored);
+  if (replica == 0) print_notes(listing_warning(written->listing));
   return {};
+}
+
+/// The first replica that left outputs; 0 if none did.
+std::uint32_t first_with_outputs(const Answered& verdict) {
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (text_in(replica, "digest").empty()) continue;
+    return static_cast<std::uint32_t>(number_in(replica, "replica").value_or(0));
+  }
+  return 0;
 }
 
 /// Each text with the stream that it belongs on.
@@ -94,13 +118,25 @@ Result<int> bring_result(daemon::Client& client, std::uint32_t number, const Slu
   if (!verdict) return verdict.error();
   const auto logs = fetch_logs(client, number);
   if (!logs) return logs.error();
-  if (text_in(verdict->result, "outcome") == "accepted") {
-    if (auto done = bring_outputs(client, number, job); !done) return done.error();
+  const bool is_accepted = text_in(verdict->result, "outcome") == "accepted";
+  const std::uint32_t unverified = is_accepted ? 0 : first_with_outputs(verdict->result);
+  // Without named outputs, what the script printed is an output and not in the log.
+  if (is_accepted || (unverified != 0 && job.wish("OUTPUT").empty())) {
+    if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
   }
   for (const auto& [text, file] : *logs) {
     std::fwrite(text.data(), 1, text.size(), file);
     std::fflush(file);
   }
+  if (unverified != 0) {
+    print_notes(fmt::format("the log above is that of replica {}, and is UNVERIFIED", unverified));
+  }
+  if (!is_accepted || member(verdict->result, "diagnosis").contains("suggestion")) {
+    const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
+    print_notes(diagnosis_text(verdict->result, form));
+  }
+  print_notes(replica_outputs_text(verdict->result) + unverified_text(verdict->result) +
+              warnings_text(verdict->result));
   std::string line = verdict_line(verdict->result);
   line.pop_back();
   fmt::print(stderr, "nexapod: {}; cost {}\n", line, cost_cell(verdict->result));

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/diagnosis_report.hpp"
 #include "cli/table.hpp"
 #include "cli/words.hpp"
 #include "io/values.hpp"
@@ -146,6 +147,8 @@ std::string verdict_text(const Answered& verdict, const GlobalOptions& options) 
   text += labelled_line("decided", time_cell(verdict, "decided_us"));
   text += verdict_replicas(verdict, options);
   text += verdict_comparisons(verdict, true);
+  text += diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
+          unverified_text(verdict) + warnings_text(verdict);
   const std::string money = money_text(verdict);
   if (!money.empty()) text += labelled_line("money", money);
   text += ledger_text(verdict, options);

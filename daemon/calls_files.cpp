@@ -8,11 +8,15 @@
 #include <cerrno>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
 #include "daemon/evidence_source.hpp"
+#include "daemon/stored_result.hpp"
+#include "io/job/output_patterns.hpp"
 #include "io/output_tree.hpp"
 
 namespace nexa::daemon {
@@ -20,30 +24,55 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::string outputs_of(const Host& host, const JobRecord& job) {
-  return host.folder_of(job, *job.find(job.canonical())) + "/outputs";
+std::string replicas_with_outputs(const JobRecord& job) {
+  std::string list;
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.digest) list += (list.empty() ? "" : ", ") + std::to_string(replica.replica.value);
+  }
+  return list;
 }
 
 /// The accepted job of a call; null after an answer.
 const JobRecord* accepted_job_of(const Call& call) {
   const JobRecord* job = decided_job_of(call);
   if (job == nullptr || job->canonical().value != 0) return job;
+  const std::string id = std::to_string(job->id.value);
+  std::string hint = "'nexa job verdict " + id + "' tells why";
+  if (const std::string replicas = replicas_with_outputs(*job); !replicas.empty()) {
+    hint += "; '--replica N' fetches the unverified outputs of replica " + replicas;
+  }
   refuse(call, core::ErrorCode::conflict,
-         "job " + std::to_string(job->id.value) + " has no result: it is " +
-             std::string(to_text(job->phase())),
-         "'nexa job verdict " + std::to_string(job->id.value) + "' tells why");
+         "job " + id + " has no result: it is " + std::string(to_text(job->phase())), hint);
   return nullptr;
 }
 
-core::Result<io::OutputTree> tree_of(const std::string& outputs, const core::JobDescription& job) {
-  std::vector<std::string> paths;
-  for (const core::JobOutput& output : job.outputs) {
-    std::error_code error;
-    const auto found = std::filesystem::symlink_status(outputs + '/' + output.path, error);
-    if (std::filesystem::exists(found)) paths.push_back(output.path);
-  }
-  if (paths.empty()) return io::OutputTree{};
-  return io::hash_tree(outputs, paths);
+/// Whose outputs a call asks for.
+struct AskedOutputs {
+  const JobRecord* job = nullptr;
+  const ReplicaRecord* replica = nullptr;
+  bool is_named = false;  ///< by `replica`; otherwise it is the canonical one
+};
+
+/// Nothing after an answer.
+std::optional<AskedOutputs> asked_outputs(const Call& call) {
+  const bool is_named = call.request.with.contains("replica");
+  const JobRecord* job = is_named ? decided_job_of(call) : accepted_job_of(call);
+  if (job == nullptr) return std::nullopt;
+  if (!is_named) return AskedOutputs{job, job->find(job->canonical()), false};
+  const auto number = number_of(call, "replica");
+  if (!number) return std::nullopt;
+  const ReplicaRecord* replica =
+      *number > UINT32_MAX ? nullptr
+                           : job->find(core::ReplicaId{static_cast<std::uint32_t>(*number)});
+  if (replica != nullptr && replica->digest) return AskedOutputs{job, replica, true};
+  const std::string name = "replica " + std::to_string(*number);
+  const std::string others = replicas_with_outputs(*job);
+  refuse(call, core::ErrorCode::not_found,
+         replica == nullptr ? "the job has no " + name : name + " ended without outputs",
+         others.empty() ? "'nexa job log' shows what a replica printed"
+                        : "replicas with outputs: " + others,
+         "/replica");
+  return std::nullopt;
 }
 
 /// A file of the daemon that nobody can have replaced by a link.
@@ -102,6 +131,23 @@ Json file_json(const std::string& outputs, const io::TreeEntry& entry) {
   return json;
 }
 
+/// `is_verified`: the replica is a valid one of an accepted job.
+Json result_json(const IntactResult& result, const std::vector<core::JobOutput>& outputs,
+                 bool is_verified) {
+  Json json{{"files", Json::array()}, {"replica", result.replica.value}, {"verified", is_verified}};
+  for (const io::TreeEntry& entry : result.tree.entries) {
+    Json file = file_json(result.directory, entry);
+    const auto match = io::job::output_for(outputs, entry.name);
+    std::string part = match ? io::job::unverified_part(outputs[match->index]) : "";
+    if (!is_verified) part = "all content";
+    file["verified"] = part.empty();
+    if (!part.empty()) file["unverified_part"] = part;
+    json["files"].push_back(std::move(file));
+  }
+  if (!result.damage.empty()) json["damage"] = result.damage;
+  return json;
+}
+
 }  // namespace
 
 void call_input_put(Call&& call) {
@@ -129,43 +175,48 @@ void call_input_put(Call&& call) {
 }
 
 void call_job_result(Call&& call) {
-  const JobRecord* job = accepted_job_of(call);
-  if (job == nullptr) return;
+  const auto asked = asked_outputs(call);
+  if (!asked) return;
+  const JobRecord& job = *asked->job;
+  const bool is_accepted = job.canonical().value != 0;
+  const bool is_verified = is_accepted && (!asked->is_named || asked->replica->verdict.state ==
+                                                                   validator::ReplicaState::valid);
   struct Listing {
+    StoredResult stored;
+    std::vector<core::JobOutput> outputs;
+    Json head;
     Call call;
-    core::JobId id;
-    std::string outputs;
-    core::JobDescription description;
-    std::optional<core::Result<io::OutputTree>> tree;
+    std::optional<core::Result<Json>> files;
   };
-  const core::JobId id = job->id;
-  const std::string outputs = outputs_of(call.host, *job);
-  const core::JobDescription description = job->description;
   Workers& workers = call.workers;
-  const auto listing =
-      std::make_shared<Listing>(Listing{std::move(call), id, outputs, description, std::nullopt});
-  workers.run([listing] { listing->tree = tree_of(listing->outputs, listing->description); },
-              [listing] {
-                if (!*listing->tree) {
-                  refuse(listing->call, listing->tree->error());
-                  return;
-                }
-                CallAnswer answer;
-                answer.result = {{"job", listing->id.value}, {"outcome", "accepted"}};
-                answer.result["files"] = Json::array();
-                for (const io::TreeEntry& entry : (*listing->tree)->entries) {
-                  answer.result["files"].push_back(file_json(listing->outputs, entry));
-                }
-                listing->call.answer(std::move(answer));
-              });
+  const auto listing = std::make_shared<Listing>(Listing{
+      asked->is_named ? StoredResult::of_replica(call.host, job, *asked->replica)
+                      : StoredResult::of_verdict(call.host, job, StoredResult::Fallback::valid),
+      job.description.outputs,
+      Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
+      std::move(call), std::nullopt});
+  workers.run(
+      [listing, is_verified] {
+        const auto result = listing->stored.find_intact();
+        listing->files = result ? core::Result(result_json(*result, listing->outputs, is_verified))
+                                : core::Result<Json>(result.error());
+      },
+      [listing] {
+        if (!*listing->files) return refuse(listing->call, listing->files->error());
+        CallAnswer answer;
+        answer.result = std::move(listing->head);
+        answer.result.update(**listing->files);
+        listing->call.answer(std::move(answer));
+      });
 }
 
 void call_job_file(Call&& call) {
   const auto name = text_of(call, "name");
   if (!name) return;
-  const JobRecord* job = accepted_job_of(call);
-  if (job == nullptr) return;
-  answer_file(call, open_below(outputs_of(call.host, *job), *name), *name);
+  const auto asked = asked_outputs(call);
+  if (!asked) return;
+  const std::string outputs = call.host.folder_of(*asked->job, *asked->replica) + "/outputs";
+  answer_file(call, open_below(outputs, *name), *name);
 }
 
 void call_job_log(Call&& call) {

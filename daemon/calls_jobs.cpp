@@ -7,6 +7,7 @@
 #include "daemon/calls.hpp"
 #include "daemon/job_sources.hpp"
 #include "daemon/job_waiting.hpp"
+#include "daemon/result_findings.hpp"
 #include "daemon/slurm_submission.hpp"
 #include "io/job/job_source.hpp"
 #include "io/job_file.hpp"
@@ -243,6 +244,7 @@ void call_job_verdict(Call&& call) {
   }
   CallAnswer answer;
   answer.result = verdict_json(call.host.cluster(), *job, call.host.state().ledger());
+  add_findings(answer.result, call.host, *job);
   call.answer(std::move(answer));
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/relay.hpp"
 #include "daemon/replica_folder.hpp"
 #include "daemon/replica_task.hpp"
+#include "daemon/result_findings.hpp"
 #include "daemon/result_stage.hpp"
 #include "daemon/sandbox_trial.hpp"
 #include "io/read_file.hpp"
@@ -86,6 +87,11 @@ int run_examiner(const std::string& folder) {
   if (const auto done = write_record(folder + "/examined.json", to_json(*examined)); !done) {
     std::fprintf(stderr, "%s\n", done.error().message.c_str());
     return 1;
+  }
+  // After the answer, so that a failure here cannot affect the verdict.
+  if (!examined->proven) return 0;
+  if (const auto done = write_findings(*wanted, *examined, *stage); !done) {
+    std::fprintf(stderr, "no diagnosis: %s\n", done.error().message.c_str());
   }
   return 0;
 }

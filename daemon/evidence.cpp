@@ -154,6 +154,8 @@ class BundleMaker {
     for (std::string& each : distinct_properties(counted)) {
       verdict.properties.push_back(std::move(each));
     }
+    verdict.unverified = evidence_.unverified;
+    if (!verdict.unverified.empty()) verdict.properties.emplace_back("NEXA_PARTIAL_COMPARISON");
   }
 
   const JobEvidence& evidence_;

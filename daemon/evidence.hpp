@@ -47,6 +47,7 @@ struct JobEvidence {
   io::Invocation canonical;
   std::vector<EvidenceReplica> replicas;
   std::vector<EvidenceReceipt> receipts;
+  std::vector<io::UnverifiedPart> unverified{};
 };
 
 /// The bundle `<job>.intoto.jsonl`: the envelopes of the nodes, and the coordinator's verdict.

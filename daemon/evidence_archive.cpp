@@ -171,12 +171,17 @@ class ArchiveMaker {
   Result<void> put_extras() {
     const auto tree = tree_text();
     if (!tree) return tree.error();
+    std::string readme = fmt::format(readme_text, fmt::arg("job", evidence_.job));
+    if (!evidence_.unverified.empty()) readme += "\nNot compared, and therefore not verified:\n";
+    for (const io::UnverifiedPart& each : evidence_.unverified) {
+      readme += "  " + each.path + ": " + each.part + '\n';
+    }
     const std::pair<const char*, std::string> files[] = {
         {"contract.json", evidence_.contract},
         {"tree.json", *tree},
         {"nodes.vkeys", node_keys()},
         {"coordinator.vkey", coordinator_.key().to_text() + '\n'},
-        {"README", fmt::format(readme_text, fmt::arg("job", evidence_.job))}};
+        {"README", readme}};
     for (const auto& [name, text] : files) {
       if (auto put = put_text(extras_ + '/' + name, text); !put) return put;
     }

@@ -11,6 +11,7 @@
 
 #include "daemon/replica_task.hpp"
 #include "io/attest/dsse.hpp"
+#include "io/job/output_patterns.hpp"
 #include "io/key_file.hpp"
 #include "io/ledger_proof.hpp"
 #include "io/read_file.hpp"
@@ -102,11 +103,11 @@ Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job)
     if (!one) return one.error();
     evidence.replicas.push_back(std::move(*one));
   }
-  source.outputs_ = host.folder_of(job, canonical) + "/outputs";
+  // The verdict names the files of the canonical replica, so no others can stand in for them.
+  source.stored_ = StoredResult::of_verdict(host, job, StoredResult::Fallback::identical);
   for (const core::JobOutput& output : job.description.outputs) {
-    std::error_code error;
-    const auto found = std::filesystem::symlink_status(source.outputs_ + '/' + output.path, error);
-    if (std::filesystem::exists(found)) source.paths_.push_back(output.path);
+    std::string part = io::job::unverified_part(output);
+    if (!part.empty()) evidence.unverified.push_back({output.path, std::move(part)});
   }
   source.work_ = host.state().archives();
   source.journal_ = host.state().ledger();
@@ -134,21 +135,17 @@ Result<void> EvidenceSource::add_receipts(JobEvidence& evidence) const {
 }
 
 Result<MadeArchive> EvidenceSource::make() const {
+  const auto result = stored_.find_intact();
+  if (!result) return result.error();
   JobEvidence evidence = evidence_;
   if (auto added = add_receipts(evidence); !added) return added.error();
   auto coordinator = io::read_key_file(coordinator_key_file_);
   if (!coordinator) return coordinator.error();
-  io::OutputTree tree;
-  tree.digest = io::digest_of(tree.entries);
-  if (!paths_.empty()) {
-    auto hashed = io::hash_tree(outputs_, paths_);
-    if (!hashed) return hashed.error();
-    tree = std::move(*hashed);
-  }
   const TemporaryFolder work(work_ + "/making.XXXXXX");
   if (work.path().empty()) return io::system_error("make a folder in", work_, errno);
   auto archive = write_evidence_archive(
-      evidence, {.outputs = outputs_, .tree = tree, .work = work.path()}, *coordinator);
+      evidence, {.outputs = result->directory, .tree = result->tree, .work = work.path()},
+      *coordinator);
   if (!archive) return archive.error();
   MadeArchive made;
   made.file.reset(::open(archive->path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));

@@ -7,6 +7,7 @@
 #include "core/result.hpp"
 #include "daemon/evidence.hpp"
 #include "daemon/host.hpp"
+#include "daemon/stored_result.hpp"
 #include "io/checkpoint.hpp"
 #include "io/posix_file.hpp"
 
@@ -29,7 +30,7 @@ class EvidenceSource {
   static core::Result<EvidenceSource> collect(Host& host, const JobRecord& job);
 
   /// One pass over the outputs, and one over the ledger for each receipt. Errors: those of
-  /// `write_evidence_archive` and of proving entries.
+  /// `StoredResult::find_intact`, of `write_evidence_archive` and of proving entries.
   [[nodiscard]] core::Result<MadeArchive> make() const;
 
  private:
@@ -37,9 +38,8 @@ class EvidenceSource {
   [[nodiscard]] core::Result<void> add_receipts(JobEvidence& evidence) const;
 
   JobEvidence evidence_;
-  std::string outputs_;
-  std::vector<std::string> paths_;  ///< of outputs that are there
-  std::string work_;                ///< below which a folder of its own is made
+  StoredResult stored_;
+  std::string work_;  ///< below which a folder of its own is made
   std::string journal_;
   std::vector<std::uint64_t> entries_;
   io::SignedCheckpoint checkpoint_;

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <filesystem>
 #include <limits>
-#include <map>
 #include <optional>
 #include <utility>
 
@@ -15,7 +14,8 @@
 #include "daemon/result_subjects.hpp"
 #include "io/attest/dsse.hpp"
 #include "io/boot_id.hpp"
-#include "io/compare/result_comparer.hpp"
+#include "io/compare/output_comparer.hpp"
+#include "io/job/output_patterns.hpp"
 #include "io/output_tree.hpp"
 #include "io/posix_file.hpp"
 #include "io/read_file.hpp"
@@ -26,7 +26,6 @@ namespace nexa::daemon {
 namespace {
 
 using core::Result;
-using validator::compare::Agreement;
 
 constexpr std::size_t longest_reveal = std::size_t{8} << 20;
 
@@ -79,76 +78,26 @@ Result<void> make_durable(const std::string& folder) {
   return {};
 }
 
-std::vector<std::string> present_outputs(const Examination& wanted) {
-  std::vector<std::string> paths;
-  for (const core::JobOutput& output : wanted.outputs) {
-    std::error_code error;
-    const auto status =
-        std::filesystem::symlink_status(wanted.folder + "/outputs/" + output.path, error);
-    if (!output.optional || std::filesystem::exists(status)) paths.push_back(output.path);
-  }
-  return paths;
-}
-
-Result<io::OutputTree> hash_outputs(const Examination& wanted) {
-  const std::vector<std::string> paths = present_outputs(wanted);
-  io::TreeLimits limits;
-  limits.entries = wanted.files;
-  if (!paths.empty()) return io::hash_tree(wanted.folder + "/outputs", paths, limits);
-  io::OutputTree nothing;
-  nothing.digest = io::digest_of(nothing.entries);
-  return nothing;
+std::uint64_t distance_in_ppm(double distance) {
+  const double scaled = distance * 1e6;
+  return scaled < 1e18 ? static_cast<std::uint64_t>(scaled)
+                       : std::numeric_limits<std::uint64_t>::max();
 }
 
 /// What the outputs of two replicas are to each other, all comparators together.
-struct Comparers {
-  std::vector<std::pair<core::JobOutput, io::compare::ResultComparer>> all;
-
-  [[nodiscard]] Result<ResultComparison> compare(const std::string& a, const EarlierResult& earlier,
-                                                 const ResultStage& stage) const {
-    ResultComparison found{
-        .other = earlier.replica, .equal = true, .distance = 0, .lean_permille = 0, .reason = {}};
-    for (const auto& [output, comparer] : all) {
-      const std::string own = stage.outputs_of(a) + '/' + output.path;
-      const std::string other = stage.outputs_of(earlier.folder) + '/' + output.path;
-      const bool has_own = std::filesystem::exists(std::filesystem::symlink_status(own));
-      const bool has_other = std::filesystem::exists(std::filesystem::symlink_status(other));
-      if (!has_own && !has_other) continue;
-      if (has_own != has_other) {
-        found.equal = false;
-        found.reason = output.path + ": only one of the two results has it";
-        return found;
-      }
-      const auto comparison = comparer.compare(own, other);
-      if (!comparison) return comparison.error();
-      if (comparison->agreement != Agreement::equal) {
-        found.equal = false;
-        found.reason = output.path + ": " + comparison->reason();
-        return found;
-      }
-      found.distance = std::max(found.distance, whole(comparison->distance));
-    }
-    return found;
+Result<ResultComparison> compare_with(io::compare::OutputComparer& comparer, const std::string& own,
+                                      const EarlierResult& earlier, const ResultStage& stage) {
+  const auto paths = comparer.compare(stage.outputs_of(own), stage.outputs_of(earlier.folder),
+                                      io::compare::OutputComparer::Until::first_difference);
+  if (!paths) return paths.error();
+  ResultComparison found{
+      .other = earlier.replica, .equal = true, .distance = 0, .lean_permille = 0, .reason = {}};
+  for (const io::compare::ComparedPath& path : *paths) {
+    found.equal = path.outcome.equal;
+    found.distance = std::max(found.distance, distance_in_ppm(path.outcome.distance));
+    if (!path.outcome.reason.empty()) found.reason = path.name + ": " + path.outcome.reason;
   }
-
- private:
-  static std::uint64_t whole(double distance) {
-    const double scaled = distance * 1e6;
-    return scaled < 1e18 ? static_cast<std::uint64_t>(scaled)
-                         : std::numeric_limits<std::uint64_t>::max();
-  }
-};
-
-Result<Comparers> make_comparers(const std::vector<core::JobOutput>& outputs) {
-  Comparers comparers;
-  for (const core::JobOutput& output : outputs) {
-    auto comparator = validator::compare::parse_comparator(output.comparator);
-    if (!comparator) return comparator.error();
-    auto comparer = io::compare::ResultComparer::prepare(std::move(*comparator));
-    if (!comparer) return comparer.error();
-    comparers.all.emplace_back(output, std::move(*comparer));
-  }
-  return comparers;
+  return found;
 }
 
 Examined unproven(std::string problem) {
@@ -178,7 +127,8 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
                                        .attempt = wanted.invocation.attempt},
                                       {.result = reveal->result, .salt = reveal->salt});
   if (!holds) return unproven("its result is not the one that it committed to");
-  const auto tree = hash_outputs(wanted);
+  const auto tree =
+      io::job::hash_job_outputs(wanted.folder + "/outputs", wanted.outputs, wanted.files);
   // That this machine cannot read them well is no fault of theirs.
   const bool is_readable = tree || (tree.error().code != core::ErrorCode::io &&
                                     tree.error().code != core::ErrorCode::conflict);
@@ -196,10 +146,9 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   examined.digest = tree->digest;
   examined.envelope = reveal->envelope;
   if (wanted.exact || wanted.earlier.empty()) return examined;
-  const auto comparers = make_comparers(wanted.outputs);
-  if (!comparers) return comparers.error();
+  io::compare::OutputComparer comparer(wanted.outputs, wanted.folder);
   for (const EarlierResult& earlier : wanted.earlier) {
-    auto comparison = comparers->compare(wanted.folder, earlier, stage);
+    auto comparison = compare_with(comparer, wanted.folder, earlier, stage);
     if (!comparison) return comparison.error();
     examined.comparisons.push_back(std::move(*comparison));
   }

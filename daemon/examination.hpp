@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,8 @@ struct Examination {
   bool exact = true;                     ///< digests alone decide
   bool handed_in = false;  ///< came from another machine, and was on disk before it counted
   std::vector<EarlierResult> earlier;
+  /// By index, the comparators of `outputs` that the job file spells differently.
+  std::map<std::size_t, std::string> submitted_comparators{};
   friend bool operator==(const Examination&, const Examination&) = default;
 };
 

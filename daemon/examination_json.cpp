@@ -59,9 +59,15 @@ std::string to_json(const Examination& wanted) {
             {"exact", wanted.exact},
             {"handed_in", wanted.handed_in}};
   json["outputs"] = Json::array();
-  for (const core::JobOutput& output : wanted.outputs) {
-    json["outputs"].push_back(
-        {{"path", output.path}, {"comparator", output.comparator}, {"optional", output.optional}});
+  for (std::size_t i = 0; i < wanted.outputs.size(); ++i) {
+    const core::JobOutput& output = wanted.outputs[i];
+    Json one{{"path", output.path},         {"comparator", output.comparator},
+             {"optional", output.optional}, {"compare", output.compare},
+             {"unpack", output.unpack},     {"ignore_lines", output.ignore_lines}};
+    if (wanted.submitted_comparators.contains(i)) {
+      one["submitted"] = wanted.submitted_comparators.at(i);
+    }
+    json["outputs"].push_back(std::move(one));
   }
   json["earlier"] = Json::array();
   for (const EarlierResult& earlier : wanted.earlier) {
@@ -97,6 +103,15 @@ Result<Examination> parse_examination(std::string_view text) {
     output.path = one.text("path");
     output.comparator = one.text("comparator");
     output.optional = flag_in(item, one, "optional");
+    output.compare = flag_in(item, one, "compare");
+    output.unpack = flag_in(item, one, "unpack");
+    for (const Json& pattern : one.array("ignore_lines")) {
+      if (!pattern.is_string()) one.fail("ignore_lines", "a list of texts");
+      if (pattern.is_string()) output.ignore_lines.push_back(pattern.get<std::string>());
+    }
+    if (one.has("submitted")) {
+      wanted.submitted_comparators[wanted.outputs.size()] = one.text("submitted");
+    }
     fields.adopt(one);
     wanted.outputs.push_back(std::move(output));
   }

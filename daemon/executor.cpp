@@ -26,6 +26,7 @@
 #include "io/boot_id.hpp"
 #include "io/gpu_devices.hpp"
 #include "io/hardware/control_kernels.hpp"
+#include "io/job/output_patterns.hpp"
 #include "io/job_sandbox.hpp"
 #include "io/key_file.hpp"
 #include "io/oci_image.hpp"
@@ -162,8 +163,9 @@ io::JobRun run_of(const ReplicaTask& task, const ReplicaFolder& folder, const io
 
 /// Checks the inputs that are outputs of earlier jobs, and makes them readable for the job.
 Result<void> prepare_sources(const ReplicaTask& task) {
-  if (!task.unavailable.empty())
+  if (!task.unavailable.empty()) {
     return core::make_error(core::ErrorCode::refused, task.unavailable);
+  }
   for (const TaskInput& input : task.inputs) {
     if (!input.from_job) continue;
     const auto digest = io::sha256_file(input.path);
@@ -204,8 +206,9 @@ class Executor {
     auto key = io::read_key_file(task_.node_key_file);
     if (!key) return failure_of_node(key.error());
     fault_ = fault_of(task_);
-    if (const auto seed = control_seed_of(task_.command))
+    if (const auto seed = control_seed_of(task_.command)) {
       return run_control(*seed, key->signing_key());
+    }
     auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
@@ -249,14 +252,21 @@ class Executor {
   Ending collect(const std::string& work, const io::SandboxedRun& outcome,
                  const io::SigningKey& key) {
     std::vector<std::string> declared;
-    for (const TaskOutput& output : task_.outputs) declared.push_back(output.path);
     const std::string outputs = folder_.file("outputs");
+    for (const TaskOutput& output : task_.outputs) {
+      const auto paths = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
+                                                       : std::vector{output.path};
+      if (!paths) return failure_of_outputs(paths.error(), outputs);
+      if (paths->empty() && !output.optional) return failure_of_missing_output(output.path);
+      declared.insert(declared.end(), paths->begin(), paths->end());
+    }
     const auto found = io::copy_tree(
         work, outputs, declared, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
     if (!found) return failure_of_outputs(found.error(), outputs);
     for (const TaskOutput& output : task_.outputs) {
       const bool is_there = std::find(found->begin(), found->end(), output.path) != found->end();
-      if (!is_there && !output.optional) return failure_of_missing_output(output.path);
+      if (is_there || output.optional || io::job::is_glob(output.path)) continue;
+      return failure_of_missing_output(output.path);
     }
     if (fault_ == VirtualFault::lies || fault_ == VirtualFault::flips ||
         fault_ == VirtualFault::colludes) {

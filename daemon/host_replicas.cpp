@@ -290,9 +290,11 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;
   wanted.outputs = job.description.outputs;
-  for (core::JobOutput& output : wanted.outputs) {
+  for (std::size_t i = 0; i < wanted.outputs.size(); ++i) {
+    core::JobOutput& output = wanted.outputs[i];
     auto comparator = local_comparator(output.comparator, job.description, cache_);
     if (!comparator) return comparator.error();
+    if (*comparator != output.comparator) wanted.submitted_comparators[i] = output.comparator;
     output.comparator = std::move(*comparator);
   }
   for (const ReplicaRecord& other : job.replicas) {

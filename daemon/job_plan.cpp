@@ -117,15 +117,16 @@ Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& default
 }
 
 std::string comparator_text(const JobDescription& job) {
-  const bool all_exact =
-      std::all_of(job.outputs.begin(), job.outputs.end(),
-                  [](const core::JobOutput& output) { return output.comparator == "exact"; });
-  if (all_exact) return "exact";
+  bool all_exact = true;
   std::string text;
   for (const core::JobOutput& output : job.outputs) {
-    text += (text.empty() ? "" : ";") + output.path + '=' + output.comparator;
+    std::string rules = output.compare ? output.comparator : "none";
+    if (output.unpack) rules += " unpack";
+    if (!output.ignore_lines.empty()) rules += " ignore_lines";
+    all_exact = all_exact && rules == "exact";
+    text += (text.empty() ? "" : ";") + output.path + '=' + rules;
   }
-  return text;
+  return all_exact ? "exact" : text;
 }
 
 std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,

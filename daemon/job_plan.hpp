@@ -39,7 +39,7 @@ core::Result<validator::Redundancy> rules_of(const core::JobDescription& job,
                                              const validator::Redundancy& defaults);
 
 /// `exact` where all outputs are compared so, otherwise each output with its comparator:
-/// `field.h5=hdf5:rtol=1e-06;log.txt=exact`.
+/// `field.h5=hdf5:rtol=1e-06;log.txt=exact ignore_lines;timing.txt=none`.
 std::string comparator_text(const core::JobDescription& job);
 
 /// The contract of a job: `{"schema":"nexa.contract/1","cluster":…,"job":…,"user":…,…}`.

@@ -11,9 +11,9 @@
 #include "daemon/host.hpp"
 #include "io/attest/dsse.hpp"
 #include "io/job/job_source.hpp"
+#include "io/job/output_patterns.hpp"
 #include "io/job/software_rules.hpp"
 #include "io/read_file.hpp"
-#include "validator/compare/path_pattern.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -51,9 +51,8 @@ std::optional<std::vector<io::OutputFile>> attested_files(const std::string& rep
 }
 
 bool is_compared_output(const core::JobDescription& job, const std::string& file) {
-  return std::none_of(job.outputs.begin(), job.outputs.end(), [&](const core::JobOutput& output) {
-    return !output.compare && validator::compare::matches_path(file, output.path);
-  });
+  const auto match = io::job::output_for(job.outputs, file);
+  return !match || job.outputs[match->index].compare;
 }
 
 Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const std::string& path,

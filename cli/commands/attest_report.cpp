@@ -28,8 +28,14 @@ std::string conclusion(const io::BundleReport& found) {
     return fmt::format("verified: {}, no verdict\n",
                        counted(found.attestations.size(), "attestation"));
   }
-  return fmt::format("verified: {} behind the canonical result {}\n", counted(found.quorum, "node"),
-                     to_text(found.verdict->verdict.canonical));
+  const io::JobVerdict& verdict = found.verdict->verdict;
+  std::string text = fmt::format("verified{}: {} behind the canonical result {}\n",
+                                 verdict.unverified.empty() ? "" : " in part",
+                                 counted(found.quorum, "node"), to_text(verdict.canonical));
+  for (const io::UnverifiedPart& each : verdict.unverified) {
+    text += fmt::format("  not compared, so not verified: {}: {}\n", each.path, each.part);
+  }
+  return text;
 }
 
 std::string bundle_failure_text(const AttestReport& report, const io::BundleFailure& failure) {
@@ -78,18 +84,22 @@ Json invocations_json(const std::vector<io::Invocation>& invocations) {
 
 Json to_json(const io::CheckedVerdict& checked, std::uint32_t quorum) {
   const io::JobVerdict& verdict = checked.verdict;
-  return Json{{"line", checked.line},
-              {"verifier", verdict.verifier},
-              {"key_id", io::envelope_key_id(checked.key)},
-              {"time", io::utc_text(verdict.time)},
-              {"contract", to_hex(verdict.contract)},
-              {"policy", to_hex(verdict.policy)},
-              {"properties", verdict.properties},
-              {"canonical", to_text(verdict.canonical)},
-              {"valid", invocations_json(verdict.valid)},
-              {"invalid", invocations_json(verdict.invalid)},
-              {"outputs", outputs_json(verdict.outputs)},
-              {"nodes_behind", quorum}};
+  Json json{{"line", checked.line},
+            {"verifier", verdict.verifier},
+            {"key_id", io::envelope_key_id(checked.key)},
+            {"time", io::utc_text(verdict.time)},
+            {"contract", to_hex(verdict.contract)},
+            {"policy", to_hex(verdict.policy)},
+            {"properties", verdict.properties},
+            {"canonical", to_text(verdict.canonical)},
+            {"valid", invocations_json(verdict.valid)},
+            {"invalid", invocations_json(verdict.invalid)},
+            {"outputs", outputs_json(verdict.outputs)},
+            {"nodes_behind", quorum}};
+  for (const io::UnverifiedPart& each : verdict.unverified) {
+    json["unverified"].push_back(Json{{"path", each.path}, {"part", each.part}});
+  }
+  return json;
 }
 
 }  // namespace

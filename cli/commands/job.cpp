@@ -85,12 +85,36 @@ int show_verdict(const JobArguments& given, const GlobalOptions& options) {
                     options);
 }
 
+/// The files of a verified result that were not compared completely, a line each.
+std::string partly_verified_text(const Answered& result) {
+  std::string text;
+  if (!flag_in(result, "verified")) return text;
+  for (const Answered& file : rows_in(result, "files")) {
+    if (text_in(file, "unverified_part").empty() || text_in(file, "kind") == "folder") continue;
+    text +=
+        fmt::format("not verified: {}: {}\n", cell(file, "name"), cell(file, "unverified_part"));
+  }
+  return text;
+}
+
 std::string files_text(const Answered& result, const GlobalOptions& options) {
+  fmt::print(stderr, "{}", listing_warning(result));
   Table table({"KIND", "BYTES", "SHA256", "NAME"});
   for (const Answered& file : rows_in(result, "files")) {
     table.add({cell(file, "kind"), cell(file, "bytes"), cell(file, "sha256"), cell(file, "name")});
   }
-  return table.text(options);
+  return table.text(options) + (options.parsable ? "" : partly_verified_text(result));
+}
+
+void add_verification(Answered& document, const Answered& listing) {
+  for (const char* key : {"replica", "verified", "damage"}) {
+    if (listing.contains(key)) document[key] = listing[key];
+  }
+  for (const Answered& file : rows_in(listing, "files")) {
+    if (text_in(file, "unverified_part").empty()) continue;
+    document["unverified"].push_back(
+        {{"path", text_in(file, "name")}, {"part", text_in(file, "unverified_part")}});
+  }
 }
 
 /// Lists the files, or writes them, or the archive, or both.
@@ -98,7 +122,7 @@ int fetch_result(const JobArguments& given, const GlobalOptions& options) {
   if (given.output.empty() && given.archive.empty()) {
     return ask_daemon(given.daemon,
                       {.call = "job.result",
-                       .with = Answered{{"job", given.job}},
+                       .with = result_request(given.job, given.replica),
                        .schema = "nexa.job_result/1",
                        .needs = {"files"},
                        .text = [&](const Answered& got) { return files_text(got, options); }},
@@ -109,12 +133,17 @@ int fetch_result(const JobArguments& given, const GlobalOptions& options) {
   Answered document{{"schema", "nexa.job_result/1"}, {"job", given.job}};
   std::string text;
   if (!given.output.empty()) {
-    const auto written = write_outputs(link->client, given.job, given.output);
+    const auto written = write_outputs(link->client, given.job, given.output, given.replica);
     if (!written) return report_call_error(written.error(), options);
     document["output"] = written->folder;
     document["files"] = written->names;
-    text +=
-        fmt::format("wrote {} to {}\n", counted(written->names.size(), "file"), written->folder);
+    add_verification(document, written->listing);
+    if (!options.json) fmt::print(stderr, "{}", listing_warning(written->listing));
+    const bool is_unverified = member(written->listing, "verified") == false;
+    text += fmt::format("wrote {} to {}\n",
+                        counted(written->names.size(), is_unverified ? "unverified file" : "file"),
+                        written->folder) +
+            partly_verified_text(written->listing);
   }
   if (!given.archive.empty()) {
     const auto written = write_result_archive(link->client, given.job, given.archive);
@@ -194,17 +223,23 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
                   "  nexa job verdict 17\n"
                   "  nexa job verdict 17 --json",
                   given, show_verdict);
-  CLI::App* result = add_job_command(
-      *job, context, "result", "List or fetch the verified result of a job",
-      "The archive holds all that 'nexa attest verify' needs to check it offline.\n\n"
-      "Examples:\n"
-      "  nexa job result 17 --output pi\n"
-      "  nexa job result 17 --archive 17.tar",
-      given, fetch_result);
+  CLI::App* result =
+      add_job_command(*job, context, "result", "List or fetch the verified result of a job",
+                      "The archive holds all that 'nexa attest verify' needs to check it offline.\n"
+                      "The stored files are checked against the digests of the verdict first.\n\n"
+                      "Examples:\n"
+                      "  nexa job result 17 --output pi\n"
+                      "  nexa job result 17 --archive 17.tar\n"
+                      "  nexa job result 18 --replica 2 --output second",
+                      given, fetch_result);
   result->add_option("--output", given->output, "Write the files into a new folder")
       ->type_name("DIR");
   result->add_option("--archive", given->archive, "Write files, attestations and receipts, signed")
       ->type_name("FILE.tar");
+  result->add_option("--replica", given->replica, "The outputs of this replica, even if unverified")
+      ->check(whole_number(1, UINT32_MAX))
+      ->excludes("--archive")
+      ->type_name("N");
   CLI::App* log = add_job_command(*job, context, "log", "What a replica printed, once decided",
                                   "Examples:\n"
                                   "  nexa job log 17 --replica 2\n"

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <cstdio>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "cli/answer.hpp"
 #include "cli/ask.hpp"
 #include "cli/daemon_link.hpp"
+#include "cli/diagnosis_report.hpp"
 #include "cli/errors.hpp"
 #include "cli/job_outputs.hpp"
 #include "cli/job_submission.hpp"
@@ -140,9 +143,12 @@ class RunCommand {
     if (!several) {
       text += verdict_replicas(verdict, options_) + verdict_comparisons(verdict, false);
     }
+    text += differences_text(verdict);
+    std::string warnings = warnings_text(verdict);
     if (text_in(ended, "outcome") == "accepted") {
       auto written = write_outputs(client, job, folder_for(job, several));
       if (!written) return written.error();
+      warnings += listing_warning(written->listing);
       row["output"] = written->folder;
       row["files"] = written->names;
       text += written->names.empty()
@@ -156,11 +162,25 @@ class RunCommand {
         text += labelled_line("archive", given_.archive);
       }
     }
-    text += labelled_line("cost", cost_cell(verdict));
+    text += unverified_text(verdict) + labelled_line("cost", cost_cell(verdict));
     row["verdict"] = document_of("nexa.job_verdict/1", verdict);
     document_["jobs"].push_back(std::move(row));
     if (!options_.json && !options_.quiet) print(text);
+    std::fflush(stdout);
+    if (!options_.json) fmt::print(stderr, "{}", warnings);
     return {};
+  }
+
+  /// The tasks of an array mostly differ alike, so only the first is explained in full. An accepted
+  /// job is explained only if its replicas agreed by luck, and a hint can fix that.
+  std::string differences_text(const Answered& verdict) {
+    const Answered& diagnosis = member(verdict, "diagnosis");
+    const bool is_accepted = text_in(verdict, "outcome") == "accepted";
+    if (!diagnosis.is_object() || (is_accepted && !diagnosis.contains("suggestion"))) return "";
+    if (!explained_.insert(text_in(member(diagnosis, "suggestion"), "yaml")).second) {
+      return diagnosis_line(verdict);
+    }
+    return diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict);
   }
 
   [[nodiscard]] std::string folder_for(std::uint32_t job, bool several) const {
@@ -181,6 +201,7 @@ class RunCommand {
   JobSubmission submission_;
   std::optional<PrivateDaemon> own_;
   Answered document_;
+  std::set<std::string> explained_;  ///< the hints that were printed
 };
 
 }  // namespace

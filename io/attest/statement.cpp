@@ -138,6 +138,10 @@ std::string to_json(const JobVerdict& verdict) {
                                       {"canonical", to_text(verdict.canonical)},
                                       {"valid", invocations(verdict.valid)},
                                       {"invalid", invocations(verdict.invalid)}}}};
+  for (const UnverifiedPart& each : verdict.unverified) {
+    predicate[std::string(job_extension)]["unverified"].push_back(
+        Json{{"path", each.path}, {"part", each.part}});
+  }
   return statement(verdict.outputs, verdict_type, std::move(predicate)).dump();
 }
 

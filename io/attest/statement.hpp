@@ -80,6 +80,14 @@ struct ResultAttestation {
   friend bool operator==(const ResultAttestation&, const ResultAttestation&) = default;
 };
 
+/// A part of a result that the job file excludes from the comparison. Only the canonical replica's
+/// node vouches for it.
+struct UnverifiedPart {
+  std::string path;  ///< of an output of the job: a file, a directory or a glob pattern
+  std::string part;  ///< `all content`, `ignored lines`, `archive metadata` …
+  friend bool operator==(const UnverifiedPart&, const UnverifiedPart&) = default;
+};
+
 /// The coordinator's verdict on a job: a Simple Verification Result, whose subjects are the files
 /// of the canonical result.
 struct JobVerdict {
@@ -93,6 +101,7 @@ struct JobVerdict {
   Invocation canonical;
   std::vector<Invocation> valid;    ///< those that agree, the canonical one included
   std::vector<Invocation> invalid;  ///< those that do not
+  std::vector<UnverifiedPart> unverified{};
   friend bool operator==(const JobVerdict&, const JobVerdict&) = default;
 };
 

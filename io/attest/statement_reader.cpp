@@ -226,6 +226,17 @@ std::vector<std::string> properties_of(JsonFields& fields) {
   return properties;
 }
 
+std::vector<UnverifiedPart> unverified_of(JsonFields& job) {
+  std::vector<UnverifiedPart> parts;
+  if (!job.has("unverified")) return parts;
+  for (const Json& item : job.array("unverified")) {
+    JsonFields one(item, job.file(), item_path(job, "unverified", parts.size()));
+    parts.push_back({short_text(one, "path"), short_text(one, "part")});
+    job.adopt(one);
+  }
+  return parts;
+}
+
 /// Each replica is on one side, belongs to the job, and the canonical one is valid.
 void check_sides(JsonFields& fields, const JobVerdict& verdict) {
   std::set<std::pair<std::string, std::uint32_t>> seen;
@@ -260,6 +271,7 @@ JobVerdict read_verdict(JsonFields& statement) {
   verdict.canonical = invocation_of(job, "canonical");
   verdict.valid = invocations_of(job, "valid");
   verdict.invalid = invocations_of(job, "invalid");
+  verdict.unverified = unverified_of(job);
   check_sides(job, verdict);
   predicate.adopt(job);
   statement.adopt(predicate);

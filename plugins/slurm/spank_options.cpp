@@ -94,6 +94,12 @@ Result<void> check_comparator(std::string_view value) {
   return comparator.error();
 }
 
+/// Its syntax is checked by `nexa slurm-check`, before the job is submitted.
+Result<void> check_pattern(std::string_view value) {
+  if (!value.empty()) return {};
+  return bad_value("the pattern is empty", "write a regular expression such as '^Elapsed|^Date'");
+}
+
 Result<void> check_price(std::string_view value) {
   const std::size_t point = value.find('.');
   const std::string_view whole = value.substr(0, point);
@@ -106,7 +112,7 @@ Result<void> check_price(std::string_view value) {
                    "write a number with at most 6 decimals, such as 2.5");
 }
 
-constexpr std::array<SubmitOption, 7> option_table{{
+constexpr std::array<SubmitOption, 10> option_table{{
     {"nexa-redundancy", "N", "run N replicas of the job on different machines", check_replicas},
     {"nexa-quorum", "M", "accept the result that M replicas agree on", check_replicas},
     {"nexa-tier", "NAME", "lowest tier of nodes that will do", check_tier},
@@ -116,6 +122,10 @@ constexpr std::array<SubmitOption, 7> option_table{{
     {"nexa-comparator", "TEXT", "how two outputs are compared, such as absrel:rtol=1e-6",
      check_comparator},
     {"nexa-price-cap", "CREDITS", "refuse the job if it may cost more", check_price},
+    {"nexa-ignore-lines", "REGEX", "do not compare the lines of outputs that match", check_pattern},
+    {"nexa-unpack", "PATH[,PATH]", "archives that are compared by their content", check_outputs},
+    {"nexa-no-compare", "PATH[,PATH]", "outputs that are delivered but not compared",
+     check_outputs},
 }};
 
 }  // namespace

@@ -83,6 +83,24 @@ class SbatchTest(UserTest):
         self.assertEqual(self.said().splitlines()[0], "42")
         self.assertFalse((self.home / "stdout.txt").exists())
 
+    def test_a_log_that_differs_is_delivered_with_a_hint_that_works(self):
+        script = "echo 42; echo started $(date +%s.%N)"
+        job = self.sbatch(script, options=("--nexa-redundancy=2",))
+        self.assertEqual(self.ending(job), ("FAILED", "1:0"), self.said())
+        self.assertRegex(self.said(), r"^42\nstarted \d+\.\d+\nnexapod: .*UNVERIFIED")
+        self.assertRegex(self.said(), r"line 2\n(.*\n){2}.*likely cause: a timestamp")
+        hint = [line for line in self.said().splitlines() if line.startswith("#SBATCH")]
+        job = self.sbatch("\n".join([*hint, script]), options=("--nexa-redundancy=2",))
+        self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
+        self.assertRegex(self.said(), "nexapod: not verified +stdout.txt: ignored lines")
+
+    def test_archives_are_unpacked_and_uncompared_files_are_delivered(self):
+        job = self.sbatch("echo 1 > a; touch -d @$(date +%N) a; tar cf a.tar a; date +%N > when",
+                          options=("--nexa-redundancy=2", "--nexa-unpack=a.tar",
+                                   "--nexa-no-compare=when"))
+        self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
+        self.assertTrue((self.home / "a.tar").exists() and (self.home / "when").exists())
+
     def test_a_job_may_have_all_the_time_that_its_partition_allows(self):
         self.addCleanup(self.slurm, "scontrol", "update", "partition=main", "maxtime=infinite")
         self.slurm("scontrol", "update", "partition=main", "maxtime=30")
