@@ -16,6 +16,7 @@
 #include "cli/job_log.hpp"
 #include "cli/job_outputs.hpp"
 #include "cli/verdict_report.hpp"
+#include "cli/words.hpp"
 #include "io/posix_file.hpp"
 #include "io/read_file.hpp"
 
@@ -63,7 +64,7 @@ Result<void> bring_outputs(daemon::Client& client, std::uint32_t number, const S
     if (job.wish("OUTPUT").empty() && name == printed_output) {
       const auto printed = io::read_file(folder + '/' + name, most_printed);
       if (!printed) return printed.error();
-      std::fwrite(printed->data(), 1, printed->size(), stdout);
+      print(*printed);
       std::fflush(stdout);
     } else if (replica == 0) {
       if (auto done = put_in_place(fs::path(folder) / name, name); !done) return done;
@@ -125,7 +126,7 @@ Result<int> bring_result(daemon::Client& client, std::uint32_t number, const Slu
     if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
   }
   for (const auto& [text, file] : *logs) {
-    std::fwrite(text.data(), 1, text.size(), file);
+    print(text, file);
     std::fflush(file);
   }
   if (unverified != 0) {

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/words.hpp"
+#include "io/plain_text.hpp"
 #include "io/rfc3339.hpp"
 
 namespace nexa::cli {
@@ -41,7 +42,7 @@ std::string conclusion(const io::BundleReport& found) {
 std::string bundle_failure_text(const AttestReport& report, const io::BundleFailure& failure) {
   std::string text = report.bundle;
   if (failure.line > 0) text += ':' + std::to_string(failure.line);
-  text += ": " + failure.check + ": " + failure.message + '\n';
+  text = io::plain_line(text + ": " + failure.check + ": " + failure.message) + '\n';
   if (!failure.hint.empty()) text += "     = help: " + failure.hint + '\n';
   return text;
 }

@@ -179,8 +179,7 @@ int show_log(const JobArguments& named, const GlobalOptions& options) {
                                  {"stream", given.standard_error ? "stderr" : "stdout"},
                                  {"text", *text}}));
   } else {
-    // As the job printed it, bytes of any kind.
-    std::fwrite(text->data(), 1, text->size(), stdout);
+    print(*text);
   }
   return exit_done;
 }

@@ -6,6 +6,7 @@ import subprocess
 
 import common
 from common import CommandTest
+from fake_nexad import FakeNexad
 
 TRACE = "1 0 0 10 1 -1 -1 1 20 -1 1 1 1 1 1 1 -1 -1\n"
 ODD = "a\x1b[2J\nb"
@@ -47,6 +48,14 @@ class UsersText(CommandTest):
             (self.folder / side).mkdir()
         self.write("a/x\x1b[2Jy", "1")
         self.assertIn("x?[2Jy: only A has it", self.on_terminal("result", "compare", "a", "b"))
+
+    def test_a_log_is_unchanged_in_a_pipe_and_harmless_on_a_terminal(self):
+        log = b"\x1b[31mred\x1b]0;title\x07\n"
+        nexad = FakeNexad(self.folder / "socket", {"job.log": lambda _: ({"bytes": len(log)}, log)})
+        self.addCleanup(nexad.close)
+        command = ("job", "log", "17", "--replica", "1", "--socket", "socket")
+        self.assertEqual(self.succeeds(*command), log.decode())
+        self.assertEqual(self.on_terminal(*command), "red?]0;title?\r\n")
 
 
 if __name__ == "__main__":
