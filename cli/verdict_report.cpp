@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "cli/commands/job_purge.hpp"
 #include "cli/diagnosis_report.hpp"
 #include "cli/table.hpp"
 #include "cli/words.hpp"
@@ -144,7 +145,7 @@ std::string verdict_text(const Answered& verdict, const GlobalOptions& options) 
     text += labelled_line("digest", cell(verdict, "digest"));
     text += labelled_line("canonical", "replica " + cell(verdict, "canonical"));
   }
-  text += labelled_line("decided", time_cell(verdict, "decided_us"));
+  text += labelled_line("decided", time_cell(verdict, "decided_us")) + purged_line(verdict);
   text += verdict_replicas(verdict, options);
   text += verdict_comparisons(verdict, true);
   text += diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +

@@ -19,7 +19,7 @@ struct NamedCall {
   void (*serve)(Call&& call);
 };
 
-constexpr std::array<NamedCall, 26> all_calls{{{"hello", call_hello},
+constexpr std::array<NamedCall, 27> all_calls{{{"hello", call_hello},
                                                {"input.put", call_input_put},
                                                {"job.submit", call_job_submit},
                                                {"job.find", call_job_find},
@@ -31,6 +31,7 @@ constexpr std::array<NamedCall, 26> all_calls{{{"hello", call_hello},
                                                {"job.log", call_job_log},
                                                {"job.archive", call_job_archive},
                                                {"job.cancel", call_job_cancel},
+                                               {"job.purge", call_job_purge},
                                                {"job.wait", call_job_wait},
                                                {"job.explain", call_job_explain},
                                                {"node.list", call_node_list},

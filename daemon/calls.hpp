@@ -25,6 +25,7 @@ void call_job_file(Call&& call);
 void call_job_log(Call&& call);
 void call_job_archive(Call&& call);
 void call_job_cancel(Call&& call);
+void call_job_purge(Call&& call);
 void call_job_wait(Call&& call);
 void call_job_explain(Call&& call);
 

@@ -15,6 +15,7 @@
 #include "daemon/call_json.hpp"
 #include "daemon/calls.hpp"
 #include "daemon/evidence_source.hpp"
+#include "daemon/purged_files.hpp"
 #include "daemon/stored_result.hpp"
 #include "io/job/output_patterns.hpp"
 #include "io/output_tree.hpp"
@@ -32,10 +33,18 @@ std::string replicas_with_outputs(const JobRecord& job) {
   return list;
 }
 
+/// False after an answer.
+bool has_outputs(const Call& call, const JobRecord& job) {
+  if (!job.purged || !job.purged->outputs) return true;
+  refuse(call, purged_error(job, "outputs"));
+  return false;
+}
+
 /// The accepted job of a call; null after an answer.
 const JobRecord* accepted_job_of(const Call& call) {
   const JobRecord* job = decided_job_of(call);
-  if (job == nullptr || job->canonical().value != 0) return job;
+  if (job == nullptr || !has_outputs(call, *job)) return nullptr;
+  if (job->canonical().value != 0) return job;
   const std::string id = std::to_string(job->id.value);
   std::string hint = "'nexa job verdict " + id + "' tells why";
   if (const std::string replicas = replicas_with_outputs(*job); !replicas.empty()) {
@@ -57,7 +66,7 @@ struct AskedOutputs {
 std::optional<AskedOutputs> asked_outputs(const Call& call) {
   const bool is_named = call.request.with.contains("replica");
   const JobRecord* job = is_named ? decided_job_of(call) : accepted_job_of(call);
-  if (job == nullptr) return std::nullopt;
+  if (job == nullptr || !has_outputs(call, *job)) return std::nullopt;
   if (!is_named) return AskedOutputs{job, job->find(job->canonical()), false};
   const auto number = number_of(call, "replica");
   if (!number) return std::nullopt;
@@ -231,6 +240,7 @@ void call_job_log(Call&& call) {
   }
   const JobRecord* job = decided_job_of(call);
   if (job == nullptr) return;
+  if (job->purged && job->purged->logs) return refuse(call, purged_error(*job, "logs"));
   const core::ReplicaId replica{static_cast<std::uint32_t>(*number)};
   if (*number > UINT32_MAX || job->find(replica) == nullptr) {
     refuse(call, core::ErrorCode::not_found, "the job has no replica " + std::to_string(*number),

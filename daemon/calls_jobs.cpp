@@ -212,16 +212,21 @@ void call_job_list(Call&& call) {
   if (!user) return;
   CallAnswer answer;
   answer.result["jobs"] = Json::array();
-  for (const auto& [id, job] : call.host.cluster().jobs()) {
-    if (job.control || !may_see(call.caller, job)) continue;
-    if (!user->empty() && job.user != *user) continue;
-    if (!*all && job.decided) continue;
+  const auto add = [&](const JobRecord& job) {
+    if (job.control || !may_see(call.caller, job)) return;
+    if (!user->empty() && job.user != *user) return;
+    if (!*all && job.decided) return;
     Json row = row_json(call.host.cluster(), job);
     if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
       const QueuedReplica& first = job.queued.front();
-      row["reason"] = call.host.waiting_text({id, first.replica, first.attempt});
+      row["reason"] = call.host.waiting_text({job.id, first.replica, first.attempt});
     }
     answer.result["jobs"].push_back(std::move(row));
+  };
+  if (*all) {
+    call.host.cluster().for_each_job(add);
+  } else {
+    for (const auto& [id, job] : call.host.cluster().jobs()) add(job);
   }
   call.answer(std::move(answer));
 }

@@ -112,7 +112,7 @@ class Cluster {
   core::Result<void> apply(const ClusterFact& fact, core::Time now);
   /// What followed from the last fact.
   [[nodiscard]] std::span<const ClusterEffect> effects() const { return effects_; }
-  /// Purged jobs of which more files can be deleted since the last fact.
+  /// Jobs of which, if they are purged, more files can be deleted since the last fact.
   [[nodiscard]] std::span<const core::JobId> purges() const { return purges_; }
   /// When a `Woke` is due; nothing: at no time that is known.
   [[nodiscard]] std::optional<core::Time> next_wakeup() const;
@@ -138,6 +138,8 @@ class Cluster {
   void for_each_job(const std::function<void(const JobRecord&)>& visit) const;
   /// Whether a replica of the job runs or may still be started, for a dispute or an audit.
   [[nodiscard]] bool may_run_again(const JobRecord& job) const;
+  /// Final jobs whose credits are still in memory: in their dispute windows, or unvested.
+  [[nodiscard]] std::size_t vesting_jobs() const { return vesting_.size(); }
   /// Nothing for a job for which no credits were held.
   [[nodiscard]] std::optional<ledger::JobTotals> totals_of(core::JobId job) const;
   /// Of all users.
@@ -171,7 +173,7 @@ class Cluster {
   /// Of the ledger.
   [[nodiscard]] std::uint64_t entries() const { return entries_.count(); }
   /// The places in the ledger of the entries that are about a job, in their order.
-  [[nodiscard]] std::span<const JobEntry> entries_of(core::JobId job) const;
+  [[nodiscard]] std::vector<JobEntry> entries_of(core::JobId job) const;
   [[nodiscard]] core::Time time() const { return time_; }
   /// What somebody who has never submitted a job will be given.
   [[nodiscard]] bool is_welcome(const std::string& user) const { return !welcomed_.contains(user); }
@@ -273,6 +275,8 @@ class Cluster {
 
   // Final jobs.
   void compact(core::Time now);
+  void move_final_jobs();
+  void forget_final_credits(core::Time now);
   void keep(FinalJob job);
   [[nodiscard]] const FinalJob* find_final(core::JobId id) const;
 
@@ -308,6 +312,7 @@ class Cluster {
   std::set<std::string> welcomed_;
 
   std::map<core::JobId, JobRecord> jobs_;
+  std::set<core::JobId> vesting_;  ///< final jobs whose credits may still move
   JobHistory* history_;
   mutable std::map<core::JobId, FinalJob> final_jobs_;  ///< read from it; without one, all
   std::map<std::pair<std::string, std::uint32_t>, std::vector<core::JobId>> batch_jobs_;

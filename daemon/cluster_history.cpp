@@ -1,7 +1,9 @@
 // Final jobs: how they leave a cluster's memory, how they are looked up, and how files are purged.
 
 #include <algorithm>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "daemon/cluster.hpp"
 
@@ -18,13 +20,22 @@ Result<void> Cluster::on(const Compacted& /*fact*/, core::Time /*now*/) {
 }
 
 void Cluster::compact(core::Time now) {
-  std::vector<core::JobId> finished;
-  std::vector<ledger::AccountId> escrows;
+  // The history gets the last entries and totals of jobs whose credits are about to be forgotten.
+  for (const core::JobId id : vesting_) {
+    if (!paymaster_->is_final(id, now) || find_final(id) == nullptr) continue;
+    keep({*find(id), totals_of(id), entries_of(id)});
+    release_final_jobs();
+  }
+  move_final_jobs();
+  forget_final_credits(now);
+  coordinator_->rebuild_engine();
+}
+
+void Cluster::move_final_jobs() {
+  std::set<core::JobId> moved;
   for (auto& [id, job] : jobs_) {
-    if (may_run_again(job) || !paymaster_->is_final(id, now)) continue;
-    finished.push_back(id);
-    const auto escrow = ledger_.names().find("escrow:" + std::to_string(id.value));
-    if (escrow) escrows.push_back(*escrow);
+    if (may_run_again(job)) continue;
+    moved.insert(id);
     if (const auto deadline = job.deadline()) deadlines_.erase({*deadline, id});
     if (job.batch_job && history_ != nullptr) {
       const auto asked = batch_jobs_.find({job.user, job.batch_job->id});
@@ -33,17 +44,32 @@ void Cluster::compact(core::Time now) {
     }
     // What a re-run would have needed can go now.
     if (job.purged) purges_.push_back(id);
+    for (const core::JobDependency& earlier : job.description.after) {
+      purges_.emplace_back(earlier.job);
+    }
     notes_->forget(id);
-
-    const auto entries = entries_.of(id);
-    keep({std::move(job), paymaster_->money().totals(id), {entries.begin(), entries.end()}});
+    keep({std::move(job), totals_of(id), entries_of(id)});
   }
-  for (const core::JobId id : finished) jobs_.erase(id);
-  entries_.keep_only([this](core::JobId id) { return jobs_.contains(id); });
+  for (const core::JobId id : moved) jobs_.erase(id);
+  entries_.keep_only([&](core::JobId id) { return !moved.contains(id); });
+  vesting_.merge(moved);
+}
+
+void Cluster::forget_final_credits(core::Time now) {
+  std::vector<core::JobId> finished;
+  std::vector<ledger::AccountId> escrows;
+  for (const core::JobId id : vesting_) {
+    if (!paymaster_->is_final(id, now)) continue;
+    finished.push_back(id);
+    const auto escrow = ledger_.names().find("escrow:" + std::to_string(id.value));
+    if (escrow) escrows.push_back(*escrow);
+  }
+  for (const core::JobId id : finished) vesting_.erase(id);
+  entries_.keep_only(
+      [this](core::JobId id) { return jobs_.contains(id) || vesting_.contains(id); });
   paymaster_->forget(finished);
   std::sort(escrows.begin(), escrows.end());
   ledger_.compact(escrows);
-  coordinator_->rebuild_engine();
 }
 
 void Cluster::keep(FinalJob job) {
@@ -79,14 +105,20 @@ void Cluster::for_each_job(const std::function<void(const JobRecord&)>& visit) c
   }
 }
 
-std::span<const JobEntry> Cluster::entries_of(core::JobId job) const {
+std::vector<JobEntry> Cluster::entries_of(core::JobId job) const {
   const FinalJob* const found = find_final(job);
-  return found == nullptr ? entries_.of(job) : found->entries;
+  std::vector<JobEntry> entries = found == nullptr ? std::vector<JobEntry>() : found->entries;
+  for (const JobEntry& entry : entries_.of(job)) {
+    // After a crash the history may be ahead of the snapshot.
+    if (entries.empty() || entry.number > entries.back().number) entries.push_back(entry);
+  }
+  return entries;
 }
 
 std::optional<ledger::JobTotals> Cluster::totals_of(core::JobId job) const {
+  if (auto totals = paymaster_->money().totals(job)) return totals;
   const FinalJob* const found = find_final(job);
-  return found == nullptr ? paymaster_->money().totals(job) : found->totals;
+  return found == nullptr ? std::nullopt : found->totals;
 }
 
 std::vector<core::JobId> Cluster::final_jobs_asked_with(std::uint32_t batch_job) const {

@@ -69,7 +69,7 @@ Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
     return core::make_error(core::ErrorCode::conflict, "there is no verdict to dispute",
                             "a verdict that accepted a result can be disputed");
   }
-  if (!jobs_.contains(fact.job)) {
+  if (!jobs_.contains(fact.job) && !vesting_.contains(fact.job)) {
     return core::make_error(core::ErrorCode::conflict,
                             "job " + std::to_string(fact.job.value) + " cannot be disputed now",
                             "its dispute window is over");

@@ -13,6 +13,7 @@
 #include "core/build_info.hpp"
 #include "daemon/host.hpp"
 #include "daemon/relay.hpp"
+#include "daemon/retention.hpp"
 #include "daemon/screener.hpp"
 #include "daemon/server.hpp"
 #include "daemon/service_manager.hpp"
@@ -79,7 +80,8 @@ class Daemon {
                             .setup_file = options_.cluster,
                             .program = options_.program,
                             .version = std::string(core::build_version()),
-                            .is_private = options_.for_one},
+                            .is_private = options_.for_one,
+                            .replace_lost_keys = options_.replace_lost_keys},
                            *poller);
     if (!host) return host.error();
     host_ = std::move(*host);
@@ -87,6 +89,7 @@ class Daemon {
     if (!workers) return workers.error();
     screener_ = std::make_unique<Screener>(*host_, **workers);
     load_named_controls();
+    retention_.emplace(*host_, **workers);
     if (host_->cluster().setup().slurm) {
       auto slurm = SlurmReplicas::open(*poller, *host_,
                                        [this](io::FileDescriptor connection, std::uint32_t user) {
@@ -112,6 +115,8 @@ class Daemon {
     server_.reset();
     workers->reset();
     screener_.reset();
+    retention_.reset();
+    if (done) host_->snapshot_before_stop();
     host_->attach(nullptr);
     slurm_.reset();
     host_.reset();
@@ -126,7 +131,7 @@ class Daemon {
     }
     spdlog::info("cluster {}: {} nodes, {} jobs, state {}, socket {}",
                  host_->cluster().setup().name, host_->cluster().nodes().size(),
-                 host_->cluster().jobs().size(), options_.state, options_.socket);
+                 host_->cluster().next_job().value - 1, options_.state, options_.socket);
     tell_service_manager("READY=1");
   }
 
@@ -187,7 +192,12 @@ class Daemon {
   Result<void> loop(Poller& poller) {
     screener_->advance();
     while (!server_->is_asked_to_stop()) {
-      if (auto waited = poller.wait(host_->until_next_event()); !waited) return waited;
+      std::optional<core::Duration> timeout = host_->until_next_event();
+      if (const auto sweep = retention_->until_next_event()) {
+        timeout = std::min(*sweep, timeout.value_or(*sweep));
+      }
+      if (auto waited = poller.wait(timeout); !waited) return waited;
+      retention_->advance();
       if (auto done = settle(); !done) return done;
     }
     if (auto done = settle(); !done) return done;
@@ -204,6 +214,8 @@ class Daemon {
     if (auto done = host_->commit_ledger_if_due(); !done) return done;
     screener_->advance();
     server_->flush();
+    if (auto done = host_->snapshot_if_due(); !done) return done;
+    server_->flush();
     return {};
   }
 
@@ -212,6 +224,7 @@ class Daemon {
   std::unique_ptr<Host> host_;
   std::unique_ptr<SlurmReplicas> slurm_;  ///< none where replicas run on this machine
   std::unique_ptr<Screener> screener_;
+  std::optional<RetentionSweeper> retention_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Relays> relays_;  ///< of users of other machines
 };

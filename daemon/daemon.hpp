@@ -12,6 +12,7 @@ struct DaemonOptions {
   std::string cluster;   ///< file
   bool for_one = false;  ///< of `nexa run`: for its own user alone, and no longer than that
   std::string program;   ///< nexad itself, for executors
+  bool replace_lost_keys = false;
 };
 
 /// All that is wrong with a cluster file, each with its place; empty where nothing is, or where the

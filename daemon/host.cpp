@@ -8,8 +8,9 @@
 #include <utility>
 
 #include "core/assert.hpp"
-#include "daemon/fact_replay.hpp"
+#include "daemon/purged_files.hpp"
 #include "daemon/slurm_replicas.hpp"
+#include "daemon/state_check.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -26,23 +27,18 @@ Result<core::Digest> random_secret() {
   return io::system_error("read", "the system's random numbers", errno);
 }
 
-core::Error diverged(const FactDivergence& divergence, const std::string& file) {
-  return {.code = core::ErrorCode::corrupt,
-          .message = "after this fact the recorded " + divergence.what +
-                     " differ from what is decided now",
-          .hint = "the journal was changed, or recorded by a version that decides otherwise",
-          .where = {.file = file, .line = divergence.line, .column = 0}};
-}
-
 }  // namespace
 
-Host::Host(const HostOptions& options, Poller& poller, StateFolder state, io::ContentCache cache,
+Host::Host(const HostOptions& options, Poller& poller, StateFolder state,
+           std::unique_ptr<StateStore> store, io::ContentCache cache,
            io::NoteSigner coordinator_key, io::NoteSigner ledger_key)
     : is_private_(options.is_private),
       state_(std::move(state)),
       cache_(std::move(cache)),
       coordinator_key_(std::move(coordinator_key)),
       ledger_key_(std::move(ledger_key)),
+      store_(std::move(store)),
+      cluster_(store_->cluster()),
       executors_(poller, state_, options.program) {
   executors_.on_replica_ended([this](const Executors::Key& key) { replica_ended(key); });
   executors_.on_result_examined(
@@ -58,50 +54,51 @@ Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, Poller& pol
   const auto setup =
       io::decode_cluster(options.setup, options.setup_file, tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
+  auto store = StateStore::open(io::posix_storage(), *state, {});
+  if (!store) return store.error();
+  if (const Cluster* const known = (*store)->cluster()) {
+    if (const auto keys = check_keys(*state, *known); !keys) {
+      if (!options.replace_lost_keys) return keys.error();
+      spdlog::warn("{}; creating new ones", keys.error().message);
+    }
+    if (auto fits = known->accepts(options.setup); !fits) return fits.error();
+  }
   auto coordinator = state->key("coordinator.key", coordinator_name(setup->name));
   if (!coordinator) return coordinator.error();
   auto log = state->key("ledger.key", setup->name);
   if (!log) return log.error();
-  std::unique_ptr<Host> host(new Host(options, poller, std::move(*state), std::move(*cache),
-                                      std::move(*coordinator), std::move(*log)));
+  std::unique_ptr<Host> host(new Host(options, poller, std::move(*state), std::move(*store),
+                                      std::move(*cache), std::move(*coordinator), std::move(*log)));
   if (auto done = host->recover(options); !done) return done.error();
   return host;
 }
 
 Result<void> Host::recover(const HostOptions& options) {
-  auto ledger = ReplayedLedger::open(io::posix_storage(), {.journal = state_.ledger(),
-                                                           .checkpoint = state_.checkpoint(),
-                                                           .memory = state_.signed_memory()});
-  if (!ledger) return ledger.error();
-  ledger_ = std::move(*ledger);
-  FactReplay replay;
-  auto log =
-      FactLog::open(io::posix_storage(), state_.facts(), [&](RecordedFact&& recorded, int line) {
-        return decide_again(replay, recorded, line, ledger_.get());
-      });
-  if (!log) return log.error();
-  if (replay.divergence) return diverged(*replay.divergence, state_.facts());
-  cluster_ = std::move(replay.cluster);
-  log_.emplace(std::move(*log));
+  const auto& fault = store_->snapshot_fault();
+  if (fault) {
+    spdlog::warn("{}: {}; the state was rebuilt from the event log", fault->where.file,
+                 fault->message);
+  }
+  if (!store_->log().is_of_current_format()) {
+    spdlog::info("migrating the event log to the current format");
+    if (auto done = store_->migrate(); !done) return done;
+  }
+  const bool has_replayed = store_->events_to_replay() > 0;
   clock_.emplace(cluster_ ? cluster_->time() + core::Duration{1} : core::Time{});
   if (!cluster_) {
     if (auto done = found(options.setup); !done) return done;
   } else {
-    if (ledger_->entries_ahead() > 0) {
-      return core::make_error(
-          core::ErrorCode::corrupt,
-          "the ledger has entries that the journal of facts does not account for",
-          "facts.jsonl and ledger.jsonl must be of one cluster, and facts are "
-          "written first: an old copy of facts.jsonl was put back");
-    }
     if (options.setup != cluster_->setup_text()) {
-      if (auto fits = cluster_->accepts(options.setup); !fits) return fits;
       if (auto done = tell(SetupChanged{options.setup}); !done) return done;
     }
     if (auto done = follow_rule_set(); !done) return done;
     if (auto done = tell(Restarted{options.version}); !done) return done;
   }
   if (auto made = make_node_keys(); !made) return made;
+  if (has_replayed) {
+    if (auto done = snapshot(); !done) return done;
+    static_cast<void>(tell(Woke{}).has_value());
+  }
   pending_.clear();  // what is to be done follows from how things stand
   if (auto done = commit(); !done) return done;
   return resume_replicas();
@@ -115,11 +112,8 @@ Result<void> Host::found(const io::ClusterText& setup) {
   if (!file) return file.error();
   const Founded fact{
       .setup = setup, .secret = *secret, .rules = file->validation.config().rule_set};
-  const core::Time now = clock_->now();
-  auto cluster = Cluster::found(fact, now, ledger_.get());
-  if (!cluster) return cluster.error();
-  cluster_ = std::move(*cluster);
-  record(now, fact);
+  if (auto done = store_->found(fact, clock_->now()); !done) return done;
+  cluster_ = store_->cluster();
   return {};
 }
 
@@ -181,17 +175,8 @@ core::Time Host::next_time() const {
   return std::max(clock_->now(), cluster_->time() + core::Duration{1});
 }
 
-void Host::record(core::Time time, const ClusterFact& fact) {
-  log_->append({.time = time,
-                .fact = fact,
-                .decisions = cluster_->decisions(),
-                .entries = cluster_->entries()});
-}
-
 Result<void> Host::tell(const ClusterFact& fact) {
-  const core::Time time = next_time();
-  auto answer = cluster_->apply(fact, time);
-  record(time, fact);
+  auto answer = store_->apply(fact, next_time());
   const auto effects = cluster_->effects();
   pending_.insert(pending_.end(), effects.begin(), effects.end());
   note(fact);
@@ -213,15 +198,16 @@ void Host::note(const ClusterFact& fact) {
 Result<void> Host::commit() {
   // Deeds bring further facts, such as that an executor could not be started.
   while (true) {
-    const bool had_facts = log_->has_uncommitted();
-    if (auto done = log_->commit(); !done) return done;
+    const bool had_facts = store_->log().has_uncommitted();
+    if (auto done = store_->commit_events(); !done) return done;
     if (had_facts && !ledger_due_) ledger_due_ = now() + ledger_lag;
+    delete_what_is_purged();
     const std::vector<ClusterEffect> effects = std::exchange(pending_, {});
     for (const ClusterEffect& effect : effects) {
       std::visit([this](const auto& alternative) { perform(alternative); }, effect);
     }
     for (const core::JobId job : std::exchange(to_reveal_, {})) reveal_if_closed(job);
-    if (!log_->has_uncommitted() && pending_.empty()) break;
+    if (!store_->log().has_uncommitted() && pending_.empty()) break;
   }
   for (const core::JobId job : std::exchange(changed_, {})) {
     if (job_changed_) job_changed_(job);
@@ -231,12 +217,52 @@ Result<void> Host::commit() {
 
 Result<void> Host::commit_ledger() {
   ledger_due_.reset();
-  return ledger_->commit();
+  return store_->commit_ledger();
 }
 
 Result<void> Host::commit_ledger_if_due() {
   if (!ledger_due_ || *ledger_due_ > now()) return {};
   return commit_ledger();
+}
+
+void Host::delete_what_is_purged() {
+  const std::set<core::JobId> jobs = store_->take_purges();
+  if (jobs.empty()) return;
+  const NeededFiles needed(*cluster_);
+  for (const core::JobId id : jobs) {
+    const JobRecord* const job = cluster_->find(id);
+    if (job == nullptr) continue;
+    if (const auto done = delete_purged_files(state_, *job, needed); !done) {
+      spdlog::warn("job {} was not purged completely: {}", id.value, done.error().message);
+    }
+  }
+}
+
+Result<void> Host::snapshot() {
+  auto taken = store_->take_snapshot(next_time());
+  if (!taken) return taken.error();
+  pending_.insert(pending_.end(), cluster_->effects().begin(), cluster_->effects().end());
+  delete_what_is_purged();  // a later start will not replay the events that ask for it
+  if (const auto saved = store_->save(std::move(*taken)); !saved) {
+    spdlog::warn("no snapshot was written, so the next start replays more events: {}: {}",
+                 saved.error().where.file, saved.error().message);
+  }
+  return {};
+}
+
+Result<void> Host::snapshot_if_due() {
+  if (!store_->is_snapshot_due(now())) return {};
+  if (auto done = snapshot(); !done) return done;
+  // The rebuilt engine must take a step before it can explain why a job waits.
+  static_cast<void>(tell(Woke{}).has_value());
+  return commit();
+}
+
+void Host::snapshot_before_stop() {
+  // What follows from its event is found by the next start, as after a crash.
+  if (const auto done = snapshot(); !done) {
+    spdlog::warn("no snapshot was written: {}", done.error().message);
+  }
 }
 
 Result<void> Host::change_setup(const io::ClusterText& setup) {
@@ -248,7 +274,7 @@ Result<void> Host::change_setup(const io::ClusterText& setup) {
 Result<io::SignedCheckpoint> Host::sign_ledger() {
   if (auto done = commit(); !done) return done.error();
   if (auto done = commit_ledger(); !done) return done.error();
-  return ledger_->file().sign_checkpoint(ledger_key_, now());
+  return store_->ledger().sign_checkpoint(ledger_key_, now());
 }
 
 std::string Host::waiting_text(const Executors::Key& key) const {
@@ -256,6 +282,7 @@ std::string Host::waiting_text(const Executors::Key& key) const {
 }
 
 void Host::advance() {
+  cluster_->release_final_jobs();
   const core::Time time = now();
   const auto wakeup = cluster_->next_wakeup();
   if (wakeup && *wakeup <= time) static_cast<void>(tell(Woke{}).has_value());

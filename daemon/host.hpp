@@ -11,11 +11,10 @@
 #include "core/result.hpp"
 #include "daemon/cluster.hpp"
 #include "daemon/executors.hpp"
-#include "daemon/fact_log.hpp"
 #include "daemon/host_clock.hpp"
 #include "daemon/poller.hpp"
-#include "daemon/replayed_ledger.hpp"
 #include "daemon/state_folder.hpp"
+#include "daemon/state_store.hpp"
 #include "io/content_cache.hpp"
 #include "io/note_key.hpp"
 
@@ -30,6 +29,7 @@ struct HostOptions {
   std::string program;     ///< that runs executors: nexad itself
   std::string version;
   bool is_private = false;  ///< started by `nexa run`, for its user alone
+  bool replace_lost_keys = false;
 };
 
 /// A cluster on this machine: facts come in, are decided on by `Cluster`, put on disk, and only
@@ -40,7 +40,7 @@ struct HostOptions {
 /// outcome of a fact before the commit.
 class Host {
  public:
-  /// Opens or founds the cluster of a state folder, replays its journal, and finds what ran before
+  /// Opens or founds the cluster of a state folder, restores its state, and finds what ran before
   /// this process. `poller` must outlive the host. Errors: `conflict` where another daemon has the
   /// folder; `corrupt` for a journal that makes other decisions than it says, or other entries of
   /// the ledger; `unsupported` for files that `Cluster::accepts` not; those of the parts.
@@ -48,6 +48,7 @@ class Host {
 
   [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
   [[nodiscard]] bool is_private() const { return is_private_; }
+  [[nodiscard]] const HistoryFile& history() const { return store_->history(); }
   [[nodiscard]] const StateFolder& state() const { return state_; }
   [[nodiscard]] const io::ContentCache& cache() const { return cache_; }
   [[nodiscard]] const io::NoteSigner& coordinator_key() const { return coordinator_key_; }
@@ -66,6 +67,10 @@ class Host {
   core::Result<void> commit_ledger();
   /// The same, some time after the first fact that it does not know of.
   core::Result<void> commit_ledger_if_due();
+  /// Commits, and writes a snapshot if one is due. If it cannot be saved, that is only logged.
+  core::Result<void> snapshot_if_due();
+  /// Before a stop, so that the next start, perhaps of another release, has nothing to replay.
+  void snapshot_before_stop();
   /// Goes on by other files, which `Cluster::accepts`.
   core::Result<void> change_setup(const io::ClusterText& setup);
   /// Signs the ledger as it is. Errors: those of `io::LedgerJournal::sign_checkpoint`.
@@ -102,8 +107,9 @@ class Host {
   void stop_executors() { executors_.stop_all(now()); }
 
  private:
-  Host(const HostOptions& options, Poller& poller, StateFolder state, io::ContentCache cache,
-       io::NoteSigner coordinator_key, io::NoteSigner ledger_key);
+  Host(const HostOptions& options, Poller& poller, StateFolder state,
+       std::unique_ptr<StateStore> store, io::ContentCache cache, io::NoteSigner coordinator_key,
+       io::NoteSigner ledger_key);
 
   core::Result<void> recover(const HostOptions& options);
   core::Result<void> found(const io::ClusterText& setup);
@@ -111,7 +117,8 @@ class Host {
   core::Result<void> make_node_keys();
   core::Result<void> resume_replicas();
   void note(const ClusterFact& fact);
-  void record(core::Time time, const ClusterFact& fact);
+  core::Result<void> snapshot();
+  void delete_what_is_purged();
   core::Time next_time() const;
 
   void perform(const StartExecutor& effect);
@@ -138,9 +145,8 @@ class Host {
   io::NoteSigner coordinator_key_;
   io::NoteSigner ledger_key_;
   std::map<std::string, io::NoteKey> node_keys_;
-  std::unique_ptr<ReplayedLedger> ledger_;
-  std::unique_ptr<Cluster> cluster_;
-  std::optional<FactLog> log_;
+  std::unique_ptr<StateStore> store_;
+  const Cluster* cluster_;  ///< of the store
   std::optional<HostClock> clock_;
   Executors executors_;
   SlurmReplicas* slurm_ = nullptr;

@@ -10,7 +10,8 @@
 
 namespace nexa::daemon {
 
-/// All that is known of a job whose verdict and credits can no longer change.
+/// All that is known of a job whose verdict can no longer change. While its credits may still move,
+/// the cluster has its current totals and its later entries.
 struct FinalJob {
   JobRecord record;
   std::optional<ledger::JobTotals> totals;

@@ -12,6 +12,7 @@
 #include "daemon/fork_server.hpp"
 #include "daemon/log_format.hpp"
 #include "daemon/node_replica.hpp"
+#include "daemon/state_check.hpp"
 #include "io/plain_text.hpp"
 
 namespace {
@@ -50,6 +51,16 @@ int exit_code_of(const nexa::core::Error& error) {
 
 namespace {
 
+int run_check(const std::string& state) {
+  const nexa::daemon::StateReport report = nexa::daemon::check_state(state);
+  for (const std::string& line : report.checked) std::printf("%s\n", line.c_str());
+  std::fflush(stdout);
+  for (const nexa::core::Error& damage : report.damage) print_error(damage);
+  if (!report.damage.empty()) return exit_failed;
+  std::puts("no damage found");
+  return 0;
+}
+
 int run(int argc, char** argv) {
   if (argc == 3) {
     const std::string_view mode = argv[1];
@@ -81,13 +92,19 @@ int run(int argc, char** argv) {
       ->capture_default_str();
   app.add_flag("--private", options.for_one,
                "serve the own user alone, and end with the process that started this one");
+  bool check = false;
+  app.add_flag("--check", check, "verify the state directory without changing it, and exit");
+  app.add_flag("--replace-lost-keys", options.replace_lost_keys,
+               "create new keys for those that are missing, instead of refusing to start");
   app.footer(
       "SIGHUP reads the cluster's file again; SIGTERM ends the daemon, and what runs goes on.\n\n"
       "Examples:\n"
       "  nexad --cluster configs/local.yaml --state ~/nexad --socket ~/nexad/socket\n"
+      "  nexad --check --state ~/nexad\n"
       "  nexa queue --socket ~/nexad/socket");
   CLI11_PARSE(app, argc, argv);
   nexa::daemon::start_log();
+  if (check) return run_check(options.state);
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();
   if (const std::string faults =
           nexa::daemon::faults_of_cluster_file(options.cluster, options.state);

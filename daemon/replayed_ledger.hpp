@@ -24,7 +24,7 @@ class ReplayedLedger final : public ledger::Journal {
   /// The ledger will append the entries after `from`. Errors: those of `io::LedgerJournal::resume`.
   static core::Result<std::unique_ptr<ReplayedLedger>> open(io::Storage& storage,
                                                             const io::LedgerFiles& files,
-                                                            const io::LedgerPosition& from = {});
+                                                            const io::LedgerPosition& from);
 
   void attached(const ledger::AccountNames& names) override;
   void append(const ledger::Entry& entry) override;

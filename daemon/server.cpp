@@ -55,7 +55,8 @@ Server::Server(Options options, Poller& poller, Host& host, Workers& workers,
       host_(host),
       workers_(workers),
       listener_(std::move(listener)),
-      input_copies_(std::move(input_copies)) {
+      input_copies_(std::move(input_copies)),
+      input_owners_(host.history()) {
   for (const auto& [id, job] : host_.cluster().jobs()) {
     for (const core::JobInput& input : job.description.inputs) {
       if (input.sha256) input_owners_.note(job.user, *input.sha256);

@@ -168,7 +168,8 @@ bool StateStore::is_snapshot_due(core::Time now) const {
   // One event is the wake-up that follows a snapshot.
   if (events > 1 && now - attempted_at_ >= snapshot_interval) return true;
   return events >=
-         std::max(fewest_events_per_snapshot, events_per_live_job * cluster_->jobs().size());
+         std::max(fewest_events_per_snapshot,
+                  events_per_live_job * (cluster_->jobs().size() + cluster_->vesting_jobs()));
 }
 
 Result<Snapshot> StateStore::take_snapshot(core::Time now) {

@@ -77,9 +77,9 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
   NEXA_STORE_ALL_BUT((setup_text_, secret_, rules_, tiers_, setup_, former_keys_, bank_, notes_,
                       coordinator_, paymaster_, history_, final_jobs_, effects_, purges_, refused_),
                      entries_, ledger_, price_, reward_, mint_, nodes_, owners_, sites_, racks_,
-                     host_classes_, gpu_types_, users_, welcomed_, jobs_, batch_jobs_, dependents_,
-                     deadlines_, disputes_, controls_, last_job_, moves_, stakings_, next_epoch_,
-                     time_, decisions_, newly_decided_);
+                     host_classes_, gpu_types_, users_, welcomed_, jobs_, vesting_, batch_jobs_,
+                     dependents_, deadlines_, disputes_, controls_, last_job_, moves_, stakings_,
+                     next_epoch_, time_, decisions_, newly_decided_);
   serializer.field("notes", *stored.notes_);
   serializer.field("coordinator", *stored.coordinator_);
   serializer.field("paymaster", *stored.paymaster_);

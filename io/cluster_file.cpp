@@ -44,6 +44,7 @@ struct ClusterFields {
   ControlSettings controls;
   std::optional<SlurmFields> slurm;
   std::vector<std::string> software;
+  Retention retention;
 };
 
 /// The name of a ledger and of its checkpoints, which the URIs of nodes contain.
@@ -100,6 +101,20 @@ Table<SponsorFields> sponsor_table() {
   return table;
 }
 
+Codec<Retention> retention_codec() {
+  Table<RetentionLimits> limits("a mapping with max_age, max_size or both");
+  limits
+      .optional("max_age", &RetentionLimits::max_age, time_span(core::seconds(1)),
+                "delete files this long after the job's verdict, or an input's last use")
+      .optional("max_size", &RetentionLimits::max_size_kib, memory_kib({1, std::uint64_t{1} << 50}),
+                "delete the oldest files while all of this kind together take more");
+  Table<Retention> table("a mapping of limits for outputs, logs and inputs");
+  table.optional("outputs", &Retention::outputs, limits.codec(), "output files of all replicas")
+      .optional("logs", &Retention::logs, limits.codec(), "standard output and error of replicas")
+      .optional("inputs", &Retention::inputs, limits.codec(), "uploaded input files");
+  return table.codec();
+}
+
 Table<ClusterFields> cluster_table() {
   Table<ClusterFields> table("a mapping that describes a cluster");
   table
@@ -130,6 +145,8 @@ Table<ClusterFields> cluster_table() {
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
                 "the Slurm cluster whose nodes these are; without it they are virtual nodes on the "
                 "daemon's own machine")
+      .optional("retention", &ClusterFields::retention, retention_codec(),
+                "when the files of finished jobs are deleted; never if left out")
       .refused("trusted_tier", "is a rule of validation", "write validation: {trusted_tier: ...}")
       .refused("groups", "belongs to platforms of simulations",
                "a cluster has nodes: {name: cpu-[1-4], ...}");
@@ -280,6 +297,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
   cluster.welcome = fields.welcome;
   cluster.controls = std::move(fields.controls);
   cluster.administrators = std::move(fields.administrators);
+  cluster.retention = fields.retention;
   cluster.software = std::move(fields.software);
   return cluster;
 }

@@ -11,6 +11,7 @@
 #include "io/cluster_slurm.hpp"
 #include "io/credit_fields.hpp"
 #include "io/policy_text.hpp"
+#include "io/retention.hpp"
 #include "io/validation_fields.hpp"
 #include "tier/catalog.hpp"
 
@@ -31,6 +32,7 @@ struct ClusterFile {
   ControlSettings controls;
   std::optional<SlurmSettings> slurm;   ///< its nodes run the replicas; none: this machine does
   std::vector<std::string> software{};  ///< directories that jobs may mount, and those below
+  Retention retention{};
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have

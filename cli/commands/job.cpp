@@ -10,6 +10,7 @@
 
 #include "cli/answer.hpp"
 #include "cli/ask.hpp"
+#include "cli/commands/job_purge.hpp"
 #include "cli/daemon_link.hpp"
 #include "cli/errors.hpp"
 #include "cli/job_log.hpp"
@@ -62,7 +63,7 @@ std::string job_text(const Answered& job, const GlobalOptions& options) {
           labelled_line("costs at most", cell(member(job, "quote"), "worst_case"));
   const std::string money = money_text(job);
   if (!money.empty()) text += labelled_line("money", money);
-  return text + table.text(options);
+  return text + purged_line(job) + table.text(options);
 }
 
 int show_job(const JobArguments& given, const GlobalOptions& options) {
@@ -248,6 +249,7 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("N");
   log->add_flag("--stderr", given->standard_error, "Its standard error");
+  add_job_purge_command(*job, context);
 }
 
 }  // namespace nexa::cli

@@ -43,10 +43,10 @@ class DaemonTest(common.CommandTest):
         self.log = open(self.folder / "nexad.log", "ab")
         self.addCleanup(self.end_all)
 
-    def start_daemon(self):
+    def start_daemon(self, *options):
         self.daemon = subprocess.Popen(
             [NEXAD, "--state", self.state, "--socket", self.socket, "--cluster",
-             self.cluster_file], stdout=self.log, stderr=self.log, cwd=self.folder,
+             self.cluster_file, *options], stdout=self.log, stderr=self.log, cwd=self.folder,
             env={**os.environ, **self.environment})
         for _ in range(1000):
             if self.daemon.poll() is not None:

@@ -43,7 +43,8 @@ TEST(InputCopies, TellAUsersDigestsInTheirOrderInTheThreadThatAsked) {
 }
 
 TEST(InputOwners, KnowWhoHasPutWhat) {
-  InputOwners owners;
+  const auto history = HistoryFile::start_again("never written", true);
+  InputOwners owners(*history);
   owners.note("alice", io::sha256("a"));
   EXPECT_TRUE(owners.may_use("alice", io::sha256("a")));
   EXPECT_FALSE(owners.may_use("bob", io::sha256("a")));

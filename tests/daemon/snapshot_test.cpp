@@ -119,14 +119,25 @@ TEST(Compaction, KeepsAJobForDisputesAndThenForDependents) {
   const core::JobId first = cluster.ask(small_job());
   cluster.answer_all(first, "42");
   ASSERT_TRUE(cluster.tell(Compacted{}));
+  ASSERT_TRUE(cluster->jobs().contains(first));
   ASSERT_TRUE(cluster.tell(DisputeOpened{.job = first, .by = "bob"}));
   const auto judge = static_cast<std::uint32_t>(cluster[first].replicas.size());
   static_cast<void>(cluster.commit(first, judge).has_value());
   static_cast<void>(cluster.reveal(first, judge, "42").has_value());
   ASSERT_TRUE(cluster->disputes().at(first).decided);
 
-  ASSERT_TRUE(cluster.tell_at(cluster.time() + core::seconds(7200), Compacted{}));
+  // The trusted node has confirmed it. Its dispute window is still open, and its rewards vest
+  // later.
+  ASSERT_TRUE(cluster.tell(Compacted{}));
   ASSERT_TRUE(cluster->jobs().empty());
+  EXPECT_TRUE(cluster.tell(DisputeOpened{.job = first, .by = "bob"}));
+  EXPECT_GT(cluster->totals_of(first)->pending, 0U);
+  const std::size_t entries = cluster->entries_of(first).size();
+
+  ASSERT_TRUE(cluster.tell_at(cluster.time() + core::seconds(7200), Compacted{}));
+  ASSERT_EQ(cluster->vesting_jobs(), 0U);
+  EXPECT_EQ(cluster->totals_of(first)->pending, 0U);
+  EXPECT_EQ(cluster->entries_of(first).size(), entries + 2);
   EXPECT_EQ(cluster.tell(DisputeOpened{.job = first, .by = "bob"}).error().message,
             "job 1 cannot be disputed now");
   EXPECT_EQ(cluster.tell(JobWithdrawn{.job = first, .by = "bob"}).error().message,
