@@ -2,6 +2,7 @@
 
 #include <zlib.h>
 
+#include <Eigen/Core>
 #include <array>
 #include <bit>
 #include <cstddef>
@@ -41,6 +42,33 @@ class KernelData {
   std::uint64_t state_ = 0;
   std::uint64_t checksum_ = 0;
 };
+
+/// Multiplies matrices of integers whose magnitude is at most 2^`bits`. Every partial sum is an
+/// integer that `Real` holds exactly, so neither the order of summation nor fused multiply-add can
+/// change the result.
+template <class Real>
+void multiply_exactly(KernelData& data, unsigned bits) {
+  using Matrix = Eigen::Matrix<Real, Eigen::Dynamic, Eigen::Dynamic>;
+  constexpr Eigen::Index order = 128;
+  std::array<Matrix, 2> factors{Matrix(order, order), Matrix(order, order)};
+  for (Matrix& factor : factors) {
+    for (Eigen::Index i = 0; i < factor.size(); ++i) {
+      const auto value = static_cast<std::int64_t>(data.next() >> (63U - bits));
+      factor.data()[i] = static_cast<Real>(value - (std::int64_t{1} << bits));
+    }
+  }
+  Matrix product(order, order);
+  product.noalias() = factors[0] * factors[1];
+  for (Eigen::Index i = 0; i < product.size(); ++i) {
+    const auto value = static_cast<double>(product.data()[i]);
+    data.add(value == 0 ? 0 : std::bit_cast<std::uint64_t>(value));  // the sign of zero may differ
+  }
+}
+
+void algebra_kernel(KernelData& data) {
+  multiply_exactly<double>(data, 23);  // 2 * 23 + log2(order) = 53 bits
+  multiply_exactly<float>(data, 8);    // 23 bits
+}
 
 void integer_kernel(KernelData& data) {
   __extension__ using DoubleWord = unsigned __int128;
@@ -124,7 +152,8 @@ struct ControlKernel {
 }  // namespace
 
 std::string run_control_kernels(const core::Digest& seed) {
-  constexpr std::array<ControlKernel, 4> kernels{{{"integer", integer_kernel},
+  constexpr std::array<ControlKernel, 5> kernels{{{"algebra", algebra_kernel},
+                                                  {"integer", integer_kernel},
                                                   {"hashing", hashing_kernel},
                                                   {"compression", compression_kernel},
                                                   {"memory", memory_kernel}}};

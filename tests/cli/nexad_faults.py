@@ -71,6 +71,10 @@ class Faults(daemon_lab.DaemonTest):
     def strikes(self, node):
         return self.document("node", "show", node)["strikes"]
 
+    def faulty(self):
+        return {node["name"] for node in self.document("node", "list")["nodes"]
+                if node["assessment"]["status"] == "faulty"}
+
     def test_who_lies_is_outvoted_and_convicted(self):
         verdicts = self.run_with("{as: lies}")
         replica = self.replica(verdicts[0], "cpu-1")
@@ -146,12 +150,13 @@ class Faults(daemon_lab.DaemonTest):
             self.nexa("dispute", "open", job)
         for _ in range(300):
             verdict = self.document("job", "verdict", job)
-            if verdict["digest"] == right and self.strikes("cpu-1") and self.strikes("cpu-2"):
+            if verdict["digest"] == right and self.faulty() == {"cpu-1", "cpu-2"}:
                 break
             daemon_lab.time.sleep(0.1)
         self.assertEqual(verdict["digest"], right, verdict)
-        self.assertTrue(self.strikes("cpu-1"))
-        self.assertTrue(self.strikes("cpu-2"))
+        self.assertEqual(self.faulty(), {"cpu-1", "cpu-2"})
+        # The circuit breaker lets one of five nodes be quarantined.
+        self.assertNotEqual(bool(self.strikes("cpu-1")), bool(self.strikes("cpu-2")))
         self.stop_daemon()
         self.check_journals()
 

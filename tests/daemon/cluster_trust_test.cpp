@@ -1,11 +1,14 @@
 // Whom a cluster holds to blame, and how a node comes back.
 #include <gtest/gtest.h>
 
+#include <sstream>
 #include <string>
 #include <vector>
 
 #include "cluster_samples.hpp"
 #include "daemon/cluster.hpp"
+#include "daemon/control_job.hpp"
+#include "io/hardware/control_kernels.hpp"
 
 namespace nexa::daemon::cluster_trust_test {
 namespace {
@@ -43,6 +46,23 @@ void answer_each(TestCluster& cluster, JobId job, Answer answer) {
       ASSERT_TRUE(cluster.reveal(job, replica, answer(replica)));
     }
   }
+}
+
+/// Submits the first control job that is wanted. Its known answer is "truth".
+JobId ask_control(TestCluster& cluster, const core::JobDescription& description) {
+  const JobId job = cluster->next_job();
+  const core::NodeId node = cluster->controls().wanted.at(0);
+  EXPECT_TRUE(cluster.tell(ControlAsked{.job = job,
+                                        .node = cluster->nodes()[node.value].node.name,
+                                        .user = "root",
+                                        .description = description,
+                                        .answer = io::sha256("truth")}));
+  return job;
+}
+
+void run_control(TestCluster& cluster, const core::JobDescription& description,
+                 const std::string& answer) {
+  cluster.answer_all(ask_control(cluster, description), answer);
 }
 
 class AJobWithoutOneAnswer : public testing::TestWithParam<const char*> {};
@@ -90,6 +110,8 @@ TEST(ClusterTrust, AConvictedNodeStakesAgainAndWorksWhenItsQuarantineIsOver) {
     const auto account = cluster->ledger().names().find("stake:" + std::to_string(liar.value));
     return cluster->ledger().account(*account).balance().magnitude;
   };
+  ASSERT_FALSE(cluster->nodes()[liar.value].quarantine);
+  run_control(cluster, builtin_control({}), "lie");
   ASSERT_TRUE(cluster->nodes()[liar.value].quarantine);
   EXPECT_EQ(stake(), 0U);
   ASSERT_TRUE(cluster.tell_at(cluster.time() + core::seconds(7200), Woke{}));
@@ -97,6 +119,58 @@ TEST(ClusterTrust, AConvictedNodeStakesAgainAndWorksWhenItsQuarantineIsOver) {
   EXPECT_FALSE(cluster->nodes()[liar.value].without_stake);
   EXPECT_EQ(stake(), 10'000'000U);
   cluster->check();
+}
+
+TEST(ClusterTrust, APardonAfterTheQuarantineRefundsNothingMore) {
+  TestCluster cluster(with_arbiters("hpc-1"));
+  ASSERT_TRUE(cluster.tell(ScreeningAsked{.node = "cpu-1", .by = "root"}));
+  run_control(cluster, builtin_control({}), "lie");
+  const NodeRecord& node = *cluster->find_node("cpu-1");
+  ASSERT_TRUE(node.quarantine);
+  ASSERT_TRUE(cluster.tell_at(node.quarantine->until, Woke{}));
+  ASSERT_TRUE(cluster.tell(PardonGranted{.node = "cpu-1", .reason = "repaired", .by = "root"}));
+  EXPECT_EQ(node.screening.pardon->refund.micro(), 0);
+  cluster->check();
+}
+
+TEST(ClusterTrust, AWaitingJobStartsAtTheInstantAQuarantineEnds) {
+  TestCluster cluster(with_arbiters("hpc-1"));
+  ASSERT_TRUE(cluster.tell(ScreeningAsked{.node = "cpu-1", .by = "root"}));
+  run_control(cluster, builtin_control({}), "lie");
+  for (const char* const name : {"cpu-2", "cpu-3", "cpu-4"}) {
+    ASSERT_TRUE(cluster.tell(NodeDrained{.node = name, .undo = false, .by = "root"}));
+  }
+  const JobId job = cluster.ask(small_job());
+  ASSERT_EQ(cluster[job].phase(), JobPhase::waiting);
+  ASSERT_TRUE(cluster.tell_at(cluster->find_node("cpu-1")->quarantine->until, Woke{}));
+  EXPECT_EQ(cluster[job].phase(), JobPhase::running);
+}
+
+TEST(ClusterTrust, ANodeOfAnOlderReleaseDoesNotFailTheBuiltInControlJob) {
+  TestCluster cluster(with_arbiters("hpc-1"));
+  for (int round = 0; round < 5; ++round) {
+    ASSERT_TRUE(cluster.tell(ScreeningAsked{.node = "cpu-1", .by = "root"}));
+    const JobId job = ask_control(cluster, builtin_control({}));
+    ASSERT_TRUE(cluster.lose(job, 1, scheduler::ReplicaEnding::error));
+    EXPECT_EQ(cluster[job].phase(), JobPhase::cancelled);
+  }
+  EXPECT_FALSE(cluster->find_node("cpu-1")->quarantine);
+  EXPECT_EQ(cluster->find_node("cpu-1")->screening.inconclusive, 5U);
+  cluster->check();
+}
+
+// Nodes of all releases and architectures must give this text. It was computed independently,
+// with arbitrary-precision integers.
+TEST(ControlKernels, GiveTheKnownChecksumsAndEachDependsOnTheSeed) {
+  const std::string text = io::run_control_kernels(io::sha256("seed"));
+  EXPECT_EQ(text,
+            "algebra c9466d2e1b888da6\n"
+            "integer 254b00a33f40fa55\n"
+            "hashing 578938f519da1e21\n"
+            "compression 4c966908cb798be9\n"
+            "memory bf6bc35121cb8ecd\n");
+  std::istringstream other(io::run_control_kernels(io::sha256("another seed")));
+  for (std::string line; std::getline(other, line);) EXPECT_EQ(text.find(line), std::string::npos);
 }
 
 }  // namespace

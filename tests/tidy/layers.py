@@ -45,7 +45,7 @@ LIBRARIES = [
     (r"spdlog/.+", {"cli", "daemon"}),
     (r"CLI/.+", {"cli", "daemon"}),
     (r"httplib\.h", {"cli", "daemon"}),
-    (r"Eigen/.+", {"validator", "tuner"}),
+    (r"Eigen/.+", {"validator", "tuner", "io"}),
     (r"boost/lockfree/.+", {"plugins"}),
     (r"boost/.+", {"tuner"}),
     (r"mpi\.h", {"tuner"}),
