@@ -22,6 +22,16 @@
 namespace nexa::cli {
 namespace {
 
+/// Part by part, since a path in a result may be longer than `io::is_relative_path` allows.
+bool stays_below(std::string_view path) {
+  for (std::size_t slash = path.find('/'); slash != std::string_view::npos;
+       slash = path.find('/')) {
+    if (!io::is_relative_path(path.substr(0, slash))) return false;
+    path.remove_prefix(slash + 1);
+  }
+  return io::is_relative_path(path);
+}
+
 using core::ErrorCode;
 using core::make_error;
 using core::Result;
@@ -96,7 +106,7 @@ class OutputWriter {
  private:
   Result<void> write_entry(const Answered& entry) {
     const std::string name = text_in(entry, "name");
-    if (!io::is_relative_path(name)) {
+    if (!stays_below(name)) {
       return make_error(ErrorCode::corrupt, "the result has an output of the name '" + name + "'",
                         "it is not written, since it would lead out of the folder");
     }

@@ -193,6 +193,7 @@ std::string reason_text(const Cluster& cluster, const JobRecord& job) {
     if (!replica->problem.empty()) return replica->problem;
   }
   const bool differ = why == validator::FailedBecause::no_agreement ||
+                      why == validator::FailedBecause::nondeterministic ||
                       why == validator::FailedBecause::arbiters_disagree;
   return differ ? "its results differ; a comparator can say which differences do not matter" : "";
 }

@@ -273,9 +273,12 @@ class Executor {
       const auto done = falsify(task_, fault_, outputs, *found);
       if (!done) return failure_of_node(done.error());
     }
-    io::TreeLimits limits;
-    limits.entries = task_.limits.files;
-    const auto tree = io::hash_tree(outputs, *found, limits);
+    // Exactly as nexad will: a pattern can match more in the copy than in the working directory.
+    std::vector<core::JobOutput> wanted;
+    for (const TaskOutput& output : task_.outputs) {
+      wanted.push_back({.path = output.path, .optional = output.optional});
+    }
+    const auto tree = io::job::hash_job_outputs(outputs, wanted, task_.limits.files);
     if (!tree) return failure_of_outputs(tree.error(), outputs);
     return hand_in(outcome, *tree, key);
   }

@@ -14,8 +14,8 @@ GOOD = "script: seq 1000 > digits.txt\noutputs: [digits.txt]\n"
 class HealthyNodes(common.CommandTest):
     def run_job(self, text, cluster=LOCAL):
         """The verdicts of `nexa run`."""
-        done = self.nexa("run", self.write("job.yaml", "name: sample\n" + text), "--cluster", cluster,
-                         "--state", "state", "--json")
+        done = self.nexa("run", self.write("job.yaml", "name: sample\n" + text),
+                         "--cluster", cluster, "--state", "state", "--json")
         self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
         return [job["verdict"] for job in json.loads(done.stdout)["jobs"]]
 
@@ -59,12 +59,9 @@ class HealthyNodes(common.CommandTest):
                             f"outputs: {json.dumps(outputs)}\n")
 
     def test_output_paths_that_a_statement_cannot_name(self):
-        self.write("job.yaml", "name: deep\noutputs: [out]\nscript: |\n  d=$(printf %0200d 0)\n"
-                   "  p=out/$d/$d/$d/$d/$d/$d; mkdir -p $p; echo 1 > $p/file\n")
-        self.nexa("run", "job.yaml", "--cluster", LOCAL, "--state", "state")
-        verdict = self.document("job", "verdict", 1, "--state", "state")
-        self.assertEqual(verdict["outcome"], "accepted")
-        self.check_nobody_is_penalized()
+        self.check_accepted(
+            "outputs: [out]\nscript: |\n  d=$(printf %0200d 0); p=out/$d/$d/$d/$d/$d/$d\n"
+            "  mkdir -p $p; echo 1 > $p/file\n")
 
     def test_output_names_that_double_in_json(self):
         self.check_accepted(

@@ -50,7 +50,8 @@ class Screening(daemon_lab.DaemonTest):
         return [json.loads(line) for line in (self.state / "ledger.jsonl").read_text().splitlines()]
 
     def doctor(self):
-        done = self.nexa("doctor", "--json", "--socket", self.socket, "--cluster", self.cluster_file)
+        done = self.nexa("doctor", "--json", "--socket", self.socket,
+                         "--cluster", self.cluster_file)
         return next(one for one in json.loads(done.stdout)["checks"] if one["check"] == "screening")
 
     def finish(self):
