@@ -121,6 +121,11 @@ class UserTest(NexapodTest):
         for path in (self.home, self.home / "words"):
             os.chown(path, NOBODY, NOBODY)
 
+    def jobs_after(self, before):
+        """nexad's IDs of later jobs. Control jobs leave gaps between them."""
+        return [row["job"] for row in self.document("queue", "--all")["jobs"]
+                if row["job"] > before]
+
     def last_job(self):
         """nexad's number of the last job; 0 if there is none."""
         return max((row["job"] for row in self.document("queue", "--all")["jobs"]), default=0)

@@ -7,8 +7,7 @@ import slurm_lab
 from nexapod_lab import NexapodTest
 from slurm_lab import wait_until
 
-RULES = {"policy": "fixed", "trusted_tier": None, "target_nresults": 2, "min_quorum": 2,
-         "errors": {"after": 1_000_000}}
+RULES = {"policy": "fixed", "trusted_tier": None, "target_nresults": 2, "min_quorum": 2}
 # Jobs of a partition without a mode of its own are suspended.
 SETTINGS = ("PreemptType=preempt/partition_prio", "PreemptMode=SUSPEND,GANG",
             "PartitionName=urgent Nodes=ALL PriorityTier=10")

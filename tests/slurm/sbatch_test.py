@@ -57,8 +57,8 @@ class SbatchTest(UserTest):
         before = self.last_job()
         job = self.sbatch(script)
         wait_until(lambda: self.slurm_state(job) == "PENDING BeginTime")
-        self.assertEqual(self.last_job(), before + 1)
-        return job, before + 1
+        (number,) = self.jobs_after(before)
+        return job, number
 
     def test_a_script_is_run_by_replicas_and_leaves_what_it_would(self):
         (self.home / "out.txt").write_text("of an earlier run")

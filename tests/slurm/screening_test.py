@@ -19,13 +19,8 @@ class ScreeningTest(UserTest):
         done = self.lab.call("env", f"NEXA_SOCKET={self.client}", "sbatch", f"--chdir={self.home}",
                              "--time=5", "--mem=200M", *options, "--wrap", script, user=NOBODY)
         self.assertEqual(done.returncode, 0, done.stderr)
-
-        def new_jobs():
-            return [row["job"] for row in self.document("queue", "--all")["jobs"]
-                    if row["job"] > before]
-
-        wait_until(lambda: len(new_jobs()) == jobs)
-        return set(self.wait_for(new_jobs()).values())
+        wait_until(lambda: len(self.jobs_after(before)) == jobs)
+        return set(self.wait_for(self.jobs_after(before)).values())
 
     def check_nobody_is_penalized(self):
         self.assertEqual(self.verified("echo 42", "--nexa-redundancy=2"), {"accepted"})

@@ -84,7 +84,8 @@ class SrunTest(UserTest):
         self.assertEqual(printed, "a\nb\n")
         self.assertIn("what srun and sbatch start from this shell is verified", said)
         # A replica has two minutes more than its program.
-        for job, limits in ((before + 1, ["7:00"] * 2), (before + 2, ["3:00"] * 3)):
+        first, second = self.jobs_after(before)
+        for job, limits in ((first, ["7:00"] * 2), (second, ["3:00"] * 3)):
             replicas = ",".join(row["id"] for row in self.slurm_jobs(job).values())
             self.assertEqual(self.slurm("squeue", "--noheader", "--states=all", "--format=%l",
                                         f"--jobs={replicas}").split(), limits)
