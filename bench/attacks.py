@@ -1,4 +1,4 @@
-"""What redundancy achieves against attacks: the tables of docs/validation.md.
+"""What redundancy achieves against attacks: the tables of docs/benchmarks/attacks.md.
 
 usage: attacks.py BUILD [--quick]
 """
@@ -12,7 +12,7 @@ import tempfile
 import measure
 
 FOLDER = os.path.join(measure.ROOT, "configs", "attacks")
-PAGE = os.path.join(measure.ROOT, "docs", "validation.md")
+PAGE = os.path.join(measure.ROOT, "docs", "benchmarks", "attacks.md")
 MIXES = {"mix-honest": "honest",
          "mix-saboteurs": "10 % saboteurs, one answer in ten wrong",
          "mix-colluders": "20 % colluders, one job in ten",
@@ -22,6 +22,10 @@ MIXES = {"mix-honest": "honest",
 COLUMNS = {"quorum of 2": "{policy: fixed, target_nresults: 2, min_quorum: 2}",
            "BOINC adaptive": "{policy: boinc_adaptive}",
            "`arbitrated`": None}  # as the file says
+# The same nodes, with a fifth of the users submitting jobs that vary or crash.
+USERS = {**{mix.replace("mix-", "users-"): what for mix, what in MIXES.items()},
+         "users-evaders": "10 % saboteurs that recognise control jobs"}
+RULE_SETS = ("strikes", "attribution")
 PAIRS = {"a04-commit-reveal": "A4, copiers, `commit_reveal`",
          "a08-domain-placement": "A8, a farm of colluders, `domain_placement`",
          "a10-identity-cost": "A10, liars under new names, `identity_cost`, `vesting`",
@@ -55,6 +59,14 @@ def run_all(nexa, quick):
                 with open(path, "w", encoding="utf-8") as out:
                     out.write(under(text, rules))
                 wanted[path] = (mix, column)
+        for mix in USERS:
+            with open(os.path.join(FOLDER, mix + ".yaml"), encoding="utf-8") as source:
+                text = under(source.read(), None)
+            for rules in RULE_SETS:
+                path = os.path.join(folder, f"{mix}-{rules}.yaml")
+                with open(path, "w", encoding="utf-8") as out:
+                    out.write(text.replace("validation: {", f"validation: {{rules: {rules}, "))
+                wanted[path] = (mix, rules)
         for path in glob.glob(os.path.join(FOLDER, "a*.yaml")):
             pair, side = os.path.basename(path).removesuffix(".yaml").rsplit("-", 1)
             wanted[path] = (pair, side)
@@ -81,6 +93,22 @@ def mix_table(runs):
                     + [str(ours["wrong_at_first"]),
                        f"{ours['honest_convicted']} of {ours['honest_identities']}"])
     return measure.table(["mix", *COLUMNS, "wrong at first", "honest convicted"], rows)
+
+
+def users_table(runs: dict[tuple[str, str], dict]) -> str:
+    rows = []
+    for mix, what in USERS.items():
+        cells = []
+        for rules in RULE_SETS:
+            validation = runs[mix, rules]["validation"]
+            figures = validation["attribution"]
+            cells.append([str(validation["honest_convicted"]), str(figures["honest_expelled"]),
+                          str(figures["honest_quarantined"]), str(figures["reproducible_wrong"]),
+                          str(figures["reproducible_accepted"]),
+                          f"{figures['replicas_per_reproducible_job']:.3f}"])
+        rows.append([what] + [" / ".join(pair) for pair in zip(*cells)])
+    return measure.table(["mix, `strikes` / `attribution`", "honest slashed", "honest expelled",
+                          "honest quarantined", "wrong", "accepted", "replicas per job"], rows)
 
 
 def hostile_profit(run):
@@ -122,7 +150,8 @@ def main():
     arguments = measure.parser(re.sub(r"\n.*", "", __doc__)).parse_args()
     print("attacks ...", flush=True)
     runs = run_all(measure.nexa_of(arguments.build), arguments.quick)
-    for name, text in (("mixes", mix_table(runs)), ("pairs", pair_table(runs))):
+    for name, text in (("users", users_table(runs)), ("mixes", mix_table(runs)),
+                       ("pairs", pair_table(runs))):
         print("\n" + text)
         if not arguments.quick:
             measure.replace_section(name, text, PAGE)

@@ -1,5 +1,5 @@
 """The experiments of configs/attacks: each attack works with the defence off and fails with it on,
-and the mixes keep the targets that docs/validation.md names."""
+and the mixes keep the targets that docs/benchmarks/attacks.md names."""
 
 import unittest
 
@@ -54,6 +54,37 @@ class Attacks(CommandTest):
                 self.assertLessEqual(mix.wrong_accepted, 1e-4 * mix.jobs_accepted)
                 self.assertLessEqual(mix.copies_per_job_steady, 1.20)
                 self.assertLessEqual(mix.honest_convicted, 0.004 * mix.honest_identities)
+
+    def test_users_whose_jobs_vary_or_crash_harm_no_honest_node(self):
+        mixes = {name: one for name, one in self.experiments().items() if name.startswith("users-")}
+        self.assertEqual(len(mixes), 7)
+        for name, mix in mixes.items():
+            figures = mix.validation["attribution"]
+            with self.subTest(name):
+                self.assertGreater(figures["honest_suspicions"], 0)
+                self.assertEqual((mix.honest_convicted, figures["honest_expelled"],
+                                  figures["honest_quarantined"]), (0, 0, 0))
+                self.assertGreater(figures["reproducible_accepted"], 159_000)
+                self.assertLessEqual(figures["reproducible_wrong"],
+                                     1e-4 * figures["reproducible_accepted"])
+                self.assertLessEqual(figures["replicas_per_reproducible_job"], 1.20)
+
+    def variant(self, scenario, old, new):
+        text = (ATTACKS / scenario).read_text(encoding="utf-8")
+        self.assertIn(old, text)
+        self.write("variant.yaml",
+                   text.replace("platforms/", f"{ATTACKS}/platforms/").replace(old, new))
+        return Experiment(self.document("sim", "run", "variant.yaml"))
+
+    def test_the_same_users_get_honest_nodes_expelled_by_strikes(self):
+        old = self.variant("users-honest.yaml", "validation: {", "validation: {rules: strikes, ")
+        self.assertGreater(old.validation["attribution"]["honest_expelled"], 20)
+
+    def test_a_fifth_of_the_users_cannot_frame_a_node_together(self):
+        framed = self.variant("users-honest.yaml", "requesters:\n",
+                              "requesters:\n  - {name: gang, users: 10, frames: 0}\n")
+        self.assertGreaterEqual(framed.validation["attribution"]["kept_off"], 1)
+        self.assertEqual(framed.honest_convicted, 0)
 
     def test_a4_copiers_live_on_results_that_they_can_read(self):
         off, on = self.pair("a04-commit-reveal")

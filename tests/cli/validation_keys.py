@@ -1,4 +1,4 @@
-"""The tables of docs/validation.md name every key of `validation`, with its default."""
+"""The tables of docs/reference/validation.md name every key of `validation`, with its default."""
 
 import json
 import re
@@ -33,7 +33,7 @@ def fields_of(schema, prefix=""):
 
 class Tables(CommandTest):
     def test_they_are_those_of_the_schema(self):
-        text = (SOURCES / "docs/validation.md").read_text(encoding="utf-8")
+        text = (SOURCES / "docs/reference/validation.md").read_text(encoding="utf-8")
         written = list(rows_of(text))
         scenario = json.loads(self.succeeds("schema", "scenario"))
         known = dict(fields_of(scenario["properties"]["validation"]))
@@ -42,7 +42,7 @@ class Tables(CommandTest):
         self.assertEqual(dict(written), known)
 
     def test_no_name_of_a_member_has_strayed_into_the_text(self):
-        text = (SOURCES / "docs/validation.md").read_text(encoding="utf-8")
+        text = (SOURCES / "docs/reference/validation.md").read_text(encoding="utf-8")
         self.assertEqual(re.findall(r"`\w+_(?:ppm|permille)`", text), [])
 
     def test_a_row_is_read(self):

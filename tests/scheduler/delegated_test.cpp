@@ -288,6 +288,7 @@ TEST(Delegated, AJobWhoseQuorumNeedsMoreOwnersThanThereAreFailsAtOnce) {
   host.step();
   host.start({core::JobId{0}, core::ReplicaId{1}}, core::NodeId{0});
   host.start({core::JobId{0}, core::ReplicaId{2}}, core::NodeId{1});
+  host.start({core::JobId{0}, core::ReplicaId{3}}, core::NodeId{2});
   host.step();
   ASSERT_EQ(host.verdicts.size(), 1U);
   EXPECT_EQ(host.verdicts.begin()->second, validator::Outcome::failed);

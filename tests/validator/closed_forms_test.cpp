@@ -17,9 +17,9 @@ using test::voting_form;
 using test::VotingForm;
 using test::Wish;
 
-/// Nobody is ever punished: populations of the formulas do not change.
+/// Nobody is ever punished: populations of the formulas do not change, and no vote is cut short.
 ValidatorConfig without_memory() {
-  ValidatorConfig config;
+  ValidatorConfig config = test::by_strikes();
   config.strike_memory = 0;
   config.vest_results = 0;
   config.wrong.first = core::Duration{};

@@ -271,11 +271,11 @@ TEST(Verdict, ALateResultIsComparedWithTheCanonicalOne) {
   EXPECT_FALSE(desk.revisions[0].revised.canonical_changed);
   ASSERT_EQ(desk.revisions[0].replicas.size(), 1U);
   EXPECT_EQ(desk.revisions[0].replicas[0].state, ReplicaState::invalid);
-  EXPECT_EQ(desk.convicts.size(), 1U);
+  EXPECT_EQ(desk.assessed.size(), 1U);
 }
 
 TEST(Verdict, ATolerantComparatorTakesTheMedoidAndOnlyNotesASoftStrike) {
-  Desk desk;
+  Desk desk(test::by_strikes());
   desk.join(1, 9);
   desk.submit(0, rules_of(RedundancyPolicy::fixed, 4, 3), 1, ComparatorKind::tolerance);
   for (std::uint32_t replica = 1; replica <= 4; ++replica) {
