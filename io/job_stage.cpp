@@ -301,7 +301,10 @@ Result<void> JobStage::make_software_config() {
   constexpr std::uint64_t most_bytes = std::uint64_t{256} << 20;
   constexpr std::uint64_t most_files = 100'000;
   if (auto done = mount_memory(etc, most_bytes, most_files); !done) return done;
-  if (auto done = copy_software_config("/etc", etc); !done) return done;
+  const auto bind = [](const std::string& from, const std::string& to) {
+    return ::mount(from.c_str(), to.c_str(), nullptr, MS_BIND, nullptr) == 0;
+  };
+  if (auto done = copy_software_config("/etc", etc, bind); !done) return done;
   // Nodes in different time zones must print the same times.
   bool is_done = ::symlink("/usr/share/zoneinfo/Etc/UTC", (etc + "/localtime").c_str()) == 0 &&
                  write_short(etc + "/timezone", "Etc/UTC\n") &&

@@ -69,15 +69,34 @@ void create_public_directory(const fs::path& path, std::error_code& error) {
   if (!error) fs::permissions(path, fs::perms{0755}, error);
 }
 
-void copy_if_public(const fs::path& from, const fs::path& to, std::error_code& error) {
+/// The file type of `path`, as in `st_mode`; zero for what jobs must not see.
+mode_t public_file_type(const fs::path& path) {
   struct stat status {};
-  if (::lstat(from.c_str(), &status) != 0) return;
-  if (matches_one_of(credential_patterns, from.filename().string())) return;
-  if (S_ISLNK(status.st_mode)) return fs::copy_symlink(from, to, error);
-  if ((status.st_mode & S_IROTH) == 0) return;
-  if (S_ISREG(status.st_mode)) {
+  if (::lstat(path.c_str(), &status) != 0) return 0;
+  if (matches_one_of(credential_patterns, path.filename().native())) return 0;
+  const mode_t needed = S_ISDIR(status.st_mode) ? S_IROTH | S_IXOTH : S_IROTH;
+  const bool is_plain =
+      S_ISDIR(status.st_mode) || S_ISREG(status.st_mode) || S_ISLNK(status.st_mode);
+  return is_plain && (status.st_mode & needed) == needed ? status.st_mode & S_IFMT : 0;
+}
+
+bool is_public_tree(const fs::path& directory) {
+  if (public_file_type(directory) != S_IFDIR) return false;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(directory, error);
+       !error && at != fs::recursive_directory_iterator(); at.increment(error)) {
+    if (public_file_type(at->path()) == 0) return false;
+  }
+  return !error;
+}
+
+void copy_if_public(const fs::path& from, const fs::path& to, std::error_code& error) {
+  const mode_t type = public_file_type(from);
+  if (type == S_IFLNK) {
+    fs::copy_symlink(from, to, error);
+  } else if (type == S_IFREG) {
     fs::copy_file(from, to, error);
-  } else if (S_ISDIR(status.st_mode) && (status.st_mode & S_IXOTH) != 0) {
+  } else if (type == S_IFDIR) {
     create_public_directory(to, error);
     std::error_code unreadable;
     for (fs::directory_iterator at(from, unreadable);
@@ -109,7 +128,8 @@ std::vector<std::string> software_config_in(const std::string& etc) {
   return names;
 }
 
-core::Result<void> copy_software_config(const std::string& etc, const std::string& target) {
+core::Result<void> copy_software_config(const std::string& etc, const std::string& target,
+                                        const MountDirectory& mount) {
   for (const std::string& name : software_config_in(etc)) {
     const fs::path to = fs::path(target) / name;
     std::error_code error;
@@ -117,7 +137,12 @@ core::Result<void> copy_software_config(const std::string& etc, const std::strin
     // Configuration management often replaces these entries by links to a place outside /usr.
     std::error_code vanished;
     const fs::path from = fs::canonical(fs::path(etc) / name, vanished);
-    if (!error && !vanished) copy_if_public(from, to, error);
+    if (vanished) continue;
+    if (!error && is_public_tree(from)) {
+      create_public_directory(to, error);
+      if (!error && mount(from, to)) continue;
+    }
+    if (!error) copy_if_public(from, to, error);
     if (error) return system_error("copy into the sandbox", etc + '/' + name, error.value());
   }
   return {};

@@ -86,6 +86,10 @@ class Distribution(RunTest):
                   "plt.savefig('out', format='svg')\n")
         self.assertIn("<dc:date>1980-01-01", self.output(script))
 
+    def test_all_that_comes_from_the_node_is_mounted_read_only(self):
+        script = "grep -E '^[^ ]+ /(etc|var|sys|usr)[ /]' /proc/mounts | cut -d ' ' -f 4 > out"
+        self.assertEqual({line.split(",")[0] for line in self.output(script).splitlines()}, {"ro"})
+
     def test_the_sandbox_has_the_topology_and_system_tables_but_no_identity_of_the_node(self):
         script = ("grep ^ID= /etc/os-release > out; cat /sys/devices/system/cpu/online >> out\n"
                   "ls -d /etc/{machine-id,ssh,apt,munge,ssl/private} /sys/class >> out || true")

@@ -24,7 +24,7 @@ TEST(SystemFiles, OnlyPublicConfigurationOfKnownSoftwareIsCopied) {
   for (const char* const name :
        {"etc/R/Renviron", "etc/java-17-openjdk/jvm.cfg", "etc/maven/m2.conf", "managed/papersize",
         "etc/java-17-openjdk/jmxremote.password", "etc/maven/settings.xml", "etc/pip.conf",
-        "etc/mysql/my.cnf", "etc/R/closed/file"}) {
+        "etc/mysql/my.cnf", "etc/R/closed/file", "etc/fonts/fonts.conf"}) {
     put(name, 0644);
   }
   put("etc/R/token", 0640);
@@ -34,13 +34,20 @@ TEST(SystemFiles, OnlyPublicConfigurationOfKnownSoftwareIsCopied) {
   const fs::path copy = scratch.file("copy");
   fs::create_directory(copy);
 
-  ASSERT_TRUE(copy_software_config(scratch.file("etc"), copy));
+  std::set<std::string> offered;
+  const auto mount = [&](const std::string&, const std::string& to) {
+    offered.insert(fs::path(to).lexically_relative(copy));
+    return false;
+  };
+  ASSERT_TRUE(copy_software_config(scratch.file("etc"), copy, mount));
+  EXPECT_EQ(offered, std::set<std::string>{"fonts"});
   std::set<std::string> readable;
   for (const auto& entry : fs::recursive_directory_iterator(copy)) {
     if (entry.is_regular_file()) readable.insert(entry.path().lexically_relative(copy));
   }
-  EXPECT_EQ(readable, (std::set<std::string>{"R/Renviron", "java-17-openjdk/jvm.cfg",
-                                             "maven/m2.conf", "papersize"}));
+  EXPECT_EQ(readable,
+            (std::set<std::string>{"R/Renviron", "fonts/fonts.conf", "java-17-openjdk/jvm.cfg",
+                                   "maven/m2.conf", "papersize"}));
 }
 
 }  // namespace
