@@ -151,14 +151,32 @@ std::string suggestion_text(const Answered& suggestion, SubmittedBy form) {
 
 }  // namespace
 
+bool needs_a_change(const Answered& verdict) {
+  const Answered& diagnosis = member(verdict, "diagnosis");
+  if (text_in(verdict, "outcome") != "accepted") return diagnosis.is_object();
+  for (const Answered& file : rows_in(diagnosis, "differing")) {
+    for (const Answered& difference : rows_in(file, "differences")) {
+      const std::string cause = text_in(difference, "cause");
+      for (const char* of_a_faulty_node : {"last_digits", "values", "binary", "comparator"}) {
+        if (cause == of_a_faulty_node) return false;
+      }
+    }
+  }
+  return diagnosis.contains("suggestion");
+}
+
 std::string diagnosis_text(const Answered& verdict, SubmittedBy form) {
   const Answered& diagnosis = member(verdict, "diagnosis");
   if (!diagnosis.is_object()) return "";
-  return differing_files_text(diagnosis) +
+  const char* const note = "the result stands; this is how an outvoted replica differs from it";
+  const bool is_accepted = text_in(verdict, "outcome") == "accepted";
+  const Answered suggestion =
+      needs_a_change(verdict) ? member(diagnosis, "suggestion") : Answered();
+  return (is_accepted ? labelled_line("note", note) : "") + differing_files_text(diagnosis) +
          names_line("agrees", texts_in(diagnosis, "agreeing"), count_in(diagnosis, "agreeing")) +
          names_line("not compared", texts_in(diagnosis, "uncompared"),
                     count_in(diagnosis, "uncompared")) +
-         suggestion_text(member(diagnosis, "suggestion"), form);
+         suggestion_text(suggestion, form);
 }
 
 std::string diagnosis_line(const Answered& verdict) {

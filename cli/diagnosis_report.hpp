@@ -11,6 +11,11 @@ namespace nexa::cli {
 /// How the job was submitted, and so in which form a remedy is shown.
 enum class SubmittedBy : std::uint8_t { job_file, sbatch, srun };
 
+/// Whether the diagnosis concerns the job itself: it has no verdict, or its replicas agreed
+/// although a timestamp or the like varies. Otherwise a node was outvoted, and the job needs no
+/// change.
+bool needs_a_change(const Answered& verdict);
+
 /// Which files differ between replicas and which agree, why, and what to change.
 std::string diagnosis_text(const Answered& verdict, SubmittedBy form);
 

@@ -132,7 +132,7 @@ Result<int> bring_result(daemon::Client& client, std::uint32_t number, const Slu
   if (unverified != 0) {
     print_notes(fmt::format("the log above is that of replica {}, and is UNVERIFIED", unverified));
   }
-  if (!is_accepted || member(verdict->result, "diagnosis").contains("suggestion")) {
+  if (needs_a_change(verdict->result)) {
     const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
     print_notes(diagnosis_text(verdict->result, form));
   }

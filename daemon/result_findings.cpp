@@ -138,8 +138,7 @@ Json verdict_warnings(const Host& host, const JobRecord& job) {
                         {"message", findings["empty_output"]},
                         {"hint", "a command in a pipeline may have failed; see 'nexa job log " +
                                      std::to_string(job.id.value) +
-                                     " --stderr', and start the script with '#!/bin/bash' and "
-                                     "'set -euo pipefail'"}});
+                                     " --stderr', and add 'set -o pipefail' to the script"}});
   }
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.verdict.state != validator::ReplicaState::valid) continue;

@@ -171,12 +171,10 @@ class RunCommand {
     return {};
   }
 
-  /// The tasks of an array mostly differ alike, so only the first is explained in full. An accepted
-  /// job is explained only if its replicas agreed by luck, and a hint can fix that.
+  /// The tasks of an array mostly differ alike, so only the first is explained in full.
   std::string differences_text(const Answered& verdict) {
     const Answered& diagnosis = member(verdict, "diagnosis");
-    const bool is_accepted = text_in(verdict, "outcome") == "accepted";
-    if (!diagnosis.is_object() || (is_accepted && !diagnosis.contains("suggestion"))) return "";
+    if (!needs_a_change(verdict)) return "";
     if (!explained_.insert(text_in(member(diagnosis, "suggestion"), "yaml")).second) {
       return diagnosis_line(verdict);
     }

@@ -94,6 +94,15 @@ class Differences(ResultTest):
         self.assertEqual(done.returncode, 1)
         self.assertEqual(done.stdout.count("member d/größe.txt, line 1"), 2, done.stdout)
 
+    def test_only_a_log_is_excluded_for_an_unknown_cause(self):
+        script = "od -An -N8 -tx1 /dev/urandom | tee random > run.log; echo 1 > out"
+        _, hint = self.hint_of(script, "outputs: [run.log, out]")
+        self.assertEqual(hint, "outputs:\n  - path: run.log\n    compare: false\n  - out")
+        for outputs in ("[random, out]", "[run.log]"):
+            printed = self.run_job(script, f"outputs: {outputs}").stdout
+            self.assertIn("likely cause: different values", printed)
+            self.assertNotIn("outputs:", printed)
+
     def test_patterns_name_outputs_and_an_uncompared_file_is_delivered(self):
         self.accepted(f"echo 1 > a.csv; echo 2 > b.csv; echo 3 > c.txt; echo {NOW} > time.csv",
                       "outputs: ['*.csv', {path: time.csv, compare: false}]", "--output", "o")

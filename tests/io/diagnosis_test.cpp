@@ -132,6 +132,15 @@ TEST(Diagnosis, ExcludesATableWithAColumnOfTimes) {
   EXPECT_FALSE(found.hint.compare);
 }
 
+TEST(Diagnosis, DoesNotExcludeResultsThatLookLikeARowOfTimes) {
+  const auto log = [](const char* times, const char* result) {
+    return std::string("user system elapsed\n") + times + "\n\n" + result + '\n';
+  };
+  const Diagnosed found(log("0.1 0.2 0.3", "42.5"), log("0.2 0.2 0.4", "42.5"));
+  EXPECT_FALSE(agree(log("0.1 0.2 0.3", "42.5"), log("0.1 0.2 0.3", "42.6"), found.hint));
+  EXPECT_FALSE(Diagnosed(log("0.1 0.2 0.3", "1 2 3"), log("0.2 0.2 0.4", "1 2 3")).hint.compare);
+}
+
 TEST(Diagnosis, SuggestsAToleranceWithAMargin) {
   const Diagnosed sum("1.0707963267948\n", "1.0707963267951\n");
   EXPECT_EQ(sum.hint.comparator, "absrel:rtol=1e-10");

@@ -1,8 +1,10 @@
 #include "io/compare/diagnosis/diagnosis.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "io/compare/diagnosis/file_diagnosis.hpp"
@@ -14,6 +16,16 @@ namespace nexa::io::compare {
 namespace {
 
 using core::Result;
+
+/// Whether a file is a log or a figure, by its name. Excluding one is a fair suggestion even if the
+/// cause is unknown; for any other file it would hide a wrong result.
+bool is_by_product(std::string_view name) {
+  name.remove_prefix(name.rfind('/') + 1);
+  const auto has_ending = [&](std::string_view ending) { return name.ends_with(ending); };
+  constexpr std::array endings{".log", ".err", ".svg", ".pdf", ".png", ".eps", ".jpg", ".html"};
+  return name == "log" || name.starts_with("log.") ||
+         std::any_of(endings.begin(), endings.end(), has_ending);
+}
 
 /// Collects the remedies of files as changes to the job file.
 class OutputChanges {
@@ -77,7 +89,16 @@ class ResultDiagnosis {
       if (path.outcome.equal) continue;
       auto found = findings_of(path, a.directory, b.directory);
       if (!found) return found.error();
-      if (found->has_remedy()) {
+      if (!found->has_remedy() && path.is_file && is_by_product(path.name)) {
+        found->remedy.exclude = true;
+        if (path.name.ends_with(".svg")) {
+          found->findings.back().detail =
+              "matplotlib writes random IDs unless rcParams['svg.hashsalt'] is set";
+        }
+      } else if (!found->has_remedy()) {
+        found->remedy.exclude = false;
+      }
+      if (found->has_remedy() || found->remedy.exclude) {
         changes_.add(path.name, path.output, found->remedy);
         if (found->remedy.exclude) excluded_.insert(path.name);
       } else {

@@ -36,9 +36,9 @@ constexpr std::array<CauseTexts, 13> cause_texts{{
     {"file_set", "the replicas wrote different files",
      "do not put times or random parts into file names"},
     {"values", "different values: an unseeded random generator, a race, or a faulty node",
-     "fix the seed and the number of threads"},
+     "fix the seed and the number of threads; exclude the file only if it holds no results"},
     {"binary", "different binary data: an embedded timestamp, or different values",
-     "write the result as text or HDF5, or exclude the file"},
+     "write the result as text or HDF5, or exclude the file with 'compare: false'"},
     {"comparator", "the comparator does not accept the files", "check the comparator and the file"},
 }};
 static_assert(cause_texts.size() == static_cast<std::size_t>(Cause::comparator) + 1);

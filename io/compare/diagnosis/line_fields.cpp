@@ -201,6 +201,11 @@ LinePatterns patterns_for(const SplitLine& line) {
   };
   for (const LineField& field : line.fields) {
     add_fixed(field.before);
+    // Without a space between them, two fields would also match a single number.
+    const bool is_only_padding = std::all_of(field.before.begin(), field.before.end(), is_padding);
+    if (is_only_padding && !field.before.empty() && &field != &line.fields.front()) {
+      patterns.whole.back() = '+';
+    }
     patterns.whole += field.pattern;
   }
   add_fixed(line.tail);

@@ -91,6 +91,7 @@ class TextDiagnosis {
   struct Candidate {
     LinePatterns patterns;
     bool has_differed = false;  ///< false: it is suggested as a precaution
+    std::uint64_t lines = 1;    ///< for which it was proposed
     std::uint64_t prefix_matches = 0;
     std::uint64_t whole_matches = 0;
   };
@@ -219,6 +220,7 @@ class TextDiagnosis {
     LinePatterns patterns = patterns_for(line);
     for (Candidate& known : candidates_) {
       if (known.patterns != patterns) continue;
+      ++known.lines;
       known.has_differed = known.has_differed || has_differed;
       return;
     }
@@ -226,7 +228,7 @@ class TextDiagnosis {
     // Precautions must leave room for the lines that do differ.
     const std::size_t room = has_differed ? most_suggested_patterns : most_suggested_patterns / 2;
     if (candidates_.size() < room && patterns.whole.size() <= longest_suggested_pattern) {
-      candidates_.push_back({std::move(patterns), has_differed, 0, 0});
+      candidates_.push_back({std::move(patterns), has_differed, 1, 0, 0});
     } else if (has_differed) {
       has_too_many_ = true;
     }
@@ -274,7 +276,8 @@ class TextDiagnosis {
       const bool is_frequent = one.whole_matches > few_lines;
       // Many equal lines are data. So are the rows of a table that has one column of times.
       if (is_frequent && !one.has_differed) continue;
-      remedy.exclude = remedy.exclude || (is_frequent && !one.patterns.is_named);
+      const bool matches_data = is_frequent || one.whole_matches > one.lines;
+      remedy.exclude = remedy.exclude || (matches_data && !one.patterns.is_named);
       const bool is_precise = one.prefix_matches == one.whole_matches;
       remedy.ignore_lines.push_back(is_precise ? one.patterns.prefix : one.patterns.whole);
     }
