@@ -376,12 +376,12 @@ class Archives(AttestTest):
 
 
 class Document(CommandTest):
-    """Runs what docs/attestations.md shows, in the folder that it names."""
+    """Runs what docs/user/verifying-results.md shows, in the folder that it names."""
 
     def setUp(self):
         super().setUp()
         shutil.copytree(SOURCES / "tests/data/attest", self.folder, dirs_exist_ok=True)
-        text = (SOURCES / "docs/attestations.md").read_text(encoding="utf-8")
+        text = (SOURCES / "docs/user/verifying-results.md").read_text(encoding="utf-8")
         self.blocks = re.findall(r"^```(sh|text)\n(.*?)^```$", text, re.M | re.S)
 
     def test_its_commands_work_and_print_what_it_shows(self):

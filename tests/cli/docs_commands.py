@@ -93,7 +93,7 @@ class Documents(CommandTest):
         self.check("docs/user/job-files.md", at_least=1)
 
     def test_comparators(self):
-        self.check("docs/comparators.md", 2)
+        self.check("docs/user/comparators.md", 2)
 
 
 if __name__ == "__main__":

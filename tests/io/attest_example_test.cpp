@@ -1,5 +1,5 @@
-// The files of tests/data/attest, on which docs/attestations.md shows how a result is checked. They
-// are what the code of today writes; `UPDATE=1` writes them anew.
+// The files of tests/data/attest, on which docs/user/verifying-results.md shows how a result is
+// checked. They are what the code of today writes; `UPDATE=1` writes them anew.
 
 #include <gtest/gtest.h>
 
