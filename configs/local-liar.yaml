@@ -47,7 +47,7 @@ validation:
   target_nresults: 3
   min_quorum: 2
   trusted_tier: hpc
-  # Short, so that the liar is back when you try again; see docs/validation.md for real clusters.
+  # Short, so that the liar is back when you try again; see docs/reference/validation.md for real clusters.
   wrong: {after: 1, first: 10s, longest: 1m}
 
 credits:

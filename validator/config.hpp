@@ -33,8 +33,8 @@ constexpr std::string_view name_of(RuleSet rules) {
   return rule_set_names[static_cast<std::size_t>(rules)];
 }
 
-/// The parameters of validation that are not a job's own. docs/validation.md says where each
-/// default comes from.
+/// The parameters of validation that are not a job's own. docs/reference/validation.md says where
+/// each default comes from.
 struct ValidatorConfig {
   /// From which the seeds of the lottery are made; whoever knows it can predict all audits.
   core::Digest lottery_secret{};

@@ -6,7 +6,7 @@
 namespace nexa::validator {
 namespace {
 
-/// A label ends early after so many jobs in a row without a mismatch.
+/// So many jobs in a row without a mismatch end a label, and outweigh the mismatches before them.
 constexpr std::uint32_t agreements_to_end_label = 100;
 /// Two disjoint pairs.
 constexpr std::size_t results_that_show_nondeterminism = 4;
@@ -139,7 +139,7 @@ void ValidatorState::note_quorum(const JobRecord& job, const Case& results) {
     family.agreed_run = 0;
     return note_mismatches(job, results, true);
   }
-  if (++family.agreed_run < agreements_to_end_label || !family.is_nondeterministic(now)) return;
+  if (++family.agreed_run < agreements_to_end_label) return;
   family.nondeterministic_until = {};
   family.mismatches.clear();
 }

@@ -14,6 +14,9 @@ constexpr std::size_t most_tallies = 256;
 /// Results that are audited for a lost vote, however little of the budget is left.
 constexpr std::uint32_t least_audits = 20;
 constexpr std::uint32_t most_probation_doublings = 10;
+/// A loss in a family that rarely has one points to the node, which gets so many times the control
+/// jobs. By default they find a node that is wrong one time in ten with a probability of 92 %.
+constexpr std::uint32_t thorough_screening = 8;
 
 Loss loss_of(const JobRecord& job, std::size_t index, Evidence evidence, core::Time now) {
   return {.evidence = evidence,
@@ -141,6 +144,8 @@ bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
     return false;
   }
   Family& family = families.family(job.submitter, job.program, now);
+  const bool is_rare = family.has_record_of_agreement() && 20 * family.lost <= family.compared;
+  const std::uint32_t controls = config.controls_per_loss * (is_rare ? thorough_screening : 1);
   ++family.compared;
   ++family.lost;
   family.note({.first = nodes.node(node).machine,
@@ -166,11 +171,10 @@ bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   } else if (suspicion.spared) {
     screen(machine, loss.submitter);
   } else {
-    const std::uint32_t work =
-        config.controls_per_loss + audit(machine, std::max(least_audits, budget / 2));
+    const std::uint32_t work = controls + audit(machine, std::max(least_audits, budget / 2));
     families.charge(loss.submitter, work);
     if (suspicion.charges.size() < most_losses) suspicion.charges.push_back({loss.submitter, work});
-    nodes.owe_controls(machine, config.controls_per_loss);
+    nodes.owe_controls(machine, controls);
   }
   return true;
 }

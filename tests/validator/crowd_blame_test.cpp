@@ -144,7 +144,7 @@ INSTANTIATE_TEST_SUITE_P(Worlds, CrowdBlameIn,
                                          Expected{{60, 1000, 2, 8}, 60, 1},
                                          Expected{{60, 1000, 4, 32}, 50, 3}));
 
-/// Why the default is what it is: docs/validation.md says so.
+/// Why the default is what it is: docs/reference/validation.md says so.
 TEST(CrowdBlame, AtEvenOddsATenthOfTheHonestIsConvictedWhereAFifthLies) {
   std::size_t honest = 0;
   for (const std::uint32_t seed : {1U, 2U, 3U}) {
