@@ -69,6 +69,8 @@ ReplicaOutcome outcome_of(ReplicaState state, ReplicaEnding ending, const JobDec
       break;
   }
   if (ending != ReplicaEnding::result) return outcome_of_failure(ending, decision);
+  // The nodes did their work, and the submitter can fetch it.
+  if (decision.why == validator::FailedBecause::nondeterministic) return ReplicaOutcome::user_error;
   // A result that a requester did not want to wait for is work that was done for it.
   return decision.outcome == validator::Outcome::cancelled ? ReplicaOutcome::cancelled
                                                            : ReplicaOutcome::inconclusive;

@@ -42,6 +42,14 @@ class HealthyNodes(common.CommandTest):
         self.assertNotEqual({verdict["outcome"] for verdict in verdicts}, {"accepted"})
         self.check_nobody_is_penalized()
 
+    def test_the_submitter_pays_for_replicas_that_all_differ(self):
+        verdict = self.run_job("script: date +%N > now.txt\noutputs: [now.txt]\n")[0]
+        self.assertEqual(verdict["why"], "nondeterministic")
+        # The shipped cluster charges 0.01 credits per replica, and more for its time.
+        self.assertGreaterEqual(float(verdict["money"]["reward"]) + float(verdict["money"]["fee"]),
+                                0.04)
+        self.check_nobody_is_penalized()
+
     def test_a_typo_that_is_run_again_and_again(self):
         for _ in range(8):
             verdict = self.run_job("script: no-such-program\noutputs: []\n")[0]
