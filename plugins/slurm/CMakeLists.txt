@@ -39,7 +39,8 @@ nexa_lint(nexa_slurm_gateway)
 # the engine is left out.
 file(GLOB sources CONFIGURE_DEPENDS
   "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp")
-list(FILTER sources EXCLUDE REGEX "/(coordinator|delegated|paymaster|replica_use|verdict)[^/]*$")
+list(FILTER sources EXCLUDE REGEX
+  "/(coordinator|delegated|paymaster|price_terms|replica_use|stored_fields|verdict)[^/]*$")
 file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
 foreach(name atomic_file event_log policy_check policy_text values)
   list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
