@@ -297,12 +297,19 @@ Result<void> PrivateDaemon::wait_until_ready() {
     return listens || has_ended() || StopSignals::stop_wanted();
   });
   if (listens) return {};
-  const std::string said = end_of_log(state_ + "/nexad.log");
+  std::string said = end_of_log(state_ + "/nexad.log");
+  std::string remedy;
+  constexpr std::string_view help = "\n     = help: ";
+  if (const std::size_t at = said.rfind(help); at != std::string::npos) {
+    remedy = said.substr(at + help.size()) + "; ";
+    said.resize(at);
+  }
+  std::replace(said.begin(), said.end(), '\n', ' ');
   const bool ended = pid_ < 0;
   const bool wrong_input = ended && WIFEXITED(status_) && WEXITSTATUS(status_) == exit_usage;
   return make_error(wrong_input ? ErrorCode::invalid_argument : ErrorCode::unreachable,
                     "nexad did not come up" + (said.empty() ? std::string() : ": " + said),
-                    ended ? "what it said lies in " + state_ + "/nexad.log"
+                    ended ? remedy + "nexad's log is " + state_ + "/nexad.log"
                           : "it runs, and does not listen at " + socket_);
 }
 

@@ -94,6 +94,9 @@ Result<ReplicaLogs> fetch_logs(daemon::Client& client, std::uint32_t number) {
   if (!replica) return logs;  // it was cancelled before one ran
   for (const auto& [stream, file] : {std::pair("stdout", stdout), std::pair("stderr", stderr)}) {
     auto text = read_job_log(client, number, *replica, stream);
+    if (!text && text.error().code == core::ErrorCode::conflict) {  // they were purged
+      return ReplicaLogs{{"nexapod: " + text.error().message + '\n', stderr}};
+    }
     if (!text) return text.error();
     logs.emplace_back(std::move(*text), file);
   }

@@ -107,19 +107,18 @@ Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
     if (auto done = delete_inputs(state, job, needed); !done) return done;
   }
   const bool outputs = job.purged->outputs && !needed.has_outputs_of(job.id);
-  if (outputs && job.purged->logs) {
-    if (auto kept = keep_attestations(state, job); !kept) return kept;
-    return delete_tree(state.job(job.id));
-  }
   std::vector<const char*> names;
   if (outputs) names = {"/outputs"};
-  if (job.purged->logs) names = {"/stdout", "/stderr"};
+  if (job.purged->logs) names.insert(names.end(), {"/stdout", "/stderr"});
   for (const std::string& replica : entries_of_directory(state.job(job.id))) {
     for (const char* const name : names) {
       if (auto done = delete_tree(replica + name); !done) return done;
     }
   }
-  return {};
+  if (!outputs || !job.purged->logs) return {};
+  // Only now, because the disk may have been full.
+  if (auto kept = keep_attestations(state, job); !kept) return kept;
+  return delete_tree(state.job(job.id));
 }
 
 core::Error purged_error(const JobRecord& job, std::string_view what) {

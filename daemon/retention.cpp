@@ -23,6 +23,8 @@ constexpr int pause_per_measuring = 100;
 constexpr std::size_t purges_at_once = 20;
 /// An input is uploaded before its job is submitted.
 constexpr core::Duration time_to_submit = core::seconds(600);
+/// A job of sbatch needs a node from Slurm before it can fetch its result.
+constexpr core::Duration time_to_deliver = core::seconds(86'400);
 
 /// Adds a file or a tree to an item, if it exists.
 void add_usage(const std::string& path, StoredItem& item) {
@@ -101,6 +103,7 @@ void RetentionSweeper::apply(const Usage& usage) {
       if (job == nullptr || !job->decided || job->has_open_replica()) return false;
       if (is_outputs && needed.has_outputs_of(id)) return false;
       if (job->purged && (is_outputs ? job->purged->outputs : job->purged->logs)) return false;
+      if (job->batch_job && now - job->decided->time < time_to_deliver) return false;
       const bool is_old = limits.max_age && now - job->decided->time >= *limits.max_age;
       if (!is_old && !is_too_much) return false;
       const JobPurged nothing{

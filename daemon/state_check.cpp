@@ -68,6 +68,12 @@ void check_snapshot(const StateFolder& state, const Cluster& whole, StateReport&
     return;
   }
   const auto store = StateStore::open(io::read_only_storage(), state, {.read_only = true});
+  // Only a writer can roll back SQLite's journal.
+  if (!store && store.error().where.file == state.history() &&
+      std::filesystem::exists(state.history() + "-journal")) {
+    report.checked.emplace_back("snapshot: skipped; the next start rolls back a history commit");
+    return;
+  }
   if (!store) return report.damage.push_back(with_remedy(store.error(), state));
   if (std::optional<core::Error> fault = (*store)->snapshot_fault()) {
     fault->hint = "the next start of nexad rebuilds the derived files from the event log";
