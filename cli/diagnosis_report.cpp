@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/words.hpp"
+#include "io/compare/diagnosis/line_fields.hpp"
 #include "io/job/rules.hpp"
 
 namespace nexa::cli {
@@ -94,6 +95,7 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   std::set<std::string> comparators;
   std::vector<std::string> unpacked;
   std::vector<std::string> excluded;
+  std::size_t compared = 0;
   for (const Answered& output : rows_in(suggestion, "outputs")) {
     for (const std::string& pattern : texts_in(output, "ignore_lines")) {
       if (std::count(patterns.begin(), patterns.end(), pattern) == 0) patterns.push_back(pattern);
@@ -101,10 +103,12 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
     if (flag_in(output, "unpack")) unpacked.push_back(cell(output, "path"));
     if (flag_in(output, "compare")) {
       comparators.insert(cell(output, "comparator"));
+      ++compared;
     } else {
       excluded.push_back(cell(output, "path"));
     }
   }
+  if (compared > 1 && io::compare::may_match_results(patterns)) return {};
   // Of the other comparators, only these two also accept any two identical files.
   if (comparators.size() == 2 && comparators.erase("exact") == 1 &&
       !comparators.begin()->starts_with("absrel") && !comparators.begin()->starts_with("ulp")) {

@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <system_error>
 #include <variant>
 
@@ -251,17 +252,18 @@ class Executor {
   /// Copies the outputs and hashes the copy, so that what is kept is what was hashed.
   Ending collect(const std::string& work, const io::SandboxedRun& outcome,
                  const io::SigningKey& key) {
-    std::vector<std::string> declared;
+    std::set<std::string> declared;
     const std::string outputs = folder_.file("outputs");
     for (const TaskOutput& output : task_.outputs) {
       const auto paths = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
                                                        : std::vector{output.path};
       if (!paths) return failure_of_outputs(paths.error(), outputs);
       if (paths->empty() && !output.optional) return failure_of_missing_output(output.path);
-      declared.insert(declared.end(), paths->begin(), paths->end());
+      declared.insert(paths->begin(), paths->end());
     }
-    const auto found = io::copy_tree(
-        work, outputs, declared, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
+    const auto found =
+        io::copy_tree(work, outputs, std::vector(declared.begin(), declared.end()),
+                      {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
     if (!found) return failure_of_outputs(found.error(), outputs);
     for (const TaskOutput& output : task_.outputs) {
       const bool is_there = std::find(found->begin(), found->end(), output.path) != found->end();

@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -55,15 +56,20 @@ bool is_compared_output(const core::JobDescription& job, const std::string& file
   return !match || job.outputs[match->index].compare;
 }
 
+/// By the directory of a replica, so that each attestation is read once.
+using AttestedFiles = std::map<std::string, std::optional<std::vector<io::OutputFile>>>;
+
 Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const std::string& path,
-                            const core::JobInput& input, std::vector<TaskInput>& inputs) {
+                            const core::JobInput& input, AttestedFiles& attested,
+                            std::vector<TaskInput>& inputs) {
   const std::string replica = host.folder_of(earlier, *earlier.find(earlier.canonical()));
   const auto deleted = [&] {
     return make_error(ErrorCode::not_found,
                       fmt::format("the outputs of job {} are no longer stored", earlier.id.value),
                       "run that job again");
   };
-  const auto files = attested_files(replica);
+  if (!attested.contains(replica)) attested[replica] = attested_files(replica);
+  const auto& files = attested[replica];
   if (!files) return deleted();
   const std::size_t before = inputs.size();
   for (const io::OutputFile& file : *files) {
@@ -90,6 +96,13 @@ Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const st
         "let the earlier job pack them into an archive");
   }
   if (inputs.size() > before) return {};
+  if (files->size() == 1 && files->front().name == "outputs.tree") {
+    return make_error(
+        ErrorCode::not_found,
+        fmt::format("the attestation of job {} lists no files: it has none, or too many",
+                    earlier.id.value),
+        "let a job with more than 10,000 files pack them into an archive");
+  }
   return make_error(ErrorCode::not_found,
                     fmt::format("job {} has no verified output{}", earlier.id.value,
                                 path.empty() ? " files" : " '" + path + '\''),
@@ -120,12 +133,14 @@ Result<std::vector<io::SoftwareDirectory>> software_of(const Host& host,
 
 Result<std::vector<TaskInput>> inputs_from_jobs(const Host& host, const core::JobDescription& job) {
   std::vector<TaskInput> inputs;
+  AttestedFiles attested;
   for (std::size_t i = 0; i < job.inputs.size(); ++i) {
     const auto source = io::job::parse_job_source(job.inputs[i].source);
     if (!source) continue;
     const JobRecord* const earlier = host.cluster().find(core::JobId{source->job});
     if (earlier == nullptr || earlier->canonical().value == 0) continue;
-    if (auto added = add_outputs_of(host, *earlier, source->path, job.inputs[i], inputs); !added) {
+    if (auto added = add_outputs_of(host, *earlier, source->path, job.inputs[i], attested, inputs);
+        !added) {
       return located_at("inputs", i, added.error());
     }
   }

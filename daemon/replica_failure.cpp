@@ -137,7 +137,11 @@ ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& f
   for (std::size_t at = 0; (at = failure.message.find(before, at)) != std::string::npos;) {
     failure.message.erase(at, before.size());
   }
-  if (error.code == core::ErrorCode::unsupported) failure.how = FailedHow::output_refused;
+  // A glob can match a file whose name is not allowed.
+  if (error.code == core::ErrorCode::unsupported ||
+      error.code == core::ErrorCode::invalid_argument) {
+    failure.how = FailedHow::output_refused;
+  }
   if (error.code == core::ErrorCode::limit_exceeded) failure.how = FailedHow::disk_limit;
   return failure;
 }

@@ -128,22 +128,22 @@ std::optional<OutputMatch> output_for(const std::vector<core::JobOutput>& output
 core::Result<OutputTree> hash_job_outputs(const std::string& directory,
                                           const std::vector<core::JobOutput>& outputs,
                                           std::uint64_t most_entries) {
-  std::vector<std::string> paths;
+  std::set<std::string> paths;
   for (const core::JobOutput& output : outputs) {
-    const std::size_t before = paths.size();
     if (is_glob(output.path)) {
       const auto matches = expand_glob(directory, output.path);
       if (!matches) return matches.error();
-      paths.insert(paths.end(), matches->begin(), matches->end());
-    } else if (exists_unfollowed(directory + '/' + output.path)) {
-      paths.push_back(output.path);
+      paths.insert(matches->begin(), matches->end());
+      if (!matches->empty()) continue;
     }
-    // `hash_tree` reports it as missing.
-    if (paths.size() == before && !output.optional) paths.push_back(output.path);
+    // `hash_tree` reports one that is missing.
+    if (!output.optional || exists_unfollowed(directory + '/' + output.path)) {
+      paths.insert(output.path);
+    }
   }
   TreeLimits limits;
   limits.entries = most_entries;
-  if (!paths.empty()) return hash_tree(directory, paths, limits);
+  if (!paths.empty()) return hash_tree(directory, std::vector(paths.begin(), paths.end()), limits);
   OutputTree nothing;
   nothing.digest = digest_of(nothing.entries);
   return nothing;

@@ -177,6 +177,33 @@ void check_exclusions(const core::JobOutput& output, std::size_t index,
     found.push_back({{member("outputs", index, key)},
                      fmt::format("'{}' works only with the comparators exact, ulp and absrel", key),
                      "remove it, or choose one of these comparators"});
+  } else if (output.unpack && output.comparator.find("nan=reject") != std::string::npos) {
+    found.push_back({{member("outputs", index, "unpack")},
+                     "'unpack' does not read identical members, so it cannot apply nan=reject",
+                     "remove nan=reject, or list the unpacked files as outputs"});
+  }
+}
+
+/// Each glob costs a pass over the job's files, after its time limit.
+void check_globs(const core::JobDescription& job, std::vector<Problem>& found) {
+  constexpr std::size_t most_globs = 200;
+  constexpr std::size_t most_recursions = 4;
+  std::size_t globs = 0;
+  for (std::size_t i = 0; i < job.outputs.size(); ++i) {
+    const std::string& path = job.outputs[i].path;
+    std::size_t recursions = 0;
+    for (std::size_t at = 0; (at = path.find("**", at)) != std::string::npos; at += 2) ++recursions;
+    if (recursions > most_recursions) {
+      found.push_back({{member("outputs", i, "path")},
+                       fmt::format("the pattern has '**' more than {} times", most_recursions),
+                       "one '**' matches any number of directories"});
+    }
+    // Brackets alone do not count: stored jobs have them in plain file names.
+    if (path.find_first_of("*?") != std::string::npos && ++globs == most_globs + 1) {
+      found.push_back({{member("outputs", i, "path")},
+                       fmt::format("the job has more than {} glob patterns", most_globs),
+                       "use more general patterns, or name a directory"});
+    }
   }
 }
 
@@ -291,6 +318,7 @@ void check_outputs(const core::JobDescription& job, std::vector<Problem>& found)
     check_exclusions(output, i, found);
   }
   check_line_patterns(job, found);
+  check_globs(job, found);
   check_overlaps(paths, "outputs", "path", found, [&](std::size_t outer, std::size_t inner) {
     return overrides(job.outputs[outer], job.outputs[inner]);
   });

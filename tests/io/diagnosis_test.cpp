@@ -141,6 +141,19 @@ TEST(Diagnosis, DoesNotExcludeResultsThatLookLikeARowOfTimes) {
   EXPECT_FALSE(Diagnosed(log("0.1 0.2 0.3", "1 2 3"), log("0.2 0.2 0.4", "1 2 3")).hint.compare);
 }
 
+TEST(Diagnosis, IgnoresBareNumbersOnlyInTheFileThatHasTimes) {
+  const Scratch one;
+  const Scratch two;
+  for (const auto& [replica, time] : {std::pair(&one, "1.52"), std::pair(&two, "1.61")}) {
+    static_cast<void>(replica->file("time.txt", std::string("elapsed\n") + time + '\n'));
+    static_cast<void>(replica->file("result.txt", "42.5\n"));
+  }
+  const Diagnosis diagnosis = *diagnose({{.path = "*.txt"}}, {{1, one.path()}}, {2, two.path()},
+                                        std::filesystem::temp_directory_path(), now);
+  ASSERT_EQ(diagnosis.changes.size(), 1U);
+  EXPECT_EQ(diagnosis.changes[0].rules.path, "time.txt");
+}
+
 TEST(Diagnosis, SuggestsAToleranceWithAMargin) {
   const Diagnosed sum("1.0707963267948\n", "1.0707963267951\n");
   EXPECT_EQ(sum.hint.comparator, "absrel:rtol=1e-10");

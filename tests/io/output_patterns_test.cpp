@@ -83,6 +83,8 @@ TEST(OutputKeys, AreCheckedAtTheirPlace) {
   expect("[{path: a, ignore_lines: ['a{999}b{999}c{999}']}]", ":3:36", "too complex");
   expect("[{path: a, compare: false, unpack: true}]", ":3:", "has no effect");
   expect("[{path: a, comparator: hdf5, unpack: true}]", ":3:", "works only with");
+  expect("[{path: a, comparator: 'absrel:nan=reject', unpack: true}]", ":3:", "cannot apply");
+  expect("['**/a/**/b/**/c/**/d/**']", ":3:", "more than 4 times");
   expect("[{path: a, compare: 0}]", ":3:", "must be true or false");
   EXPECT_EQ(errors_of("[d, {path: d/log, compare: false}]"), "");
 }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "io/compare/diagnosis/file_diagnosis.hpp"
+#include "io/compare/diagnosis/line_fields.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/job/output_patterns.hpp"
 #include "io/job/rules.hpp"
@@ -61,11 +62,12 @@ class OutputChanges {
 
  private:
   /// The pattern `*.log` is changed as a whole, since its other files may differ next time. In a
-  /// directory of mixed files, and to exclude a file, only that file gets other rules.
+  /// directory of mixed files, to exclude a file, and to ignore bare numbers, only that file gets
+  /// other rules.
   static std::string path_to_change(const std::string& name, const std::string& entry,
                                     const Remedy& remedy) {
     const bool is_one_kind = job::glob_matches(entry, name) && !entry.ends_with('*');
-    return is_one_kind && !remedy.exclude ? entry : name;
+    return is_one_kind && !remedy.exclude && !may_match_results(remedy.ignore_lines) ? entry : name;
   }
 
   const std::vector<core::JobOutput>& outputs_;

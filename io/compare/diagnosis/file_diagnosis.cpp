@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "io/compare/archive_reader.hpp"
+#include "io/compare/diagnosis/line_fields.hpp"
 #include "io/compare/diagnosis/text_diagnosis.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/compare/result_file.hpp"
@@ -189,6 +190,10 @@ class FileDiagnosis {
         const bool has_both = !member.name.empty() && !finding.member.empty();
         finding.member = member.name + (has_both ? "/" : "") + finding.member;
         found.add(std::move(finding));
+      }
+      // A pattern applies to all members.
+      if (!member.name.empty() && may_match_results(inside.remedy.ignore_lines)) {
+        inside.remedy.exclude = true;
       }
       merge_remedy(found.remedy, inside.remedy);
       found.lines += inside.lines;

@@ -149,6 +149,8 @@ std::string fixed_text_pattern(std::string_view text) {
   return pattern;
 }
 
+constexpr std::ptrdiff_t shortest_label = 3;
+
 }  // namespace
 
 bool SplitLine::has_shape_of(const SplitLine& other) const {
@@ -185,7 +187,6 @@ SplitLine split_line(std::string_view line, std::time_t now) {
 }
 
 LinePatterns patterns_for(const SplitLine& line) {
-  constexpr std::ptrdiff_t shortest_label = 3;
   LinePatterns patterns{.prefix = {}, .whole = "^", .is_named = false};
   std::ptrdiff_t letters = 0;
   const auto add_fixed = [&](std::string_view text) {
@@ -213,6 +214,20 @@ LinePatterns patterns_for(const SplitLine& line) {
   patterns.whole += line.tail.empty() ? " *$" : "$";
   if (!patterns.is_named) patterns.prefix = patterns.whole;
   return patterns;
+}
+
+bool may_match_results(const std::vector<std::string>& patterns) {
+  return std::any_of(patterns.begin(), patterns.end(), [](const std::string& pattern) {
+    int brackets = 0;
+    std::ptrdiff_t letters = 0;
+    for (const char character : pattern) {
+      brackets += static_cast<int>(character == '[') - static_cast<int>(character == ']');
+      if (brackets != 0) continue;
+      if (character == ':') return false;  // a time of day
+      letters += static_cast<int>(is_ascii_letter(character));
+    }
+    return letters < shortest_label;
+  });
 }
 
 }  // namespace nexa::io::compare

@@ -43,4 +43,8 @@ struct LinePatterns {
 };
 LinePatterns patterns_for(const SplitLine& line);
 
+/// Whether one of these patterns, made by `patterns_for`, would match a row of plain numbers. It is
+/// then safe only for the file that it was checked against.
+bool may_match_results(const std::vector<std::string>& patterns);
+
 }  // namespace nexa::io::compare
