@@ -42,7 +42,7 @@ file(GLOB sources CONFIGURE_DEPENDS
 list(FILTER sources EXCLUDE REGEX
   "/(coordinator|delegated|paymaster|price_terms|replica_use|stored_fields|verdict)[^/]*$")
 file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
-foreach(name atomic_file event_log policy_check policy_text values)
+foreach(name atomic_file event_log plain_text policy_check policy_text values)
   list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
 endforeach()
 add_library(nexa_slurm_engine STATIC ${sources} "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp"
