@@ -102,10 +102,12 @@ def users_table(runs: dict[tuple[str, str], dict]) -> str:
         for rules in RULE_SETS:
             validation = runs[mix, rules]["validation"]
             figures = validation["attribution"]
+            # Once all honest nodes are expelled, no steady state is left to measure.
+            is_dead = figures["honest_expelled"] >= validation["honest_identities"]
             cells.append([str(validation["honest_convicted"]), str(figures["honest_expelled"]),
                           str(figures["honest_quarantined"]), str(figures["reproducible_wrong"]),
                           str(figures["reproducible_accepted"]),
-                          f"{figures['replicas_per_reproducible_job']:.3f}"])
+                          "–" if is_dead else f"{figures['replicas_per_reproducible_job']:.3f}"])
         rows.append([what] + [" / ".join(pair) for pair in zip(*cells)])
     return measure.table(["mix, `strikes` / `attribution`", "honest slashed", "honest expelled",
                           "honest quarantined", "wrong", "accepted", "replicas per job"], rows)

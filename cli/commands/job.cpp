@@ -229,8 +229,7 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
                       "The stored files are checked against the digests of the verdict first.\n\n"
                       "Examples:\n"
                       "  nexa job result 17 --output pi\n"
-                      "  nexa job result 17 --archive 17.tar\n"
-                      "  nexa job result 18 --replica 2 --output second",
+                      "  nexa job result 17 --archive 17.tar",
                       given, fetch_result);
   result->add_option("--output", given->output, "Write the files into a new folder")
       ->type_name("DIR");

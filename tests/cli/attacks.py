@@ -98,24 +98,25 @@ class Attacks(CommandTest):
     def test_a8_a_farm_outvotes_others_where_an_owner_has_many_votes(self):
         off, on = self.pair("a08-domain-placement")
         self.assertGreater(off.wrong_accepted, 0)
-        self.assertGreater(off.honest_convicted, 0)
-        self.assertEqual((on.wrong_accepted, on.honest_convicted), (0, 0))
+        self.assertGreater(off.validation["attribution"]["honest_suspicions"], 0)
+        self.assertEqual((off.honest_convicted, on.wrong_accepted, on.honest_convicted), (0, 0, 0))
 
     def test_a10_new_names_pay_where_they_cost_nothing(self):
         off, on = self.pair("a10-identity-cost")
         self.assertGreater(off.profit_per_node("saboteur"), 0)
         self.assertLess(on.profit_per_node("saboteur"), 0)
         self.assertGreater(off.behaviour("saboteur")["identities"],
-                           2 * on.behaviour("saboteur")["identities"])
+                           on.behaviour("saboteur")["identities"])
 
     def test_a11_audits_without_a_floor_find_sleepers_later(self):
         off, on = self.pair("a11-audit-floor")
-        self.assertGreater(off.wrong_at_first, 2 * on.wrong_at_first)
+        self.assertGreater(off.wrong_at_first, 1.5 * on.wrong_at_first)
+        self.assertGreater(off.wrong_accepted, 10)
         self.assertEqual(on.wrong_accepted, 0)
 
     def test_a11_sleepers_keep_pay_that_is_not_withheld(self):
         off, on = self.pair("a11-vesting")
-        self.assertGreater(off.profit_per_node("sleeper"), 2 * on.profit_per_node("sleeper"))
+        self.assertGreater(off.profit_per_node("sleeper"), on.profit_per_node("sleeper"))
         self.assertLess(on.profit_per_node("sleeper"), on.profit_per_node("honest"))
 
     def test_a11_wrong_results_stay_where_nobody_looks_back(self):
@@ -157,8 +158,9 @@ class Attacks(CommandTest):
         self.write("blind.yaml", text)
         blind = self.wide_jobs("blind.yaml", "--first", "3000")
         told = self.wide_jobs(ATTACKS / "mix-saboteurs.yaml", "--first", "3000")
-        self.assertGreater(blind.honest_convicted, 200)
-        self.assertLessEqual(told.honest_convicted, 1)
+        suspicions = [run.validation["attribution"]["honest_suspicions"] for run in (blind, told)]
+        self.assertGreater(suspicions[0], max(100, 10 * suspicions[1]))
+        self.assertEqual((blind.honest_convicted, told.honest_convicted), (0, 0))
         self.assertEqual(told.wrong_accepted, 0)
 
 

@@ -87,7 +87,7 @@ class FinalJobs(State):
         self.fails(1, "dispute", "open", job, says="its dispute window is over")
         later = self.finished_job(
             f"name: later\ncommand: [cp, /input/earlier, copy.txt]\noutputs: [copy.txt]\n"
-            f"after: [{job}]\ninputs: [{{name: earlier, source: 'job://{job}/out.txt'}}]\n"
+            f"after: [{job}]\ninputs: [{{name: earlier, from: 'job://{job}/out.txt'}}]\n"
             "time_limit: 1m\n")
         self.succeeds("job", "result", later, "--output", "later")
         self.assertEqual((self.folder / "later/copy.txt").read_text(), "apple\npear\n")
@@ -158,6 +158,8 @@ class Keys(State):
 
 
 class Purging(State):
+    cluster = FOUR_NODES.replace("fee: 0.025", "fee: 0.025, dispute_window: 1h")
+
     def test_a_purged_job_says_so_and_keeps_its_verdict_and_receipts(self):
         self.start_daemon()
         job = self.finished_job()

@@ -97,8 +97,8 @@ class NodeShow(CommandTest):
         self.assertGreater(len(truth["names"]), 1)
 
         text = self.succeeds("node", "show", shown["node"], "--scenario", "s.yaml")
-        self.assertIn(f"job {strike['job']} replica {strike['replica']}, against replica "
-                      f"{strike['against']} on node {strike['against_node']}", text)
+        self.assertIn(f"job {strike['job']} replica {strike['replica']}, confirmed by a control job",
+                      text)
         before, after = text.split("known to the simulation only")
         self.assertIn("saboteur (hostile)", after)
         self.assertNotIn("saboteur", before, "what nobody can know stands apart")

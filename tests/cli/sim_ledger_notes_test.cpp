@@ -92,6 +92,7 @@ class Outsider {
   std::map<std::uint32_t, std::string> digest;  ///< by job: of the result that stands at the end
   std::set<std::uint32_t> convicted;            ///< nodes
   std::uint64_t revised = 0;
+  std::set<std::uint32_t> failed_controls;
   std::map<std::uint64_t, core::Digest> commitments;
   std::map<std::uint64_t, core::Digest> seeds;
 
@@ -110,12 +111,17 @@ class Outsider {
       digest[number_of(note["job"])] = note["digest"];
     } else {
       ASSERT_EQ(type, "convict");
+      EXPECT_TRUE(failed_controls.contains(number_of(note["job"]))) << "the evidence: " << note;
       if (note["convicted"]) convicted.insert(number_of(note["node"]));
     }
   }
 
   void take_verdict(const json& note) {
     const std::uint32_t job = number_of(note["job"]);
+    if (note.value("rule", "") == "known_answer" || note.value("why", "") == "wrong_answer") {
+      if (note["outcome"] == "failed") failed_controls.insert(job);
+      return;
+    }
     EXPECT_TRUE(verdicts.emplace(job, note).second) << "one verdict for each job";
     if (note.contains("draw")) {
       const std::uint64_t epoch = note["draw"]["epoch"];

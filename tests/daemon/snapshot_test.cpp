@@ -114,7 +114,7 @@ TEST(Compaction, ChangesNoAnswerAndLeavesOnlyLiveWork) {
   EXPECT_LT(cluster->ledger().names().count(), accounts - jobs / 3);
 }
 
-TEST(Compaction, KeepsAJobForDisputesAndThenForDependents) {
+TEST(Compaction, KeepsAJobThatADisputeCanRunAgain) {
   TestCluster cluster;
   const core::JobId first = cluster.ask(small_job());
   cluster.answer_all(first, "42");
@@ -124,10 +124,17 @@ TEST(Compaction, KeepsAJobForDisputesAndThenForDependents) {
   const auto judge = static_cast<std::uint32_t>(cluster[first].replicas.size());
   static_cast<void>(cluster.commit(first, judge).has_value());
   static_cast<void>(cluster.reveal(first, judge, "42").has_value());
-  ASSERT_TRUE(cluster->disputes().at(first).decided);
+  EXPECT_TRUE(cluster->disputes().at(first).decided);
+}
 
-  // The trusted node has confirmed it. Its dispute window is still open, and its rewards vest
-  // later.
+TEST(Compaction, KeepsAFinalJobForItsCreditsAndForDependents) {
+  std::string setup = four_nodes;
+  setup.insert(setup.find("trusted_tier"), "vest_results: 0, ");
+  TestCluster cluster(setup);
+  const core::JobId first = cluster.ask(small_job());
+  cluster.answer_all(first, "42");
+
+  // Its dispute window is still open, and its rewards vest later.
   ASSERT_TRUE(cluster.tell(Compacted{}));
   ASSERT_TRUE(cluster->jobs().empty());
   EXPECT_TRUE(cluster.tell(DisputeOpened{.job = first, .by = "bob"}));

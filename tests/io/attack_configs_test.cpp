@@ -55,7 +55,7 @@ Experiment load(const std::string& name) {
 
 TEST(AttackConfigs, have_300_volunteers_and_arbiters_that_may_err) {
   const auto names = scenario_names();
-  EXPECT_EQ(names.size(), 22U);
+  EXPECT_EQ(names.size(), 29U);
   for (const std::string& name : names) {
     SCOPED_TRACE(name);
     const Experiment experiment = load(name);

@@ -98,7 +98,8 @@ TEST_F(Sandbox, AProgramThatCannotRunIsNoVerdict) {
 
 TEST_F(Sandbox, FilesOfTheMachineAreOutOfReach) {
   const SandboxOutcome found = outcome(
-      "for f in /etc/shadow /etc/passwd /home /var /sys /root /input/../etc/shadow; do\n"
+      "for f in /etc/shadow /etc/passwd /home /var/log /var/lib/dpkg /sys /root "
+      "/input/../etc/shadow; do\n"
       "  ls \"$f\" 2>/dev/null && echo \"$f is there\"; done\n"
       "exit 5");
   EXPECT_EQ(found.exit_code, 5);

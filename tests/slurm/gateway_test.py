@@ -256,7 +256,11 @@ class GatewayTest(unittest.TestCase):
             self.gateway.wait_for(key, ["ended"], 300)
         for key in keys:
             told = Counter(members.get("state", word) for word, members in self.gateway.about(key))
-            self.assertEqual((told["submitted"], told["ended"]), (1, 1), self.gateway.about(key))
+            # The controller may be killed after it has reported an end, and before it has saved it.
+            launches = {members.get("launch") for _, members in self.gateway.about(key)
+                        if members.get("state") == "ended"}
+            self.assertEqual((told["submitted"], told["ended"]), (1, len(launches)),
+                             self.gateway.about(key))
         # A job that the controller has forgotten to have run runs again, but is not another one.
         jobs = set(re.findall(r"JobId=(\d+) .*Name=nexa-(7\S+) .*SubmitTime=(\S+)",
                               (self.folder / "ended").read_text()))

@@ -38,6 +38,17 @@ validation:
   epoch: 1d
   vest_results: 300
   strikes_to_expel: 2
+  rules: attribution
+  controls_per_loss: 3
+  control_interval: 10m
+  keep_off_after: 3
+  confirm_submitters: 3
+  evidence_memory: 30d
+  nondeterministic_for: 7d
+  check_budget: 600
+  check_share: 0.05
+  circuit_breaker: 0.25
+  poison_alike: 2
   strike_memory: 10000
   soft_strikes_to_hard: 3
   soft_strike_window: 100

@@ -9,6 +9,7 @@ seed: 7
 requesters:
   - {name: griefers, share: 0.1, budget: 20, bounty: 0.5, poison: 0.01, cancels: 0.2,
      cancels_at: 0.5, withholds: true, disputes: 1, notices: 0.3, slanders: 0.4, burst: 1000}
+  - {name: varying, users: 2, nondeterministic: 0.1, changes_every: 1h, crashes: 0.3, frames: 0}
   - {name: others}
 economy: {review_every: 12h, cost: 0.01, idle_cost: 0.001, stake: 5, registration_fee: 2,
           patience: 4, horizon: 7, probation_jobs: 8, present: 0.5}
