@@ -156,6 +156,7 @@ bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   const Loss loss = loss_of(job, index, Evidence::outvoted, now);
   const std::uint32_t budget = families.budget_of(job.submitter);
   if (budget == 0 || is_kept_off(suspicion, job.submitter)) {
+    screen(machine, job.submitter);  // it may have broken since it passed its control jobs
     label_if_earned(job.submitter, job.program, job.id);
     return false;
   }

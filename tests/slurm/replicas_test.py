@@ -185,6 +185,9 @@ class Outcomes(ReplicasTest):
         document = self.lab.read_cluster()
         document["validation"]["wrong"] = {"first": "10s", "longest": "10s"}  # to be seen
         self.lab.change_cluster(document)
+        # A control job that an earlier test has caused would convict it before its lie.
+        self.succeeds("node", "pardon", "n4", "--reason", "a clean record")
+        wait_until(lambda: not self.slurm("squeue", "--noheader"))
         self.let_nodes_behave(n4={"as": "lies"})
         verdict, replicas = self.run_job(job(tier="consumer_gpu"))
         wait_until(lambda: self.document("node", "show", "n4")["state"] == "quarantined")

@@ -179,6 +179,24 @@ TEST(Suspects, AKeptOffNodeIsStillUsedWhereTheQuorumNeedsIt) {
   EXPECT_EQ(site.run(9, 2, reproducible).verdict.outcome, Outcome::accepted);
 }
 
+TEST(Suspects, AKeptOffNodeThatBreaksIsStillFound) {
+  Site site(3);
+  site.run(3, 9, 1, differs_on(1));
+  ASSERT_FALSE(site.standing(1).attribution.kept_off.empty());
+  site.defects[1] = [] { return 5; };
+  site.rules = test::rules_of(RedundancyPolicy::fixed, 3, 2);
+  site.run(9, 2, reproducible);
+  EXPECT_EQ(site.nodes_that_were(NodeStatus::faulty), std::vector{1U});
+}
+
+TEST(Suspects, AFamilyThatRarelyDiffersGetsItsLoserScreenedThoroughly) {
+  Site site(3);
+  site.run(30, 9, 1, reproducible);
+  site.run(9, 1, differs_on(1));
+  EXPECT_EQ(site.controls, 24U);
+  EXPECT_TRUE(site.nobody_is_penalized());
+}
+
 TEST(Suspects, OneSubmitterCausesNoMoreChecksThanItsBudget) {
   Site site(100);
   constexpr std::uint32_t jobs = 1000;
