@@ -67,13 +67,13 @@ std::uint64_t rounded_memory_kib(std::uint64_t kib) {
 }
 
 std::string sized_nodes(const core::Resources& size, const std::string& trusted_tier,
-                        const std::string& indent) {
+                        const std::string& margin) {
   const std::uint64_t mib = size.memory_kib >> 10U;
   const auto entry = [&](const char* kind, std::uint32_t count, const std::string& rest) {
     return fmt::format(
         "{0}- {{name: '{1}-{2}c-{3}m-[1-{4}]', cores: {2}, memory: {3} MiB, stake: {5},\n"
         "{0}   {6}}}\n",
-        indent, kind, size.cores, mib, count, 10 * size.cores, rest);
+        margin, kind, size.cores, mib, count, 10 * size.cores, rest);
   };
   std::string text(block_begin);
   text += entry("large", sized_workers, "tier: consumer_gpu, owner: 'lab-[8-10]', price: 7.2");
@@ -127,7 +127,7 @@ std::string with_machine_nodes(const std::string& cluster, const core::JobDescri
   const std::size_t list = base.find("\nnodes:\n");
   const std::size_t first = base.find("- ", list);
   if (first == std::string::npos) return cluster;
-  const std::string indent(first - base.rfind('\n', first) - 1, ' ');
+  const std::string margin(first - base.rfind('\n', first) - 1, ' ');
   // The list ends before the next key of the top level and the comments above that key.
   std::size_t end = base.find('\n', first);
   while (end != std::string::npos && end + 1 < base.size() &&
@@ -136,7 +136,7 @@ std::string with_machine_nodes(const std::string& cluster, const core::JobDescri
   }
   if (end == std::string::npos) return cluster;
   const std::string sized = base.substr(0, end + 1) +
-                            sized_nodes(size, decoded->trusted_tier, indent) + base.substr(end + 1);
+                            sized_nodes(size, decoded->trusted_tier, margin) + base.substr(end + 1);
   return decoded_default_cluster(sized) ? sized : cluster;
 }
 

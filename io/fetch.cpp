@@ -141,8 +141,9 @@ class Download {
     if (url_.is_configured && limits_.s3_keys.id.empty()) return false;
     limits_.s3_keys.region = region;
     Result<SourceUrl> moved = url_of_source(source_, limits_);
-    if (moved) url_ = *std::move(moved);
-    return moved.has_value();
+    if (!moved) return false;
+    url_ = *std::move(moved);
+    return true;
   }
 
   /// Requests the source and follows its redirects, until a server sends the rest of the file.

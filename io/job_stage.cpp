@@ -299,8 +299,8 @@ Result<void> JobStage::make_system_files(const StagePlan& plan) {
 Result<void> JobStage::make_software_config() {
   const std::string etc = folder_ + "/etc";
   constexpr std::uint64_t most_bytes = std::uint64_t{256} << 20;
-  constexpr std::uint64_t most_files = 100'000;
-  if (auto done = mount_memory(etc, most_bytes, most_files); !done) return done;
+  constexpr std::uint64_t most_etc_files = 100'000;
+  if (auto done = mount_memory(etc, most_bytes, most_etc_files); !done) return done;
   const auto bind = [](const std::string& from, const std::string& to) {
     return ::mount(from.c_str(), to.c_str(), nullptr, MS_BIND, nullptr) == 0;
   };

@@ -10,8 +10,10 @@ namespace {
 
 /// U+2028 to U+202E and U+2066 to U+2069: line separators, and embeddings, overrides and isolates.
 bool changes_layout(std::string_view character) {
-  return (character >= "\xe2\x80\xa8" && character <= "\xe2\x80\xae") ||
-         (character >= "\xe2\x81\xa6" && character <= "\xe2\x81\xa9");
+  if (character.size() != 3) return false;
+  const auto last = static_cast<unsigned char>(character.back());
+  return (character.starts_with("\xe2\x80") && last >= 0xa8 && last <= 0xae) ||
+         (character.starts_with("\xe2\x81") && last >= 0xa6 && last <= 0xa9);
 }
 
 /// Moves the first character of `text` to `plain`, or a `?` in its place.

@@ -18,7 +18,6 @@ outputs:
   - {path: "logs/*.log", ignore_lines: ["^Loop time"]}
   - {path: frames.tar.gz, unpack: true}
   - {path: timing.txt, compare: false}
-software: [/opt/heat]
 network: true
 redundancy: {policy: adaptive, target_nresults: 2, min_quorum: 2, max_error_results: 4, max_total_results: 8, max_success_results: 5, delay_bound: 2h, distinct: [machine, site], hr: uarch}
 price: {max: 12.5, bounty: 0.000001, sponsor: lab}

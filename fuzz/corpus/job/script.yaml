@@ -4,3 +4,4 @@ script: |
   seq 10 > out/n.txt
 outputs: [out]
 deadline: 2d
+software: [/opt/heat]
