@@ -25,3 +25,6 @@ python3 "$here/growth.py" "$build" "$@"
 python3 "$here/books.py" "$build" "$@"
 python3 "$here/attacks.py" "$build" "$@"
 python3 "$here/jobs.py" "$build" "$@"
+if [ $# -eq 0 ]; then
+  python3 "$here/startup.py" "$build"
+fi
