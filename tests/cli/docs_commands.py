@@ -78,8 +78,14 @@ class Documents(CommandTest):
         self.assertRegex(said[-1], r"liar +mallory +cpu +work +invalid ")
 
     def test_readme(self):
-        self.check("README.md", 10)
+        self.check("README.md", 2)
+
+    def test_tour(self):
+        self.check("docs/tuning/tour.md", 10)
         self.assertIn("scheduler/policies/my_order.cpp", self.files())
+
+    def test_attack_tour(self):
+        self.check("docs/tuning/attack-tour.md", 10)
 
     def test_first_simulation(self):
         document = "docs/tuning/first-simulation.md"
