@@ -102,5 +102,11 @@ class Format1(Fixture, DaemonTest):
     archive = "format-1.tar.gz"
 
 
+class Format2(Fixture, DaemonTest):
+    """Event log 2, with snapshot 1 and history 1."""
+
+    archive = "format-2.tar.gz"
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -180,11 +180,10 @@ TEST(Suspects, AKeptOffNodeIsStillUsedWhereTheQuorumNeedsIt) {
 }
 
 TEST(Suspects, AKeptOffNodeThatBreaksIsStillFound) {
-  Site site(3);
+  Site site(2, 2);  // the quorum needs both workers
   site.run(3, 9, 1, differs_on(1));
   ASSERT_FALSE(site.standing(1).attribution.kept_off.empty());
   site.defects[1] = [] { return 5; };
-  site.rules = test::rules_of(RedundancyPolicy::fixed, 3, 2);
   site.run(9, 2, reproducible);
   EXPECT_EQ(site.nodes_that_were(NodeStatus::faulty), std::vector{1U});
 }

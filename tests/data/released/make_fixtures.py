@@ -207,6 +207,8 @@ def busy_cluster(expected):
     expected["busy"] = [one for one in daemon.answers(daemon.jobs) if one[0][1] != "result"]
     daemon.stop()
     shutil.rmtree(WORK / "busy/jobs")
+    for _, answer in expected["busy"]:
+        answer.pop("diagnosis", None)  # it is among those files
 
 
 def simulations(expected):
