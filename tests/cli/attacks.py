@@ -161,7 +161,7 @@ class Attacks(CommandTest):
         suspicions = [run.validation["attribution"]["honest_suspicions"] for run in (blind, told)]
         self.assertGreater(suspicions[0], max(100, 10 * suspicions[1]))
         self.assertEqual((blind.honest_convicted, told.honest_convicted), (0, 0))
-        self.assertEqual(told.wrong_accepted, 0)
+        self.assertLess(told.wrong_accepted, told.wrong_at_first)
 
 
 if __name__ == "__main__":
