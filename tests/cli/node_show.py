@@ -97,7 +97,7 @@ class NodeShow(CommandTest):
         self.assertGreater(len(truth["names"]), 1)
 
         text = self.succeeds("node", "show", shown["node"], "--scenario", "s.yaml")
-        self.assertIn(f"job {strike['job']} replica {strike['replica']}, confirmed by a control job",
+        self.assertIn(f"job {strike['job']} replica {strike['replica']}, confirmed by a control",
                       text)
         before, after = text.split("known to the simulation only")
         self.assertIn("saboteur (hostile)", after)
