@@ -16,6 +16,7 @@
 #include <thread>
 #include <vector>
 
+#include "daemon/executor.hpp"
 #include "daemon/node_client.hpp"
 #include "io/atomic_file.hpp"
 #include "io/key_file.hpp"
@@ -24,7 +25,7 @@
 namespace {
 
 using namespace nexa;
-using Replicas = std::vector<daemon::Executors::Key>;
+using Replicas = std::vector<core::ReplicaAttempt>;
 namespace fs = std::filesystem;
 
 void require(bool is_well, const std::string& message) {
@@ -54,7 +55,7 @@ struct Node {
         *munge));
   }
 
-  [[nodiscard]] std::string folder_of(const daemon::Executors::Key& replica) const {
+  [[nodiscard]] std::string folder_of(const core::ReplicaAttempt& replica) const {
     return link.spool + "/bench/" + to_text(replica);
   }
 
@@ -68,7 +69,7 @@ struct Node {
 /// Each executor has a process of its own, since it changes that for good.
 void run(const Node& node) {
   daemon::NodeClient client = node.connect();
-  for (const daemon::Executors::Key& replica : node.replicas) {
+  for (const core::ReplicaAttempt& replica : node.replicas) {
     const std::string folder = node.folder_of(replica);
     fs::create_directories(folder + "/input");
     daemon::ReplicaTask task = need(client.fetch_task(replica, folder + "/input"));

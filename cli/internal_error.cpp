@@ -25,10 +25,6 @@ void end_process(const char* condition, const char* why, const char* file, int l
 #endif
 }
 
-void throw_broken(const char* condition, const char* why, const char* /*file*/, int /*line*/) {
-  throw BrokenInvariant{condition, why};
-}
-
 }  // namespace
 
 void install_assert_handler() {
@@ -38,13 +34,6 @@ void install_assert_handler() {
 int report_internal_error(const char* what) {
   std::fprintf(stderr, "nexa: internal error: %s\n%s", what, please_report);
   return exit_internal;
-}
-
-ThrowingAsserts::ThrowingAsserts() {
-  core::set_assert_handler(throw_broken);
-}
-ThrowingAsserts::~ThrowingAsserts() {
-  install_assert_handler();
 }
 
 }  // namespace nexa::cli

@@ -9,20 +9,4 @@ void install_assert_handler();
 /// The same report for an exception that nobody expected. Returns the exit code.
 int report_internal_error(const char* what);
 
-/// A broken invariant as an exception, where it can be blamed on input.
-struct BrokenInvariant {
-  const char* condition;
-  const char* why;
-};
-
-/// While it lives, a broken invariant throws `BrokenInvariant`. What was being called when that
-/// happened must not be used any more.
-class ThrowingAsserts {
- public:
-  ThrowingAsserts();
-  ThrowingAsserts(const ThrowingAsserts&) = delete;
-  ThrowingAsserts& operator=(const ThrowingAsserts&) = delete;
-  ~ThrowingAsserts();
-};
-
 }  // namespace nexa::cli

@@ -10,6 +10,7 @@
 
 #include "cli/progress.hpp"
 #include "cli/table.hpp"
+#include "cli/words.hpp"
 
 namespace nexa::cli {
 namespace {

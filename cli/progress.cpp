@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "cli/stop_signals.hpp"
+#include "cli/words.hpp"
 
 namespace nexa::cli {
 
@@ -26,21 +27,6 @@ double share_done(const simulator::Progress& progress) {
 }
 
 }  // namespace
-
-std::string clock_text(double seconds) {
-  const std::int64_t whole = std::llround(std::max(0.0, seconds));
-  if (whole >= 3600) {
-    return fmt::format("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60);
-  }
-  return fmt::format("{}:{:02}", whole / 60, whole % 60);
-}
-
-std::string short_count(double count) {
-  if (count >= 999.5e6) return fmt::format("{:.1f} G", count / 1e9);
-  if (count >= 999.5e3) return fmt::format("{:.1f} M", count / 1e6);
-  if (count >= 999.5) return fmt::format("{:.1f} k", count / 1e3);
-  return fmt::format("{:.0f}", count);
-}
 
 ProgressMeter::ProgressMeter(const std::string& how, const GlobalOptions& options,
                              core::Time last_submit)

@@ -59,10 +59,4 @@ class DownloadMeter {
   bool line_is_open_ = false;
 };
 
-/// `0:38`, `12:05`, `3:00:09`.
-std::string clock_text(double seconds);
-
-/// `950`, `12.3 k`, `2.1 M`.
-std::string short_count(double count);
-
 }  // namespace nexa::cli

@@ -6,11 +6,34 @@
 #include <utility>
 #include <variant>
 
-#include "cli/internal_error.hpp"
+#include "core/assert.hpp"
 
 namespace nexa::cli {
 
 namespace {
+
+/// A broken invariant as an exception, where it can be blamed on input.
+struct BrokenInvariant {
+  const char* condition;
+  const char* why;
+};
+
+void throw_broken(const char* condition, const char* why, const char* /*file*/, int /*line*/) {
+  throw BrokenInvariant{condition, why};
+}
+
+/// While it lives, a broken invariant throws `BrokenInvariant`. What was being called when that
+/// happened must not be used any more.
+class ThrowingAsserts {
+ public:
+  ThrowingAsserts() : before_(core::set_assert_handler(throw_broken)) {}
+  ThrowingAsserts(const ThrowingAsserts&) = delete;
+  ThrowingAsserts& operator=(const ThrowingAsserts&) = delete;
+  ~ThrowingAsserts() { core::set_assert_handler(before_); }
+
+ private:
+  core::AssertHandler before_;
+};
 
 using core::Result;
 

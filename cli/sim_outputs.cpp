@@ -4,7 +4,6 @@
 #include <system_error>
 #include <utility>
 
-#include "cli/stop_signals.hpp"
 #include "io/posix_file.hpp"
 
 namespace nexa::cli {
@@ -39,8 +38,9 @@ Result<void> in_turn(Steps... steps) {
 }  // namespace
 
 Result<std::unique_ptr<SimOutputs>> SimOutputs::open(const SimInputs& inputs, const SimFlags& flags,
-                                                     const io::RunMeta& meta) {
-  std::unique_ptr<SimOutputs> outputs(new SimOutputs(inputs, meta));
+                                                     const io::RunMeta& meta,
+                                                     std::atomic<bool>& stop) {
+  std::unique_ptr<SimOutputs> outputs(new SimOutputs(inputs, meta, stop));
   if (auto status = outputs->open_files(flags); !status) return status.error();
   return outputs;
 }
@@ -121,7 +121,7 @@ scheduler::Recorder* SimOutputs::recorder() {
 void SimOutputs::note(const Result<void>& status) {
   if (status || error_) return;
   error_ = status.error();
-  StopSignals::request_stop();
+  stop_ = true;
 }
 
 void SimOutputs::add(const core::JobOutcome& outcome) {

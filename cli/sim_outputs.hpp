@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,10 +25,12 @@ namespace nexa::cli {
 /// the way the run is asked to stop, and none of the files that are not finished is left.
 class SimOutputs final : public simulator::ResultSink, private scheduler::Recorder {
  public:
-  /// Folders are made where they are missing. `inputs` and `meta` must outlive the outputs.
+  /// Folders are made where they are missing. `stop` is set if a write fails. `inputs`, `meta` and
+  /// `stop` must outlive the outputs.
   static core::Result<std::unique_ptr<SimOutputs>> open(const SimInputs& inputs,
                                                         const SimFlags& flags,
-                                                        const io::RunMeta& meta);
+                                                        const io::RunMeta& meta,
+                                                        std::atomic<bool>& stop);
 
   /// True if a file wants the nodes and times of each job.
   [[nodiscard]] bool wants_jobs() const { return csv_ || hdf5_ || report_; }
@@ -55,7 +58,8 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
   core::Result<void> finish(const RunSummary& summary);
 
  private:
-  SimOutputs(const SimInputs& inputs, const io::RunMeta& meta) : inputs_(inputs), meta_(meta) {}
+  SimOutputs(const SimInputs& inputs, const io::RunMeta& meta, std::atomic<bool>& stop)
+      : inputs_(inputs), meta_(meta), stop_(stop) {}
 
   core::Result<void> open_files(const SimFlags& flags);
   core::Result<void> open_text(std::optional<io::AtomicFile>& file, const std::string& path);
@@ -72,6 +76,7 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
 
   const SimInputs& inputs_;
   const io::RunMeta& meta_;
+  std::atomic<bool>& stop_;
   std::vector<std::string> files_;
   std::optional<io::JobsCsvWriter> csv_;
   std::optional<io::AtomicFile> csv_meta_;

@@ -13,13 +13,12 @@
 #include "cli/progress.hpp"
 #include "cli/sim_outputs.hpp"
 #include "cli/sim_summary.hpp"
-#include "cli/sim_validation.hpp"
+#include "cli/simulate.hpp"
 #include "cli/stop_signals.hpp"
 #include "cli/words.hpp"
 #include "core/build_info.hpp"
 #include "io/plain_text.hpp"
 #include "simulator/simulation.hpp"
-#include "simulator/validated_simulation.hpp"
 
 namespace nexa::cli {
 
@@ -72,7 +71,7 @@ class SimRun {
     if (!inputs_.spec.outputs.hdf5.empty() || !flags_.event_log.empty()) {
       meta_.inputs = inputs_.digests();
     }
-    auto outputs = SimOutputs::open(inputs_, flags_, meta_);
+    auto outputs = SimOutputs::open(inputs_, flags_, meta_, StopSignals::stop_wanted());
     if (!outputs) return report_error(outputs.error(), options_);
     ProgressMeter progress(flags_.progress, options_, inputs_.workload.jobs.back().submit);
     const simulator::SimulationResult result = simulate(**outputs, progress);
@@ -141,19 +140,6 @@ class SimRun {
 };
 
 }  // namespace
-
-simulator::SimulationResult simulate(const SimInputs& inputs,
-                                     simulator::SimulationOptions options) {
-  if (inputs.spec.validation) {
-    return simulator::ValidatedSimulation(inputs.platform, inputs.workload, inputs.policies,
-                                          validation_setup(inputs), inputs.spec.seed,
-                                          std::move(options))
-        .run();
-  }
-  return simulator::Simulation(inputs.platform, inputs.workload, inputs.policies,
-                               std::move(options))
-      .run();
-}
 
 void print_notes(const SimInputs& inputs, const GlobalOptions& options) {
   if (options.quiet) return;

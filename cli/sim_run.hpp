@@ -17,9 +17,6 @@ using ShowSummary = std::function<void(const RunSummary&)>;
 /// shows the figures. Returns the exit code.
 int run_simulation(const SimFlags& flags, const GlobalOptions& options, const ShowSummary& show);
 
-/// Runs the simulation that the inputs describe; they must outlive its options.
-simulator::SimulationResult simulate(const SimInputs& inputs, simulator::SimulationOptions options);
-
 /// What a person should know of the inputs, on standard error.
 void print_notes(const SimInputs& inputs, const GlobalOptions& options);
 

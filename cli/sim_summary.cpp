@@ -7,7 +7,6 @@
 
 #include "cli/coordinator_summary.hpp"
 #include "cli/credit_summary.hpp"
-#include "cli/progress.hpp"
 #include "cli/validation_summary.hpp"
 #include "cli/words.hpp"
 

@@ -48,11 +48,8 @@ void StopSignals::install_for_repeats() {
   install();
 }
 
-const std::atomic<bool>& StopSignals::stop_wanted() {
+std::atomic<bool>& StopSignals::stop_wanted() {
   return stop;
-}
-void StopSignals::request_stop() {
-  stop = true;
 }
 int StopSignals::signal_received() {
   return stop_signal;

@@ -14,10 +14,8 @@ class StopSignals {
   /// The same, but further signals say no more than the first, also after a later `install`.
   static void install_for_repeats();
 
-  /// True once a signal or `request_stop` asked to stop.
-  static const std::atomic<bool>& stop_wanted();
-  /// Stops without a signal, for example when the disk is full.
-  static void request_stop();
+  /// Set by a signal, or by a command that cannot go on, for example when the disk is full.
+  static std::atomic<bool>& stop_wanted();
   /// The signal that asked to stop, or 0.
   static int signal_received();
   /// True once after each SIGUSR1.

@@ -9,8 +9,6 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "cli/progress.hpp"
-#include "cli/stop_signals.hpp"
 #include "io/sha256.hpp"
 #include "tuner/comparison.hpp"
 
@@ -155,7 +153,7 @@ bool StudyRuns::work_off(std::span<const StudyRun> runs, std::span<const std::st
   std::size_t running = 0;
   auto last_refresh = std::chrono::steady_clock::now();
   while (running > 0 || !queue.empty()) {
-    if (StopSignals::stop_wanted()) return false;
+    if (stop_) return false;
     while (!queue.empty() && workers_->idle() > 0) {
       const std::size_t next = queue.front();
       queue.pop_front();
@@ -178,7 +176,7 @@ bool StudyRuns::work_off(std::span<const StudyRun> runs, std::span<const std::st
       last_refresh = std::chrono::steady_clock::now();
       if (journal_.refresh()) look_up(keys, queue, figures);
     }
-    show_progress();
+    if (progress_) progress_(state_, made_);
   }
   return true;
 }
@@ -234,33 +232,6 @@ std::optional<std::vector<std::optional<tuner::RunFigures>>> StudyRuns::run(
     if ((*figures)[i]) answers[i] = to_search(study_, *(*figures)[i], usual ? &*usual : nullptr);
   }
   return answers;
-}
-
-void StudyRuns::show_progress() {
-  const bool is_asked = StopSignals::take_status_request();
-  if (!is_asked && !status_.is_due()) return;
-  const double share = std::min(1.0, state_.share);
-  if (status_.style() == StatusLine::Style::json) {
-    status_.show(
-        fmt::format("{{\"schema\":\"nexa.progress/1\",\"phase\":\"tune\",\"share\":{:.4f},"
-                    "\"runs\":{},\"runs_saved\":{},\"elapsed_s\":{:.3f}}}",
-                    share, state_.runs, state_.runs_saved, status_.elapsed_s()));
-    return;
-  }
-  std::string text = fmt::format("tune {:3.0f} % ", share * 100);
-  if (status_.style() == StatusLine::Style::terminal) text += status_.bar(share);
-  text += fmt::format("{} runs  {} saved", state_.runs, state_.runs_saved);
-  if (state_.runs > 0) {
-    text += fmt::format("  best {:+.1f} %", (tuner::ratio_of(state_.best_score) - 1) * 100);
-  }
-  if (made_ > 0 && share > 0 && share < 1) {
-    text += "  ETA " + clock_text(status_.elapsed_s() / share * (1 - share));
-  }
-  if (is_asked) {
-    status_.print_plain(text);
-  } else {
-    status_.show(text);
-  }
 }
 
 }  // namespace nexa::cli

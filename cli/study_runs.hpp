@@ -1,15 +1,17 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
-#include "cli/status_line.hpp"
 #include "cli/study_simulator.hpp"
 #include "cli/worker_processes.hpp"
 #include "core/result.hpp"
@@ -24,10 +26,13 @@ namespace nexa::cli {
 class StudyRuns final : public tuner::RunHost {
  public:
   using FiguresOfRuns = std::vector<std::optional<Figures>>;
+  /// Called while runs are in progress. `made` counts the runs that the journal did not have.
+  using Progress = std::function<void(const tuner::SearchState& state, std::uint64_t made)>;
 
   /// All must outlive this. Without workers only the journal answers.
-  StudyRuns(const io::Study& study, io::StudyJournal& journal, StatusLine& status)
-      : study_(study), journal_(journal), status_(status) {}
+  StudyRuns(const io::Study& study, io::StudyJournal& journal, const std::atomic<bool>& stop,
+            Progress progress = {})
+      : study_(study), journal_(journal), stop_(stop), progress_(std::move(progress)) {}
 
   /// What a worker does with a request.
   [[nodiscard]] const WorkerProcesses::Handler& handler() const { return handler_; }
@@ -66,11 +71,11 @@ class StudyRuns final : public tuner::RunHost {
                           const Workforce::Answer& answer, std::optional<Figures>& figures);
   [[nodiscard]] std::string request_of(const StudyRun& run) const;
   [[nodiscard]] std::string answer(std::string_view request);
-  void show_progress();
 
   const io::Study& study_;
   io::StudyJournal& journal_;
-  StatusLine& status_;
+  const std::atomic<bool>& stop_;
+  Progress progress_;
   StudySimulator simulator_{study_};
   WorkerProcesses::Handler handler_ = [this](std::string_view request) { return answer(request); };
   Workforce* workers_ = nullptr;

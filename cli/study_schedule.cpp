@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "cli/sim_report.hpp"
-#include "cli/sim_run.hpp"
+#include "cli/simulate.hpp"
 #include "cli/study_simulator.hpp"
 
 namespace nexa::cli {

@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "cli/table.hpp"
 #include "cli/words.hpp"
 #include "tuner/cma_es_sampler.hpp"
 #include "tuner/nsga2_sampler.hpp"
@@ -133,52 +132,6 @@ bool judge(const io::Study& study, StudyRuns& runs, StudyOutcome& outcome) {
   return true;
 }
 
-std::string judgement(const io::Study& study, const HoldoutRow& row) {
-  const tuner::Comparison& comparison = row.to_default;
-  if (row.violation > 0) return "breaks the constraints";
-  if (!comparison.is_distinguishable()) return "not distinguishable from the default";
-  const bool is_less = comparison.difference < 0;
-  return is_less != study.options().objectives.front().maximize ? "better than the default"
-                                                                : "worse than the default";
-}
-
-std::string holdout_text(const io::Study& study, const StudyOutcome& outcome) {
-  std::vector<std::string> header{"HOLD-OUT"};
-  header.insert(header.end(), outcome.instances.begin(), outcome.instances.end());
-  header.insert(header.end(), {"TO DEFAULT", "95 % OF IT", "JUDGEMENT"});
-  Table table(header);
-  for (const HoldoutRow& row : outcome.holdout) {
-    std::vector<std::string> cells{row.name};
-    for (const double mean : row.by_instance) cells.push_back(fmt::format("{:.4g}", mean));
-    const tuner::Comparison& comparison = row.to_default;
-    const bool is_default = &row == &outcome.holdout.front();
-    cells.push_back(is_default ? "" : difference_text(comparison.difference));
-    cells.push_back(is_default ? ""
-                               : fmt::format("{} to {}", difference_text(comparison.low),
-                                             difference_text(comparison.high)));
-    const bool is_plain = is_default && row.violation == 0;
-    cells.push_back(is_plain ? "the default" : judgement(study, row));
-    table.add(std::move(cells));
-  }
-  return table.text({}, 0);
-}
-
-std::string point_text(const io::Study& study, const tuner::SearchResult& result,
-                       std::size_t index) {
-  const tuner::Candidate& candidate = result.candidates[index];
-  std::string text =
-      labelled_line(point_name(index),
-                    fmt::format("{} in training, {}", difference_text(candidate.scores.front()),
-                                counted(candidate.blocks, "block")));
-  if (candidate.violation > 0) {
-    text += labelled_line("", "breaks the constraints, as all others do");
-  }
-  for (const auto& [name, value] : study.values_at(candidate.point)) {
-    text += labelled_line("", fmt::format("{}: {}", name, value));
-  }
-  return text;
-}
-
 }  // namespace
 
 std::string difference_text(double difference) {
@@ -207,20 +160,6 @@ StudyOutcome conclude(const io::Study& study, StudyRuns& runs) {
   if (!outcome.search.is_complete) return outcome;
   outcome.is_complete = study.holdout().empty() || judge(study, runs, outcome);
   return outcome;
-}
-
-std::string to_text(const io::Study& study, const StudyOutcome& outcome) {
-  const tuner::SearchResult& result = outcome.search;
-  std::string text = labelled_line(
-      "study", fmt::format("{}, {}, {} of training and {} of hold-out", study.options().name,
-                           counted(study.open_values().size(), "open value"),
-                           counted(study.training().size(), "block"), study.holdout().size()));
-  text += labelled_line("search", fmt::format("{}, {}, {} more saved by racing",
-                                              counted(result.candidates.size(), "point"),
-                                              counted(result.runs, "run"), result.runs_saved));
-  for (const std::size_t best : result.best) text += point_text(study, result, best);
-  if (!outcome.holdout.empty()) text += '\n' + holdout_text(study, outcome);
-  return text;
 }
 
 std::string to_json(const io::Study& study, const StudyOutcome& outcome) {

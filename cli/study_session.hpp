@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "cli/command.hpp"
 #include "cli/study_runs.hpp"
 #include "io/study_file.hpp"
 #include "io/study_journal.hpp"
@@ -46,8 +45,6 @@ std::string point_name(std::size_t candidate);
 /// Whether the study has looked at this point; points count from 1. Errors: `not_found`.
 core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point);
 
-/// For a person.
-std::string to_text(const io::Study& study, const StudyOutcome& outcome);
 /// The document of schema `nexa.tune/1`, with a line break at its end.
 std::string to_json(const io::Study& study, const StudyOutcome& outcome);
 

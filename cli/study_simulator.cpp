@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
-#include "cli/sim_run.hpp"
 #include "cli/sim_summary.hpp"
+#include "cli/simulate.hpp"
 #include "core/suggest.hpp"
 
 namespace nexa::cli {

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
+#include <cmath>
 #include <cstdio>
 
 #include "io/plain_text.hpp"
@@ -39,6 +41,21 @@ void print(const std::string& text, std::FILE* stream) {
 
 void print_note(std::string_view kind, std::string_view text) {
   fmt::print(stderr, "{}: {}\n", kind, io::plain_line(text));
+}
+
+std::string clock_text(double seconds) {
+  const std::int64_t whole = std::llround(std::max(0.0, seconds));
+  if (whole >= 3600) {
+    return fmt::format("{}:{:02}:{:02}", whole / 3600, whole / 60 % 60, whole % 60);
+  }
+  return fmt::format("{}:{:02}", whole / 60, whole % 60);
+}
+
+std::string short_count(double count) {
+  if (count >= 999.5e6) return fmt::format("{:.1f} G", count / 1e9);
+  if (count >= 999.5e3) return fmt::format("{:.1f} M", count / 1e6);
+  if (count >= 999.5) return fmt::format("{:.1f} k", count / 1e3);
+  return fmt::format("{:.0f}", count);
 }
 
 }  // namespace nexa::cli

@@ -24,4 +24,10 @@ void print(const std::string& text, std::FILE* stream = stdout);
 /// Writes `kind: text` to standard error, as one line without control characters.
 void print_note(std::string_view kind, std::string_view text);
 
+/// `0:38`, `12:05`, `3:00:09`.
+std::string clock_text(double seconds);
+
+/// `950`, `12.3 k`, `2.1 M`.
+std::string short_count(double count);
+
 }  // namespace nexa::cli

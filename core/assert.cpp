@@ -10,8 +10,8 @@ std::atomic<AssertHandler> handler_in_force{nullptr};
 
 }  // namespace
 
-void set_assert_handler(AssertHandler handler) noexcept {
-  handler_in_force = handler;
+AssertHandler set_assert_handler(AssertHandler handler) noexcept {
+  return handler_in_force.exchange(handler);
 }
 
 void assert_failed(const char* condition, const char* why, const char* file, int line) {

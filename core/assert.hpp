@@ -6,7 +6,8 @@ namespace nexa::core {
 /// to its C boundary. A handler must not return.
 using AssertHandler = void (*)(const char* condition, const char* why, const char* file, int line);
 
-void set_assert_handler(AssertHandler handler) noexcept;
+/// Returns the previous handler.
+AssertHandler set_assert_handler(AssertHandler handler) noexcept;
 [[noreturn]] void assert_failed(const char* condition, const char* why, const char* file, int line);
 
 }  // namespace nexa::core

@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "daemon/examination.hpp"
+#include "daemon/executor.hpp"
 #include "daemon/executors.hpp"
 #include "daemon/relay.hpp"
 #include "daemon/replica_folder.hpp"
@@ -37,14 +38,6 @@ constexpr rlim_t most_examiner_memory = std::uint64_t{16} << 30;
 #endif
 
 constexpr int examiner_niceness = 10;
-
-int run_executor(const std::string& folder) {
-  io::protect_secrets();
-  const auto done = execute_replica(folder);
-  if (done) return 0;
-  std::fprintf(stderr, "nexad: %s\n", done.error().message.c_str());
-  return 1;
-}
 
 int run_sandbox_trial(const std::string& folder) {
   io::protect_secrets();

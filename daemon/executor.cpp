@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
@@ -17,6 +18,7 @@
 
 #include "core/gpu_variables.hpp"
 #include "daemon/control_job.hpp"
+#include "daemon/executor.hpp"
 #include "daemon/replica_failure.hpp"
 #include "daemon/replica_fault.hpp"
 #include "daemon/replica_folder.hpp"
@@ -33,6 +35,7 @@
 #include "io/oci_image.hpp"
 #include "io/output_tree.hpp"
 #include "io/read_file.hpp"
+#include "io/secrets.hpp"
 #include "io/sha256.hpp"
 #include "io/tree_copy.hpp"
 #include "validator/commit.hpp"
@@ -379,6 +382,14 @@ Result<void> execute_replica(const std::string& path) {
   const auto task = parse_replica_task(*text, file);
   if (!task) return write_ending(*folder, failure_of_node(task.error()));
   return write_ending(*folder, Executor(*folder, *task).execute());
+}
+
+int run_executor(const std::string& folder) {
+  io::protect_secrets();
+  const auto done = execute_replica(folder);
+  if (done) return 0;
+  std::fprintf(stderr, "nexad: %s\n", done.error().message.c_str());
+  return 1;
 }
 
 }  // namespace nexa::daemon

@@ -13,6 +13,7 @@
 
 #include "daemon/child_main.hpp"
 #include "daemon/replica_folder.hpp"
+#include "io/posix_file.hpp"
 #include "io/process_family.hpp"
 #include "io/read_file.hpp"
 
@@ -116,7 +117,7 @@ std::string word_of(FailedHow how) {
 
 }  // namespace
 
-ClusterFact what_is_left(const std::string& folder, const Executors::Key& key, bool stopped) {
+ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
   if (const auto text = io::read_file(folder + "/commit.json", longest_record)) {
     if (const auto commit = parse_replica_commit(*text, "commit.json")) {
       return ReplicaCommitted{.job = key.job,
@@ -184,8 +185,8 @@ void Executors::ended(const Key& key) {
 
 Result<void> Executors::start(const Key& key, const ReplicaTask& task) {
   const std::string folder = folder_of(key);
-  if (auto made = make_folder(state_.job(key.job)); !made) return made;
-  if (auto made = make_folder(folder); !made) return made;
+  if (auto made = io::make_folder(state_.job(key.job)); !made) return made;
+  if (auto made = io::make_folder(folder); !made) return made;
   // An executor takes its lock before it does anything else.
   if (exists(folder + "/lock")) {
     if (auto process = holder_of(folder)) return watch(key, std::move(*process));

@@ -93,6 +93,6 @@ class Executors {
 
 /// What the executor of a replica has left in its folder, as a fact: committed, failed, or lost
 /// where it left nothing. `stopped`: it was told to end.
-ClusterFact what_is_left(const std::string& folder, const Executors::Key& key, bool stopped);
+ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped);
 
 }  // namespace nexa::daemon

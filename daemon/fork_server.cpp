@@ -17,8 +17,6 @@
 #include <span>
 #include <utility>
 
-#include "daemon/child_main.hpp"
-
 namespace nexa::daemon {
 namespace {
 
@@ -96,7 +94,8 @@ bool redirect(const std::string& output) {
   return done;
 }
 
-[[noreturn]] void become_child(const ForkRequest& request, std::span<char> title) {
+[[noreturn]] void become_child(const ForkRequest& request, std::span<char> title,
+                               ChildMain run_child) {
   constexpr int exit_usage = 2;
   ::close(server_fd);
   ::setsid();
@@ -162,7 +161,7 @@ Result<Process> ForkServer::start(std::string_view mode, const std::string& fold
   return io::system_error("ask the fork server for", folder, reason);
 }
 
-int serve_forks(int count, char** arguments) {
+int serve_forks(int count, char** arguments, ChildMain run_child) {
   const std::span<char> title = title_of(count, arguments);
   std::array<char, longest_request> buffer{};
   while (true) {
@@ -171,7 +170,7 @@ int serve_forks(int count, char** arguments) {
     if (size <= 0) return 0;
     const ForkRequest request = parse_fork_request({buffer.data(), static_cast<std::size_t>(size)});
     const pid_t number = fork_sibling();
-    if (number == 0) become_child(request, title);
+    if (number == 0) become_child(request, title, run_child);
     if (::send(server_fd, &number, sizeof number, MSG_NOSIGNAL) != sizeof number) return 0;
   }
 }

@@ -41,9 +41,12 @@ class ForkServer {
   std::optional<Process> server_;
 };
 
+/// Returns the exit status of a forked process; nothing for an unknown mode.
+using ChildMain = std::optional<int> (*)(std::string_view mode, const std::string& folder);
+
 /// What the server does until nexad ends; and in what it forks, `run_child`. The exit status.
 /// `arguments` are those of `main`, and are overwritten in children, so that a list of processes
 /// tells which replica each of them is for.
-int serve_forks(int count, char** arguments);
+int serve_forks(int count, char** arguments, ChildMain run_child);
 
 }  // namespace nexa::daemon

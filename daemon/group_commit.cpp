@@ -9,7 +9,7 @@
 #include <semaphore>
 #include <utility>
 
-#include "daemon/state_folder.hpp"
+#include "io/posix_file.hpp"
 
 namespace nexa::daemon {
 
@@ -27,7 +27,7 @@ struct GroupCommit::Batch {
       }
       int status = std::rename(move.from.c_str(), move.to.c_str());
       if (status != 0 && errno == ENOENT) {
-        if (auto made = make_folder(move.to.substr(0, move.to.rfind('/'))); !made) {
+        if (auto made = io::make_folder(move.to.substr(0, move.to.rfind('/'))); !made) {
           return fail(made.error());
         }
         status = std::rename(move.from.c_str(), move.to.c_str());

@@ -40,9 +40,9 @@ Host::Host(const HostOptions& options, Poller& poller, StateFolder state,
       store_(std::move(store)),
       cluster_(store_->cluster()),
       executors_(poller, state_, options.program) {
-  executors_.on_replica_ended([this](const Executors::Key& key) { replica_ended(key); });
-  executors_.on_result_examined(
-      [this](const Executors::Key& key, const Result<Examined>& result) { examined(key, result); });
+  executors_.on_replica_ended([this](const core::ReplicaAttempt& key) { replica_ended(key); });
+  executors_.on_result_examined([this](const core::ReplicaAttempt& key,
+                                       const Result<Examined>& result) { examined(key, result); });
 }
 
 Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, Poller& poller) {
@@ -147,7 +147,7 @@ Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
 
 Result<void> Host::resume_replicas() {
   // Collected first, since what is told about one may change the records of others.
-  std::vector<Executors::Key> on_node;
+  std::vector<core::ReplicaAttempt> on_node;
   for (const auto& [id, job] : cluster_->jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
       if (replica.phase == ReplicaPhase::on_node && cluster_->setup().slurm) {
@@ -159,7 +159,7 @@ Result<void> Host::resume_replicas() {
       if (replica.phase != ReplicaPhase::ended) to_reveal_.insert(id);
     }
   }
-  for (const Executors::Key& key : on_node) {
+  for (const core::ReplicaAttempt& key : on_node) {
     const JobRecord& job = *cluster_->find(key.job);
     const ReplicaRecord& replica = *job.find(key.replica);
     const bool stopped = replica.stopped;
@@ -277,7 +277,7 @@ Result<io::SignedCheckpoint> Host::sign_ledger() {
   return store_->ledger().sign_checkpoint(ledger_key_, now());
 }
 
-std::string Host::waiting_text(const Executors::Key& key) const {
+std::string Host::waiting_text(const core::ReplicaAttempt& key) const {
   return slurm_ == nullptr ? "waits" : slurm_->waiting_text(key);
 }
 

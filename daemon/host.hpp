@@ -93,11 +93,11 @@ class Host {
   /// outlive the host's last commit; null: nobody any more.
   void attach(SlurmReplicas* slurm) { slurm_ = slurm; }
   /// See `SlurmReplicas::waiting_text`.
-  [[nodiscard]] std::string waiting_text(const Executors::Key& key) const;
+  [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
   /// What a node needs to know to run a replica.
   [[nodiscard]] ReplicaTask task_of(const JobRecord& job, const ReplicaRecord& replica) const;
   /// A replica has left what it left in its folder.
-  void replica_ended(const Executors::Key& key);
+  void replica_ended(const core::ReplicaAttempt& key);
 
   /// What is due.
   void advance();
@@ -130,14 +130,14 @@ class Host {
   void start(const JobRecord& job, const ReplicaRecord& replica);
   [[nodiscard]] std::string source_of_copies(const JobRecord& job,
                                              const ReplicaRecord& replica) const;
-  void go_on_or_give_up(const Executors::Key& key, bool stopped, const ReplicaLost& lost);
+  void go_on_or_give_up(const core::ReplicaAttempt& key, bool stopped, const ReplicaLost& lost);
   void retry_what_is_due(core::Time time);
 
   void reveal_if_closed(core::JobId job);
   void examine(const JobRecord& job, const ReplicaRecord& replica);
   [[nodiscard]] core::Result<Examination> examination_of(const JobRecord& job,
                                                          const ReplicaRecord& replica) const;
-  void examined(const Executors::Key& key, const core::Result<Examined>& result);
+  void examined(const core::ReplicaAttempt& key, const core::Result<Examined>& result);
 
   bool is_private_;
   StateFolder state_;
@@ -156,8 +156,8 @@ class Host {
   std::set<core::JobId> examining_;
   std::map<core::JobId, core::Time> open_at_;  ///< results, though other replicas compute
   std::map<core::JobId, core::Time> examine_again_;
-  std::map<Executors::Key, core::Time> retry_;      ///< replicas that this machine could not run
-  std::map<core::JobId, int> examinations_failed_;  ///< in a row
+  std::map<core::ReplicaAttempt, core::Time> retry_;  ///< replicas that this machine could not run
+  std::map<core::JobId, int> examinations_failed_;    ///< in a row
   std::optional<core::Time> ledger_due_;
   std::function<void(core::JobId)> job_changed_;
 };

@@ -7,6 +7,7 @@
 
 #include "core/assert.hpp"
 #include "daemon/host.hpp"
+#include "daemon/job_plan.hpp"
 #include "daemon/job_sources.hpp"
 #include "daemon/result_statement.hpp"
 #include "daemon/slurm_replicas.hpp"
@@ -28,7 +29,7 @@ constexpr int most_examinations = 60;  ///< that fail in a row, of one job
 /// Of one replica. An executor that is killed so often is not killed by accident.
 constexpr std::uint32_t most_attempts = 3;
 
-Executors::Key key_of(const JobRecord& job, const ReplicaRecord& replica) {
+core::ReplicaAttempt key_of(const JobRecord& job, const ReplicaRecord& replica) {
   return {job.id, replica.replica, replica.attempt};
 }
 
@@ -125,7 +126,7 @@ ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) co
   task.invocation = invocation_of(job, replica);
   task.binding = {.contract = job.plan.contract_digest,
                   .nonce = replica.nonce,
-                  .comparator = bound_comparator(job.description)};
+                  .comparator = bound_comparator(comparator_text(job.description))};
   task.node_name = node.name;
   task.node_uri = uri(node_name(cluster, node.name));
   task.node_key_file = state_.node_key_file(node.name);
@@ -155,7 +156,7 @@ ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) co
 }
 
 void Host::start(const JobRecord& job, const ReplicaRecord& replica) {
-  const Executors::Key key = key_of(job, replica);
+  const core::ReplicaAttempt key = key_of(job, replica);
   const auto started = executors_.start(key, task_of(job, replica));
   if (started) return;
   go_on_or_give_up(key, replica.stopped,
@@ -189,7 +190,7 @@ void Host::perform(const UnqueueReplica& effect) {
 
 void Host::perform(const StopExecutor& effect) {
   const JobRecord& job = *cluster_->find(effect.job);
-  const Executors::Key key = key_of(job, *job.find(effect.replica));
+  const core::ReplicaAttempt key = key_of(job, *job.find(effect.replica));
   if (slurm_ != nullptr) return slurm_->cancel(key);
   if (retry_.erase(key) > 0) return replica_ended(key);
   executors_.stop(key, now());
@@ -204,7 +205,7 @@ void Host::perform(const VerdictWasRevised& effect) {
   changed_.insert(effect.job);
 }
 
-void Host::replica_ended(const Executors::Key& key) {
+void Host::replica_ended(const core::ReplicaAttempt& key) {
   const JobRecord* job = cluster_->find(key.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
   if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
@@ -218,7 +219,8 @@ void Host::replica_ended(const Executors::Key& key) {
 }
 
 /// A replica that ended by nobody's doing is tried again on the same node.
-void Host::go_on_or_give_up(const Executors::Key& key, bool stopped, const ReplicaLost& lost) {
+void Host::go_on_or_give_up(const core::ReplicaAttempt& key, bool stopped,
+                            const ReplicaLost& lost) {
   // Slurm gives the node to others meanwhile: whoever comes next gets a replica of its own.
   if (cluster_->setup().slurm) {
     static_cast<void>(tell(lost).has_value());
@@ -241,7 +243,7 @@ void Host::go_on_or_give_up(const Executors::Key& key, bool stopped, const Repli
 void Host::retry_what_is_due(core::Time time) {
   std::erase_if(retry_, [&](const auto& waiting) {
     if (waiting.second > time) return false;
-    const Executors::Key& key = waiting.first;
+    const core::ReplicaAttempt& key = waiting.first;
     static_cast<void>(tell(ReplicaRetried{key.job, key.replica, key.attempt + 1}).has_value());
     return true;
   });
@@ -285,7 +287,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.invocation = invocation_of(job, replica);
   wanted.binding = {.contract = job.plan.contract_digest,
                     .nonce = replica.nonce,
-                    .comparator = bound_comparator(job.description)};
+                    .comparator = bound_comparator(comparator_text(job.description))};
   wanted.handed_in = cluster_->setup().slurm.has_value();
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;
@@ -306,7 +308,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
 }
 
 void Host::examine(const JobRecord& job, const ReplicaRecord& replica) {
-  const Executors::Key key = key_of(job, replica);
+  const core::ReplicaAttempt key = key_of(job, replica);
   const auto wanted = examination_of(job, replica);
   if (!wanted) {
     examined(key, wanted.error());
@@ -318,7 +320,7 @@ void Host::examine(const JobRecord& job, const ReplicaRecord& replica) {
   }
 }
 
-void Host::examined(const Executors::Key& key, const Result<Examined>& result) {
+void Host::examined(const core::ReplicaAttempt& key, const Result<Examined>& result) {
   examining_.erase(key.job);
   ResultRevealed fact;
   fact.job = key.job;

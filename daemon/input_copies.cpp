@@ -1,4 +1,5 @@
 #include "daemon/input_copies.hpp"
+#include "io/posix_file.hpp"
 
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -30,7 +31,7 @@ Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
     return io::system_error("ask how much is free at", folder, errno);
   }
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
-  const std::uint64_t kept = bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
+  const std::uint64_t kept = io::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
   if (free >= kept && free - kept >= bytes) return {};
   return make_error(ErrorCode::limit_exceeded,
                     "the disk of nexad has no room for this input: " + std::to_string(free >> 20) +
@@ -39,10 +40,6 @@ Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
 }
 
 }  // namespace
-
-std::uint64_t bytes_kept_free(std::uint64_t total_bytes) {
-  return std::min(std::uint64_t{256} << 20, total_bytes / 10);
-}
 
 InputCopies::InputCopies(std::unique_ptr<Workers> workers, io::ContentCache cache)
     : workers_(std::move(workers)), cache_(std::move(cache)) {}

@@ -17,10 +17,6 @@
 
 namespace nexa::daemon {
 
-/// What inputs leave free on a file system of so many bytes, for journals and results: 256 MiB, or
-/// a tenth of a smaller one.
-[[nodiscard]] std::uint64_t bytes_kept_free(std::uint64_t total_bytes);
-
 /// Takes inputs into the cache, in threads of its own, one of a user at a time. The files are the
 /// callers', and one may be huge, or lie where nobody answers: what hangs there keeps no other user
 /// waiting, and not the daemon from ending.

@@ -64,7 +64,8 @@ int run_check(const std::string& state) {
 int run(int argc, char** argv) {
   if (argc == 3) {
     const std::string_view mode = argv[1];
-    if (mode == nexa::daemon::fork_server_mode) return nexa::daemon::serve_forks(argc, argv);
+    if (mode == nexa::daemon::fork_server_mode)
+      return nexa::daemon::serve_forks(argc, argv, nexa::daemon::run_child);
     if (const auto status = nexa::daemon::run_child(mode, argv[2])) return *status;
   }
   if (argc == 5 && argv[1] == nexa::daemon::node_replica_mode) {

@@ -37,7 +37,7 @@ core::Error NodeClient::reason_of(const core::Error& error) {
   return last || last.error().code == ErrorCode::unreachable ? error : last.error();
 }
 
-Result<ReplicaTask> NodeClient::fetch_task(const Executors::Key& replica,
+Result<ReplicaTask> NodeClient::fetch_task(const core::ReplicaAttempt& replica,
                                            const std::string& inputs) {
   auto sent = send_message(stream_, {{"task", to_text(replica)}});
   if (!sent) return reason_of(sent.error());

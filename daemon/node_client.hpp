@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "daemon/executors.hpp"
 #include "daemon/node_link.hpp"
 #include "daemon/node_stream.hpp"
 #include "daemon/replica_task.hpp"
@@ -23,10 +23,11 @@ class NodeClient {
                                           io::CredentialService& credentials);
 
   /// The task of a replica, with its inputs as new files of an empty folder. Errors: also `io`.
-  core::Result<ReplicaTask> fetch_task(const Executors::Key& replica, const std::string& inputs);
+  core::Result<ReplicaTask> fetch_task(const core::ReplicaAttempt& replica,
+                                       const std::string& inputs);
 
   struct HandIn {
-    Executors::Key replica;
+    core::ReplicaAttempt replica;
     std::string folder;
   };
   /// Hands in results, `most_handed_in` at most. After a success nexad has them on its disk, or

@@ -13,10 +13,10 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/input_copies.hpp"
 #include "daemon/node_files.hpp"
 #include "daemon/node_link.hpp"
 #include "io/json_fields.hpp"
+#include "io/posix_file.hpp"
 #include "io/sha256.hpp"
 
 namespace nexa::daemon {
@@ -275,7 +275,7 @@ bool has_room(int file, std::uint64_t bytes, bool of_result) {
   if (::fstatvfs(file, &found) != 0) return true;
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
   const std::uint64_t kept =
-      bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize) / (of_result ? 2 : 1);
+      io::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize) / (of_result ? 2 : 1);
   return free >= kept && free - kept >= bytes;
 }
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "daemon/executors.hpp"
 #include "daemon/node_stream.hpp"
 #include "io/ed25519.hpp"
 #include "io/munge.hpp"

@@ -17,14 +17,14 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/child_main.hpp"
+#include "daemon/executor.hpp"
 #include "daemon/node_client.hpp"
 #include "daemon/node_spool.hpp"
 #include "daemon/replica_folder.hpp"
 #include "daemon/replica_task.hpp"
-#include "daemon/state_folder.hpp"
 #include "io/key_file.hpp"
 #include "io/node_link_file.hpp"
+#include "io/posix_file.hpp"
 #include "io/read_file.hpp"
 #include "io/secrets.hpp"
 
@@ -79,7 +79,7 @@ struct Node {
     auto key = io::read_key_file(link->key);
     std::error_code ignored;  // what cannot be made is missed at once
     std::filesystem::create_directories(std::filesystem::path(link->spool).parent_path(), ignored);
-    const auto spool = make_folder(link->spool);
+    const auto spool = io::make_folder(link->spool);
     if (key && spool) {
       auto munge = std::make_unique<io::Munge>(link->munge_socket);
       return Node{name, std::move(*link), std::move(*key), std::move(munge)};
@@ -127,7 +127,7 @@ class Connection {
 };
 
 /// Waits for one that --node-deliver looks into just now.
-Result<SpoolEntry> take_entry(const std::string& spool, const Executors::Key& replica) {
+Result<SpoolEntry> take_entry(const std::string& spool, const core::ReplicaAttempt& replica) {
   const auto end = Clock::now() + longest_without_entry;
   while (true) {
     auto entry = SpoolEntry::take(spool, replica, true);
@@ -187,9 +187,9 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
     nexad.close();
     ::sigprocmask(SIG_UNBLOCK, &child_alone, nullptr);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    const auto status = run_child(execute_replica_mode, entry.replica());
+    const int status = run_executor(entry.replica());
     std::fflush(nullptr);
-    ::_exit(status.value_or(exit_no_success));
+    ::_exit(status);
   }
   if (child < 0) {
     say(io::system_error("start the executor in", entry.replica(), errno));
@@ -305,7 +305,7 @@ class Delivery {
     const auto replicas = replicas_in(spool_);
     if (!replicas) return replicas.error();
     failure_ = {};
-    for (const Executors::Key& replica : *replicas) {
+    for (const core::ReplicaAttempt& replica : *replicas) {
       auto entry = SpoolEntry::take(spool_, replica, false);
       if (!entry) return entry.error();
       if (!*entry) continue;

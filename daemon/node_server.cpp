@@ -16,6 +16,7 @@
 #include "daemon/node_files.hpp"
 #include "daemon/remote_user.hpp"
 #include "daemon/state_folder.hpp"
+#include "io/posix_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -56,14 +57,14 @@ Result<void> empty_folder(const std::string& path) {
   std::error_code error;
   fs::remove_all(path, error);
   if (error) return io::system_error("empty", path, error.value());
-  return make_folder(path);
+  return io::make_folder(path);
 }
 
 /// The replicas that a node wants to hand in. None where the message is not about that.
-std::vector<Executors::Key> replicas_of(const Json& request) {
+std::vector<core::ReplicaAttempt> replicas_of(const Json& request) {
   const auto list = request.find("hand_in");
   if (list == request.end() || !list->is_array() || list->size() > most_handed_in) return {};
-  std::vector<Executors::Key> replicas;
+  std::vector<core::ReplicaAttempt> replicas;
   for (const Json& text : *list) {
     const auto key =
         text.is_string() ? core::parse_replica_attempt(text.get<std::string>()) : std::nullopt;
@@ -297,11 +298,11 @@ Result<void> NodeServer::send_task(NodeStream& stream, const std::string& node,
 }
 
 Result<void> NodeServer::take_results(NodeStream& stream, const std::string& node,
-                                      const std::vector<Executors::Key>& replicas) {
+                                      const std::vector<core::ReplicaAttempt>& replicas) {
   using Places = std::vector<std::optional<HandInPlace>>;
   const auto places = main_->ask([&]() -> Result<Places> {
     Places found;
-    for (const Executors::Key& key : replicas) {
+    for (const core::ReplicaAttempt& key : replicas) {
       auto place = handlers_.place_of(key, node);
       if (!place) return place.error();
       found.push_back(std::move(*place));

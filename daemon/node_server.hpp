@@ -40,15 +40,16 @@ struct NodeHandlers {
   /// The task of a replica, with the paths of its inputs on this machine. What else is of this
   /// machine alone in it, the node replaces. Errors go to the node, which gives up, except for
   /// `unreachable`: then it tries again for a while.
-  std::function<core::Result<ReplicaTask>(const Executors::Key&, const std::string& node)> task_of;
+  std::function<core::Result<ReplicaTask>(const core::ReplicaAttempt&, const std::string& node)>
+      task_of;
   /// Nothing where its result is not wanted any more: the node forgets it. After an error the node
   /// keeps it, and tries again later.
-  std::function<core::Result<std::optional<HandInPlace>>(const Executors::Key&,
+  std::function<core::Result<std::optional<HandInPlace>>(const core::ReplicaAttempt&,
                                                          const std::string& node)>
       place_of;
   /// The folder is in its place, whole and on disk. Called again when a node hands in again what is
   /// there. Not called for what was handed in when nexad ended: whoever starts it has to look.
-  std::function<void(const Executors::Key&)> handed_in;
+  std::function<void(const core::ReplicaAttempt&)> handed_in;
   /// Makes safe what the others have decided, once for all that were called together, before any
   /// node hears of it. After an error of it no node hears anything any more.
   std::function<core::Result<void>()> commit = nullptr;
@@ -106,7 +107,7 @@ class NodeServer {
   core::Result<void> send_task(NodeStream& stream, const std::string& node,
                                const std::string& replica);
   core::Result<void> take_results(NodeStream& stream, const std::string& node,
-                                  const std::vector<Executors::Key>& replicas);
+                                  const std::vector<core::ReplicaAttempt>& replicas);
 
   Options options_;
   Poller& poller_;

@@ -13,7 +13,7 @@
 
 #include "daemon/group_commit.hpp"
 #include "daemon/node_link.hpp"
-#include "daemon/state_folder.hpp"
+#include "io/posix_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -32,11 +32,11 @@ bool is_still_at(const std::string& path, const io::FileDescriptor& folder) {
 }  // namespace
 
 Result<std::optional<SpoolEntry>> SpoolEntry::take(const std::string& spool,
-                                                   const Executors::Key& key, bool may_make) {
+                                                   const core::ReplicaAttempt& key, bool may_make) {
   const std::string path = spool + '/' + to_text(key);
   while (true) {
     if (may_make) {
-      if (auto made = make_folder(path); !made) return made.error();
+      if (auto made = io::make_folder(path); !made) return made.error();
     }
     io::FileDescriptor folder(
         ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
@@ -60,7 +60,7 @@ Result<void> SpoolEntry::clear() const {
     std::error_code error;
     fs::remove_all(folder, error);
     if (error) return io::system_error("remove", folder, error.value());
-    if (auto made = make_folder(folder); !made) return made;
+    if (auto made = io::make_folder(folder); !made) return made;
   }
   return {};
 }
@@ -80,8 +80,8 @@ void SpoolEntry::remove() const {
   fs::remove_all(path_, ignored);
 }
 
-Result<std::vector<Executors::Key>> replicas_in(const std::string& spool) {
-  std::vector<Executors::Key> keys;
+Result<std::vector<core::ReplicaAttempt>> replicas_in(const std::string& spool) {
+  std::vector<core::ReplicaAttempt> keys;
   std::error_code error;
   fs::directory_iterator at(spool, error);
   for (; !error && at != fs::directory_iterator(); at.increment(error)) {

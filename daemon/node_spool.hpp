@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "daemon/executors.hpp"
 #include "io/posix_file.hpp"
 
 namespace nexa::daemon {
@@ -24,9 +24,10 @@ class SpoolEntry {
   /// Takes the folder; nothing where another process holds it, or where there is none and it is not
   /// to be made. Errors: `io`.
   static core::Result<std::optional<SpoolEntry>> take(const std::string& spool,
-                                                      const Executors::Key& key, bool may_make);
+                                                      const core::ReplicaAttempt& key,
+                                                      bool may_make);
 
-  [[nodiscard]] const Executors::Key& key() const { return key_; }
+  [[nodiscard]] const core::ReplicaAttempt& key() const { return key_; }
   [[nodiscard]] std::string replica() const { return path_ + "/replica"; }
   [[nodiscard]] std::string input() const { return path_ + "/input"; }
   [[nodiscard]] std::string result() const { return path_ + "/result"; }
@@ -40,15 +41,15 @@ class SpoolEntry {
   void remove() const;
 
  private:
-  SpoolEntry(Executors::Key key, std::string path, io::FileDescriptor lock)
+  SpoolEntry(core::ReplicaAttempt key, std::string path, io::FileDescriptor lock)
       : key_(key), path_(std::move(path)), lock_(std::move(lock)) {}
 
-  Executors::Key key_;
+  core::ReplicaAttempt key_;
   std::string path_;
   io::FileDescriptor lock_;
 };
 
 /// The replicas that a spool has folders of, in their order. Errors: `io`.
-core::Result<std::vector<Executors::Key>> replicas_in(const std::string& spool);
+core::Result<std::vector<core::ReplicaAttempt>> replicas_in(const std::string& spool);
 
 }  // namespace nexa::daemon

@@ -43,7 +43,7 @@ Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
     if (!bundle.ends_with('\n')) bundle += '\n';
   }
   if (bundle.size() == before) return {};
-  if (auto made = make_folder(state.attestations()); !made) return made;
+  if (auto made = io::make_folder(state.attestations()); !made) return made;
   return io::replace_file(io::posix_storage(), path, bundle);
 }
 

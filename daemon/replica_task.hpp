@@ -137,9 +137,4 @@ core::Result<ReplicaCommit> parse_replica_commit(std::string_view json, const st
 core::Result<ReplicaReveal> parse_replica_reveal(std::string_view json, const std::string& file);
 core::Result<ReplicaFailure> parse_replica_failure(std::string_view json, const std::string& file);
 
-/// Runs the replica of a folder as its executor, in this process, and returns when all files are
-/// there. Errors: those that leave no `failed.json` either, such as a folder that another executor
-/// holds (`conflict`).
-core::Result<void> execute_replica(const std::string& folder);
-
 }  // namespace nexa::daemon

@@ -3,7 +3,6 @@
 #include <span>
 #include <vector>
 
-#include "daemon/job_plan.hpp"
 #include "io/attest/statement_names.hpp"
 #include "io/sha256.hpp"
 
@@ -25,8 +24,7 @@ core::Result<std::string> sign_if_readable(const io::ResultAttestation& attestat
 
 }  // namespace
 
-std::string bound_comparator(const core::JobDescription& job) {
-  std::string text = comparator_text(job);
+std::string bound_comparator(std::string text) {
   if (io::is_short_text(text)) return text;
   return "sha256:" + core::to_hex(io::sha256(text));
 }

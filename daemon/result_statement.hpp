@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "core/job_description.hpp"
 #include "core/result.hpp"
 #include "io/attest/dsse.hpp"
 #include "io/attest/statement.hpp"
@@ -14,7 +13,7 @@ namespace nexa::daemon {
 
 /// `comparator_text` for `io::JobBinding`: `sha256:` and its digest if it exceeds a statement's
 /// limits.
-std::string bound_comparator(const core::JobDescription& job);
+std::string bound_comparator(std::string text);
 
 /// The signed envelope as one line, which nexad's reader accepts. If the list of inputs exceeds the
 /// reader's limits, one material `inputs.list` with its digest replaces it; the contract covers

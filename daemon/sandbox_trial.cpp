@@ -5,8 +5,8 @@
 
 #include <cerrno>
 
-#include "daemon/state_folder.hpp"
 #include "io/job_sandbox.hpp"
+#include "io/posix_file.hpp"
 #include "io/read_file.hpp"
 
 namespace nexa::daemon {
@@ -59,7 +59,7 @@ Result<void> try_sandbox(const std::string& folder) {
 
 Result<void> SandboxTrial::run(ForkServer& fork_server) {
   if (has_worked_) return {};
-  if (auto made = make_folder(folder_); !made) return made;
+  if (auto made = io::make_folder(folder_); !made) return made;
   const std::string report = folder_ + "/report";
   ::unlink(report.c_str());
   const auto process = fork_server.start(try_sandbox_mode, folder_, report);

@@ -148,17 +148,17 @@ void SlurmGateway::submit(const SlurmSubmission& submission) {
   send({{"submit", std::move(what)}});
 }
 
-void SlurmGateway::cancel(const Executors::Key& key) {
+void SlurmGateway::cancel(const core::ReplicaAttempt& key) {
   send({{"cancel", {{"key", to_text(key)}}}});
 }
 
-void SlurmGateway::recall(const std::vector<Executors::Key>& keys) {
+void SlurmGateway::recall(const std::vector<core::ReplicaAttempt>& keys) {
   Json texts = Json::array();
-  for (const Executors::Key& key : keys) texts.push_back(to_text(key));
+  for (const core::ReplicaAttempt& key : keys) texts.push_back(to_text(key));
   send({{"recall", {{"keys", std::move(texts)}}}});
 }
 
-void SlurmGateway::prefer(const Executors::Key& key, std::uint32_t site_factor) {
+void SlurmGateway::prefer(const core::ReplicaAttempt& key, std::uint32_t site_factor) {
   send({{"prefer", {{"key", to_text(key)}, {"site_factor", site_factor}}}});
 }
 

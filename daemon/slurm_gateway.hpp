@@ -18,7 +18,7 @@ namespace nexa::daemon {
 
 /// A replica as a job of Slurm.
 struct SlurmSubmission {
-  Executors::Key key;
+  core::ReplicaAttempt key;
   std::vector<std::string>
       apart;         ///< what replicas of the job must not share: `machine`, `owner` …
   std::string user;  ///< whose job it is
@@ -40,7 +40,7 @@ enum class SlurmState : std::uint8_t { pending, running, ended };
 
 /// What Slurm says of a replica's job.
 struct SlurmJob {
-  Executors::Key key;
+  core::ReplicaAttempt key;
   std::uint32_t id = 0;  ///< Slurm's
   SlurmState state = SlurmState::pending;
   std::string node;
@@ -68,7 +68,8 @@ class SlurmGateway {
     /// All jobs that Slurm knows; of others that were submitted nothing is left.
     std::function<void(const std::vector<SlurmJob>&)> known;
     /// `may_pass`: the same submission may be taken later.
-    std::function<void(const Executors::Key&, const std::string& message, bool may_pass)> refused;
+    std::function<void(const core::ReplicaAttempt&, const std::string& message, bool may_pass)>
+        refused;
     std::function<void(const SlurmJob&)> changed;
     /// Said with `known`: jobs of users, by number, that run or are deferred.
     std::function<void(const std::vector<std::uint32_t>&)> open_batch_jobs;
@@ -85,13 +86,13 @@ class SlurmGateway {
 
   /// All of these are lost with a gateway that ends; `known` is the time to say them again.
   void submit(const SlurmSubmission& submission);
-  void cancel(const Executors::Key& key);
+  void cancel(const core::ReplicaAttempt& key);
   /// Of replicas that Slurm does not know: those whose jobs it has forgotten are told as `changed`,
   /// if jobcomp/nexapod has recorded their ends. A `submit` behind this makes no job for these.
-  void recall(const std::vector<Executors::Key>& keys);
+  void recall(const std::vector<core::ReplicaAttempt>& keys);
   /// So much is to be added to the priority of a waiting replica's job. This may come to nothing;
   /// then the job has its old `site_factor`.
-  void prefer(const Executors::Key& key, std::uint32_t site_factor);
+  void prefer(const core::ReplicaAttempt& key, std::uint32_t site_factor);
   /// A user's own job of Slurm: tells when it has ended, or lets it begin once it is deferred.
   void watch(std::uint32_t batch_job, const std::string& user);
   void release(std::uint32_t batch_job, const std::string& user);

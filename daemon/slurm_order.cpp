@@ -113,7 +113,7 @@ std::optional<core::Time> SlurmOrder::next_event() const {
   return told_at_ + tell_every;
 }
 
-void SlurmOrder::advance(core::Time now, const std::map<Executors::Key, SlurmJob>& jobs) {
+void SlurmOrder::advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs) {
   const auto due = next_event();
   if (!due || *due > now) return;
   told_at_ = now;

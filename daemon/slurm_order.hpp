@@ -16,7 +16,7 @@ class Host;
 
 /// What Slurm should add to the priority of a replica's job.
 struct SiteFactor {
-  Executors::Key key;
+  core::ReplicaAttempt key;
   std::uint32_t value = 0;
   friend bool operator==(const SiteFactor&, const SiteFactor&) = default;
 };
@@ -42,7 +42,7 @@ class SlurmOrder {
   SlurmOrder(const Host& host, SlurmGateway& gateway) : host_(host), gateway_(gateway) {}
 
   /// `jobs` is what Slurm said last.
-  void advance(core::Time now, const std::map<Executors::Key, SlurmJob>& jobs);
+  void advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs);
   [[nodiscard]] std::optional<core::Time> next_event() const;
 
  private:

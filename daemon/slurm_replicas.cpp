@@ -36,7 +36,7 @@ core::Duration pause_after(std::uint32_t attempts) {
   return std::min(core::seconds(std::int64_t{1} << std::min(attempts - 1, 10U)), longest_pause);
 }
 
-Executors::Key key_of(const JobRecord& job, const QueuedReplica& replica) {
+core::ReplicaAttempt key_of(const JobRecord& job, const QueuedReplica& replica) {
   return {job.id, replica.replica, replica.attempt};
 }
 
@@ -46,8 +46,8 @@ bool was_interrupted(const ReplicaRecord& replica) {
 }
 
 /// Those that wait, are on a node, or of which only Slurm can say who has ended them.
-std::set<Executors::Key> open_attempts(const Cluster& cluster) {
-  std::set<Executors::Key> keys;
+std::set<core::ReplicaAttempt> open_attempts(const Cluster& cluster) {
+  std::set<core::ReplicaAttempt> keys;
   for (const auto& [id, job] : cluster.jobs()) {
     for (const QueuedReplica& replica : job.queued) keys.insert(key_of(job, replica));
     for (const ReplicaRecord& replica : job.replicas) {
@@ -89,7 +89,7 @@ SlurmReplicas::SlurmReplicas(Poller& poller, Host& host)
           // Made once for each state folder, and public: see `io::NoteKey::id`.
           host.coordinator_key().key().id(),
           {.known = [this](const std::vector<SlurmJob>& jobs) { compare(jobs); },
-           .refused = [this](const Executors::Key& key, const std::string& message,
+           .refused = [this](const core::ReplicaAttempt& key, const std::string& message,
                              bool may_pass) { refused(key, message, may_pass); },
            .changed = [this](const SlurmJob& job) { changed(job); },
            .open_batch_jobs =
@@ -108,13 +108,13 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
     if (!key) return key.error();
     return key->key();
   };
-  handlers.task_of = [self](const Executors::Key& key, const std::string& node) {
+  handlers.task_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
     return self->start_on(key, node);
   };
-  handlers.place_of = [self](const Executors::Key& key, const std::string& node) {
+  handlers.place_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
     return self->place_of(key, node);
   };
-  handlers.handed_in = [self](const Executors::Key& key) { self->handed_in(key); };
+  handlers.handed_in = [self](const core::ReplicaAttempt& key) { self->handed_in(key); };
   handlers.commit = [&host] { return host.commit(); };
   handlers.serve_user = std::move(serve_user);
   const io::SlurmSettings& settings = *host.cluster().setup().slurm;
@@ -138,7 +138,7 @@ void SlurmReplicas::offer(const JobRecord& job, const QueuedReplica& replica) {
   gateway_.submit(submission);
 }
 
-void SlurmReplicas::offer_later(const Executors::Key& key) {
+void SlurmReplicas::offer_later(const core::ReplicaAttempt& key) {
   const core::Duration turn = pause_for_each * std::ssize(submit_at_);
   submit_at_[key] = host_.now() + std::max(pause_after_refusal, turn);
 }
@@ -153,7 +153,7 @@ void SlurmReplicas::submit(const JobRecord& job, const QueuedReplica& replica) {
   }
 }
 
-void SlurmReplicas::cancel(const Executors::Key& key) {
+void SlurmReplicas::cancel(const core::ReplicaAttempt& key) {
   submit_at_.erase(key);
   refusals_.erase(key);
   gateway_.cancel(key);
@@ -162,19 +162,19 @@ void SlurmReplicas::cancel(const Executors::Key& key) {
 void SlurmReplicas::advance(core::Time now) {
   gateway_.advance(now);
   order_.advance(now, jobs_);
-  const auto take_due = [now](std::map<Executors::Key, core::Time>& waiting) {
-    std::vector<Executors::Key> due;
+  const auto take_due = [now](std::map<core::ReplicaAttempt, core::Time>& waiting) {
+    std::vector<core::ReplicaAttempt> due;
     for (const auto& [key, time] : waiting) {
       if (time <= now) due.push_back(key);
     }
-    for (const Executors::Key& key : due) waiting.erase(key);
+    for (const core::ReplicaAttempt& key : due) waiting.erase(key);
     return due;
   };
-  for (const Executors::Key& key : take_due(submit_at_)) {
+  for (const core::ReplicaAttempt& key : take_due(submit_at_)) {
     if (const auto* queued = find_queued(key)) offer(*host_.cluster().find(key.job), *queued);
   }
-  for (const Executors::Key& key : take_due(ask_anew_at_)) ask_anew(key);
-  for (const Executors::Key& key : take_due(give_up_at_)) give_up(key);
+  for (const core::ReplicaAttempt& key : take_due(ask_anew_at_)) ask_anew(key);
+  for (const core::ReplicaAttempt& key : take_due(give_up_at_)) give_up(key);
 }
 
 std::optional<core::Time> SlurmReplicas::next_event() const {
@@ -188,18 +188,18 @@ std::optional<core::Time> SlurmReplicas::next_event() const {
   return next;
 }
 
-const SlurmJob* SlurmReplicas::find(const Executors::Key& key) const {
+const SlurmJob* SlurmReplicas::find(const core::ReplicaAttempt& key) const {
   const auto found = jobs_.find(key);
   return found == jobs_.end() ? nullptr : &found->second;
 }
 
-const QueuedReplica* SlurmReplicas::find_queued(const Executors::Key& key) const {
+const QueuedReplica* SlurmReplicas::find_queued(const core::ReplicaAttempt& key) const {
   const JobRecord* job = host_.cluster().find(key.job);
   const QueuedReplica* queued = job == nullptr ? nullptr : job->find_queued(key.replica);
   return queued != nullptr && queued->attempt == key.attempt ? queued : nullptr;
 }
 
-const ReplicaRecord* SlurmReplicas::find_begun(const Executors::Key& key) const {
+const ReplicaRecord* SlurmReplicas::find_begun(const core::ReplicaAttempt& key) const {
   const JobRecord* job = host_.cluster().find(key.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
   return replica != nullptr && replica->attempt == key.attempt ? replica : nullptr;
@@ -208,16 +208,16 @@ const ReplicaRecord* SlurmReplicas::find_begun(const Executors::Key& key) const 
 // --- what Slurm says
 
 void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
-  std::map<Executors::Key, SlurmJob> known;
+  std::map<core::ReplicaAttempt, SlurmJob> known;
   for (const SlurmJob& job : jobs) known.insert_or_assign(job.key, job);
   jobs_ = known;
-  const std::set<Executors::Key> wanted = open_attempts(host_.cluster());
-  std::vector<Executors::Key> unknown;
-  for (const Executors::Key& key : wanted) {
+  const std::set<core::ReplicaAttempt> wanted = open_attempts(host_.cluster());
+  std::vector<core::ReplicaAttempt> unknown;
+  for (const core::ReplicaAttempt& key : wanted) {
     if (!known.contains(key)) unknown.push_back(key);
   }
   gateway_.recall(unknown);
-  for (const Executors::Key& key : wanted) {
+  for (const core::ReplicaAttempt& key : wanted) {
     if (const QueuedReplica* queued = find_queued(key)) {
       if (known.contains(key) || submit_at_.contains(key)) continue;
       submit(*host_.cluster().find(key.job), *queued);
@@ -289,14 +289,15 @@ void SlurmReplicas::ended_in_queue(const SlurmJob& job) {
   }
 }
 
-void SlurmReplicas::refuse(const Executors::Key& key, const std::string& message, bool for_good) {
+void SlurmReplicas::refuse(const core::ReplicaAttempt& key, const std::string& message,
+                           bool for_good) {
   const ReplicaRefused fact{key.job, key.replica, key.attempt, for_good, message};
   static_cast<void>(host_.tell(fact).has_value());
 }
 
 /// Nodes that it was kept from when it was submitted may take it by now. If no node ever will, its
 /// job hears of it.
-void SlurmReplicas::ask_anew(const Executors::Key& key) {
+void SlurmReplicas::ask_anew(const core::ReplicaAttempt& key) {
   const SlurmJob* job = find(key);
   if (job == nullptr || job->reason != without_nodes || find_queued(key) == nullptr) return;
   refuse(key, "Slurm has found no node for it", false);
@@ -304,7 +305,8 @@ void SlurmReplicas::ask_anew(const Executors::Key& key) {
   if (host_.commit()) gateway_.cancel(key);
 }
 
-void SlurmReplicas::refused(const Executors::Key& key, const std::string& message, bool may_pass) {
+void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& message,
+                            bool may_pass) {
   refusals_.erase(key);
   const bool is_wanted = find_queued(key) != nullptr;  // it may have been cancelled
   if (may_pass) {
@@ -318,7 +320,7 @@ void SlurmReplicas::refused(const Executors::Key& key, const std::string& messag
   refuse(key, "Slurm says '" + message + "'; " + request, true);
 }
 
-std::string SlurmReplicas::waiting_text(const Executors::Key& key) const {
+std::string SlurmReplicas::waiting_text(const core::ReplicaAttempt& key) const {
   if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
     return "waits until Slurm takes it: " + refusal->second;
   }
@@ -336,7 +338,7 @@ void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
 }
 
 /// Of a replica that has ended, and of which Slurm has told how.
-void SlurmReplicas::look_for_killing(const Executors::Key& key) {
+void SlurmReplicas::look_for_killing(const core::ReplicaAttempt& key) {
   const SlurmJob* job = find(key);
   const ReplicaRecord* replica = find_begun(key);
   if (job == nullptr || replica == nullptr || replica->stopped || !replica->lost) return;
@@ -352,7 +354,7 @@ void SlurmReplicas::count_killed(core::JobId job) {
   static_cast<void>(host_.tell(JobWithdrawn{job, why}).has_value());
 }
 
-void SlurmReplicas::give_up(const Executors::Key& key) {
+void SlurmReplicas::give_up(const core::ReplicaAttempt& key) {
   const ReplicaRecord* replica = find_begun(key);
   if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
   const SlurmJob* slurm = find(key);

@@ -44,7 +44,7 @@ class SlurmReplicas {
   /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
   void submit(const JobRecord& job, const QueuedReplica& replica);
   /// Takes an attempt out of it, or ends it.
-  void cancel(const Executors::Key& key);
+  void cancel(const core::ReplicaAttempt& key);
 
   void decided(const JobRecord& job) {
     killed_.erase(job.id);
@@ -55,39 +55,39 @@ class SlurmReplicas {
   void advance(core::Time now);
   [[nodiscard]] std::optional<core::Time> next_event() const;
   /// What Slurm said last of a replica that waits or runs; null if nothing.
-  [[nodiscard]] const SlurmJob* find(const Executors::Key& key) const;
+  [[nodiscard]] const SlurmJob* find(const core::ReplicaAttempt& key) const;
   /// Where a replica waits, and why: `waits in Slurm as job 5: Resources`.
-  [[nodiscard]] std::string waiting_text(const Executors::Key& key) const;
+  [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
 
  private:
   SlurmReplicas(Poller& poller, Host& host);
 
   void offer(const JobRecord& job, const QueuedReplica& replica);
-  void offer_later(const Executors::Key& key);
+  void offer_later(const core::ReplicaAttempt& key);
 
   /// An attempt that waits, and what has become of one that has begun; null where it is neither.
-  [[nodiscard]] const QueuedReplica* find_queued(const Executors::Key& key) const;
-  [[nodiscard]] const ReplicaRecord* find_begun(const Executors::Key& key) const;
+  [[nodiscard]] const QueuedReplica* find_queued(const core::ReplicaAttempt& key) const;
+  [[nodiscard]] const ReplicaRecord* find_begun(const core::ReplicaAttempt& key) const;
 
   void compare(const std::vector<SlurmJob>& jobs);
   void changed(const SlurmJob& job);
-  void refused(const Executors::Key& key, const std::string& message, bool may_pass);
-  void refuse(const Executors::Key& key, const std::string& message, bool for_good);
+  void refused(const core::ReplicaAttempt& key, const std::string& message, bool may_pass);
+  void refuse(const core::ReplicaAttempt& key, const std::string& message, bool for_good);
   [[nodiscard]] bool was_cancelled_by_person(const SlurmJob& job, bool was_open) const;
   void ended_in_queue(const SlurmJob& job);
-  void ask_anew(const Executors::Key& key);
+  void ask_anew(const core::ReplicaAttempt& key);
   void expect_hand_in(const SlurmJob& job);
-  void give_up(const Executors::Key& key);
-  void look_for_killing(const Executors::Key& key);
+  void give_up(const core::ReplicaAttempt& key);
+  void look_for_killing(const core::ReplicaAttempt& key);
   void count_killed(core::JobId job);
 
   void take_what_is_there();
-  void handed_in(const Executors::Key& key);
-  [[nodiscard]] const ReplicaRecord* find_running(const Executors::Key& key,
+  void handed_in(const core::ReplicaAttempt& key);
+  [[nodiscard]] const ReplicaRecord* find_running(const core::ReplicaAttempt& key,
                                                   const std::string& node) const;
-  core::Result<void> check_given_to(const Executors::Key& key, const std::string& node);
-  core::Result<ReplicaTask> start_on(const Executors::Key& key, const std::string& node);
-  [[nodiscard]] std::optional<HandInPlace> place_of(const Executors::Key& key,
+  core::Result<void> check_given_to(const core::ReplicaAttempt& key, const std::string& node);
+  core::Result<ReplicaTask> start_on(const core::ReplicaAttempt& key, const std::string& node);
+  [[nodiscard]] std::optional<HandInPlace> place_of(const core::ReplicaAttempt& key,
                                                     const std::string& node) const;
 
   Host& host_;
@@ -95,12 +95,12 @@ class SlurmReplicas {
   SlurmOrder order_{host_, gateway_};
   SlurmBatchJobs batch_jobs_;
   std::unique_ptr<NodeServer> nodes_;
-  std::map<Executors::Key, SlurmJob> jobs_;
-  std::map<Executors::Key, core::Time> submit_at_;    ///< what Slurm would not take
-  std::map<Executors::Key, std::string> refusals_;    ///< what it said then
-  std::map<Executors::Key, core::Time> ask_anew_at_;  ///< what Slurm has no node for
+  std::map<core::ReplicaAttempt, SlurmJob> jobs_;
+  std::map<core::ReplicaAttempt, core::Time> submit_at_;    ///< what Slurm would not take
+  std::map<core::ReplicaAttempt, std::string> refusals_;    ///< what it said then
+  std::map<core::ReplicaAttempt, core::Time> ask_anew_at_;  ///< what Slurm has no node for
   /// Jobs that have ended, and when their replicas are given up that nobody has handed in.
-  std::map<Executors::Key, core::Time> give_up_at_;
+  std::map<core::ReplicaAttempt, core::Time> give_up_at_;
   std::map<core::JobId, std::uint32_t> killed_;  ///< how many replicas of each open job
 };
 

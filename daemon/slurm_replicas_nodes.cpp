@@ -11,7 +11,7 @@ using core::Result;
 
 /// Results that came whole when nexad was about to end are not announced again.
 void SlurmReplicas::take_what_is_there() {
-  std::vector<Executors::Key> there;
+  std::vector<core::ReplicaAttempt> there;
   for (const auto& [id, job] : host_.cluster().jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
       if (replica.phase != ReplicaPhase::on_node) continue;
@@ -20,10 +20,10 @@ void SlurmReplicas::take_what_is_there() {
       }
     }
   }
-  for (const Executors::Key& key : there) handed_in(key);
+  for (const core::ReplicaAttempt& key : there) handed_in(key);
 }
 
-void SlurmReplicas::handed_in(const Executors::Key& key) {
+void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
   give_up_at_.erase(key);
   host_.replica_ended(key);
   const SlurmJob* job = find(key);
@@ -32,7 +32,7 @@ void SlurmReplicas::handed_in(const Executors::Key& key) {
   jobs_.erase(key);
 }
 
-const ReplicaRecord* SlurmReplicas::find_running(const Executors::Key& key,
+const ReplicaRecord* SlurmReplicas::find_running(const core::ReplicaAttempt& key,
                                                  const std::string& node) const {
   const ReplicaRecord* replica = find_begun(key);
   const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node &&
@@ -41,7 +41,8 @@ const ReplicaRecord* SlurmReplicas::find_running(const Executors::Key& key,
 }
 
 /// A node is no witness for itself: it could choose whose jobs it computes, and with whom.
-Result<void> SlurmReplicas::check_given_to(const Executors::Key& key, const std::string& node) {
+Result<void> SlurmReplicas::check_given_to(const core::ReplicaAttempt& key,
+                                           const std::string& node) {
   const SlurmJob* job = find(key);
   const bool runs = job != nullptr && job->state == SlurmState::running;
   if (runs && job->node == node) return {};
@@ -54,7 +55,8 @@ Result<void> SlurmReplicas::check_given_to(const Executors::Key& key, const std:
                           "Slurm does not say yet where replica " + to_text(key) + " runs");
 }
 
-Result<ReplicaTask> SlurmReplicas::start_on(const Executors::Key& key, const std::string& node) {
+Result<ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt& key,
+                                            const std::string& node) {
   const ReplicaRecord* replica = find_running(key, node);
   if (replica == nullptr && find_queued(key) != nullptr) {
     if (auto given = check_given_to(key, node); !given) return given.error();
@@ -70,7 +72,7 @@ Result<ReplicaTask> SlurmReplicas::start_on(const Executors::Key& key, const std
   return host_.task_of(*host_.cluster().find(key.job), *replica);
 }
 
-std::optional<HandInPlace> SlurmReplicas::place_of(const Executors::Key& key,
+std::optional<HandInPlace> SlurmReplicas::place_of(const core::ReplicaAttempt& key,
                                                    const std::string& node) const {
   const ReplicaRecord* replica = find_running(key, node);
   if (replica == nullptr) return std::nullopt;

@@ -15,8 +15,6 @@ namespace {
 
 using core::Result;
 
-constexpr mode_t for_us_alone = 0700;
-
 Result<void> check_privacy(const std::string& path) {
   struct stat found {};
   if (::lstat(path.c_str(), &found) != 0) return io::system_error("look at", path, errno);
@@ -30,17 +28,12 @@ Result<void> check_privacy(const std::string& path) {
 
 }  // namespace
 
-Result<void> make_folder(const std::string& path) {
-  if (::mkdir(path.c_str(), for_us_alone) == 0 || errno == EEXIST) return {};
-  return io::system_error("make the folder", path, errno);
-}
-
 Result<StateFolder> StateFolder::open(std::string path) {
-  if (auto made = make_folder(path); !made) return made.error();
+  if (auto made = io::make_folder(path); !made) return made.error();
   if (auto ours = check_privacy(path); !ours) return ours.error();
   for (const char* const name :
        {"/keys", "/keys/nodes", "/cache", "/images", "/jobs", "/archives", "/signed"}) {
-    if (auto made = make_folder(path + name); !made) return made.error();
+    if (auto made = io::make_folder(path + name); !made) return made.error();
   }
   return StateFolder(std::move(path));
 }

@@ -64,7 +64,4 @@ class StateFolder {
 std::string coordinator_name(const std::string& cluster);
 std::string node_name(const std::string& cluster, const std::string& node);
 
-/// Makes a folder of mode 0700 that need not be new. Errors: `io`.
-core::Result<void> make_folder(const std::string& path);
-
 }  // namespace nexa::daemon

@@ -17,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include "daemon/child_main.hpp"
 #include "daemon/fork_server.hpp"
 #include "daemon/server.hpp"
 #include "io/sha256.hpp"
@@ -173,7 +174,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 /// The host tries with a process of this program whether there are sandboxes, before it takes jobs.
 extern "C" int LLVMFuzzerInitialize(int* count, char*** arguments) {
   const bool is_server = *count > 1 && (*arguments)[1] == daemon::fork_server_mode;
-  if (is_server) std::_Exit(daemon::serve_forks(*count, *arguments));
+  if (is_server) std::_Exit(daemon::serve_forks(*count, *arguments, daemon::run_child));
   return 0;
 }
 

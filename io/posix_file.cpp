@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <system_error>
 
@@ -52,6 +53,15 @@ core::Error system_error(const std::string& action, const std::string& path, int
       .message = "cannot " + action + " '" + path + "': " + reason,
       .hint = hint_for(error_number),
       .where = {.file = path, .line = 0, .column = 0}};
+}
+
+core::Result<void> make_folder(const std::string& path) {
+  if (::mkdir(path.c_str(), S_IRWXU) == 0 || errno == EEXIST) return {};
+  return system_error("make the folder", path, errno);
+}
+
+std::uint64_t bytes_kept_free(std::uint64_t total_bytes) {
+  return std::min(std::uint64_t{256} << 20, total_bytes / 10);
 }
 
 }  // namespace nexa::io

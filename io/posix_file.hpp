@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -40,5 +41,12 @@ bool write_all(int file, std::string_view bytes) noexcept;
 /// An `Error` for a failed system call: `cannot <action> '<path>': <reason>`. The code is
 /// `not_found` for ENOENT, otherwise `io`; the hint fits the reason.
 core::Error system_error(const std::string& action, const std::string& path, int error_number);
+
+/// Makes a folder of mode 0700 that need not be new. Errors: `io`.
+core::Result<void> make_folder(const std::string& path);
+
+/// What inputs leave free on a file system of so many bytes, for journals and results: 256 MiB, or
+/// a tenth of a smaller one.
+[[nodiscard]] std::uint64_t bytes_kept_free(std::uint64_t total_bytes);
 
 }  // namespace nexa::io

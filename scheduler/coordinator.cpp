@@ -179,4 +179,8 @@ void Coordinator::check() const {
   }
 }
 
+void Coordinator::rebuild_engine() {
+  state_->engine.rebuild();
+}
+
 }  // namespace nexa::scheduler

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "core/assert.hpp"
-#include "scheduler/coordinator_state.hpp"
 #include "scheduler/engine.hpp"
 #include "scheduler/engine_state.hpp"
 
@@ -86,10 +85,6 @@ void Engine::restore(const EngineImage& from) {
 
 void Engine::rebuild() {
   restore(image());
-}
-
-void Coordinator::rebuild_engine() {
-  state_->engine.rebuild();
 }
 
 }  // namespace nexa::scheduler

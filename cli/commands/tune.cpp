@@ -22,6 +22,7 @@
 #include "cli/study_page.hpp"
 #include "cli/study_schedule.hpp"
 #include "cli/study_session.hpp"
+#include "cli/study_text.hpp"
 #include "cli/subcommand.hpp"
 #include "cli/tuned_policy.hpp"
 #include "cli/words.hpp"
@@ -194,7 +195,7 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
   }
   StopSignals::install();
   StatusLine status(flags.progress, options);
-  StudyRuns runs(study, known->journal, status);
+  StudyRuns runs(study, known->journal, StopSignals::stop_wanted(), progress_on(status));
   if (is_first) {
     if (auto begun = begin(study, known->journal, runs, flags); !begun) return fail(begun.error());
   }
@@ -221,7 +222,7 @@ int evaluate(const TuneFlags& flags, const GlobalOptions& options) {
   if (!known) return report_errors(diagnostics, options);
   StopSignals::install();
   StatusLine status("none", options);
-  StudyRuns runs(known->study, known->journal, status);
+  StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted(), progress_on(status));
   if (auto tried = runs.try_out(); !tried) return report_error(tried.error(), options);
   if (auto begun = known->journal.begin(header_of(known->study)); !begun) {
     return report_error(begun.error(), options);
@@ -245,8 +246,7 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
   io::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return report_errors(diagnostics, options);
-  StatusLine status("none", options);
-  StudyRuns runs(known->study, known->journal, status);
+  StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted());
   const StudyOutcome outcome = conclude(known->study, runs);
   const auto policy = tuned_policy(known->study, outcome, flags.point);
   if (!policy) return report_error(policy.error(), options);

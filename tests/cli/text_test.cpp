@@ -4,6 +4,7 @@
 #include "cli/progress.hpp"
 #include "cli/sim_summary.hpp"
 #include "cli/table.hpp"
+#include "cli/words.hpp"
 
 namespace nexa::cli::text_test {
 namespace {

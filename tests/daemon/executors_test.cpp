@@ -38,7 +38,7 @@ std::vector<pid_t> children() {
 struct Examinations {
   Examinations() {
     std::filesystem::create_symlink(std::filesystem::read_symlink("/proc/self/exe"), program);
-    executors.on_result_examined([this](const Executors::Key& key, const auto&) {
+    executors.on_result_examined([this](const core::ReplicaAttempt& key, const auto&) {
       EXPECT_FALSE(answered[key.job]);
       answered[key.job] = true;
     });

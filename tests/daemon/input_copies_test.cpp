@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/input_owners.hpp"
+#include "io/posix_file.hpp"
 #include "io/sha256.hpp"
 #include "tests/io/scratch.hpp"
 
@@ -15,9 +16,9 @@ namespace {
 
 TEST(InputCopies, LeaveRoomForJournalsOnSmallDisksToo) {
   constexpr std::uint64_t mebibyte = std::uint64_t{1} << 20;
-  EXPECT_EQ(bytes_kept_free(20 * mebibyte), 2 * mebibyte);
-  EXPECT_EQ(bytes_kept_free(2560 * mebibyte), 256 * mebibyte);
-  EXPECT_EQ(bytes_kept_free(mebibyte * mebibyte), 256 * mebibyte);
+  EXPECT_EQ(io::bytes_kept_free(20 * mebibyte), 2 * mebibyte);
+  EXPECT_EQ(io::bytes_kept_free(2560 * mebibyte), 256 * mebibyte);
+  EXPECT_EQ(io::bytes_kept_free(mebibyte * mebibyte), 256 * mebibyte);
 }
 
 TEST(InputCopies, TellAUsersDigestsInTheirOrderInTheThreadThatAsked) {

@@ -87,16 +87,16 @@ class NodeReplicaTest : public ::testing::Test {
          .credentials = std::make_shared<io::Munge>(munge_.socket())},
         poller_,
         {.key_of = [this](const std::string&) -> Result<io::PublicKey> { return runner_.key(); },
-         .task_of = [this](const Executors::Key&, const std::string&) -> Result<ReplicaTask> {
+         .task_of = [this](const core::ReplicaAttempt&, const std::string&) -> Result<ReplicaTask> {
            return task_;
          },
-         .place_of = [this](const Executors::Key& key,
+         .place_of = [this](const core::ReplicaAttempt& key,
                             const std::string&) -> Result<std::optional<HandInPlace>> {
            if (is_full_) return core::make_error(core::ErrorCode::io, "the disk is full");
            return std::optional(
                HandInPlace{.folder = file("jobs/" + to_text(key)), .limits = task_.limits});
          },
-         .handed_in = [this](const Executors::Key& key) { ++handed_in_[to_text(key)]; }});
+         .handed_in = [this](const core::ReplicaAttempt& key) { ++handed_in_[to_text(key)]; }});
     ASSERT_TRUE(opened) << opened.error().message;
     server_ = std::move(*opened);
     std::string text = "nexad: 127.0.0.1:" + std::to_string(server_->port());

@@ -35,7 +35,7 @@ using testing::FakeCredentials;
 using testing::folder_with_result;
 using testing::key_of_seed;
 
-Executors::Key replica(std::uint32_t job, std::uint32_t number = 1) {
+core::ReplicaAttempt replica(std::uint32_t job, std::uint32_t number = 1) {
   return {core::JobId{job}, core::ReplicaId{number}, 0};
 }
 
@@ -59,16 +59,16 @@ class NodeServerTest : public ::testing::Test {
            return core::make_error(ErrorCode::not_found, "there is no node '" + node + "'");
          },
          .task_of =
-             [this](const Executors::Key&, const std::string&) {
+             [this](const core::ReplicaAttempt&, const std::string&) {
                if (throws_) throw std::runtime_error("a mistake");
                return task_;
              },
-         .place_of = [this](const Executors::Key& key,
+         .place_of = [this](const core::ReplicaAttempt& key,
                             const std::string&) -> Result<std::optional<HandInPlace>> {
            if (unwanted_ == key) return std::optional<HandInPlace>();
            return std::optional(HandInPlace{.folder = place_of(key), .limits = limits_});
          },
-         .handed_in = [this](const Executors::Key& key) { ++handed_in_[key]; },
+         .handed_in = [this](const core::ReplicaAttempt& key) { ++handed_in_[key]; },
          .commit = [this]() -> Result<void> {
            if (is_safe_) return {};
            return core::make_error(ErrorCode::io, "the journal cannot be written");
@@ -77,7 +77,7 @@ class NodeServerTest : public ::testing::Test {
     server_ = std::move(*opened);
   }
 
-  [[nodiscard]] std::string place_of(const Executors::Key& key) const {
+  [[nodiscard]] std::string place_of(const core::ReplicaAttempt& key) const {
     return scratch_.file("jobs/" + std::to_string(key.job.value) + '/' +
                          std::to_string(key.replica.value));
   }
@@ -102,17 +102,17 @@ class NodeServerTest : public ::testing::Test {
   }
   void turn() { EXPECT_TRUE(poller_.wait(core::Duration{2000})); }
 
-  Result<void> hand_in(const std::vector<Executors::Key>& replicas, const std::string& to) {
+  Result<void> hand_in(const std::vector<core::ReplicaAttempt>& replicas, const std::string& to) {
     return serve([&]() -> Result<void> {
       auto client = connect(to);
       if (!client) return client.error();
       std::vector<NodeClient::HandIn> results;
-      for (const Executors::Key& key : replicas) results.push_back({key, result_});
+      for (const core::ReplicaAttempt& key : replicas) results.push_back({key, result_});
       return client->hand_in(results);
     });
   }
 
-  void expect_whole(const Executors::Key& key) const {
+  void expect_whole(const core::ReplicaAttempt& key) const {
     const auto expected = io::hash_tree(result_ + "/outputs", {"."});
     const auto found = io::hash_tree(place_of(key) + "/outputs", {"."});
     ASSERT_TRUE(expected && found);
@@ -130,8 +130,8 @@ class NodeServerTest : public ::testing::Test {
   std::string result_;
   TaskLimits limits_;
   Result<ReplicaTask> task_ = core::make_error(ErrorCode::not_found, "there is no such replica");
-  std::optional<Executors::Key> unwanted_;
-  std::map<Executors::Key, int> handed_in_;
+  std::optional<core::ReplicaAttempt> unwanted_;
+  std::map<core::ReplicaAttempt, int> handed_in_;
   bool is_safe_ = true;
   bool throws_ = false;
   std::unique_ptr<NodeServer> server_;
@@ -199,7 +199,7 @@ TEST_F(NodeServerTest, NoNodeHearsWhatIsNotSafe) {
 
 TEST_F(NodeServerTest, SeveralResultsAreHandedInTogetherAndASecondTimeChangesNothing) {
   open();
-  const std::vector<Executors::Key> replicas{replica(1), replica(1, 2), replica(2)};
+  const std::vector<core::ReplicaAttempt> replicas{replica(1), replica(1, 2), replica(2)};
   unwanted_ = replica(2);
   for (int time = 1; time <= 2; ++time) {
     const auto done = hand_in(replicas, address());
@@ -208,7 +208,7 @@ TEST_F(NodeServerTest, SeveralResultsAreHandedInTogetherAndASecondTimeChangesNot
     expect_whole(replica(1, 2));
     EXPECT_FALSE(fs::exists(place_of(replica(2))));
     EXPECT_EQ(handed_in_,
-              (std::map<Executors::Key, int>{{replica(1), time}, {replica(1, 2), time}}));
+              (std::map<core::ReplicaAttempt, int>{{replica(1), time}, {replica(1, 2), time}}));
   }
   EXPECT_TRUE(fs::is_empty(scratch_.file("receiving")));
 }

@@ -11,6 +11,7 @@
 #include <string>
 #include <utility>
 
+#include "daemon/executor.hpp"
 #include "daemon/replica_task.hpp"
 #include "io/key_file.hpp"
 #include "io/posix_file.hpp"
