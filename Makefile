@@ -53,8 +53,7 @@ fuzz: setup-test ## fuzz each reader for a minute
 	fuzz/run.sh 60
 
 format: ## format the sources in place
-	find core tier ledger validator scheduler simulator tuner io plugins daemon cli tests bench fuzz \
-	  \( -name '*.cpp' -o -name '*.hpp' \) -print 2>/dev/null | xargs clang-format -i
+	git ls-files '*.cpp' '*.hpp' | xargs clang-format -i
 
 install: build ## install below PREFIX (/usr/local)
 	umask 022; cmake --install build/release --prefix $(or $(PREFIX),/usr/local)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compare the full engine with the yardstick kernel, and renew docs/performance.md.
+"""Compare the full engine with the yardstick kernel, and renew docs/benchmarks/performance.md.
 
     compare.py BUILD_DIR [--quick] [--reference PROGRAM]
 

@@ -3,7 +3,7 @@
 
     growth.py BUILD_DIR [--quick]
 
-Renews the growth section of docs/performance.md and docs/images/growth.svg. The time is that of
+Renews the growth section of docs/benchmarks/performance.md and docs/images/growth.svg. The time is that of
 the simulation proper (`simulate_s`), without start and reading; of three runs the least.
 """
 
@@ -23,7 +23,7 @@ POLICIES = ("fcfs+none", "fcfs+easy", "fcfs+easy:order=sjf", "sjf+easy", "wfp3+e
 NODES, CORES_PER_NODE = 960, 16
 
 # Growth per job, from the code: r running jobs, q waiting jobs, c candidate classes, b steps of
-# the plan. docs/performance.md explains them.
+# the plan. docs/benchmarks/performance.md explains them.
 ORDERS = {
     "fcfs+none": ("1 + log r", "1", "c"),
     "fcfs+easy": ("1 + log r", "r + q/64", "c + r"),

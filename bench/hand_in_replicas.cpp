@@ -16,11 +16,11 @@
 #include <thread>
 #include <vector>
 
-#include "daemon/executor.hpp"
-#include "daemon/node_client.hpp"
-#include "io/atomic_file.hpp"
-#include "io/key_file.hpp"
-#include "io/node_link_file.hpp"
+#include "io/config/node_link_file.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/os/atomic_file.hpp"
+#include "worker/executor.hpp"
+#include "worker/node_client.hpp"
 
 namespace {
 
@@ -49,8 +49,8 @@ struct Node {
     munge = std::make_unique<io::Munge>(link.munge_socket);
   }
 
-  [[nodiscard]] daemon::NodeClient connect() const {
-    return need(daemon::NodeClient::connect(
+  [[nodiscard]] worker::NodeClient connect() const {
+    return need(worker::NodeClient::connect(
         link.nexad, {.name = name, .key = key->signing_key(), .nexad_user = link.nexad_user},
         *munge));
   }
@@ -68,17 +68,17 @@ struct Node {
 
 /// Each executor has a process of its own, since it changes that for good.
 void run(const Node& node) {
-  daemon::NodeClient client = node.connect();
+  worker::NodeClient client = node.connect();
   for (const core::ReplicaAttempt& replica : node.replicas) {
     const std::string folder = node.folder_of(replica);
     fs::create_directories(folder + "/input");
-    daemon::ReplicaTask task = need(client.fetch_task(replica, folder + "/input"));
+    protocol::ReplicaTask task = need(client.fetch_task(replica, folder + "/input"));
     task.node_key_file = node.link.key;
     const auto written = io::write_file(folder + "/task.json", to_json(task));
     require(written.has_value(), "the task cannot be written");
     const pid_t child = ::fork();
     if (child == 0) {
-      const auto done = daemon::execute_replica(folder);
+      const auto done = worker::execute_replica(folder);
       require(done.has_value(), done ? "" : done.error().message);
       std::_Exit(0);
     }
@@ -89,10 +89,10 @@ void run(const Node& node) {
 }
 
 void hand_in(const Node& node) {
-  daemon::NodeClient client = node.connect();
-  for (std::size_t first = 0; first < node.replicas.size(); first += daemon::most_handed_in) {
-    std::vector<daemon::NodeClient::HandIn> results;
-    const std::size_t end = std::min(first + daemon::most_handed_in, node.replicas.size());
+  worker::NodeClient client = node.connect();
+  for (std::size_t first = 0; first < node.replicas.size(); first += protocol::most_handed_in) {
+    std::vector<worker::NodeClient::HandIn> results;
+    const std::size_t end = std::min(first + protocol::most_handed_in, node.replicas.size());
     for (std::size_t i = first; i < end; ++i) {
       results.push_back({node.replicas[i], node.folder_of(node.replicas[i])});
     }

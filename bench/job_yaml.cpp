@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "io/job_file.hpp"
+#include "io/job/job_file.hpp"
 
 namespace {
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measure what running jobs costs beside the sandbox, and renew docs/performance.md.
+"""Measure what running jobs costs beside the sandbox, and renew docs/benchmarks/performance.md.
 
 - the wall time of `nexa run` for a job that does nothing, with 2 replicas, beyond that of `bwrap
   true`;
@@ -75,7 +75,7 @@ def bare_rate(count):
 
 
 class Client:
-    """A connection to nexad, as docs/protocol.md has it."""
+    """A connection to nexad, as docs/reference/protocol.md has it."""
 
     def __init__(self, path):
         self.socket = socket.socket(socket.AF_UNIX)

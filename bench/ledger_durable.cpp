@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "core/rng.hpp"
-#include "io/ledger_audit.hpp"
-#include "io/ledger_journal.hpp"
+#include "io/journal/ledger_audit.hpp"
+#include "io/journal/ledger_journal.hpp"
 
 namespace {
 

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Run all benchmarks with the programs of a build folder and renew docs/performance.md.
+# Run all benchmarks with the programs of a build folder and renew docs/benchmarks/performance.md.
 #
 #   bench/run.sh BUILD_DIR [quick]
 #

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/state_store.hpp"
-#include "io/sha256.hpp"
+#include "daemon/store/state_store.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace {
 

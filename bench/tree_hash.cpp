@@ -13,8 +13,8 @@
 #include <thread>
 #include <vector>
 
-#include "io/output_tree.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/tree/output_tree.hpp"
 
 namespace {
 

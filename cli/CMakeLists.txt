@@ -1,6 +1,6 @@
 # The program is main.cpp; the rest is a library, so that tests can link it.
-nexa_module(cli DEPENDS core tier ledger validator scheduler simulator tuner io daemon
-  EXCEPT main.cpp
+nexa_module(cli DEPENDS core tier ledger validator scheduler coordinator simulator tuner io
+  protocol worker daemon experiment EXCEPT main.cpp
   LIBRARIES CLI11::CLI11 nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} nexa_build_info)
 
 add_executable(nexa main.cpp)

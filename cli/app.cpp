@@ -7,30 +7,30 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/command.hpp"
-#include "cli/commands/attest.hpp"
-#include "cli/commands/credit.hpp"
-#include "cli/commands/dispute.hpp"
-#include "cli/commands/doctor.hpp"
-#include "cli/commands/job.hpp"
-#include "cli/commands/key.hpp"
-#include "cli/commands/ledger.hpp"
-#include "cli/commands/node.hpp"
-#include "cli/commands/policy.hpp"
-#include "cli/commands/queue.hpp"
-#include "cli/commands/replay.hpp"
-#include "cli/commands/result.hpp"
-#include "cli/commands/run.hpp"
-#include "cli/commands/schema.hpp"
-#include "cli/commands/sim.hpp"
-#include "cli/commands/slurm_job.hpp"
-#include "cli/commands/slurm_step.hpp"
-#include "cli/commands/submit.hpp"
-#include "cli/commands/tune.hpp"
-#include "cli/errors.hpp"
-#include "cli/words.hpp"
+#include "cli/common/command.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/doctor/doctor.hpp"
+#include "cli/job/credit.hpp"
+#include "cli/job/dispute.hpp"
+#include "cli/job/job.hpp"
+#include "cli/job/queue.hpp"
+#include "cli/job/run.hpp"
+#include "cli/job/submit.hpp"
+#include "cli/ledger/attest.hpp"
+#include "cli/ledger/key.hpp"
+#include "cli/ledger/ledger.hpp"
+#include "cli/node/node.hpp"
+#include "cli/result/result.hpp"
+#include "cli/sim/policy.hpp"
+#include "cli/sim/replay.hpp"
+#include "cli/sim/schema.hpp"
+#include "cli/sim/sim.hpp"
+#include "cli/sim/tune.hpp"
+#include "cli/slurm/slurm_job.hpp"
+#include "cli/slurm/slurm_step.hpp"
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
+#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -159,7 +159,7 @@ core::Error to_error(const CLI::App& root, const CLI::ParseError& error,
   if (command.app->get_require_subcommand_min() > 0) {
     const std::vector<std::string> known = subcommands_of(*command.app);
     return usage_error("'" + command.name + "' needs a command behind it",
-                       "one of: " + comma_separated(known));
+                       "one of: " + io::comma_separated(known));
   }
   std::string message = error.what();
   if (!message.empty() && message[0] >= 'A' && message[0] <= 'Z') {

@@ -2,7 +2,7 @@
 #include <new>
 
 #include "cli/app.hpp"
-#include "cli/internal_error.hpp"
+#include "cli/common/internal_error.hpp"
 
 int main(int argc, char** argv) {
   nexa::cli::install_assert_handler();

@@ -52,7 +52,7 @@ nexa_pkg_config(libcurl libcurl4-openssl-dev libcurl)
 add_library(nexa_curl_headers INTERFACE)
 target_include_directories(nexa_curl_headers SYSTEM INTERFACE ${NEXA_libcurl_INCLUDE_DIRS})
 target_link_libraries(nexa_curl_headers INTERFACE ${CMAKE_DL_LIBS})
-# Likewise, for nodes of a Slurm cluster (io/munge.hpp).
+# Likewise, for nodes of a Slurm cluster (io/crypto/munge.hpp).
 nexa_pkg_config(munge libmunge-dev munge)
 add_library(nexa_munge_headers INTERFACE)
 target_include_directories(nexa_munge_headers SYSTEM INTERFACE ${NEXA_munge_INCLUDE_DIRS})

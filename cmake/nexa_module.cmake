@@ -1,4 +1,4 @@
-# nexa_module(NAME [DEPENDS module...] [LIBRARIES target...] [EXCEPT file...])
+# nexa_module(NAME [DEPENDS module...] [LIBRARIES target...] [EXCEPT path...])
 #
 # A folder becomes the static library nexa_NAME: every .cpp below it is built (but for those named
 # after EXCEPT), every .hpp is checked to compile on its own, and only the modules in DEPENDS may
@@ -9,7 +9,8 @@ function(nexa_module name)
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${folder}/*.cpp")
   file(GLOB_RECURSE headers CONFIGURE_DEPENDS "${folder}/*.hpp")
   foreach(file IN LISTS arg_EXCEPT)
-    list(REMOVE_ITEM sources "${folder}/${file}")
+    list(FILTER sources EXCLUDE REGEX "/${name}/${file}")
+    list(FILTER headers EXCLUDE REGEX "/${name}/${file}")
   endforeach()
 
   add_library(nexa_${name} STATIC ${sources})

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schemas/cluster.schema.json
 #
 # The cluster of `nexa run`: nine virtual nodes on whatever machine this is. Each has a name, an
-# owner and a key of its own, and runs its replicas in sandboxes of their own. docs/cluster.md
+# owner and a key of its own, and runs its replicas in sandboxes of their own. docs/admin/cluster-file.md
 # explains every key.
 #
 # The tiers say which jobs a node takes, not what hardware is there: nobody pretends to have GPUs,

@@ -1,5 +1,8 @@
+add_subdirectory(state)
+
 # The program is main.cpp; the rest is a library, so that tests and `nexa` can link it.
-nexa_module(daemon DEPENDS core tier ledger validator scheduler io EXCEPT main.cpp
+nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator io protocol worker
+  daemon_state EXCEPT main.cpp state/
   LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} spdlog::spdlog_header_only
             Threads::Threads nexa_build_info)
 

@@ -6,17 +6,17 @@
 #include <cstdint>
 #include <cstdio>
 
-#include "daemon/examination.hpp"
-#include "daemon/executor.hpp"
-#include "daemon/executors.hpp"
-#include "daemon/relay.hpp"
-#include "daemon/replica_folder.hpp"
-#include "daemon/replica_task.hpp"
-#include "daemon/result_findings.hpp"
-#include "daemon/result_stage.hpp"
-#include "daemon/sandbox_trial.hpp"
-#include "io/read_file.hpp"
-#include "io/secrets.hpp"
+#include "daemon/api/relay.hpp"
+#include "daemon/backend/executors.hpp"
+#include "daemon/verify/examination.hpp"
+#include "daemon/verify/result_findings.hpp"
+#include "daemon/verify/result_stage.hpp"
+#include "io/crypto/secrets.hpp"
+#include "io/os/read_file.hpp"
+#include "protocol/replica_task.hpp"
+#include "worker/executor.hpp"
+#include "worker/replica_folder.hpp"
+#include "worker/sandbox_trial.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -41,7 +41,7 @@ constexpr int examiner_niceness = 10;
 
 int run_sandbox_trial(const std::string& folder) {
   io::protect_secrets();
-  const auto done = try_sandbox(folder);
+  const auto done = worker::try_sandbox(folder);
   if (done) return 0;
   std::fprintf(stderr, "%s\n%s\n", done.error().message.c_str(), done.error().hint.c_str());
   return 1;
@@ -77,7 +77,8 @@ int run_examiner(const std::string& folder) {
     std::fprintf(stderr, "%s\n", examined.error().message.c_str());
     return examined.error().code == core::ErrorCode::io ? exit_may_pass : exit_will_not_pass;
   }
-  if (const auto done = write_record(folder + "/examined.json", to_json(*examined)); !done) {
+  if (const auto done = worker::write_record(folder + "/examined.json", to_json(*examined));
+      !done) {
     std::fprintf(stderr, "%s\n", done.error().message.c_str());
     return 1;
   }
@@ -92,9 +93,9 @@ int run_examiner(const std::string& folder) {
 }  // namespace
 
 std::optional<int> run_child(std::string_view mode, const std::string& folder) {
-  if (mode == execute_replica_mode) return run_executor(folder);
+  if (mode == execute_replica_mode) return worker::run_executor(folder);
   if (mode == examine_result_mode) return run_examiner(folder);
-  if (mode == try_sandbox_mode) return run_sandbox_trial(folder);
+  if (mode == worker::try_sandbox_mode) return run_sandbox_trial(folder);
   if (mode == relay_mode) return run_relay(folder);
   return std::nullopt;
 }

@@ -11,15 +11,15 @@
 #include <utility>
 
 #include "core/build_info.hpp"
+#include "daemon/api/relay.hpp"
+#include "daemon/api/server.hpp"
+#include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/host.hpp"
-#include "daemon/relay.hpp"
-#include "daemon/retention.hpp"
-#include "daemon/screener.hpp"
-#include "daemon/server.hpp"
 #include "daemon/service_manager.hpp"
-#include "daemon/slurm_replicas.hpp"
-#include "daemon/workers.hpp"
-#include "io/secrets.hpp"
+#include "daemon/store/retention.hpp"
+#include "daemon/verify/screener.hpp"
+#include "io/crypto/secrets.hpp"
+#include "io/os/workers.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -70,7 +70,7 @@ class Daemon {
   Result<void> run() {
     auto signals = Signals::catch_all();
     if (!signals) return signals.error();
-    auto poller = Poller::create();
+    auto poller = io::Poller::create();
     if (!poller) return poller.error();
     io::Diagnostics diagnostics;
     const auto setup = io::read_cluster_text(options_.cluster, diagnostics);
@@ -85,7 +85,7 @@ class Daemon {
                            *poller);
     if (!host) return host.error();
     host_ = std::move(*host);
-    auto workers = Workers::create(*poller, worker_threads);
+    auto workers = io::Workers::create(*poller, worker_threads);
     if (!workers) return workers.error();
     screener_ = std::make_unique<Screener>(*host_, **workers);
     load_named_controls();
@@ -104,7 +104,7 @@ class Daemon {
     if (!server) return server.error();
     server_ = std::move(*server);
     relays_ = std::make_unique<Relays>(options_.program, *poller, *server_);
-    const auto added = poller->add(signals->descriptor(), [&](const Poller::Happened&) {
+    const auto added = poller->add(signals->descriptor(), [&](const io::Poller::Happened&) {
       for (int number = signals->take(); number != 0; number = signals->take()) on_signal(number);
     });
     if (!added) return added;
@@ -177,7 +177,7 @@ class Daemon {
   }
 
   /// Without this, a node that lies in each `nexa run` would never get to fail a control job.
-  Result<void> finish_controls(Poller& poller) {
+  Result<void> finish_controls(io::Poller& poller) {
     const core::Time end = host_->now() + time_for_controls;
     while (!was_signalled_ && screener_->is_busy()) {
       const core::Duration left = end - host_->now();
@@ -189,7 +189,7 @@ class Daemon {
     return {};
   }
 
-  Result<void> loop(Poller& poller) {
+  Result<void> loop(io::Poller& poller) {
     screener_->advance();
     while (!server_->is_asked_to_stop()) {
       std::optional<core::Duration> timeout = host_->until_next_event();

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "core/assert.hpp"
-#include "daemon/purged_files.hpp"
-#include "daemon/slurm_replicas.hpp"
-#include "daemon/state_check.hpp"
+#include "daemon/backend/slurm_replicas.hpp"
+#include "daemon/store/purged_files.hpp"
+#include "daemon/store/state_check.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -29,7 +29,7 @@ Result<core::Digest> random_secret() {
 
 }  // namespace
 
-Host::Host(const HostOptions& options, Poller& poller, StateFolder state,
+Host::Host(const HostOptions& options, io::Poller& poller, StateFolder state,
            std::unique_ptr<StateStore> store, io::ContentCache cache,
            io::NoteSigner coordinator_key, io::NoteSigner ledger_key)
     : is_private_(options.is_private),
@@ -45,7 +45,7 @@ Host::Host(const HostOptions& options, Poller& poller, StateFolder state,
                                        const Result<Examined>& result) { examined(key, result); });
 }
 
-Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, Poller& poller) {
+Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, io::Poller& poller) {
   auto state = StateFolder::open(options.state);
   if (!state) return state.error();
   auto cache = io::ContentCache::open(state->cache());

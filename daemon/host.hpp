@@ -9,14 +9,14 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "daemon/cluster.hpp"
-#include "daemon/executors.hpp"
+#include "daemon/backend/executors.hpp"
 #include "daemon/host_clock.hpp"
-#include "daemon/poller.hpp"
-#include "daemon/state_folder.hpp"
-#include "daemon/state_store.hpp"
-#include "io/content_cache.hpp"
-#include "io/note_key.hpp"
+#include "daemon/state/cluster.hpp"
+#include "daemon/store/state_folder.hpp"
+#include "daemon/store/state_store.hpp"
+#include "io/crypto/note_key.hpp"
+#include "io/os/poller.hpp"
+#include "io/tree/content_cache.hpp"
 
 namespace nexa::daemon {
 
@@ -44,7 +44,7 @@ class Host {
   /// this process. `poller` must outlive the host. Errors: `conflict` where another daemon has the
   /// folder; `corrupt` for a journal that makes other decisions than it says, or other entries of
   /// the ledger; `unsupported` for files that `Cluster::accepts` not; those of the parts.
-  static core::Result<std::unique_ptr<Host>> open(const HostOptions& options, Poller& poller);
+  static core::Result<std::unique_ptr<Host>> open(const HostOptions& options, io::Poller& poller);
 
   [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
   [[nodiscard]] bool is_private() const { return is_private_; }
@@ -95,7 +95,8 @@ class Host {
   /// See `SlurmReplicas::waiting_text`.
   [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
   /// What a node needs to know to run a replica.
-  [[nodiscard]] ReplicaTask task_of(const JobRecord& job, const ReplicaRecord& replica) const;
+  [[nodiscard]] protocol::ReplicaTask task_of(const JobRecord& job,
+                                              const ReplicaRecord& replica) const;
   /// A replica has left what it left in its folder.
   void replica_ended(const core::ReplicaAttempt& key);
 
@@ -107,7 +108,7 @@ class Host {
   void stop_executors() { executors_.stop_all(now()); }
 
  private:
-  Host(const HostOptions& options, Poller& poller, StateFolder state,
+  Host(const HostOptions& options, io::Poller& poller, StateFolder state,
        std::unique_ptr<StateStore> store, io::ContentCache cache, io::NoteSigner coordinator_key,
        io::NoteSigner ledger_key);
 

@@ -6,14 +6,14 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "daemon/api/job_sources.hpp"
+#include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/host.hpp"
-#include "daemon/job_plan.hpp"
-#include "daemon/job_sources.hpp"
-#include "daemon/result_statement.hpp"
-#include "daemon/slurm_replicas.hpp"
+#include "daemon/state/job_plan.hpp"
+#include "io/crypto/sha256.hpp"
 #include "io/job/job_source.hpp"
-#include "io/sha256.hpp"
 #include "validator/compare/comparator.hpp"
+#include "worker/result_statement.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -91,7 +91,7 @@ std::vector<std::pair<std::string, std::string>> environment_of(const JobRecord&
   return environment;
 }
 
-TaskLimits limits_of(const core::JobDescription& job) {
+protocol::TaskLimits limits_of(const core::JobDescription& job) {
   return {.wall = job.time_limit,
           .cores = job.resources.cores,
           .gpus = job.resources.gpus,
@@ -119,14 +119,14 @@ std::string Host::source_of_copies(const JobRecord& job, const ReplicaRecord& re
   return folder_of(earlier, *earlier.find(node.last_result->second));
 }
 
-ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) const {
+protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& replica) const {
   const core::VirtualNode& node = cluster_->nodes()[replica.node.value].node;
   const std::string& cluster = cluster_->setup().name;
-  ReplicaTask task;
+  protocol::ReplicaTask task;
   task.invocation = invocation_of(job, replica);
   task.binding = {.contract = job.plan.contract_digest,
                   .nonce = replica.nonce,
-                  .comparator = bound_comparator(comparator_text(job.description))};
+                  .comparator = worker::bound_comparator(comparator_text(job.description))};
   task.node_name = node.name;
   task.node_uri = uri(node_name(cluster, node.name));
   task.node_key_file = state_.node_key_file(node.name);
@@ -162,7 +162,7 @@ void Host::start(const JobRecord& job, const ReplicaRecord& replica) {
   go_on_or_give_up(key, replica.stopped,
                    {.job = job.id,
                     .replica = replica.replica,
-                    .ending = scheduler::ReplicaEnding::node_lost,
+                    .ending = coordinator::ReplicaEnding::node_lost,
                     .how = "machine",
                     .message = started.error().message,
                     .exit_status = 0,
@@ -287,7 +287,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.invocation = invocation_of(job, replica);
   wanted.binding = {.contract = job.plan.contract_digest,
                     .nonce = replica.nonce,
-                    .comparator = bound_comparator(comparator_text(job.description))};
+                    .comparator = worker::bound_comparator(comparator_text(job.description))};
   wanted.handed_in = cluster_->setup().slurm.has_value();
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "io/plain_text.hpp"
+#include "io/text/plain_text.hpp"
 
 namespace nexa::daemon {
 namespace {

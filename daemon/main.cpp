@@ -9,11 +9,11 @@
 #include "core/build_info.hpp"
 #include "daemon/child_main.hpp"
 #include "daemon/daemon.hpp"
-#include "daemon/fork_server.hpp"
 #include "daemon/log_format.hpp"
-#include "daemon/node_replica.hpp"
-#include "daemon/state_check.hpp"
-#include "io/plain_text.hpp"
+#include "daemon/store/state_check.hpp"
+#include "io/text/plain_text.hpp"
+#include "worker/fork_server.hpp"
+#include "worker/node_replica.hpp"
 
 namespace {
 
@@ -64,15 +64,15 @@ int run_check(const std::string& state) {
 int run(int argc, char** argv) {
   if (argc == 3) {
     const std::string_view mode = argv[1];
-    if (mode == nexa::daemon::fork_server_mode)
-      return nexa::daemon::serve_forks(argc, argv, nexa::daemon::run_child);
+    if (mode == nexa::worker::fork_server_mode)
+      return nexa::worker::serve_forks(argc, argv, nexa::daemon::run_child);
     if (const auto status = nexa::daemon::run_child(mode, argv[2])) return *status;
   }
-  if (argc == 5 && argv[1] == nexa::daemon::node_replica_mode) {
-    return nexa::daemon::run_node_replica(argv[2], argv[3], argv[4]);
+  if (argc == 5 && argv[1] == nexa::worker::node_replica_mode) {
+    return nexa::worker::run_node_replica(argv[2], argv[3], argv[4]);
   }
-  if (argc == 4 && argv[1] == nexa::daemon::node_deliver_mode) {
-    return nexa::daemon::run_node_delivery(argv[2], argv[3]);
+  if (argc == 4 && argv[1] == nexa::worker::node_deliver_mode) {
+    return nexa::worker::run_node_delivery(argv[2], argv[3]);
   }
   CLI::App app(
       "Runs a cluster of virtual nodes on this machine: jobs as replicas, compared,\n"

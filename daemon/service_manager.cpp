@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::daemon {
 

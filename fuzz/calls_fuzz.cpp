@@ -17,10 +17,10 @@
 #include <string>
 #include <utility>
 
+#include "daemon/api/server.hpp"
 #include "daemon/child_main.hpp"
-#include "daemon/fork_server.hpp"
-#include "daemon/server.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "worker/fork_server.hpp"
 
 namespace {
 
@@ -75,7 +75,7 @@ class TemporaryFolder {
 };
 
 io::FileDescriptor connected(const std::string& socket) {
-  io::FileDescriptor client = value_of(daemon::connect_to(socket));
+  io::FileDescriptor client = value_of(protocol::connect_to(socket));
   require(::fcntl(client.get(), F_SETFL, O_NONBLOCK) == 0);
   return client;
 }
@@ -107,7 +107,7 @@ class Daemon {
   void serve(const std::string& line, bool may_wait) {
     const core::Time before = host_->cluster().time();
     require(client_.send(line + '\n').has_value());
-    const daemon::Request hello{
+    const protocol::Request hello{
         .id = last_word, .call = "hello", .with = nlohmann::ordered_json::object()};
     require(client_.send(to_line(hello)).has_value());
     bool served = false;
@@ -118,17 +118,17 @@ class Daemon {
       server_->flush();
       require(value_of(client_.feed()));
       while (const auto text = client_.next()) {
-        const daemon::Reply reply = value_of(daemon::parse_reply(text->text));
-        if (reply.kind == daemon::Reply::Kind::error) require(!reply.error.error.message.empty());
+        const protocol::Reply reply = value_of(protocol::parse_reply(text->text));
+        if (reply.kind == protocol::Reply::Kind::error) require(!reply.error.error.message.empty());
         if (reply.id == last_word) {
           served = true;
-        } else if (reply.kind != daemon::Reply::Kind::event) {
+        } else if (reply.kind != protocol::Reply::Kind::event) {
           answered = true;
         }
       }
     }
     // What waits stays an open call of its connection, which may have a few of them.
-    if (!answered) client_ = daemon::LineChannel(connected(folder_.path() + "/socket"));
+    if (!answered) client_ = protocol::LineChannel(connected(folder_.path() + "/socket"));
     if (host_->cluster().time() == before) return;
     ++changes_;
     host_->cluster().check();
@@ -151,7 +151,7 @@ class Daemon {
   }
 
   TemporaryFolder folder_;
-  daemon::Poller poller_ = value_of(daemon::Poller::create());
+  io::Poller poller_ = value_of(io::Poller::create());
   std::unique_ptr<daemon::Host> host_ =
       value_of(daemon::Host::open({.state = folder_.path() + "/state",
                                    .setup = {.file = cluster_file},
@@ -159,10 +159,10 @@ class Daemon {
                                    .program = "/proc/self/exe",
                                    .version = "fuzz"},
                                   poller_));
-  std::unique_ptr<daemon::Workers> workers_ = value_of(daemon::Workers::create(poller_, 1));
+  std::unique_ptr<io::Workers> workers_ = value_of(io::Workers::create(poller_, 1));
   std::unique_ptr<daemon::Server> server_ = value_of(
       daemon::Server::open({.socket = folder_.path() + "/socket"}, poller_, *host_, *workers_));
-  daemon::LineChannel client_{connected(folder_.path() + "/socket")};
+  protocol::LineChannel client_{connected(folder_.path() + "/socket")};
   int changes_ = 0;
 };
 
@@ -173,8 +173,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
 
 /// The host tries with a process of this program whether there are sandboxes, before it takes jobs.
 extern "C" int LLVMFuzzerInitialize(int* count, char*** arguments) {
-  const bool is_server = *count > 1 && (*arguments)[1] == daemon::fork_server_mode;
-  if (is_server) std::_Exit(daemon::serve_forks(*count, *arguments, daemon::run_child));
+  const bool is_server = *count > 1 && (*arguments)[1] == worker::fork_server_mode;
+  if (is_server) std::_Exit(worker::serve_forks(*count, *arguments, daemon::run_child));
   return 0;
 }
 
@@ -182,7 +182,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static std::unique_ptr<Daemon> daemon;
   const std::string text(data, data + size);
   const std::string line = text.substr(0, text.find('\n'));
-  const auto request = daemon::parse_request(line);
+  const auto request = protocol::parse_request(line);
   // An archive is made of what is on disk, so that the host would commit, and start jobs.
   if (request && (request->id == last_word || request->call == "job.archive")) return 0;
   if (!daemon || daemon->is_worn_out()) {

@@ -10,12 +10,12 @@
 
 #include "io/attest/bundle.hpp"
 #include "io/attest/check.hpp"
+#include "io/attest/key_records.hpp"
 #include "io/attest/manifest.hpp"
 #include "io/attest/statement.hpp"
 #include "io/attest/tar.hpp"
-#include "io/byte_source.hpp"
-#include "io/key_records.hpp"
-#include "io/minisign.hpp"
+#include "io/crypto/minisign.hpp"
+#include "io/os/byte_source.hpp"
 
 namespace {
 

@@ -8,8 +8,8 @@
 #include <memory>
 #include <string>
 
+#include "io/job/job_file.hpp"
 #include "io/job/rules.hpp"
-#include "io/job_file.hpp"
 
 namespace {
 

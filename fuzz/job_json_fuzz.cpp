@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "io/job/job_file.hpp"
 #include "io/job/rules.hpp"
-#include "io/job_file.hpp"
 
 namespace {
 

@@ -8,12 +8,12 @@
 #include <string>
 #include <string_view>
 
-#include "io/hex.hpp"
-#include "io/ledger_audit.hpp"
-#include "io/ledger_line.hpp"
-#include "io/ledger_quick_check.hpp"
-#include "io/ledger_walk.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/journal/ledger_audit.hpp"
+#include "io/journal/ledger_line.hpp"
+#include "io/journal/ledger_quick_check.hpp"
+#include "io/journal/ledger_walk.hpp"
+#include "io/text/hex.hpp"
 #include "ledger/check.hpp"
 
 namespace {

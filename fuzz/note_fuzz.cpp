@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "io/receipt.hpp"
-#include "io/witness.hpp"
+#include "io/journal/receipt.hpp"
+#include "io/journal/witness.hpp"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "daemon/protocol.hpp"
+#include "protocol/protocol.hpp"
 
 namespace {
 
@@ -25,35 +25,35 @@ std::string without_break(std::string line) {
 }
 
 void check_request(const std::string& text) {
-  const auto request = daemon::parse_request(text);
+  const auto request = protocol::parse_request(text);
   if (!request) {
     require(!request.error().message.empty());
     return;
   }
   require(!request->call.empty() && request->with.is_object());
   const std::string line = without_break(to_line(*request));
-  const auto again = daemon::parse_request(line);
+  const auto again = protocol::parse_request(line);
   require(again.has_value() && again->id == request->id && again->call == request->call);
   require(without_break(to_line(*again)) == line);
 }
 
-std::string line_of(const daemon::Reply& reply) {
+std::string line_of(const protocol::Reply& reply) {
   switch (reply.kind) {
-    case daemon::Reply::Kind::result:
-      return daemon::result_line(reply.id, reply.body);
-    case daemon::Reply::Kind::event:
-      return daemon::event_line(reply.id, reply.body);
-    case daemon::Reply::Kind::error:
-      return daemon::error_line(reply.id, reply.error);
+    case protocol::Reply::Kind::result:
+      return protocol::result_line(reply.id, reply.body);
+    case protocol::Reply::Kind::event:
+      return protocol::event_line(reply.id, reply.body);
+    case protocol::Reply::Kind::error:
+      return protocol::error_line(reply.id, reply.error);
   }
   std::abort();
 }
 
 void check_reply(const std::string& text) {
-  const auto reply = daemon::parse_reply(text);
+  const auto reply = protocol::parse_reply(text);
   if (!reply) return;
   const std::string line = without_break(line_of(*reply));
-  const auto again = daemon::parse_reply(line);
+  const auto again = protocol::parse_reply(line);
   require(again.has_value() && again->id == reply->id && again->kind == reply->kind);
   require(without_break(line_of(*again)) == line);
 }

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "io/swf.hpp"
+#include "io/traces/swf.hpp"
 
 namespace {
 

@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "io/platform_file.hpp"
-#include "io/policy_text.hpp"
-#include "io/scenario_file.hpp"
-#include "io/tier_file.hpp"
-#include "io/values.hpp"
+#include "io/config/platform_file.hpp"
+#include "io/config/policy_text.hpp"
+#include "io/config/scenario_file.hpp"
+#include "io/config/tier_file.hpp"
+#include "io/text/values.hpp"
 #include "validator/config.hpp"
 #include "validator/redundancy.hpp"
 

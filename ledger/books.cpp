@@ -6,7 +6,8 @@ namespace nexa::ledger {
 
 namespace {
 
-static_assert(sizeof(Record) == 64 && sizeof(Pending) == 32, "what docs/ledger.md promises");
+static_assert(sizeof(Record) == 64 && sizeof(Pending) == 32,
+              "what docs/concepts/ledger.md promises");
 
 Record record_of(const Transfer& transfer, core::Time time) {
   return {.id = transfer.id,

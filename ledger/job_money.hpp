@@ -40,7 +40,8 @@ struct JobTotals {
 /// The life of the money of jobs: escrow at submission, streams, settlement at the verdict,
 /// vesting, stakes, bounties, disputes and revised verdicts. Each step is one linked group of
 /// transfers that the bank books whole or not at all; a step that fails changes nothing. Steps are
-/// idempotent: what a host reports twice is booked once. `docs/money.md` has the picture.
+/// idempotent: what a host reports twice is booked once. `docs/concepts/credits.md` has the
+/// picture.
 ///
 /// Pure: time comes with each call, and only the ledger's time counts, never that of a node or a
 /// user. Each step costs linear time in the replicas and purses of its job, and logarithmic time in

@@ -44,7 +44,8 @@ struct KnownTransfer {
 /// Time is that of the ledger: it is the latest that any call brought and an entry took, so a
 /// clock that jumps back does not take it back. It starts at the origin of `core::Time`.
 ///
-/// Source of the semantics: TigerBeetle, docs/reference and docs/coding. See docs/ledger.md.
+/// Source of the semantics: TigerBeetle, docs/reference and docs/coding. See
+/// docs/concepts/ledger.md.
 class Ledger {
  public:
   /// `table_key` protects the table of ids from users who choose ids to slow it down: a host gives

@@ -11,7 +11,7 @@
 /// The extension points that a policy author sees. A policy is a plain struct in one file of
 /// `scheduler/policies/`; it implements any subset of the member functions below, may have typed
 /// `Params` (see `scheduler/policy_fields.hpp`), and ends with NEXA_POLICY.
-/// `docs/policies/writing-a-policy.md` walks through one.
+/// `docs/tuning/writing-a-policy.md` walks through one.
 namespace nexa::scheduler {
 
 /// A waiting job, as an order policy sees it.

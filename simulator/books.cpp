@@ -5,9 +5,9 @@
 #include <string>
 #include <utility>
 
+#include "coordinator/price_terms.hpp"
 #include "core/assert.hpp"
 #include "ledger/check.hpp"
-#include "scheduler/price_terms.hpp"
 #include "simulator/amounts.hpp"
 #include "simulator/coordinator_faults.hpp"
 
@@ -20,7 +20,7 @@ Amount amount_of(core::Credits credits) {
   return static_cast<Amount>(std::max<std::int64_t>(credits.micro(), 0));
 }
 
-scheduler::PaymasterConfig paymaster_config(const CreditSetup& credits) {
+coordinator::PaymasterConfig paymaster_config(const CreditSetup& credits) {
   return {.slash = credits.slash,
           .probation_results = credits.economy ? credits.economy->probation_jobs : 0,
           .streams = credits.stream != ledger::StreamMode::none};
@@ -97,14 +97,14 @@ ledger::JobTerms Books::terms_of(core::JobId id, std::uint32_t most_replicas, co
                                   : request.cores();
   const auto of_platform =
       static_cast<core::TierMask>((std::uint64_t{1} << platform_.tiers.size()) - 1);
-  ledger::JobTerms terms = scheduler::price_terms({.id = id,
-                                                   .request = request,
-                                                   .cores_held = cores,
-                                                   .time_limit = job.time_limit,
-                                                   .tiers = tiers & of_platform,
-                                                   .max_replicas = most_replicas,
-                                                   .vests_by_word = vests_by_word_},
-                                                  setup_, setup_.price, setup_.reward);
+  ledger::JobTerms terms = coordinator::price_terms({.id = id,
+                                                     .request = request,
+                                                     .cores_held = cores,
+                                                     .time_limit = job.time_limit,
+                                                     .tiers = tiers & of_platform,
+                                                     .max_replicas = most_replicas,
+                                                     .vests_by_word = vests_by_word_},
+                                                    setup_, setup_.price, setup_.reward);
   terms.user = core::UserId{job.user};
   terms.purses = {user};
   return terms;
@@ -212,7 +212,7 @@ Amount Books::lost_stake(core::NodeId node) const {
 // --- replicas
 
 void Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId node,
-                          const scheduler::ReplicaUse& use, bool computed, core::Time now) {
+                          const coordinator::ReplicaUse& use, bool computed, core::Time now) {
   const NodeMoney& money = nodes_[node.value];
   Machine& machine = machines_[money.machine.value];
   if (computed) machine.computed += use.usage.core_time;
@@ -243,19 +243,19 @@ void Books::note_withheld(core::NodeId machine) {
   if (pending < known) providers_->on_vest(machine, known - pending);
 }
 
-std::span<const scheduler::RefusedStart> Books::take(
-    std::span<const scheduler::CoordinatorCommand> commands, const validator::Validator& validator,
-    core::Time now) {
+std::span<const coordinator::RefusedStart> Books::take(
+    std::span<const coordinator::CoordinatorCommand> commands,
+    const validator::Validator& validator, core::Time now) {
   // Before the money that follows.
   if (notes_) notes_->take(commands);
   if (notes_ && bank_.is_up()) notes_->write(now);
-  for (const scheduler::CoordinatorCommand& command : commands) {
+  for (const coordinator::CoordinatorCommand& command : commands) {
     const auto* decided = std::get_if<validator::DisputeDecided>(&command);
     if (decided != nullptr && decided->upheld) ++figures_.disputes_upheld;
   }
   std::vector<std::pair<core::NodeId, Amount>> lost_before;
   if (providers_) {
-    for (const scheduler::CoordinatorCommand& command : commands) {
+    for (const coordinator::CoordinatorCommand& command : commands) {
       const auto* convict = std::get_if<validator::Convict>(&command);
       if (convict == nullptr || !convict->convicted) continue;
       note_withheld(nodes_[convict->node.value].machine);

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "coordinator/paymaster.hpp"
+#include "coordinator/replica_use.hpp"
+#include "coordinator/verdict_notes.hpp"
 #include "core/coordinator.hpp"
 #include "core/platform.hpp"
 #include "core/workload.hpp"
 #include "ledger/ledger.hpp"
-#include "scheduler/paymaster.hpp"
-#include "scheduler/replica_use.hpp"
-#include "scheduler/verdict_notes.hpp"
 #include "simulator/credit_figures.hpp"
 #include "simulator/journals.hpp"
 #include "simulator/ledger_recorder.hpp"
@@ -76,13 +76,13 @@ class Books {
 
   /// A replica has left its nodes; `node` is the first of them.
   void replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId node,
-                     const scheduler::ReplicaUse& use, bool computed, core::Time now);
+                     const coordinator::ReplicaUse& use, bool computed, core::Time now);
   /// A result of the node was compared with another.
   void result_checked(core::NodeId node);
 
   /// What the coordinator has decided. Replicas that come back must be stopped.
-  std::span<const scheduler::RefusedStart> take(
-      std::span<const scheduler::CoordinatorCommand> commands,
+  std::span<const coordinator::RefusedStart> take(
+      std::span<const coordinator::CoordinatorCommand> commands,
       const validator::Validator& validator, core::Time now);
 
   /// Vesting, expiry, and what waited for the bank.
@@ -113,7 +113,7 @@ class Books {
                                         const ValidationFigures& validation, core::Time end);
 
   [[nodiscard]] const ledger::Ledger& ledger() const { return ledger_; }
-  [[nodiscard]] const scheduler::Paymaster& paymaster() const { return paymaster_; }
+  [[nodiscard]] const coordinator::Paymaster& paymaster() const { return paymaster_; }
 
  private:
   struct Machine {
@@ -177,11 +177,11 @@ class Books {
 
   ledger::Ledger ledger_;
   std::optional<LedgerRecorder> recorder_;
-  std::optional<scheduler::VerdictNotes> notes_;  ///< where there is a journal
+  std::optional<coordinator::VerdictNotes> notes_;  ///< where there is a journal
   Journals journals_;
   SwitchedBank bank_{ledger_};
   Till till_{*this};
-  scheduler::Paymaster paymaster_;
+  coordinator::Paymaster paymaster_;
   ledger::AccountId mint_{};
   ledger::AccountId platform_fee_{};
   std::map<std::uint32_t, ledger::AccountId> users_;

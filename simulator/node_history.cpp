@@ -126,11 +126,11 @@ void NodeHistory::on_fact(const validator::Fact& fact, const validator::Validato
   conclude(validator, now);
 }
 
-void NodeHistory::on_commands(std::span<const scheduler::CoordinatorCommand> commands,
+void NodeHistory::on_commands(std::span<const coordinator::CoordinatorCommand> commands,
                               const validator::Validator& validator, core::Time now) {
   last_instant_ = now;
   const std::size_t suspicions_before = suspicions_.size();
-  for (const scheduler::CoordinatorCommand& command : commands) {
+  for (const coordinator::CoordinatorCommand& command : commands) {
     std::visit([this](const auto& alternative) { on(alternative); }, command);
   }
   for (std::size_t i = suspicions_before; i < suspicions_.size(); ++i) suspicions_[i].time = now;

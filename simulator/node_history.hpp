@@ -84,7 +84,7 @@ class NodeHistory final : public ValidationObserver {
                  core::Time now) override;
   void on_fact(const validator::Fact& fact, const validator::Validator& validator,
                core::Time now) override;
-  void on_commands(std::span<const scheduler::CoordinatorCommand> commands,
+  void on_commands(std::span<const coordinator::CoordinatorCommand> commands,
                    const validator::Validator& validator, core::Time now) override;
 
   [[nodiscard]] core::NodeId node() const { return node_; }

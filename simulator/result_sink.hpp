@@ -2,8 +2,8 @@
 
 #include <string_view>
 
+#include "coordinator/run_records.hpp"
 #include "core/outcome.hpp"
-#include "scheduler/run_records.hpp"
 
 namespace nexa::simulator {
 
@@ -23,17 +23,17 @@ class ResultSink {
   /// Each replica that was started comes once, when nothing can change what became of it: of a job
   /// that needed a single one when its reward has vested, of others at the end of the run, in the
   /// order of jobs and replicas. Those of a job come one after another.
-  virtual void add_replica(const scheduler::ReplicaRecord& /*replica*/) {}
+  virtual void add_replica(const coordinator::ReplicaRecord& /*replica*/) {}
   /// Verdicts and revisions, in the order in which they are made.
-  virtual void add_verdict(const scheduler::VerdictRecord& /*verdict*/) {}
+  virtual void add_verdict(const coordinator::VerdictRecord& /*verdict*/) {}
   /// Each node under each of its names, at the end of the run and in the order of numbers.
-  virtual void add_identity(const scheduler::IdentityRecord& /*identity*/) {}
+  virtual void add_identity(const coordinator::IdentityRecord& /*identity*/) {}
 
   /// Of runs that keep books: an account, before the first transfer that names it. Accounts are
   /// numbered from 1 in the order in which they come.
   virtual void add_account(std::string_view /*name*/) {}
   /// What was booked, in that order.
-  virtual void add_transfer(const scheduler::TransferRecord& /*transfer*/) {}
+  virtual void add_transfer(const coordinator::TransferRecord& /*transfer*/) {}
 };
 
 }  // namespace nexa::simulator

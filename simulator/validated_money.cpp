@@ -9,8 +9,8 @@
 
 namespace nexa::simulator {
 
-void ValidatedSimulation::stop_unpaid(std::span<const scheduler::RefusedStart> refused) {
-  for (const scheduler::RefusedStart& start : refused) {
+void ValidatedSimulation::stop_unpaid(std::span<const coordinator::RefusedStart> refused) {
+  for (const coordinator::RefusedStart& start : refused) {
     const std::uint32_t number = given_of(start.job, start.replica).run;
     if (is_killed(number)) continue;
     runs_[number].ending = Ending::abort;
@@ -18,11 +18,11 @@ void ValidatedSimulation::stop_unpaid(std::span<const scheduler::RefusedStart> r
   }
 }
 
-void ValidatedSimulation::watch_stakes(std::span<const scheduler::CoordinatorCommand> commands,
+void ValidatedSimulation::watch_stakes(std::span<const coordinator::CoordinatorCommand> commands,
                                        core::Time now) {
   if (!books_->locks_stakes()) return;
   // A node gets no more replicas than it can answer for, rather than being refused one by one.
-  for (const scheduler::CoordinatorCommand& command : commands) {
+  for (const coordinator::CoordinatorCommand& command : commands) {
     const auto* start = std::get_if<scheduler::StartReplica>(&command);
     if (start == nullptr) continue;
     const core::NodeId node{start->nodes.front().nodes.first};
@@ -62,10 +62,11 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
     speed_permille = std::min(speed_permille, spec_of(other).speed_permille);
   }
   const core::Request request = workload_.request_of(job);
-  const scheduler::ReplicaUse use{.tier = spec_of(node).tier,
-                                  .usage = scheduler::usage_of(request, run.cores_held, elapsed),
-                                  .ending = run.ended,
-                                  .work = scheduler::work_of(request, elapsed, speed_permille)};
+  const coordinator::ReplicaUse use{
+      .tier = spec_of(node).tier,
+      .usage = coordinator::usage_of(request, run.cores_held, elapsed),
+      .ending = run.ended,
+      .work = coordinator::work_of(request, elapsed, speed_permille)};
   books_->replica_ended(run.job, run.replica, node, use, run.computed, now);
 }
 

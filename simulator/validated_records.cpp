@@ -28,7 +28,8 @@ validator::ReplicaState state_of(ReplicaFate fate) {
 
 }  // namespace
 
-scheduler::ReplicaRecord ValidatedSimulation::record_of(core::JobId job, const Given& given) const {
+coordinator::ReplicaRecord ValidatedSimulation::record_of(core::JobId job,
+                                                          const Given& given) const {
   const Identity& identity = identities_[given.node.value];
   validator::ReplicaState state = state_of(given.fate);
   if (!given.judged && given.end == core::never) state = validator::ReplicaState::assigned;
@@ -83,7 +84,7 @@ void ValidatedSimulation::record_revision(const validator::VerdictRevised& revis
        .copies = static_cast<std::uint32_t>(job.given.size())});
 }
 
-scheduler::IdentityRecord ValidatedSimulation::record_of(core::NodeId node) const {
+coordinator::IdentityRecord ValidatedSimulation::record_of(core::NodeId node) const {
   const Identity& identity = identities_[node.value];
   const auto group = index_.group_of(identity.machine.value);
   const auto standing = coordinator_.validator().standing(node);

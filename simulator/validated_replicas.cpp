@@ -102,19 +102,19 @@ void ValidatedSimulation::end_run(std::uint32_t number, core::Time now) {
   Run& run = runs_[number];
   switch (run.ending) {
     case Ending::result:
-      run.ended = scheduler::ReplicaEnding::result;
+      run.ended = coordinator::ReplicaEnding::result;
       hand_in(run, now);
       break;
     case Ending::crash:
-      run.ended = scheduler::ReplicaEnding::error;
+      run.ended = coordinator::ReplicaEnding::error;
       fail(run, validator::FailureKind::error, ReplicaFate::error, now);
       break;
     case Ending::abort:
-      run.ended = scheduler::ReplicaEnding::aborted;
+      run.ended = coordinator::ReplicaEnding::aborted;
       fail(run, validator::FailureKind::aborted, ReplicaFate::not_needed, now);
       break;
     case Ending::no_reply:
-      run.ended = scheduler::ReplicaEnding::no_reply;
+      run.ended = coordinator::ReplicaEnding::no_reply;
       run.computed = false;
       fail(run, validator::FailureKind::no_reply, ReplicaFate::no_reply, now);
       break;
@@ -189,7 +189,7 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
       }
       if (report.attacks_checker && setup_.defences.sandbox) {
         given.node = node;
-        run.ended = scheduler::ReplicaEnding::error;
+        run.ended = coordinator::ReplicaEnding::error;
         fail(run, validator::FailureKind::error, ReplicaFate::error, now);
         return;
       }

@@ -203,7 +203,7 @@ void ValidatedSimulation::lose_replicas(core::NodeId node, core::Time now) {
     if (!run.active || std::find(run.nodes.begin(), run.nodes.end(), node) == run.nodes.end()) {
       continue;
     }
-    runs_[number].ended = scheduler::ReplicaEnding::node_lost;
+    runs_[number].ended = coordinator::ReplicaEnding::node_lost;
     fail(run, validator::FailureKind::node_lost, ReplicaFate::not_needed, now);
     leave(number, now);
   }
@@ -300,13 +300,13 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
 
 void ValidatedSimulation::step(core::Time now) {
   ++result_.steps;
-  const std::span<const scheduler::CoordinatorCommand> commands = coordinator_.step(now);
+  const std::span<const coordinator::CoordinatorCommand> commands = coordinator_.step(now);
   if (options_.observer != nullptr) {
     options_.observer->on_commands(commands, coordinator_.validator(), now);
   }
-  std::span<const scheduler::RefusedStart> refused;
+  std::span<const coordinator::RefusedStart> refused;
   if (books_) refused = books_->take(commands, coordinator_.validator(), now);
-  for (const scheduler::CoordinatorCommand& command : commands) {
+  for (const coordinator::CoordinatorCommand& command : commands) {
     std::visit([&](const auto& alternative) { on(alternative, now); }, command);
   }
   stop_unpaid(refused);

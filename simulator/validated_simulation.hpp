@@ -6,9 +6,9 @@
 #include <span>
 #include <vector>
 
+#include "coordinator/coordinator.hpp"
 #include "core/platform.hpp"
 #include "core/workload.hpp"
-#include "scheduler/coordinator.hpp"
 #include "simulator/availability.hpp"
 #include "simulator/books.hpp"
 #include "simulator/event_heap.hpp"
@@ -74,10 +74,10 @@ class ValidatedSimulation {
     core::Time start{};
     core::Duration run_time{};  ///< on these nodes
     Ending ending = Ending::result;
-    scheduler::ReplicaEnding ended{};  ///< for who pays; known when it leaves
-    bool computed = true;              ///< the work was really done
-    core::Duration inflation{};        ///< what its node claims beyond the time that it took
-    std::vector<core::NodeId> nodes;   ///< identities
+    coordinator::ReplicaEnding ended{};  ///< for who pays; known when it leaves
+    bool computed = true;                ///< the work was really done
+    core::Duration inflation{};          ///< what its node claims beyond the time that it took
+    std::vector<core::NodeId> nodes;     ///< identities
     std::vector<std::pair<core::TierId, double>> tiers;  ///< cores by tier, if load is recorded
     std::uint64_t cores_held = 0;
     std::uint64_t end_number = 0;  ///< of the event that ends it; another run may take its place
@@ -204,8 +204,8 @@ class ValidatedSimulation {
   [[nodiscard]] std::uint32_t symptom_of(const Run& run) const;
 
   // Money, where there are books; see validated_money.cpp.
-  void stop_unpaid(std::span<const scheduler::RefusedStart> refused);
-  void watch_stakes(std::span<const scheduler::CoordinatorCommand> commands, core::Time now);
+  void stop_unpaid(std::span<const coordinator::RefusedStart> refused);
+  void watch_stakes(std::span<const coordinator::CoordinatorCommand> commands, core::Time now);
   void tell_books(const Run& run, core::Time now);
   void note_claim(Run& run, const Report& report) const;
   void let_providers_reckon(core::Time now);
@@ -219,8 +219,8 @@ class ValidatedSimulation {
   void record_verdict(const validator::Verdict& verdict, core::Time now);
   void record_revision(const validator::VerdictRevised& revised, core::Time now);
   void record_rest();
-  [[nodiscard]] scheduler::ReplicaRecord record_of(core::JobId job, const Given& given) const;
-  [[nodiscard]] scheduler::IdentityRecord record_of(core::NodeId node) const;
+  [[nodiscard]] coordinator::ReplicaRecord record_of(core::JobId job, const Given& given) const;
+  [[nodiscard]] coordinator::IdentityRecord record_of(core::NodeId node) const;
 
   [[nodiscard]] core::Credits value_of(const core::WorkloadJob& job) const;
   [[nodiscard]] std::uint32_t class_of(core::JobId job) const;
@@ -238,7 +238,7 @@ class ValidatedSimulation {
   Requesters requesters_;
   AvailabilityTimeline availability_;
   std::unique_ptr<Insider> insider_;  ///< null: the coordinator is honest
-  scheduler::Coordinator coordinator_;
+  coordinator::Coordinator coordinator_;
   std::unique_ptr<Books> books_;  ///< null: nobody pays
 
   std::vector<Identity> identities_;           ///< by node number

@@ -2,9 +2,9 @@
 
 #include <span>
 
+#include "coordinator/coordinator.hpp"
 #include "core/ids.hpp"
 #include "core/time.hpp"
-#include "scheduler/coordinator.hpp"
 
 namespace nexa::simulator {
 
@@ -26,7 +26,7 @@ class ValidationObserver {
   virtual void on_fact(const validator::Fact& fact, const validator::Validator& validator,
                        core::Time now) = 0;
   /// The commands of one step, before any of them is carried out.
-  virtual void on_commands(std::span<const scheduler::CoordinatorCommand> commands,
+  virtual void on_commands(std::span<const coordinator::CoordinatorCommand> commands,
                            const validator::Validator& validator, core::Time now) = 0;
 };
 

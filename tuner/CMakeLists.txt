@@ -1,5 +1,5 @@
-nexa_module(tuner DEPENDS core tier ledger validator scheduler simulator EXCEPT mpi/rank_module.cpp
-  LIBRARIES Eigen3::Eigen Boost::headers)
+nexa_module(tuner DEPENDS core tier ledger validator scheduler coordinator simulator
+  EXCEPT mpi/rank_module.cpp LIBRARIES Eigen3::Eigen Boost::headers)
 
 # Loaded by `nexa tune` under mpirun alone. Without MPI's headers that says so. What MPI itself
 # leaks would drown what a sanitizer finds of ours.

@@ -211,7 +211,7 @@ def main():
     text = section(facts, jobs, outcomes)
     print("\n" + text)
     if not arguments.quick:
-        measure.replace_section("fidelity", text, SOURCES / "docs/fidelity.md")
+        measure.replace_section("fidelity", text, SOURCES / "docs/benchmarks/fidelity.md")
 
 
 if __name__ == "__main__":

@@ -12,15 +12,15 @@
 #include <set>
 #include <utility>
 
-#include "io/atomic_file.hpp"
 #include "io/attest/manifest.hpp"
 #include "io/attest/statement_names.hpp"
 #include "io/attest/tar.hpp"
-#include "io/byte_source.hpp"
-#include "io/chunk_bytes.hpp"
-#include "io/file_error.hpp"
-#include "io/posix_file.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/byte_source.hpp"
+#include "io/os/chunk_bytes.hpp"
+#include "io/os/file_error.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io {
 namespace {

@@ -1,6 +1,6 @@
 #include "io/attest/bundle.hpp"
 
-#include "io/read_file.hpp"
+#include "io/os/read_file.hpp"
 
 namespace nexa::io {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "io/attest/bundle.hpp"
 #include "io/attest/statement.hpp"
-#include "io/note_key.hpp"
+#include "io/crypto/note_key.hpp"
 #include "ledger/key_registry.hpp"
 
 namespace nexa::io {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "core/sha256_port.hpp"
-#include "io/base64.hpp"
-#include "io/json_fields.hpp"
-#include "io/sha256.hpp"
-#include "io/strict_json.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/base64.hpp"
+#include "io/text/json_fields.hpp"
+#include "io/text/strict_json.hpp"
 
 namespace nexa::io {
 namespace {

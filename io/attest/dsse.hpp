@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "io/ed25519.hpp"
+#include "io/crypto/ed25519.hpp"
 
 // Signed envelopes of any payload. Source: github.com/secure-systems-lab/dsse, protocol.md and
 // envelope.md, version 1.0.

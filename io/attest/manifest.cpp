@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "io/attest/statement_names.hpp"
-#include "io/hex.hpp"
+#include "io/text/hex.hpp"
 
 namespace nexa::io {
 namespace {

@@ -4,8 +4,8 @@
 #include <nlohmann/json.hpp>
 
 #include "io/attest/statement_names.hpp"
-#include "io/base64.hpp"
-#include "io/rfc3339.hpp"
+#include "io/text/base64.hpp"
+#include "io/text/rfc3339.hpp"
 
 namespace nexa::io {
 namespace {

@@ -4,11 +4,11 @@
 
 #include "io/attest/statement.hpp"
 #include "io/attest/statement_names.hpp"
-#include "io/base64.hpp"
-#include "io/hex.hpp"
-#include "io/json_fields.hpp"
-#include "io/rfc3339.hpp"
-#include "io/strict_json.hpp"
+#include "io/text/base64.hpp"
+#include "io/text/hex.hpp"
+#include "io/text/json_fields.hpp"
+#include "io/text/rfc3339.hpp"
+#include "io/text/strict_json.hpp"
 
 namespace nexa::io {
 namespace {

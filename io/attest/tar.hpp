@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "core/result.hpp"
-#include "io/atomic_file.hpp"
-#include "io/byte_source.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/byte_source.hpp"
 
 // Archives of the format of POSIX.1-2001, pax: `ustar` headers, with extended headers for long
 // names and large files. Source: IEEE Std 1003.1, utility pax, "pax Interchange Format".

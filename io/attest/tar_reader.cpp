@@ -6,7 +6,7 @@
 #include "io/attest/statement_names.hpp"
 #include "io/attest/tar.hpp"
 #include "io/attest/tar_header.hpp"
-#include "io/chunk_bytes.hpp"
+#include "io/os/chunk_bytes.hpp"
 
 namespace nexa::io {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "io/compare/archive_reader.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::io::compare {
 namespace {

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "io/compare/result_file.hpp"
-#include "io/shared_library.hpp"
+#include "io/os/shared_library.hpp"
 
 namespace nexa::io::compare {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-#include "io/read_file.hpp"
+#include "io/os/read_file.hpp"
 #include "validator/compare/text_tokens.hpp"
 
 namespace nexa::io::compare {

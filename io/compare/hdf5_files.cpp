@@ -13,7 +13,7 @@
 #include "io/compare/hdf5_type.hpp"
 #include "io/compare/hdf5_values.hpp"
 #include "io/compare/plain_files.hpp"
-#include "io/hdf5/table.hpp"
+#include "io/results/table.hpp"
 #include "validator/compare/path_pattern.hpp"
 
 namespace nexa::io::compare {

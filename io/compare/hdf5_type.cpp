@@ -7,7 +7,7 @@
 #include <array>
 #include <utility>
 
-#include "io/hdf5/table.hpp"
+#include "io/results/table.hpp"
 
 namespace nexa::io::compare {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "io/hdf5/handle.hpp"
+#include "io/results/handle.hpp"
 #include "validator/compare/numbers.hpp"
 
 namespace nexa::io::compare {

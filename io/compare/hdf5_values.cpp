@@ -14,7 +14,7 @@
 #include "io/compare/hdf5_type.hpp"
 #include "io/compare/leaf_values.hpp"
 #include "io/compare/value_memory.hpp"
-#include "io/hdf5/table.hpp"
+#include "io/results/table.hpp"
 
 namespace nexa::io::compare {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/result.hpp"
-#include "io/hdf5/handle.hpp"
+#include "io/results/handle.hpp"
 #include "validator/compare/comparison.hpp"
 #include "validator/compare/parameters.hpp"
 

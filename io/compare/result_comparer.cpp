@@ -9,8 +9,8 @@
 #include "io/compare/result_file.hpp"
 #include "io/compare/result_tree.hpp"
 #include "io/compare/script.hpp"
-#include "io/read_file.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/read_file.hpp"
 
 namespace nexa::io::compare {
 

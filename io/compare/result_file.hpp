@@ -4,7 +4,7 @@
 #include <string>
 
 #include "core/result.hpp"
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io::compare {
 

@@ -4,7 +4,7 @@
 #include <system_error>
 #include <utility>
 
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io::compare {
 

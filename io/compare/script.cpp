@@ -11,7 +11,7 @@
 
 #include "io/compare/plain_files.hpp"
 #include "io/compare/result_order.hpp"
-#include "io/sandbox.hpp"
+#include "io/sandbox/sandbox.hpp"
 
 namespace nexa::io::compare {
 

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-#include "io/hdf5/handle.hpp"
+#include "io/results/handle.hpp"
 
 namespace nexa::io::compare {
 

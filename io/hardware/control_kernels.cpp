@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::io {
 namespace {

@@ -12,7 +12,7 @@ namespace nexa::io {
 ///
 /// Every correct machine returns the same text, whatever its instruction set, byte order and
 /// library versions. Nodes of other releases must too, so a change needs a new command name (see
-/// `daemon/control_job.hpp`). Takes some ten milliseconds and 20 MiB. Thread-safe.
+/// `protocol/control_job.hpp`). Takes some ten milliseconds and 20 MiB. Thread-safe.
 std::string run_control_kernels(const core::Digest& seed);
 
 }  // namespace nexa::io

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "io/characters.hpp"
 #include "io/job/rules.hpp"
+#include "io/text/characters.hpp"
 
 namespace nexa::io::job {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "io/job/fields.hpp"
-#include "io/job_file.hpp"
+#include "io/job/job_file.hpp"
 #include "io/yaml/cursor.hpp"
 
 namespace nexa::io::job {

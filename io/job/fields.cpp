@@ -4,10 +4,10 @@
 #include <string>
 #include <utility>
 
-#include "io/field_helpers.hpp"
+#include "io/config/field_helpers.hpp"
+#include "io/config/platform_file.hpp"
 #include "io/job/output_rules.hpp"
 #include "io/job/rules.hpp"
-#include "io/platform_file.hpp"
 #include "validator/redundancy.hpp"
 
 namespace nexa::io::job {

@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "core/plain_decimal.hpp"
-#include "io/characters.hpp"
-#include "io/field_helpers.hpp"
+#include "io/config/field_helpers.hpp"
 #include "io/job/decode.hpp"
 #include "io/job/rules.hpp"
-#include "io/values.hpp"
+#include "io/text/characters.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::io::job {
 namespace {

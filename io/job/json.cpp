@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "io/job/decode.hpp"
+#include "io/job/job_file.hpp"
 #include "io/job/rules.hpp"
-#include "io/job_file.hpp"
-#include "io/rfc3339.hpp"
-#include "io/strict_json.hpp"
-#include "io/values.hpp"
+#include "io/text/rfc3339.hpp"
+#include "io/text/strict_json.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::io {
 namespace {

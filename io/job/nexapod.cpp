@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "core/plain_decimal.hpp"
-#include "io/field_helpers.hpp"
+#include "io/config/field_helpers.hpp"
 #include "io/job/decode.hpp"
 #include "io/job/rules.hpp"
-#include "io/values.hpp"
+#include "io/text/values.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io::job {

@@ -9,7 +9,7 @@
 
 #include "core/job_description.hpp"
 #include "core/result.hpp"
-#include "io/output_tree.hpp"
+#include "io/tree/output_tree.hpp"
 
 /// Which files the `outputs` of a job name. In a glob pattern `*`, `?` and `[a-z]` match within one
 /// name and `**` matches any number of directories. As in a shell, wildcards do not match a leading

@@ -12,10 +12,10 @@
 #include <variant>
 
 #include "core/suggest.hpp"
-#include "io/characters.hpp"
 #include "io/compare/line_filter.hpp"
 #include "io/job/job_source.hpp"
 #include "io/job/text_rules.hpp"
+#include "io/text/characters.hpp"
 #include "io/yaml/source.hpp"
 #include "validator/compare/comparator.hpp"
 

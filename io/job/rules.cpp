@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "io/characters.hpp"
 #include "io/job/job_source.hpp"
 #include "io/job/output_rules.hpp"
 #include "io/job/software_rules.hpp"
 #include "io/job/text_rules.hpp"
+#include "io/text/characters.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io::job {

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "io/characters.hpp"
+#include "io/text/characters.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io::job {

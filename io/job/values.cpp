@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "io/characters.hpp"
-#include "io/field_helpers.hpp"
-#include "io/hex.hpp"
+#include "io/config/field_helpers.hpp"
 #include "io/job/rules.hpp"
-#include "io/rfc3339.hpp"
-#include "io/values.hpp"
+#include "io/text/characters.hpp"
+#include "io/text/hex.hpp"
+#include "io/text/rfc3339.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::io::job {
 namespace {

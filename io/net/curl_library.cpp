@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "io/shared_library.hpp"
+#include "io/os/shared_library.hpp"
 
 namespace nexa::io {
 namespace {

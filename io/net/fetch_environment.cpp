@@ -2,7 +2,7 @@
 #include <initializer_list>
 #include <string>
 
-#include "io/fetch.hpp"
+#include "io/net/fetch.hpp"
 
 namespace nexa::io {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "core/result.hpp"
 #include "core/time.hpp"
-#include "io/content_cache.hpp"
-#include "io/fetch.hpp"
 #include "io/net/curl_library.hpp"
+#include "io/net/fetch.hpp"
+#include "io/tree/content_cache.hpp"
 
 namespace nexa::io {
 

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "core/result.hpp"
-#include "io/fetch.hpp"
+#include "io/net/fetch.hpp"
 
 namespace nexa::io {
 

@@ -10,8 +10,8 @@
 #include <system_error>
 #include <utility>
 
+#include "io/crypto/sha256.hpp"
 #include "io/job/software_rules.hpp"
-#include "io/sha256.hpp"
 
 namespace nexa::io {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "core/digest.hpp"
 #include "core/result.hpp"
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io {
 

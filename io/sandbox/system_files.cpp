@@ -9,7 +9,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io {
 namespace {

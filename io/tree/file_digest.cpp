@@ -10,7 +10,7 @@
 #include <csignal>
 #include <string_view>
 
-#include "io/file_error.hpp"
+#include "io/os/file_error.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io {

@@ -8,8 +8,8 @@
 
 #include "core/digest.hpp"
 #include "core/result.hpp"
-#include "io/posix_file.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io {
 

@@ -10,8 +10,8 @@
 #include <memory>
 #include <utility>
 
-#include "io/file_error.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/file_error.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io {

@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "io/output_tree.hpp"
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 #include "io/tree/file_digest.hpp"
+#include "io/tree/output_tree.hpp"
 
 namespace nexa::io {
 

@@ -9,7 +9,7 @@
 
 #include "core/plain_decimal.hpp"
 #include "core/suggest.hpp"
-#include "io/values.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::io {
 namespace {

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "io/plain_text.hpp"
+#include "io/text/plain_text.hpp"
 
 namespace nexa::io {
 namespace {

@@ -12,7 +12,7 @@ file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/core/*.cpp")
 foreach(name comparator fields path_pattern)
   list(APPEND sources "${PROJECT_SOURCE_DIR}/validator/compare/${name}.cpp")
 endforeach()
-add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/posix_file.cpp")
+add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/os/posix_file.cpp")
 target_link_libraries(nexa_slurm_modules PRIVATE nexa_compiler)
 
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
@@ -35,14 +35,12 @@ target_link_libraries(nexa_slurm_gateway PUBLIC nexa_slurm_common
   PRIVATE nexa_compiler nlohmann_json::nlohmann_json)
 nexa_lint(nexa_slurm_gateway)
 
-# The engine for sched/nexapod, the reader of policy files, and the writer of its log. What is above
-# the engine is left out.
+# The engine for sched/nexapod, the reader of policy files, and the writer of its log.
 file(GLOB sources CONFIGURE_DEPENDS
   "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp")
-list(FILTER sources EXCLUDE REGEX
-  "/(coordinator|delegated|paymaster|price_terms|replica_use|stored_fields|verdict)[^/]*$")
 file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
-foreach(name atomic_file event_log plain_text policy_check policy_text values)
+foreach(name os/atomic_file results/event_log text/plain_text config/policy_check config/policy_text
+    text/values)
   list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
 endforeach()
 add_library(nexa_slurm_engine STATIC ${sources} "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp"

@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 #include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {

@@ -93,7 +93,7 @@ class Documents(CommandTest):
         self.check(document, 8, [("lab.yaml", platform), ("lab-scenario.yaml", scenario)])
 
     def test_compare_policies(self):
-        self.check("docs/research/compare-policies.md", 4)
+        self.check("docs/tuning/compare-policies.md", 4)
 
     def test_jobs(self):
         self.check("docs/user/job-files.md", at_least=1)

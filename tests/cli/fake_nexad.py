@@ -1,6 +1,6 @@
 """A nexad that says what a test wants it to say, right or wrong.
 
-It speaks the protocol of daemon/protocol.hpp over a Unix socket, descriptors included, and runs in
+It speaks the protocol of protocol/protocol.hpp over a Unix socket, descriptors included, and runs in
 a thread of the test.
 """
 

@@ -465,7 +465,7 @@ class Balance(LedgerTest):
 
 
 class Documents(LedgerTest):
-    PAGE = "docs/ledger-log.md"
+    PAGE = "docs/admin/auditing.md"
 
     def test_the_commands_of_the_page_work(self):
         shown = docs_commands.commands(self.PAGE)

@@ -15,7 +15,7 @@
 
 namespace nexa::daemon::testing {
 
-/// What `docs/slurm.md` tells administrators to leave nexad that is root, as bits.
+/// What `docs/admin/slurm.md` tells administrators to leave nexad that is root, as bits.
 inline std::uint64_t capabilities_of_unit() {
   constexpr std::array<std::pair<const char*, unsigned>, 5> known{
       {{"CAP_CHOWN", CAP_CHOWN},
@@ -23,7 +23,7 @@ inline std::uint64_t capabilities_of_unit() {
        {"CAP_SETGID", CAP_SETGID},
        {"CAP_SETUID", CAP_SETUID},
        {"CAP_SYS_ADMIN", CAP_SYS_ADMIN}}};
-  const std::string text = io::testing::bytes_of(NEXA_SOURCE_DIR "/docs/slurm.md");
+  const std::string text = io::testing::bytes_of(NEXA_SOURCE_DIR "/docs/admin/slurm.md");
   const std::string key = "\nCapabilityBoundingSet=";
   const std::size_t begin = text.find(key);
   if (begin == std::string::npos) return 0;

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/cluster.hpp"
-#include "io/sha256.hpp"
+#include "daemon/state/cluster.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::daemon {
 
@@ -71,7 +71,8 @@ class TestCluster {
     fact.digest = io::sha256(answer);
     return tell(fact);
   }
-  core::Result<void> lose(core::JobId job, std::uint32_t replica, scheduler::ReplicaEnding ending) {
+  core::Result<void> lose(core::JobId job, std::uint32_t replica,
+                          coordinator::ReplicaEnding ending) {
     return tell(ReplicaLost{.job = job,
                             .replica = core::ReplicaId{replica},
                             .ending = ending,

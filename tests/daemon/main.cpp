@@ -5,11 +5,11 @@
 #include <string_view>
 
 #include "daemon/child_main.hpp"
-#include "daemon/fork_server.hpp"
+#include "worker/fork_server.hpp"
 
 int main(int count, char** arguments) {
-  if (count > 1 && std::string_view(arguments[1]) == nexa::daemon::fork_server_mode) {
-    return nexa::daemon::serve_forks(count, arguments, nexa::daemon::run_child);
+  if (count > 1 && std::string_view(arguments[1]) == nexa::worker::fork_server_mode) {
+    return nexa::worker::serve_forks(count, arguments, nexa::daemon::run_child);
   }
   ::testing::InitGoogleTest(&count, arguments);
   return RUN_ALL_TESTS();

@@ -13,10 +13,10 @@
 #include <thread>
 #include <utility>
 
-#include "daemon/node_link.hpp"
-#include "daemon/node_stream.hpp"
-#include "io/ed25519.hpp"
-#include "io/munge.hpp"
+#include "io/crypto/ed25519.hpp"
+#include "io/crypto/munge.hpp"
+#include "protocol/node_link.hpp"
+#include "protocol/node_stream.hpp"
 #include "tests/io/scratch.hpp"
 
 namespace nexa::daemon::testing {
@@ -62,26 +62,26 @@ inline io::SigningKey key_of_seed(std::uint8_t first) {
 }
 
 /// Both ends of a connection.
-inline std::pair<NodeStream, NodeStream> connected_streams() {
+inline std::pair<protocol::NodeStream, protocol::NodeStream> connected_streams() {
   std::array<int, 2> ends{};
   EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()), 0);
   constexpr core::Duration patience = core::seconds(20);
-  return {NodeStream(io::FileDescriptor(ends[0]), patience),
-          NodeStream(io::FileDescriptor(ends[1]), patience)};
+  return {protocol::NodeStream(io::FileDescriptor(ends[0]), patience),
+          protocol::NodeStream(io::FileDescriptor(ends[1]), patience)};
 }
 
 /// Passes on to another port what comes, and cuts the line after so many bytes to nexad.
 class CutLine {
  public:
   CutLine(unsigned port, std::size_t bytes)
-      : listener_(*listen_for_nodes("127.0.0.1:0")),
+      : listener_(*protocol::listen_for_nodes("127.0.0.1:0")),
         thread_([this, port, bytes] { pass_on(port, bytes); }) {}
   CutLine(const CutLine&) = delete;
   CutLine& operator=(const CutLine&) = delete;
   ~CutLine() { thread_.join(); }
 
   [[nodiscard]] std::string address() const {
-    return "127.0.0.1:" + std::to_string(port_of(listener_));
+    return "127.0.0.1:" + std::to_string(protocol::port_of(listener_));
   }
   /// Whether there was more to pass on.
   [[nodiscard]] bool has_cut() const { return has_cut_; }
@@ -91,7 +91,7 @@ class CutLine {
     pollfd polled{listener_.get(), POLLIN, 0};
     ::poll(&polled, 1, 20'000);
     const io::FileDescriptor node(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
-    auto nexad = connect_to_nexad("127.0.0.1:" + std::to_string(port), core::seconds(20));
+    auto nexad = protocol::connect_to_nexad("127.0.0.1:" + std::to_string(port), core::seconds(20));
     ASSERT_TRUE(node.is_open() && nexad);
     std::array<char, 4096> buffer{};
     while (true) {

@@ -9,7 +9,7 @@
 
 #include "core/digest.hpp"
 #include "core/rng.hpp"
-#include "io/swf.hpp"
+#include "io/traces/swf.hpp"
 #include "simulator/simulation.hpp"
 
 namespace nexa::simulator::golden_test {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/rng.hpp"
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io::testing {
 

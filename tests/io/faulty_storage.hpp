@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "io/storage.hpp"
+#include "io/os/storage.hpp"
 
 namespace nexa::io::testing {
 

@@ -11,8 +11,8 @@
 
 #include "core/digest.hpp"
 #include "core/time.hpp"
-#include "io/ed25519.hpp"
-#include "io/note_key.hpp"
+#include "io/crypto/ed25519.hpp"
+#include "io/crypto/note_key.hpp"
 #include "tests/io/scratch.hpp"
 
 /// The files of tests/data/vectors, which other programs have accepted, and the keys that made

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::ledger::continuation_test {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "io/key_records.hpp"
-#include "tests/io/attest_vectors.hpp"
+#include "io/attest/key_records.hpp"
+#include "tests/io/attest/attest_vectors.hpp"
 
 namespace nexa::ledger::key_registry_test {
 namespace {

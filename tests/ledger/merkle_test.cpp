@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/rng.hpp"
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::ledger::merkle_test {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "io/sha256.hpp"
-#include "tests/io/attest_vectors.hpp"
+#include "io/crypto/sha256.hpp"
+#include "tests/io/attest/attest_vectors.hpp"
 
 namespace nexa::ledger::payword_test {
 namespace {

@@ -1,4 +1,5 @@
-// docs/ledger.md lists every status as the code describes it. UPDATE=1 writes the list anew.
+// docs/concepts/ledger.md lists every status as the code describes it. UPDATE=1 writes the list
+// anew.
 #include <gtest/gtest.h>
 
 #include <array>
@@ -12,7 +13,7 @@
 namespace nexa::ledger::status_page_test {
 namespace {
 
-constexpr const char* path = NEXA_SOURCE_DIR "/docs/ledger.md";
+constexpr const char* path = NEXA_SOURCE_DIR "/docs/concepts/ledger.md";
 const std::string begin_mark = "<!-- statuses:begin -->\n";
 const std::string end_mark = "<!-- statuses:end -->\n";
 

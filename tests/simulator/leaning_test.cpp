@@ -19,9 +19,9 @@ class LeaningWatch final : public ValidationObserver {
     ++results[node];
   }
   void on_fact(const validator::Fact&, const validator::Validator&, core::Time) override {}
-  void on_commands(std::span<const scheduler::CoordinatorCommand> commands,
+  void on_commands(std::span<const coordinator::CoordinatorCommand> commands,
                    const validator::Validator&, core::Time) override {
-    for (const scheduler::CoordinatorCommand& command : commands) {
+    for (const coordinator::CoordinatorCommand& command : commands) {
       const auto* leaning = std::get_if<validator::Leaning>(&command);
       if (leaning != nullptr && leaning->leans)
         found_at.try_emplace(leaning->node, results[leaning->node]);

@@ -4,7 +4,7 @@
 
 #include <array>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::simulator::public_auditor_test {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 #include "ledger/ledger.hpp"
 #include "simulator/ledger_watch.hpp"
 

@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <iostream>
 
-#include "io/swf.hpp"
+#include "io/traces/swf.hpp"
 #include "simulator/simulation.hpp"
 
 namespace nexa::simulator::reference {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 #include "ledger/ledger_bank.hpp"
 #include "ledger/money_id.hpp"
 #include "simulator/ledger_recorder.hpp"
@@ -25,12 +25,12 @@ constexpr std::uint32_t volunteers = 60;
 /// All that a sink was told, and how many machines each replica had.
 struct Records {
   std::vector<std::uint32_t> jobs;
-  std::vector<scheduler::ReplicaRecord> replicas;
+  std::vector<coordinator::ReplicaRecord> replicas;
   std::vector<std::uint32_t> machines;
-  std::vector<scheduler::VerdictRecord> verdicts;
-  std::vector<scheduler::IdentityRecord> identities;
+  std::vector<coordinator::VerdictRecord> verdicts;
+  std::vector<coordinator::IdentityRecord> identities;
   std::vector<std::string> accounts;
-  std::vector<scheduler::TransferRecord> transfers;
+  std::vector<coordinator::TransferRecord> transfers;
 };
 
 class Keeper final : public ResultSink {
@@ -38,21 +38,21 @@ class Keeper final : public ResultSink {
   explicit Keeper(Records& records) : records_(records) {}
 
   void add(const core::JobOutcome& outcome) override { records_.jobs.push_back(outcome.id.value); }
-  void add_replica(const scheduler::ReplicaRecord& replica) override {
+  void add_replica(const coordinator::ReplicaRecord& replica) override {
     records_.replicas.push_back(replica);
     std::uint32_t nodes = 0;
     for (const scheduler::NodeShare& share : replica.machines) nodes += share.nodes.size();
     records_.replicas.back().machines = {};
     records_.machines.push_back(nodes);
   }
-  void add_verdict(const scheduler::VerdictRecord& verdict) override {
+  void add_verdict(const coordinator::VerdictRecord& verdict) override {
     records_.verdicts.push_back(verdict);
   }
-  void add_identity(const scheduler::IdentityRecord& identity) override {
+  void add_identity(const coordinator::IdentityRecord& identity) override {
     records_.identities.push_back(identity);
   }
   void add_account(std::string_view name) override { records_.accounts.emplace_back(name); }
-  void add_transfer(const scheduler::TransferRecord& transfer) override {
+  void add_transfer(const coordinator::TransferRecord& transfer) override {
     records_.transfers.push_back(transfer);
   }
 
@@ -136,7 +136,7 @@ TEST_P(RecordsOfARun, HaveEachReplicaOnce) {
   std::set<std::uint32_t> jobs;
   std::uint64_t trusted = 0;
   std::uint32_t last = UINT32_MAX;
-  for (const scheduler::ReplicaRecord& replica : run.records.replicas) {
+  for (const coordinator::ReplicaRecord& replica : run.records.replicas) {
     EXPECT_TRUE(seen.insert({replica.job.value, replica.replica.value}).second);
     if (std::exchange(last, replica.job.value) != replica.job.value) {
       EXPECT_TRUE(jobs.insert(last).second) << "the replicas of a job come together";
@@ -160,7 +160,7 @@ TEST_P(RecordsOfARun, HaveEachReplicaOnce) {
 TEST_P(RecordsOfARun, AgreeWithTheFiguresOfEachBehaviour) {
   const RecordedRun run = run_of(GetParam());
   std::map<std::pair<std::string, validator::ReplicaState>, std::uint64_t> found;
-  for (const scheduler::ReplicaRecord& replica : run.records.replicas) {
+  for (const coordinator::ReplicaRecord& replica : run.records.replicas) {
     ++found[{std::string(replica.behaviour), replica.state}];
   }
   std::uint64_t invalid = 0;
@@ -181,11 +181,11 @@ TEST_P(RecordsOfARun, AgreeWithTheFiguresOfEachBehaviour) {
 TEST_P(RecordsOfARun, TellWhatWasAcceptedAndWhatBecameOfIt) {
   const RecordedRun run = run_of(GetParam());
   const ValidationFigures& figures = *run.result.validation;
-  std::map<std::uint32_t, const scheduler::VerdictRecord*> last;
+  std::map<std::uint32_t, const coordinator::VerdictRecord*> last;
   std::uint64_t wrong_at_first = 0;
   std::uint64_t first = 0;
   core::Time before{};
-  for (const scheduler::VerdictRecord& verdict : run.records.verdicts) {
+  for (const coordinator::VerdictRecord& verdict : run.records.verdicts) {
     EXPECT_GE(verdict.time, before);
     before = verdict.time;
     EXPECT_EQ(verdict.revised.has_value(), last.contains(verdict.job.value));
@@ -216,7 +216,7 @@ TEST_P(RecordsOfARun, KnowEachNodeUnderEachOfItsNames) {
   std::map<std::string, std::uint64_t> convicted;
   std::set<std::uint32_t> machines;
   for (std::size_t i = 0; i < run.records.identities.size(); ++i) {
-    const scheduler::IdentityRecord& identity = run.records.identities[i];
+    const coordinator::IdentityRecord& identity = run.records.identities[i];
     EXPECT_EQ(identity.node.value, i);
     EXPECT_EQ(machines.insert(identity.machine.value).second, identity.machine == identity.node);
     ++identities[std::string(identity.behaviour)];

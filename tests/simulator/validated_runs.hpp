@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 #include "simulator/synthetic_workload.hpp"
 #include "simulator/validated_simulation.hpp"
 #include "tests/scheduler/test_size.hpp"

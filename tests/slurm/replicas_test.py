@@ -217,7 +217,7 @@ class Outcomes(ReplicasTest):
 
     @staticmethod
     def draw(number, replica, node):
-        """As daemon/replica_fault.cpp draws whether a node misbehaves."""
+        """As worker/replica_fault.cpp draws whether a node misbehaves."""
         words = ["nexapod/virtual-fault/v1", "draw", str(number), str(replica), node]
         digest = hashlib.sha256("\0".join(words).encode()).digest()
         return int.from_bytes(digest[:8], "big") % 1_000_000

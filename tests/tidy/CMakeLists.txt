@@ -15,7 +15,7 @@ foreach(check layers sizes words docs_links hygiene)
 endforeach()
 
 set(pure_libraries "")
-foreach(module core tier ledger validator scheduler simulator)
+foreach(module core tier ledger validator scheduler coordinator simulator daemon_state)
   if(TARGET nexa_${module})
     list(APPEND pure_libraries "$<TARGET_FILE:nexa_${module}>")
   endif()

@@ -10,7 +10,7 @@ import re
 
 import tidy
 
-# Which modules each module may include, as in docs/ARCHITECTURE.md.
+# Which modules each module may include, as in docs/dev/architecture.md.
 MODULES = {
     "core": set(),
     "tier": {"core"},
@@ -122,10 +122,10 @@ GOOD = {
 }
 BAD = [
     ({"core/a.cpp": '#include "scheduler/engine.hpp"\n'}, "core must not know scheduler"),
-    ({"scheduler/policies/a.cpp": '#include "io/swf.hpp"\n'}, "scheduler must not know io"),
+    ({"scheduler/policies/a.cpp": '#include "io/traces/swf.hpp"\n'}, "scheduler must not know io"),
     ({"io/a.cpp": '#include "simulator/simulation.hpp"\n'}, "io must not know simulator"),
-    ({"simulator/a.cpp": '\n  #  include "cli/table.hpp"\n'}, r"a\.cpp:2: .* must not know cli"),
-    ({"daemon/a.cpp": '#include "cli/table.hpp"\n'}, "daemon must not know cli"),
+    ({"simulator/a.cpp": '\n  #  include "cli/common/table.hpp"\n'}, r"a\.cpp:2: .* must not know cli"),
+    ({"daemon/a.cpp": '#include "cli/common/table.hpp"\n'}, "daemon must not know cli"),
     ({"core/a.hpp": "#include <fstream>\n"}, "not allowed in the pure module core"),
     ({"tier/a.hpp": "#include <iostream>\n"}, "not allowed in the pure module tier"),
     ({"scheduler/a.cpp": "#include <thread>\n"}, "not allowed in the pure module scheduler"),

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 #include "validator/compare/comparison.hpp"
 #include "validator/compare/path_pattern.hpp"
 

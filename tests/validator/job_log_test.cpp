@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "core/big_endian.hpp"
-#include "io/secrets.hpp"
-#include "io/sha256.hpp"
-#include "tests/io/attest_vectors.hpp"
+#include "io/crypto/secrets.hpp"
+#include "io/crypto/sha256.hpp"
+#include "tests/io/attest/attest_vectors.hpp"
 
 namespace nexa::validator::job_log_test {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "io/sha256.hpp"
+#include "io/crypto/sha256.hpp"
 
 namespace nexa::validator::test {
 namespace {

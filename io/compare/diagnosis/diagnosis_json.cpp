@@ -2,8 +2,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "io/characters.hpp"
 #include "io/compare/diagnosis/diagnosis.hpp"
+#include "io/text/characters.hpp"
 
 namespace nexa::io::compare {
 namespace {

@@ -11,7 +11,7 @@
 #include <map>
 #include <utility>
 
-#include "io/characters.hpp"
+#include "io/text/characters.hpp"
 
 namespace nexa::io::compare {
 namespace {

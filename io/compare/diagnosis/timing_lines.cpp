@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "io/characters.hpp"
+#include "io/text/characters.hpp"
 
 namespace nexa::io::compare {
 namespace {

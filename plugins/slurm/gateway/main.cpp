@@ -15,7 +15,7 @@
 #include <optional>
 #include <string>
 
-#include "io/posix_file.hpp"
+#include "io/os/posix_file.hpp"
 #include "plugins/slurm/gateway/command_reader.hpp"
 #include "plugins/slurm/gateway/gateway.hpp"
 #include "plugins/slurm/gateway/slurm_controller.hpp"

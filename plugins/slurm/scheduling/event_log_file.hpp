@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "io/event_log.hpp"
+#include "io/results/event_log.hpp"
 #include "scheduler/recorder.hpp"
 
 namespace nexa::slurm::scheduling {

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "core/policy_component.hpp"
-#include "io/policy_check.hpp"
-#include "io/policy_text.hpp"
+#include "io/config/policy_check.hpp"
+#include "io/config/policy_text.hpp"
 
 namespace nexa::slurm::scheduling {
 

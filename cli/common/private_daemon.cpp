@@ -1,0 +1,338 @@
+#include "cli/common/private_daemon.hpp"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <cstdlib>
+#include <filesystem>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "cli/common/exit_code.hpp"
+#include "cli/common/machine_nodes.hpp"
+#include "cli/common/stop_signals.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/read_file.hpp"
+#include "io/os/run_program.hpp"
+#include "protocol/client.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+using std::chrono::milliseconds;
+namespace fs = std::filesystem;
+
+constexpr milliseconds least_pause{1};
+constexpr milliseconds most_pause{20};
+constexpr milliseconds longest_start{30'000};
+constexpr milliseconds longest_stop{10'000};
+constexpr milliseconds longest_end{5'000};
+constexpr milliseconds longest_turn{10'000};
+constexpr std::size_t most_log_bytes = std::size_t{1} << 20;
+constexpr std::size_t largest_cluster = std::size_t{1} << 20;
+constexpr std::size_t most_quoted_bytes = 2'000;
+
+std::string daemon_variable(const char* name) {
+  const char* const value = std::getenv(name);
+  return value == nullptr ? std::string() : std::string(value);
+}
+
+/// The folder of this program.
+std::string own_folder() {
+  std::error_code failure;
+  return fs::read_symlink("/proc/self/exe", failure).parent_path().string();
+}
+
+/// The cluster file that comes with nexapod, where it is installed and where it was built.
+Result<std::string> default_cluster() {
+  const std::string folder = own_folder();
+  for (const char* place :
+       {"/../share/nexapod/configs/local.yaml", "/../../../configs/local.yaml"}) {
+    std::error_code ignored;
+    const std::string path = folder + place;
+    if (fs::exists(path, ignored)) return fs::weakly_canonical(path, ignored).string();
+  }
+  return make_error(ErrorCode::not_found, "no cluster file comes with this program",
+                    "name one with --cluster; configs/local.yaml of the sources is an example");
+}
+
+Result<void> size_cluster_for(const std::string& file, const core::JobDescription& job) {
+  const auto text = io::read_file(file, largest_cluster);
+  if (!text) return text.error();
+  const std::string sized = with_machine_nodes(*text, job, machine_resources());
+  return sized == *text ? Result<void>{} : io::write_file(file, sized);
+}
+
+Result<void> make_private_folder(const std::string& path) {
+  std::error_code failure;
+  fs::create_directories(fs::path(path).parent_path(), failure);
+  if (failure) return io::system_error("make the folder of", path, failure.value());
+  if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
+    return io::system_error("make the folder", path, errno);
+  }
+  return {};
+}
+
+/// Waits with growing pauses until `done` says true, at most so long. False: it never did.
+template <class Done>
+bool wait_until(milliseconds longest, Done done) {
+  const auto end = std::chrono::steady_clock::now() + longest;
+  for (milliseconds pause = least_pause; !done(); pause = std::min(pause * 2, most_pause)) {
+    if (std::chrono::steady_clock::now() >= end) return false;
+    std::this_thread::sleep_for(pause);
+  }
+  return true;
+}
+
+/// What nexad said last.
+std::string end_of_log(const std::string& file) {
+  const auto text = io::read_file(file, most_log_bytes);
+  if (!text) return "";
+  std::string end =
+      text->substr(text->size() > most_quoted_bytes ? text->size() - most_quoted_bytes : 0);
+  while (!end.empty() && end.back() == '\n') end.pop_back();
+  return end;
+}
+
+/// Becomes nexad; only what is safe between fork and exec.
+[[noreturn]] void become(const std::vector<char*>& words, int log, pid_t parent) {
+  // A terminal's interrupt is for the command, which cancels the job and then stops nexad.
+  ::setsid();
+  ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  if (::getppid() != parent) ::_exit(127);
+  const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  ::dup2(null, STDIN_FILENO);
+  ::dup2(log, STDOUT_FILENO);
+  ::dup2(log, STDERR_FILENO);
+  struct sigaction standard {};
+  standard.sa_handler = SIG_DFL;
+  for (const int number : {SIGINT, SIGTERM, SIGUSR1, SIGXFSZ, SIGPIPE}) {
+    ::sigaction(number, &standard, nullptr);
+  }
+  ::execv(words.front(), words.data());
+  ::_exit(127);
+}
+
+}  // namespace
+
+Result<std::string> find_nexad() {
+  for (const char* beside : {"", "/../sbin", "/../daemon"}) {
+    std::string program = own_folder() + beside + "/nexad";
+    if (io::is_program(program)) return program;
+  }
+  std::string in_path = io::find_in_path("nexad", io::PathFolders::all);
+  if (!in_path.empty()) return in_path;
+  return make_error(ErrorCode::not_found, "the program nexad is not beside this one nor in $PATH",
+                    "install nexad, or name the socket of one that runs with --socket");
+}
+
+std::string own_private_state(const std::string& cluster) {
+  std::string home = daemon_variable("XDG_STATE_HOME");
+  if (home.empty() && !daemon_variable("HOME").empty()) {
+    home = daemon_variable("HOME") + "/.local/state";
+  }
+  if (home.empty() || home.front() != '/') return "";
+  const std::string folder = home + "/nexapod/private";
+  if (cluster.empty()) return folder;
+  // The name is for people; the digest tells files of the same name apart.
+  std::error_code ignored;
+  const fs::path file = fs::absolute(cluster, ignored).lexically_normal();
+  constexpr std::size_t digits = 8;
+  return folder + '-' + file.stem().string() + '-' +
+         core::to_hex(io::sha256(file.string())).substr(0, digits);
+}
+
+std::string socket_of_run(const std::string& state) {
+  return state + "/socket";
+}
+
+std::string kept_cluster_of(const std::string& state) {
+  return state + "/cluster.yaml";
+}
+
+PrivateDaemon::PrivateDaemon(PrivateDaemon&& other) noexcept
+    : state_(std::move(other.state_)),
+      socket_(std::move(other.socket_)),
+      temporary_(std::exchange(other.temporary_, false)),
+      in_use_(other.in_use_),
+      keep_(other.keep_),
+      lock_(std::move(other.lock_)),
+      pid_(std::exchange(other.pid_, -1)),
+      status_(other.status_) {}
+
+PrivateDaemon::~PrivateDaemon() {
+  stop();
+}
+
+Result<PrivateDaemon> PrivateDaemon::start(const PrivateDaemonOptions& options) {
+  const auto program = find_nexad();
+  if (!program) return program.error();
+  PrivateDaemon daemon;
+  if (auto chosen = daemon.choose_state(options); !chosen) return chosen.error();
+  std::string cluster = options.cluster;
+  if (cluster.empty()) {
+    auto kept = daemon.keep_default_cluster();
+    if (!kept) return std::move(kept).error();
+    cluster = *std::move(kept);
+    if (options.job) {
+      if (auto sized = size_cluster_for(cluster, *options.job); !sized) return sized.error();
+    }
+  }
+  if (auto launched = daemon.launch(*program, cluster); !launched) return launched.error();
+  if (auto ready = daemon.wait_until_ready(); !ready) return ready.error();
+  // Only now is it known that the state goes on with this file, as later commands must.
+  if (auto kept = daemon.keep_cluster(cluster); !kept) return kept.error();
+  return daemon;
+}
+
+Result<void> PrivateDaemon::lock_state() {
+  if (auto made = make_private_folder(state_); !made) return made;
+  const std::string file = state_ + "/run.lock";
+  lock_ = io::FileDescriptor(
+      ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
+  if (!lock_.is_open()) return io::system_error("open", file, errno);
+  // Commands that only ask have the folder for a moment, and take turns with each other and with
+  // runs. A run can be told by its socket, and is not waited for.
+  int failure = 0;
+  wait_until(longest_turn, [&] {
+    failure = ::flock(lock_.get(), LOCK_EX | LOCK_NB) == 0 ? 0 : errno;
+    return failure != EWOULDBLOCK || StopSignals::stop_wanted() ||
+           protocol::connect_to(socket_of_run(state_)).has_value();
+  });
+  if (failure == 0) return {};
+  if (failure != EWOULDBLOCK) return io::system_error("lock", file, failure);
+  return make_error(ErrorCode::conflict, "another 'nexa run' works in '" + state_ + "'",
+                    "wait for it, or name another folder with --state");
+}
+
+Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
+  keep_ = options.keep;
+  if (!options.state.empty()) {
+    // Whatever happens to the current folder, nexad and this process mean the same.
+    std::error_code failure;
+    state_ = fs::absolute(options.state, failure).string();
+    if (failure) return io::system_error("find", options.state, failure.value());
+    socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
+    return lock_state();
+  }
+  state_ = own_private_state(options.cluster);
+  if (!state_.empty()) {
+    socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
+    auto locked = lock_state();
+    if (locked) return {};
+    in_use_ = locked.error().code == ErrorCode::conflict;
+  }
+  const std::string runtime = daemon_variable("XDG_RUNTIME_DIR");
+  std::string pattern = (runtime.empty() ? std::string("/tmp") : runtime) + "/nexa-run-XXXXXX";
+  if (::mkdtemp(pattern.data()) == nullptr) {
+    return io::system_error("make the folder", pattern, errno);
+  }
+  temporary_ = true;
+  state_ = pattern;
+  socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
+  return lock_state();
+}
+
+Result<std::string> PrivateDaemon::keep_default_cluster() {
+  const std::string kept = kept_cluster_of(state_);
+  std::error_code error;
+  if (fs::exists(kept, error)) return kept;
+  const auto found = default_cluster();
+  if (!found) return found.error();
+  if (auto copied = keep_cluster(*found); !copied) return copied.error();
+  return kept;
+}
+
+Result<void> PrivateDaemon::keep_cluster(const std::string& file) {
+  const std::string kept = kept_cluster_of(state_);
+  if (file == kept) return {};
+  const auto text = io::read_file(file, largest_cluster);
+  if (!text) return text.error();
+  return io::write_file(kept, *text);
+}
+
+Result<void> PrivateDaemon::launch(const std::string& program, const std::string& cluster) {
+  const std::string log_file = state_ + "/nexad.log";
+  const io::FileDescriptor log(::open(
+      log_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
+  if (!log.is_open()) return io::system_error("open", log_file, errno);
+  std::vector<std::string> words{program,     "--private", "--state",  state_,
+                                 "--cluster", cluster,     "--socket", socket_};
+  std::vector<char*> arguments;
+  for (std::string& word : words) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  const pid_t parent = ::getpid();
+  pid_ = ::fork();
+  if (pid_ == 0) become(arguments, log.get(), parent);
+  if (pid_ < 0) return io::system_error("start", program, errno);
+  return {};
+}
+
+bool PrivateDaemon::has_ended() {
+  if (pid_ < 0) return true;
+  const pid_t ended = ::waitpid(pid_, &status_, WNOHANG);
+  if (ended == 0 || (ended < 0 && errno == EINTR)) return false;
+  pid_ = -1;
+  return true;
+}
+
+Result<void> PrivateDaemon::wait_until_ready() {
+  bool listens = false;
+  wait_until(longest_start, [&] {
+    listens = protocol::connect_to(socket_).has_value();
+    return listens || has_ended() || StopSignals::stop_wanted();
+  });
+  if (listens) return {};
+  std::string said = end_of_log(state_ + "/nexad.log");
+  std::string remedy;
+  constexpr std::string_view help = "\n     = help: ";
+  if (const std::size_t at = said.rfind(help); at != std::string::npos) {
+    remedy = said.substr(at + help.size()) + "; ";
+    said.resize(at);
+  }
+  std::replace(said.begin(), said.end(), '\n', ' ');
+  const bool ended = pid_ < 0;
+  const bool wrong_input = ended && WIFEXITED(status_) && WEXITSTATUS(status_) == exit_usage;
+  return make_error(wrong_input ? ErrorCode::invalid_argument : ErrorCode::unreachable,
+                    "nexad did not come up" + (said.empty() ? std::string() : ": " + said),
+                    ended ? remedy + "nexad's log is " + state_ + "/nexad.log"
+                          : "it runs, and does not listen at " + socket_);
+}
+
+void PrivateDaemon::stop() {
+  if (pid_ >= 0) {
+    // A client of its own: that of the command may have been interrupted in the middle of a call.
+    if (auto client = protocol::Client::connect(socket_)) {
+      client->set_tick([this] { return !has_ended(); });
+      static_cast<void>(client->call("daemon.stop", nlohmann::ordered_json::object()));
+    }
+    const std::array<std::pair<milliseconds, int>, 2> steps{
+        {{longest_stop, SIGTERM}, {longest_end, SIGKILL}}};
+    for (const auto& step : steps) {
+      if (wait_until(step.first, [this] { return has_ended(); })) break;
+      ::kill(pid_, step.second);
+    }
+    if (pid_ >= 0) wait_until(longest_end, [this] { return has_ended(); });
+  }
+  if (temporary_ && !keep_) {
+    std::error_code ignored;
+    fs::remove_all(state_, ignored);
+    temporary_ = false;
+  }
+}
+
+}  // namespace nexa::cli

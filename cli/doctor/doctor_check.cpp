@@ -1,0 +1,113 @@
+#include "cli/doctor/doctor_check.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <exception>
+#include <string_view>
+#include <utility>
+
+#include "io/os/posix_file.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+/// The process of a check, and the pipe into which it writes what it has found.
+struct Looking {
+  pid_t process = -1;
+  io::FileDescriptor pipe;
+};
+
+/// The finding as text: its health as a digit, what was found, a zero byte, what to do.
+std::string packed(const Finding& finding) {
+  return static_cast<char>('0' + static_cast<int>(finding.health)) + finding.found + '\0' +
+         finding.mend;
+}
+
+Finding unpacked(const std::string& text) {
+  const std::size_t zero = text.find('\0');
+  if (zero == std::string::npos) return {Health::problem, "the check ended without a word", ""};
+  return {static_cast<Health>(text[0] - '0'), text.substr(1, zero - 1), text.substr(zero + 1)};
+}
+
+[[noreturn]] void look_and_end(const Check& check, int pipe) {
+  Finding finding;
+  try {
+    finding = check.look();
+  } catch (const std::exception& error) {
+    finding = {Health::problem, std::string("the check has failed: ") + error.what(), ""};
+  }
+  io::write_all(pipe, packed(finding));
+  ::_exit(0);
+}
+
+Looking start(const Check& check) {
+  Looking looking;
+  std::array<int, 2> ends{-1, -1};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return looking;
+  looking.pipe.reset(ends[0]);
+  const io::FileDescriptor theirs(ends[1]);
+  looking.process = ::fork();
+  if (looking.process == 0) look_and_end(check, theirs.get());
+  return looking;
+}
+
+/// Whether the pipe has something to read, or has ended, in time.
+bool is_ready(int pipe, Clock::time_point until) {
+  while (true) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now()).count();
+    pollfd polled{pipe, POLLIN, 0};
+    const int ready = ::poll(&polled, 1, static_cast<int>(std::max<long long>(left, 0)));
+    if (ready >= 0 || errno != EINTR) return ready > 0;
+  }
+}
+
+Finding result_of(const Looking& looking, Clock::time_point until) {
+  if (looking.process < 0) return {Health::problem, "no process can be started", ""};
+  std::string text;
+  std::array<char, 4096> buffer{};
+  while (is_ready(looking.pipe.get(), until)) {
+    const ssize_t count = ::read(looking.pipe.get(), buffer.data(), buffer.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) {
+      ::waitpid(looking.process, nullptr, 0);
+      return unpacked(text);
+    }
+    text.append(buffer.data(), static_cast<std::size_t>(count));
+  }
+  ::kill(looking.process, SIGKILL);
+  // One that waits for a disk does not even end now, and is left alone.
+  ::waitpid(looking.process, nullptr, WNOHANG);
+  return {Health::problem, "there was no answer in time", ""};
+}
+
+}  // namespace
+
+const char* to_string(Health health) {
+  constexpr std::array<const char*, 4> names{"ok", "warning", "problem", "skipped"};
+  return names.at(static_cast<std::size_t>(health));
+}
+
+Finding problem_of(const core::Error& error) {
+  return {Health::problem, error.message, error.hint};
+}
+
+std::vector<Finding> run_checks(const std::vector<Check>& checks, core::Duration longest) {
+  const auto until = Clock::now() + longest;
+  std::vector<Looking> started;
+  for (const Check& check : checks) started.push_back(start(check));
+  std::vector<Finding> findings;
+  for (const Looking& looking : started) findings.push_back(result_of(looking, until));
+  return findings;
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,95 @@
+#include "cli/doctor/doctor_features.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "cli/doctor/doctor_slurm_conf.hpp"
+#include "cli/node/slurm_features.hpp"
+#include "io/os/run_program.hpp"
+
+namespace nexa::cli {
+namespace {
+
+constexpr core::Duration longest_sinfo = core::seconds(5);
+
+struct NodeInSlurm {
+  std::vector<std::string> features;
+  std::uint64_t memory_mib = 0;
+  bool takes_replicas = false;  ///< it is in their partition
+};
+
+/// sinfo has a line for each partition of a node, and a star behind the default one.
+std::map<std::string, NodeInSlurm> parse_sinfo(const std::string& text, const std::string& wanted) {
+  std::map<std::string, NodeInSlurm> nodes;
+  for (const std::string& line : items_of(text, '\n')) {
+    std::istringstream words(line);
+    std::string name;
+    std::string partition;
+    std::string features;
+    words >> name;
+    NodeInSlurm& node = nodes[name];
+    words >> partition >> node.memory_mib >> features;
+    node.features = items_of(features, ',');
+    const bool is_default = partition.ends_with('*');
+    if (is_default) partition.pop_back();
+    if (wanted.empty() ? is_default : partition == wanted) node.takes_replicas = true;
+  }
+  return nodes;
+}
+
+Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& known) {
+  const auto mend = [&node](const char* change) {
+    return fmt::format("{} of {} in slurm.conf, on all machines, and run 'scontrol reconfigure'",
+                       change, node.name);
+  };
+  for (const std::string& feature : slurm_features(node.tier, node.owner, node.site, node.rack)) {
+    if (std::count(known.features.begin(), known.features.end(), feature) != 0) continue;
+    return {Health::problem,
+            fmt::format("Slurm does not know that {} has the feature {}", node.name, feature),
+            mend("add it to Feature=")};
+  }
+  if (known.memory_mib <= 1) {  // Slurm's default, which does for jobs that ask for none
+    return {Health::problem,
+            fmt::format("Slurm knows no memory of {}, and replicas ask for some", node.name),
+            mend("write RealMemory=")};
+  }
+  if (known.takes_replicas) return {};
+  return {Health::warning,
+          fmt::format("{} is not in the partition of replicas, and gets none", node.name),
+          "name a partition with all nodes as 'partition' of 'slurm' in the cluster file"};
+}
+
+}  // namespace
+
+Finding look_at_features(const io::ClusterFile& cluster) {
+  // Also those of partitions that are hidden from users.
+  const auto answer =
+      io::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %m %f"},
+                       .folder = "",
+                       .longest = longest_sinfo});
+  if (!answer) return {Health::skipped, "sinfo does not tell those of the nodes", ""};
+  const auto known = parse_sinfo(*answer, cluster.slurm ? cluster.slurm->partition : "");
+  std::optional<Finding> warning;
+  for (const core::VirtualNode& node : cluster.nodes) {
+    const auto in_slurm = known.find(node.name);
+    if (in_slurm == known.end()) {
+      return {Health::problem, fmt::format("Slurm has no node '{}'", node.name),
+              "take it out of the cluster file, or add it to slurm.conf"};
+    }
+    Finding finding = look_at_node_in_slurm(node, in_slurm->second);
+    if (finding.health == Health::problem) return finding;
+    if (finding.health == Health::warning && !warning) warning = finding;
+  }
+  if (warning) return *warning;
+  return {Health::ok, fmt::format("Slurm knows tiers and owners of {} nodes", cluster.nodes.size()),
+          ""};
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,147 @@
+#include "cli/doctor/doctor_nexad.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "cli/common/daemon_link.hpp"
+#include "cli/doctor/doctor_features.hpp"
+#include "cli/doctor/doctor_screening.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/run_program.hpp"
+#include "protocol/node_link.hpp"
+#include "protocol/node_stream.hpp"
+#include "tier/catalog.hpp"
+#include "worker/sandbox_trial.hpp"
+
+namespace nexa::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+
+constexpr core::Duration longest_greeting = core::seconds(3);
+constexpr core::Duration longest_trial = core::seconds(10);
+
+Finding look_at_cluster_file(const Machine& machine) {
+  const auto cluster = cluster_of(machine);
+  if (cluster) {
+    io::Diagnostics diagnostics;
+    const auto controls = io::load_controls(cluster->controls, machine.places.cluster, diagnostics);
+    if (!controls) {
+      return {Health::problem, controls.error().where.file + ": " + controls.error().message,
+              controls.error().hint};
+    }
+    return {Health::ok, fmt::format("{}: {} nodes", machine.places.cluster, cluster->nodes.size()),
+            ""};
+  }
+  const core::Error& error = cluster.error();
+  const std::string place =
+      error.where.line > 0 ? fmt::format("{}:{}: ", machine.places.cluster, error.where.line) : "";
+  return {Health::problem, place + error.message, error.hint};
+}
+
+Finding look_at_socket(const Machine& machine) {
+  const auto link = connect_daemon(machine.places.socket);
+  if (link) return {Health::ok, "answers at " + machine.places.socket, ""};
+  const bool is_down = link.error().code == ErrorCode::unreachable;
+  return {
+      Health::problem, link.error().message,
+      is_down ? "systemctl start nexad; journalctl -u nexad says why it ended" : link.error().hint};
+}
+
+/// Where nodes call: nobody else may have the port.
+Finding look_at_port(const std::string& address) {
+  const auto there = greet_nexad(address);
+  if (there) return {Health::ok, "nexad listens at " + address, ""};
+  if (there.error().code != ErrorCode::corrupt) return problem_of(there.error());
+  return {
+      Health::problem, there.error().message,
+      "ss -ltnp names the program: stop it, or change 'listen' of 'slurm:' in the cluster file, "
+      "and 'nexad' in the settings of all nodes"};
+}
+
+Finding look_at_gateway(const std::string& gateway) {
+  const auto found = io::run_program({.words = {"/bin/sh", "-c", R"(command -v -- "$0")", gateway},
+                                      .folder = "",
+                                      .longest = longest_greeting});
+  if (found) return {Health::ok, *found, ""};
+  return {Health::problem, fmt::format("'{}', which speaks to Slurm, is not there", gateway),
+          "install nexapod with its Slurm plugins on this machine"};
+}
+
+/// Does what nexad does before it takes its first job.
+Finding look_at_sandbox() {
+  std::error_code ignored;
+  const fs::path nexad = fs::read_symlink("/proc/self/exe", ignored).parent_path() / "nexad";
+  std::string folder = (fs::temp_directory_path(ignored) / "nexa-doctor-XXXXXX").string();
+  if (::mkdtemp(folder.data()) == nullptr) {
+    return problem_of(io::system_error("make the folder", folder, errno));
+  }
+  // Where it fails it prints what is wrong, and in the next line what to do.
+  const auto report =
+      io::run_program({.words = {"/bin/sh", "-c", R"("$0" "$1" "$2" 2>&1 || echo "it has failed")",
+                                 nexad.string(), std::string(worker::try_sandbox_mode), folder},
+                       .folder = "",
+                       .longest = longest_trial});
+  fs::remove_all(folder, ignored);
+  if (!report) return problem_of(report.error());
+  if (report->empty()) return {Health::ok, "jobs can be run in one", ""};
+  const std::vector<std::string> lines = items_of(*report, '\n');
+  return {Health::problem, "jobs cannot be run in one: " + lines.front(),
+          lines.size() > 2 ? lines[1] : ""};
+}
+
+}  // namespace
+
+Result<io::ClusterFile> cluster_of(const Machine& machine) {
+  io::Diagnostics diagnostics;
+  return io::load_cluster(machine.places.cluster, tier::default_catalog(), diagnostics);
+}
+
+Result<void> greet_nexad(const std::string& address) {
+  auto socket = protocol::connect_to_nexad(address, longest_greeting);
+  if (!socket) return socket.error();
+  protocol::NodeStream stream(std::move(*socket), longest_greeting);
+  const auto greeting = protocol::read_message(stream);
+  if (greeting && greeting->contains("nexad")) return {};
+  return make_error(ErrorCode::corrupt, fmt::format("what listens at {} is not nexad", address));
+}
+
+std::vector<Check> nexad_checks(const Machine& machine) {
+  std::vector<Check> checks;
+  if (machine.has_nexad) {
+    checks.push_back({"nexad", [&machine] { return look_at_socket(machine); }});
+    checks.push_back(
+        {"screening", [&machine] { return look_at_screening(machine.places.socket); }});
+    // One that was started by hand may read another file.
+    if (::access(machine.places.cluster.c_str(), F_OK) == 0) {
+      checks.push_back({"cluster file", [&machine] { return look_at_cluster_file(machine); }});
+    }
+    const auto cluster = cluster_of(machine);
+    if (cluster && cluster->slurm) {
+      const io::SlurmSettings& slurm = *cluster->slurm;
+      checks.push_back({"port", [listen = slurm.listen] { return look_at_port(listen); }});
+      checks.push_back({"gateway", [name = slurm.gateway] { return look_at_gateway(name); }});
+      checks.push_back({"node features", [file = *cluster] { return look_at_features(file); }});
+    }
+  } else {
+    checks.push_back(
+        {"nexad", [] {
+           return Finding{Health::skipped, "none runs here; 'nexa run' starts one of its own", ""};
+         }});
+  }
+  if (!machine.slurm || machine.is_node || machine.has_nexad) {
+    checks.push_back({"sandbox", look_at_sandbox});
+  }
+  return checks;
+}
+
+}  // namespace nexa::cli

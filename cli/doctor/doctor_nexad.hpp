@@ -1,0 +1,24 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/doctor/doctor_check.hpp"
+#include "cli/doctor/doctor_machine.hpp"
+#include "core/result.hpp"
+#include "io/config/cluster_file.hpp"
+
+namespace nexa::cli {
+
+/// Whether the nexad of this machine is well, and whether jobs can run in sandboxes here. `machine`
+/// must outlive the checks.
+std::vector<Check> nexad_checks(const Machine& machine);
+
+/// The cluster file of this machine. Errors: those of `io::load_cluster`.
+core::Result<io::ClusterFile> cluster_of(const Machine& machine);
+
+/// Connects to where nexad should listen for nodes, and waits for its greeting. Errors:
+/// `unreachable`, `corrupt` for another program.
+core::Result<void> greet_nexad(const std::string& address);
+
+}  // namespace nexa::cli

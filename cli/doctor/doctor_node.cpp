@@ -1,0 +1,188 @@
+#include "cli/doctor/doctor_node.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <system_error>
+
+#include "cli/doctor/doctor_nexad.hpp"
+#include "io/config/cluster_file.hpp"
+#include "io/config/node_link_file.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/crypto/munge.hpp"
+#include "io/crypto/secrets.hpp"
+#include "worker/node_client.hpp"
+#include "worker/node_spool.hpp"
+
+namespace nexa::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Results that wait for longer are stuck.
+constexpr std::chrono::minutes longest_delivery{5};
+
+constexpr const char* how_to_join =
+    "nexa node join --cluster NAME --owner NAME --nexad HOST:PORT, as root";
+
+core::Result<io::NodeLinkFile> settings_of(const Machine& machine) {
+  io::Diagnostics diagnostics;
+  return io::load_node_link(machine.places.settings, machine.places.node, diagnostics);
+}
+
+Finding look_at_settings(const Machine& machine) {
+  const std::string& file = machine.places.settings;
+  const auto link = settings_of(machine);
+  if (!link) {
+    const bool is_missing = link.error().code == core::ErrorCode::not_found;
+    return {Health::problem, link.error().message, is_missing ? how_to_join : link.error().hint};
+  }
+  if (const std::string power = foreign_power_over(file); !power.empty()) {
+    return {Health::problem, power, fmt::format("only root may change {}: see chown, chmod", file)};
+  }
+  return {Health::ok, fmt::format("{}: nexad is at {}", file, link->nexad), ""};
+}
+
+/// What is wrong with the owner or the mode of something that is root's alone.
+std::optional<Finding> openness_of(const std::string& path, const struct stat& about,
+                                   const char* mode) {
+  if (about.st_uid != 0) {
+    return Finding{Health::problem,
+                   fmt::format("'{}' belongs to user {}, not to root", path, about.st_uid),
+                   fmt::format("chown root: {}", path)};
+  }
+  if ((about.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
+    return Finding{Health::problem, fmt::format("'{}' is open to others than root", path),
+                   fmt::format("chmod {} {}", mode, path)};
+  }
+  return std::nullopt;
+}
+
+/// Whether the cluster file of this machine, if it has one, names another key for the node.
+std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::NoteKey& key) {
+  const auto cluster = cluster_of(machine);
+  if (!cluster || !cluster->slurm) return std::nullopt;
+  const auto known = cluster->slurm->keys.find(machine.places.node);
+  if (known != cluster->slurm->keys.end() && known->second.to_text() == key.to_text()) {
+    return std::nullopt;
+  }
+  return Finding{
+      Health::problem,
+      fmt::format("{} does not name the key of {}", machine.places.cluster, machine.places.node),
+      fmt::format("write {} below 'keys:' of 'slurm:' there", key.to_text())};
+}
+
+Finding look_at_key(const Machine& machine, const io::NodeLinkFile& link) {
+  struct stat about {};
+  if (::lstat(link.key.c_str(), &about) != 0) {
+    return {Health::problem, io::system_error("find the key", link.key, errno).message,
+            how_to_join};
+  }
+  if (auto open = openness_of(link.key, about, "600")) return *std::move(open);
+  if (::geteuid() != 0) return {Health::ok, link.key + ", which only root may read", ""};
+  io::protect_secrets();
+  const auto signer = io::read_key_file(link.key);
+  if (!signer) return problem_of(signer.error());
+  const io::NoteKey& key = signer->key();
+  if (!key.name().ends_with("/node/" + machine.places.node)) {
+    return {Health::problem, fmt::format("the key in '{}' is that of '{}'", link.key, key.name()),
+            fmt::format("the node is called '{}': move the file away, and let 'nexa node join' "
+                        "make a new one",
+                        machine.places.node)};
+  }
+  if (auto conflict = conflict_with_cluster(machine, key)) return *std::move(conflict);
+  return {Health::ok, fmt::format("{}: {}", link.key, key.to_text()), ""};
+}
+
+/// How many results wait in a spool, and how many of them for too long.
+struct Waiting {
+  std::size_t results = 0;
+  std::size_t stuck = 0;
+};
+
+Waiting waiting_in(const std::string& spool) {
+  Waiting waiting;
+  const auto replicas = worker::replicas_in(spool);
+  if (!replicas) return waiting;
+  const auto stuck_since = fs::file_time_type::clock::now() - longest_delivery;
+  for (const auto& replica : *replicas) {
+    const fs::path entry = fs::path(spool) / to_text(replica);
+    std::error_code error;
+    if (!fs::exists(entry / "result", error)) continue;
+    ++waiting.results;
+    const auto kept_at = fs::last_write_time(entry, error);
+    if (!error && kept_at < stuck_since) ++waiting.stuck;
+  }
+  return waiting;
+}
+
+Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
+  struct stat about {};
+  if (::stat(link.spool.c_str(), &about) != 0) {
+    const std::string above = fs::path(link.spool).parent_path().string();
+    if (errno == ENOENT && ::access(above.c_str(), F_OK) == 0) {
+      return {Health::ok, link.spool + ", which the first replica makes", ""};
+    }
+    return {Health::problem, io::system_error("find the folder", link.spool, errno).message,
+            fmt::format("install -d -m 700 {}", link.spool)};
+  }
+  if (!S_ISDIR(about.st_mode)) {
+    return {Health::problem, fmt::format("'{}' is no folder", link.spool),
+            fmt::format("move it away, or correct 'spool' in {}", machine.places.settings)};
+  }
+  if (auto open = openness_of(link.spool, about, "700")) return *std::move(open);
+  if (::geteuid() != 0) return {Health::ok, link.spool + ", which only root may read", ""};
+  const Waiting waiting = waiting_in(link.spool);
+  if (waiting.stuck > 0) {
+    return {Health::warning,
+            fmt::format("{}: {} results wait for nexad, {} of them for more than 5 minutes",
+                        link.spool, waiting.results, waiting.stuck),
+            fmt::format("nexad --node-deliver {} {}, which should always run on a node",
+                        machine.places.settings, machine.places.node)};
+  }
+  return {Health::ok, fmt::format("{}: {} results wait for nexad", link.spool, waiting.results),
+          ""};
+}
+
+/// Calls nexad as the node does, and asks for nothing.
+Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
+  if (::geteuid() != 0) {
+    if (auto there = greet_nexad(link.nexad); !there) return problem_of(there.error());
+    return {Health::ok, link.nexad + " answers; root can see whether it knows this node", ""};
+  }
+  io::protect_secrets();
+  const auto signer = io::read_key_file(link.key);
+  if (!signer) return {Health::skipped, "without a key nexad cannot be called", ""};
+  io::Munge munge(link.munge_socket);
+  const protocol::NodeIdentity identity{
+      .name = machine.places.node, .key = signer->signing_key(), .nexad_user = link.nexad_user};
+  const auto client = worker::NodeClient::connect(link.nexad, identity, munge);
+  if (!client) return problem_of(client.error());
+  return {Health::ok, link.nexad + " knows this node", ""};
+}
+
+}  // namespace
+
+std::vector<Check> node_checks(const Machine& machine) {
+  if (!machine.slurm) return {};
+  if (!machine.is_node) {
+    return {{"node", [] { return Finding{Health::skipped, "slurmd does not run here", ""}; }}};
+  }
+  std::vector<Check> checks{{"node settings", [&machine] { return look_at_settings(machine); }}};
+  const auto link = settings_of(machine);
+  if (!link) return checks;
+  checks.push_back({"node key", [&machine, link = *link] { return look_at_key(machine, link); }});
+  checks.push_back({"spool", [&machine, link = *link] { return look_at_spool(machine, link); }});
+  checks.push_back(
+      {"nexad of the cluster", [&machine, link = *link] { return look_at_link(machine, link); }});
+  return checks;
+}
+
+}  // namespace nexa::cli

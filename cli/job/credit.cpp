@@ -1,0 +1,175 @@
+#include "cli/job/credit.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <string>
+
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/common/table.hpp"
+#include "io/text/rfc3339.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+struct CreditArguments {
+  DaemonChoice daemon;
+  std::string account;
+  std::string since;
+  std::string amount;
+};
+
+std::string balance_text(const Answered& answer) {
+  return io::labelled_line("account", cell(answer, "account")) +
+         io::labelled_line("balance", cell(answer, "balance")) +
+         io::labelled_line("held", cell(answer, "held")) +
+         io::labelled_line("available", cell(answer, "available"));
+}
+
+std::string statement_text(const Answered& answer, const GlobalOptions& options) {
+  Table table({"TIME", "WHAT", "JOB", "AMOUNT", "BALANCE"});
+  for (const Answered& line : rows_in(answer, "lines")) {
+    table.add({time_cell(line, "time_us"), cell(line, "what"), cell(line, "job"),
+               cell(line, "amount"), cell(line, "balance")});
+  }
+  if (options.parsable) return table.text(options);
+  std::string text = io::labelled_line("account", cell(answer, "account")) +
+                     io::labelled_line("opening", cell(answer, "opening")) + table.text(options);
+  text += io::labelled_line("held", cell(answer, "held"));
+  return text + io::labelled_line("closing", cell(answer, "closing"));
+}
+
+int show_balance(const CreditArguments& given, const GlobalOptions& options) {
+  Answered with = Answered::object();
+  if (!given.account.empty()) with["account"] = given.account;
+  return ask_daemon(given.daemon,
+                    {.call = "credit.balance",
+                     .with = std::move(with),
+                     .schema = "nexa.credit_balance/1",
+                     .needs = {"balance"},
+                     .text = balance_text},
+                    options);
+}
+
+/// A time as RFC 3339 in UTC, or a length of time before `now_us`: `-6h`. Errors:
+/// `invalid_argument`.
+core::Result<std::int64_t> since_of(const std::string& text, std::int64_t now_us) {
+  if (text.starts_with('-')) {
+    const auto length = io::parse_duration(std::string_view(text).substr(1));
+    if (!length) return length.error();
+    return now_us - length->count();
+  }
+  if (const auto time = io::parse_utc(text)) return time->time_since_epoch().count();
+  return core::make_error(core::ErrorCode::invalid_argument, "'" + text + "' is no time",
+                          "write 2026-11-30T12:00:00Z, or -6h for six hours ago");
+}
+
+int show_statement(const CreditArguments& given, const GlobalOptions& options) {
+  auto link = connect_daemon(given.daemon, options);
+  if (!link) return report_call_error(link.error(), options);
+  Answered with = Answered::object();
+  if (!given.account.empty()) with["account"] = given.account;
+  if (!given.since.empty()) {
+    const auto since = since_of(given.since, number_in(link->hello, "now_us").value_or(0));
+    if (!since) return report_error(since.error(), options);
+    with["since_us"] = *since;
+  }
+  const auto answer = link->client.call("credit.statement", std::move(with));
+  if (!answer) return report_call_error(answer.error(), options);
+  return print_answer({.call = "credit.statement",
+                       .schema = "nexa.credit_statement/1",
+                       .needs = {"lines"},
+                       .text = [&](const Answered& got) { return statement_text(got, options); }},
+                      answer->result, options);
+}
+
+/// `call` is `credit.grant` or `credit.transfer`, `to` the name of the member that says to whom.
+int move_credits(const CreditArguments& given, const char* call, const char* to, const char* schema,
+                 const GlobalOptions& options) {
+  const auto amount = io::parse_credits(given.amount);
+  if (!amount) return report_error(amount.error(), options);
+  const std::string text = io::to_text(*amount);
+  const Question question{.call = call,
+                          .with = Answered{{to, given.account}, {"amount", text}},
+                          .schema = schema,
+                          .needs = {},
+                          .text = [&](const Answered&) {
+                            if (options.quiet) return std::string();
+                            return fmt::format("{} credits to {}\n", text, shown(given.account));
+                          }};
+  return ask_daemon(given.daemon, question, options);
+}
+
+void add_balance_and_statement(CLI::App& credit, CommandContext& context) {
+  const auto given = std::make_shared<CreditArguments>();
+  CLI::App* balance = add_command(credit, "balance", "What an account has, and what of it is held",
+                                  "Examples:\n"
+                                  "  nexa credit balance\n"
+                                  "  nexa credit balance --account alice --json");
+  balance->add_option("--account", given->account, "Whose (default: one's own)")->type_name("NAME");
+  add_daemon_options(*balance, given->daemon);
+  balance->callback(
+      [given, &context] { context.exit_code = show_balance(*given, context.options); });
+
+  CLI::App* statement = add_command(credit, "statement", "All that moved on an account",
+                                    "Examples:\n"
+                                    "  nexa credit statement\n"
+                                    "  nexa credit statement --since=-7d --json");
+  statement->add_option("--account", given->account, "Whose (default: one's own)")
+      ->type_name("NAME");
+  statement->add_option("--since", given->since, "From when on: -6h, or a time in UTC")
+      ->type_name("TIME");
+  add_daemon_options(*statement, given->daemon);
+  statement->callback(
+      [given, &context] { context.exit_code = show_statement(*given, context.options); });
+}
+
+void add_grant_and_transfer(CLI::App& credit, CommandContext& context) {
+  const auto given = std::make_shared<CreditArguments>();
+  CLI::App* grant = add_command(credit, "grant", "Make credits and give them to a user",
+                                "For administrators.\n\n"
+                                "Examples:\n"
+                                "  nexa credit grant alice 100\n"
+                                "  nexa credit grant alice 0.5 --json");
+  grant->add_option("user", given->account, "To whom")->required()->type_name("USER");
+  grant->add_option("amount", given->amount, "How many")->required()->type_name("CREDITS");
+  add_daemon_options(*grant, given->daemon);
+  grant->callback([given, &context] {
+    context.exit_code =
+        move_credits(*given, "credit.grant", "user", "nexa.credit_grant/1", context.options);
+  });
+
+  CLI::App* transfer = add_command(credit, "transfer", "Give credits of one's own to another user",
+                                   "Examples:\n"
+                                   "  nexa credit transfer bob 2.5\n"
+                                   "  nexa credit transfer bob 2.5 --quiet");
+  transfer->add_option("to", given->account, "To whom")->required()->type_name("USER");
+  transfer->add_option("amount", given->amount, "How many")->required()->type_name("CREDITS");
+  add_daemon_options(*transfer, given->daemon);
+  transfer->callback([given, &context] {
+    context.exit_code =
+        move_credits(*given, "credit.transfer", "to", "nexa.credit_transfer/1", context.options);
+  });
+}
+
+}  // namespace
+
+void add_credit_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* credit = root.add_subcommand("credit", "What jobs cost, and who pays");
+  credit->require_subcommand(1);
+  credit->fallthrough();
+  credit->footer(
+      "Examples:\n"
+      "  nexa credit balance\n"
+      "  nexa credit transfer bob 2.5");
+  add_balance_and_statement(*credit, context);
+  add_grant_and_transfer(*credit, context);
+}
+
+}  // namespace nexa::cli

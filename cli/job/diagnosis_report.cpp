@@ -1,0 +1,228 @@
+#include "cli/job/diagnosis_report.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <vector>
+
+#include "io/compare/diagnosis/line_fields.hpp"
+#include "io/job/rules.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+constexpr std::size_t most_explained_files = 5;
+constexpr std::size_t most_named_files = 50;
+
+std::string continued_line(const std::string& text) {
+  return io::labelled_line("", text);
+}
+
+std::string difference_text(const Answered& difference) {
+  std::vector<std::string> place;
+  if (!text_in(difference, "member").empty()) {
+    place.push_back("member " + cell(difference, "member"));
+  }
+  for (const char* unit : {"line", "offset"}) {
+    if (number_in(difference, unit)) place.push_back(unit + (' ' + cell(difference, unit)));
+  }
+  std::string where = io::comma_separated(place);
+  if (const auto count = number_in(difference, "count").value_or(1); count > 1) {
+    where += fmt::format(" (and {} more like it)", count - 1);
+  }
+  std::string text = where.empty() ? "" : continued_line(where);
+  for (const Answered& value : rows_in(difference, "values")) {
+    text += continued_line(
+        fmt::format("  replica {}: {}", cell(value, "replica"), shown(text_in(value, "text"))));
+  }
+  if (!text_in(difference, "detail").empty()) {
+    text += continued_line("  " + cell(difference, "detail"));
+  }
+  return text + continued_line("  likely cause: " + cell(difference, "explanation")) +
+         continued_line("  remedy: " + cell(difference, "remedy"));
+}
+
+/// `names` are the first of `count` files.
+std::string names_line(const char* label, std::vector<std::string> names, std::size_t count) {
+  if (names.empty()) return "";
+  names.resize(std::min(names.size(), most_named_files));
+  std::string text = io::comma_separated(names);
+  if (count > names.size()) text += fmt::format(" and {} more", count - names.size());
+  return io::labelled_line(label, text);
+}
+
+std::size_t count_in(const Answered& diagnosis, const std::string& list) {
+  return static_cast<std::size_t>(number_in(diagnosis, (list + "_count").c_str()).value_or(0));
+}
+
+std::vector<std::string> texts_in(const Answered& object, const char* name) {
+  std::vector<std::string> texts;
+  for (const Answered& item : member(object, name)) {
+    if (item.is_string()) texts.push_back(shown(item.get<std::string>()));
+  }
+  return texts;
+}
+
+std::string differing_files_text(const Answered& diagnosis) {
+  std::string text;
+  std::size_t explained = 0;
+  std::vector<std::string> others;
+  for (const Answered& file : rows_in(diagnosis, "differing")) {
+    if (explained == most_explained_files) {
+      others.push_back(cell(file, "name"));
+      continue;
+    }
+    ++explained;
+    text += io::labelled_line("differs", cell(file, "name"));
+    for (const Answered& difference : rows_in(file, "differences")) {
+      text += difference_text(difference);
+    }
+    if (number_in(file, "lines_to_ignore") && member(diagnosis, "suggestion").is_object()) {
+      text += continued_line(fmt::format("the patterns below exclude {} of its {} lines",
+                                         cell(file, "lines_to_ignore"), cell(file, "lines")));
+    }
+  }
+  return text + names_line("also differ", others, count_in(diagnosis, "differing") - explained);
+}
+
+/// The suggestion as options of sbatch and srun, which have one comparator and one pattern for all
+/// outputs. None if it cannot be expressed so.
+std::vector<std::string> suggested_options(const Answered& suggestion) {
+  std::vector<std::string> patterns;
+  std::set<std::string> comparators;
+  std::vector<std::string> unpacked;
+  std::vector<std::string> excluded;
+  std::size_t compared = 0;
+  for (const Answered& output : rows_in(suggestion, "outputs")) {
+    for (const std::string& pattern : texts_in(output, "ignore_lines")) {
+      if (std::count(patterns.begin(), patterns.end(), pattern) == 0) patterns.push_back(pattern);
+    }
+    if (flag_in(output, "unpack")) unpacked.push_back(cell(output, "path"));
+    if (flag_in(output, "compare")) {
+      comparators.insert(cell(output, "comparator"));
+      ++compared;
+    } else {
+      excluded.push_back(cell(output, "path"));
+    }
+  }
+  if (compared > 1 && io::compare::may_match_results(patterns)) return {};
+  // Of the other comparators, only these two also accept any two identical files.
+  if (comparators.size() == 2 && comparators.erase("exact") == 1 &&
+      !comparators.begin()->starts_with("absrel") && !comparators.begin()->starts_with("ulp")) {
+    return {};
+  }
+  if (comparators.size() > 1) return {};
+  comparators.erase("exact");
+  std::vector<std::string> options;
+  bool is_possible = true;
+  const auto add = [&](const char* name, const auto& values, const char* separator) {
+    const std::string value = fmt::format("{}", fmt::join(values, separator));
+    is_possible = is_possible && value.size() <= io::job::Limits::line_pattern_bytes &&
+                  value.find('\'') == std::string::npos;
+    if (!value.empty()) options.push_back(fmt::format("--nexa-{}='{}'", name, value));
+  };
+  add("ignore-lines", patterns, "|");
+  add("comparator", comparators, "");
+  add("unpack", unpacked, ",");
+  add("no-compare", excluded, ",");
+  return is_possible ? options : std::vector<std::string>();
+}
+
+/// What is to be pasted starts in the first column.
+std::string suggestion_text(const Answered& suggestion, SubmittedBy form) {
+  if (!suggestion.is_object()) return "";
+  const auto options =
+      form == SubmittedBy::job_file ? std::vector<std::string>() : suggested_options(suggestion);
+  std::string lines;
+  if (options.empty()) {
+    std::istringstream yaml(text_in(suggestion, "yaml"));
+    for (std::string line; std::getline(yaml, line);) lines += shown(line) + '\n';
+  }
+  for (const std::string& option : options) {
+    lines += (form == SubmittedBy::sbatch ? "#SBATCH " : "") + option + '\n';
+  }
+  const char* const action = form == SubmittedBy::job_file
+                                 ? "replace 'outputs' in the job file with"
+                             : options.empty() ? "submit a job file with 'nexa submit' that has"
+                             : form == SubmittedBy::sbatch ? "add to the top of the script"
+                                                           : "add to the options of srun";
+  return io::labelled_line("hint", fmt::format("to make these replicas agree, {}:", action)) +
+         '\n' + lines + '\n';
+}
+
+}  // namespace
+
+bool needs_a_change(const Answered& verdict) {
+  const Answered& diagnosis = member(verdict, "diagnosis");
+  if (text_in(verdict, "outcome") != "accepted") return diagnosis.is_object();
+  for (const Answered& file : rows_in(diagnosis, "differing")) {
+    for (const Answered& difference : rows_in(file, "differences")) {
+      const std::string cause = text_in(difference, "cause");
+      for (const char* of_a_faulty_node : {"last_digits", "values", "binary", "comparator"}) {
+        if (cause == of_a_faulty_node) return false;
+      }
+    }
+  }
+  return diagnosis.contains("suggestion");
+}
+
+std::string diagnosis_text(const Answered& verdict, SubmittedBy form) {
+  const Answered& diagnosis = member(verdict, "diagnosis");
+  if (!diagnosis.is_object()) return "";
+  const char* const note = "the result stands; this is how an outvoted replica differs from it";
+  const bool is_accepted = text_in(verdict, "outcome") == "accepted";
+  const Answered suggestion =
+      needs_a_change(verdict) ? member(diagnosis, "suggestion") : Answered();
+  return (is_accepted ? io::labelled_line("note", note) : "") + differing_files_text(diagnosis) +
+         names_line("agrees", texts_in(diagnosis, "agreeing"), count_in(diagnosis, "agreeing")) +
+         names_line("not compared", texts_in(diagnosis, "uncompared"),
+                    count_in(diagnosis, "uncompared")) +
+         suggestion_text(suggestion, form);
+}
+
+std::string diagnosis_line(const Answered& verdict) {
+  const Answered& diagnosis = member(verdict, "diagnosis");
+  std::vector<std::string> names;
+  for (const Answered& file : rows_in(diagnosis, "differing")) {
+    const Answered differences = rows_in(file, "differences");
+    std::string cause = differences.empty() ? "unknown" : cell(differences.back(), "cause");
+    std::replace(cause.begin(), cause.end(), '_', ' ');
+    names.push_back(fmt::format("{} ({})", cell(file, "name"), cause));
+  }
+  return names_line("differs", names, count_in(diagnosis, "differing"));
+}
+
+std::string replica_outputs_text(const Answered& verdict) {
+  if (text_in(verdict, "outcome") == "accepted") return "";
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (text_in(replica, "digest").empty()) continue;
+    return io::labelled_line(
+        "unverified", fmt::format("'nexa job result {} --replica {} --output DIR' fetches the "
+                                  "outputs of one replica",
+                                  cell(verdict, "job"), cell(replica, "replica")));
+  }
+  return "";
+}
+
+std::string unverified_text(const Answered& verdict) {
+  std::string text;
+  for (const Answered& part : rows_in(verdict, "unverified")) {
+    text += io::labelled_line(text.empty() ? "not verified" : "",
+                              cell(part, "path") + ": " + cell(part, "part"));
+  }
+  return text;
+}
+
+std::string warnings_text(const Answered& verdict) {
+  std::string text;
+  for (const Answered& warning : rows_in(verdict, "warnings")) {
+    text += fmt::format("warning: job {}: {}\n     = help: {}\n", cell(verdict, "job"),
+                        cell(warning, "message"), cell(warning, "hint"));
+  }
+  return text;
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,257 @@
+#include "cli/job/job.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdint>
+#include <cstdio>
+#include <memory>
+#include <string>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/common/table.hpp"
+#include "cli/job/job_log.hpp"
+#include "cli/job/job_outputs.hpp"
+#include "cli/job/job_purge.hpp"
+#include "cli/job/verdict_report.hpp"
+#include "cli/sim/scenario_options.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+struct JobArguments {
+  DaemonChoice daemon;
+  std::uint32_t job = 0;
+  std::string output;
+  std::string archive;
+  std::uint32_t replica = 0;
+  bool standard_error = false;
+};
+
+std::string failure_cell(const Answered& replica) {
+  const Answered& failure = member(replica, "failure");
+  if (failure.is_object()) return cell(failure, "message");
+  const auto status = number_in(replica, "exit_status");
+  return status ? fmt::format("exit status {}", *status) : "-";
+}
+
+std::string job_text(const Answered& job, const GlobalOptions& options) {
+  Table table({"REPLICA", "NODE", "OWNER", "TIER", "PURPOSE", "STATE", "STARTED", "END"});
+  for (const Answered& replica : rows_in(job, "replicas")) {
+    table.add({cell(replica, "replica"), cell(replica, "node"), cell(replica, "owner"),
+               cell(replica, "tier"), cell(replica, "purpose"), cell(replica, "state"),
+               time_cell(replica, "started_us"), failure_cell(replica)});
+  }
+  if (options.parsable) return table.text(options);
+  std::string text =
+      io::labelled_line("job", fmt::format("{} ({}, {})", cell(job, "job"), cell(job, "name"),
+                                           cell(job, "user"))) +
+      io::labelled_line("state", text_in(job, "reason").empty()
+                                     ? cell(job, "state")
+                                     : cell(job, "state") + ": " + cell(job, "reason")) +
+      io::labelled_line("submitted", time_cell(job, "submitted_us"));
+  for (const auto& [label, name] :
+       {std::pair("started", "started_us"), std::pair("ended", "ended_us")}) {
+    if (number_in(job, name)) text += io::labelled_line(label, time_cell(job, name));
+  }
+  text += io::labelled_line("cores", cell(job, "cores")) +
+          io::labelled_line("tier", cell(job, "tier")) +
+          io::labelled_line("contract", cell(job, "contract")) +
+          io::labelled_line("costs at most", cell(member(job, "quote"), "worst_case"));
+  const std::string money = money_text(job);
+  if (!money.empty()) text += io::labelled_line("money", money);
+  return text + purged_line(job) + table.text(options);
+}
+
+int show_job(const JobArguments& given, const GlobalOptions& options) {
+  return ask_daemon(given.daemon,
+                    {.call = "job.show",
+                     .with = Answered{{"job", given.job}},
+                     .schema = "nexa.job/1",
+                     .needs = {"job", "state"},
+                     .text = [&](const Answered& job) { return job_text(job, options); }},
+                    options);
+}
+
+int show_verdict(const JobArguments& given, const GlobalOptions& options) {
+  return ask_daemon(given.daemon,
+                    {.call = "job.verdict",
+                     .with = Answered{{"job", given.job}},
+                     .schema = "nexa.job_verdict/1",
+                     .needs = {"job", "outcome"},
+                     .text = [&](const Answered& got) { return verdict_text(got, options); }},
+                    options);
+}
+
+/// The files of a verified result that were not compared completely, a line each.
+std::string partly_verified_text(const Answered& result) {
+  std::string text;
+  if (!flag_in(result, "verified")) return text;
+  for (const Answered& file : rows_in(result, "files")) {
+    if (text_in(file, "unverified_part").empty() || text_in(file, "kind") == "folder") continue;
+    text +=
+        fmt::format("not verified: {}: {}\n", cell(file, "name"), cell(file, "unverified_part"));
+  }
+  return text;
+}
+
+std::string files_text(const Answered& result, const GlobalOptions& options) {
+  fmt::print(stderr, "{}", listing_warning(result));
+  Table table({"KIND", "BYTES", "SHA256", "NAME"});
+  for (const Answered& file : rows_in(result, "files")) {
+    table.add({cell(file, "kind"), cell(file, "bytes"), cell(file, "sha256"), cell(file, "name")});
+  }
+  return table.text(options) + (options.parsable ? "" : partly_verified_text(result));
+}
+
+void add_verification(Answered& document, const Answered& listing) {
+  for (const char* key : {"replica", "verified", "damage"}) {
+    if (listing.contains(key)) document[key] = listing[key];
+  }
+  for (const Answered& file : rows_in(listing, "files")) {
+    if (text_in(file, "unverified_part").empty()) continue;
+    document["unverified"].push_back(
+        {{"path", text_in(file, "name")}, {"part", text_in(file, "unverified_part")}});
+  }
+}
+
+/// Lists the files, or writes them, or the archive, or both.
+int fetch_result(const JobArguments& given, const GlobalOptions& options) {
+  if (given.output.empty() && given.archive.empty()) {
+    return ask_daemon(given.daemon,
+                      {.call = "job.result",
+                       .with = result_request(given.job, given.replica),
+                       .schema = "nexa.job_result/1",
+                       .needs = {"files"},
+                       .text = [&](const Answered& got) { return files_text(got, options); }},
+                      options);
+  }
+  auto link = connect_daemon(given.daemon, options);
+  if (!link) return report_call_error(link.error(), options);
+  Answered document{{"schema", "nexa.job_result/1"}, {"job", given.job}};
+  std::string text;
+  if (!given.output.empty()) {
+    const auto written = write_outputs(link->client, given.job, given.output, given.replica);
+    if (!written) return report_call_error(written.error(), options);
+    document["output"] = written->folder;
+    document["files"] = written->names;
+    add_verification(document, written->listing);
+    if (!options.json) fmt::print(stderr, "{}", listing_warning(written->listing));
+    const bool is_unverified = member(written->listing, "verified") == false;
+    text +=
+        fmt::format("wrote {} to {}\n",
+                    io::counted(written->names.size(), is_unverified ? "unverified file" : "file"),
+                    written->folder) +
+        partly_verified_text(written->listing);
+  }
+  if (!given.archive.empty()) {
+    const auto written = write_result_archive(link->client, given.job, given.archive);
+    if (!written) return report_call_error(written.error(), options);
+    document["archive"] = given.archive;
+    document["signature"] = given.archive + ".minisig";
+    text += fmt::format("wrote {} and {}.minisig\n", given.archive, given.archive);
+  }
+  io::print(options.json ? document_text(document) : text);
+  return exit_done;
+}
+
+core::Result<std::string> read_log(JobArguments& given, const GlobalOptions& options) {
+  auto link = connect_daemon(given.daemon, options);
+  if (!link) return std::move(link).error();
+  if (given.replica == 0) {
+    const auto replica = replica_to_show(link->client, given.job);
+    if (!replica) return replica.error();
+    given.replica = *replica;
+  }
+  return read_job_log(link->client, given.job, given.replica,
+                      given.standard_error ? "stderr" : "stdout");
+}
+
+int show_log(const JobArguments& named, const GlobalOptions& options) {
+  JobArguments given = named;
+  const auto text = read_log(given, options);
+  if (!text) return report_call_error(text.error(), options);
+  if (options.json) {
+    io::print(document_text(Answered{{"schema", "nexa.job_log/1"},
+                                     {"job", given.job},
+                                     {"replica", given.replica},
+                                     {"stream", given.standard_error ? "stderr" : "stdout"},
+                                     {"text", *text}}));
+  } else {
+    io::print(*text);
+  }
+  return exit_done;
+}
+
+using JobAction = int (*)(const JobArguments&, const GlobalOptions&);
+
+/// A command about one job.
+CLI::App* add_job_command(CLI::App& group, CommandContext& context, const char* name,
+                          const char* doc, const char* footer,
+                          const std::shared_ptr<JobArguments>& given, JobAction action) {
+  CLI::App* command = add_command(group, name, doc, footer);
+  command->add_option("job", given->job, "Number of the job")
+      ->required()
+      ->check(whole_number(0, UINT32_MAX))
+      ->type_name("JOB");
+  add_daemon_options(*command, given->daemon);
+  command->callback(
+      [given, action, &context] { context.exit_code = action(*given, context.options); });
+  return command;
+}
+
+}  // namespace
+
+void add_job_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* job = root.add_subcommand("job", "Jobs, their verdicts and results");
+  job->require_subcommand(1);
+  job->fallthrough();
+  job->footer(
+      "Examples:\n"
+      "  nexa job verdict 17\n"
+      "  nexa job result 17 --output pi");
+  const auto given = std::make_shared<JobArguments>();
+  add_job_command(*job, context, "show", "What a job is, and how far its replicas are",
+                  "Examples:\n"
+                  "  nexa job show 17\n"
+                  "  nexa job show 17 --json",
+                  given, show_job);
+  add_job_command(*job, context, "verdict", "What was decided on a job, why, and who was paid",
+                  "Examples:\n"
+                  "  nexa job verdict 17\n"
+                  "  nexa job verdict 17 --json",
+                  given, show_verdict);
+  CLI::App* result =
+      add_job_command(*job, context, "result", "List or fetch the verified result of a job",
+                      "The archive holds all that 'nexa attest verify' needs to check it offline.\n"
+                      "The stored files are checked against the digests of the verdict first.\n\n"
+                      "Examples:\n"
+                      "  nexa job result 17 --output pi\n"
+                      "  nexa job result 17 --archive 17.tar",
+                      given, fetch_result);
+  result->add_option("--output", given->output, "Write the files into a new folder")
+      ->type_name("DIR");
+  result->add_option("--archive", given->archive, "Write files, attestations and receipts, signed")
+      ->type_name("FILE.tar");
+  result->add_option("--replica", given->replica, "The outputs of this replica, even if unverified")
+      ->check(whole_number(1, UINT32_MAX))
+      ->excludes("--archive")
+      ->type_name("N");
+  CLI::App* log = add_job_command(*job, context, "log", "What a replica printed, once decided",
+                                  "Examples:\n"
+                                  "  nexa job log 17 --replica 2\n"
+                                  "  nexa job log 17 --stderr",
+                                  given, show_log);
+  log->add_option("--replica", given->replica, "Which (default: the canonical one)")
+      ->check(whole_number(0, UINT32_MAX))
+      ->type_name("N");
+  log->add_flag("--stderr", given->standard_error, "Its standard error");
+  add_job_purge_command(*job, context);
+}
+
+}  // namespace nexa::cli

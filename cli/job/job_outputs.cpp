@@ -1,0 +1,239 @@
+#include "cli/job/job_outputs.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <functional>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "cli/common/answer.hpp"
+#include "io/attest/statement_names.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/text/hex.hpp"
+
+namespace nexa::cli {
+namespace {
+
+/// Part by part, since a path in a result may be longer than `io::is_relative_path` allows.
+bool stays_below(std::string_view path) {
+  for (std::size_t slash = path.find('/'); slash != std::string_view::npos;
+       slash = path.find('/')) {
+    if (!io::is_relative_path(path.substr(0, slash))) return false;
+    path.remove_prefix(slash + 1);
+  }
+  return io::is_relative_path(path);
+}
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+namespace fs = std::filesystem;
+
+constexpr std::size_t copy_bytes = std::size_t{256} << 10;
+constexpr int most_numbered_folders = 10'000;
+constexpr mode_t plain_mode = 0666;
+constexpr mode_t executable_mode = 0777;
+
+/// Hands over all bytes of a file from its beginning.
+Result<void> read_all(const io::FileDescriptor& from, const std::string& what,
+                      const std::function<Result<void>(std::string_view)>& use) {
+  std::string buffer(copy_bytes, '\0');
+  for (off_t at = 0;;) {
+    const ssize_t count = ::pread(from.get(), buffer.data(), buffer.size(), at);
+    if (count == 0) return {};
+    if (count < 0 && errno == EINTR) continue;
+    if (count < 0) return io::system_error("read", what, errno);
+    at += count;
+    auto used = use(std::string_view(buffer).substr(0, static_cast<std::size_t>(count)));
+    if (!used) return used;
+  }
+}
+
+Result<void> make_folders(const std::string& path) {
+  std::error_code failure;
+  fs::create_directories(path, failure);
+  if (failure) return io::system_error("make the folder", path, failure.value());
+  return {};
+}
+
+/// True for a link's target that stays below the folder of the result.
+bool stays_inside(const std::string& name, const std::string& target) {
+  if (target.empty() || target.front() == '/') return false;
+  const fs::path end = (fs::path(name).parent_path() / target).lexically_normal();
+  return end.empty() || *end.begin() != "..";
+}
+
+class OutputWriter {
+ public:
+  OutputWriter(protocol::Client& client, std::uint32_t job, const std::string& folder)
+      : client_(client), job_(job) {
+    written_.folder = folder;
+  }
+
+  Result<WrittenOutputs> run(std::uint32_t replica) {
+    const auto answer = client_.call("job.result", result_request(job_, replica));
+    if (!answer) return answer.error();
+    if (auto complete = need(answer->result, {"files"}); !complete) return complete.error();
+    // A nexad that does not name the replica would have ignored the request for one.
+    if (replica != 0 && number_in(answer->result, "replica") != replica) {
+      return make_error(ErrorCode::unsupported, "this nexad cannot send the outputs of a replica",
+                        "ask the administrator to upgrade it");
+    }
+    written_.listing = answer->result;
+    if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
+    const Answered entries = rows_in(answer->result, "files");
+    if (entries.empty()) return std::move(written_);
+    if (auto made = make_folders(written_.folder); !made) return made.error();
+    // Links come last, so that no file can be written through one.
+    for (const bool links : {false, true}) {
+      for (const Answered& entry : entries) {
+        if ((text_in(entry, "kind") == "link") != links) continue;
+        if (auto done = write_entry(entry); !done) return done.error();
+      }
+    }
+    std::sort(written_.names.begin(), written_.names.end());
+    return std::move(written_);
+  }
+
+ private:
+  Result<void> write_entry(const Answered& entry) {
+    const std::string name = text_in(entry, "name");
+    if (!stays_below(name)) {
+      return make_error(ErrorCode::corrupt, "the result has an output of the name '" + name + "'",
+                        "it is not written, since it would lead out of the folder");
+    }
+    const std::string path = written_.folder + '/' + name;
+    const std::string kind = text_in(entry, "kind");
+    if (kind == "folder") return make_folders(path);
+    if (auto made = make_folders(fs::path(path).parent_path().string()); !made) return made;
+    auto done = kind == "link" ? write_link(entry, name, path) : write_file(entry, name, path);
+    if (done) written_.names.push_back(name);
+    return done;
+  }
+
+  Result<void> write_link(const Answered& entry, const std::string& name, const std::string& path) {
+    const std::string target = text_in(entry, "target");
+    if (!stays_inside(name, target) || to_hex(io::sha256(target)) != text_in(entry, "sha256")) {
+      return make_error(ErrorCode::corrupt,
+                        "the output '" + name + "' is a link to '" + target + "'",
+                        "it is not written, since it is not what was verified");
+    }
+    std::error_code failure;
+    fs::create_symlink(target, path, failure);
+    if (failure) return io::system_error("make the link", path, failure.value());
+    return {};
+  }
+
+  Result<void> write_file(const Answered& entry, const std::string& name, const std::string& path) {
+    Answered request{{"job", job_}, {"name", name}};
+    if (const auto replica = number_in(written_.listing, "replica")) request["replica"] = *replica;
+    const auto answer = client_.call("job.file", request);
+    if (!answer) return answer.error();
+    if (!answer->descriptor.is_open()) {
+      return make_error(ErrorCode::corrupt, "nexad did not send the output '" + name + "'");
+    }
+    const mode_t mode = flag_in(entry, "executable") ? executable_mode : plain_mode;
+    const io::FileDescriptor to(
+        ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
+    if (!to.is_open()) return io::system_error("write", path, errno);
+    io::Sha256Stream digest;
+    auto copied = read_all(answer->descriptor, name, [&](std::string_view bytes) -> Result<void> {
+      digest.add(bytes);
+      written_.bytes += bytes.size();
+      if (!io::write_all(to.get(), bytes)) return io::system_error("write", path, errno);
+      return {};
+    });
+    if (!copied) return copied;
+    const std::string found = to_hex(digest.finish());
+    if (found != text_in(entry, "sha256")) {
+      ::unlink(path.c_str());
+      return make_error(ErrorCode::corrupt,
+                        "the output '" + name + "' has the SHA-256 " + found + " instead of " +
+                            cell(entry, "sha256"),
+                        "what nexad keeps of the result was changed; the job can be run again");
+    }
+    return {};
+  }
+
+  protocol::Client& client_;
+  std::uint32_t job_;
+  WrittenOutputs written_;
+};
+
+}  // namespace
+
+std::string free_folder(const std::string& wanted) {
+  std::string folder = wanted;
+  for (int i = 2; i <= most_numbered_folders && !check_is_free(folder); ++i) {
+    folder = wanted + '.' + std::to_string(i);
+  }
+  return folder;
+}
+
+Result<void> check_is_free(const std::string& folder) {
+  std::error_code failure;
+  const fs::file_status status = fs::symlink_status(folder, failure);
+  if (status.type() == fs::file_type::not_found) return {};
+  if (fs::is_directory(folder, failure) && fs::is_empty(folder, failure) && !failure) return {};
+  return make_error(ErrorCode::conflict, "'" + folder + "' is there and is no empty folder",
+                    "name another folder with --output, or remove it", {.file = folder});
+}
+
+Answered result_request(std::uint32_t job, std::uint32_t replica) {
+  Answered request{{"job", job}};
+  if (replica != 0) request["replica"] = replica;
+  return request;
+}
+
+std::string listing_warning(const Answered& listing) {
+  const std::string start = "warning: job " + cell(listing, "job") + ": ";
+  const std::string replica = "replica " + cell(listing, "replica");
+  if (member(listing, "verified") == false) {
+    return start + "these outputs are UNVERIFIED: no quorum confirms " + replica + '\n';
+  }
+  if (text_in(listing, "damage").empty()) return "";
+  return start + cell(listing, "damage") + "; using the intact files of " + replica + '\n';
+}
+
+Result<WrittenOutputs> write_outputs(protocol::Client& client, std::uint32_t job,
+                                     const std::string& folder, std::uint32_t replica) {
+  return OutputWriter(client, job, folder).run(replica);
+}
+
+Result<void> write_result_archive(protocol::Client& client, std::uint32_t job,
+                                  const std::string& file) {
+  // A file that cannot be written is found before nexad packs anything.
+  auto archive = io::AtomicFile::create(file);
+  if (!archive) return archive.error();
+  const auto answer = client.call("job.archive", Answered{{"job", job}});
+  if (!answer) return answer.error();
+  if (auto complete = need(answer->result, {"bytes", "signature"}); !complete) return complete;
+  if (!answer->descriptor.is_open()) {
+    return make_error(ErrorCode::corrupt, "nexad did not send the archive of the job");
+  }
+  std::int64_t bytes = 0;
+  auto copied = read_all(answer->descriptor, "the archive", [&](std::string_view part) {
+    bytes += static_cast<std::int64_t>(part.size());
+    return archive->write(part);
+  });
+  if (!copied) return copied;
+  if (bytes != number_in(answer->result, "bytes")) {
+    return make_error(ErrorCode::corrupt, "the archive has " + std::to_string(bytes) +
+                                              " bytes instead of " + cell(answer->result, "bytes"));
+  }
+  if (auto signed_it = io::write_file(file + ".minisig", text_in(answer->result, "signature"));
+      !signed_it) {
+    return signed_it;
+  }
+  return archive->commit();
+}
+
+}  // namespace nexa::cli

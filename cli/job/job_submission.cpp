@@ -1,0 +1,167 @@
+#include "cli/job/job_submission.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "cli/common/ask.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/stop_signals.hpp"
+#include "cli/job/job_inputs.hpp"
+#include "core/error_names.hpp"
+#include "io/text/values.hpp"
+#include "io/yaml/document.hpp"
+#include "tier/catalog.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+
+constexpr std::string_view description_pointer = "/description";
+constexpr std::string_view inputs_pointer = "/inputs/";
+
+/// The node that the last part of a pointer is about: an entry of a mapping, or an item.
+struct Step {
+  const io::YamlNode* node = nullptr;
+  io::YamlMark mark;
+  int width = 1;
+};
+
+std::optional<Step> step_into(const io::YamlNode& node, const std::string& part) {
+  for (const io::YamlEntry& entry : node.entries) {
+    if (entry.key != part || entry.value == nullptr) continue;
+    return Step{.node = entry.value, .mark = entry.mark, .width = static_cast<int>(part.size())};
+  }
+  const auto index = io::parse_integer(part);
+  if (!index || *index < 0 || static_cast<std::size_t>(*index) >= node.items.size()) {
+    return std::nullopt;
+  }
+  const io::YamlNode* const item = node.items[static_cast<std::size_t>(*index)];
+  return Step{.node = item, .mark = item->mark, .width = 1};
+}
+
+/// Where the deepest part of a pointer stands that the file has; the file where it has none of it.
+io::Place place_in(const io::JobFile& file, const std::string& pointer) {
+  io::Diagnostics ignored;
+  const auto document = io::parse_yaml(file.source, ignored);
+  if (!document || document->is_empty()) return file.whole;
+  io::Place place = file.whole;
+  place.line = 0;
+  const io::YamlNode* at = &document->root();
+  for (std::size_t begin = 1; begin <= pointer.size();) {
+    const std::size_t end = std::min(pointer.find('/', begin), pointer.size());
+    const auto step = step_into(*at, pointer.substr(begin, end - begin));
+    if (!step) break;
+    place.line = step->mark.line;
+    place.column = step->mark.column;
+    place.width = step->width;
+    place.pointer = pointer.substr(0, end);
+    at = step->node;
+    begin = end + 1;
+  }
+  return place;
+}
+
+std::vector<std::size_t> inputs_of(const PreparedJob& job) {
+  std::vector<std::size_t> inputs;
+  for (const LocalInput& file : job.files) inputs.push_back(file.input);
+  return inputs;
+}
+
+}  // namespace
+
+bool JobSubmission::load() {
+  auto file = io::load_job(path_, diagnostics_);
+  if (!file) {
+    if (diagnostics_.ok()) diagnostics_.add(file.error());
+    return false;
+  }
+  file_ = *std::move(file);
+  return true;
+}
+
+Result<Answered> JobSubmission::submit(protocol::Client& client) {
+  auto prepared = find_inputs(*file_, path_, true, options_, diagnostics_);
+  if (!prepared) return prepared.error();
+  if (auto sent = send_inputs(client, *prepared, *file_, diagnostics_); !sent) return sent.error();
+  return ask(client, prepared->description, inputs_of(*prepared), false);
+}
+
+Result<Answered> JobSubmission::try_out(protocol::Client& client) {
+  auto prepared = find_inputs(*file_, path_, false, options_, diagnostics_);
+  if (!prepared) return prepared.error();
+  if (auto done = hash_inputs(*prepared, *file_, diagnostics_); !done) return done.error();
+  return ask(client, prepared->description, inputs_of(*prepared), true);
+}
+
+Result<Answered> JobSubmission::ask(protocol::Client& client,
+                                    const core::JobDescription& description,
+                                    const std::vector<std::size_t>& input_of, bool dry_run) {
+  Answered with{{"description", Answered::parse(io::to_json(description))}, {"dry_run", dry_run}};
+  // Whoever is interrupted now has to know which jobs to cancel: the answer comes at once, since
+  // the inputs are there.
+  client.set_tick({});
+  auto answer = client.call("job.submit", std::move(with));
+  client.set_tick([] { return !StopSignals::stop_wanted(); });
+  if (answer) return std::move(answer->result);
+  core::Error error = std::move(answer).error();
+  const std::string& pointer = client.error_pointer();
+  error.code = code_of(error.code, pointer);
+  // What no part of the file is to blame for would be no other with another file.
+  if (!pointer.empty()) diagnostics_.add(place_of(pointer, input_of), error);
+  return error;
+}
+
+std::optional<core::ErrorCode> JobSubmission::refusal_of(const Answered& tried) const {
+  if (flag_in(tried, "possible")) return std::nullopt;
+  const Answered reasons = rows_in(tried, "reasons");
+  if (reasons.empty()) return core::ErrorCode::unsatisfiable;
+  const auto told = core::error_code_of(text_in(reasons.front(), "code"));
+  return code_of(told.value_or(core::ErrorCode::unsatisfiable),
+                 text_in(reasons.front(), "pointer"));
+}
+
+/// nexad knows the capabilities that its nodes have, and calls all others unknown. One that the
+/// catalogue has is no mistake of the file: with other nodes the job could run.
+core::ErrorCode JobSubmission::code_of(core::ErrorCode told, const std::string& pointer) const {
+  const bool is_known =
+      told == core::ErrorCode::not_found && pointer.ends_with("/capability") &&
+      tier::tiers_with_capability(tier::default_catalog(), file_->job.capability).has_value();
+  return is_known ? core::ErrorCode::unsatisfiable : told;
+}
+
+io::Place JobSubmission::place_of(const std::string& given,
+                                  const std::vector<std::size_t>& input_of) const {
+  const bool with_description = given.starts_with(description_pointer);
+  const std::string pointer = with_description ? given.substr(description_pointer.size()) : given;
+  if (pointer.starts_with(inputs_pointer)) {
+    // Inputs are numbered as they were sent, where a folder is as many as it has files.
+    const std::string rest = pointer.substr(inputs_pointer.size());
+    const auto index = io::parse_integer(rest.substr(0, rest.find('/')));
+    if (index && *index >= 0 && static_cast<std::size_t>(*index) < input_of.size()) {
+      return file_->inputs.at(input_of[static_cast<std::size_t>(*index)]);
+    }
+  }
+  if (pointer == "/tier" || pointer == "/capability") return file_->tier;
+  return place_in(*file_, pointer);
+}
+
+int JobSubmission::report(const core::Error& error) const {
+  // What was found out before a signal came is not what ended it.
+  if (diagnostics_.ok() || StopSignals::signal_received() != 0) {
+    return report_call_error(error, options_);
+  }
+  return report_errors(diagnostics_, options_);
+}
+
+std::vector<std::uint32_t> submitted_jobs(const Answered& answer) {
+  std::vector<std::uint32_t> jobs;
+  for (const Answered& each : rows_in(answer, "jobs")) {
+    const auto job = number_in(each, "job");
+    if (job && *job >= 0 && *job <= UINT32_MAX) jobs.push_back(static_cast<std::uint32_t>(*job));
+  }
+  return jobs;
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,53 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/command.hpp"
+#include "core/result.hpp"
+#include "io/job/job_file.hpp"
+#include "protocol/client.hpp"
+
+namespace nexa::cli {
+
+/// A job file that was read, and what nexad says to it.
+class JobSubmission {
+ public:
+  JobSubmission(std::string path, const GlobalOptions& options)
+      : path_(std::move(path)), options_(options) {}
+
+  /// Reads the file. False: the errors are in `diagnostics()`.
+  bool load();
+  /// Fetches and sends the inputs, and submits. Where nothing is wrong with the job itself, such as
+  /// a connection that was lost, the error is returned and `diagnostics()` is empty.
+  core::Result<Answered> submit(protocol::Client& client);
+  /// What nexad would say, without sending or fetching anything.
+  core::Result<Answered> try_out(protocol::Client& client);
+  /// Why a job that was tried out would not be taken; nothing where it would.
+  [[nodiscard]] std::optional<core::ErrorCode> refusal_of(const Answered& tried) const;
+
+  [[nodiscard]] const core::JobDescription& job() const { return file_->job; }
+  [[nodiscard]] const io::Diagnostics& diagnostics() const { return diagnostics_; }
+  /// Prints what went wrong, and gives the exit code.
+  [[nodiscard]] int report(const core::Error& error) const;
+
+ private:
+  core::Result<Answered> ask(protocol::Client& client, const core::JobDescription& description,
+                             const std::vector<std::size_t>& input_of, bool dry_run);
+  [[nodiscard]] core::ErrorCode code_of(core::ErrorCode told, const std::string& pointer) const;
+  [[nodiscard]] io::Place place_of(const std::string& pointer,
+                                   const std::vector<std::size_t>& input_of) const;
+
+  std::string path_;
+  const GlobalOptions& options_;
+  std::optional<io::JobFile> file_;
+  io::Diagnostics diagnostics_;
+};
+
+/// The numbers of the jobs of an answer to `job.submit`.
+std::vector<std::uint32_t> submitted_jobs(const Answered& answer);
+
+}  // namespace nexa::cli

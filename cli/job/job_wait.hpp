@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/command.hpp"
+#include "core/result.hpp"
+#include "protocol/client.hpp"
+
+namespace nexa::cli {
+
+/// Waits until all jobs are decided, shows meanwhile how far they have come, and returns the answer
+/// to `job.wait`. A signal ends it with `conflict`; the jobs go on.
+core::Result<Answered> wait_for_jobs(protocol::Client& client,
+                                     const std::vector<std::uint32_t>& jobs,
+                                     const GlobalOptions& options);
+
+/// True if the answer to `job.wait` calls all jobs accepted.
+bool all_accepted(const Answered& waited);
+
+}  // namespace nexa::cli

@@ -1,0 +1,235 @@
+#include "cli/job/run.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/private_daemon.hpp"
+#include "cli/common/stop_signals.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/job/diagnosis_report.hpp"
+#include "cli/job/job_outputs.hpp"
+#include "cli/job/job_submission.hpp"
+#include "cli/job/job_wait.hpp"
+#include "cli/job/verdict_report.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+struct RunArguments {
+  std::string file;
+  std::string socket;
+  std::string output;
+  std::string archive;
+  PrivateDaemonOptions own;
+};
+
+/// One call of `nexa run`.
+class RunCommand {
+ public:
+  RunCommand(const RunArguments& given, const GlobalOptions& options)
+      : given_(given), options_(options), submission_(given.file, options) {}
+
+  int run() {
+    if (!submission_.load()) return report_errors(submission_.diagnostics(), options_);
+    const bool several = submission_.job().array.has_value();
+    if (several && !given_.archive.empty()) {
+      return report_error(core::make_error(core::ErrorCode::unsupported,
+                                           "an archive is one of a single job, and this is an "
+                                           "array",
+                                           "fetch them with 'nexa job result JOB --archive FILE'"),
+                          options_);
+    }
+    // Found out before hours of work, rather than after.
+    if (!given_.output.empty()) {
+      if (auto is_free = check_is_free(given_.output); !is_free) {
+        return report_error(is_free.error(), options_);
+      }
+    }
+    StopSignals::install();
+    auto link = reach_daemon();
+    if (!link) return report_call_error(link.error(), options_);
+    const int code = run_with(link->client);
+    if (own_) own_->stop();
+    return code;
+  }
+
+ private:
+  /// The nexad that runs, and where there is none one of this command's own.
+  core::Result<DaemonLink> reach_daemon() {
+    const bool wants_own = !given_.own.state.empty() || !given_.own.cluster.empty();
+    if (!wants_own || !given_.socket.empty()) {
+      auto link = connect_daemon(given_.socket);
+      if (link || link.error().code != core::ErrorCode::unreachable || !given_.socket.empty()) {
+        return link;
+      }
+    }
+    PrivateDaemonOptions wanted = given_.own;
+    wanted.job = submission_.job();
+    auto own = PrivateDaemon::start(wanted);
+    if (!own) return std::move(own).error();
+    own_.emplace(*std::move(own));
+    if (own_->own_folder_was_in_use() && !options_.quiet) {
+      fmt::print(stderr,
+                 "note: another run is going on; this one has its own books and nodes in {}\n",
+                 own_->state());
+    } else if (!given_.own.cluster.empty() && given_.own.state.empty() && !options_.quiet) {
+      fmt::print(stderr, "note: what becomes of this cluster stays in {}, for --state\n",
+                 own_->state());
+    }
+    return connect_daemon(own_->socket());
+  }
+
+  int run_with(protocol::Client& client) {
+    const auto answer = submission_.submit(client);
+    if (!answer) return submission_.report(answer.error());
+    const std::vector<std::uint32_t> jobs = submitted_jobs(*answer);
+    if (jobs.empty()) {
+      return report_error(core::make_error(core::ErrorCode::corrupt,
+                                           "nexad does not say which job it has made of it"),
+                          options_);
+    }
+    const auto waited = wait_for_jobs(client, jobs, options_);
+    if (!waited) {
+      if (StopSignals::stop_wanted()) return cancel(jobs);
+      return report_call_error(waited.error(), options_);
+    }
+    document_ = Answered{{"schema", "nexa.run/1"}, {"jobs", Answered::array()}};
+    for (const Answered& job : rows_in(*waited, "jobs")) {
+      if (auto told = tell(client, job, jobs.size() > 1); !told) {
+        return report_call_error(told.error(), options_);
+      }
+    }
+    if (options_.json) io::print(document_text(document_));
+    return all_accepted(*waited) ? exit_done : exit_failed;
+  }
+
+  /// The client's connection ended in the middle of a call, so this takes a new one.
+  int cancel(const std::vector<std::uint32_t>& jobs) {
+    auto client = protocol::Client::connect(own_ ? own_->socket() : socket_path(given_.socket));
+    std::size_t cancelled = 0;
+    if (client) {
+      for (const std::uint32_t job : jobs) {
+        if (client->call("job.cancel", Answered{{"job", job}})) ++cancelled;
+      }
+    }
+    const core::Error error = core::make_error(
+        core::ErrorCode::conflict,
+        fmt::format("interrupted; {} of {} cancelled", cancelled, io::counted(jobs.size(), "job")));
+    report_error(error, options_);
+    return interrupted_exit_code();
+  }
+
+  /// What became of a job: its verdict, and its outputs.
+  core::Result<void> tell(protocol::Client& client, const Answered& ended, bool several) {
+    const auto job = static_cast<std::uint32_t>(number_in(ended, "job").value_or(0));
+    auto answer = client.call("job.verdict", Answered{{"job", job}});
+    if (!answer) return answer.error();
+    const Answered& verdict = answer->result;
+    Answered row{{"job", job}, {"outcome", text_in(ended, "outcome")}};
+    std::string text = verdict_line(verdict);
+    if (!several) {
+      text += verdict_replicas(verdict, options_) + verdict_comparisons(verdict, false);
+    }
+    text += differences_text(verdict);
+    std::string warnings = warnings_text(verdict);
+    if (text_in(ended, "outcome") == "accepted") {
+      auto written = write_outputs(client, job, folder_for(job, several));
+      if (!written) return written.error();
+      warnings += listing_warning(written->listing);
+      row["output"] = written->folder;
+      row["files"] = written->names;
+      text +=
+          written->names.empty()
+              ? io::labelled_line("outputs", "none")
+              : io::labelled_line(
+                    "outputs", fmt::format("{} in {}", io::counted(written->names.size(), "file"),
+                                           written->folder));
+      if (!given_.archive.empty()) {
+        if (auto done = write_result_archive(client, job, given_.archive); !done) return done;
+        row["archive"] = given_.archive;
+        text += io::labelled_line("archive", given_.archive);
+      }
+    }
+    text += unverified_text(verdict) + io::labelled_line("cost", cost_cell(verdict));
+    row["verdict"] = document_of("nexa.job_verdict/1", verdict);
+    document_["jobs"].push_back(std::move(row));
+    if (!options_.json && !options_.quiet) io::print(text);
+    std::fflush(stdout);
+    if (!options_.json) fmt::print(stderr, "{}", warnings);
+    return {};
+  }
+
+  /// The tasks of an array mostly differ alike, so only the first is explained in full.
+  std::string differences_text(const Answered& verdict) {
+    const Answered& diagnosis = member(verdict, "diagnosis");
+    if (!needs_a_change(verdict)) return "";
+    if (!explained_.insert(text_in(member(diagnosis, "suggestion"), "yaml")).second) {
+      return diagnosis_line(verdict);
+    }
+    return diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict);
+  }
+
+  [[nodiscard]] std::string folder_for(std::uint32_t job, bool several) const {
+    if (!given_.output.empty()) {
+      return several ? given_.output + '/' + std::to_string(job) : given_.output;
+    }
+    const std::string& name = submission_.job().name;
+    std::string stem;
+    for (const char c : name.empty() ? std::string("job") : name) {
+      stem += c == '/' || static_cast<unsigned char>(c) < 0x20 ? '_' : c;
+    }
+    if (stem.front() == '.' || stem.front() == '-') stem.front() = '_';
+    return free_folder(fmt::format("{}-{}", stem, job));
+  }
+
+  const RunArguments& given_;
+  const GlobalOptions& options_;
+  JobSubmission submission_;
+  std::optional<PrivateDaemon> own_;
+  Answered document_;
+  std::set<std::string> explained_;  ///< the hints that were printed
+};
+
+}  // namespace
+
+void add_run_command(CLI::App& root, CommandContext& context) {
+  CLI::App* run = add_command(
+      root, "run", "Run a job on several nodes, and get its verified outputs",
+      "Where no nexad runs, one of this command's own does the work; what it knows, such as\n"
+      "credits, stays in ~/.local/state/nexapod/private, where 'nexa job' and its like look too.\n"
+      "Exit code 1: the job failed; 2: its file is wrong; 3: it can never run here; 4: refused.\n"
+      "Interrupted, it cancels the job.\n\n"
+      "Examples:\n"
+      "  nexa run examples/01-monte-carlo/job.yaml\n"
+      "  nexa run job.yaml --output result --archive result.tar");
+  const auto given = std::make_shared<RunArguments>();
+  run->add_option("file", given->file, "Description of the job")->required()->type_name("JOB.yaml");
+  run->add_option("--output", given->output, "New folder for its outputs (default: NAME-JOB)")
+      ->type_name("DIR");
+  run->add_option("--archive", given->archive, "Also write the result with all evidence, signed")
+      ->type_name("FILE.tar");
+  run->add_option("--cluster", given->own.cluster, "Start a nexad with these nodes")
+      ->type_name("FILE");
+  run->add_option("--state", given->own.state,
+                  "… that keeps what it knows there (default: by cluster)")
+      ->type_name("DIR");
+  run->add_flag("--keep", given->own.keep, "Keep a folder that was made for this run alone");
+  add_socket_option(*run, given->socket);
+  run->callback(
+      [given, &context] { context.exit_code = RunCommand(*given, context.options).run(); });
+}
+
+}  // namespace nexa::cli

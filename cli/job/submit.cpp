@@ -1,0 +1,127 @@
+#include "cli/job/submit.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/job/job_submission.hpp"
+#include "cli/job/job_wait.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+struct SubmitArguments {
+  std::string file;
+  std::string socket;
+  bool dry_run = false;
+  bool wait = false;
+};
+
+std::string quote_text(const Answered& answer) {
+  const Answered& quote = member(answer, "quote");
+  if (!quote.is_object()) return "";
+  return io::labelled_line("costs at most", cell(quote, "worst_case")) +
+         io::labelled_line("per replica", cell(quote, "per_replica"));
+}
+
+std::string dry_run_text(const Answered& answer, bool is_refused) {
+  std::string text = flag_in(answer, "possible") ? "the job can run here\n"
+                     : is_refused                ? "the job would be refused\n"
+                                                 : "the job cannot run here\n";
+  for (const Answered& reason : rows_in(answer, "reasons")) {
+    text += "  " + cell(reason, "text") + '\n';
+  }
+  return text + quote_text(answer);
+}
+
+int try_job(JobSubmission& submission, protocol::Client& client, const GlobalOptions& options) {
+  const auto answer = submission.try_out(client);
+  if (!answer) return submission.report(answer.error());
+  const auto refusal = submission.refusal_of(*answer);
+  const bool is_refused = refusal == core::ErrorCode::refused;
+  const int printed =
+      print_answer({.call = "job.submit",
+                    .schema = "nexa.submit_dry_run/1",
+                    .needs = {"possible"},
+                    .text = [&](const Answered& got) { return dry_run_text(got, is_refused); }},
+                   *answer, options);
+  if (printed != exit_done || !refusal) return printed;
+  return exit_code_of(*refusal);
+}
+
+std::string submitted_text(const std::vector<std::uint32_t>& jobs, const GlobalOptions& options) {
+  if (options.parsable) return fmt::format("{}\n", fmt::join(jobs, "\n"));
+  if (options.quiet) return "";
+  if (jobs.size() == 1) return fmt::format("Submitted batch job {}\n", jobs.front());
+  return fmt::format("Submitted batch jobs {} to {}\n", jobs.front(), jobs.back());
+}
+
+int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
+  JobSubmission submission(given.file, options);
+  if (!submission.load()) return report_errors(submission.diagnostics(), options);
+  auto link = connect_daemon(given.socket);
+  if (!link) {
+    core::Error error = link.error();
+    if (error.code == core::ErrorCode::unreachable) {
+      error.hint += "; 'nexa run' needs none, and waits for the job";
+    }
+    return report_call_error(error, options);
+  }
+  if (given.dry_run) return try_job(submission, link->client, options);
+  auto answer = submission.submit(link->client);
+  if (!answer) return submission.report(answer.error());
+  const std::vector<std::uint32_t> jobs = submitted_jobs(*answer);
+  if (jobs.empty()) {
+    return report_error(core::make_error(core::ErrorCode::corrupt,
+                                         "nexad does not say which job it has made of it"),
+                        options);
+  }
+  if (!options.json) io::print(submitted_text(jobs, options));
+  if (!given.wait) {
+    if (options.json) io::print(document_text(document_of("nexa.submit/1", *answer)));
+    return exit_done;
+  }
+  const auto waited = wait_for_jobs(link->client, jobs, options);
+  if (!waited) return report_call_error(waited.error(), options);
+  if (options.json) {
+    (*answer)["ended"] = rows_in(*waited, "jobs");
+    io::print(document_text(document_of("nexa.submit/1", *answer)));
+  } else if (!options.quiet && !options.parsable) {
+    for (const Answered& job : rows_in(*waited, "jobs")) {
+      io::print(fmt::format("job {}: {}\n", cell(job, "job"), cell(job, "outcome")));
+    }
+  }
+  return all_accepted(*waited) ? exit_done : exit_failed;
+}
+
+}  // namespace
+
+void add_submit_command(CLI::App& root, CommandContext& context) {
+  CLI::App* submit = add_command(
+      root, "submit", "Submit a job to nexad, with its inputs",
+      "Exit code 2: the file is wrong; 3: it can never run here; 4: refused, for example for\n"
+      "credits; 5: no nexad. With --wait 1: the job failed. With --parsable the number alone.\n\n"
+      "Examples:\n"
+      "  nexa submit job.yaml\n"
+      "  nexa submit job.yaml --wait --json");
+  const auto given = std::make_shared<SubmitArguments>();
+  submit->add_option("file", given->file, "Description of the job")
+      ->required()
+      ->type_name("JOB.yaml");
+  CLI::Option* dry =
+      submit->add_flag("--dry-run", given->dry_run, "Say whether and for what it would run");
+  submit->add_flag("--wait", given->wait, "Wait for its verdict")->excludes(dry);
+  add_socket_option(*submit, given->socket);
+  submit->callback([given, &context] { context.exit_code = submit_job(*given, context.options); });
+}
+
+}  // namespace nexa::cli

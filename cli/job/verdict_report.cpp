@@ -1,0 +1,163 @@
+#include "cli/job/verdict_report.hpp"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/common/table.hpp"
+#include "cli/job/diagnosis_report.hpp"
+#include "cli/job/job_purge.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+constexpr std::size_t short_digest = 12;
+
+std::string digest_cell(const Answered& object) {
+  const std::string digest = cell(object, "digest");
+  return digest.size() > short_digest ? digest.substr(0, short_digest) + "…" : digest;
+}
+
+std::string wall_cell(const Answered& replica) {
+  const auto wall = number_in(member(replica, "usage"), "wall_us");
+  return wall ? fmt::format("{:.3f} s", static_cast<double>(*wall) / 1e6) : "-";
+}
+
+/// `agrees with 1`, and for a replica that failed what happened.
+std::string ground_cell(const Answered& replica) {
+  const Answered& failure = member(replica, "failure");
+  if (failure.is_object()) {
+    return cell(failure, "how") + ": " + cell(failure, "message");
+  }
+  const std::string ground = text_in(replica, "ground");
+  if (ground.empty() || ground == "none") return "-";
+  const auto against = number_in(replica, "against");
+  const bool with_whom = against && *against > 0 && against != number_in(replica, "replica");
+  return with_whom ? fmt::format("{} (replica {})", shown(ground), *against) : shown(ground);
+}
+
+std::string ledger_text(const Answered& verdict, const GlobalOptions& options) {
+  const Answered& ledger = member(verdict, "ledger");
+  if (!ledger.is_object()) return "";
+  std::string text = io::labelled_line("ledger", cell(ledger, "journal"));
+  Table table({"ENTRY", "WHAT", "KIND", "AMOUNT", "FROM", "TO"});
+  for (const Answered& entry : rows_in(ledger, "entries")) {
+    table.add({cell(entry, "entry"), cell(entry, "what"), cell(entry, "kind"),
+               cell(entry, "amount"), cell(entry, "from"), cell(entry, "to")});
+  }
+  return text + table.text(options);
+}
+
+}  // namespace
+
+std::string verdict_line(const Answered& verdict) {
+  std::string text = fmt::format("job {}: {}", cell(verdict, "job"), cell(verdict, "outcome"));
+  const std::string rule = text_in(verdict, "rule");
+  if (!rule.empty() && rule != "none") text += " by " + shown(rule);
+  const std::string why = text_in(verdict, "why");
+  if (!why.empty() && why != "none") text += ", " + shown(why);
+  if (!text_in(verdict, "reason").empty()) text += ": " + cell(verdict, "reason");
+  const Answered& quorum = member(verdict, "quorum");
+  if (number_in(quorum, "of").value_or(0) > 0) {
+    text += fmt::format(", {} of {} replicas agree", cell(quorum, "agreeing"), cell(quorum, "of"));
+  }
+  if (flag_in(verdict, "confirmed")) text += ", confirmed by a trusted node";
+  return text + '\n';
+}
+
+std::string verdict_replicas(const Answered& verdict, const GlobalOptions& options) {
+  Table table({"REPLICA", "NODE", "OWNER", "TIER", "PURPOSE", "STATE", "WALL", "DIGEST", "GROUND"});
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    table.add({cell(replica, "replica"), cell(replica, "node"), cell(replica, "owner"),
+               cell(replica, "tier"), cell(replica, "purpose"), cell(replica, "state"),
+               wall_cell(replica), digest_cell(replica), ground_cell(replica)});
+  }
+  return table.text(options);
+}
+
+std::string verdict_comparisons(const Answered& verdict, bool all) {
+  std::string text;
+  for (const Answered& each : rows_in(verdict, "comparisons")) {
+    const auto distance = number_in(each, "distance_ppm");
+    if (!all && !distance) continue;
+    std::string line = fmt::format("{} {} {}", cell(each, "a"), flag_in(each, "equal") ? "=" : "≠",
+                                   cell(each, "b"));
+    if (!text_in(each, "reason").empty()) line += "  " + cell(each, "reason");
+    if (distance) line += "  distance " + io::decimal_text(*distance, 6);
+    text += io::labelled_line(text.empty() ? "compared" : "", line);
+  }
+  return text;
+}
+
+std::string verdict_failures(const Answered& verdict) {
+  std::string text;
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (!member(replica, "failure").is_object()) continue;
+    text += fmt::format("  replica {} on {}: {}\n", cell(replica, "replica"), cell(replica, "node"),
+                        ground_cell(replica));
+  }
+  return text;
+}
+
+std::string money_text(const Answered& answer) {
+  const Answered& money = member(answer, "money");
+  constexpr std::array<std::pair<const char*, const char*>, 7> parts{
+      {{"held", "held"},
+       {"reward", "reward"},
+       {"pending", "of it pending"},
+       {"fee", "fee"},
+       {"arbitration", "arbitration"},
+       {"bounty_paid", "bounty"},
+       {"refund", "given back"}}};
+  std::string text;
+  for (const auto& [name, label] : parts) {
+    if (member(money, name).is_null()) continue;
+    text += fmt::format("{}{} {}", text.empty() ? "" : ", ", label, cell(money, name));
+  }
+  return text;
+}
+
+std::string cost_cell(const Answered& verdict) {
+  const Answered& money = member(verdict, "money");
+  core::Credits cost;
+  bool any = false;
+  for (const char* name : {"reward", "fee", "arbitration", "bounty_paid"}) {
+    const auto amount = io::parse_credits(text_in(money, name));
+    if (!amount) continue;
+    cost += *amount;
+    any = true;
+  }
+  if (!any) return "-";
+  const auto held = io::parse_credits(text_in(money, "in_escrow"));
+  return io::to_text(cost) + (held && *held > core::Credits{} ? " so far" : "");
+}
+
+std::string verdict_text(const Answered& verdict, const GlobalOptions& options) {
+  if (options.parsable) return verdict_replicas(verdict, options);
+  std::string text = verdict_line(verdict);
+  if (!text_in(verdict, "digest").empty()) {
+    text += io::labelled_line("digest", cell(verdict, "digest"));
+    text += io::labelled_line("canonical", "replica " + cell(verdict, "canonical"));
+  }
+  text += io::labelled_line("decided", time_cell(verdict, "decided_us")) + purged_line(verdict);
+  text += verdict_replicas(verdict, options);
+  text += verdict_comparisons(verdict, true);
+  text += diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
+          unverified_text(verdict) + warnings_text(verdict);
+  const std::string money = money_text(verdict);
+  if (!money.empty()) text += io::labelled_line("money", money);
+  text += ledger_text(verdict, options);
+  for (const Answered& revised : rows_in(verdict, "revised")) {
+    text += io::labelled_line(
+        "revised", fmt::format("{}  {}", time_cell(revised, "time_us"), cell(revised, "why")));
+  }
+  return text;
+}
+
+}  // namespace nexa::cli

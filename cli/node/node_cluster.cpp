@@ -1,0 +1,136 @@
+#include "cli/node/node_cluster.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/common/table.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+struct ClusterNodeArguments {
+  DaemonChoice daemon;
+  std::string node;
+  bool undo = false;
+};
+
+std::string memory_cell(const Answered& node) {
+  const auto kib = number_in(node, "memory_kib");
+  return kib && *kib >= 0 ? io::memory_text(static_cast<std::uint64_t>(*kib)) : "-";
+}
+
+/// `0.987` of 987000 millionths.
+std::string reputation_cell(const Answered& node) {
+  const auto ppm = number_in(node, "reputation_ppm");
+  return ppm ? io::decimal_text(*ppm, 6) : "-";
+}
+
+/// Evidence is long: people get it below the table, programs in two more columns.
+std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
+  const Answered nodes = rows_in(answer, "nodes");
+  const bool in_columns = options.parsable && !nodes.empty() && nodes[0].contains("assessment");
+  std::vector<std::string> header{"NODE",  "TIER",    "OWNER", "SITE",       "CORES", "MEMORY",
+                                  "STATE", "RUNNING", "TRUST", "REPUTATION", "PRICE", "STAKE"};
+  if (in_columns) header.insert(header.end(), {"STATUS", "EVIDENCE"});
+  Table table(std::move(header));
+  std::string findings;
+  for (const Answered& node : nodes) {
+    std::vector<std::string> row{cell(node, "name"),    cell(node, "tier"),    cell(node, "owner"),
+                                 cell(node, "site"),    cell(node, "cores"),   memory_cell(node),
+                                 cell(node, "state"),   cell(node, "running"), cell(node, "trust"),
+                                 reputation_cell(node), cell(node, "price"),   cell(node, "stake")};
+    const Answered& assessment = member(node, "assessment");
+    if (in_columns) {
+      row.insert(row.end(), {cell(assessment, "status"), cell(assessment, "evidence")});
+    } else if (!text_in(assessment, "evidence").empty()) {
+      findings += fmt::format("{}: {}: {}\n", cell(node, "name"), cell(assessment, "status"),
+                              cell(assessment, "evidence"));
+    }
+    table.add(std::move(row));
+  }
+  return table.text(options) + (findings.empty() || options.no_header ? "" : '\n' + findings);
+}
+
+int list_nodes(const ClusterNodeArguments& given, const GlobalOptions& options) {
+  const Question question{
+      .call = "node.list",
+      .schema = "nexa.nodes/1",
+      .needs = {"nodes"},
+      .text = [&](const Answered& answer) { return nodes_text(answer, options); }};
+  return ask_daemon(given.daemon, question, options);
+}
+
+/// Members as lines, those of objects below their name.
+std::string members_text(const Answered& object, const std::string& indent) {
+  std::string text;
+  for (const auto& [name, value] : object.items()) {
+    if (value.is_object()) {
+      text += indent + shown(name) + '\n' + members_text(value, indent + "  ");
+    } else if (name.ends_with("_us") && value.is_number_integer()) {
+      text += indent + io::labelled_line(shown(name.substr(0, name.size() - 3)),
+                                         time_cell(object, name.c_str()));
+    } else {
+      text += indent + io::labelled_line(shown(name), cell(object, name.c_str()));
+    }
+  }
+  return text;
+}
+
+int drain_node(const ClusterNodeArguments& given, const GlobalOptions& options) {
+  const Question question{.call = "node.drain",
+                          .with = Answered{{"node", given.node}, {"undo", given.undo}},
+                          .schema = "nexa.node_drain/1",
+                          .needs = {},
+                          .text = [&](const Answered& answer) {
+                            if (options.quiet) return std::string();
+                            return fmt::format("node {}: {}\n", shown(given.node),
+                                               member(answer, "state").is_null()
+                                                   ? (given.undo ? "up" : "draining")
+                                                   : cell(answer, "state"));
+                          }};
+  return ask_daemon(given.daemon, question, options);
+}
+
+}  // namespace
+
+int show_cluster_node(const DaemonChoice& daemon, const std::string& name,
+                      const GlobalOptions& options) {
+  const Question question{.call = "node.show",
+                          .with = Answered{{"node", name}},
+                          .schema = "nexa.node/1",
+                          .needs = {},
+                          .text = [](const Answered& answer) { return members_text(answer, ""); }};
+  return ask_daemon(daemon, question, options);
+}
+
+void add_cluster_node_commands(CLI::App& node, CommandContext& context) {
+  const auto given = std::make_shared<ClusterNodeArguments>();
+  CLI::App* list = add_command(node, "list", "List the nodes of the cluster, and how they stand",
+                               "Examples:\n"
+                               "  nexa node list\n"
+                               "  nexa node list --json");
+  add_daemon_options(*list, given->daemon);
+  list->callback([given, &context] { context.exit_code = list_nodes(*given, context.options); });
+  CLI::App* drain = add_command(node, "drain", "Give a node no new replicas",
+                                "For administrators. What runs on it ends as it would.\n\n"
+                                "Examples:\n"
+                                "  nexa node drain n03\n"
+                                "  nexa node drain n03 --undo");
+  drain->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
+  drain->add_flag("--undo", given->undo, "Give it replicas again");
+  add_daemon_options(*drain, given->daemon);
+  drain->callback([given, &context] { context.exit_code = drain_node(*given, context.options); });
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,258 @@
+#include "cli/node/node_join.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/doctor/doctor_plugin.hpp"
+#include "cli/ledger/signing.hpp"
+#include "cli/node/node_join_registration.hpp"
+#include "daemon/store/state_folder.hpp"
+#include "io/config/node_link_file.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/hardware/hwloc_probe.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+#include "io/yaml/codec.hpp"
+
+namespace nexa::cli {
+namespace {
+
+namespace fs = std::filesystem;
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+
+struct JoinArguments {
+  std::string cluster;
+  std::string nexad;
+  std::string settings = "/etc/nexapod/node.yaml";
+  std::string key;
+  std::string price = "1";
+  std::string stake = "0";
+  NodeClaims claims;
+};
+
+/// The settings of the node, and their text where they have still to be written.
+struct Settings {
+  io::NodeLinkFile link;
+  std::string text;
+};
+
+Result<io::NodeLinkFile> decode_settings(const std::string& text, const std::string& node) {
+  io::Diagnostics diagnostics;
+  auto link =
+      io::decode_node_link(std::make_shared<io::Source>("settings", text), node, diagnostics);
+  if (link) return link;
+  core::Error error = link.error();
+  error.where = {};  // it is of the command line
+  return error;
+}
+
+/// Those that the arguments ask for; `nexad` is where it is known to be if they do not say so.
+Result<Settings> wanted_settings(const JoinArguments& arguments, const std::string& node,
+                                 const std::string& nexad) {
+  Settings wanted;
+  wanted.text = fmt::format("# How this node reaches nexad.\nnexad: {}\n",
+                            io::quoted_text(arguments.nexad.empty() ? nexad : arguments.nexad));
+  if (!arguments.key.empty())
+    wanted.text += fmt::format("key: {}\n", io::quoted_text(arguments.key));
+  auto link = decode_settings(wanted.text, node);
+  if (!link) return link.error();
+  wanted.link = std::move(*link);
+  return wanted;
+}
+
+/// Settings that are there stay as they are, and must not say anything else than the arguments.
+Result<Settings> settle(const JoinArguments& arguments, const std::string& node) {
+  const std::string& file = arguments.settings;
+  if (::access(file.c_str(), F_OK) != 0) {
+    if (!arguments.nexad.empty()) return wanted_settings(arguments, node, "");
+    return make_error(ErrorCode::invalid_argument,
+                      "'" + file + "' is not there, and would have to say where nexad is",
+                      "give --nexad HOST:PORT: 'listen' of 'slurm:' in nexad's cluster file");
+  }
+  io::Diagnostics diagnostics;
+  auto known = io::load_node_link(file, node, diagnostics);
+  if (!known) return known.error();
+  const auto wanted = wanted_settings(arguments, node, known->nexad);
+  if (!wanted) return wanted.error();
+  const auto conflict = [&file](const char* what, const std::string& there, const char* option) {
+    return make_error(ErrorCode::conflict, fmt::format("'{}' says {}: {}", file, what, there),
+                      fmt::format("change it there, or leave {} out", option));
+  };
+  if (wanted->link.nexad != known->nexad) return conflict("nexad", known->nexad, "--nexad");
+  if (!arguments.key.empty() && wanted->link.key != known->key) {
+    return conflict("key", known->key, "--key");
+  }
+  return Settings{.link = std::move(*known), .text = ""};
+}
+
+/// The key that is there; nothing where there is none.
+Result<std::optional<io::NoteSigner>> known_key(const std::string& file, const std::string& name,
+                                                const GlobalOptions& options) {
+  auto key = load_document_signer(file, options);
+  if (!key && key.error().code == ErrorCode::not_found) return std::optional<io::NoteSigner>();
+  if (!key) return key.error();
+  if (key->key().name() == name) return std::optional(std::move(*key));
+  return make_error(
+      ErrorCode::conflict,
+      fmt::format("the key in '{}' is that of '{}', not of '{}'", file, key->key().name(), name),
+      "keys are never overwritten: move it away if this node is another one now");
+}
+
+Result<void> make_folder_above(const std::string& file) {
+  std::error_code failure;
+  const fs::path folder = fs::absolute(file).parent_path();
+  fs::create_directories(folder, failure);
+  if (failure) return io::system_error("make the folder", folder.string(), failure.value());
+  return {};
+}
+
+void tell_made(const std::string& file, const GlobalOptions& options) {
+  if (!options.quiet) io::print_note("note", "made " + file);
+}
+
+/// Makes what is missing, and gives the public key.
+Result<std::string> make_files(const JoinArguments& arguments, const std::string& node,
+                               const GlobalOptions& options) {
+  const auto settings = settle(arguments, node);
+  if (!settings) return settings.error();
+  const std::string& key_file = settings->link.key;
+  const std::string name = daemon::node_name(arguments.cluster, node);
+  auto key = known_key(key_file, name, options);
+  if (!key) return key.error();
+  // Root alone may change what is made, and everybody may read the settings.
+  ::umask(S_IWGRP | S_IWOTH);
+  if (!*key) {
+    if (auto made = make_folder_above(key_file); !made) return made.error();
+    key->emplace(name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
+    warn_if_not_locked(**key, options);
+    if (auto made = io::write_key_file(key_file, **key); !made) return made.error();
+    tell_made(key_file, options);
+  }
+  if (!settings->text.empty()) {
+    if (auto made = make_folder_above(arguments.settings); !made) return made.error();
+    auto written = io::write_file(arguments.settings, settings->text);
+    if (!written) return written.error();
+    tell_made(arguments.settings, options);
+  }
+  return (*key)->key().to_text();
+}
+
+std::string join_text(const NodeRegistration& node, const std::string& key,
+                      const std::string& plugstack) {
+  return fmt::format(
+      "# {}: {}\n\n"
+      "# In the cluster file of nexad, below 'nodes:'\n"
+      "{}\n"
+      "# There too, below 'keys:' of 'slurm:'\n"
+      "    - {}\n\n"
+      "# In slurm.conf, on all machines{}\n"
+      "{}\n\n"
+      "# Or instead of that line, for a node that comes and goes, on the node\n"
+      "{}\n\n"
+      "# In plugstack.conf, beside slurm.conf, on the node\n"
+      "{}\n",
+      node.name, node.reason, entry_text(node.entry), key,
+      node.has_gpus ? "; GPUs need GresTypes=gpu there, and a gres.conf" : "", node.slurm_conf,
+      node.dynamic_slurmd, plugstack);
+}
+
+Answered join_document(const NodeRegistration& node, const std::string& key,
+                       const std::string& plugstack) {
+  return {{"schema", "nexa.node_join/1"},
+          {"node", node.name},
+          {"tier", node.tier},
+          {"tier_reason", node.reason},
+          {"entry", node.entry},
+          {"key", key},
+          {"slurm_conf", node.slurm_conf},
+          {"slurmd", node.dynamic_slurmd},
+          {"plugstack", plugstack}};
+}
+
+/// The name of a cluster has parts, such as example.org/lab.
+bool is_cluster_name(const std::string& name) {
+  std::size_t begin = 0;
+  while (true) {
+    const std::size_t end = std::min(name.find('/', begin), name.size());
+    if (!io::is_name(std::string_view(name).substr(begin, end - begin))) return false;
+    if (end == name.size()) return true;
+    begin = end + 1;
+  }
+}
+
+Result<NodeRegistration> measure(JoinArguments& arguments) {
+  if (!is_cluster_name(arguments.cluster)) {
+    return make_error(ErrorCode::invalid_argument,
+                      "'" + arguments.cluster + "' cannot be the name of a cluster",
+                      "it is 'name' in the cluster file, such as example.org/lab");
+  }
+  const auto price = io::parse_credits(arguments.price);
+  if (!price) return price.error();
+  const auto stake = io::parse_credits(arguments.stake);
+  if (!stake) return stake.error();
+  arguments.claims.price = *price;
+  arguments.claims.stake = *stake;
+  const auto profile = io::probe_this_machine();
+  if (!profile) return profile.error();
+  return register_node(arguments.claims, *profile, tier::default_catalog());
+}
+
+int join_node(JoinArguments arguments, const GlobalOptions& options) {
+  const auto node = measure(arguments);
+  if (!node) return report_error(node.error(), options);
+  const auto key = make_files(arguments, node->name, options);
+  if (!key) return report_error(key.error(), options);
+  const std::string plugstack = plugstack_line(fs::absolute(arguments.settings).string());
+  io::print(options.json ? document_text(join_document(*node, *key, plugstack))
+                         : join_text(*node, *key, plugstack));
+  return exit_done;
+}
+
+}  // namespace
+
+void add_node_join_command(CLI::App& node, CommandContext& context) {
+  const auto given = std::make_shared<JoinArguments>();
+  CLI::App* join = add_command(
+      node, "join", "Make a node of a Slurm cluster one of nexapod's",
+      "For root, on the node. Makes its key and settings where there are none, and prints\n"
+      "what to paste into the cluster file and Slurm's. A second time it changes nothing.\n\n"
+      "Examples:\n"
+      "  nexa node join --cluster example.org/lab --owner physics --nexad head:7310\n"
+      "  nexa node join --cluster example.org/lab --owner physics --json");
+  const auto add = [join](const char* name, std::string& value, const char* doc, const char* type) {
+    return join->add_option(name, value, doc)->type_name(type);
+  };
+  add("--cluster", given->cluster, "The cluster: 'name' in nexad's cluster file", "NAME")
+      ->required();
+  add("--owner", given->claims.owner, "Who runs the node", "NAME")->required();
+  add("--nexad", given->nexad, "Where nexad listens for nodes (needed once)", "HOST:PORT");
+  add("--name", given->claims.name, "The node in Slurm (default: its host name)", "NAME");
+  add("--site", given->claims.site, "Where the node stands", "NAME")->capture_default_str();
+  add("--rack", given->claims.rack, "The rack that it stands in", "NAME");
+  add("--tier", given->claims.tier, "Its tier (default: as measured)", "NAME");
+  add("--price", given->price, "Credits per core hour", "AMOUNT")->capture_default_str();
+  add("--stake", given->stake, "Credits that a conviction takes", "AMOUNT")->capture_default_str();
+  add("--config", given->settings, "The node's settings", "FILE")->capture_default_str();
+  add("--key", given->key, "Its private key (default: /etc/nexapod/node.key)", "FILE");
+  join->callback([given, &context] { context.exit_code = join_node(*given, context.options); });
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,114 @@
+#include "cli/sim/study_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "cli/common/stop_signals.hpp"
+#include "cli/common/table.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+
+namespace {
+
+std::string judgement(const io::Study& study, const experiment::HoldoutRow& row) {
+  const tuner::Comparison& comparison = row.to_default;
+  if (row.violation > 0) return "breaks the constraints";
+  if (!comparison.is_distinguishable()) return "not distinguishable from the default";
+  const bool is_less = comparison.difference < 0;
+  return is_less != study.options().objectives.front().maximize ? "better than the default"
+                                                                : "worse than the default";
+}
+
+std::string holdout_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+  std::vector<std::string> header{"HOLD-OUT"};
+  header.insert(header.end(), outcome.instances.begin(), outcome.instances.end());
+  header.insert(header.end(), {"TO DEFAULT", "95 % OF IT", "JUDGEMENT"});
+  Table table(header);
+  for (const experiment::HoldoutRow& row : outcome.holdout) {
+    std::vector<std::string> cells{row.name};
+    for (const double mean : row.by_instance) cells.push_back(fmt::format("{:.4g}", mean));
+    const tuner::Comparison& comparison = row.to_default;
+    const bool is_default = &row == &outcome.holdout.front();
+    cells.push_back(is_default ? "" : experiment::difference_text(comparison.difference));
+    cells.push_back(is_default
+                        ? ""
+                        : fmt::format("{} to {}", experiment::difference_text(comparison.low),
+                                      experiment::difference_text(comparison.high)));
+    const bool is_plain = is_default && row.violation == 0;
+    cells.push_back(is_plain ? "the default" : judgement(study, row));
+    table.add(std::move(cells));
+  }
+  return table.text({}, 0);
+}
+
+std::string point_text(const io::Study& study, const tuner::SearchResult& result,
+                       std::size_t index) {
+  const tuner::Candidate& candidate = result.candidates[index];
+  std::string text = io::labelled_line(
+      experiment::point_name(index),
+      fmt::format("{} in training, {}", experiment::difference_text(candidate.scores.front()),
+                  io::counted(candidate.blocks, "block")));
+  if (candidate.violation > 0) {
+    text += io::labelled_line("", "breaks the constraints, as all others do");
+  }
+  for (const auto& [name, value] : study.values_at(candidate.point)) {
+    text += io::labelled_line("", fmt::format("{}: {}", name, value));
+  }
+  return text;
+}
+
+void show_progress(StatusLine& status, const tuner::SearchState& state, std::uint64_t made) {
+  const bool is_asked = StopSignals::take_status_request();
+  if (!is_asked && !status.is_due()) return;
+  const double share = std::min(1.0, state.share);
+  if (status.style() == StatusLine::Style::json) {
+    status.show(
+        fmt::format("{{\"schema\":\"nexa.progress/1\",\"phase\":\"tune\",\"share\":{:.4f},"
+                    "\"runs\":{},\"runs_saved\":{},\"elapsed_s\":{:.3f}}}",
+                    share, state.runs, state.runs_saved, status.elapsed_s()));
+    return;
+  }
+  std::string text = fmt::format("tune {:3.0f} % ", share * 100);
+  if (status.style() == StatusLine::Style::terminal) text += status.bar(share);
+  text += fmt::format("{} runs  {} saved", state.runs, state.runs_saved);
+  if (state.runs > 0) {
+    text += fmt::format("  best {:+.1f} %", (tuner::ratio_of(state.best_score) - 1) * 100);
+  }
+  if (made > 0 && share > 0 && share < 1) {
+    text += "  ETA " + io::clock_text(status.elapsed_s() / share * (1 - share));
+  }
+  if (is_asked) {
+    status.print_plain(text);
+  } else {
+    status.show(text);
+  }
+}
+
+}  // namespace
+
+std::string to_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+  const tuner::SearchResult& result = outcome.search;
+  std::string text = io::labelled_line(
+      "study", fmt::format("{}, {}, {} of training and {} of hold-out", study.options().name,
+                           io::counted(study.open_values().size(), "open value"),
+                           io::counted(study.training().size(), "block"), study.holdout().size()));
+  text +=
+      io::labelled_line("search", fmt::format("{}, {}, {} more saved by racing",
+                                              io::counted(result.candidates.size(), "point"),
+                                              io::counted(result.runs, "run"), result.runs_saved));
+  for (const std::size_t best : result.best) text += point_text(study, result, best);
+  if (!outcome.holdout.empty()) text += '\n' + holdout_text(study, outcome);
+  return text;
+}
+
+experiment::StudyRuns::Progress progress_on(StatusLine& status) {
+  return [&status](const tuner::SearchState& state, std::uint64_t made) {
+    show_progress(status, state, made);
+  };
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,344 @@
+#include "cli/sim/tune.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "cli/common/errors.hpp"
+#include "cli/common/stop_signals.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/sim/study_text.hpp"
+#include "core/build_info.hpp"
+#include "experiment/study/rank_workers.hpp"
+#include "experiment/study/study_evaluator.hpp"
+#include "experiment/study/study_page.hpp"
+#include "experiment/study/study_schedule.hpp"
+#include "experiment/study/study_session.hpp"
+#include "experiment/study/tuned_policy.hpp"
+#include "io/config/tier_file.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/text/words.hpp"
+#include "tier/catalog.hpp"
+
+namespace nexa::cli {
+
+namespace {
+
+using core::Result;
+
+struct TuneFlags {
+  std::string study;
+  bool resume = false;
+  bool accept_changes = false;
+  bool check = false;
+  std::size_t workers = 0;
+  std::string progress = "auto";
+  std::string report;
+  std::vector<std::size_t> gantt;  ///< points, from 1
+};
+
+struct ApplyFlags {
+  std::string study;
+  std::size_t point = 0;  ///< 0: the best
+  std::string out;
+  std::string scenario;
+};
+
+/// A study with what is known of its runs.
+struct KnownStudy {
+  io::Study study;
+  io::StudyJournal journal;
+};
+
+std::optional<KnownStudy> read_study(const std::string& file, io::Diagnostics& diagnostics) {
+  auto study = io::Study::load(file, io::tier_names(tier::default_catalog()), diagnostics);
+  if (!study) return std::nullopt;
+  auto journal = io::StudyJournal::read(study->options().journal);
+  if (journal) return KnownStudy{std::move(*study), std::move(*journal)};
+  diagnostics.add(journal.error());
+  return std::nullopt;
+}
+
+io::JournalHeader header_of(const io::Study& study) {
+  io::JournalHeader header = study.texts();
+  header["nexa"] = fmt::format("{} (commit {})", core::build_version(), core::build_commit());
+  return header;
+}
+
+/// `training[0].seeds: 5, now 8`, a line each.
+std::string changes_between(const io::JournalHeader& before, const io::JournalHeader& now) {
+  std::string text;
+  for (const auto& [place, value] : before) {
+    const auto found = now.find(place);
+    if (found == now.end()) {
+      text += fmt::format("  {}: {}, now gone\n", place, value);
+    } else if (found->second != value) {
+      text += fmt::format("  {}: {}, now {}\n", place, value, found->second);
+    }
+  }
+  for (const auto& [place, value] : now) {
+    if (!before.contains(place)) text += fmt::format("  {}: new, {}\n", place, value);
+  }
+  return text;
+}
+
+/// Whether this process may go on with the journal.
+Result<void> check_journal(const io::StudyJournal& journal, const io::JournalHeader& header,
+                           const TuneFlags& flags) {
+  if (journal.header().empty()) return {};
+  if (!flags.resume) {
+    return core::make_error(core::ErrorCode::conflict,
+                            fmt::format("'{}' has {} of this study", journal.path(),
+                                        io::counted(journal.size(), "run")),
+                            "--resume goes on with them; another 'journal' begins anew");
+  }
+  const std::string changes = changes_between(journal.header(), header);
+  if (changes.empty() || flags.accept_changes) return {};
+  return core::make_error(core::ErrorCode::conflict,
+                          fmt::format("the study has changed since '{}' was written:\n{}",
+                                      journal.path(), changes.substr(0, changes.size() - 1)),
+                          "--accept-changes goes on; runs that the changes do not touch are kept");
+}
+
+std::size_t worker_count(const TuneFlags& flags) {
+  return flags.workers > 0 ? flags.workers : std::max(1U, std::thread::hardware_concurrency());
+}
+
+std::string check_text(const io::Study& study) {
+  return fmt::format("ok: {}, {}, {} of training and {} of hold-out\n", study.options().name,
+                     io::counted(study.open_values().size(), "open value"),
+                     io::counted(study.training().size(), "block"), study.holdout().size());
+}
+
+std::string next_step(const TuneFlags& flags, const experiment::StudyOutcome& outcome) {
+  if (!outcome.is_complete) return {};
+  return '\n' + io::labelled_line("next",
+                                  fmt::format("nexa tune apply {} --out policy.yaml", flags.study));
+}
+
+int report_end(const experiment::StudyRuns& runs, const TuneFlags& flags,
+               const GlobalOptions& options) {
+  if (runs.error()) return report_error(*runs.error(), options);
+  fmt::print(stderr, "nexa: interrupted; 'nexa tune {} --resume' goes on from here\n", flags.study);
+  return StopSignals::signal_received() == SIGTERM ? exit_terminated : exit_interrupted;
+}
+
+/// The page. One of an interrupted study shows no single runs, which would take a while.
+Result<void> write_page(const io::Study& study, const experiment::StudyOutcome& outcome,
+                        const TuneFlags& flags) {
+  std::vector<experiment::StudySchedule> schedules;
+  if (outcome.is_complete) {
+    auto made = experiment::schedules_of(study, outcome, flags.gantt);
+    if (!made) return made.error();
+    schedules = std::move(*made);
+  }
+  return experiment::write_study_page(study, outcome, schedules, flags.study, flags.report);
+}
+
+/// Searches with whoever makes the runs, and says what was found.
+int search(const io::Study& study, experiment::StudyRuns& runs, const TuneFlags& flags,
+           const GlobalOptions& options) {
+  const experiment::StudyOutcome outcome = experiment::conclude(study, runs);
+  for (const std::string& problem : runs.problems()) {
+    io::print_note("note", "a run failed: " + problem);
+  }
+  if (outcome.search.is_complete || !outcome.search.best.empty()) {
+    if (!flags.report.empty()) {
+      const auto written = write_page(study, outcome, flags);
+      if (!written) return report_error(written.error(), options);
+    }
+    io::print(options.json ? experiment::to_json(study, outcome)
+                           : to_text(study, outcome) + next_step(flags, outcome));
+  }
+  return outcome.is_complete ? exit_done : report_end(runs, flags, options);
+}
+
+/// What only one process does before any run is made.
+Result<void> begin(const io::Study& study, io::StudyJournal& journal, experiment::StudyRuns& runs,
+                   const TuneFlags& flags) {
+  const io::JournalHeader header = header_of(study);
+  if (auto good = check_journal(journal, header, flags); !good) return good;
+  if (auto tried = runs.try_out(); !tried) return tried;
+  return journal.begin(header);
+}
+
+int run_study(const TuneFlags& flags, const GlobalOptions& options) {
+  const std::optional<int> rank = experiment::rank_of_environment();
+  const bool is_first = rank.value_or(0) == 0;
+  // Each rank finds the same mistakes, and mpirun ends all once the first rank has told of them.
+  // One that only another rank has, such as a missing file, is told after a while.
+  const auto fail = [&](const auto& errors) {
+    if (!is_first) std::this_thread::sleep_for(std::chrono::seconds(2));
+    if constexpr (std::is_same_v<std::decay_t<decltype(errors)>, io::Diagnostics>) {
+      return report_errors(errors, options);
+    } else {
+      return report_error(errors, options);
+    }
+  };
+  io::Diagnostics diagnostics;
+  auto known = read_study(flags.study, diagnostics);
+  if (!known) return fail(diagnostics);
+  const io::Study& study = known->study;
+  if (flags.check) {
+    if (is_first) io::print(check_text(study));
+    return exit_done;
+  }
+  StopSignals::install();
+  StatusLine status(flags.progress, options);
+  experiment::StudyRuns runs(study, known->journal, StopSignals::stop_wanted(),
+                             progress_on(status));
+  if (is_first) {
+    if (auto begun = begin(study, known->journal, runs, flags); !begun) return fail(begun.error());
+  }
+  if (auto read = runs.read_workloads(); !read) return fail(read.error());
+  if (rank) {
+    const auto ranks = experiment::RankWorkers::join(runs.handler());
+    if (!ranks) return fail(ranks.error());
+    if (!(*ranks)->is_first()) {
+      (*ranks)->serve();
+      return exit_done;
+    }
+    runs.use(**ranks);
+    return search(study, runs, flags, options);
+  }
+  io::WorkerProcesses workers(worker_count(flags), runs.handler());
+  runs.use(workers);
+  return search(study, runs, flags, options);
+}
+
+/// Answers lines until there are no more.
+int evaluate(const TuneFlags& flags, const GlobalOptions& options) {
+  io::Diagnostics diagnostics;
+  auto known = read_study(flags.study, diagnostics);
+  if (!known) return report_errors(diagnostics, options);
+  StopSignals::install();
+  StatusLine status("none", options);
+  experiment::StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted(),
+                             progress_on(status));
+  if (auto tried = runs.try_out(); !tried) return report_error(tried.error(), options);
+  if (auto begun = known->journal.begin(header_of(known->study)); !begun) {
+    return report_error(begun.error(), options);
+  }
+  if (auto read = runs.read_workloads(); !read) return report_error(read.error(), options);
+  io::WorkerProcesses workers(worker_count(flags), runs.handler());
+  runs.use(workers);
+  experiment::StudyEvaluator evaluator(known->study, runs);
+  io::print(evaluator.space());
+  std::fflush(stdout);
+  for (std::string line; std::getline(std::cin, line);) {
+    const std::string answer = evaluator.answer(line);
+    if (answer.empty()) return report_end(runs, flags, options);
+    io::print(answer);
+    std::fflush(stdout);
+  }
+  return exit_done;
+}
+
+int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
+  io::Diagnostics diagnostics;
+  auto known = read_study(flags.study, diagnostics);
+  if (!known) return report_errors(diagnostics, options);
+  experiment::StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted());
+  const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
+  const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);
+  if (!policy) return report_error(policy.error(), options);
+  if (flags.out.empty()) {
+    io::print(policy->file);
+  } else if (auto written = io::write_file(flags.out, policy->file); !written) {
+    return report_error(written.error(), options);
+  }
+  if (!flags.scenario.empty()) {
+    const auto written = io::write_file(flags.scenario, policy->scenario);
+    if (!written) return report_error(written.error(), options);
+  }
+  if (!policy->sections.empty() && !options.quiet) {
+    fmt::print(stderr, "note: a policy file has no place for these; they go into cluster.yaml:\n{}",
+               policy->sections);
+  }
+  return exit_done;
+}
+
+void add_apply(CLI::App& tune, CommandContext& context) {
+  CLI::App* apply = add_command(tune, "apply", "Write a policy file from what a study has found",
+                                "Examples:\n"
+                                "  nexa tune apply study.yaml --out policy.yaml\n"
+                                "  nexa tune apply study.yaml --point 17");
+  const auto flags = std::make_shared<ApplyFlags>();
+  apply->add_option("study", flags->study, "The study, whose journal is read")
+      ->type_name("STUDY.yaml")
+      ->required();
+  apply->add_option("--point", flags->point, "Its number; the best point if left out")
+      ->type_name("K");
+  apply->add_option("--out", flags->out, "The file to write; standard output if left out")
+      ->type_name("FILE.yaml");
+  apply
+      ->add_option("--scenario", flags->scenario,
+                   "Write a run of the study as well, as a scenario for 'nexa sim run'")
+      ->type_name("FILE.yaml");
+  apply->callback([flags, &context] { context.exit_code = apply_point(*flags, context.options); });
+}
+
+void add_evaluate(CLI::App& tune, CommandContext& context) {
+  CLI::App* command =
+      add_command(tune, "evaluate", "Run points that another program proposes, as lines of JSON",
+                  "Examples:\n"
+                  "  nexa tune evaluate study.yaml < points.jsonl\n"
+                  "  nexa tune evaluate study.yaml --workers 4");
+  const auto flags = std::make_shared<TuneFlags>();
+  command->add_option("study", flags->study, "What is open, and what to simulate")
+      ->type_name("STUDY.yaml")
+      ->required();
+  command->add_option("--workers", flags->workers, "Runs at the same time; one per processor")
+      ->type_name("N");
+  command->callback([flags, &context] { context.exit_code = evaluate(*flags, context.options); });
+}
+
+}  // namespace
+
+void add_tune_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* tune = add_command(root, "tune", "Find the best policy by simulations",
+                               "Examples:\n"
+                               "  nexa tune configs/studies/order-f1f4.yaml\n"
+                               "  nexa tune study.yaml --resume");
+  const auto flags = std::make_shared<TuneFlags>();
+  tune->add_option("study", flags->study, "What is open, what to simulate, what is better")
+      ->type_name("STUDY.yaml");
+  tune->add_flag("--resume", flags->resume, "Go on with the runs of the study's journal");
+  tune->add_flag("--accept-changes", flags->accept_changes, "Go on though the study has changed");
+  tune->add_flag("--check", flags->check, "Check all inputs, run nothing, write nothing");
+  tune->add_option("--workers", flags->workers,
+                   "Runs at the same time; one per processor if left out")
+      ->type_name("N");
+  CLI::Option* report =
+      tune->add_option("--report", flags->report, "Write a page with all that was found")
+          ->type_name("FILE.html");
+  tune->add_option("--gantt", flags->gantt,
+                   "Points whose jobs the page shows; the best one if left out")
+      ->delimiter(',')
+      ->allow_extra_args(false)  // the study may stand behind it
+      ->needs(report)
+      ->type_name("K,K");
+  tune->add_option("--progress", flags->progress, "What to show while it runs")
+      ->check(CLI::IsMember({"auto", "json", "none"}))
+      ->type_name("HOW");
+  add_apply(*tune, context);
+  add_evaluate(*tune, context);
+  tune->callback([tune, flags, &context] {
+    if (!tune->get_subcommands().empty()) return;
+    if (flags->study.empty()) throw CLI::RequiredError("study");
+    context.exit_code = run_study(*flags, context.options);
+  });
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,120 @@
+#include "cli/slurm/slurm_job.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdio>
+#include <string>
+#include <utility>
+
+#include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/slurm/slurm_request.hpp"
+#include "cli/slurm/slurm_result.hpp"
+#include "cli/slurm/slurm_submission.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+
+/// Runs twice in the life of a job of Slurm: first it asks nexad for the job, and has Slurm begin
+/// its own again much later, so that this takes no cores from the replicas. When nexad has decided,
+/// it has Slurm begin it at once, and this brings the result.
+class SlurmJobCommand {
+ public:
+  SlurmJobCommand(SlurmJob job, const GlobalOptions& options)
+      : job_(std::move(job)), options_(options) {}
+
+  int run() {
+    if (job_.script.empty() || job_.name().empty() || job_.wish("SUBMISSION").empty()) {
+      return report_error(core::make_error(core::ErrorCode::invalid_argument,
+                                           "this is no job that 'sbatch --nexa-…' has submitted",
+                                           "'nexa submit' submits jobs from anywhere"),
+                          options_);
+    }
+    // Whoever has said --no-requeue wants no work done twice, and it is not.
+    const auto allowed = ask_slurm({"scontrol", "update", "jobid=" + job_.name(), "requeue=1"});
+    if (!allowed) return report_error(allowed.error(), options_);
+    const auto done = go_on();
+    if (done) return *done;
+    if (done.error().code != core::ErrorCode::unreachable) {
+      return report_call_error(done.error(), options_);
+    }
+    return try_later(done.error());
+  }
+
+ private:
+  Result<int> go_on() {
+    auto link = connect_daemon("");
+    if (!link) return std::move(link).error();
+    const auto verified = find_or_submit(link->client, job_, options_);
+    if (!verified) return verified.error();
+    if (verified->is_decided) return bring_result(link->client, verified->number, job_);
+    return wait_for(verified->number);
+  }
+
+  /// Slurm ends this process as soon as the job is in the queue again, but gives it some seconds. A
+  /// hold would do as well, but Slurm takes that of a requeued job for an administrator's. Where
+  /// all else fails, the job looks by itself after a day.
+  Result<int> wait_for(std::uint32_t number) {
+    fmt::print(
+        stderr,
+        "nexapod: job {} runs the script on several nodes, and this one waits for its result; "
+        "'nexa explain {}' says how far it is\n",
+        number, number);
+    const auto deferred = ask_slurm({"sh", "-c",
+                                     "trap '' TERM; scontrol requeue \"$0\" && "
+                                     "exec scontrol update jobid=\"$0\" starttime=now+24hours",
+                                     job_.name()});
+    if (!deferred) return deferred.error();
+    return exit_done;
+  }
+
+  /// Slurm starts the job again after some minutes, and nothing is lost meanwhile.
+  int try_later(const core::Error& error) {
+    fmt::print(stderr, "nexapod: {}; this job is started again until nexad answers\n",
+               error.message);
+    const auto queued = ask_slurm({"scontrol", "requeue", job_.name()});
+    return queued ? exit_code_of(error.code) : report_error(queued.error(), options_);
+  }
+
+  SlurmJob job_;
+  const GlobalOptions& options_;
+};
+
+void add_slurm_check_command(CLI::App& root, CommandContext& context) {
+  CLI::App* command = root.add_subcommand(
+      "slurm-check", "Says whether nexad can take what 'sbatch --nexa-…' is about to submit");
+  command->group("");  // Slurm's plugin calls it, and no person
+  command->footer(
+      "The options are in its environment. sbatch submits nothing after the exit codes 3 and 4.\n\n"
+      "Examples:\n"
+      "  nexa slurm-check\n"
+      "  nexa slurm-check --json");
+  command->callback([&context] {
+    const auto checked = check_wishes(this_job({}));
+    if (!checked) context.exit_code = report_error(checked.error(), context.options);
+  });
+}
+
+}  // namespace
+
+void add_slurm_job_command(CLI::App& root, CommandContext& context) {
+  add_slurm_check_command(root, context);
+  CLI::App* command = root.add_subcommand(
+      "slurm-job", "Stands for the script of a job that 'sbatch --nexa-…' has submitted");
+  command->group("");  // Slurm's plugin calls it, and no person
+  command->footer(
+      "It runs in that job, once to ask nexad for replicas, and once to bring their result.\n\n"
+      "Examples:\n"
+      "  nexa slurm-job /var/spool/slurmd/job00012/slurm_script\n"
+      "  nexa slurm-job /tmp/script.sh --steps 100");
+  command->prefix_command();  // all that follows is the script's, also what looks like an option
+  command->callback([command, &context] {
+    context.exit_code = SlurmJobCommand(this_job(command->remaining()), context.options).run();
+  });
+}
+
+}  // namespace nexa::cli

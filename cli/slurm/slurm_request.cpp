@@ -1,0 +1,299 @@
+#include "cli/slurm/slurm_request.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "daemon/state/job_plan.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+constexpr const char* wish_prefix = "SLURM_SPANK_NEXA_";
+
+/// The script finds its inputs where it works, as it would in the folder of the user. They are
+/// links, for they may be large.
+constexpr std::string_view enter_folder =
+    "if [ -d \"$NEXA_INPUT/files\" ]; then\n"
+    "  cp -rs --no-preserve=mode \"$NEXA_INPUT/files/.\" . || exit\n"
+    "fi\n"
+    "export SLURM_SUBMIT_DIR=\"$PWD\"\n";
+/// Scripts start their programs by srun, which finds no Slurm in a sandbox. This one runs a single
+/// task. Anything else fails the whole job, or replicas would agree on a script that has left out
+/// its work.
+constexpr std::string_view provide_srun = R"(bin=$(mktemp -d) || exit
+cat > "$bin/srun" <<'END' && chmod +x "$bin/srun" || exit
+#!/bin/sh
+refuse() { echo "nexapod: srun in a replica runs one task, $1" >&2; : > "$0.refused"; exit 2; }
+tasks=${SLURM_NTASKS:-1}
+while :; do
+  case $1 in
+    -n|--ntasks) tasks=$2; shift ;;
+    -n*) tasks=${1#-n} ;;
+    --ntasks=*) tasks=${1#*=} ;;
+    -c|--cpus-per-task) shift ;;
+    -c*|--cpus-per-task=*|--cpu-bind=*|-N1|--nodes=1|-u|--unbuffered) ;;
+    --) shift; break ;;
+    -*) refuse "without the option $1" ;;
+    *) break ;;
+  esac
+  shift
+done
+[ "$tasks" = 1 ] || refuse "and not $tasks"
+exec "$@"
+END
+trap '[ ! -e "$bin/srun.refused" ] || exit 2' EXIT
+PATH=$bin:$PATH
+)";
+/// What a script printed that has failed is only found in its log.
+constexpr std::string_view keep_printed =
+    " > stdout.txt || { status=$?; cat stdout.txt; exit $status; }";
+
+std::vector<std::string> split_list(const std::string& list) {
+  std::vector<std::string> parts;
+  for (std::size_t begin = 0; begin < list.size();) {
+    const std::size_t end = std::min(list.find(',', begin), list.size());
+    parts.push_back(list.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  return parts;
+}
+
+std::uint64_t number_of_text(const std::string& text) {
+  std::uint64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+std::string job_name(const SlurmJob& job) {
+  constexpr std::size_t longest = 64;
+  std::string name = job.variable("SLURM_JOB_NAME").substr(0, longest);
+  for (char& c : name) {
+    const bool is_good = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
+                         (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
+    if (!is_good) c = '_';
+  }
+  return name.empty() ? "sbatch" : name;
+}
+
+/// Below the folder of the user a file keeps its place; others come by their last name.
+std::string name_of_input(const std::string& path) {
+  namespace fs = std::filesystem;
+  fs::path place = fs::path(path).lexically_normal();
+  if (!place.has_filename()) place = place.parent_path();
+  if (place.is_absolute() || *place.begin() == "..") place = place.filename();
+  return place == "." ? "files" : "files/" + place.string();
+}
+
+Json inputs_of_job(const SlurmJob& job) {
+  Json inputs = Json::array();
+  if (!job.script.empty()) {
+    inputs.push_back({{"from", job.script}, {"name", "script"}, {"executable", true}});
+  }
+  for (const std::string& path : split_list(job.wish("INPUT"))) {
+    inputs.push_back({{"from", path}, {"name", name_of_input(path)}});
+  }
+  return inputs;
+}
+
+Json outputs_of_job(const SlurmJob& job) {
+  std::vector<std::string> paths = split_list(job.wish("OUTPUT"));
+  if (paths.empty()) paths.emplace_back(printed_output);
+  const std::vector<std::string> unpacked = split_list(job.wish("UNPACK"));
+  const std::vector<std::string> excluded = split_list(job.wish("NO_COMPARE"));
+  const auto is_in = [](const std::vector<std::string>& list, const std::string& path) {
+    return std::find(list.begin(), list.end(), path) != list.end();
+  };
+  for (const std::vector<std::string>* list : {&unpacked, &excluded}) {
+    for (const std::string& path : *list) {
+      if (!is_in(paths, path)) paths.push_back(path);
+    }
+  }
+  Json outputs = Json::array();
+  for (const std::string& path : paths) {
+    Json& output = outputs.emplace_back(Json{{"path", path}});
+    if (is_in(excluded, path)) {
+      output["compare"] = false;
+      continue;
+    }
+    if (const auto comparator = job.wish("COMPARATOR"); !comparator.empty()) {
+      output["comparator"] = comparator;
+    }
+    if (is_in(unpacked, path)) output["unpack"] = true;
+    if (const auto pattern = job.wish("IGNORE_LINES"); !pattern.empty()) {
+      output["ignore_lines"] = Json::array({pattern});
+    }
+  }
+  return outputs;
+}
+
+/// What is left for the program of the time or memory of its job. By default a job has the most
+/// that Slurm allows, and a replica that asks for more never starts. So the overhead is a part of
+/// it, as far as that leaves four times as much.
+template <class Amount>
+Amount without_overhead(Amount whole, Amount overhead) {
+  const Amount uncut = 4 * overhead;
+  return whole <= uncut ? whole : std::max(whole - overhead, uncut);
+}
+
+Json resources_of_job(const SlurmJob& job) {
+  const std::uint64_t cores =
+      std::max<std::uint64_t>(number_of_text(job.variable("SLURM_CPUS_ON_NODE")), 1);
+  std::uint64_t memory_mib = number_of_text(job.variable("SLURM_MEM_PER_NODE"));
+  if (memory_mib == 0) memory_mib = cores * number_of_text(job.variable("SLURM_MEM_PER_CPU"));
+  memory_mib = without_overhead(memory_mib, core::JobResources{}.disk_kib >> 10U);
+  Json resources{{"cores", cores}};
+  if (memory_mib != 0) resources["memory"] = std::to_string(memory_mib) + " MiB";
+  const std::uint64_t gpus = number_of_text(job.variable("SLURM_GPUS_ON_NODE"));
+  if (gpus != 0) resources["gpus"] = gpus;
+  return resources;
+}
+
+/// How long the program may run; nothing where Slurm does not limit the job.
+std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
+  // sched/backfill writes YEAR_MINUTES into a job without a limit when it starts that.
+  constexpr std::chrono::days unlimited{365};
+  const auto limit = io::parse_duration(job.time_limit);
+  if (!limit || *limit == unlimited) return std::nullopt;
+  return without_overhead(*limit, daemon::hand_over_time);
+}
+
+/// Who asks for N replicas gets N, whatever the cluster does else; most of them have to agree.
+Json redundancy_of_job(const SlurmJob& job) {
+  Json redundancy = Json::object();
+  const std::uint64_t replicas = number_of_text(job.wish("REDUNDANCY"));
+  std::uint64_t quorum = number_of_text(job.wish("QUORUM"));
+  if (replicas != 0) {
+    redundancy["policy"] = "fixed";
+    redundancy["target_nresults"] = replicas;
+    if (quorum == 0) quorum = std::max<std::uint64_t>(replicas / 2 + 1, 2);
+  }
+  if (quorum != 0) redundancy["min_quorum"] = quorum;
+  return redundancy;
+}
+
+/// Replicas count for the account of the job that asks for them, and so on.
+Json slurm_of_job(const SlurmJob& job) {
+  Json wishes = Json::object();
+  constexpr std::array<std::pair<const char*, const char*>, 3> known{
+      {{"account", "SLURM_JOB_ACCOUNT"},
+       {"qos", "SLURM_JOB_QOS"},
+       {"reservation", "SLURM_JOB_RESERVATION"}}};
+  for (const auto& [name, variable] : known) {
+    if (std::string value = job.variable(variable); !value.empty()) wishes[name] = std::move(value);
+  }
+  if (!job.licenses.empty()) wishes["licenses"] = job.licenses;
+  return wishes;
+}
+
+/// What scripts ask Slurm about their job, as far as it is the same for all replicas.
+Json environment_of_job(const SlurmJob& job) {
+  Json environment = Json::object();
+  for (const auto& [name, value] : job.variables) {
+    if (name.starts_with("SLURM_ARRAY_") || name == "SLURM_CPUS_PER_TASK" ||
+        name == "SLURM_NTASKS") {
+      environment[name] = value;
+    }
+  }
+  return environment;
+}
+
+}  // namespace
+
+std::string SlurmJob::variable(const std::string& name) const {
+  const auto found = variables.find(name);
+  return found == variables.end() ? std::string() : found->second;
+}
+
+std::string SlurmJob::wish(const std::string& name) const {
+  return variable(wish_prefix + name);
+}
+
+std::string SlurmJob::name() const {
+  const std::string task = variable("SLURM_ARRAY_TASK_ID");
+  return task.empty() ? variable("SLURM_JOB_ID") : variable("SLURM_ARRAY_JOB_ID") + '_' + task;
+}
+
+void SlurmJob::take_from_squeue(std::string_view line) {
+  for (std::string* const field : {&time_limit, &asked_memory, &licenses, &constraint}) {
+    const bool is_last = field == &constraint;
+    const std::size_t end = is_last ? line.size() : std::min(line.find('|'), line.size());
+    *field = line.substr(0, end);
+    if (*field == "(null)") field->clear();
+    line.remove_prefix(std::min(end + 1, line.size()));
+  }
+}
+
+void SlurmJob::make_smallest() {
+  // sbatch may be called in another job, whose variables say nothing of this one.
+  std::erase_if(variables, [](const auto& one) { return !one.first.starts_with(wish_prefix); });
+  variables["SLURM_MEM_PER_NODE"] = "16";
+  script = "script";
+  time_limit = "1:00";
+}
+
+bool SlurmJob::halve_unasked_memory() {
+  if (asked_memory != "0" || !variable("SLURM_MEM_PER_GPU").empty()) return false;
+  const std::uint64_t half_mib = number_of_text(variable("SLURM_MEM_PER_NODE")) / 2;
+  if (half_mib < core::JobResources{}.memory_kib >> 10U) return false;
+  variables["SLURM_MEM_PER_NODE"] = std::to_string(half_mib);
+  return true;
+}
+
+core::Result<std::string> job_file_of(const SlurmJob& job) {
+  if (job.step && number_of_text(job.variable("SLURM_STEP_NUM_TASKS")) > 1) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "the step has several tasks, and a replica is one",
+                            "ask for '--ntasks=1'; '--cpus-per-task' gives it more cores");
+  }
+  if ((!job.step && number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1) ||
+      !job.variable("SLURM_HET_SIZE").empty()) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "the job is one on several nodes, and a replica runs on one",
+                            "ask for '--nodes=1', and for no heterogeneous job");
+  }
+  if (!job.constraint.empty()) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "replicas cannot keep to the constraint '" + job.constraint + "'",
+                            "'--nexa-tier' asks for nodes of a tier, or of a higher one");
+  }
+  if (!job.variable("SLURM_CONTAINER").empty()) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "replicas do not run in the bundle of '--container'",
+                            "name an image in a job file, for 'nexa submit'");
+  }
+  std::string shell(enter_folder);
+  if (!job.step) shell += provide_srun;
+  shell += job.script.empty() ? R"("$@")" : R"("$NEXA_INPUT/script" "$@")";
+  if (job.wish("OUTPUT").empty()) shell += keep_printed;
+  Json command{"/bin/sh", "-c", shell, "script"};
+  for (const std::string& argument : job.arguments) command.push_back(argument);
+  Json file{{"name", job_name(job)},
+            {"command", std::move(command)},
+            {"inputs", inputs_of_job(job)},
+            {"outputs", outputs_of_job(job)},
+            {"resources", resources_of_job(job)}};
+  if (const Json redundancy = redundancy_of_job(job); !redundancy.empty()) {
+    file["redundancy"] = redundancy;
+  }
+  if (const Json wishes = slurm_of_job(job); !wishes.empty()) file["slurm"] = wishes;
+  if (const Json environment = environment_of_job(job); !environment.empty()) {
+    file["environment"] = environment;
+  }
+  if (const auto limit = time_limit_of_job(job)) file["time_limit"] = io::to_text(*limit);
+  if (const auto tier = job.wish("TIER"); !tier.empty()) file["tier"] = tier;
+  if (const auto price = job.wish("PRICE_CAP"); !price.empty()) file["price"] = {{"max", price}};
+  return file.dump(1, ' ', false, Json::error_handler_t::replace);
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,150 @@
+#include "cli/slurm/slurm_result.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "cli/common/exit_code.hpp"
+#include "cli/job/diagnosis_report.hpp"
+#include "cli/job/job_log.hpp"
+#include "cli/job/job_outputs.hpp"
+#include "cli/job/verdict_report.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/read_file.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+namespace fs = std::filesystem;
+
+/// Lines in the job's output file are marked as nexapod's, except those that are to be pasted.
+void print_notes(const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.empty()) continue;
+    fmt::print(stderr, "{}{}\n", line.starts_with("#SBATCH") ? "" : "nexapod: ", line);
+  }
+}
+
+/// Moves a file or link. Where it goes may lie on another disk, by a link of the user's.
+Result<void> put_in_place(const fs::path& from, const fs::path& to) {
+  std::error_code failure;
+  if (to.has_parent_path()) fs::create_directories(to.parent_path(), failure);
+  if (!failure) fs::rename(from, to, failure);
+  if (failure == std::errc::cross_device_link) {
+    failure.clear();
+    fs::remove(to, failure);
+    if (!failure) fs::copy(from, to, fs::copy_options::copy_symlinks, failure);
+  }
+  if (failure) return io::system_error("write the output", to.string(), failure.value());
+  return {};
+}
+
+/// The verified outputs; or of a job without a verdict only what `replica` printed.
+Result<void> bring_outputs(protocol::Client& client, std::uint32_t number, const SlurmJob& job,
+                           std::uint32_t replica) {
+  constexpr std::size_t most_printed = std::size_t{1} << 30;
+  // Whole files appear, whatever happens to this node meanwhile.
+  std::string folder = ".nexapod-" + job.name();
+  if (job.step) folder += '.' + std::to_string(*job.step);
+  std::error_code ignored;
+  fs::remove_all(folder, ignored);
+  const auto written = write_outputs(client, number, folder, replica);
+  if (!written) return written.error();
+  for (const std::string& name : written->names) {
+    if (job.wish("OUTPUT").empty() && name == printed_output) {
+      const auto printed = io::read_file(folder + '/' + name, most_printed);
+      if (!printed) return printed.error();
+      io::print(*printed);
+      std::fflush(stdout);
+    } else if (replica == 0) {
+      if (auto done = put_in_place(fs::path(folder) / name, name); !done) return done;
+    }
+  }
+  fs::remove_all(folder, ignored);
+  if (replica == 0) print_notes(listing_warning(written->listing));
+  return {};
+}
+
+/// The first replica that left outputs; 0 if none did.
+std::uint32_t first_with_outputs(const Answered& verdict) {
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (text_in(replica, "digest").empty()) continue;
+    return static_cast<std::uint32_t>(number_in(replica, "replica").value_or(0));
+  }
+  return 0;
+}
+
+/// Each text with the stream that it belongs on.
+using ReplicaLogs = std::vector<std::pair<std::string, std::FILE*>>;
+
+Result<ReplicaLogs> fetch_logs(protocol::Client& client, std::uint32_t number) {
+  ReplicaLogs logs;
+  const auto replica = replica_to_show(client, number);
+  if (!replica && replica.error().code == core::ErrorCode::unreachable) return replica.error();
+  if (!replica) return logs;  // it was cancelled before one ran
+  for (const auto& [stream, file] : {std::pair("stdout", stdout), std::pair("stderr", stderr)}) {
+    auto text = read_job_log(client, number, *replica, stream);
+    if (!text && text.error().code == core::ErrorCode::conflict) {  // they were purged
+      return ReplicaLogs{{"nexapod: " + text.error().message + '\n', stderr}};
+    }
+    if (!text) return text.error();
+    logs.emplace_back(std::move(*text), file);
+  }
+  return logs;
+}
+
+}  // namespace
+
+int exit_status_of(const Answered& verdict) {
+  if (text_in(verdict, "outcome") == "accepted") return exit_done;
+  std::optional<std::int64_t> common;
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (text_in(member(replica, "failure"), "how") != "exit_status") continue;
+    const auto status = number_in(replica, "exit_status");
+    if (common && status != common) return exit_failed;
+    common = status;
+  }
+  return static_cast<int>(common.value_or(exit_failed));
+}
+
+Result<int> bring_result(protocol::Client& client, std::uint32_t number, const SlurmJob& job) {
+  const auto verdict = client.call("job.verdict", Answered{{"job", number}});
+  if (!verdict) return verdict.error();
+  const auto logs = fetch_logs(client, number);
+  if (!logs) return logs.error();
+  const bool is_accepted = text_in(verdict->result, "outcome") == "accepted";
+  const std::uint32_t unverified = is_accepted ? 0 : first_with_outputs(verdict->result);
+  // Without named outputs, what the script printed is an output and not in the log.
+  if (is_accepted || (unverified != 0 && job.wish("OUTPUT").empty())) {
+    if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
+  }
+  for (const auto& [text, file] : *logs) {
+    io::print(text, file);
+    std::fflush(file);
+  }
+  if (unverified != 0) {
+    print_notes(fmt::format("the log above is that of replica {}, and is UNVERIFIED", unverified));
+  }
+  if (needs_a_change(verdict->result)) {
+    const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
+    print_notes(diagnosis_text(verdict->result, form));
+  }
+  print_notes(replica_outputs_text(verdict->result) + unverified_text(verdict->result) +
+              warnings_text(verdict->result));
+  std::string line = verdict_line(verdict->result);
+  line.pop_back();
+  fmt::print(stderr, "nexapod: {}; cost {}\n", line, cost_cell(verdict->result));
+  return exit_status_of(verdict->result);
+}
+
+}  // namespace nexa::cli

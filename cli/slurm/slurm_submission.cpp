@@ -1,0 +1,165 @@
+#include "cli/slurm/slurm_submission.hpp"
+
+#include <unistd.h>
+
+#include <cstdlib>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/job/job_inputs.hpp"
+#include "cli/job/job_submission.hpp"
+#include "core/error_names.hpp"
+#include "io/job/job_file.hpp"
+#include "io/os/run_program.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+
+/// The job file is nothing that the user has ever seen.
+core::Error without_place(core::Error error) {
+  error.where = {};
+  return error;
+}
+
+Result<io::JobFile> decoded_file_of(const SlurmJob& job, io::Diagnostics& diagnostics) {
+  const auto text = job_file_of(job);
+  if (!text) return text.error();
+  auto file = io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
+  if (!file) return without_place(file.error());
+  return file;
+}
+
+/// What nexad knows it by.
+Answered batch_job_of(const SlurmJob& job) {
+  Answered name{{"id", std::strtoul(job.variable("SLURM_JOB_ID").c_str(), nullptr, 10)},
+                {"submission", job.wish("SUBMISSION")}};
+  if (job.step) name["step"] = *job.step;
+  return name;
+}
+
+/// With what Slurm alone knows of it.
+Result<SlurmJob> completed_by_squeue(SlurmJob job) {
+  for (const auto& [name, value] : job.variables) {
+    if (name.starts_with("SQUEUE_")) ::unsetenv(name.c_str());  // its filters may hide this job
+  }
+  const std::string format = std::string("--format=") + squeue_format;
+  const auto line = ask_slurm({"squeue", "--noheader", "--job=" + job.name(), format});
+  if (!line) return line.error();
+  job.take_from_squeue(*line);
+  if (job.step) {
+    const std::string step = job.name() + '.' + std::to_string(*job.step);
+    const auto limit = ask_slurm({"squeue", "--noheader", "--steps=" + step, "--format=%l"});
+    if (!limit) return limit.error();
+    if (io::parse_duration(*limit)) job.time_limit = *limit;
+  }
+  return job;
+}
+
+Result<Answered> dry_run_of(const SlurmJob& job) {
+  io::Diagnostics diagnostics;
+  auto file = decoded_file_of(job, diagnostics);
+  if (!file) return file.error();
+  // Without a digest nexad would ask for the file.
+  for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
+  return Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}};
+}
+
+/// Errors: why nexad would not take the job, and those of the call.
+Result<void> try_out(protocol::Client& client, const Answered& dry_run) {
+  const auto answer = client.call("job.submit", dry_run);
+  if (!answer) return answer.error();
+  const Answered reasons = rows_in(answer->result, "reasons");
+  if (reasons.empty()) return {};
+  const Answered& why = reasons.front();
+  return core::make_error(
+      core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
+      text_in(why, "text"), text_in(why, "hint"));
+}
+
+/// With less of the memory that it has not asked for, if too few nodes have as much. What else is
+/// wrong with it, its submission says.
+SlurmJob fitted_to_nodes(protocol::Client& client, SlurmJob job) {
+  for (SlurmJob smaller = job; smaller.halve_unasked_memory(); job = smaller) {
+    const auto request = dry_run_of(job);
+    if (!request) break;
+    const auto taken = try_out(client, *request);
+    if (taken || taken.error().code != core::ErrorCode::unsatisfiable) break;
+  }
+  return job;
+}
+
+Result<VerifiedJob> submit_slurm_job(protocol::Client& client, const SlurmJob& job,
+                                     const GlobalOptions& options) {
+  io::Diagnostics diagnostics;
+  const auto file = decoded_file_of(job, diagnostics);
+  if (!file) return file.error();
+  auto prepared = find_inputs(*file, "", true, options, diagnostics);
+  if (!prepared) return without_place(prepared.error());
+  if (auto sent = send_inputs(client, *prepared, *file, diagnostics); !sent) {
+    return without_place(sent.error());
+  }
+  const auto answer = client.call(
+      "job.submit", Answered{{"description", Answered::parse(io::to_json(prepared->description))},
+                             {"batch_job", batch_job_of(job)}});
+  if (!answer) return answer.error();
+  const std::vector<std::uint32_t> jobs = submitted_jobs(answer->result);
+  if (!jobs.empty()) return VerifiedJob{.number = jobs.front()};
+  return core::make_error(core::ErrorCode::corrupt,
+                          "nexad does not say which job it has made of it");
+}
+
+}  // namespace
+
+Result<std::string> ask_slurm(std::vector<std::string> words) {
+  constexpr core::Duration longest = core::seconds(900);  // Slurm's own patience with slurmctld
+  return io::run_program({.words = std::move(words), .folder = {}, .longest = longest});
+}
+
+SlurmJob this_job(const std::vector<std::string>& words) {
+  SlurmJob job;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text = *entry;
+    const std::size_t equals = text.find('=');
+    if (equals == std::string_view::npos) continue;
+    job.variables.emplace(text.substr(0, equals), text.substr(equals + 1));
+  }
+  if (words.empty()) return job;
+  job.script = words.front();
+  job.arguments.assign(words.begin() + 1, words.end());
+  return job;
+}
+
+Result<VerifiedJob> find_verified_job(protocol::Client& client, const SlurmJob& job) {
+  const auto found = client.call("job.find", Answered{{"batch_job", batch_job_of(job)}});
+  if (!found) return found.error();
+  const std::string state = text_in(found->result, "state");
+  return VerifiedJob{
+      .number = static_cast<std::uint32_t>(number_in(found->result, "job").value_or(0)),
+      .is_decided = state == "accepted" || state == "failed" || state == "cancelled"};
+}
+
+Result<VerifiedJob> find_or_submit(protocol::Client& client, const SlurmJob& job,
+                                   const GlobalOptions& options) {
+  auto found = find_verified_job(client, job);
+  if (found || found.error().code != core::ErrorCode::not_found) return found;
+  const auto completed = completed_by_squeue(job);
+  if (!completed) return completed.error();
+  return submit_slurm_job(client, fitted_to_nodes(client, *completed), options);
+}
+
+Result<void> check_wishes(SlurmJob job) {
+  job.make_smallest();
+  const auto request = dry_run_of(job);
+  if (!request) return request.error();
+  auto link = connect_daemon("");
+  if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
+  return try_out(link->client, *request);
+}
+
+}  // namespace nexa::cli

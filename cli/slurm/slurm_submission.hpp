@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "cli/common/command.hpp"
+#include "cli/slurm/slurm_request.hpp"
+#include "core/result.hpp"
+#include "protocol/client.hpp"
+
+namespace nexa::cli {
+
+/// What a command of Slurm prints. Errors: those of `io::run_program`.
+core::Result<std::string> ask_slurm(std::vector<std::string> words);
+
+/// The job in which this process runs. `words` are its script and the arguments of that.
+SlurmJob this_job(const std::vector<std::string>& words);
+
+/// The job of nexad that stands for one of Slurm.
+struct VerifiedJob {
+  std::uint32_t number = 0;
+  bool is_decided = false;
+};
+
+/// Errors: `not_found` if it has not been submitted, and others of nexad.
+core::Result<VerifiedJob> find_verified_job(protocol::Client& client, const SlurmJob& job);
+
+/// Submits it with its inputs, unless nexad has it already. Errors: those of `job_file_of`, of
+/// inputs that cannot be read, of squeue, and of nexad.
+core::Result<VerifiedJob> find_or_submit(protocol::Client& client, const SlurmJob& job,
+                                         const GlobalOptions& options);
+
+/// Whether nexad takes the smallest job that the options can stand for: cores, memory and time
+/// are not known before Slurm has started it, and its inputs may not be there yet.
+core::Result<void> check_wishes(SlurmJob job);
+
+}  // namespace nexa::cli

@@ -1,0 +1,1 @@
+nexa_module(coordinator DEPENDS core tier ledger validator scheduler)

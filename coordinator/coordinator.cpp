@@ -1,0 +1,186 @@
+#include "coordinator/coordinator.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "coordinator/coordinator_state.hpp"
+#include "core/assert.hpp"
+#include "core/digest.hpp"
+
+namespace nexa::coordinator {
+namespace {
+
+// They follow those of the engine's commands.
+enum : std::uint64_t { place_tag = 4, withdraw_tag = 5 };
+
+}  // namespace
+
+void add_to_hash(core::StreamHash& hash, const PlaceReplica& place) {
+  hash.add(std::uint64_t{place.job.value} << 32 | place.replica.value);
+  hash.add(place_tag | std::uint64_t{place.request.tiers} << 32);
+  for (const core::FaultDomain domain : place.avoid) {
+    hash.add(std::uint64_t{static_cast<std::uint8_t>(domain.kind)} << 32 | domain.id);
+  }
+}
+
+void add_to_hash(core::StreamHash& hash, const WithdrawReplica& withdraw) {
+  hash.add(std::uint64_t{withdraw.job.value} << 32 | withdraw.replica.value);
+  hash.add(withdraw_tag);
+}
+
+Coordinator::Coordinator(CoordinatorConfig config)
+    : state_(std::make_unique<State>(std::move(config))) {}
+Coordinator::Coordinator(Coordinator&&) noexcept = default;
+Coordinator& Coordinator::operator=(Coordinator&&) noexcept = default;
+Coordinator::~Coordinator() = default;
+
+void Coordinator::attach(scheduler::Recorder* recorder) {
+  state_->recorder = recorder;
+}
+
+void Coordinator::reload(std::string_view policies, core::Time now) {
+  state_->reload(policies, now);
+}
+
+void Coordinator::reload(const validator::ValidatorConfig& validation) {
+  state_->validator.reload(validation);
+}
+
+void Coordinator::add_node(core::NodeId node, const core::NodeSpec& spec,
+                           validator::MachineId machine, core::Time now) {
+  state_->add_node(node, spec, machine, now);
+}
+
+void Coordinator::set_availability(core::NodeId node, core::NodeAvailability availability,
+                                   core::Time now) {
+  state_->set_availability(node, availability, now);
+}
+
+void Coordinator::submit(const JobContracted& fact, core::Time now) {
+  state_->jobs.add(fact.job, fact.rules.distinct);
+  state_->validator.apply(validator::JobSubmitted{.job = fact.job.id,
+                                                  .rules = fact.rules,
+                                                  .value = fact.value,
+                                                  .comparator = fact.comparator,
+                                                  .job_class = fact.job_class,
+                                                  .submitter = fact.job.user,
+                                                  .program = fact.program,
+                                                  .control_of = fact.control_of},
+                          now);
+  state_->forget_if_over(fact.job.id);  // unless the validator has taken it
+}
+
+void Coordinator::cancel(core::JobId job, core::Time now) {
+  state_->validator.apply(validator::JobCancelled{job}, now);
+}
+
+void Coordinator::tell(const validator::Fact& fact, core::Time now) {
+  if (const auto* const failed = std::get_if<validator::ReplicaFailed>(&fact)) {
+    state_->replica_failed(failed->job, failed->replica);
+  }
+  state_->validator.apply(fact, now);
+}
+
+void Coordinator::replica_left(core::JobId job, core::ReplicaId replica, core::Time now) {
+  state_->replica_left(job, replica, now);
+}
+
+bool Coordinator::replica_placed(core::JobId job, core::ReplicaId replica, core::NodeId node) {
+  return state_->replica_placed(job, replica, node);
+}
+
+void Coordinator::replica_refused(core::JobId job, core::ReplicaId replica, bool for_good,
+                                  core::Time now) {
+  state_->replica_refused(job, replica, for_good, now);
+}
+
+std::vector<std::vector<core::NodeId>> Coordinator::ranked_nodes(
+    const core::Request& request, std::span<const core::FaultDomain> avoid) const {
+  if (!state_->delegated) return {};
+  return state_->delegated->ranked_nodes(request, avoid);
+}
+
+std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order(
+    core::Time now) const {
+  std::vector<std::pair<core::JobId, core::ReplicaId>> replicas;
+  if (!state_->delegated) return replicas;
+  for (const core::JobId task : state_->delegated->in_order(now)) {
+    replicas.emplace_back(state_->jobs.job_of(task), state_->jobs.replica_of(task));
+  }
+  return replicas;
+}
+
+std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
+  state_->commands.clear();
+  // A verdict may ask for replicas, and placing one lets the next of its job into the queue.
+  while (state_->decide(now) || state_->place(now)) {
+  }
+  return state_->commands.list();
+}
+
+std::optional<core::Time> Coordinator::next_wakeup() const {
+  const auto engine = state_->engine.next_wakeup();
+  const auto validator = state_->validator.next_wakeup();
+  if (!engine || !validator) return engine ? engine : validator;
+  return std::min(*engine, *validator);
+}
+
+const validator::Validator& Coordinator::validator() const {
+  return state_->validator;
+}
+validator::Purpose Coordinator::purpose_of(core::JobId job, core::ReplicaId replica) const {
+  Contract* contract = state_->jobs.find(job);
+  const Task* task = contract == nullptr ? nullptr : contract->find(replica);
+  NEXA_ASSERT(task != nullptr, "the replica runs");
+  return task->purpose;
+}
+std::optional<scheduler::Explanation> Coordinator::explain(core::JobId job, core::Time now) const {
+  const Contract* contract = state_->jobs.find(job);
+  // The host's own scheduler knows why its jobs wait.
+  if (contract == nullptr || state_->delegated) return std::nullopt;
+  for (const Task& task : contract->tasks) {
+    if (task.running) continue;
+    scheduler::Explanation why = state_->engine.explain(task.id, now);
+    why.job = job;
+    if (why.blocked_by) why.blocked_by = state_->jobs.job_of(*why.blocked_by);
+    return why;
+  }
+  return std::nullopt;
+}
+
+std::size_t Coordinator::queue_length() const {
+  if (state_->delegated) return state_->delegated->queue_length();
+  return state_->engine.queue_length() + state_->jobs.replicas_held_back();
+}
+std::size_t Coordinator::running_replicas() const {
+  return state_->delegated ? state_->delegated->running_jobs() : state_->engine.running_jobs();
+}
+std::uint64_t Coordinator::engine_steps() const {
+  return state_->steps;
+}
+std::uint64_t Coordinator::engine_events() const {
+  return state_->events;
+}
+std::uint64_t Coordinator::command_hash() const {
+  return state_->hash.value();
+}
+
+void Coordinator::check() const {
+  state_->engine.check();
+  const auto waits = [](const Task& task) { return !task.running; };
+  state_->validator.check();
+  state_->jobs.check();
+  for (const core::JobId job : state_->jobs.known_jobs()) {
+    const Contract& contract = *state_->jobs.find(job);
+    const auto waiting = std::count_if(contract.tasks.begin(), contract.tasks.end(), waits);
+    NEXA_ASSERT(state_->delegated || waiting <= 1, "two replicas of a job wait for nodes");
+    const bool is_over = contract.tasks.empty() && contract.wanted.empty();
+    NEXA_ASSERT(!is_over || state_->validator.knows(job), "the contract of a job outlives it");
+  }
+}
+
+void Coordinator::rebuild_engine() {
+  state_->engine.rebuild();
+}
+
+}  // namespace nexa::coordinator

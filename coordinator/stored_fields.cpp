@@ -1,0 +1,114 @@
+// What a snapshot holds of the engine, the coordinator and the paymaster.
+
+#include "coordinator/stored_fields.hpp"
+
+#include <vector>
+
+#include "coordinator/coordinator_state.hpp"
+#include "core/assert.hpp"
+#include "ledger/stored_fields.hpp"
+#include "scheduler/engine_image.hpp"
+#include "validator/stored_fields.hpp"
+
+namespace nexa::core {
+
+// --- the engine, and what takes its place under Slurm
+
+NEXA_STORED(scheduler::NodeShare, nodes, slots_per_node);
+
+NEXA_STORED_BY_HAND(scheduler::JobRecord) {
+  NEXA_STORE_ALL_BUT((request_class, pieces), job, arrival, cores, replica, phase, selected_by,
+                     cancel_wanted, refused_by_host, limit_enforced, planned_end);
+}
+
+NEXA_STORED(scheduler::EngineImage::Node, id, spec, offline);
+NEXA_STORED(scheduler::EngineImage::Job, record, avoid, shares);
+NEXA_STORED(scheduler::EngineImage, nodes, jobs, next_arrival, time);
+
+NEXA_STORED_BY_HAND(scheduler::Engine) {
+  NEXA_MEMBERS_ARE(state_, rejections_, cancellations_, last_time_, pass_due_,
+                   some_may_be_hopeless_);
+  scheduler::EngineImage image = stored.image();
+  Stored<scheduler::EngineImage>::fields(serializer, image);
+  if (serializer.is_reading() && serializer.is_good()) stored.restore(image);
+}
+
+NEXA_STORED(scheduler::JobView, submit, time_limit, cores, slots, user);
+NEXA_STORED(scheduler::NodeClassView, spec, nodes);
+NEXA_STORED(scheduler::ScoredClasses, class_of_spec_, views_);
+NEXA_STORED(coordinator::DelegatedQueue::Job, request, avoid, view, place, node, is_new);
+NEXA_STORED(coordinator::DelegatedQueue::Node, spec, node_class, availability, running, known);
+
+NEXA_STORED_BY_HAND(coordinator::DelegatedQueue) {
+  NEXA_STORE_ALL_BUT((policies_, preference_, asked_, withdrawn_, shares_, commands_), classes_,
+                     jobs_, nodes_, running_, nodes_changed_, to_ask_, to_withdraw_, to_start_,
+                     to_cancel_);
+}
+
+// --- the coordinator
+
+NEXA_STORED(coordinator::WantedReplica, replica, request, avoid, purpose);
+NEXA_STORED(coordinator::Task, id, replica, running, purpose);
+NEXA_STORED(coordinator::Place, replica, nodes, came_to_nothing);
+NEXA_STORED(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed);
+
+NEXA_STORED_BY_HAND(coordinator::Contracts) {
+  NEXA_STORE_ALL_BUT((contracts_, spare_, slot_of_job_, tasks_), held_back_, arrivals_);
+  std::vector<coordinator::Contract> known;
+  for (const JobId job : stored.known_jobs()) known.push_back(*stored.find(job));
+  std::size_t tasks = stored.tasks_.size();
+  serializer.field("contracts", known);
+  serializer.field("tasks", tasks);
+  if (!serializer.is_reading() || !serializer.is_good()) return;
+
+  stored.tasks_.resize(tasks);
+  for (coordinator::Contract& contract : known) {
+    const JobId job = contract.job.id;
+    for (const coordinator::Task& task : contract.tasks) {
+      stored.tasks_[task.id.value] = {job, task.replica};
+    }
+    stored.slot_of_job_.resize(job.value + std::size_t{1}, coordinator::Contracts::none);
+    stored.slot_of_job_[job.value] = stored.contracts_.size();
+    stored.contracts_.push_back(std::move(contract));
+  }
+}
+
+NEXA_STORED(validator::ReplicaUnplaceable, job, replica);
+NEXA_STORED(coordinator::Coordinator::State::Node, spec, availability, quarantined, expelled, known,
+            wanted_while_expelled);
+
+NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
+  NEXA_STORE_ALL_BUT((delegated, trusted_tiers, numbers_per_tier, commands, recorder,
+                      scratch_nodes_, scratch_domains_, scratch_wanted_),
+                     engine, validator, jobs, hash, events, steps, nodes_, leaving_,
+                     next_to_submit_, unplaceable_, engine_was_told_);
+  if (stored.delegated) serializer.field("delegated", *stored.delegated);
+}
+
+NEXA_STORED_BY_HAND(coordinator::Coordinator) {
+  NEXA_MEMBERS_ARE(state_);
+  Stored<coordinator::Coordinator::State>::fields(serializer, *stored.state_);
+}
+
+// --- credits
+
+NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work);
+NEXA_STORED(coordinator::JobDecision, outcome, why);
+NEXA_STORED(coordinator::Paymaster::Copy, replica, node, trusted, after_verdict, booked, state,
+            use);
+NEXA_STORED(coordinator::Paymaster::Pay, copies, decision, canonical);
+NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation);
+
+NEXA_STORED_BY_HAND(coordinator::Paymaster) {
+  NEXA_ASSERT(stored.waiting_.empty(), "the bank has answered before a snapshot");
+  NEXA_STORE_ALL_BUT((config_, refused_, waiting_, failures_), money_, jobs_, nodes_, ended_,
+                     sweep_at_, unassigned_, unpaid_);
+}
+
+NEXA_STORED(ledger::Note, type, body);
+
+NEXA_STORED_BY_HAND(coordinator::VerdictNotes) {
+  NEXA_STORE_ALL_BUT((ledger_), lottery_, nodes_, waiting_);
+}
+
+}  // namespace nexa::core

@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "daemon/api/server.hpp"
+
+// The calls that clients make, one function each. `docs/reference/protocol.md` describes them.
+
+namespace nexa::daemon {
+
+void call_hello(Call&& call);
+void call_stop(Call&& call);
+
+void call_input_put(Call&& call);
+void call_job_submit(Call&& call);
+void call_job_find(Call&& call);
+void call_job_list(Call&& call);
+void call_job_show(Call&& call);
+void call_job_verdict(Call&& call);
+void call_job_result(Call&& call);
+void call_job_file(Call&& call);
+void call_job_log(Call&& call);
+void call_job_archive(Call&& call);
+void call_job_cancel(Call&& call);
+void call_job_purge(Call&& call);
+void call_job_wait(Call&& call);
+void call_job_explain(Call&& call);
+
+void call_node_list(Call&& call);
+void call_node_show(Call&& call);
+void call_node_drain(Call&& call);
+void call_node_screen(Call&& call);
+void call_node_pardon(Call&& call);
+
+void call_credit_balance(Call&& call);
+void call_credit_statement(Call&& call);
+void call_credit_grant(Call&& call);
+void call_credit_transfer(Call&& call);
+void call_dispute_open(Call&& call);
+void call_dispute_list(Call&& call);
+
+// --- what calls have in common
+
+/// Answers with an error.
+void refuse(const Call& call, core::Error error, std::string pointer = {});
+void refuse(const Call& call, core::ErrorCode code, std::string message, std::string hint = {},
+            std::string pointer = {});
+/// Tells the host a fact for a call. False: it was refused, and the call is answered.
+bool tell(const Call& call, const ClusterFact& fact);
+
+/// A member of what was asked, or nothing after an answer that says what is wrong.
+std::optional<std::string> text_of(const Call& call, const char* name);
+std::optional<std::string> optional_text_of(const Call& call, const char* name);
+std::optional<std::uint64_t> number_of(const Call& call, const char* name);
+std::optional<bool> flag_of(const Call& call, const char* name);
+
+/// The job that `job` names, if the caller may see it; otherwise null after an answer. What others
+/// have submitted is answered like what nobody has.
+const JobRecord* job_of(const Call& call);
+/// The same, of a job that is decided.
+const JobRecord* decided_job_of(const Call& call);
+bool may_see(const Caller& caller, const JobRecord& job);
+/// The job of Slurm that `batch_job` names, if it is there. False after an answer that says what is
+/// wrong with it.
+bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job);
+/// What the caller has asked for with that job; null if nothing.
+const JobRecord* job_asked_by(const Call& call, const BatchJob& batch_job);
+/// False after an answer for callers who are no administrators.
+bool demand_admin(const Call& call);
+
+}  // namespace nexa::daemon

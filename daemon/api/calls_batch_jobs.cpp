@@ -1,0 +1,77 @@
+// Jobs that are asked for by a job of Slurm: `sbatch --nexa-…`, and `srun`.
+
+#include <utility>
+
+#include "daemon/api/calls.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::optional<BatchJob> parse_batch_job(const Json& object) {
+  constexpr std::size_t longest = 64;
+  if (!object.is_object() || object.size() != 2 + object.count("step")) return std::nullopt;
+  const auto id = object.find("id");
+  const auto submission = object.find("submission");
+  if (id == object.end() || !id->is_number_unsigned()) return std::nullopt;
+  if (submission == object.end() || !submission->is_string()) return std::nullopt;
+  const auto number = id->get<std::uint64_t>();
+  const auto text = submission->get<std::string>();
+  const bool is_good = number >= 1 && number <= UINT32_MAX && !text.empty() &&
+                       text.size() <= longest &&
+                       text.find_first_not_of("0123456789abcdef") == std::string::npos;
+  if (!is_good) return std::nullopt;
+  BatchJob job{static_cast<std::uint32_t>(number), text};
+  if (const auto step = object.find("step"); step != object.end()) {
+    if (!step->is_number_unsigned() || step->get<std::uint64_t>() > UINT32_MAX) return std::nullopt;
+    job.step = step->get<std::uint32_t>();
+  }
+  return job;
+}
+
+}  // namespace
+
+bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
+  const auto found = call.request.with.find("batch_job");
+  if (found == call.request.with.end()) return true;
+  batch_job = parse_batch_job(*found);
+  if (!batch_job) {
+    refuse(call, core::ErrorCode::invalid_argument,
+           "'batch_job' is not the number of a job of Slurm, a submission in hexadecimal digits, "
+           "and perhaps the number of a step",
+           {}, "/batch_job");
+  } else if (!call.host.cluster().setup().slurm) {
+    refuse(call, core::ErrorCode::unsupported,
+           "this nexad runs no replicas in Slurm, so that a job there would wait for ever",
+           "submit the job by 'nexa submit'", "/batch_job");
+  } else {
+    return true;
+  }
+  return false;
+}
+
+const JobRecord* job_asked_by(const Call& call, const BatchJob& batch_job) {
+  const Cluster& cluster = call.host.cluster();
+  // The others are of other steps, or of a job that had this number earlier.
+  for (const core::JobId id : cluster.asked_with(call.caller.user, batch_job.id)) {
+    const JobRecord* job = cluster.find(id);
+    if (job != nullptr && job->batch_job == batch_job) return job;
+  }
+  return nullptr;
+}
+
+void call_job_find(Call&& call) {
+  std::optional<BatchJob> batch_job;
+  if (!take_batch_job(call, batch_job)) return;
+  const JobRecord* job = batch_job ? job_asked_by(call, *batch_job) : nullptr;
+  if (job == nullptr) {
+    refuse(call, core::ErrorCode::not_found, "no job was asked for by this one", {}, "/batch_job");
+    return;
+  }
+  CallAnswer answer;
+  answer.result = {{"job", job->id.value}, {"state", to_text(job->phase())}};
+  call.answer(std::move(answer));
+}
+
+}  // namespace nexa::daemon

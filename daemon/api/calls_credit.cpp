@@ -1,0 +1,213 @@
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "io/journal/ledger_statement.hpp"
+#include "io/os/workers.hpp"
+#include "io/text/values.hpp"
+#include "ledger/money_id.hpp"
+#include "ledger/statement.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using ledger::Amount;
+
+/// The account that a call is about: the caller's own where it names none. Nothing after an answer.
+std::optional<std::string> account_of(const Call& call) {
+  auto name = optional_text_of(call, "account");
+  if (!name) return std::nullopt;
+  const std::string own = "user:" + call.caller.user;
+  if (name->empty()) return own;
+  if (name->find(':') == std::string::npos) *name = "user:" + *name;
+  if (*name == own || call.caller.is_admin) return name;
+  refuse(call, core::ErrorCode::refused, "the account '" + *name + "' is not yours",
+         "without an account it is your own", "/account");
+  return std::nullopt;
+}
+
+std::string signed_text(Amount amount, bool is_negative) {
+  const std::string text = credit_text(amount);
+  return is_negative && amount > 0 ? '-' + text : text;
+}
+
+std::string balance_text(const ledger::Balance& balance) {
+  return signed_text(balance.magnitude, balance.negative);
+}
+
+/// What somebody has to whom nobody has paid anything yet.
+Json empty_balance(const Call& call, const std::string& account) {
+  const Cluster& cluster = call.host.cluster();
+  const bool is_user = account.starts_with("user:");
+  const bool is_new = is_user && cluster.is_welcome(account.substr(5));
+  const std::string nothing = io::to_text(core::Credits{});
+  Json json{{"account", account}, {"balance", nothing}, {"held", nothing}, {"available", nothing}};
+  if (is_new) json["welcome"] = io::to_text(cluster.setup().welcome);
+  return json;
+}
+
+Json line_json(const io::FileStatement& read, const ledger::StatementLine& line) {
+  Json json{{"time_us", line.time.time_since_epoch().count()},
+            {"event", ledger::name(line.event)},
+            {"what", ledger::name(line.reason)}};
+  if (const auto job = ledger::job_of(line.transfer)) json["job"] = job->value;
+  json["other"] = read.others[line.other.value];
+  json["amount"] = signed_text(line.moved, line.is_debit);
+  if (line.reserved > 0) json["reserved"] = credit_text(line.reserved);
+  if (line.released > 0) json["released"] = credit_text(line.released);
+  json["balance"] = balance_text(line.after.balance());
+  json["transfer"] = ledger::to_hex(line.transfer.value);
+  return json;
+}
+
+Json statement_json(const std::string& account, const io::FileStatement& read) {
+  const ledger::Statement& statement = read.statement;
+  Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
+  json["lines"] = Json::array();
+  for (const ledger::StatementLine& line : statement.lines) {
+    json["lines"].push_back(line_json(read, line));
+  }
+  json["closing"] = balance_text(statement.closing.balance());
+  json["held"] = credit_text(statement.closing.debits_pending);
+  return json;
+}
+
+/// An amount above zero. Nothing after an answer.
+std::optional<core::Credits> amount_of(const Call& call) {
+  const auto text = text_of(call, "amount");
+  if (!text) return std::nullopt;
+  const auto amount = io::parse_credits(*text);
+  if (!amount) {
+    refuse(call, amount.error(), "/amount");
+    return std::nullopt;
+  }
+  if (amount->micro() > 0) return *amount;
+  refuse(call, core::ErrorCode::invalid_argument, "the amount must be above zero", {}, "/amount");
+  return std::nullopt;
+}
+
+/// A user's name that can be part of an account's. Nothing after an answer.
+std::optional<std::string> user_in(const Call& call, const char* name) {
+  auto user = text_of(call, name);
+  if (!user) return std::nullopt;
+  if (user->starts_with("user:")) user->erase(0, 5);
+  const auto account = ledger::parse_account_name("user:" + *user);
+  if (account) return user;
+  refuse(call, account.error(), std::string("/") + name);
+  return std::nullopt;
+}
+
+void answer_balance(const Call& call, const std::string& name) {
+  CallAnswer answer;
+  const ledger::Ledger& ledger = call.host.cluster().ledger();
+  const auto id = ledger.names().find(name);
+  if (!id) {
+    answer.result = empty_balance(call, name);
+  } else {
+    const ledger::Account& account = ledger.account(*id);
+    answer.result = {{"account", name},
+                     {"balance", balance_text(account.balance())},
+                     {"held", credit_text(account.debits_pending)},
+                     {"available", balance_text(account.available())}};
+  }
+  call.answer(std::move(answer));
+}
+
+}  // namespace
+
+void call_credit_balance(Call&& call) {
+  if (const auto name = account_of(call)) answer_balance(call, *name);
+}
+
+void call_credit_statement(Call&& call) {
+  const auto name = account_of(call);
+  if (!name) return;
+  core::Time since{};
+  if (call.request.with.contains("since_us")) {
+    const auto given = number_of(call, "since_us");
+    if (!given) return;
+    since = core::Time{core::Duration{static_cast<std::int64_t>(*given)}};
+  }
+  // Only the ledger's file has all of its history.
+  if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
+  const std::string path = call.host.state().ledger();
+  const std::uint64_t entries = call.host.cluster().entries();
+  const auto asked = std::make_shared<Call>(std::move(call));
+  const auto answer = std::make_shared<core::Result<CallAnswer>>(CallAnswer{});
+  asked->workers.run(
+      [=] {
+        const auto read = io::read_statement(path, entries, *name, since);
+        if (read) {
+          (*answer)->result = statement_json(*name, *read);
+        } else {
+          *answer = read.error();
+        }
+      },
+      [asked, answer] {
+        if (!*answer) return refuse(*asked, answer->error());
+        asked->answer(std::move(**answer));
+      });
+}
+
+void call_credit_grant(Call&& call) {
+  if (!demand_admin(call)) return;
+  const auto user = user_in(call, "user");
+  if (!user) return;
+  const auto amount = amount_of(call);
+  if (!amount) return;
+  if (!tell(call, CreditGranted{.user = *user, .amount = *amount, .by = call.caller.user})) return;
+  answer_balance(call, "user:" + *user);
+}
+
+void call_credit_transfer(Call&& call) {
+  const auto to = user_in(call, "to");
+  if (!to) return;
+  const auto amount = amount_of(call);
+  if (!amount) return;
+  if (*to == call.caller.user) {
+    refuse(call, core::ErrorCode::invalid_argument, "that is your own account", {}, "/to");
+    return;
+  }
+  if (!tell(call, CreditTransferred{.from = call.caller.user, .to = *to, .amount = *amount})) {
+    return;
+  }
+  answer_balance(call, "user:" + call.caller.user);
+}
+
+void call_dispute_open(Call&& call) {
+  const JobRecord* job = decided_job_of(call);
+  if (job == nullptr) return;
+  const core::JobId id = job->id;
+  if (!tell(call, DisputeOpened{.job = id, .by = call.caller.user})) return;
+  const io::CreditSource& credits = call.host.cluster().setup().credits;
+  CallAnswer answer;
+  answer.result = {
+      {"job", id.value},
+      {"bond", io::to_text(credits.bond)},
+      {"deadline_us",
+       (call.host.cluster().time() + credits.dispute_timeout).time_since_epoch().count()}};
+  call.answer(std::move(answer));
+}
+
+void call_dispute_list(Call&& call) {
+  CallAnswer answer;
+  answer.result["disputes"] = Json::array();
+  for (const auto& [id, dispute] : call.host.cluster().disputes()) {
+    const JobRecord* job = call.host.cluster().find(id);
+    if (job == nullptr || !may_see(call.caller, *job)) continue;
+    Json json{{"job", id.value},
+              {"by", dispute.by},
+              {"opened_us", dispute.opened.time_since_epoch().count()},
+              {"state", !dispute.decided ? "open"
+                        : dispute.upheld ? "upheld"
+                                         : "rejected"}};
+    answer.result["disputes"].push_back(std::move(json));
+  }
+  call.answer(std::move(answer));
+}
+
+}  // namespace nexa::daemon

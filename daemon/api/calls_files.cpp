@@ -1,0 +1,287 @@
+// The calls with which files come and go: as open descriptors, so that nobody reads with another
+// one's rights.
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "daemon/store/purged_files.hpp"
+#include "daemon/store/stored_result.hpp"
+#include "daemon/verify/evidence_source.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/tree/output_tree.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string replicas_with_outputs(const JobRecord& job) {
+  std::string list;
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.digest) list += (list.empty() ? "" : ", ") + std::to_string(replica.replica.value);
+  }
+  return list;
+}
+
+/// False after an answer.
+bool has_outputs(const Call& call, const JobRecord& job) {
+  if (!job.purged || !job.purged->outputs) return true;
+  refuse(call, purged_error(job, "outputs"));
+  return false;
+}
+
+/// The accepted job of a call; null after an answer.
+const JobRecord* accepted_job_of(const Call& call) {
+  const JobRecord* job = decided_job_of(call);
+  if (job == nullptr || !has_outputs(call, *job)) return nullptr;
+  if (job->canonical().value != 0) return job;
+  const std::string id = std::to_string(job->id.value);
+  std::string hint = "'nexa job verdict " + id + "' tells why";
+  if (const std::string replicas = replicas_with_outputs(*job); !replicas.empty()) {
+    hint += "; '--replica N' fetches the unverified outputs of replica " + replicas;
+  }
+  refuse(call, core::ErrorCode::conflict,
+         "job " + id + " has no result: it is " + std::string(to_text(job->phase())), hint);
+  return nullptr;
+}
+
+/// Whose outputs a call asks for.
+struct AskedOutputs {
+  const JobRecord* job = nullptr;
+  const ReplicaRecord* replica = nullptr;
+  bool is_named = false;  ///< by `replica`; otherwise it is the canonical one
+};
+
+/// Nothing after an answer.
+std::optional<AskedOutputs> asked_outputs(const Call& call) {
+  const bool is_named = call.request.with.contains("replica");
+  const JobRecord* job = is_named ? decided_job_of(call) : accepted_job_of(call);
+  if (job == nullptr || !has_outputs(call, *job)) return std::nullopt;
+  if (!is_named) return AskedOutputs{job, job->find(job->canonical()), false};
+  const auto number = number_of(call, "replica");
+  if (!number) return std::nullopt;
+  const ReplicaRecord* replica =
+      *number > UINT32_MAX ? nullptr
+                           : job->find(core::ReplicaId{static_cast<std::uint32_t>(*number)});
+  if (replica != nullptr && replica->digest) return AskedOutputs{job, replica, true};
+  const std::string name = "replica " + std::to_string(*number);
+  const std::string others = replicas_with_outputs(*job);
+  refuse(call, core::ErrorCode::not_found,
+         replica == nullptr ? "the job has no " + name : name + " ended without outputs",
+         others.empty() ? "'nexa job log' shows what a replica printed"
+                        : "replicas with outputs: " + others,
+         "/replica");
+  return std::nullopt;
+}
+
+/// A file of the daemon that nobody can have replaced by a link.
+io::FileDescriptor open_below(const std::string& folder, const std::string& name) {
+  io::FileDescriptor at(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  std::string_view rest = name;
+  while (at.is_open() && !rest.empty()) {
+    const std::size_t end = rest.find('/');
+    const std::string part(rest.substr(0, end));
+    const bool is_last = end == std::string_view::npos;
+    const bool is_name = !part.empty() && part != "." && part != "..";
+    const int flags = is_last ? O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK
+                              : O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+    at.reset(is_name ? ::openat(at.get(), part.c_str(), flags) : -1);
+    if (is_last) return at;
+    rest.remove_prefix(end + 1);
+  }
+  return io::FileDescriptor();
+}
+
+/// Hands a plain file over.
+void answer_file(const Call& call, io::FileDescriptor file, const std::string& name) {
+  struct stat found {};
+  if (!file.is_open() || ::fstat(file.get(), &found) != 0 || !S_ISREG(found.st_mode)) {
+    refuse(call, core::ErrorCode::not_found, "there is no file '" + name + '\'', {}, "/name");
+    return;
+  }
+  CallAnswer answer;
+  answer.result = {{"bytes", found.st_size}, {"executable", (found.st_mode & S_IXUSR) != 0}};
+  answer.descriptor = std::move(file);
+  call.answer(std::move(answer));
+}
+
+const char* word(io::TreeEntryKind kind) {
+  switch (kind) {
+    case io::TreeEntryKind::file:
+      return "file";
+    case io::TreeEntryKind::folder:
+      return "folder";
+    case io::TreeEntryKind::link:
+      break;
+  }
+  return "link";
+}
+
+Json file_json(const std::string& outputs, const io::TreeEntry& entry) {
+  Json json{{"name", entry.name},
+            {"kind", word(entry.kind)},
+            {"bytes", entry.bytes},
+            {"sha256", core::to_hex(entry.sha256)},
+            {"executable", entry.executable}};
+  if (entry.kind == io::TreeEntryKind::link) {
+    std::error_code error;
+    json["target"] = std::filesystem::read_symlink(outputs + '/' + entry.name, error).string();
+  }
+  return json;
+}
+
+/// `is_verified`: the replica is a valid one of an accepted job.
+Json result_json(const IntactResult& result, const std::vector<core::JobOutput>& outputs,
+                 bool is_verified) {
+  Json json{{"files", Json::array()}, {"replica", result.replica.value}, {"verified", is_verified}};
+  for (const io::TreeEntry& entry : result.tree.entries) {
+    Json file = file_json(result.directory, entry);
+    const auto match = io::job::output_for(outputs, entry.name);
+    std::string part = match ? io::job::unverified_part(outputs[match->index]) : "";
+    if (!is_verified) part = "all content";
+    file["verified"] = part.empty();
+    if (!part.empty()) file["unverified_part"] = part;
+    json["files"].push_back(std::move(file));
+  }
+  if (!result.damage.empty()) json["damage"] = result.damage;
+  return json;
+}
+
+}  // namespace
+
+void call_input_put(Call&& call) {
+  if (!call.descriptor.is_open()) {
+    refuse(call, core::ErrorCode::invalid_argument,
+           "no file came with the call, or one that only its user may look at",
+           "an input is sent as an open descriptor (SCM_RIGHTS); what lies in a FUSE mount of your "
+           "own is copied elsewhere first");
+    return;
+  }
+  io::FileDescriptor file = std::move(call.descriptor);
+  InputCopies& copies = call.server.input_copies();
+  const auto asked = std::make_shared<Call>(std::move(call));
+  copies.add(asked->caller.user, std::move(file),
+             [asked](const core::Result<core::Digest>& digest) {
+               if (!digest) {
+                 refuse(*asked, digest.error());
+                 return;
+               }
+               asked->server.input_owners().note(asked->caller.user, *digest);
+               CallAnswer answer;
+               answer.result = {{"sha256", core::to_hex(*digest)}};
+               asked->answer(std::move(answer));
+             });
+}
+
+void call_job_result(Call&& call) {
+  const auto asked = asked_outputs(call);
+  if (!asked) return;
+  const JobRecord& job = *asked->job;
+  const bool is_accepted = job.canonical().value != 0;
+  const bool is_verified = is_accepted && (!asked->is_named || asked->replica->verdict.state ==
+                                                                   validator::ReplicaState::valid);
+  struct Listing {
+    StoredResult stored;
+    std::vector<core::JobOutput> outputs;
+    Json head;
+    Call call;
+    std::optional<core::Result<Json>> files;
+  };
+  io::Workers& workers = call.workers;
+  const auto listing = std::make_shared<Listing>(Listing{
+      asked->is_named ? StoredResult::of_replica(call.host, job, *asked->replica)
+                      : StoredResult::of_verdict(call.host, job, StoredResult::Fallback::valid),
+      job.description.outputs,
+      Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
+      std::move(call), std::nullopt});
+  workers.run(
+      [listing, is_verified] {
+        const auto result = listing->stored.find_intact();
+        listing->files = result ? core::Result(result_json(*result, listing->outputs, is_verified))
+                                : core::Result<Json>(result.error());
+      },
+      [listing] {
+        if (!*listing->files) return refuse(listing->call, listing->files->error());
+        CallAnswer answer;
+        answer.result = std::move(listing->head);
+        answer.result.update(**listing->files);
+        listing->call.answer(std::move(answer));
+      });
+}
+
+void call_job_file(Call&& call) {
+  const auto name = text_of(call, "name");
+  if (!name) return;
+  const auto asked = asked_outputs(call);
+  if (!asked) return;
+  const std::string outputs = call.host.folder_of(*asked->job, *asked->replica) + "/outputs";
+  answer_file(call, open_below(outputs, *name), *name);
+}
+
+void call_job_log(Call&& call) {
+  const auto number = number_of(call, "replica");
+  if (!number) return;
+  const auto stream = text_of(call, "stream");
+  if (!stream) return;
+  if (*stream != "stdout" && *stream != "stderr") {
+    refuse(call, core::ErrorCode::invalid_argument, "no stream is called '" + *stream + '\'',
+           "known: stdout, stderr", "/stream");
+    return;
+  }
+  const JobRecord* job = decided_job_of(call);
+  if (job == nullptr) return;
+  if (job->purged && job->purged->logs) return refuse(call, purged_error(*job, "logs"));
+  const core::ReplicaId replica{static_cast<std::uint32_t>(*number)};
+  if (*number > UINT32_MAX || job->find(replica) == nullptr) {
+    refuse(call, core::ErrorCode::not_found, "the job has no replica " + std::to_string(*number),
+           {}, "/replica");
+    return;
+  }
+  answer_file(call, open_below(call.host.folder_of(*job, *job->find(replica)), *stream), *stream);
+}
+
+void call_job_archive(Call&& call) {
+  const JobRecord* job = accepted_job_of(call);
+  if (job == nullptr) return;
+  auto source = EvidenceSource::collect(call.host, *job);
+  if (!source) {
+    refuse(call, source.error());
+    return;
+  }
+  struct Making {
+    Call call;
+    EvidenceSource source;
+    std::optional<core::Result<MadeArchive>> made;
+  };
+  io::Workers& workers = call.workers;
+  const auto making =
+      std::make_shared<Making>(Making{std::move(call), std::move(*source), std::nullopt});
+  workers.run([making] { making->made = making->source.make(); },
+              [making] {
+                if (!*making->made) {
+                  refuse(making->call, making->made->error());
+                  return;
+                }
+                MadeArchive& made = **making->made;
+                CallAnswer answer;
+                answer.result = {{"name", made.archive.name},
+                                 {"bytes", made.bytes},
+                                 {"signature", made.archive.signature},
+                                 {"public_key", made.archive.public_key},
+                                 {"verifier", made.verifier}};
+                answer.descriptor = std::move(made.file);
+                making->call.answer(std::move(answer));
+              });
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,340 @@
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "core/error_names.hpp"
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "daemon/api/job_sources.hpp"
+#include "daemon/api/job_waiting.hpp"
+#include "daemon/backend/slurm_submission.hpp"
+#include "daemon/verify/result_findings.hpp"
+#include "io/job/job_file.hpp"
+#include "io/job/job_source.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// The description of a call; nothing after an answer. To try a job out, its inputs need not be
+/// here.
+std::optional<core::JobDescription> description_of(const Call& call, bool dry_run) {
+  const auto found = call.request.with.find("description");
+  if (found == call.request.with.end()) {
+    refuse(call, core::ErrorCode::invalid_argument, "'description' is missing", {}, "/description");
+    return std::nullopt;
+  }
+  auto job = io::parse_job_json(found->dump(), "description");
+  if (!job) {
+    refuse(call, job.error(), "/description");
+    return std::nullopt;
+  }
+  for (std::size_t i = 0; i < job->inputs.size(); ++i) {
+    const core::JobInput& input = job->inputs[i];
+    if (io::job::is_job_source(input.source)) continue;
+    // Whoever knows a digest need not know the file.
+    const bool is_here = input.sha256 &&
+                         call.server.input_owners().may_use(call.caller.user, *input.sha256) &&
+                         call.host.cache().find(*input.sha256);
+    if (is_here || (dry_run && input.sha256)) continue;
+    refuse(call, core::ErrorCode::not_found, "the input '" + input.name + "' has not been put here",
+           "inputs are sent before the job", "/description/inputs/" + std::to_string(i));
+    return std::nullopt;
+  }
+  return std::move(*job);
+}
+
+std::vector<std::uint32_t> indexes_of(const core::JobDescription& job) {
+  std::vector<std::uint32_t> indexes;
+  if (!job.array) return {0};
+  for (std::uint64_t i = job.array->first; i <= job.array->last; i += job.array->step) {
+    indexes.push_back(static_cast<std::uint32_t>(i));
+  }
+  return indexes;
+}
+
+core::Error fault_at(const char* pointer, core::ErrorCode code, std::string message,
+                     std::string hint) {
+  core::Error error = core::make_error(code, std::move(message), std::move(hint));
+  error.where.file = pointer;
+  return error;
+}
+
+/// What is wrong because of who asks: others' jobs and files are not there for everybody.
+core::Result<void> check_rights(const Call& call, const core::JobDescription& job) {
+  for (const core::JobDependency& dependency : job.after) {
+    const JobRecord* earlier = call.host.cluster().find(core::JobId{dependency.job});
+    if (earlier != nullptr && !earlier->control && may_see(call.caller, *earlier)) continue;
+    return fault_at("/after", core::ErrorCode::not_found,
+                    "there is no job " + std::to_string(dependency.job),
+                    "'nexa queue --all' shows yours");
+  }
+  const bool is_of_folder = job.container && job.container->image.starts_with("oci:");
+  if (!is_of_folder || call.caller.is_admin) return {};
+  return fault_at("/container/image", core::ErrorCode::refused,
+                  "a folder of this machine is read with nexad's rights and not with yours",
+                  "name the image by docker://, or run the job by 'nexa run'");
+}
+
+/// Each task is kept, and recorded, with the whole description.
+core::Result<void> check_size(const core::JobDescription& job, std::uint32_t tasks) {
+  constexpr std::uint64_t most_bytes = std::uint64_t{64} << 20;
+  const std::uint64_t bytes = io::to_json(job).size() * tasks;
+  if (tasks == 1 || bytes <= most_bytes) return {};
+  return fault_at("/array", core::ErrorCode::limit_exceeded,
+                  std::to_string(tasks) + " jobs of this description are more than 64 MiB of text",
+                  "put the script into a file among the inputs, which is kept once");
+}
+
+/// What would become of so many jobs of a description, asked for now.
+core::Result<JobPlan> plan_of(const Call& call, const core::JobDescription& job,
+                              std::uint32_t tasks) {
+  if (auto allowed = check_rights(call, job); !allowed) return allowed.error();
+  if (auto there = check_sources(call.host, job); !there) return there.error();
+  if (auto fits = check_size(job, tasks); !fits) return fits.error();
+  if (job.deadline && *job.deadline <= call.host.now()) {
+    return fault_at("/deadline", core::ErrorCode::invalid_argument,
+                    "the deadline has passed already", "leave it out, or name a later time");
+  }
+  return call.host.cluster().plan(job, call.caller.user, tasks);
+}
+
+/// A private nexad grants its only user the credits that a job has to reserve.
+void grant_missing_credits(const Call& call, core::JobDescription job, std::uint32_t tasks) {
+  if (!call.host.is_private()) return;
+  // A sponsor's limits may leave the whole cost to the user.
+  job.money.sponsor.clear();
+  for (std::int64_t credits = 1000; credits <= 1'000'000'000'000; credits *= 10) {
+    const auto plan = call.host.cluster().plan(job, call.caller.user, tasks);
+    if (plan || plan.error().where.file != "/price") return;
+    const CreditGranted grant{
+        .user = call.caller.user, .amount = core::Credits::whole(credits), .by = call.caller.user};
+    if (!call.host.tell(grant)) return;
+  }
+}
+
+/// What would become of it, without it being taken.
+void answer_dry_run(const Call& call, const core::JobDescription& job) {
+  CallAnswer answer;
+  const auto tasks = static_cast<std::uint32_t>(indexes_of(job).size());
+  const auto plan = plan_of(call, job, tasks);
+  if (plan) {
+    answer.result = {{"possible", true},
+                     {"reasons", Json::array()},
+                     {"quote", quote_json(plan->quote, tasks)},
+                     {"contract", core::to_hex(plan->contract_digest)}};
+  } else {
+    answer.result = {{"possible", false}, {"reasons", Json::array()}};
+    answer.result["reasons"].push_back({{"code", core::to_string(plan.error().code)},
+                                        {"text", plan.error().message},
+                                        {"hint", plan.error().hint},
+                                        {"pointer", plan.error().where.file}});
+  }
+  call.answer(std::move(answer));
+}
+
+/// A job of Slurm asks once more, since its node was lost before it had heard the answer.
+void answer_again(const Call& call, const JobRecord& job) {
+  CallAnswer answer;
+  answer.result["jobs"] = Json::array();
+  answer.result["jobs"].push_back({{"job", job.id.value}, {"index", 0}});
+  answer.result["quote"] = quote_json(job.plan.quote);
+  call.answer(std::move(answer));
+}
+
+}  // namespace
+
+void call_job_submit(Call&& call) {
+  const auto dry_run = flag_of(call, "dry_run");
+  if (!dry_run) return;
+  std::optional<BatchJob> batch_job;
+  if (!take_batch_job(call, batch_job)) return;
+  if (const JobRecord* known = batch_job ? job_asked_by(call, *batch_job) : nullptr) {
+    answer_again(call, *known);
+    return;
+  }
+  const auto job = description_of(call, *dry_run);
+  if (!job) return;
+  if (*dry_run) {
+    answer_dry_run(call, *job);
+    return;
+  }
+  const Cluster& cluster = call.host.cluster();
+  // What cannot be is refused without a trace: only what was taken is a fact.
+  if (const auto able = call.host.check_sandbox(); !able) {
+    refuse(call, able.error());
+    return;
+  }
+  if (batch_job && job->array) {
+    refuse(call, core::ErrorCode::unsupported, "one job of Slurm cannot wait for an array", {},
+           "/description/array");
+    return;
+  }
+  const std::vector<std::uint32_t> indexes = indexes_of(*job);
+  const auto tasks = static_cast<std::uint32_t>(indexes.size());
+  grant_missing_credits(call, *job, tasks);
+  if (const auto plan = plan_of(call, *job, tasks); !plan) {
+    refuse(call, plan.error(), plan.error().where.file);
+    return;
+  }
+  CallAnswer answer;
+  answer.result["jobs"] = Json::array();
+  const std::uint32_t first = job->array ? cluster.next_job().value : 0;
+  for (const std::uint32_t index : indexes) {
+    JobAsked fact{.job = cluster.next_job(),
+                  .user = call.caller.user,
+                  .description = *job,
+                  .array_first = first,
+                  .array_index = index,
+                  .batch_job = batch_job};
+    const auto taken = call.host.tell(fact);
+    if (!taken) {
+      // All of an array or none: nothing of it has been started yet.
+      for (const Json& job_taken : answer.result["jobs"]) {
+        const core::JobId id{job_taken["job"].get<std::uint32_t>()};
+        if (!tell(call, JobWithdrawn{.job = id, .by = call.caller.user})) return;
+      }
+      refuse(call, taken.error(), taken.error().where.file);
+      return;
+    }
+    answer.result["jobs"].push_back({{"job", fact.job.value}, {"index", index}});
+  }
+  const auto last = cluster.find(core::JobId{cluster.next_job().value - 1});
+  answer.result["quote"] = quote_json(last->plan.quote, tasks);
+  call.answer(std::move(answer));
+}
+
+void call_job_list(Call&& call) {
+  const auto all = flag_of(call, "all");
+  if (!all) return;
+  const auto user = optional_text_of(call, "user");
+  if (!user) return;
+  CallAnswer answer;
+  answer.result["jobs"] = Json::array();
+  const auto add = [&](const JobRecord& job) {
+    if (job.control || !may_see(call.caller, job)) return;
+    if (!user->empty() && job.user != *user) return;
+    if (!*all && job.decided) return;
+    Json row = row_json(call.host.cluster(), job);
+    if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
+      const QueuedReplica& first = job.queued.front();
+      row["reason"] = call.host.waiting_text({job.id, first.replica, first.attempt});
+    }
+    answer.result["jobs"].push_back(std::move(row));
+  };
+  if (*all) {
+    call.host.cluster().for_each_job(add);
+  } else {
+    for (const auto& [id, job] : call.host.cluster().jobs()) add(job);
+  }
+  call.answer(std::move(answer));
+}
+
+void call_job_show(Call&& call) {
+  const JobRecord* job = job_of(call);
+  if (job == nullptr) return;
+  CallAnswer answer;
+  answer.result = job_json(call.host.cluster(), *job);
+  call.answer(std::move(answer));
+}
+
+void call_job_verdict(Call&& call) {
+  const JobRecord* job = decided_job_of(call);
+  if (job == nullptr) return;
+  // Whoever is told where something lies in the ledger will look there.
+  if (const auto done = call.host.commit_ledger(); !done) {
+    refuse(call, done.error());
+    return;
+  }
+  CallAnswer answer;
+  answer.result = verdict_json(call.host.cluster(), *job, call.host.state().ledger());
+  add_findings(answer.result, call.host, *job);
+  call.answer(std::move(answer));
+}
+
+void call_job_cancel(Call&& call) {
+  const JobRecord* job = job_of(call);
+  if (job == nullptr) return;
+  const core::JobId id = job->id;
+  if (!tell(call, JobWithdrawn{.job = id, .by = call.caller.user})) return;
+  CallAnswer answer;
+  answer.result = {{"job", id.value}, {"state", to_text(call.host.cluster().find(id)->phase())}};
+  call.answer(std::move(answer));
+}
+
+void call_job_wait(Call&& call) {
+  const auto list = call.request.with.find("job");
+  if (list == call.request.with.end() || !list->is_array() || list->empty()) {
+    refuse(call, core::ErrorCode::invalid_argument, "'job' is not a list of jobs", {}, "/job");
+    return;
+  }
+  std::vector<core::JobId> jobs;
+  for (const Json& item : *list) {
+    const std::uint64_t number = item.is_number_unsigned() ? item.get<std::uint64_t>() : 0;
+    const core::JobId id{static_cast<std::uint32_t>(std::min<std::uint64_t>(number, UINT32_MAX))};
+    const JobRecord* job = call.host.cluster().find(id);
+    if (job == nullptr || !may_see(call.caller, *job)) {
+      refuse(call, core::ErrorCode::not_found, "there is no job " + item.dump(),
+             "'nexa queue --all' shows yours", "/job");
+      return;
+    }
+    jobs.push_back(id);
+  }
+  call.server.wait_for(call, std::move(jobs));
+}
+
+namespace {
+
+/// Where a replica waits that the cluster's own scheduler is to start, as a line.
+std::string queue_text(const Host& host, const JobRecord& job, const QueuedReplica& replica) {
+  std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
+                     host.waiting_text({job.id, replica.replica, replica.attempt});
+  if (!replica.refused.empty()) text += "\n  before: " + replica.refused;
+  return text + '\n';
+}
+
+}  // namespace
+
+void call_job_explain(Call&& call) {
+  const JobRecord* job = job_of(call);
+  if (job == nullptr) return;
+  const Cluster& cluster = call.host.cluster();
+  const core::Time now = std::max(call.host.now(), cluster.time());
+  CallAnswer answer;
+  answer.result = {{"job", job->id.value}, {"state", to_text(job->phase())}};
+  const auto why = cluster.coordinator().explain(job->id, now);
+  if (why) {
+    const auto wait = wait_of(cluster, *job);
+    answer.result["text"] = scheduler::to_text(*why, now) +
+                            (wait && wait->is_blocked ? "  " + wait->reason + '\n' : "");
+    Json& json = answer.result["explanation"];
+    json = {{"decisive", scheduler::info(why->decisive).name},
+            {"position", why->position},
+            {"queue_length", why->queue_length},
+            {"slots_needed", why->slots_needed},
+            {"slots_available", why->slots_available},
+            {"nodes_suitable", why->nodes_suitable},
+            {"nodes", Json::array()}};
+    for (const scheduler::NodeReason& reason : why->nodes) {
+      json["nodes"].push_back(
+          {{"code", scheduler::info(reason.code).name}, {"nodes", reason.nodes}});
+    }
+    if (why->blocked_by) json["blocked_by"] = why->blocked_by->value;
+    if (why->start_estimate) {
+      json["start_estimate_us"] = why->start_estimate->time_since_epoch().count();
+    }
+  } else {
+    std::string text =
+        "job " + std::to_string(job->id.value) + " is " + std::string(to_text(job->phase()));
+    const std::string reason = reason_text(cluster, *job);
+    if (!reason.empty()) text += ": " + reason;
+    text += '\n';
+    for (const QueuedReplica& replica : job->queued) text += queue_text(call.host, *job, replica);
+    if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
+    answer.result["text"] = text;
+  }
+  call.answer(std::move(answer));
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,154 @@
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "daemon/verify/node_assessment.hpp"
+#include "io/attest/statement_names.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
+  json["drained"] = node.drained;
+  json.update(assessment_json(call.host.cluster(), node,
+                              call.caller.is_admin ? std::string() : call.caller.user));
+  return json;
+}
+
+Json assessed_row(const Call& call, const NodeRecord& node) {
+  return with_assessment(node_row_json(call.host.cluster(), node), call, node);
+}
+
+/// Null after an answer.
+const NodeRecord* node_called(const Call& call, const std::string& name, const char* pointer) {
+  const NodeRecord* node = call.host.cluster().find_node(name);
+  if (node != nullptr) return node;
+  refuse(call, core::ErrorCode::not_found, "no node is called '" + name + '\'',
+         "'nexa node list' shows all", pointer);
+  return nullptr;
+}
+
+/// Nothing after an answer.
+std::optional<std::set<core::NodeId>> nodes_to_screen(const Call& call) {
+  const auto all = flag_of(call, "all");
+  if (!all) return std::nullopt;
+  std::set<core::NodeId> nodes;
+  if (*all) {
+    for (const NodeRecord& node : call.host.cluster().nodes()) nodes.insert(node.id);
+    return nodes;
+  }
+  const auto names = call.request.with.find("nodes");
+  if (names == call.request.with.end() || !names->is_array() || names->empty() ||
+      !std::all_of(names->begin(), names->end(),
+                   [](const Json& name) { return name.is_string(); })) {
+    refuse(call, core::ErrorCode::invalid_argument, "'nodes' is not a list of names", {}, "/nodes");
+    return std::nullopt;
+  }
+  for (const Json& name : *names) {
+    const NodeRecord* node = node_called(call, name.get<std::string>(), "/nodes");
+    if (node == nullptr) return std::nullopt;
+    nodes.insert(node->id);
+  }
+  return nodes;
+}
+
+/// A row of `node.screen`, with the counts of control jobs before the request.
+Json screening_row(const Call& call, const NodeRecord& node) {
+  Json known = assessed_row(call, node);
+  Json row{{"name", node.node.name}, {"result", "requested"}};
+  if (node.removed || node.drained) {
+    row["result"] = "skipped";
+    row["detail"] = node.removed ? "removed from the cluster file" : "drained";
+  } else if (node.quarantine) {
+    row["result"] = known["state"];
+    row["detail"] = known["assessment"]["evidence"];
+  }
+  row["controls"] = known["controls"];
+  return row;
+}
+
+}  // namespace
+
+void call_node_list(Call&& call) {
+  CallAnswer answer;
+  answer.result["nodes"] = nlohmann::ordered_json::array();
+  for (const NodeRecord& node : call.host.cluster().nodes()) {
+    answer.result["nodes"].push_back(assessed_row(call, node));
+  }
+  call.answer(std::move(answer));
+}
+
+void call_node_show(Call&& call) {
+  const auto name = text_of(call, "node");
+  if (!name) return;
+  const NodeRecord* node = node_called(call, *name, "/node");
+  if (node == nullptr) return;
+  CallAnswer answer;
+  answer.result = with_assessment(node_json(call.host.cluster(), *node), call, *node);
+  // The public key, which whoever checks an attestation of the node needs.
+  if (const auto key = call.host.node_note_key(*name)) answer.result["key"] = key->to_text();
+  call.answer(std::move(answer));
+}
+
+void call_node_drain(Call&& call) {
+  if (!demand_admin(call)) return;
+  const auto name = text_of(call, "node");
+  if (!name) return;
+  const auto undo = flag_of(call, "undo");
+  if (!undo) return;
+  if (!tell(call, NodeDrained{.node = *name, .undo = *undo, .by = call.caller.user})) return;
+  CallAnswer answer;
+  answer.result = assessed_row(call, *call.host.cluster().find_node(*name));
+  call.answer(std::move(answer));
+}
+
+void call_node_screen(Call&& call) {
+  if (!demand_admin(call)) return;
+  const auto nodes = nodes_to_screen(call);
+  if (!nodes) return;
+  if (call.host.cluster().rules() == validator::RuleSet::strikes) {
+    refuse(call, core::ErrorCode::unsupported, "the rule set 'strikes' has no control jobs",
+           "remove 'rules' from 'validation' in the cluster file");
+    return;
+  }
+  CallAnswer answer;
+  answer.result["nodes"] = Json::array();
+  for (const core::NodeId id : *nodes) {
+    const NodeRecord& node = call.host.cluster().nodes()[id.value];
+    Json row = screening_row(call, node);
+    const ScreeningAsked fact{.node = node.node.name, .by = call.caller.user};
+    if (row["result"] == "requested" && !tell(call, fact)) return;
+    answer.result["nodes"].push_back(std::move(row));
+  }
+  call.answer(std::move(answer));
+}
+
+void call_node_pardon(Call&& call) {
+  if (!demand_admin(call)) return;
+  const auto name = text_of(call, "node");
+  if (!name) return;
+  const NodeRecord* node = node_called(call, *name, "/node");
+  if (node == nullptr) return;
+  const auto reason = text_of(call, "reason");
+  if (!reason) return;
+  if (!io::is_short_text(*reason)) {
+    refuse(call, core::ErrorCode::invalid_argument,
+           "the reason must be one line of at most 1024 bytes", {}, "/reason");
+    return;
+  }
+  if (!tell(call, PardonGranted{.node = *name, .reason = *reason, .by = call.caller.user})) return;
+  // The administrator will look for the refund in the ledger's file.
+  if (const auto done = call.host.commit(); !done) return refuse(call, done.error());
+  if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
+  CallAnswer answer;
+  answer.result = assessed_row(call, *node);
+  call.answer(std::move(answer));
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,175 @@
+#include "daemon/api/job_sources.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "daemon/host.hpp"
+#include "io/attest/dsse.hpp"
+#include "io/job/job_source.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/job/software_rules.hpp"
+#include "io/os/read_file.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+
+core::Error located_at(const char* list, std::size_t index, core::Error error) {
+  error.where.file = fmt::format("/{}/{}", list, index);
+  return error;
+}
+
+core::Error software_not_allowed(const std::string& path, const std::vector<std::string>& roots) {
+  return make_error(
+      ErrorCode::refused,
+      fmt::format("the cluster does not allow the software directory '{}'", path),
+      fmt::format("allowed: {}; an administrator can add it to 'software' in the "
+                  "cluster file",
+                  roots.empty() ? "none" : fmt::format("{}", fmt::join(roots, ", "))));
+}
+
+/// The files that a replica's attestation lists. nexad verified its signature before the verdict.
+std::optional<std::vector<io::OutputFile>> attested_files(const std::string& replica) {
+  const auto text = io::read_file(replica + "/reveal.json", 2 * io::most_envelope_bytes);
+  if (!text) return std::nullopt;
+  const auto reveal = protocol::parse_replica_reveal(*text, "reveal.json");
+  if (!reveal) return std::nullopt;
+  const auto envelope = io::parse_envelope(reveal->envelope, "reveal.json");
+  if (!envelope) return std::nullopt;
+  auto statement = io::parse_unverified_statement(envelope->payload, "reveal.json");
+  auto* const result = statement ? std::get_if<io::ResultAttestation>(&*statement) : nullptr;
+  if (result == nullptr) return std::nullopt;
+  return std::move(result->outputs);
+}
+
+bool is_compared_output(const core::JobDescription& job, const std::string& file) {
+  const auto match = io::job::output_for(job.outputs, file);
+  return !match || job.outputs[match->index].compare;
+}
+
+/// By the directory of a replica, so that each attestation is read once.
+using AttestedFiles = std::map<std::string, std::optional<std::vector<io::OutputFile>>>;
+
+Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const std::string& path,
+                            const core::JobInput& input, AttestedFiles& attested,
+                            std::vector<protocol::TaskInput>& inputs) {
+  const std::string replica = host.folder_of(earlier, *earlier.find(earlier.canonical()));
+  const auto deleted = [&] {
+    return make_error(ErrorCode::not_found,
+                      fmt::format("the outputs of job {} are no longer stored", earlier.id.value),
+                      "run that job again");
+  };
+  if (!attested.contains(replica)) attested[replica] = attested_files(replica);
+  const auto& files = attested[replica];
+  if (!files) return deleted();
+  const std::size_t before = inputs.size();
+  for (const io::OutputFile& file : *files) {
+    if (!path.empty() && !io::job::is_within(file.name, path)) continue;
+    if (!is_compared_output(earlier.description, file.name)) continue;
+    const std::string stored = replica + "/outputs/" + file.name;
+    struct stat status {};
+    if (::lstat(stored.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
+      // An attestation of no files, or of too many, lists one digest for the whole tree.
+      if (file.name == "outputs.tree") continue;
+      return deleted();
+    }
+    inputs.push_back(
+        {.name = input.name + (path.empty() ? '/' + file.name : file.name.substr(path.size())),
+         .path = stored,
+         .sha256 = file.sha256,
+         .executable = input.executable || (status.st_mode & S_IXUSR) != 0,
+         .from_job = true});
+  }
+  if (inputs.size() > io::job::Limits::inputs) {
+    return make_error(
+        ErrorCode::limit_exceeded,
+        fmt::format("the job takes more than {} files from earlier jobs", io::job::Limits::inputs),
+        "let the earlier job pack them into an archive");
+  }
+  if (inputs.size() > before) return {};
+  if (files->size() == 1 && files->front().name == "outputs.tree") {
+    return make_error(
+        ErrorCode::not_found,
+        fmt::format("the attestation of job {} lists no files: it has none, or too many",
+                    earlier.id.value),
+        "let a job with more than 10,000 files pack them into an archive");
+  }
+  return make_error(ErrorCode::not_found,
+                    fmt::format("job {} has no verified output{}", earlier.id.value,
+                                path.empty() ? " files" : " '" + path + '\''),
+                    "outputs with 'compare: false' are not verified, and cannot be inputs");
+}
+
+}  // namespace
+
+Result<std::vector<io::SoftwareDirectory>> software_of(const Host& host,
+                                                       const core::JobDescription& job) {
+  const std::vector<std::string>& roots = host.cluster().setup().software;
+  std::vector<io::SoftwareDirectory> directories;
+  for (const std::string& written : job.software) {
+    const std::string path(io::job::software_path(written));
+    // The innermost entry, so that an operator can allow a directory below a closed one.
+    std::string allowed = host.is_private() ? path : std::string();
+    for (const std::string& entry : roots) {
+      const std::string_view root = io::job::software_path(entry);
+      if (io::job::is_within(path, root) && root.size() > allowed.size()) allowed = root;
+    }
+    if (allowed.empty()) {
+      return located_at("software", directories.size(), software_not_allowed(path, roots));
+    }
+    directories.push_back({.path = path, .allowed = std::move(allowed)});
+  }
+  return directories;
+}
+
+Result<std::vector<protocol::TaskInput>> inputs_from_jobs(const Host& host,
+                                                          const core::JobDescription& job) {
+  std::vector<protocol::TaskInput> inputs;
+  AttestedFiles attested;
+  for (std::size_t i = 0; i < job.inputs.size(); ++i) {
+    const auto source = io::job::parse_job_source(job.inputs[i].source);
+    if (!source) continue;
+    const JobRecord* const earlier = host.cluster().find(core::JobId{source->job});
+    if (earlier == nullptr || earlier->canonical().value == 0) continue;
+    if (auto added = add_outputs_of(host, *earlier, source->path, job.inputs[i], attested, inputs);
+        !added) {
+      return located_at("inputs", i, added.error());
+    }
+  }
+  return inputs;
+}
+
+Result<void> check_sources(const Host& host, const core::JobDescription& job) {
+  const auto software = software_of(host, job);
+  if (!software) return software.error();
+  // The nodes of a Slurm cluster have their own files. A shared nexad must not wait for a network
+  // file system that hangs.
+  for (std::size_t i = 0; host.is_private() && i < software->size(); ++i) {
+    const auto opened = io::open_software((*software)[i], {host.state().path()});
+    if (!opened) return located_at("software", i, opened.error());
+  }
+  if (const auto inputs = inputs_from_jobs(host, job); !inputs) return inputs.error();
+  return {};
+}
+
+void add_sources(const Host& host, const core::JobDescription& job, protocol::ReplicaTask& task) {
+  auto software = software_of(host, job);
+  const auto inputs = inputs_from_jobs(host, job);
+  if (!software || !inputs) {
+    task.unavailable = (software ? inputs.error() : software.error()).message;
+    return;
+  }
+  task.software = std::move(*software);
+  task.inputs.insert(task.inputs.end(), inputs->begin(), inputs->end());
+}
+
+}  // namespace nexa::daemon

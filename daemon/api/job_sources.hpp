@@ -1,0 +1,34 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "protocol/replica_task.hpp"
+
+// What a job uses besides uploaded files: software directories and the outputs of earlier jobs.
+// In errors, `where.file` is the JSON Pointer of the value in the job's description.
+
+namespace nexa::daemon {
+
+class Host;
+
+/// The job's software directories, each with the directory of the cluster file that allows it. A
+/// private nexad allows any, since it has only its user's privileges. Errors: `refused`.
+core::Result<std::vector<io::SoftwareDirectory>> software_of(const Host& host,
+                                                             const core::JobDescription& job);
+
+/// The files behind the job's `job://` inputs, with the digests that the accepted replica signed.
+/// Outputs with `compare: false` are not among them. Jobs without a result yet are skipped.
+/// Errors: `not_found` for an output that does not exist or was deleted; `limit_exceeded`.
+core::Result<std::vector<protocol::TaskInput>> inputs_from_jobs(const Host& host,
+                                                                const core::JobDescription& job);
+
+/// Checks both at submission, as far as that is possible. Errors: as above.
+core::Result<void> check_sources(const Host& host, const core::JobDescription& job);
+
+/// Adds both to a task, or the reason why the replica cannot run.
+void add_sources(const Host& host, const core::JobDescription& job, protocol::ReplicaTask& task);
+
+}  // namespace nexa::daemon

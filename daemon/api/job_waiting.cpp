@@ -1,0 +1,128 @@
+#include "daemon/api/job_waiting.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include "daemon/verify/node_assessment.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using scheduler::RejectCode;
+
+/// Whether the job's rules keep its next replica off this node.
+bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRecord& node) {
+  const auto shares = [&](validator::Distinct kind, auto domain, auto other) {
+    return (job.plan.rules.distinct & kind) != 0 && domain == other && domain.value != 0;
+  };
+  const bool is_trusted = node.node.tier == cluster.setup().trusted_tier;
+  return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
+    if (replica.node == node.id) return true;
+    if (is_trusted || replica.has_failed()) return false;
+    const core::NodeSpec& used = cluster.nodes()[replica.node.value].spec;
+    return shares(validator::distinct_owner, used.owner, node.spec.owner) ||
+           shares(validator::distinct_rack, used.rack, node.spec.rack) ||
+           shares(validator::distinct_site, used.site, node.spec.site);
+  });
+}
+
+std::string some_node_names(const std::vector<std::string_view>& names) {
+  constexpr std::size_t most = 4;
+  std::string text;
+  for (std::size_t i = 0; i < std::min(most, names.size()); ++i) {
+    text += fmt::format("{}{}", i == 0 ? "" : ", ", names[i]);
+  }
+  if (names.size() > most) text += fmt::format(" and {} more", names.size() - most);
+  return text;
+}
+
+/// The wait for the unavailable nodes of these tiers that could run the job's next replica.
+std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
+                                   core::TierMask tiers) {
+  std::vector<std::string_view> quarantined;
+  std::vector<std::string_view> drained;
+  std::vector<std::string_view> without_stake;
+  core::Time release = core::never;
+  for (const NodeRecord& node : cluster.nodes()) {
+    const bool is_expelled = node.quarantine && node.quarantine->until == core::never;
+    const bool suits = (tiers >> node.spec.tier.value & 1U) != 0 &&
+                       node.spec.capacity.contains(job.plan.request.per_slot) &&
+                       (!job.control || job.control->node == node.id);
+    if (!suits || node.removed || is_expelled || is_taken_domain(cluster, job, node)) continue;
+    if (node.drained) {
+      drained.emplace_back(node.node.name);
+    } else if (node.quarantine) {
+      quarantined.emplace_back(node.node.name);
+      release = std::min(release, node.quarantine->until);
+    } else if (node.without_stake) {
+      without_stake.emplace_back(node.node.name);
+    }
+  }
+  std::vector<std::string> parts;
+  if (!quarantined.empty()) {
+    parts.push_back(fmt::format("{} quarantined{} until {}", some_node_names(quarantined),
+                                quarantined.size() == 1 ? "" : ", the first", until_text(release)));
+  }
+  if (!drained.empty()) {
+    parts.push_back(some_node_names(drained) + " drained until an administrator undoes it");
+  }
+  if (!without_stake.empty()) {
+    parts.push_back(some_node_names(without_stake) + " without free stake until other jobs settle");
+  }
+  if (parts.empty()) return std::nullopt;
+  Wait wait{.reason = fmt::format("no suitable node is available: {}", fmt::join(parts, "; ")),
+            .until = std::nullopt,
+            .is_blocked = true};
+  if (release != core::never) wait.until = release;
+  return wait;
+}
+
+std::optional<Wait> wait_in_slurm(const Cluster& cluster, const JobRecord& job) {
+  const auto nodes = cluster.nodes();
+  const bool all_available = std::none_of(nodes.begin(), nodes.end(), [](const NodeRecord& node) {
+    return node.quarantine || node.drained || node.without_stake;
+  });
+  if (all_available) return std::nullopt;
+  for (const QueuedReplica& replica : job.queued) {
+    bool has_node = false;
+    for (const auto& rank : cluster.coordinator().ranked_nodes(replica.request, replica.avoid)) {
+      has_node = has_node || std::any_of(rank.begin(), rank.end(), [&](core::NodeId node) {
+                   return !is_taken_domain(cluster, job, nodes[node.value]);
+                 });
+    }
+    if (!has_node) return wait_for_nodes(cluster, job, replica.request.tiers);
+  }
+  return std::nullopt;
+}
+
+bool finds_no_available_node(const scheduler::Explanation& why) {
+  return why.slots_available == 0 &&
+         std::all_of(why.nodes.begin(), why.nodes.end(), [](const scheduler::NodeReason& reason) {
+           return scheduler::info(reason.code).never || reason.code == RejectCode::node_offline ||
+                  reason.code == RejectCode::separation;
+         });
+}
+
+}  // namespace
+
+std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
+  if (job.decided || job.held) return std::nullopt;
+  if (!job.queued.empty()) return wait_in_slurm(cluster, job);
+  const auto why = cluster.coordinator().explain(job.id, cluster.time());
+  if (!why) return std::nullopt;
+  if (finds_no_available_node(*why)) {
+    if (auto wait = wait_for_nodes(cluster, job, job.plan.request.tiers)) return wait;
+    const core::TierMask arbiters = cluster.tiers().numbers_of(cluster.setup().trusted_tier);
+    if (auto wait = wait_for_nodes(cluster, job, arbiters)) return wait;
+  }
+  Wait wait{.reason = std::string(scheduler::info(why->decisive).sentence),
+            .until = why->start_estimate,
+            .is_blocked = false};
+  if (wait.until) wait.reason += "; starts by " + until_text(*wait.until);
+  return wait;
+}
+
+}  // namespace nexa::daemon

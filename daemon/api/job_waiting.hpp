@@ -1,0 +1,22 @@
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "daemon/state/cluster.hpp"
+
+namespace nexa::daemon {
+
+/// Why a replica of a job has not started, and until when that will last.
+struct Wait {
+  std::string reason;               ///< for a person, with the time if it is known
+  std::optional<core::Time> until;  ///< the end of the first quarantine, or the latest start
+  /// Every node that could take the replica is quarantined, drained or without stake, so the end
+  /// of other jobs will not help.
+  bool is_blocked = false;
+};
+
+/// Nothing if no replica waits, or if only Slurm knows why. Costs a pass over queue and nodes.
+std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job);
+
+}  // namespace nexa::daemon

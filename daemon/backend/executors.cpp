@@ -1,0 +1,292 @@
+#include "daemon/backend/executors.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <charconv>
+#include <thread>
+#include <utility>
+
+#include "daemon/child_main.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/process_family.hpp"
+#include "io/os/read_file.hpp"
+#include "worker/replica_folder.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+/// What an executor has, once it was asked to end, to kill its sandbox and to say so.
+constexpr core::Duration time_to_stop = core::seconds(10);
+constexpr std::size_t longest_record = std::size_t{8} << 20;
+
+/// At once. When thousands of results come together, more of them would only keep nexad from taking
+/// the rest; fewer, and some large ones would keep all others waiting.
+std::size_t most_examined_at_once() {
+  static const std::size_t most = 2 * std::size_t{std::thread::hardware_concurrency()} + 2;
+  return most;
+}
+
+/// The number that an executor has left in the lock of its folder.
+std::optional<pid_t> last_holder_of(const std::string& folder) {
+  const auto text = io::read_file(folder + "/lock", 64);
+  pid_t number = 0;
+  if (!text ||
+      std::from_chars(text->data(), text->data() + text->size(), number).ec != std::errc{}) {
+    return std::nullopt;
+  }
+  return number;
+}
+
+/// Ends the bubblewrap that a killed executor has left.
+void end_session_of(const std::string& folder) {
+  const auto session = last_holder_of(folder);
+  if (!session || *session <= 1) return;
+  // One of that number that has not ended is another process; one that has may still be listed.
+  if (const auto leader = io::Process::find(*session)) {
+    pollfd polled{leader->handle(), POLLIN, 0};
+    if (::poll(&polled, 1, 0) == 0) return;
+  }
+  io::kill_in_session(*session, "bwrap");
+}
+
+/// The executor that holds the lock of a folder; nothing where nobody does.
+std::optional<io::Process> holder_of(const std::string& folder) {
+  const std::string path = folder + "/lock";
+  const io::FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+  if (!lock.is_open()) return std::nullopt;
+  const auto is_held = [&] {
+    if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return true;
+    ::flock(lock.get(), LOCK_UN);
+    return false;
+  };
+  if (!is_held()) return std::nullopt;
+  const auto number = last_holder_of(folder);
+  if (!number) return std::nullopt;
+  auto process = io::Process::find(*number);
+  // Only if it still holds the lock is the process of that number the one that wrote it.
+  if (!process || !is_held()) return std::nullopt;
+  return std::move(*process);
+}
+
+bool exists(const std::string& path) {
+  return ::access(path.c_str(), F_OK) == 0;
+}
+
+ReplicaUsage usage_of_record(const io::Usage& usage) {
+  return {.wall = core::Duration{static_cast<std::int64_t>(usage.wall_us)},
+          .core_time = core::Duration{static_cast<std::int64_t>(usage.core_us)},
+          .memory_peak_kib = usage.memory_peak_kib};
+}
+
+std::string word_of(protocol::FailedHow how) {
+  switch (how) {
+    case protocol::FailedHow::exit_status:
+      return "exit_status";
+    case protocol::FailedHow::signal:
+      return "signal";
+    case protocol::FailedHow::wall_limit:
+      return "wall_limit";
+    case protocol::FailedHow::memory_limit:
+      return "memory_limit";
+    case protocol::FailedHow::disk_limit:
+      return "disk_limit";
+    case protocol::FailedHow::output_missing:
+      return "output_missing";
+    case protocol::FailedHow::output_refused:
+      return "output_refused";
+    case protocol::FailedHow::sandbox:
+      return "sandbox";
+    case protocol::FailedHow::image:
+      return "image";
+    case protocol::FailedHow::machine:
+      return "machine";
+    case protocol::FailedHow::unavailable:
+      return "unavailable";
+    case protocol::FailedHow::cancelled:
+      break;
+  }
+  return "cancelled";
+}
+
+}  // namespace
+
+ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
+  if (const auto text = io::read_file(folder + "/commit.json", longest_record)) {
+    if (const auto commit = protocol::parse_replica_commit(*text, "commit.json")) {
+      return ReplicaCommitted{.job = key.job,
+                              .replica = key.replica,
+                              .commitment = commit->commitment,
+                              .usage = usage_of_record(commit->usage)};
+    }
+  }
+  ReplicaLost lost{.job = key.job,
+                   .replica = key.replica,
+                   .ending = coordinator::ReplicaEnding::node_lost,
+                   .how = "executor_lost",
+                   .message = "its executor was killed",
+                   .exit_status = 0,
+                   .usage = {}};
+  if (const auto text = io::read_file(folder + "/failed.json", longest_record)) {
+    if (const auto failure = protocol::parse_replica_failure(*text, "failed.json")) {
+      lost.ending = coordinator::ReplicaEnding::error;
+      lost.how = word_of(failure->how);
+      lost.message = failure->message;
+      lost.exit_status = failure->exit_status;
+      lost.usage = usage_of_record(failure->usage);
+      // Somebody ended the executor from outside, or this machine could not run it or keep what it
+      // left, as with a full disk: no fault of the job, nor of its node alone.
+      const protocol::FailedHow how = failure->how;
+      if (how == protocol::FailedHow::cancelled || how == protocol::FailedHow::sandbox ||
+          how == protocol::FailedHow::machine) {
+        lost.ending = coordinator::ReplicaEnding::node_lost;
+      }
+    }
+  }
+  // Bubblewrap dies with the executor, but for one that had only just begun.
+  if (lost.how == "executor_lost") end_session_of(folder);
+  if (stopped && lost.ending == coordinator::ReplicaEnding::node_lost) {
+    lost.ending = coordinator::ReplicaEnding::aborted;
+    lost.how = "cancelled";
+    lost.message = "it was stopped";
+  }
+  return lost;
+}
+
+Executors::~Executors() {
+  for (const auto& [key, running] : replicas_) poller_.remove(running.process.handle());
+  for (const auto& [key, process] : examinations_) poller_.remove(process.handle());
+}
+
+Result<void> Executors::watch(const Key& key, io::Process process) {
+  const int handle = process.handle();
+  replicas_.insert_or_assign(key, Running{std::move(process), std::nullopt});
+  return poller_.add(handle, [this, key](const io::Poller::Happened&) { ended(key); });
+}
+
+void Executors::ended(const Key& key) {
+  const auto found = replicas_.find(key);
+  if (found == replicas_.end()) return;
+  poller_.remove(found->second.process.handle());
+  static_cast<void>(found->second.process.reap());
+  replicas_.erase(found);
+  // Two daemons, one after the other, may each have started an executor, of which one had to go.
+  const std::string folder = folder_of(key);
+  if (auto other = holder_of(folder)) {
+    if (watch(key, std::move(*other))) return;
+  }
+  replica_ended_(key);
+}
+
+Result<void> Executors::start(const Key& key, const protocol::ReplicaTask& task) {
+  const std::string folder = folder_of(key);
+  if (auto made = io::make_folder(state_.job(key.job)); !made) return made;
+  if (auto made = io::make_folder(folder); !made) return made;
+  // An executor takes its lock before it does anything else.
+  if (exists(folder + "/lock")) {
+    if (auto process = holder_of(folder)) return watch(key, std::move(*process));
+    replica_ended_(key);
+    return {};
+  }
+  if (auto written = worker::write_record(folder + "/task.json", to_json(task)); !written)
+    return written;
+  auto process = fork_server_.start(execute_replica_mode, folder, folder + "/executor.log");
+  if (!process) return process.error();
+  return watch(key, std::move(*process));
+}
+
+void Executors::stop(const Key& key, core::Time now) {
+  const auto found = replicas_.find(key);
+  if (found == replicas_.end() || found->second.kill_at) return;
+  found->second.process.signal(SIGTERM);
+  found->second.kill_at = now + time_to_stop;
+}
+
+void Executors::stop_all(core::Time now) {
+  for (const auto& [key, running] : replicas_) stop(key, now);
+}
+
+void Executors::advance(core::Time now) {
+  for (auto& [key, running] : replicas_) {
+    if (!running.kill_at || *running.kill_at > now) continue;
+    running.process.signal(SIGKILL);
+    running.kill_at = now + time_to_stop;
+  }
+}
+
+std::optional<core::Time> Executors::next_event() const {
+  std::optional<core::Time> next;
+  for (const auto& [key, running] : replicas_) {
+    if (running.kill_at && (!next || *running.kill_at < *next)) next = running.kill_at;
+  }
+  return next;
+}
+
+Result<void> Executors::examine(const Key& key, const Examination& examination) {
+  const std::string folder = folder_of(key);
+  ::unlink((folder + "/examined.json").c_str());
+  if (auto written = worker::write_record(folder + "/examination.json", to_json(examination));
+      !written) {
+    return written;
+  }
+  if (examinations_.size() >= most_examined_at_once()) {
+    unexamined_.insert(key);
+    return {};
+  }
+  return start_examination(key);
+}
+
+Result<void> Executors::start_examination(const Key& key) {
+  const std::string folder = folder_of(key);
+  auto process = fork_server_.start(examine_result_mode, folder, folder + "/examiner.log");
+  if (!process) return process.error();
+  const int handle = process->handle();
+  examinations_.insert_or_assign(key, std::move(*process));
+  return poller_.add(handle, [this, key](const io::Poller::Happened&) { examined(key); });
+}
+
+/// One that cannot be started must not keep the others waiting.
+void Executors::start_waiting_examinations() {
+  while (!unexamined_.empty() && examinations_.size() < most_examined_at_once()) {
+    const Key key = *unexamined_.begin();
+    unexamined_.erase(unexamined_.begin());
+    if (auto started = start_examination(key); !started) result_examined_(key, started.error());
+  }
+}
+
+void Executors::examined(const Key& key) {
+  const auto found = examinations_.find(key);
+  if (found == examinations_.end()) return;
+  poller_.remove(found->second.handle());
+  const int end = found->second.reap();
+  examinations_.erase(found);
+  start_waiting_examinations();
+  const std::string folder = folder_of(key);
+  if (const auto text = io::read_file(folder + "/examined.json", longest_record)) {
+    result_examined_(key, parse_examined(*text));
+    return;
+  }
+  const auto log = io::read_file(folder + "/examiner.log", 4096);
+  const std::string said = log ? log->substr(0, log->find('\n')) : std::string();
+  if (end == -SIGSEGV || end == -SIGBUS || end == -SIGABRT || end == -SIGXCPU) {
+    // The job chose the outputs and their comparators, and the file at fault may be that of an
+    // earlier replica: this proves nothing against the node.
+    const std::string what = end == -SIGXCPU ? "ran out of time" : "crashed";
+    result_examined_(key, core::make_error(core::ErrorCode::unsupported,
+                                           "the comparison of its outputs " + what +
+                                               (said.empty() ? "" : ": " + said)));
+    return;
+  }
+  const bool will_not_pass = end == exit_will_not_pass;
+  result_examined_(
+      key, core::make_error(will_not_pass ? core::ErrorCode::unsupported : core::ErrorCode::io,
+                            "its examination ended without an answer: " + said));
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,379 @@
+#include "daemon/backend/slurm_replicas.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "daemon/backend/slurm_submission.hpp"
+#include "daemon/host.hpp"
+#include "worker/node_replica.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+/// How long a node has to hand in what Slurm says has ended, and what has no result.
+constexpr core::Duration patience_without_results = core::seconds(10);
+constexpr core::Duration longest_pause = core::seconds(300);
+/// Before Slurm is offered again what it has not taken: so long at least, and longer in a crowd.
+constexpr core::Duration pause_after_refusal = core::seconds(10);
+constexpr core::Duration pause_for_each = core::Duration{20'000};
+/// Jobs that end before their replicas begin are not to blame on a node any more after so many.
+constexpr std::uint32_t most_starts = 12;
+/// Users can kill their replicas by signals. Whoever could do that without end would choose which
+/// nodes compute a job. It is no reason to end it at once, since machines that are shut down kill
+/// theirs, too.
+constexpr std::uint32_t most_killed = 3;
+/// Slurm's word where the plugin has no node for a replica apart from the others of its job.
+constexpr const char* without_nodes = "BeginTime";
+
+/// Before a replica that came to nothing so often is submitted again.
+core::Duration pause_after(std::uint32_t attempts) {
+  if (attempts == 0) return {};
+  return std::min(core::seconds(std::int64_t{1} << std::min(attempts - 1, 10U)), longest_pause);
+}
+
+core::ReplicaAttempt key_of(const JobRecord& job, const QueuedReplica& replica) {
+  return {job.id, replica.replica, replica.attempt};
+}
+
+/// Whether its node has said that it was told to end, and nexad has not done that.
+bool was_interrupted(const ReplicaRecord& replica) {
+  return replica.lost && replica.lost->how == "cancelled" && !replica.stopped;
+}
+
+/// Those that wait, are on a node, or of which only Slurm can say who has ended them.
+std::set<core::ReplicaAttempt> open_attempts(const Cluster& cluster) {
+  std::set<core::ReplicaAttempt> keys;
+  for (const auto& [id, job] : cluster.jobs()) {
+    for (const QueuedReplica& replica : job.queued) keys.insert(key_of(job, replica));
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (replica.phase == ReplicaPhase::on_node || (!job.decided && was_interrupted(replica))) {
+        keys.insert({id, replica.replica, replica.attempt});
+      }
+    }
+  }
+  return keys;
+}
+
+/// Whether a node was there until the end, and still has what it could not hand in.
+bool has_result(const SlurmJob& job) {
+  if (job.how == "vanished" || job.how == "launch_failed") return true;
+  const bool is_lost =
+      job.exit_status == worker::exit_try_again || job.exit_status == worker::exit_killed;
+  return (job.how == "completed" || job.how == "failed") && job.signal == 0 && !is_lost;
+}
+
+/// Whether somebody has killed a replica, or stopped it for good, on a node that is up.
+bool was_killed(const SlurmJob& job, const ReplicaLost& lost) {
+  if (job.how == "timeout" || job.how == "out_of_memory") return true;
+  if (job.how != "completed" && job.how != "failed") return false;
+  return job.signal != 0 || job.exit_status == worker::exit_killed || lost.how == "cancelled" ||
+         lost.how == "executor_lost";
+}
+
+coordinator::ReplicaEnding ending_of(const std::string& how) {
+  if (how == "timeout" || how == "deadline") return coordinator::ReplicaEnding::no_reply;
+  if (how == "cancelled") return coordinator::ReplicaEnding::aborted;
+  return coordinator::ReplicaEnding::node_lost;
+}
+
+}  // namespace
+
+SlurmReplicas::SlurmReplicas(io::Poller& poller, Host& host)
+    : host_(host),
+      gateway_(
+          poller, host.cluster().setup().slurm->gateway,
+          // Made once for each state folder, and public: see `io::NoteKey::id`.
+          host.coordinator_key().key().id(),
+          {.known = [this](const std::vector<SlurmJob>& jobs) { compare(jobs); },
+           .refused = [this](const core::ReplicaAttempt& key, const std::string& message,
+                             bool may_pass) { refused(key, message, may_pass); },
+           .changed = [this](const SlurmJob& job) { changed(job); },
+           .open_batch_jobs =
+               [this](const std::vector<std::uint32_t>& open) { batch_jobs_.compare(open); },
+           .batch_job_ended = [this](std::uint32_t id,
+                                     const std::string& user) { batch_jobs_.ended(id, user); }}),
+      batch_jobs_(host, gateway_) {}
+
+Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
+    io::Poller& poller, Host& host,
+    std::function<void(io::FileDescriptor, std::uint32_t)> serve_user) {
+  std::unique_ptr<SlurmReplicas> slurm(new SlurmReplicas(poller, host));
+  SlurmReplicas* const self = slurm.get();
+  NodeHandlers handlers;
+  handlers.key_of = [&host](const std::string& node) -> Result<io::PublicKey> {
+    const auto key = host.node_note_key(node);
+    if (!key) return key.error();
+    return key->key();
+  };
+  handlers.task_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
+    return self->start_on(key, node);
+  };
+  handlers.place_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
+    return self->place_of(key, node);
+  };
+  handlers.handed_in = [self](const core::ReplicaAttempt& key) { self->handed_in(key); };
+  handlers.commit = [&host] { return host.commit(); };
+  handlers.serve_user = std::move(serve_user);
+  const io::SlurmSettings& settings = *host.cluster().setup().slurm;
+  NodeServer::Options options;
+  options.address = settings.listen;
+  options.receiving = host.state().receiving();
+  options.credentials = std::make_shared<io::Munge>(settings.munge_socket);
+  auto nodes = NodeServer::open(std::move(options), poller, std::move(handlers));
+  if (!nodes) return nodes.error();
+  slurm->nodes_ = std::move(*nodes);
+  slurm->take_what_is_there();
+  return slurm;
+}
+
+// --- what nexad wants of Slurm
+
+void SlurmReplicas::offer(const JobRecord& job, const QueuedReplica& replica) {
+  const SlurmSubmission submission = submission_of(host_.cluster(), job, replica);
+  // As long as no node takes it, there is nothing that Slurm could do.
+  if (submission.features.empty()) return offer_later(submission.key);
+  gateway_.submit(submission);
+}
+
+void SlurmReplicas::offer_later(const core::ReplicaAttempt& key) {
+  const core::Duration turn = pause_for_each * std::ssize(submit_at_);
+  submit_at_[key] = host_.now() + std::max(pause_after_refusal, turn);
+}
+
+void SlurmReplicas::submit(const JobRecord& job, const QueuedReplica& replica) {
+  batch_jobs_.watch(job);
+  const core::Duration pause = pause_after(replica.attempt);
+  if (pause > core::Duration{}) {
+    submit_at_[key_of(job, replica)] = host_.now() + pause;
+  } else {
+    offer(job, replica);
+  }
+}
+
+void SlurmReplicas::cancel(const core::ReplicaAttempt& key) {
+  submit_at_.erase(key);
+  refusals_.erase(key);
+  gateway_.cancel(key);
+}
+
+void SlurmReplicas::advance(core::Time now) {
+  gateway_.advance(now);
+  order_.advance(now, jobs_);
+  const auto take_due = [now](std::map<core::ReplicaAttempt, core::Time>& waiting) {
+    std::vector<core::ReplicaAttempt> due;
+    for (const auto& [key, time] : waiting) {
+      if (time <= now) due.push_back(key);
+    }
+    for (const core::ReplicaAttempt& key : due) waiting.erase(key);
+    return due;
+  };
+  for (const core::ReplicaAttempt& key : take_due(submit_at_)) {
+    if (const auto* queued = find_queued(key)) offer(*host_.cluster().find(key.job), *queued);
+  }
+  for (const core::ReplicaAttempt& key : take_due(ask_anew_at_)) ask_anew(key);
+  for (const core::ReplicaAttempt& key : take_due(give_up_at_)) give_up(key);
+}
+
+std::optional<core::Time> SlurmReplicas::next_event() const {
+  std::optional<core::Time> next = gateway_.next_event();
+  if (const auto order = order_.next_event(); order && (!next || *order < *next)) next = order;
+  for (const auto* waiting : {&submit_at_, &ask_anew_at_, &give_up_at_}) {
+    for (const auto& [key, time] : *waiting) {
+      if (!next || time < *next) next = time;
+    }
+  }
+  return next;
+}
+
+const SlurmJob* SlurmReplicas::find(const core::ReplicaAttempt& key) const {
+  const auto found = jobs_.find(key);
+  return found == jobs_.end() ? nullptr : &found->second;
+}
+
+const QueuedReplica* SlurmReplicas::find_queued(const core::ReplicaAttempt& key) const {
+  const JobRecord* job = host_.cluster().find(key.job);
+  const QueuedReplica* queued = job == nullptr ? nullptr : job->find_queued(key.replica);
+  return queued != nullptr && queued->attempt == key.attempt ? queued : nullptr;
+}
+
+const ReplicaRecord* SlurmReplicas::find_begun(const core::ReplicaAttempt& key) const {
+  const JobRecord* job = host_.cluster().find(key.job);
+  const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
+  return replica != nullptr && replica->attempt == key.attempt ? replica : nullptr;
+}
+
+// --- what Slurm says
+
+void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
+  std::map<core::ReplicaAttempt, SlurmJob> known;
+  for (const SlurmJob& job : jobs) known.insert_or_assign(job.key, job);
+  jobs_ = known;
+  const std::set<core::ReplicaAttempt> wanted = open_attempts(host_.cluster());
+  std::vector<core::ReplicaAttempt> unknown;
+  for (const core::ReplicaAttempt& key : wanted) {
+    if (!known.contains(key)) unknown.push_back(key);
+  }
+  gateway_.recall(unknown);
+  for (const core::ReplicaAttempt& key : wanted) {
+    if (const QueuedReplica* queued = find_queued(key)) {
+      if (known.contains(key) || submit_at_.contains(key)) continue;
+      submit(*host_.cluster().find(key.job), *queued);
+    } else if (const ReplicaRecord* replica = find_begun(key)) {
+      if (!known.contains(key)) give_up_at_.try_emplace(key, host_.now() + patience_with_results);
+      if (replica->stopped) gateway_.cancel(key);
+    }
+  }
+  for (const auto& [key, job] : known) {
+    if (job.state == SlurmState::ended) {
+      changed(job);
+    } else if (!wanted.contains(key)) {
+      // Who has handed in ends by itself. Cancelled, it would look as if its user had ended it.
+      const ReplicaRecord* replica = find_begun(key);
+      if (replica == nullptr || replica->stopped) gateway_.cancel(key);
+    }
+  }
+}
+
+void SlurmReplicas::changed(const SlurmJob& job) {
+  const SlurmJob* before = find(job.key);
+  const bool was_open = before != nullptr && !is_over(*before);
+  jobs_.insert_or_assign(job.key, job);
+  refusals_.erase(job.key);
+  if (job.state == SlurmState::pending && job.reason == without_nodes) {
+    ask_anew_at_.try_emplace(job.key, host_.now() + longest_pause * (job.key.attempt + 1));
+  }
+  if (!is_over(job)) return;
+  const ReplicaRecord* replica = find_begun(job.key);
+  const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node;
+  if (was_cancelled_by_person(job, was_open) && !host_.cluster().find(job.key.job)->decided) {
+    // Whoever ends a job of Slurm wants it to end, and not another one in its place.
+    static_cast<void>(host_.tell(JobWithdrawn{job.key.job, "scancel"}).has_value());
+  } else if (find_queued(job.key) != nullptr) {
+    ended_in_queue(job);
+  }
+  if (runs) {
+    expect_hand_in(job);
+  } else {
+    if (was_open) look_for_killing(job.key);
+    jobs_.erase(job.key);
+  }
+}
+
+/// Slurm does not say who has cancelled a job, and nodes cancel what they cannot start. So only a
+/// job counts that has waited, or the very launch that has got its task: after a crash, slurmctld
+/// launches again what it had saved as waiting, and gives out numbers that are still in use.
+bool SlurmReplicas::was_cancelled_by_person(const SlurmJob& job, bool was_open) const {
+  if (job.how != "cancelled") return false;
+  if (find_queued(job.key) != nullptr) return job.node.empty();
+  const ReplicaRecord* replica = find_begun(job.key);
+  if (replica == nullptr || replica->stopped || replica->launch != job.launch) return false;
+  // Its node may have been the first to tell that it came to nothing.
+  return replica->phase == ReplicaPhase::on_node || was_interrupted(*replica) ||
+         (was_open && !replica->commitment);
+}
+
+/// Its node has not even asked for the task: the SPANK plugin is missing there, or the job could
+/// not be started.
+void SlurmReplicas::ended_in_queue(const SlurmJob& job) {
+  const std::string where = job.node.empty() ? "" : " on node " + job.node;
+  const std::string message = "Slurm's job " + std::to_string(job.id) + " ended" + where +
+                              " before the replica began: " + job.how +
+                              (job.reason.empty() ? "" : " (" + job.reason + ')');
+  spdlog::warn("{}", message);
+  refuse(job.key, message, job.key.attempt + 1 >= most_starts);
+  if ((job.how == "failed" || job.how == "cancelled") && job.signal != 0) {
+    count_killed(job.key.job);
+  }
+}
+
+void SlurmReplicas::refuse(const core::ReplicaAttempt& key, const std::string& message,
+                           bool for_good) {
+  const ReplicaRefused fact{key.job, key.replica, key.attempt, for_good, message};
+  static_cast<void>(host_.tell(fact).has_value());
+}
+
+/// Nodes that it was kept from when it was submitted may take it by now. If no node ever will, its
+/// job hears of it.
+void SlurmReplicas::ask_anew(const core::ReplicaAttempt& key) {
+  const SlurmJob* job = find(key);
+  if (job == nullptr || job->reason != without_nodes || find_queued(key) == nullptr) return;
+  refuse(key, "Slurm has found no node for it", false);
+  // That is on the disk first, or after a crash this would pass for its user's scancel.
+  if (host_.commit()) gateway_.cancel(key);
+}
+
+void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& message,
+                            bool may_pass) {
+  refusals_.erase(key);
+  const bool is_wanted = find_queued(key) != nullptr;  // it may have been cancelled
+  if (may_pass) {
+    spdlog::info("Slurm does not take replica {} now: {}", to_text(key), message);
+    if (is_wanted) refusals_.emplace(key, message);
+    return offer_later(key);
+  }
+  if (!is_wanted) return;
+  spdlog::warn("Slurm can never run replica {}: {}", to_text(key), message);
+  const std::string request = slurm_request_text(*host_.cluster().find(key.job));
+  refuse(key, "Slurm says '" + message + "'; " + request, true);
+}
+
+std::string SlurmReplicas::waiting_text(const core::ReplicaAttempt& key) const {
+  if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
+    return "waits until Slurm takes it: " + refusal->second;
+  }
+  std::string text = "waits in Slurm";
+  const SlurmJob* job = find(key);
+  if (job != nullptr && job->id != 0) text += " as job " + std::to_string(job->id);
+  if (job != nullptr && !job->reason.empty()) text += ": " + job->reason;
+  return text;
+}
+
+void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
+  const core::Duration time = has_result(job) ? patience_with_results : patience_without_results;
+  const auto waiting = give_up_at_.try_emplace(job.key, core::Time::max()).first;
+  waiting->second = std::min(waiting->second, host_.now() + time);
+}
+
+/// Of a replica that has ended, and of which Slurm has told how.
+void SlurmReplicas::look_for_killing(const core::ReplicaAttempt& key) {
+  const SlurmJob* job = find(key);
+  const ReplicaRecord* replica = find_begun(key);
+  if (job == nullptr || replica == nullptr || replica->stopped || !replica->lost) return;
+  // A job that has failed by itself did so before it could be killed.
+  const bool has_failed = replica->lost->ending == coordinator::ReplicaEnding::error;
+  if (!has_failed && was_killed(*job, *replica->lost)) count_killed(key.job);
+}
+
+void SlurmReplicas::count_killed(core::JobId job) {
+  if (host_.cluster().find(job)->decided || ++killed_[job] <= most_killed) return;
+  const std::string why =
+      "nexad, since " + std::to_string(killed_[job]) + " replicas were killed on nodes that are up";
+  static_cast<void>(host_.tell(JobWithdrawn{job, why}).has_value());
+}
+
+void SlurmReplicas::give_up(const core::ReplicaAttempt& key) {
+  const ReplicaRecord* replica = find_begun(key);
+  if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
+  const SlurmJob* slurm = find(key);
+  const std::string how = slurm == nullptr || slurm->how.empty() ? "vanished" : slurm->how;
+  const auto ending = replica->stopped ? coordinator::ReplicaEnding::aborted : ending_of(how);
+  static_cast<void>(host_
+                        .tell(ReplicaLost{.job = key.job,
+                                          .replica = key.replica,
+                                          .ending = ending,
+                                          .how = how,
+                                          .message = "Slurm's job ended (" + how +
+                                                     "), and the node has handed in nothing",
+                                          .exit_status = slurm == nullptr ? 0 : slurm->exit_status,
+                                          .usage = {}})
+                        .has_value());
+  look_for_killing(key);
+  jobs_.erase(key);
+}
+
+}  // namespace nexa::daemon

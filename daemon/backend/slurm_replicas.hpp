@@ -1,0 +1,108 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+#include "daemon/backend/node_server.hpp"
+#include "daemon/backend/slurm_batch_jobs.hpp"
+#include "daemon/backend/slurm_gateway.hpp"
+#include "daemon/backend/slurm_order.hpp"
+#include "daemon/state/cluster.hpp"
+#include "io/os/poller.hpp"
+
+namespace nexa::daemon {
+
+class Host;
+
+/// The replicas of a cluster whose nodes are Slurm's: jobs in its queue, which nodes run, fetch the
+/// tasks of, and hand in. What is wanted follows from the cluster's facts; Slurm's state is
+/// compared with that whenever the gateway starts, so nothing that Slurm or this process forgets is
+/// lost.
+///
+/// A replica that its user or an administrator ends by `scancel` ends its job.
+class SlurmReplicas {
+ public:
+  /// How long a node that has a result is waited for, once Slurm says that its job has ended, or
+  /// nexad has been away. It keeps the result, and sends it again until it is taken.
+  static constexpr core::Duration patience_with_results = core::seconds(120);
+
+  /// Listens for nodes and starts the gateway. Users who come to the same port are `serve_user`'s
+  /// (`NodeHandlers`). The cluster must have `ClusterFile::slurm`; all of these must outlive this.
+  /// Errors: those of listening.
+  static core::Result<std::unique_ptr<SlurmReplicas>> open(
+      io::Poller& poller, Host& host,
+      std::function<void(io::FileDescriptor, std::uint32_t)> serve_user);
+  SlurmReplicas(const SlurmReplicas&) = delete;
+  SlurmReplicas& operator=(const SlurmReplicas&) = delete;
+
+  /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
+  void submit(const JobRecord& job, const QueuedReplica& replica);
+  /// Takes an attempt out of it, or ends it.
+  void cancel(const core::ReplicaAttempt& key);
+
+  void decided(const JobRecord& job) {
+    killed_.erase(job.id);
+    batch_jobs_.decided(job);
+  }
+
+  /// What is due.
+  void advance(core::Time now);
+  [[nodiscard]] std::optional<core::Time> next_event() const;
+  /// What Slurm said last of a replica that waits or runs; null if nothing.
+  [[nodiscard]] const SlurmJob* find(const core::ReplicaAttempt& key) const;
+  /// Where a replica waits, and why: `waits in Slurm as job 5: Resources`.
+  [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
+
+ private:
+  SlurmReplicas(io::Poller& poller, Host& host);
+
+  void offer(const JobRecord& job, const QueuedReplica& replica);
+  void offer_later(const core::ReplicaAttempt& key);
+
+  /// An attempt that waits, and what has become of one that has begun; null where it is neither.
+  [[nodiscard]] const QueuedReplica* find_queued(const core::ReplicaAttempt& key) const;
+  [[nodiscard]] const ReplicaRecord* find_begun(const core::ReplicaAttempt& key) const;
+
+  void compare(const std::vector<SlurmJob>& jobs);
+  void changed(const SlurmJob& job);
+  void refused(const core::ReplicaAttempt& key, const std::string& message, bool may_pass);
+  void refuse(const core::ReplicaAttempt& key, const std::string& message, bool for_good);
+  [[nodiscard]] bool was_cancelled_by_person(const SlurmJob& job, bool was_open) const;
+  void ended_in_queue(const SlurmJob& job);
+  void ask_anew(const core::ReplicaAttempt& key);
+  void expect_hand_in(const SlurmJob& job);
+  void give_up(const core::ReplicaAttempt& key);
+  void look_for_killing(const core::ReplicaAttempt& key);
+  void count_killed(core::JobId job);
+
+  void take_what_is_there();
+  void handed_in(const core::ReplicaAttempt& key);
+  [[nodiscard]] const ReplicaRecord* find_running(const core::ReplicaAttempt& key,
+                                                  const std::string& node) const;
+  core::Result<void> check_given_to(const core::ReplicaAttempt& key, const std::string& node);
+  core::Result<protocol::ReplicaTask> start_on(const core::ReplicaAttempt& key,
+                                               const std::string& node);
+  [[nodiscard]] std::optional<HandInPlace> place_of(const core::ReplicaAttempt& key,
+                                                    const std::string& node) const;
+
+  Host& host_;
+  SlurmGateway gateway_;
+  SlurmOrder order_{host_, gateway_};
+  SlurmBatchJobs batch_jobs_;
+  std::unique_ptr<NodeServer> nodes_;
+  std::map<core::ReplicaAttempt, SlurmJob> jobs_;
+  std::map<core::ReplicaAttempt, core::Time> submit_at_;    ///< what Slurm would not take
+  std::map<core::ReplicaAttempt, std::string> refusals_;    ///< what it said then
+  std::map<core::ReplicaAttempt, core::Time> ask_anew_at_;  ///< what Slurm has no node for
+  /// Jobs that have ended, and when their replicas are given up that nobody has handed in.
+  std::map<core::ReplicaAttempt, core::Time> give_up_at_;
+  std::map<core::JobId, std::uint32_t> killed_;  ///< how many replicas of each open job
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,83 @@
+// What the nodes of a Slurm cluster ask for, and hand in.
+
+#include <filesystem>
+
+#include "daemon/backend/slurm_replicas.hpp"
+#include "daemon/host.hpp"
+
+namespace nexa::daemon {
+
+using core::Result;
+
+/// Results that came whole when nexad was about to end are not announced again.
+void SlurmReplicas::take_what_is_there() {
+  std::vector<core::ReplicaAttempt> there;
+  for (const auto& [id, job] : host_.cluster().jobs()) {
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (replica.phase != ReplicaPhase::on_node) continue;
+      if (std::filesystem::exists(host_.folder_of(job, replica))) {
+        there.push_back({id, replica.replica, replica.attempt});
+      }
+    }
+  }
+  for (const core::ReplicaAttempt& key : there) handed_in(key);
+}
+
+void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
+  give_up_at_.erase(key);
+  host_.replica_ended(key);
+  const SlurmJob* job = find(key);
+  if (job == nullptr || !is_over(*job)) return;
+  look_for_killing(key);
+  jobs_.erase(key);
+}
+
+const ReplicaRecord* SlurmReplicas::find_running(const core::ReplicaAttempt& key,
+                                                 const std::string& node) const {
+  const ReplicaRecord* replica = find_begun(key);
+  const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node &&
+                    host_.cluster().nodes()[replica->node.value].node.name == node;
+  return runs ? replica : nullptr;
+}
+
+/// A node is no witness for itself: it could choose whose jobs it computes, and with whom.
+Result<void> SlurmReplicas::check_given_to(const core::ReplicaAttempt& key,
+                                           const std::string& node) {
+  const SlurmJob* job = find(key);
+  const bool runs = job != nullptr && job->state == SlurmState::running;
+  if (runs && job->node == node) return {};
+  if (runs || (job != nullptr && job->state == SlurmState::ended)) {
+    return core::make_error(core::ErrorCode::refused,
+                            "Slurm has not given replica " + to_text(key) + " to node " + node);
+  }
+  gateway_.look_now();
+  return core::make_error(core::ErrorCode::unreachable,
+                          "Slurm does not say yet where replica " + to_text(key) + " runs");
+}
+
+Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt& key,
+                                                      const std::string& node) {
+  const ReplicaRecord* replica = find_running(key, node);
+  if (replica == nullptr && find_queued(key) != nullptr) {
+    if (auto given = check_given_to(key, node); !given) return given.error();
+    const auto placed =
+        host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node, find(key)->launch});
+    if (!placed) return placed.error();
+    replica = find_running(key, node);
+  }
+  if (replica == nullptr || replica->stopped) {
+    return core::make_error(core::ErrorCode::refused,
+                            "replica " + to_text(key) + " is not wanted on node " + node);
+  }
+  return host_.task_of(*host_.cluster().find(key.job), *replica);
+}
+
+std::optional<HandInPlace> SlurmReplicas::place_of(const core::ReplicaAttempt& key,
+                                                   const std::string& node) const {
+  const ReplicaRecord* replica = find_running(key, node);
+  if (replica == nullptr) return std::nullopt;
+  const JobRecord& job = *host_.cluster().find(key.job);
+  return HandInPlace{host_.folder_of(job, *replica), host_.task_of(job, *replica).limits};
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <string>
+
+#include "daemon/backend/slurm_gateway.hpp"
+#include "daemon/state/cluster.hpp"
+
+namespace nexa::daemon {
+
+/// The job of Slurm that is to run a replica. Without `features` no node of the cluster takes it as
+/// things stand. Costs a sort of the nodes.
+SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
+                              const QueuedReplica& replica);
+
+/// Time and memory of a job's replicas, for its user: Slurm holds these against its limits, and
+/// they are more than the job says.
+std::string slurm_request_text(const JobRecord& job);
+
+}  // namespace nexa::daemon

@@ -1,0 +1,273 @@
+#include "daemon/state/cluster.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "core/assert.hpp"
+#include "io/config/tier_file.hpp"
+#include "io/crypto/sha256.hpp"
+#include "ledger/check.hpp"
+#include "ledger/policy_descriptor.hpp"
+#include "scheduler/policy_set.hpp"
+
+namespace nexa::daemon {
+
+using core::Result;
+
+namespace {
+
+coordinator::PaymasterConfig paymaster_config(const io::CreditSource& credits) {
+  return {.slash = credits.slash,
+          .probation_results = 0,
+          .streams = credits.stream != ledger::StreamMode::none};
+}
+
+Result<io::ClusterFile> read_setup(const io::ClusterText& text) {
+  io::Diagnostics diagnostics;
+  return io::decode_cluster(text, "cluster.yaml", tier::default_catalog(), diagnostics);
+}
+
+/// Folds a command into a hash, whoever it comes from.
+struct CommandFolder {
+  core::StreamHash& hash;
+
+  void operator()(const scheduler::StartReplica& start) const {
+    scheduler::add_to_hash(hash, scheduler::Command(start));
+  }
+  void operator()(const scheduler::CancelReplica& cancel) const {
+    scheduler::add_to_hash(hash, scheduler::Command(cancel));
+  }
+  void operator()(const coordinator::PlaceReplica& place) const {
+    coordinator::add_to_hash(hash, place);
+  }
+  void operator()(const coordinator::WithdrawReplica& withdraw) const {
+    coordinator::add_to_hash(hash, withdraw);
+  }
+  template <class Decision>
+  void operator()(const Decision& decision) const {
+    validator::add_to_hash(hash, validator::Decision(decision));
+  }
+};
+
+}  // namespace
+
+Cluster::Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* history)
+    : setup_text_(fact.setup),
+      secret_(fact.secret),
+      rules_(fact.rules),
+      tiers_(io::tier_names(tier::default_catalog())),
+      history_(history) {
+  entries_.pass_on_to(journal);
+}
+
+Cluster::~Cluster() = default;
+
+Result<std::unique_ptr<Cluster>> Cluster::found(const Founded& fact, core::Time now,
+                                                ledger::Journal* journal, JobHistory* history) {
+  std::unique_ptr<Cluster> cluster(new Cluster(fact, journal, history));
+  if (auto done = cluster->apply(fact, now); !done) return done.error();
+  return cluster;
+}
+
+Result<void> Cluster::create_parts_from_text() {
+  auto setup = read_setup(setup_text_);
+  if (!setup) return setup.error();
+  setup_ = std::move(*setup);
+  // The reader of the file has made them once already.
+  price_ = ledger::make_price_policy(setup_.credits.price).value();
+  reward_ = ledger::make_reward_policy(setup_.credits.reward).value();
+
+  auto policies = scheduler::parse_policy_set(setup_.policy.text);
+  if (!policies) return policies.error();
+  policies->numbers_per_tier = tiers_.numbers_per_tier();
+  const validator::ValidatorConfig config = validation_of(setup_);
+  ledger_.attach(&entries_);
+  notes_.emplace(ledger_, validator::Lottery(config.lottery_secret, io::sha256_of_parts));
+  coordinator_ = std::make_unique<coordinator::Coordinator>(coordinator::CoordinatorConfig{
+      .policies = std::move(*policies),
+      .validation = config,
+      .trusted_tiers = tiers_.numbers_of(setup_.trusted_tier),
+      .sha256 = io::sha256_of_parts,
+      .placement =
+          setup_.slurm ? coordinator::Placement::by_host : coordinator::Placement::by_engine});
+  paymaster_ = std::make_unique<coordinator::Paymaster>(bank_, paymaster_config(setup_.credits));
+  return {};
+}
+
+Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
+  if (coordinator_) {
+    return core::make_error(core::ErrorCode::conflict, "the cluster was founded already");
+  }
+  if (auto created = create_parts_from_text(); !created) return created;
+  if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
+  mint_ = *ledger_.open("op:mint", now);
+  next_epoch_ = now + setup_.validation.epoch;
+  for (const core::SponsorPurse& purse : setup_.sponsors) {
+    const auto account = ledger_.open("sponsor:" + purse.name, now);
+    if (!account) return account.error();
+    if (auto done = move(mint_, *account, purse.amount, ledger::Reason::grant, now); !done) {
+      return done;
+    }
+    ledger::SponsorTerms terms;
+    if (purse.per_job.micro() > 0) {
+      terms.per_job = static_cast<ledger::Amount>(purse.per_job.micro());
+    }
+    if (purse.per_user.micro() > 0) {
+      terms.per_user = static_cast<ledger::Amount>(purse.per_user.micro());
+    }
+    paymaster_->money().set_sponsor(*account, terms);
+  }
+  for (const core::VirtualNode& node : setup_.nodes) {
+    if (auto done = join(node, now); !done) return done;
+  }
+  return {};
+}
+
+validator::ValidatorConfig Cluster::validation_of(const io::ClusterFile& setup) const {
+  validator::ValidatorConfig config = setup.validation.config();
+  config.lottery_secret = secret_;
+  config.rule_set = rules_;
+  return config;
+}
+
+Result<void> Cluster::on(const RulesChanged& fact, core::Time /*now*/) {
+  rules_ = fact.rules;
+  coordinator_->reload(validation_of(setup_));
+  return {};
+}
+
+// --- time
+
+Result<void> Cluster::apply(const ClusterFact& fact, core::Time now) {
+  NEXA_ASSERT(now >= time_, "facts come in the order of their times");
+  time_ = now;
+  effects_.clear();
+  purges_.clear();
+  if (paymaster_) advance(now);
+  const Result<void> done =
+      std::visit([&](const auto& alternative) { return on(alternative, now); }, fact);
+  if (coordinator_) step(now);
+  if (std::holds_alternative<Compacted>(fact)) compact(now);
+  return done;
+}
+
+Result<void> Cluster::on(const Restarted& /*fact*/, core::Time /*now*/) {
+  return {};
+}
+
+Result<void> Cluster::on(const Woke& /*fact*/, core::Time /*now*/) {
+  return {};
+}
+
+void Cluster::advance(core::Time now) {
+  ledger_.expire(now);
+  notes_->write(now);
+  if (paymaster_->next_event() <= now || paymaster_->waiting() > 0) paymaster_->advance(now);
+  while (next_epoch_ <= now) {
+    coordinator_->tell(validator::EpochEnded{}, now);
+    next_epoch_ += setup_.validation.epoch;
+  }
+  give_up_overdue(now);
+}
+
+std::optional<core::Time> Cluster::next_wakeup() const {
+  core::Time next = std::min(paymaster_->next_event(), next_epoch_);
+  if (const auto wakeup = coordinator_->next_wakeup()) next = std::min(next, *wakeup);
+  if (!deadlines_.empty()) next = std::min(next, deadlines_.begin()->first);
+  if (next == core::never) return std::nullopt;
+  return next;
+}
+
+void Cluster::step(core::Time now) {
+  while (take_commands(now)) {
+  }
+}
+
+bool Cluster::take_commands(core::Time now) {
+  const auto commands = coordinator_->step(now);
+  for (const coordinator::CoordinatorCommand& command : commands) {
+    std::visit(CommandFolder{decisions_}, command);
+  }
+  notes_->take(commands);
+  notes_->write(now);
+  const auto refused = paymaster_->take(commands, coordinator_->validator(), now);
+  refused_.clear();
+  for (const coordinator::RefusedStart& start : refused) {
+    refused_.emplace_back(start.job, start.replica);
+  }
+  for (const coordinator::CoordinatorCommand& command : commands) {
+    std::visit([&](const auto& alternative) { on(alternative, now); }, command);
+  }
+  const bool had_refused = !refused_.empty();
+  for (const std::pair<core::JobId, core::ReplicaId>& start_refused : refused_) {
+    const core::JobId job = start_refused.first;
+    const core::ReplicaId replica = start_refused.second;
+    std::erase_if(effects_, [&](const ClusterEffect& effect) {
+      const auto* start = std::get_if<StartExecutor>(&effect);
+      return start != nullptr && start->job == job && start->replica == replica;
+    });
+    JobRecord& record = jobs_.at(job);
+    ReplicaRecord& copy = *record.find(replica);
+    copy.lost = ReplicaLost{.job = job,
+                            .replica = replica,
+                            .ending = coordinator::ReplicaEnding::aborted,
+                            .how = "no_stake",
+                            .message = "the node could not answer for it with its stake",
+                            .exit_status = 0,
+                            .usage = {}};
+    leave_node(record, copy, coordinator::ReplicaEnding::aborted, {}, now);
+    fail(record, copy, validator::FailureKind::aborted, now);
+  }
+  // Waiting jobs can use a node at once that has its stake back.
+  const bool stakes_changed = watch_stakes(now) && rules_ != validator::RuleSet::strikes;
+  const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
+  for (const core::JobId job : decided) release_dependents(job, now);
+  return had_refused || stakes_changed || !decided.empty();
+}
+
+void Cluster::check() const {
+  coordinator_->check();
+  const auto sound = ledger::check(ledger_);
+  NEXA_ASSERT(sound.has_value(), "the ledger does not add up");
+  NEXA_ASSERT(paymaster_->failures().empty(), "something could not be booked");
+}
+
+// --- what is asked for
+
+const NodeRecord* Cluster::find_node(std::string_view name) const {
+  const auto found = std::find_if(nodes_.begin(), nodes_.end(),
+                                  [&](const NodeRecord& node) { return node.node.name == name; });
+  return found == nodes_.end() ? nullptr : &*found;
+}
+
+Result<void> Cluster::accepts(const io::ClusterText& text) const {
+  const auto other = read_setup(text);
+  if (!other) return other.error();
+  const auto differs = [](const char* what) {
+    return core::make_error(
+        core::ErrorCode::unsupported,
+        std::string("the cluster was founded with another '") + what + '\'',
+        "that is fixed when a cluster is founded; nodes, policy, validation, credits and "
+        "welcome may change: use the old file, or another state folder");
+  };
+  const io::ClusterFile& own = setup_;
+  if (other->name != own.name) return differs("name");
+  if (other->trusted_tier != own.trusted_tier) return differs("trusted_tier");
+  if (other->credits.stream != own.credits.stream) return differs("credits.stream");
+  if (other->sponsors != own.sponsors) return differs("sponsors");
+  if (other->slurm.has_value() != own.slurm.has_value()) return differs("slurm");
+  for (const NodeRecord& known : nodes_) {
+    for (core::VirtualNode node : other->nodes) {
+      if (node.name != known.node.name) continue;
+      node.misbehaviour = known.node.misbehaviour;
+      if (node == known.node) continue;
+      return core::make_error(
+          core::ErrorCode::unsupported,
+          "node '" + node.name + "' is described otherwise than before",
+          "a node that is another one needs another name: its record belongs to what it was");
+    }
+  }
+  return {};
+}
+
+}  // namespace nexa::daemon

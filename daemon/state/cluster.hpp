@@ -1,0 +1,335 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "coordinator/coordinator.hpp"
+#include "coordinator/paymaster.hpp"
+#include "coordinator/verdict_notes.hpp"
+#include "core/digest.hpp"
+#include "core/result.hpp"
+#include "core/stored.hpp"
+#include "daemon/state/cluster_fact.hpp"
+#include "daemon/state/entry_index.hpp"
+#include "daemon/state/job_history.hpp"
+#include "daemon/state/job_record.hpp"
+#include "daemon/state/tier_table.hpp"
+#include "io/config/cluster_file.hpp"
+#include "ledger/ledger.hpp"
+#include "ledger/ledger_bank.hpp"
+
+namespace nexa::daemon {
+
+// What a host has to do after a fact.
+struct StartExecutor {
+  core::JobId job;
+  core::ReplicaId replica;
+};
+struct StopExecutor {
+  core::JobId job;
+  core::ReplicaId replica;
+};
+/// Put a replica into the queue of the cluster's own scheduler (`JobRecord::queued`).
+struct QueueReplica {
+  core::JobId job;
+  core::ReplicaId replica;
+};
+/// Take an attempt at a replica out of it, or end it if it has just started.
+struct UnqueueReplica {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::uint32_t attempt = 0;
+};
+struct JobWasDecided {
+  core::JobId job;
+};
+struct VerdictWasRevised {
+  core::JobId job;
+};
+using ClusterEffect = std::variant<StartExecutor, StopExecutor, QueueReplica, UnqueueReplica,
+                                   JobWasDecided, VerdictWasRevised>;
+
+/// A node as people know it.
+struct NodeRecord {
+  core::VirtualNode node;
+  core::NodeId id;
+  core::NodeSpec spec;
+  bool removed = false;        ///< no longer in the cluster's file
+  bool drained = false;        ///< by an administrator
+  bool without_stake = false;  ///< cannot answer for another replica
+  std::optional<validator::Quarantine> quarantine;
+  std::uint32_t running = 0;
+  /// The last replica of which it has committed to a result.
+  std::optional<std::pair<core::JobId, core::ReplicaId>> last_result;
+  NodeScreening screening;
+};
+
+/// Somebody has contested a verdict.
+struct DisputeRecord {
+  std::string by;
+  core::Time opened{};
+  bool decided = false;
+  bool upheld = false;  ///< the canonical result is another one now
+};
+
+/// The state of a cluster that runs real jobs: the coordinator, its paymaster, the ledger, nodes
+/// and jobs. A function of its facts, which its host keeps in a journal (`FactLog`): it reads no
+/// clock and touches no file. One fact, then its effects, at times that increase.
+///
+/// A fact costs what coordinator and paymaster cost, some 10 µs, and time in proportion to the
+/// job's replicas. Jobs stay in memory until they are final, and then in a `JobHistory`.
+class Cluster {
+ public:
+  /// `journal` is told of all entries of the ledger, which begins empty; null: nobody is. It must
+  /// outlive the cluster, as must `history`; without one, final jobs stay in memory. Errors: those
+  /// of reading the file, as the first of `diagnostics`.
+  static core::Result<std::unique_ptr<Cluster>> found(const Founded& fact, core::Time now,
+                                                      ledger::Journal* journal,
+                                                      JobHistory* history = nullptr);
+  /// A cluster that goes on as the one that gave `bytes` does. `journal` receives the later
+  /// entries. Errors: those of `core::Serializer::read`.
+  static core::Result<std::unique_ptr<Cluster>> restore(std::string_view bytes,
+                                                        ledger::Journal* journal,
+                                                        JobHistory* history);
+  /// The live state. The last event must be `Compacted`.
+  [[nodiscard]] std::string save() const;
+  Cluster(const Cluster&) = delete;
+  Cluster& operator=(const Cluster&) = delete;
+  ~Cluster();
+
+  /// Takes a fact, and decides. An error means that it changed nothing that anybody will notice,
+  /// and is the answer to who asked; such facts are recorded as well. Errors: `not_found` for a
+  /// job, node or account; `conflict`; `refused` for want of money; those of `plan`.
+  core::Result<void> apply(const ClusterFact& fact, core::Time now);
+  /// What followed from the last fact.
+  [[nodiscard]] std::span<const ClusterEffect> effects() const { return effects_; }
+  /// Jobs of which, if they are purged, more files can be deleted since the last fact.
+  [[nodiscard]] std::span<const core::JobId> purges() const { return purges_; }
+  /// When a `Woke` is due; nothing: at no time that is known.
+  [[nodiscard]] std::optional<core::Time> next_wakeup() const;
+
+  /// What would become of a job now. Errors: `unsatisfiable` where no node, or too few apart, can
+  /// run it; `invalid_argument` for rules that cannot be kept; `not_found` for a tier, capability,
+  /// sponsor or job that it names; `refused` where it may cost more than its cap or than there is.
+  /// `where.file` is the JSON Pointer of what is to blame in the description. There has to be money
+  /// for so many `tasks`, each of which is a job as described.
+  [[nodiscard]] core::Result<JobPlan> plan(const core::JobDescription& job, const std::string& user,
+                                           std::uint32_t tasks = 1) const;
+  /// The number of the next job.
+  [[nodiscard]] core::JobId next_job() const { return core::JobId{last_job_ + 1}; }
+  /// Whether the cluster can go on with other files. Errors: `unsupported` with what differs and
+  /// must not; those of reading them.
+  [[nodiscard]] core::Result<void> accepts(const io::ClusterText& setup) const;
+
+  /// Live or final. The record is valid until `Compacted` or `release_final_jobs`.
+  [[nodiscard]] const JobRecord* find(core::JobId job) const;
+  /// Frees the final jobs that were read from the history.
+  void release_final_jobs() const;
+  /// Live and final ones, by ID. Reads the whole history.
+  void for_each_job(const std::function<void(const JobRecord&)>& visit) const;
+  /// Whether a replica of the job runs or may still be started, for a dispute or an audit.
+  [[nodiscard]] bool may_run_again(const JobRecord& job) const;
+  /// Final jobs whose credits are still in memory: in their dispute windows, or unvested.
+  [[nodiscard]] std::size_t vesting_jobs() const { return vesting_.size(); }
+  /// Nothing for a job for which no credits were held.
+  [[nodiscard]] std::optional<ledger::JobTotals> totals_of(core::JobId job) const;
+  /// Of all users.
+  [[nodiscard]] std::vector<core::JobId> final_jobs_asked_with(std::uint32_t batch_job) const;
+  /// The jobs that a user has asked for with his job `batch_job` of Slurm, the oldest first.
+  [[nodiscard]] std::vector<core::JobId> asked_with(const std::string& user,
+                                                    std::uint32_t batch_job) const;
+  /// The live jobs: all but those that were final at the last `Compacted`.
+  [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
+  [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
+  [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
+  [[nodiscard]] const ControlState& controls() const { return controls_; }
+  /// Empty for a number that no user has.
+  [[nodiscard]] std::string submitter_name(core::UserId user) const;
+  /// The last dispute about each job.
+  [[nodiscard]] const std::map<core::JobId, DisputeRecord>& disputes() const { return disputes_; }
+  [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }
+  /// The rule set in effect. It changes only by `RulesChanged`, whatever `setup` asks for.
+  [[nodiscard]] validator::RuleSet rules() const { return rules_; }
+  [[nodiscard]] const io::ClusterText& setup_text() const { return setup_text_; }
+  /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
+  [[nodiscard]] const std::multimap<std::string, io::NoteKey>& former_keys() const {
+    return former_keys_;
+  }
+  [[nodiscard]] const TierTable& tiers() const { return tiers_; }
+  [[nodiscard]] const ledger::Ledger& ledger() const { return ledger_; }
+  [[nodiscard]] const coordinator::Coordinator& coordinator() const { return *coordinator_; }
+  [[nodiscard]] const coordinator::Paymaster& paymaster() const { return *paymaster_; }
+  /// Of all decisions so far.
+  [[nodiscard]] std::uint64_t decisions() const { return decisions_.value(); }
+  /// Of the ledger.
+  [[nodiscard]] std::uint64_t entries() const { return entries_.count(); }
+  /// The places in the ledger of the entries that are about a job, in their order.
+  [[nodiscard]] std::vector<JobEntry> entries_of(core::JobId job) const;
+  [[nodiscard]] core::Time time() const { return time_; }
+  /// What somebody who has never submitted a job will be given.
+  [[nodiscard]] bool is_welcome(const std::string& user) const { return !welcomed_.contains(user); }
+
+  /// Checks every invariant by a recount. For tests and after a recovery.
+  void check() const;
+
+ private:
+  template <class>
+  friend struct core::Stored;
+
+  Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* history);
+  /// Decodes `setup_text_`, and creates an empty coordinator, paymaster and ledger for it.
+  core::Result<void> create_parts_from_text();
+
+  core::Result<void> on(const Founded& fact, core::Time now);
+  core::Result<void> on(const SetupChanged& fact, core::Time now);
+  core::Result<void> on(const RulesChanged& fact, core::Time now);
+  core::Result<void> on(const Restarted& fact, core::Time now);
+  core::Result<void> on(const JobAsked& fact, core::Time now);
+  core::Result<void> on(const JobWithdrawn& fact, core::Time now);
+  core::Result<void> on(const ReplicaCommitted& fact, core::Time now);
+  core::Result<void> on(const ResultRevealed& fact, core::Time now);
+  core::Result<void> on(const ReplicaLost& fact, core::Time now);
+  core::Result<void> on(const ReplicaRetried& fact, core::Time now);
+  core::Result<void> on(const ReplicaPlaced& fact, core::Time now);
+  core::Result<void> on(const ReplicaRefused& fact, core::Time now);
+  core::Result<void> on(const NodeDrained& fact, core::Time now);
+  core::Result<void> on(const ControlAsked& fact, core::Time now);
+  core::Result<void> on(const ScreeningAsked& fact, core::Time now);
+  core::Result<void> on(const PardonGranted& fact, core::Time now);
+  core::Result<void> on(const CreditGranted& fact, core::Time now);
+  core::Result<void> on(const CreditTransferred& fact, core::Time now);
+  core::Result<void> on(const DisputeOpened& fact, core::Time now);
+  core::Result<void> on(const JobPurged& fact, core::Time now);
+  core::Result<void> on(const Compacted& fact, core::Time now);
+  core::Result<void> on(const Woke& fact, core::Time now);
+
+  void on(const scheduler::StartReplica& start, core::Time now);
+  void on(const scheduler::CancelReplica& cancel, core::Time now);
+  void on(const coordinator::PlaceReplica& place, core::Time now);
+  void on(const coordinator::WithdrawReplica& withdraw, core::Time now);
+  void on(const validator::Verdict& verdict, core::Time now);
+  void on(const validator::VerdictRevised& revised, core::Time now);
+  void on(const validator::Quarantine& quarantine, core::Time now);
+  void on(const validator::Release& release, core::Time now);
+  void on(const validator::DisputeDecided& decided, core::Time now);
+  void on(const validator::ControlWanted& wanted, core::Time now);
+  void on(const validator::NodeAssessed& assessed, core::Time now);
+  template <class Other>
+  void on(const Other& /*command*/, core::Time /*now*/) {}
+
+  // Time.
+  void advance(core::Time now);
+  void step(core::Time now);
+  bool take_commands(core::Time now);
+  void give_up_overdue(core::Time now);
+
+  // Nodes.
+  core::Result<void> join(const core::VirtualNode& node, core::Time now);
+  core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node);
+  void tell_availability(const NodeRecord& node, core::Time now);
+  /// Whether a node's availability has changed.
+  bool watch_stakes(core::Time now);
+  [[nodiscard]] core::Credits missing_stake(const NodeRecord& node) const;
+  /// The owner of a node pledges what the cluster's file says, as far as it is not there.
+  core::Result<void> put_up_stake(const NodeRecord& node, core::Time now,
+                                  ledger::Reason reason = ledger::Reason::grant);
+  [[nodiscard]] bool can_answer_for_more(core::NodeId node) const;
+
+  // Jobs.
+  [[nodiscard]] core::Result<core::TierMask> tiers_for(const core::JobDescription& job) const;
+  [[nodiscard]] core::Result<void> check_room(const core::JobDescription& job,
+                                              const JobPlan& plan) const;
+  /// Whether it may cost no more than the user allows.
+  [[nodiscard]] static core::Result<void> check_price(const core::JobDescription& job,
+                                                      const JobPlan& plan, ledger::Amount cost);
+  [[nodiscard]] core::Result<void> check_money(const core::JobDescription& job, const JobPlan& plan,
+                                               const std::string& user, std::uint32_t tasks) const;
+  [[nodiscard]] ledger::JobTerms terms_of(const JobPlan& plan, core::JobId id) const;
+  [[nodiscard]] core::Result<void> check_dependencies(const core::JobDescription& job) const;
+  core::Result<void> release(JobRecord& job, core::Time now);
+  void release_dependents(core::JobId job, core::Time now);
+  void end_held(JobRecord& job, validator::Outcome outcome, std::string reason, core::Time now);
+  void leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::ReplicaEnding ending,
+                  const ReplicaUsage& usage, core::Time now);
+  void fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how, core::Time now);
+  void note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas);
+  void keep_former_keys(const io::ClusterFile& next);
+  [[nodiscard]] validator::ValidatorConfig validation_of(const io::ClusterFile& setup) const;
+  void follow_rules(const io::ClusterFile& next, core::Time now);
+  core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
+  [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
+
+  // Control jobs.
+  /// Cancels a control job whose replica has ended badly for a reason that need not be the node's.
+  bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);
+  void count_control(const JobRecord& job);
+
+  // Final jobs.
+  void compact(core::Time now);
+  void move_final_jobs();
+  void forget_final_credits(core::Time now);
+  void keep(FinalJob job);
+  [[nodiscard]] const FinalJob* find_final(core::JobId id) const;
+
+  // Money.
+  core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
+  core::Result<void> move(ledger::AccountId from, ledger::AccountId to, core::Credits amount,
+                          ledger::Reason reason, core::Time now);
+  [[nodiscard]] core::UserId user_number(const std::string& user);
+
+  io::ClusterFile setup_;
+  io::ClusterText setup_text_;
+  std::multimap<std::string, io::NoteKey> former_keys_;
+  core::Digest secret_;
+  validator::RuleSet rules_;
+  TierTable tiers_;
+  EntryIndex entries_;
+  ledger::Ledger ledger_;
+  ledger::LedgerBank bank_{ledger_};
+  std::optional<coordinator::VerdictNotes> notes_;
+  std::shared_ptr<const ledger::PricePolicy> price_;
+  std::shared_ptr<ledger::RewardPolicy> reward_;
+  std::unique_ptr<coordinator::Coordinator> coordinator_;
+  std::unique_ptr<coordinator::Paymaster> paymaster_;
+  ledger::AccountId mint_{};
+
+  std::vector<NodeRecord> nodes_;
+  std::map<std::string, core::OwnerId> owners_;
+  std::map<std::string, core::SiteId> sites_;
+  std::map<std::string, core::RackId> racks_;
+  std::map<std::string, core::HostClassId> host_classes_;
+  std::map<std::string, core::GpuTypeId> gpu_types_;
+  std::map<std::string, core::UserId> users_;
+  std::set<std::string> welcomed_;
+
+  std::map<core::JobId, JobRecord> jobs_;
+  std::set<core::JobId> vesting_;  ///< final jobs whose credits may still move
+  JobHistory* history_;
+  mutable std::map<core::JobId, FinalJob> final_jobs_;  ///< read from it; without one, all
+  std::map<std::pair<std::string, std::uint32_t>, std::vector<core::JobId>> batch_jobs_;
+  std::map<core::JobId, std::vector<core::JobId>> dependents_;
+  std::set<std::pair<core::Time, core::JobId>> deadlines_;
+  std::map<core::JobId, DisputeRecord> disputes_;
+  ControlState controls_;
+  std::uint32_t last_job_ = 0;
+  std::uint64_t moves_ = 0;
+  std::uint32_t stakings_ = 0;
+  core::Time next_epoch_{};
+  core::Time time_{};
+  core::StreamHash decisions_;
+  std::vector<ClusterEffect> effects_;
+  std::vector<core::JobId> purges_;
+  std::vector<std::pair<core::JobId, core::ReplicaId>> refused_;
+  std::vector<core::JobId> newly_decided_;
+};
+
+}  // namespace nexa::daemon

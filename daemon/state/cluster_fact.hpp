@@ -1,0 +1,224 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "coordinator/replica_use.hpp"
+#include "core/credits.hpp"
+#include "core/digest.hpp"
+#include "core/ids.hpp"
+#include "core/job_description.hpp"
+#include "core/time.hpp"
+#include "io/config/cluster_file.hpp"
+#include "validator/config.hpp"
+#include "validator/fact.hpp"
+
+// What has happened to a cluster that runs real jobs, as its journal keeps it. The state of a
+// cluster is a function of its facts, and of nothing else.
+
+namespace nexa::daemon {
+
+/// The cluster begins to exist.
+struct Founded {
+  io::ClusterText setup;
+  core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
+  validator::RuleSet rules = validator::RuleSet::attribution;
+};
+
+/// Another rule set takes effect. What was decided before stands.
+struct RulesChanged {
+  validator::RuleSet rules = validator::RuleSet::attribution;
+};
+
+/// The daemon has read other files, see `Cluster::accepts`.
+struct SetupChanged {
+  io::ClusterText setup;
+};
+
+/// The daemon has started again. What ran before goes on, or its end is told by further facts.
+struct Restarted {
+  std::string version;
+};
+
+/// A job that a user has given to Slurm himself (`sbatch --nexa-…`), or a step of one (`srun`),
+/// that waits there for the verdict of a job of nexad.
+struct BatchJob {
+  std::uint32_t id = 0;    ///< Slurm's, which gives it to another job some day
+  std::string submission;  ///< drawn at random by Slurm's command
+  /// A step waits on its node. None: the whole job waits in the queue, and has to be released.
+  std::optional<std::uint32_t> step = std::nullopt;
+  friend bool operator==(const BatchJob&, const BatchJob&) = default;
+};
+
+/// Somebody asks for a job. Several jobs of one array follow each other.
+struct JobAsked {
+  core::JobId job;
+  std::string user;
+  core::JobDescription description;  ///< every input has its digest
+  std::uint32_t array_first = 0;     ///< number of the first job of its array; zero: of none
+  std::uint32_t array_index = 0;
+  std::optional<BatchJob> batch_job = std::nullopt;
+};
+
+struct JobWithdrawn {
+  core::JobId job;
+  std::string by;
+};
+
+/// What a replica took, as its executor measured it.
+struct ReplicaUsage {
+  core::Duration wall{};
+  core::Duration core_time{};
+  std::uint64_t memory_peak_kib = 0;
+  friend bool operator==(const ReplicaUsage&, const ReplicaUsage&) = default;
+};
+
+/// The replica has ended and left its node, and its node has committed to a result.
+struct ReplicaCommitted {
+  core::JobId job;
+  core::ReplicaId replica;
+  core::Digest commitment;
+  ReplicaUsage usage;
+};
+
+/// How a result compares with one that was revealed before.
+struct ResultComparison {
+  core::ReplicaId other;
+  bool equal = false;
+  std::uint64_t distance = 0;
+  std::int32_t lean_permille = 0;
+  std::string reason;  ///< why not, for a person
+  friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
+};
+
+/// The result that a node has committed to was shown. Where the proof does not hold, nothing else
+/// of it counts, and `problem` says what is wrong.
+struct ResultRevealed {
+  core::JobId job;
+  core::ReplicaId replica;
+  core::Digest digest;
+  std::vector<ResultComparison> comparisons;
+  bool proven = true;
+  std::string problem;
+  bool blameless = false;  ///< not proven since this machine could not look at it
+};
+
+/// The replica has left its node without a result.
+struct ReplicaLost {
+  core::JobId job;
+  core::ReplicaId replica;
+  coordinator::ReplicaEnding ending = coordinator::ReplicaEnding::error;
+  std::string how;      ///< a word: `exit_status`, `wall_limit`, `executor_lost` …
+  std::string message;  ///< for a person
+  int exit_status = 0;
+  ReplicaUsage usage;
+};
+
+/// The executor of a replica was killed, and another one takes the replica up from its beginning,
+/// on the same node.
+struct ReplicaRetried {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::uint32_t attempt = 0;  ///< the new one; the first of a replica is 0
+};
+
+/// A node of a cluster with a scheduler of its own has begun to run a replica that waited there.
+struct ReplicaPlaced {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::uint32_t attempt = 0;
+  std::string node;
+  /// Tells this start of its job from others: the second that it had on that scheduler's clock.
+  std::uint64_t launch = 0;
+};
+
+/// A replica that waited in the scheduler of such a cluster will not start.
+struct ReplicaRefused {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::uint32_t attempt = 0;
+  bool for_good = false;  ///< no node could ever run it; otherwise it is asked for anew
+  std::string message;    ///< why, for a person
+};
+
+/// The node takes no new replicas, or does again.
+struct NodeDrained {
+  std::string node;
+  bool undo = false;
+  std::string by;
+};
+
+/// The host's answer to a control job that the cluster wants (`ControlState::wanted`).
+struct ControlAsked {
+  core::JobId job;
+  std::string node;
+  std::string user;  ///< as whom Slurm runs it
+  core::JobDescription description;
+  core::Digest answer;  ///< of the correct result
+};
+
+/// An administrator wants a control job on the node now.
+struct ScreeningAsked {
+  std::string node;
+  std::string by;
+};
+
+/// An administrator restores a node and its stake.
+struct PardonGranted {
+  std::string node;
+  std::string reason;
+  std::string by;
+};
+
+struct CreditGranted {
+  std::string user;
+  core::Credits amount;
+  std::string by;
+};
+
+struct CreditTransferred {
+  std::string from;
+  std::string to;
+  core::Credits amount;
+};
+
+struct DisputeOpened {
+  core::JobId job;
+  std::string by;
+};
+
+/// Stored files of a finished job are deleted. Its verdict and its ledger entries stay.
+struct JobPurged {
+  core::JobId job;
+  std::string by;  ///< empty: the retention limits
+  bool outputs = true;
+  bool logs = true;
+  bool inputs = true;
+};
+
+/// Final jobs move to the history, the ledger drops resolved transfers, and the engine is rebuilt.
+/// A cluster is then exactly what its snapshot restores, which is written right after this event.
+struct Compacted {};
+
+/// Nothing happened: time has come for something that was foreseen.
+struct Woke {};
+
+/// The order of alternatives is not part of any format; their words are.
+using ClusterFact =
+    std::variant<Founded, SetupChanged, Restarted, JobAsked, JobWithdrawn, ReplicaCommitted,
+                 ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
+                 NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged,
+                 ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted>;
+
+/// A fact as the journal has it: when it happened, and what the cluster had decided by then.
+struct RecordedFact {
+  core::Time time{};
+  ClusterFact fact;
+  std::uint64_t decisions = 0;  ///< hash of all decisions up to those that followed this fact
+  std::uint64_t entries = 0;    ///< of the ledger, after this fact
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,241 @@
+// The life of jobs in a cluster: asked for, held for others, withdrawn, given up; and their money.
+
+#include <algorithm>
+#include <utility>
+
+#include "core/assert.hpp"
+#include "daemon/state/cluster.hpp"
+#include "daemon/state/job_family.hpp"
+
+namespace nexa::daemon {
+
+using core::Result;
+using ledger::AccountId;
+
+// --- money
+
+Result<void> Cluster::move(AccountId from, AccountId to, core::Credits amount,
+                           ledger::Reason reason, core::Time now) {
+  if (amount.micro() <= 0) return {};
+  ledger::Transfer transfer;
+  // Ids of jobs and nodes begin with 4d and 4e, see `ledger/money_id.hpp`.
+  transfer.id = ledger::TransferId{(ledger::Amount{0x53} << 120) | ++moves_};
+  transfer.debit = from;
+  transfer.credit = to;
+  transfer.amount = static_cast<ledger::Amount>(amount.micro());
+  transfer.reason = reason;
+  const ledger::Status status = ledger_.book(transfer, now);
+  if (status == ledger::Status::booked) return {};
+  return core::make_error(core::ErrorCode::refused,
+                          "the ledger refuses it: " + std::string(ledger::name(status)));
+}
+
+Result<AccountId> Cluster::welcome(const std::string& user, core::Time now) {
+  const auto account = ledger_.open("user:" + user, now);
+  if (!account) return account.error();
+  if (welcomed_.insert(user).second) {
+    if (auto done = move(mint_, *account, setup_.welcome, ledger::Reason::grant, now); !done) {
+      return done.error();
+    }
+  }
+  return *account;
+}
+
+Result<void> Cluster::on(const CreditGranted& fact, core::Time now) {
+  const auto account = welcome(fact.user, now);
+  if (!account) return account.error();
+  return move(mint_, *account, fact.amount, ledger::Reason::grant, now);
+}
+
+Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
+  const auto from = welcome(fact.from, now);
+  if (!from) return from.error();
+  const auto to = welcome(fact.to, now);
+  if (!to) return to.error();
+  if (bank_.available(*from) < static_cast<ledger::Amount>(fact.amount.micro())) {
+    return core::make_error(core::ErrorCode::refused, fact.from + " has less than that to spend",
+                            "'nexa credit balance' shows how much");
+  }
+  return move(*from, *to, fact.amount, ledger::Reason::grant, now);
+}
+
+Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
+  const JobRecord* job = find(fact.job);
+  if (job == nullptr) {
+    return core::make_error(core::ErrorCode::not_found,
+                            "there is no job " + std::to_string(fact.job.value));
+  }
+  if (!job->decided || job->decided->outcome != validator::Outcome::accepted) {
+    return core::make_error(core::ErrorCode::conflict, "there is no verdict to dispute",
+                            "a verdict that accepted a result can be disputed");
+  }
+  if (!jobs_.contains(fact.job) && !vesting_.contains(fact.job)) {
+    return core::make_error(core::ErrorCode::conflict,
+                            "job " + std::to_string(fact.job.value) + " cannot be disputed now",
+                            "its dispute window is over");
+  }
+  const auto account = welcome(fact.by, now);
+  if (!account) return account.error();
+  if (auto done = paymaster_->dispute(fact.job, *account, now); !done) return done;
+  coordinator_->tell(validator::VerdictDisputed{fact.job}, now);
+  disputes_[fact.job] = {.by = fact.by, .opened = now};
+  return {};
+}
+
+void Cluster::on(const validator::DisputeDecided& decided, core::Time /*now*/) {
+  DisputeRecord& dispute = disputes_[decided.job];
+  dispute.decided = true;
+  dispute.upheld = decided.upheld;
+}
+
+// --- jobs
+
+Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
+  auto planned = plan(fact.description, fact.user);
+  if (!planned) return planned.error();
+  NEXA_ASSERT(fact.job == next_job(), "jobs are numbered in the order in which they are asked for");
+  last_job_ = fact.job.value;
+  JobRecord& job = jobs_[fact.job];
+  job.id = fact.job;
+  job.user = fact.user;
+  job.description = fact.description;
+  job.plan = std::move(*planned);
+  job.array_first = fact.array_first;
+  job.array_index = fact.array_index;
+  job.batch_job = fact.batch_job;
+  if (job.batch_job) batch_jobs_[{job.user, job.batch_job->id}].push_back(job.id);
+  job.submitted = now;
+  const std::optional<core::Time> deadline = job.deadline();
+  if (deadline) deadlines_.emplace(*deadline, job.id);
+  for (const core::JobDependency& dependency : job.description.after) {
+    const JobRecord* earlier = find(core::JobId{dependency.job});
+    if (earlier->phase() == JobPhase::accepted) continue;
+    job.held = true;
+    dependents_[earlier->id].push_back(job.id);
+  }
+  if (job.held) return {};
+  auto released = release(job, now);
+  if (!released) {
+    // Nothing of it was booked; it is as if it had never been asked for, but for its number.
+    if (deadline) deadlines_.erase({*deadline, fact.job});
+    jobs_.erase(fact.job);
+  }
+  return released;
+}
+
+Result<void> Cluster::release(JobRecord& job, core::Time now) {
+  const auto account = welcome(job.user, now);
+  if (!account) return account.error();
+  ledger::JobTerms terms = terms_of(job.plan, job.id);
+  terms.user = user_number(job.user);
+  if (!job.description.money.sponsor.empty()) {
+    const auto sponsor = ledger_.open("sponsor:" + job.description.money.sponsor, now);
+    if (!sponsor) return sponsor.error();
+    terms.purses.push_back(*sponsor);
+  }
+  terms.purses.push_back(*account);
+  if (job.description.money.bounty.micro() > 0) {
+    terms.bounties = {
+        {.account = *account,
+         .amount = static_cast<ledger::Amount>(job.description.money.bounty.micro())}};
+  }
+  if (job.held) {  // prices may have changed since it was planned
+    const auto quote = ledger::quote(terms);
+    if (!quote) return quote.error();
+    if (auto fits = check_price(job.description, job.plan, quote->job); !fits) return fits;
+  }
+  if (auto paid = paymaster_->submit(terms, now); !paid) return paid;
+  job.held = false;
+  coordinator_->submit({.job = {.id = job.id,
+                                .user = terms.user,
+                                .submit = job.submitted,
+                                .time_limit = job.plan.limit,
+                                .request = job.plan.request},
+                        .rules = job.plan.rules,
+                        .value = job.plan.value,
+                        .comparator = job.plan.comparator,
+                        .job_class = {},
+                        .program = program_of(job.description)},
+                       now);
+  return {};
+}
+
+void Cluster::end_held(JobRecord& job, validator::Outcome outcome, std::string reason,
+                       core::Time now) {
+  job.held = false;
+  JobDecided decided;
+  decided.time = now;
+  decided.outcome = outcome;
+  decided.reason = std::move(reason);
+  job.decided = std::move(decided);
+  effects_.emplace_back(JobWasDecided{job.id});
+  newly_decided_.push_back(job.id);
+}
+
+void Cluster::release_dependents(core::JobId id, core::Time now) {
+  const auto waiting = dependents_.find(id);
+  if (waiting == dependents_.end()) return;
+  const std::vector<core::JobId> dependents = std::move(waiting->second);
+  dependents_.erase(waiting);
+  const bool accepted = jobs_.at(id).phase() == JobPhase::accepted;
+  for (const core::JobId dependent : dependents) {
+    const auto live = jobs_.find(dependent);
+    if (live == jobs_.end() || !live->second.held) continue;
+    JobRecord& job = live->second;
+    const std::string name = "job " + std::to_string(id.value);
+    if (!accepted) {
+      end_held(job, validator::Outcome::failed, name + ", which it comes after, has no result",
+               now);
+      continue;
+    }
+    const bool all_there = std::all_of(job.description.after.begin(), job.description.after.end(),
+                                       [&](const core::JobDependency& one) {
+                                         // One that is final was accepted, or this job would have
+                                         // ended with it.
+                                         const auto earlier = jobs_.find(core::JobId{one.job});
+                                         return earlier == jobs_.end() ||
+                                                earlier->second.phase() == JobPhase::accepted;
+                                       });
+    if (!all_there) continue;
+    if (auto released = release(job, now); !released) {
+      end_held(job, validator::Outcome::failed, released.error().message, now);
+    }
+  }
+}
+
+Result<void> Cluster::on(const JobWithdrawn& fact, core::Time now) {
+  const JobRecord* const found = find(fact.job);
+  if (found == nullptr) {
+    return core::make_error(core::ErrorCode::not_found,
+                            "there is no job " + std::to_string(fact.job.value));
+  }
+  if (found->decided) {
+    return core::make_error(core::ErrorCode::conflict,
+                            "job " + std::to_string(fact.job.value) + " is " +
+                                std::string(to_text(found->phase())) + " already");
+  }
+  JobRecord& job = jobs_.at(fact.job);
+  job.withdrawn = "cancelled by " + fact.by;
+  if (job.held) {
+    end_held(job, validator::Outcome::cancelled, job.withdrawn, now);
+  } else {
+    coordinator_->cancel(job.id, now);
+  }
+  return {};
+}
+
+void Cluster::give_up_overdue(core::Time now) {
+  while (!deadlines_.empty() && deadlines_.begin()->first <= now) {
+    JobRecord& job = jobs_.at(deadlines_.begin()->second);
+    deadlines_.erase(deadlines_.begin());
+    if (job.decided) continue;
+    job.withdrawn = "its deadline has passed";
+    if (job.held) {
+      end_held(job, validator::Outcome::failed, job.withdrawn, now);
+    } else {
+      coordinator_->cancel(job.id, now);
+    }
+  }
+}
+
+}  // namespace nexa::daemon

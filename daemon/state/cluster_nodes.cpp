@@ -1,0 +1,185 @@
+// The nodes of a cluster: how they join, change, are drained, and answer with their stakes.
+
+#include <algorithm>
+#include <utility>
+
+#include "core/assert.hpp"
+#include "daemon/state/cluster.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+/// Names are numbered from 1 in the order of their arrival.
+template <class Tag, class Rep>
+core::Id<Tag, Rep> intern(std::map<std::string, core::Id<Tag, Rep>>& names,
+                          const std::string& name) {
+  const auto [place, is_new] = names.try_emplace(name);
+  if (is_new) place->second = core::Id<Tag, Rep>(static_cast<Rep>(names.size()));
+  return place->second;
+}
+
+}  // namespace
+
+using core::Result;
+
+core::UserId Cluster::user_number(const std::string& user) {
+  return intern(users_, user);
+}
+
+Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node) {
+  const auto tier = tiers_.number_of(node.tier, node.capabilities);
+  if (!tier) return tier.error();
+  core::NodeSpec spec{.tier = *tier,
+                      .capacity = node.capacity,
+                      .speed_permille = node.speed_permille,
+                      .owner = intern(owners_, node.owner),
+                      .site = intern(sites_, node.site),
+                      .price_per_core_hour = node.price_per_core_hour};
+  // Zero stands for "none is named".
+  if (!node.rack.empty()) spec.rack = intern(racks_, node.site + '/' + node.rack);
+  if (!node.host_class.empty()) spec.host_class = intern(host_classes_, node.host_class);
+  if (!node.gpu_type.empty()) spec.gpu_type = intern(gpu_types_, node.gpu_type);
+  return spec;
+}
+
+Result<void> Cluster::join(const core::VirtualNode& node, core::Time now) {
+  const auto spec = spec_of(node);
+  if (!spec) return spec.error();
+  const core::NodeId id{static_cast<std::uint32_t>(nodes_.size())};
+  NodeRecord record;
+  record.node = node;
+  record.id = id;
+  record.spec = *spec;
+  nodes_.push_back(std::move(record));
+  // A machine of its own: a virtual node that comes back has its old number.
+  coordinator_->add_node(id, *spec, validator::MachineId{id.value + std::uint64_t{1}}, now);
+  const bool trusted = !setup_.trusted_tier.empty() && node.tier == setup_.trusted_tier;
+  paymaster_->add_node(id, trusted);
+  return put_up_stake(nodes_.back(), now);
+}
+
+core::Credits Cluster::missing_stake(const NodeRecord& node) const {
+  const auto pledged = ledger_.names().find("stake:" + std::to_string(node.id.value));
+  const ledger::Amount there = pledged ? ledger_.account(*pledged).balance().magnitude : 0;
+  const auto wanted = static_cast<ledger::Amount>(node.node.stake.micro());
+  return core::Credits::from_micro(static_cast<std::int64_t>(wanted - std::min(wanted, there)));
+}
+
+Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledger::Reason reason) {
+  const core::Credits missing = missing_stake(node);
+  if (missing.micro() == 0) return {};
+  const auto own = ledger_.open("node:" + std::to_string(node.id.value), now);
+  if (!own) return own.error();
+  if (auto done = move(mint_, *own, missing, reason, now); !done) return done;
+  return paymaster_->money().stake(node.id, *own, static_cast<ledger::Amount>(missing.micro()),
+                                   ++stakings_, now);
+}
+
+void Cluster::tell_availability(const NodeRecord& node, core::Time now) {
+  core::NodeAvailability availability = core::NodeAvailability::up;
+  if (node.drained || node.without_stake || node.removed) {
+    availability = core::NodeAvailability::draining;
+  }
+  coordinator_->set_availability(node.id, availability, now);
+}
+
+Result<void> Cluster::on(const NodeDrained& fact, core::Time now) {
+  const auto node = std::find_if(nodes_.begin(), nodes_.end(),
+                                 [&](const NodeRecord& one) { return one.node.name == fact.node; });
+  if (node == nodes_.end()) {
+    return core::make_error(core::ErrorCode::not_found, "no node is called '" + fact.node + '\'',
+                            "'nexa node list' shows all");
+  }
+  node->drained = !fact.undo;
+  tell_availability(*node, now);
+  return {};
+}
+
+Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
+  if (auto fits = accepts(fact.setup); !fits) return fits;
+  io::Diagnostics diagnostics;
+  auto setup = io::decode_cluster(fact.setup, "cluster.yaml", tier::default_catalog(), diagnostics);
+  if (!setup) return setup.error();
+  for (NodeRecord& known : nodes_) {
+    const auto still =
+        std::find_if(setup->nodes.begin(), setup->nodes.end(),
+                     [&](const core::VirtualNode& node) { return node.name == known.node.name; });
+    const bool was_removed = known.removed;
+    known.removed = still == setup->nodes.end();
+    if (!known.removed) {
+      // What a node is cannot change under its number; how it misbehaves is no part of that.
+      known.node.misbehaviour = still->misbehaviour;
+    }
+    if (known.removed != was_removed) tell_availability(known, now);
+  }
+  for (const core::VirtualNode& node : setup->nodes) {
+    if (find_node(node.name) != nullptr) continue;
+    if (auto done = join(node, now); !done) return done;
+  }
+  follow_rules(*setup, now);
+  keep_former_keys(*setup);
+  setup_ = std::move(*setup);
+  setup_text_ = fact.setup;
+  return {};
+}
+
+/// Jobs keep the redundancy and the terms that they were taken with.
+void Cluster::follow_rules(const io::ClusterFile& next, core::Time now) {
+  if (next.policy.text != setup_.policy.text) coordinator_->reload(next.policy.text, now);
+  const auto codec = io::validation_codec();
+  if (io::written(codec, next.validation) != io::written(codec, setup_.validation)) {
+    coordinator_->reload(validation_of(next));
+  }
+  // A reward policy may have learned from earlier jobs.
+  if (next.credits.reward != setup_.credits.reward) {
+    reward_ = ledger::make_reward_policy(next.credits.reward).value();
+  }
+  price_ = ledger::make_price_policy(next.credits.price).value();
+  paymaster_->set_slash(next.credits.slash);
+}
+
+void Cluster::keep_former_keys(const io::ClusterFile& next) {
+  if (!setup_.slurm) return;
+  for (const auto& [node, key] : setup_.slurm->keys) {
+    const auto still = next.slurm ? next.slurm->keys.find(node) : setup_.slurm->keys.end();
+    const bool is_kept =
+        next.slurm && still != next.slurm->keys.end() && still->second.to_text() == key.to_text();
+    if (!is_kept) former_keys_.emplace(node, key);
+  }
+}
+
+bool Cluster::can_answer_for_more(core::NodeId node) const {
+  const auto account = ledger_.names().find("stake:" + std::to_string(node.value));
+  const auto free = account ? ledger_.account(*account).available().magnitude : ledger::Amount{0};
+  return free >= static_cast<ledger::Amount>(setup_.credits.stake_per_replica.micro());
+}
+
+bool Cluster::watch_stakes(core::Time now) {
+  if (setup_.credits.stake_per_replica.micro() == 0) return false;
+  bool changed = false;
+  // A node gets no more replicas than it can answer for, rather than being refused one by one.
+  for (NodeRecord& node : nodes_) {
+    if (node.node.tier == setup_.trusted_tier) continue;
+    const bool lacks = !can_answer_for_more(node.id);
+    if (lacks == node.without_stake) continue;
+    node.without_stake = lacks;
+    tell_availability(node, now);
+    changed = true;
+  }
+  return changed;
+}
+
+void Cluster::on(const validator::Quarantine& quarantine, core::Time /*now*/) {
+  nodes_[quarantine.node.value].quarantine = quarantine;
+}
+
+void Cluster::on(const validator::Release& release, core::Time now) {
+  NodeRecord& node = nodes_[release.node.value];
+  if (!node.quarantine || node.quarantine->why == validator::QuarantineReason::expelled) return;
+  node.quarantine.reset();
+  // Without a stake it would be free to work again, and get no work for ever.
+  const auto done = put_up_stake(node, now);
+  NEXA_ASSERT(done.has_value(), "what is minted can be pledged");
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,245 @@
+// What a cluster makes of a job before it takes it: rules, room and price.
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "coordinator/price_terms.hpp"
+#include "daemon/state/cluster.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::JobDescription;
+using core::Result;
+
+__extension__ using Wide = __int128;
+
+core::Error blame(core::ErrorCode code, std::string pointer, std::string message,
+                  std::string hint) {
+  return {.code = code,
+          .message = std::move(message),
+          .hint = std::move(hint),
+          .where = {.file = std::move(pointer), .line = 0, .column = 0}};
+}
+
+core::Error blame(std::string pointer, core::Error error) {
+  error.where.file = std::move(pointer);
+  return error;
+}
+
+std::string credits_text(ledger::Amount amount) {
+  constexpr auto most = static_cast<ledger::Amount>(INT64_MAX);
+  return io::to_text(core::Credits::from_micro(static_cast<std::int64_t>(std::min(amount, most))));
+}
+
+core::Credits value_of(core::Credits per_core_hour, const core::Request& request,
+                       core::Duration limit) {
+  const Wide core_time = Wide{limit.count()} * static_cast<std::int64_t>(request.cores());
+  const Wide micro = core_time * per_core_hour.micro() / (Wide{3600} * 1'000'000);
+  return core::Credits::from_micro(static_cast<std::int64_t>(micro));
+}
+
+bool offers(const core::NodeSpec& node, const core::Request& request) {
+  const bool right_gpu = request.gpu_type == core::GpuTypeId{} || request.gpu_type == node.gpu_type;
+  return (request.tiers >> node.tier.value & 1) != 0 && right_gpu &&
+         node.capacity.contains(request.per_slot);
+}
+
+/// What two replicas may not share, of one kind, counted over nodes.
+class DomainCount {
+ public:
+  void add(const NodeRecord& node) {
+    machines_.insert(node.id.value);
+    owners_.insert(node.spec.owner.value);
+    sites_.insert(node.spec.site.value);
+    // Nodes without a rack stand in no rack that another could share.
+    if (node.spec.rack != core::RackId{}) racks_.insert(node.spec.rack.value);
+    without_rack_ += node.spec.rack == core::RackId{} ? 1 : 0;
+  }
+  /// The kind of which there are fewer than needed, or null.
+  [[nodiscard]] const char* lacking(std::uint8_t distinct, std::size_t needed) const {
+    if ((distinct & validator::distinct_machine) != 0 && machines_.size() < needed) return "nodes";
+    if ((distinct & validator::distinct_owner) != 0 && owners_.size() < needed) return "owners";
+    if ((distinct & validator::distinct_site) != 0 && sites_.size() < needed) return "sites";
+    if ((distinct & validator::distinct_rack) != 0 && racks_.size() + without_rack_ < needed) {
+      return "racks";
+    }
+    return nullptr;
+  }
+
+ private:
+  std::set<std::uint32_t> machines_, owners_, sites_, racks_;
+  std::size_t without_rack_ = 0;
+};
+
+}  // namespace
+
+Result<core::TierMask> Cluster::tiers_for(const JobDescription& job) const {
+  const auto mask = tiers_.numbers_for(job.tier, job.capability);
+  if (!mask) return blame(job.tier.empty() ? "/capability" : "/tier", mask.error());
+  const core::TierMask open = *mask & ~tiers_.numbers_of(setup_.trusted_tier);
+  if (open == 0) {
+    return blame(core::ErrorCode::unsatisfiable, "/tier",
+                 "the nodes of tier '" + setup_.trusted_tier + "' arbitrate, and run no other jobs",
+                 "ask for a lower tier");
+  }
+  return open;
+}
+
+Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan) const {
+  DomainCount domains;
+  std::size_t suitable = 0;
+  core::Resources largest{};
+  for (const NodeRecord& node : nodes_) {
+    const bool of_tier = (plan.request.tiers >> node.spec.tier.value & 1) != 0;
+    if (node.removed || !of_tier) continue;
+    largest.cores = std::max(largest.cores, node.spec.capacity.cores);
+    largest.gpus = std::max(largest.gpus, node.spec.capacity.gpus);
+    largest.memory_kib = std::max(largest.memory_kib, node.spec.capacity.memory_kib);
+    if (!offers(node.spec, plan.request)) continue;
+    ++suitable;
+    domains.add(node);
+  }
+  if (suitable == 0) {
+    const core::Resources& wanted = plan.request.per_slot;
+    const bool too_many_cores = wanted.cores > largest.cores;
+    const bool too_many_gpus = wanted.gpus > largest.gpus;
+    return blame(core::ErrorCode::unsatisfiable,
+                 too_many_cores  ? "/resources/cores"
+                 : too_many_gpus ? "/resources/gpus"
+                                 : "/resources/memory",
+                 "no node is large enough",
+                 "the largest that the job may run on have " + std::to_string(largest.cores) +
+                     " cores, " + std::to_string(largest.gpus) + " GPUs and " +
+                     io::memory_text(largest.memory_kib) +
+                     " of memory, which the working folder is part of");
+  }
+  const std::size_t needed =
+      std::max<std::size_t>(validator::domains_needed(plan.rules), plan.rules.target_nresults);
+  if (const char* lacking = domains.lacking(plan.rules.distinct, needed)) {
+    return blame(core::ErrorCode::unsatisfiable, "/redundancy/distinct",
+                 "the job needs " + std::to_string(needed) + " replicas on different " + lacking +
+                     ", and there are too few",
+                 std::to_string(suitable) +
+                     " nodes can run it; ask for fewer replicas, or for a "
+                     "lower tier" +
+                     (job.capability.empty() ? "" : " or no capability"));
+  }
+  return {};
+}
+
+ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
+  const core::TierMask trusted = tiers_.numbers_of(setup_.trusted_tier);
+  core::TierMask ranks = 0;
+  for (const NodeRecord& node : nodes_) {
+    if (((plan.request.tiers | trusted) >> node.spec.tier.value & 1) == 0) continue;
+    ranks |= core::TierMask{1} << tiers_.rank_of(node.spec.tier).value;
+  }
+  return coordinator::price_terms({.id = id,
+                                   .request = plan.request,
+                                   .cores_held = plan.request.cores(),
+                                   .time_limit = plan.limit,
+                                   .tiers = ranks,
+                                   .max_replicas = plan.rules.max_total_results},
+                                  setup_.credits, price_, reward_);
+}
+
+Result<void> Cluster::check_dependencies(const JobDescription& job) const {
+  for (std::size_t i = 0; i < job.after.size(); ++i) {
+    const JobRecord* earlier = find(core::JobId{job.after[i].job});
+    const std::string pointer = "/after/" + std::to_string(i);
+    const std::string name = "job " + std::to_string(job.after[i].job);
+    if (earlier == nullptr) {
+      return blame(core::ErrorCode::not_found, pointer, "there is no " + name,
+                   "'nexa queue --all' shows the jobs that were submitted");
+    }
+    const JobPhase phase = earlier->phase();
+    if (phase == JobPhase::failed || phase == JobPhase::cancelled) {
+      return blame(core::ErrorCode::conflict, pointer,
+                   name + " has " + (phase == JobPhase::failed ? "failed" : "been cancelled"),
+                   "what comes after it would never start");
+    }
+  }
+  return {};
+}
+
+Result<void> Cluster::check_price(const JobDescription& job, const JobPlan& plan,
+                                  ledger::Amount cost) {
+  if (!job.money.max_price || cost <= static_cast<ledger::Amount>(job.money.max_price->micro())) {
+    return {};
+  }
+  return blame(core::ErrorCode::refused, "/price/max",
+               "the job may cost " + credits_text(cost) + ", more than its cap of " +
+                   io::to_text(*job.money.max_price),
+               "that is " + std::to_string(plan.rules.max_total_results) +
+                   " replicas that run to their limit, and a reserve for arbitration: a lower "
+                   "time limit or max_total_results makes it less");
+}
+
+Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan,
+                                  const std::string& user, std::uint32_t tasks) const {
+  if (auto fits = check_price(job, plan, plan.quote.job); !fits) return fits;
+  ledger::Amount available = 0;
+  if (!job.money.sponsor.empty()) {
+    const auto sponsor = ledger_.names().find("sponsor:" + job.money.sponsor);
+    if (!sponsor) {
+      return blame(core::ErrorCode::not_found, "/price/sponsor",
+                   "no sponsor is called '" + job.money.sponsor + '\'',
+                   "sponsors are in the cluster's file");
+    }
+    available += bank_.available(*sponsor);
+  }
+  ledger::Amount own = 0;
+  if (const auto account = ledger_.names().find("user:" + user)) own = bank_.available(*account);
+  if (is_welcome(user)) own += static_cast<ledger::Amount>(setup_.welcome.micro());
+  available += own;
+  const auto bounty = static_cast<ledger::Amount>(job.money.bounty.micro());
+  const ledger::Amount cost = (plan.quote.job + bounty) * tasks;
+  if (cost <= available) return {};
+  const std::string what =
+      tasks == 1 ? "the job" : "the " + std::to_string(tasks) + " jobs of the array together";
+  return blame(core::ErrorCode::refused, "/price",
+               what + " may cost " + credits_text(cost) + ", and " + user + " has " +
+                   credits_text(own) + " to spend",
+               "what it does not cost is given back; an administrator can grant credits: nexa "
+               "credit grant " +
+                   user + " AMOUNT");
+}
+
+Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user,
+                              std::uint32_t tasks) const {
+  JobPlan plan;
+  auto rules = rules_of(job, setup_.validation.rules());
+  if (!rules) return rules.error();
+  plan.rules = *rules;
+  plan.request = request_of(job);
+  const auto tiers = tiers_for(job);
+  if (!tiers) return tiers.error();
+  plan.request.tiers = *tiers;
+  if (!job.resources.gpu_type.empty()) {
+    const auto type = gpu_types_.find(job.resources.gpu_type);
+    if (type == gpu_types_.end()) {
+      return blame(core::ErrorCode::unsatisfiable, "/resources/gpu_type",
+                   "no node has a GPU of type '" + job.resources.gpu_type + '\'', "");
+    }
+    plan.request.gpu_type = type->second;
+  }
+  plan.limit = job.time_limit + hand_over_time;
+  plan.comparator = comparator_text(job) == "exact" ? validator::ComparatorKind::exact
+                                                    : validator::ComparatorKind::tolerance;
+  plan.value = value_of(setup_.validation.value_per_core_hour, plan.request, job.time_limit);
+  if (auto room = check_room(job, plan); !room) return room.error();
+  if (auto earlier = check_dependencies(job); !earlier) return earlier.error();
+  const auto quote = ledger::quote(terms_of(plan, next_job()));
+  if (!quote) return blame("/time_limit", quote.error());
+  plan.quote = *quote;
+  if (auto money = check_money(job, plan, user, tasks); !money) return money.error();
+  plan.contract = contract_text(setup_.name, next_job(), user, job, plan.rules);
+  plan.contract_digest = io::sha256(plan.contract);
+  return plan;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,319 @@
+// What happens to the replicas of a cluster's jobs, and what is decided of them.
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "core/assert.hpp"
+#include "core/big_endian.hpp"
+#include "core/sha256_port.hpp"
+#include "daemon/state/cluster.hpp"
+#include "daemon/state/job_family.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/hex.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+core::Error no_such_replica(core::JobId job, core::ReplicaId replica) {
+  return core::make_error(
+      core::ErrorCode::not_found,
+      "job " + std::to_string(job.value) + " has no open replica " + std::to_string(replica.value));
+}
+
+/// Nobody pays for what a replica does after the verdict that has ended it.
+core::Time paid_until(const JobRecord& job, const ReplicaRecord& replica, core::Time now) {
+  const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
+  return was_ended ? std::min(now, job.decided->time) : now;
+}
+
+validator::FailureKind failure_of(coordinator::ReplicaEnding ending) {
+  switch (ending) {
+    case coordinator::ReplicaEnding::no_reply:
+      return validator::FailureKind::no_reply;
+    case coordinator::ReplicaEnding::aborted:
+      return validator::FailureKind::aborted;
+    case coordinator::ReplicaEnding::node_lost:
+      return validator::FailureKind::node_lost;
+    default:
+      return validator::FailureKind::error;
+  }
+}
+
+}  // namespace
+
+/// HMAC-SHA256(secret, "nexapod/nonce/v1" 0x00, u32be job, u32be replica, u32be attempt), the first
+/// 16 bytes: no node can know it before the attempt starts, and a replay of the journal makes it
+/// again.
+std::string Cluster::nonce_of(core::JobId job, const ReplicaRecord& replica) const {
+  constexpr std::string_view prefix("nexapod/nonce/v1\0", 17);
+  const auto job_bytes = core::big_endian(job.value);
+  const auto replica_bytes = core::big_endian(replica.replica.value);
+  const auto attempt_bytes = core::big_endian(replica.attempt);
+  const std::array<core::Bytes, 4> parts{core::bytes_of(prefix), job_bytes, replica_bytes,
+                                         attempt_bytes};
+  const core::Digest code = core::hmac_sha256(io::sha256_of_parts, secret_.bytes, parts);
+  return io::hex_of(core::Bytes(code.bytes).first(16));
+}
+
+// --- what is decided
+
+void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
+  JobRecord& job = jobs_.at(start.job);
+  ReplicaRecord replica;
+  replica.replica = start.replica;
+  replica.node = core::NodeId{start.nodes.front().nodes.first};
+  replica.purpose = coordinator_->purpose_of(start.job, start.replica);
+  const auto queued = std::find_if(job.queued.begin(), job.queued.end(),
+                                   [&](const auto& one) { return one.replica == start.replica; });
+  if (queued != job.queued.end()) {
+    replica.attempt = queued->attempt;
+    replica.launch = queued->launch;
+    job.queued.erase(queued);
+  }
+  replica.nonce = nonce_of(start.job, replica);
+  replica.started = now;
+  replica.verdict.replica = start.replica;
+  ++nodes_[replica.node.value].running;
+  job.replicas.push_back(std::move(replica));
+  // In a cluster with a scheduler of its own it runs already.
+  if (!setup_.slurm) effects_.emplace_back(StartExecutor{start.job, start.replica});
+}
+
+void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
+  JobRecord& job = jobs_.at(place.job);
+  const auto earlier = std::find_if(job.queued.begin(), job.queued.end(),
+                                    [&](const auto& one) { return one.replica == place.replica; });
+  const bool is_first = earlier == job.queued.end();
+  QueuedReplica& queued = is_first ? job.queued.emplace_back() : *earlier;
+  queued.replica = place.replica;
+  queued.request = place.request;
+  queued.avoid.assign(place.avoid.begin(), place.avoid.end());
+  if (is_first) {
+    queued.since = now;
+  } else {
+    ++queued.attempt;
+  }
+  effects_.emplace_back(QueueReplica{place.job, place.replica});
+}
+
+void Cluster::on(const coordinator::WithdrawReplica& withdraw, core::Time /*now*/) {
+  std::erase_if(jobs_.at(withdraw.job).queued, [&](const QueuedReplica& queued) {
+    if (queued.replica != withdraw.replica) return false;
+    effects_.emplace_back(UnqueueReplica{withdraw.job, withdraw.replica, queued.attempt});
+    return true;
+  });
+}
+
+void Cluster::on(const scheduler::CancelReplica& cancel, core::Time /*now*/) {
+  ReplicaRecord* replica = jobs_.at(cancel.job).find(cancel.replica);
+  if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
+  replica->stopped = true;
+  effects_.emplace_back(StopExecutor{cancel.job, cancel.replica});
+}
+
+void Cluster::note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas) {
+  for (const validator::ReplicaVerdict& verdict : replicas) {
+    if (ReplicaRecord* replica = job.find(verdict.replica)) replica->verdict = verdict;
+  }
+}
+
+void Cluster::on(const validator::Verdict& verdict, core::Time now) {
+  JobRecord& job = jobs_.at(verdict.job);
+  note_states(job, verdict.replicas);
+  JobDecided decided;
+  decided.time = now;
+  decided.outcome = verdict.outcome;
+  decided.why = verdict.why;
+  decided.rule = verdict.rule;
+  decided.canonical = verdict.canonical;
+  decided.digest = verdict.digest;
+  decided.confirmed = verdict.confirmed;
+  if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
+  job.decided = std::move(decided);
+  if (job.control) count_control(job);
+  effects_.emplace_back(JobWasDecided{job.id});
+  newly_decided_.push_back(job.id);
+}
+
+void Cluster::on(const validator::VerdictRevised& revised, core::Time now) {
+  JobRecord& job = jobs_.at(revised.job);
+  note_states(job, revised.replicas);
+  job.revisions.push_back({.time = now,
+                           .why = revised.why,
+                           .canonical_changed = revised.canonical_changed,
+                           .canonical = revised.canonical,
+                           .digest = revised.digest});
+  effects_.emplace_back(VerdictWasRevised{job.id});
+}
+
+// --- what happens
+
+Result<ReplicaRecord*> Cluster::open_replica(core::JobId job, core::ReplicaId replica) {
+  const auto found = jobs_.find(job);
+  ReplicaRecord* record = found == jobs_.end() ? nullptr : found->second.find(replica);
+  if (record == nullptr || record->phase == ReplicaPhase::ended) {
+    return no_such_replica(job, replica);
+  }
+  return record;
+}
+
+void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::ReplicaEnding ending,
+                         const ReplicaUsage& usage, core::Time now) {
+  replica.left = now;
+  replica.usage = usage;
+  NodeRecord& node = nodes_[replica.node.value];
+  --node.running;
+  coordinator_->replica_left(job.id, replica.replica, now);
+  // What counts for money is measured here, and not what a node says of itself.
+  const core::Duration elapsed = paid_until(job, replica, now) - replica.started;
+  coordinator::ReplicaUse use{
+      .tier = tiers_.rank_of(node.spec.tier),
+      .usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
+      .ending = ending};
+  // Release 0.1.0 reported no work, so `work_unit` billed the time limit.
+  if (rules() != validator::RuleSet::strikes) {
+    use.work = coordinator::work_of(job.plan.request, elapsed, node.spec.speed_permille);
+  }
+  paymaster_->replica_ended(job.id, replica.replica, use, now);
+}
+
+void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how,
+                   core::Time now) {
+  replica.phase = ReplicaPhase::ended;
+  if (excuses_control(job, replica, now)) how = validator::FailureKind::aborted;
+  const std::uint32_t symptom = replica.lost ? symptom_of(*replica.lost) : 0;
+  coordinator_->tell(validator::ReplicaFailed{job.id, replica.replica, how, symptom}, now);
+}
+
+Result<void> Cluster::on(const ReplicaCommitted& fact, core::Time now) {
+  const auto open = open_replica(fact.job, fact.replica);
+  if (!open) return open.error();
+  ReplicaRecord& replica = **open;
+  if (replica.phase != ReplicaPhase::on_node) return no_such_replica(fact.job, fact.replica);
+  JobRecord& job = jobs_.at(fact.job);
+  if (replica.stopped && job.decided) {
+    // Its node may have read the result that has won.
+    return on(ReplicaLost{.job = fact.job,
+                          .replica = fact.replica,
+                          .ending = coordinator::ReplicaEnding::aborted,
+                          .how = "cancelled",
+                          .message = "its result came after the verdict",
+                          .exit_status = 0,
+                          .usage = fact.usage},
+              now);
+  }
+  replica.phase = ReplicaPhase::committed;
+  replica.commitment = fact.commitment;
+  nodes_[replica.node.value].last_result = {fact.job, fact.replica};
+  coordinator_->tell(validator::ResultCommitted{fact.job, fact.replica}, now);
+  leave_node(job, replica, coordinator::ReplicaEnding::result, fact.usage, now);
+  return {};
+}
+
+Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
+  const auto open = open_replica(fact.job, fact.replica);
+  if (!open) return open.error();
+  ReplicaRecord& replica = **open;
+  if (replica.phase != ReplicaPhase::committed) return no_such_replica(fact.job, fact.replica);
+  if (!fact.proven) {
+    replica.problem = fact.problem;
+    const auto how =
+        fact.blameless ? validator::FailureKind::aborted : validator::FailureKind::bad_proof;
+    fail(jobs_.at(fact.job), replica, how, now);
+    return {};
+  }
+  replica.phase = ReplicaPhase::ended;
+  replica.digest = fact.digest;
+  replica.comparisons = fact.comparisons;
+  JobRecord& job = jobs_.at(fact.job);
+  if (excuses_control(job, replica, now)) {
+    coordinator_->tell(
+        validator::ReplicaFailed{job.id, fact.replica, validator::FailureKind::aborted}, now);
+    return {};
+  }
+  const bool is_known_answer = job.control && job.control->answer == fact.digest;
+  std::vector<validator::Comparison> comparisons;
+  comparisons.reserve(fact.comparisons.size());
+  for (const ResultComparison& one : fact.comparisons) {
+    comparisons.push_back({.other = one.other,
+                           .equal = one.equal,
+                           .distance = one.distance,
+                           .lean_permille = one.lean_permille});
+  }
+  coordinator_->tell(validator::ResultReported{.job = fact.job,
+                                               .replica = fact.replica,
+                                               .digest = fact.digest,
+                                               .comparisons = comparisons,
+                                               .is_known_answer = is_known_answer},
+                     now);
+  return {};
+}
+
+Result<void> Cluster::on(const ReplicaRetried& fact, core::Time now) {
+  const auto open = open_replica(fact.job, fact.replica);
+  if (!open) return open.error();
+  ReplicaRecord& replica = **open;
+  const bool is_next = fact.attempt == replica.attempt + 1;
+  if (replica.phase != ReplicaPhase::on_node || !is_next) {
+    return no_such_replica(fact.job, fact.replica);
+  }
+  replica.attempt = fact.attempt;
+  replica.started = now;  // nobody pays for what came to nothing
+  replica.nonce = nonce_of(fact.job, replica);
+  effects_.emplace_back(StartExecutor{fact.job, fact.replica});
+  return {};
+}
+
+Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
+  const auto job = jobs_.find(fact.job);
+  QueuedReplica* queued = job == jobs_.end() ? nullptr : job->second.find_queued(fact.replica);
+  if (queued == nullptr || queued->attempt != fact.attempt) {
+    return core::make_error(core::ErrorCode::not_found,
+                            "the replica is not wanted, or not any more");
+  }
+  queued->launch = fact.launch;
+  const NodeRecord* node = find_node(fact.node);
+  // An id that no node has: then the replica is asked for anew, as on any other wrong node.
+  const core::NodeId id =
+      node == nullptr ? core::NodeId{static_cast<std::uint32_t>(nodes_.size())} : node->id;
+  if (coordinator_->replica_placed(fact.job, fact.replica, id)) return {};
+  return core::make_error(core::ErrorCode::refused,
+                          "the replica must not run on node '" + fact.node + '\'');
+}
+
+Result<void> Cluster::on(const ReplicaRefused& fact, core::Time now) {
+  const auto job = jobs_.find(fact.job);
+  if (job == jobs_.end()) return no_such_replica(fact.job, fact.replica);
+  auto& queued = job->second.queued;
+  const auto replica = std::find_if(queued.begin(), queued.end(), [&](const auto& one) {
+    return one.replica == fact.replica && one.attempt == fact.attempt;
+  });
+  if (replica == queued.end()) return no_such_replica(fact.job, fact.replica);
+  replica->refused = fact.message;
+  if (fact.for_good) {
+    job->second.refused = fact.message;
+    queued.erase(replica);
+  }
+  coordinator_->replica_refused(fact.job, fact.replica, fact.for_good, now);
+  return {};
+}
+
+Result<void> Cluster::on(const ReplicaLost& fact, core::Time now) {
+  const auto open = open_replica(fact.job, fact.replica);
+  if (!open) return open.error();
+  ReplicaRecord& replica = **open;
+  if (replica.phase != ReplicaPhase::on_node) return no_such_replica(fact.job, fact.replica);
+  JobRecord& job = jobs_.at(fact.job);
+  replica.lost = fact;
+  // Otherwise it would pay to sit jobs out.
+  const auto ending = job.was_outrun(replica) ? coordinator::ReplicaEnding::no_reply : fact.ending;
+  leave_node(job, replica, ending, fact.usage, now);
+  fail(job, replica, failure_of(fact.ending), now);
+  return {};
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,144 @@
+#include "daemon/state/job_plan.hpp"
+
+#include <algorithm>
+#include <array>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <string_view>
+
+#include "io/job/job_file.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::JobDescription;
+using core::Result;
+using validator::Redundancy;
+using Json = nlohmann::ordered_json;
+
+constexpr std::array<std::string_view, 4> distinct_words{"machine", "owner", "rack", "site"};
+constexpr std::array<std::string_view, 4> host_class_words{"none", "isa", "uarch", "image"};
+
+core::Error wrong(std::string message, std::string hint, std::string pointer) {
+  return {.code = core::ErrorCode::invalid_argument,
+          .message = std::move(message),
+          .hint = std::move(hint),
+          .where = {.file = std::move(pointer), .line = 0, .column = 0}};
+}
+
+template <class Value>
+void take(const std::optional<Value>& wish, Value& rule) {
+  if (wish) rule = *wish;
+}
+
+/// The position of a word, or nothing.
+template <std::size_t count>
+std::optional<std::size_t> position(const std::array<std::string_view, count>& words,
+                                    std::string_view word) {
+  const auto found = std::find(words.begin(), words.end(), word);
+  if (found == words.end()) return std::nullopt;
+  return static_cast<std::size_t>(found - words.begin());
+}
+
+Json list_of_distinct(std::uint8_t bits) {
+  Json list = Json::array();
+  for (std::size_t i = 0; i < distinct_words.size(); ++i) {
+    if ((bits >> i & 1) != 0) list.push_back(distinct_words.at(i));
+  }
+  return list;
+}
+
+Json rules_json(const Redundancy& rules) {
+  return {{"policy", validator::name_of(rules.policy)},
+          {"target_nresults", rules.target_nresults},
+          {"min_quorum", rules.min_quorum},
+          {"max_error_results", rules.max_error_results},
+          {"max_total_results", rules.max_total_results},
+          {"max_success_results", rules.max_success_results},
+          {"delay_bound_us", rules.delay_bound.count()},
+          {"distinct", list_of_distinct(rules.distinct)},
+          {"hr", host_class_words.at(static_cast<std::size_t>(rules.host_class))}};
+}
+
+}  // namespace
+
+core::Request request_of(const JobDescription& job) {
+  core::Request request;
+  // What a replica keeps in its working folder lies in memory.
+  request.per_slot = {.cores = job.resources.cores,
+                      .gpus = job.resources.gpus,
+                      .memory_kib = job.resources.memory_kib + job.resources.disk_kib};
+  return request;
+}
+
+Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& defaults) {
+  const core::JobRedundancy& wish = job.redundancy;
+  Redundancy rules = defaults;
+  if (wish.policy) {
+    const auto policy = position(validator::redundancy_policy_names, *wish.policy);
+    if (!policy) {
+      return wrong("no redundancy policy is called '" + *wish.policy + '\'',
+                   "known: fixed, adaptive, credibility, arbitrated", "/redundancy/policy");
+    }
+    rules.policy = static_cast<validator::RedundancyPolicy>(*policy);
+  }
+  take(wish.target_nresults, rules.target_nresults);
+  take(wish.min_quorum, rules.min_quorum);
+  take(wish.max_error_results, rules.max_error_results);
+  take(wish.max_total_results, rules.max_total_results);
+  take(wish.max_success_results, rules.max_success_results);
+  take(wish.delay_bound, rules.delay_bound);
+  if (wish.distinct) {
+    rules.distinct = 0;
+    for (const std::string& word : *wish.distinct) {
+      const auto bit = position(distinct_words, word);
+      if (!bit) {
+        return wrong("'" + word + "' is no kind of fault domain",
+                     "known: machine, owner, rack, site", "/redundancy/distinct");
+      }
+      rules.distinct = static_cast<std::uint8_t>(rules.distinct | 1U << *bit);
+    }
+  }
+  if (wish.hr) {
+    const auto rule = position(host_class_words, *wish.hr);
+    if (!rule) {
+      return wrong("'" + *wish.hr + "' is no rule for host classes",
+                   "known: none, isa, uarch, image", "/redundancy/hr");
+    }
+    rules.host_class = static_cast<validator::HostClassRule>(*rule);
+  }
+  // A wish for more results at first is one for room for them.
+  rules.max_total_results = std::max(rules.max_total_results, rules.target_nresults);
+  if (const auto fault = validator::fault_of(rules)) {
+    const std::string knob(fault->knobs.empty() ? "" : fault->knobs.front());
+    return wrong(fault->message, fault->hint, "/redundancy/" + knob);
+  }
+  return rules;
+}
+
+std::string comparator_text(const JobDescription& job) {
+  bool all_exact = true;
+  std::string text;
+  for (const core::JobOutput& output : job.outputs) {
+    std::string rules = output.compare ? output.comparator : "none";
+    if (output.unpack) rules += " unpack";
+    if (!output.ignore_lines.empty()) rules += " ignore_lines";
+    all_exact = all_exact && rules == "exact";
+    text += (text.empty() ? "" : ";") + output.path + '=' + rules;
+  }
+  return all_exact ? "exact" : text;
+}
+
+std::string contract_text(const std::string& cluster, core::JobId id, const std::string& user,
+                          const JobDescription& job, const Redundancy& rules) {
+  const Json json{{"schema", "nexa.contract/1"},
+                  {"cluster", cluster},
+                  {"job", std::to_string(id.value)},
+                  {"user", user},
+                  {"redundancy", rules_json(rules)},
+                  {"comparator", comparator_text(job)},
+                  {"description", Json::parse(io::to_json(job))}};
+  return json.dump();
+}
+
+}  // namespace nexa::daemon

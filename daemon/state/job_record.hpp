@@ -1,0 +1,140 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/digest.hpp"
+#include "core/fault_domain.hpp"
+#include "core/ids.hpp"
+#include "core/job_description.hpp"
+#include "core/request.hpp"
+#include "core/time.hpp"
+#include "daemon/state/cluster_fact.hpp"
+#include "daemon/state/job_plan.hpp"
+#include "daemon/state/screening_record.hpp"
+#include "validator/decision.hpp"
+
+namespace nexa::daemon {
+
+/// Where a replica is in its life, besides what the validator says of it.
+enum class ReplicaPhase : std::uint8_t {
+  on_node,    ///< its executor is to run, runs, or was lost sight of
+  committed,  ///< has left its node; its result is not shown yet
+  ended,      ///< shown, or failed
+};
+
+/// One execution of a job.
+struct ReplicaRecord {
+  core::ReplicaId replica;
+  core::NodeId node;
+  validator::Purpose purpose = validator::Purpose::work;
+  ReplicaPhase phase = ReplicaPhase::on_node;
+  std::uint32_t attempt = 0;  ///< counts the executors that were lost
+  std::string nonce;          ///< of this attempt
+  std::uint64_t launch = 0;   ///< see `ReplicaPlaced`
+  core::Time started{};
+  std::optional<core::Time> left;  ///< when it left its node
+  bool stopped = false;            ///< it was told to end
+  std::optional<core::Digest> commitment;
+  std::optional<core::Digest> digest;  ///< of its outputs, once shown and proven
+  std::vector<ResultComparison> comparisons;
+  std::string problem;              ///< with its proof; empty: none
+  std::optional<ReplicaLost> lost;  ///< why there is no result
+  ReplicaUsage usage;
+  validator::ReplicaVerdict verdict;
+
+  /// Whether it has ended without a result that could be looked at.
+  [[nodiscard]] bool has_failed() const { return phase == ReplicaPhase::ended && !digest; }
+};
+
+/// A replica that waits in the queue of a cluster's own scheduler.
+struct QueuedReplica {
+  core::ReplicaId replica;
+  std::uint32_t attempt = 0;  ///< counts how often it was asked for before
+  core::Request request;
+  std::vector<core::FaultDomain> avoid;
+  core::Time since{};
+  std::string refused;  ///< why the last attempt came to nothing; empty: there was none
+  /// That of `ReplicaPlaced`, until the replica has started.
+  std::uint64_t launch = 0;
+};
+
+/// How a job was decided.
+struct JobDecided {
+  core::Time time{};
+  validator::Outcome outcome = validator::Outcome::accepted;
+  validator::FailedBecause why = validator::FailedBecause::none;
+  validator::Rule rule = validator::Rule::none;
+  core::ReplicaId canonical;
+  core::Digest digest;
+  bool confirmed = false;
+  std::string reason;  ///< for a person, where the validator has none: a deadline, a dependency
+};
+
+/// A later look at a decided job that has changed something.
+struct JobRevised {
+  core::Time time{};
+  validator::RevisedBecause why = validator::RevisedBecause::revalidation;
+  bool canonical_changed = false;
+  core::ReplicaId canonical;
+  core::Digest digest;
+};
+
+/// Which stored files of a job were purged, and when and by whom last.
+struct PurgeRecord {
+  core::Time time{};
+  std::string by;  ///< empty: the retention limits
+  bool outputs = false;
+  bool logs = false;
+  bool inputs = false;
+};
+
+enum class JobPhase : std::uint8_t { held, waiting, running, accepted, failed, cancelled };
+
+/// A job that was taken. About 2 KiB and its description.
+struct JobRecord {
+  core::JobId id;
+  std::string user;
+  core::JobDescription description;
+  JobPlan plan;
+  std::uint32_t array_first = 0;  ///< zero: of no array
+  std::uint32_t array_index = 0;
+  std::optional<BatchJob> batch_job;  ///< none: nothing in Slurm waits for it
+  core::Time submitted{};
+  bool held = false;      ///< for jobs that it comes after
+  std::string withdrawn;  ///< why it was given up before its verdict: who cancelled it, a deadline
+  std::vector<QueuedReplica> queued;  ///< empty where nexad places replicas itself
+  std::string refused;                ///< why the last replica was given up that never got a node
+  std::vector<ReplicaRecord> replicas;
+  std::optional<JobDecided> decided;
+  std::vector<JobRevised> revisions;
+  std::optional<PurgeRecord> purged;
+  std::optional<ControlRecord> control;  ///< none: a user's job
+
+  [[nodiscard]] JobPhase phase() const;
+  /// Whether a replica is queued, runs, or has a result that was not examined yet.
+  [[nodiscard]] bool has_open_replica() const;
+  /// When it is given up if there is no verdict.
+  [[nodiscard]] std::optional<core::Time> deadline() const;
+  [[nodiscard]] const ReplicaRecord* find(core::ReplicaId replica) const;
+  [[nodiscard]] ReplicaRecord* find(core::ReplicaId replica);
+  [[nodiscard]] const QueuedReplica* find_queued(core::ReplicaId replica) const;
+  [[nodiscard]] QueuedReplica* find_queued(core::ReplicaId replica);
+  /// The canonical result as it is now, of an accepted job.
+  [[nodiscard]] core::ReplicaId canonical() const;
+  /// When the results that have come are opened although others are still computed; nothing where
+  /// they cannot decide the job by themselves.
+  [[nodiscard]] std::optional<core::Time> results_open_at() const;
+  /// Whether a replica was ended by a verdict for which it had had time enough.
+  [[nodiscard]] bool was_outrun(const ReplicaRecord& replica) const;
+
+ private:
+  [[nodiscard]] core::Duration time_to_answer() const;
+};
+
+/// `held`, `waiting`, `running`, `accepted`, `failed`, `cancelled`.
+std::string_view to_text(JobPhase phase);
+
+}  // namespace nexa::daemon

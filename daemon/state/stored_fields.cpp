@@ -1,0 +1,114 @@
+// What a snapshot holds of a cluster, and the history of a final job.
+
+#include "daemon/state/stored_fields.hpp"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "coordinator/stored_fields.hpp"
+#include "io/job/job_file.hpp"
+#include "ledger/stored_fields.hpp"
+#include "validator/stored_fields.hpp"
+
+namespace nexa::core {
+
+// --- jobs
+
+// As the event log has it.
+NEXA_STORED_BY_HAND(JobDescription) {
+  std::string json = serializer.is_reading() ? "" : io::to_json(stored);
+  serializer.field("json", json);
+  if (!serializer.is_reading()) return;
+  auto job = io::parse_job_json(json, "description");
+  if (job) {
+    stored = std::move(*job);
+  } else {
+    serializer.fail(job.error().message, ErrorCode::unsupported);
+  }
+}
+
+NEXA_STORED(daemon::JobPlan, request, rules, comparator, limit, value, quote, contract,
+            contract_digest);
+NEXA_STORED(daemon::BatchJob, id, submission, step);
+NEXA_STORED(daemon::ReplicaUsage, wall, core_time, memory_peak_kib);
+NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason);
+NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage);
+NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
+            left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict);
+NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch);
+NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason);
+NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);
+NEXA_STORED(daemon::ControlRecord, node, answer);
+NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
+NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
+            submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
+            purged);
+NEXA_STORED(daemon::DisputeRecord, by, opened, decided, upheld);
+NEXA_STORED(daemon::JobEntry, number, what, kind, amount, from, to);
+NEXA_STORED(daemon::FinalJob, record, totals, entries);
+
+NEXA_STORED_BY_HAND(daemon::EntryIndex) {
+  NEXA_STORE_ALL_BUT((next_), count_, of_job_);
+}
+
+// --- nodes
+
+NEXA_STORED(daemon::PardonRecord, time, by, reason, refund);
+NEXA_STORED(daemon::NodeScreening, passed, failed, inconclusive, last_problem, pardon);
+NEXA_STORED(daemon::ControlState, wanted, confirmed);
+NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
+            running, last_result, screening);
+NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_);
+
+// --- the whole
+
+NEXA_STORED(io::ClusterText, file, policy);
+
+NEXA_STORED_BY_HAND(daemon::Cluster) {
+  // The other parts are created from these.
+  NEXA_STORE_MEMBERS(setup_text_, secret_, rules_, tiers_);
+  if (serializer.is_reading() && serializer.is_good()) {
+    const auto created = stored.create_parts_from_text();
+    if (!created) serializer.fail(created.error().message, ErrorCode::unsupported);
+  }
+  if (!serializer.is_good()) return;
+
+  NEXA_STORE_ALL_BUT((setup_text_, secret_, rules_, tiers_, setup_, former_keys_, bank_, notes_,
+                      coordinator_, paymaster_, history_, final_jobs_, effects_, purges_, refused_),
+                     entries_, ledger_, price_, reward_, mint_, nodes_, owners_, sites_, racks_,
+                     host_classes_, gpu_types_, users_, welcomed_, jobs_, vesting_, batch_jobs_,
+                     dependents_, deadlines_, disputes_, controls_, last_job_, moves_, stakings_,
+                     next_epoch_, time_, decisions_, newly_decided_);
+  serializer.field("notes", *stored.notes_);
+  serializer.field("coordinator", *stored.coordinator_);
+  serializer.field("paymaster", *stored.paymaster_);
+
+  std::vector<std::pair<std::string, std::string>> keys;
+  for (const auto& [node, key] : stored.former_keys_) keys.emplace_back(node, key.to_text());
+  serializer.field("former_keys", keys);
+  if (!serializer.is_reading()) return;
+  for (const auto& [node, text] : keys) {
+    const auto key = io::NoteKey::parse(text);
+    if (!key) return serializer.fail(key.error().message);
+    stored.former_keys_.emplace(node, *key);
+  }
+}
+
+}  // namespace nexa::core
+
+namespace nexa::daemon {
+
+std::string Cluster::save() const {
+  return core::Serializer::write(*this);
+}
+
+core::Result<std::unique_ptr<Cluster>> Cluster::restore(std::string_view bytes,
+                                                        ledger::Journal* journal,
+                                                        JobHistory* history) {
+  std::unique_ptr<Cluster> cluster(new Cluster({}, journal, history));
+  if (auto done = core::Serializer::read(bytes, *cluster); !done) return done.error();
+  return cluster;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,81 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/result.hpp"
+#include "daemon/state/cluster_fact.hpp"
+#include "io/os/storage.hpp"
+
+namespace nexa::daemon {
+
+/// No line of an event log is longer. The longest that nexad writes hold a cluster file.
+inline constexpr std::size_t longest_event_line = std::size_t{64} << 20;
+
+/// The end of some first lines of an event log, of which the header is one.
+struct LogPosition {
+  std::uint64_t bytes = 0;
+  std::uint64_t lines = 0;
+};
+
+/// The journal of facts in a file: JSON Lines, the first of which names the schema. It is the
+/// truth of a cluster. One process at a time can have it open.
+///
+/// `append` collects lines, `commit` writes them and returns once they are on disk (group commit).
+/// A crash at any moment leaves a file whose lines up to the last successful commit are whole; what
+/// it tore off behind them is cut when the file is opened again. A file that is damaged elsewhere
+/// is refused, and never cut.
+///
+/// After an error of `commit` every later call gives the same error, and the file ends with the
+/// last commit that succeeded, or with whole lines behind it.
+class FactLog {
+ public:
+  /// Opens or makes the file, and tells `take` of each fact after `from`. An error of `take` ends
+  /// it. Errors also: `conflict` where another process has it open, `corrupt`, those of the
+  /// storage.
+  static core::Result<FactLog> open(
+      io::Storage& storage, const std::string& path,
+      const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take,
+      LogPosition from = {});
+
+  /// Replaces a log of an earlier format atomically by one with the same events and the current
+  /// header. Nothing may be uncommitted.
+  core::Result<void> migrate();
+
+  void append(const RecordedFact& fact);
+  core::Result<void> commit();
+
+  [[nodiscard]] bool has_uncommitted() const { return !buffer_.empty(); }
+  [[nodiscard]] std::uint64_t facts() const { return facts_; }
+  /// Nothing may be uncommitted.
+  [[nodiscard]] LogPosition position() const { return {size_, facts_ + 1}; }
+  [[nodiscard]] bool is_of_current_format() const;
+  /// Bytes of a last line that broke off, which were cut.
+  [[nodiscard]] std::uint64_t torn_bytes() const { return torn_bytes_; }
+
+ private:
+  FactLog(io::Storage& storage, std::string path, std::unique_ptr<io::StorageFile> file)
+      : storage_(&storage), path_(std::move(path)), file_(std::move(file)) {}
+
+  io::Storage* storage_;
+  std::string path_;
+  unsigned version_ = 0;
+  std::uint64_t header_bytes_ = 0;
+  std::unique_ptr<io::StorageFile> file_;
+  std::string buffer_;
+  std::uint64_t size_ = 0;  ///< bytes that are committed
+  std::uint64_t facts_ = 0;
+  std::uint64_t torn_bytes_ = 0;
+  std::optional<core::Error> failure_;
+};
+
+/// Tells `take` of each fact of a file, without a lock and changing nothing: for replays. A last
+/// line that broke off is passed over.
+core::Result<void> read_facts(
+    const std::string& path,
+    const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take);
+
+}  // namespace nexa::daemon

@@ -1,0 +1,134 @@
+#include "daemon/store/purged_files.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "io/attest/dsse.hpp"
+#include "io/job/job_source.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/read_file.hpp"
+#include "io/os/storage.hpp"
+#include "protocol/replica_task.hpp"
+#include "validator/agreement.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+Result<void> delete_tree(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  if (error) return io::system_error("delete", path, error.value());
+  return {};
+}
+
+/// Adds the envelopes in a job's directory to its bundle, one per line.
+Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
+  const std::string path = state.attestations() + '/' + std::to_string(job.id.value) + ".jsonl";
+  auto known = io::read_file(path, validator::max_results * io::most_envelope_bytes);
+  if (!known && known.error().code != core::ErrorCode::not_found) return known.error();
+  std::string bundle = known ? std::move(*known) : "";
+  const std::size_t before = bundle.size();
+  for (const ReplicaRecord& replica : job.replicas) {
+    const std::string file =
+        state.replica(job.id, replica.replica, replica.attempt) + "/reveal.json";
+    const auto text = io::read_file(file, 2 * io::most_envelope_bytes);
+    if (!text && text.error().code == core::ErrorCode::io) return text.error();
+    const auto reveal = text ? protocol::parse_replica_reveal(*text, file) : text.error();
+    if (!reveal || bundle.find(reveal->envelope) != std::string::npos) continue;
+    bundle += reveal->envelope;
+    if (!bundle.ends_with('\n')) bundle += '\n';
+  }
+  if (bundle.size() == before) return {};
+  if (auto made = io::make_folder(state.attestations()); !made) return made;
+  return io::replace_file(io::posix_storage(), path, bundle);
+}
+
+Result<void> delete_inputs(const StateFolder& state, const JobRecord& job,
+                           const NeededFiles& needed) {
+  core::Time last_use = job.decided->time;
+  for (const ReplicaRecord& replica : job.replicas) {
+    last_use = std::max(last_use, replica.left.value_or(last_use));
+  }
+  for (const core::JobInput& input : job.description.inputs) {
+    if (!input.sha256 || needed.has_input(*input.sha256)) continue;
+    const std::string path = path_of_input(state, *input.sha256);
+    // A later use or upload is for another job, which may be about to be submitted.
+    if (time_of_change(path) > last_use + core::seconds(1)) continue;
+    if (auto done = delete_tree(path); !done) return done;
+  }
+  return {};
+}
+
+}  // namespace
+
+NeededFiles::NeededFiles(const Cluster& cluster) {
+  for (const auto& [id, job] : cluster.jobs()) {
+    if (!cluster.may_run_again(job)) continue;
+    // Exact results are compared by their digests.
+    if (job.plan.comparator != validator::ComparatorKind::exact) outputs_.insert(id);
+    for (const core::JobInput& input : job.description.inputs) {
+      if (input.sha256) inputs_.insert(*input.sha256);
+      if (!io::job::is_job_source(input.source)) continue;
+      for (const core::JobDependency& earlier : job.description.after)
+        outputs_.emplace(earlier.job);
+    }
+  }
+}
+
+std::string path_of_input(const StateFolder& state, const core::Digest& digest) {
+  const std::string hex = core::to_hex(digest);
+  return state.cache() + '/' + hex.substr(0, 2) + '/' + hex.substr(2);
+}
+
+core::Time time_of_change(const std::string& path) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0) return core::never;
+  return core::at_seconds(status.st_mtim.tv_sec) + core::Duration{status.st_mtim.tv_nsec / 1000};
+}
+
+std::vector<std::string> entries_of_directory(const std::string& path) {
+  std::vector<std::string> entries;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(path, error), end; !error && entry != end;
+       entry.increment(error)) {
+    entries.push_back(entry->path().string());
+  }
+  return entries;
+}
+
+Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
+                                 const NeededFiles& needed) {
+  if (!job.purged || job.has_open_replica()) return {};
+  if (job.purged->inputs) {
+    if (auto done = delete_inputs(state, job, needed); !done) return done;
+  }
+  const bool outputs = job.purged->outputs && !needed.has_outputs_of(job.id);
+  std::vector<const char*> names;
+  if (outputs) names = {"/outputs"};
+  if (job.purged->logs) names.insert(names.end(), {"/stdout", "/stderr"});
+  for (const std::string& replica : entries_of_directory(state.job(job.id))) {
+    for (const char* const name : names) {
+      if (auto done = delete_tree(replica + name); !done) return done;
+    }
+  }
+  if (!outputs || !job.purged->logs) return {};
+  // Only now, because the disk may have been full.
+  if (auto kept = keep_attestations(state, job); !kept) return kept;
+  return delete_tree(state.job(job.id));
+}
+
+core::Error purged_error(const JobRecord& job, std::string_view what) {
+  const std::string id = std::to_string(job.id.value);
+  const std::string& by = job.purged->by;
+  return core::make_error(
+      core::ErrorCode::conflict,
+      "the " + std::string(what) + " of job " + id + " were purged by " +
+          (by.empty() ? "the cluster's retention limits" : by),
+      "'nexa job verdict " + id + "' still shows its verdict, digest and ledger entries");
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,80 @@
+#include "daemon/store/replayed_ledger.hpp"
+
+#include <utility>
+
+#include "io/crypto/sha256.hpp"
+#include "ledger/ledger.hpp"
+
+namespace nexa::daemon {
+
+using core::Result;
+
+ReplayedLedger::ReplayedLedger(std::unique_ptr<io::LedgerJournal> journal, std::string path)
+    : journal_(std::move(journal)),
+      path_(std::move(path)),
+      existing_(journal_->committed_entries()),
+      chain_(io::sha256_of_parts) {}
+
+Result<std::unique_ptr<ReplayedLedger>> ReplayedLedger::open(io::Storage& storage,
+                                                             const io::LedgerFiles& files,
+                                                             const io::LedgerPosition& from) {
+  auto journal = io::LedgerJournal::resume(storage, files, from);
+  if (!journal) return journal.error();
+  std::unique_ptr<ReplayedLedger> made(new ReplayedLedger(std::move(*journal), files.journal));
+  made->chain_ = from.chain;
+  if (made->entries_ahead() > 0) {
+    made->lines_.emplace(made->journal_->bytes_from(from.bytes), io::longest_ledger_line);
+  }
+  return made;
+}
+
+void ReplayedLedger::attached(const ledger::AccountNames& names) {
+  writer_.use(names);
+  journal_->attached(names);
+}
+
+std::uint64_t ReplayedLedger::entries_ahead() const {
+  return existing_ - std::min(existing_, chain_.size());
+}
+
+void ReplayedLedger::append(const ledger::Entry& entry) {
+  if (failure_) return;
+  if (chain_.size() < existing_) {
+    compare(entry);
+  } else {
+    journal_->append(entry);
+  }
+}
+
+void ReplayedLedger::compare(const ledger::Entry& entry) {
+  made_.clear();
+  if (auto wrong = writer_.append(made_, chain_.size(), chain_.head(), entry)) {
+    failure_ = std::move(*wrong);
+    return;
+  }
+  made_.pop_back();  // the line break
+  const auto more = lines_->next(found_);
+  if (!more) {
+    failure_ = more.error();
+  } else if (!*more || found_ != made_) {
+    failure_ = core::Error{
+        .code = core::ErrorCode::corrupt,
+        .message =
+            "this entry of the ledger is not what the journal of facts "
+            "makes of it",
+        .hint =
+            "the two files must be of one cluster and one version; 'nexa "
+            "ledger verify' tells whether the ledger was changed",
+        .where = {.file = path_, .line = static_cast<int>(chain_.size() + 1), .column = 0}};
+    return;
+  }
+  chain_.add(made_);
+  if (chain_.size() == existing_) lines_.reset();
+}
+
+Result<void> ReplayedLedger::commit() {
+  if (failure_) return *failure_;
+  return journal_->commit();
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,203 @@
+#include "daemon/store/state_check.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "daemon/store/purged_files.hpp"
+#include "daemon/store/state_store.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/os/read_only_storage.hpp"
+#include "io/tree/output_tree.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+core::Error damage_in(const std::string& file, std::string message, std::string hint) {
+  return core::make_error(core::ErrorCode::corrupt, std::move(message), std::move(hint),
+                          {.file = file, .line = 0, .column = 0});
+}
+
+/// Gives an error of the stored files the remedy for the file that it names.
+core::Error with_remedy(core::Error error, const StateFolder& state) {
+  if (error.code != core::ErrorCode::corrupt) return error;
+  const std::string& file = error.where.file;
+  if (file == state.facts()) {
+    error.hint = "restore facts.jsonl from a backup: it cannot be rebuilt from other files";
+  } else if (file == state.ledger()) {
+    error.hint =
+        "stop nexad and move ledger.jsonl away; the next start rebuilds it from the event log";
+  } else if (file == state.snapshot() || file == state.history()) {
+    error.hint =
+        "stop nexad and delete the snapshot; the next start rebuilds it and history.db from the "
+        "event log";
+  }
+  return error;
+}
+
+void check_history(const StateFolder& state, const Cluster& whole, const StateStore& store,
+                   StateReport& report) {
+  const Cluster& cluster = *store.cluster();
+  std::uint64_t sound = 0;
+  std::vector<core::Error> faults;
+  whole.for_each_job([&](const JobRecord& job) {
+    if (job.id >= cluster.next_job() || cluster.jobs().contains(job.id)) return;
+    const auto stored = store.history().read(job.id);
+    if (stored && *stored) {
+      ++sound;
+    } else {
+      faults.push_back(
+          stored ? damage_in(state.history(), fmt::format("job {} is missing", job.id.value), {})
+                 : stored.error());
+    }
+  });
+  if (faults.empty()) return report.checked.push_back(fmt::format("history: {} jobs", sound));
+  if (faults.size() > 1) faults[0].message += fmt::format(", and {} more jobs", faults.size() - 1);
+  report.damage.push_back(with_remedy(std::move(faults[0]), state));
+}
+
+void check_snapshot(const StateFolder& state, const Cluster& whole, StateReport& report) {
+  if (!std::filesystem::exists(state.snapshot())) {
+    report.checked.emplace_back("snapshot: none yet; the next start replays all events");
+    return;
+  }
+  const auto store = StateStore::open(io::read_only_storage(), state, {.read_only = true});
+  // Only a writer can roll back SQLite's journal.
+  if (!store && store.error().where.file == state.history() &&
+      std::filesystem::exists(state.history() + "-journal")) {
+    report.checked.emplace_back("snapshot: skipped; the next start rolls back a history commit");
+    return;
+  }
+  if (!store) return report.damage.push_back(with_remedy(store.error(), state));
+  if (std::optional<core::Error> fault = (*store)->snapshot_fault()) {
+    fault->hint = "the next start of nexad rebuilds the derived files from the event log";
+    if (fault->where.file == state.facts()) fault = with_remedy(*fault, state);
+    return report.damage.push_back(std::move(*fault));
+  }
+  report.checked.push_back(fmt::format("snapshot: {} live jobs, {} later events",
+                                       (*store)->cluster()->jobs().size(),
+                                       (*store)->events_to_replay()));
+  check_history(state, whole, **store, report);
+}
+
+/// Whether a directory holds exactly the files with this digest.
+bool holds_result(const std::string& outputs, const JobRecord& job, const core::Digest& digest) {
+  const auto tree =
+      io::job::hash_job_outputs(outputs, job.description.outputs, job.description.resources.files);
+  return tree && tree->digest == digest;
+}
+
+void check_results(const StateFolder& state, const Cluster& cluster, StateReport& report) {
+  std::uint64_t sound = 0;
+  cluster.for_each_job([&](const JobRecord& job) {
+    const bool is_purged = job.purged && job.purged->outputs;
+    if (job.phase() != JobPhase::accepted || job.control || is_purged) return;
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (!replica.digest || replica.verdict.state != validator::ReplicaState::valid) continue;
+      const std::string outputs =
+          state.replica(job.id, replica.replica, replica.attempt) + "/outputs";
+      if (holds_result(outputs, job, *replica.digest)) {
+        ++sound;
+        continue;
+      }
+      report.damage.push_back(damage_in(
+          outputs,
+          fmt::format("the outputs of replica {} of job {} are missing or changed",
+                      replica.replica.value, job.id.value),
+          fmt::format("restore them from a backup, or run 'nexa job purge {}'; an intact replica "
+                      "is served meanwhile, if there is one",
+                      job.id.value)));
+    }
+  });
+  report.checked.push_back(fmt::format("results: {} replicas have their recorded digests", sound));
+}
+
+void check_inputs(const StateFolder& state, const Cluster& cluster, StateReport& report) {
+  std::set<core::Digest> seen;
+  for (const auto& [id, job] : cluster.jobs()) {
+    if (!cluster.may_run_again(job)) continue;
+    for (const core::JobInput& input : job.description.inputs) {
+      if (!input.sha256 || !seen.insert(*input.sha256).second) continue;
+      const std::filesystem::path file = path_of_input(state, *input.sha256);
+      const auto tree = io::hash_tree(file.parent_path(), std::vector{file.filename().string()});
+      if (tree && tree->entries.size() == 1 && tree->entries[0].sha256 == *input.sha256) continue;
+      report.damage.push_back(damage_in(
+          file, fmt::format("the input '{}' of job {} is missing or changed", input.name, id.value),
+          "submit a job with the same input, which stores it again"));
+    }
+  }
+}
+
+}  // namespace
+
+Result<void> check_keys(const StateFolder& state, const Cluster& cluster) {
+  const std::string keys = state.path() + "/keys";
+  std::vector<std::string> files{keys + "/coordinator.key", keys + "/ledger.key"};
+  for (const NodeRecord& node : cluster.nodes()) {
+    // Slurm's nodes keep their own.
+    if (!cluster.setup().slurm) files.push_back(state.node_key_file(node.node.name));
+  }
+  std::vector<std::string> missing;
+  for (const std::string& file : files) {
+    const auto key = io::read_key_file(file);
+    if (key) continue;
+    if (key.error().code != core::ErrorCode::not_found) return key.error();
+    missing.push_back(file.substr(keys.size() + 1));
+  }
+  if (missing.empty()) return {};
+  const std::size_t count = missing.size();
+  constexpr std::size_t most_named = 4;
+  if (count > most_named) {
+    missing.resize(most_named);
+    missing.push_back(fmt::format("and {} more", count - most_named));
+  }
+  return damage_in(keys,
+                   fmt::format("keys of this cluster are missing: {}", fmt::join(missing, ", ")),
+                   "restore them from a backup; if they are lost for good, 'nexad "
+                   "--replace-lost-keys' creates new ones, and results that the old node keys "
+                   "signed can no longer be archived");
+}
+
+StateReport check_state(const std::string& path) {
+  StateReport report;
+  const auto state = StateFolder::existing(path);
+  if (!state) return {.checked = {}, .damage = {state.error()}};
+  const auto whole =
+      StateStore::open(io::read_only_storage(), *state, {.read_only = true, .use_snapshot = false});
+  if (!whole) return {.checked = {}, .damage = {with_remedy(whole.error(), *state)}};
+  if ((*whole)->cluster() == nullptr) {
+    report.damage.push_back(damage_in(state->facts(), "the event log is missing or empty",
+                                      "check --state, or restore the file from a backup"));
+    return report;
+  }
+  const Cluster& cluster = *(*whole)->cluster();
+  const FactLog& log = (*whole)->log();
+  report.checked.push_back(fmt::format(
+      "event log: {} events replay identically{}{}", log.facts(),
+      log.is_of_current_format() ? "" : "; the next start migrates it to the current format",
+      log.torn_bytes() == 0 ? "" : "; the next start truncates an unacknowledged last record"));
+  const std::uint64_t stored = (*whole)->ledger().recovery().entries;
+  report.checked.push_back(
+      fmt::format("ledger: {} entries match the event log{}", stored,
+                  stored == cluster.entries()
+                      ? ""
+                      : fmt::format("; nexad will append {} more", cluster.entries() - stored)));
+
+  check_snapshot(*state, cluster, report);
+  if (const auto keys = check_keys(*state, cluster); keys) {
+    report.checked.emplace_back("keys: all present");
+  } else {
+    report.damage.push_back(keys.error());
+  }
+  check_results(*state, cluster, report);
+  check_inputs(*state, cluster, report);
+  return report;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,77 @@
+#include "daemon/store/state_folder.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <utility>
+
+#include "io/crypto/key_file.hpp"
+#include "io/os/posix_file.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+Result<void> check_privacy(const std::string& path) {
+  struct stat found {};
+  if (::lstat(path.c_str(), &found) != 0) return io::system_error("look at", path, errno);
+  const bool is_ours = S_ISDIR(found.st_mode) && found.st_uid == ::geteuid();
+  if (is_ours && (found.st_mode & 077) == 0) return {};
+  return core::make_error(core::ErrorCode::refused,
+                          "the state folder '" + path + "' is open to others, or not ours",
+                          "it holds private keys: 'chmod 700' it, and give it to the user who runs "
+                          "the daemon");
+}
+
+}  // namespace
+
+Result<StateFolder> StateFolder::open(std::string path) {
+  if (auto made = io::make_folder(path); !made) return made.error();
+  if (auto ours = check_privacy(path); !ours) return ours.error();
+  for (const char* const name :
+       {"/keys", "/keys/nodes", "/cache", "/images", "/jobs", "/archives", "/signed"}) {
+    if (auto made = io::make_folder(path + name); !made) return made.error();
+  }
+  return StateFolder(std::move(path));
+}
+
+Result<StateFolder> StateFolder::existing(std::string path) {
+  if (auto ours = check_privacy(path); !ours) return ours.error();
+  return StateFolder(std::move(path));
+}
+
+std::string StateFolder::job(core::JobId job) const {
+  return path_ + "/jobs/" + std::to_string(job.value);
+}
+
+std::string StateFolder::replica(core::JobId id, core::ReplicaId replica,
+                                 std::uint32_t attempt) const {
+  const std::string folder = job(id) + '/' + std::to_string(replica.value);
+  return attempt == 0 ? folder : folder + '.' + std::to_string(attempt);
+}
+
+std::string StateFolder::node_key_file(const std::string& node) const {
+  return path_ + "/keys/nodes/" + node + ".key";
+}
+
+Result<io::NoteSigner> StateFolder::key(const std::string& file, const std::string& name) const {
+  const std::string path = path_ + "/keys/" + file;
+  auto known = io::read_key_file(path);
+  if (known || known.error().code != core::ErrorCode::not_found) return known;
+  io::NoteSigner made(name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
+  if (auto written = io::write_key_file(path, made); !written) return written.error();
+  return made;
+}
+
+std::string coordinator_name(const std::string& cluster) {
+  return cluster + "/coordinator";
+}
+
+std::string node_name(const std::string& cluster, const std::string& node) {
+  return cluster + "/node/" + node;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,67 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "core/ids.hpp"
+#include "core/result.hpp"
+#include "io/crypto/note_key.hpp"
+
+namespace nexa::daemon {
+
+/// Where a daemon keeps what it must not forget. Nobody else may look into it (mode 0700).
+///
+///   facts.jsonl    the event log, which is authoritative
+///   ledger.jsonl   the ledger, derived from it
+///   snapshot       the live state after some event
+///   history.db     the jobs that can no longer change
+///   attestations/  N.jsonl: what the nodes signed for job N, once its directory is purged
+///   checkpoint     the last signed checkpoint of the ledger, beside what has been signed: signed/
+///   keys/          coordinator.key, ledger.key, nodes/NAME.key
+///   cache/         inputs by their content
+///   images/        files of container images by their digests
+///   jobs/N/R/      the folder of replica R of job N, see `ReplicaTask`; R.A of a later attempt A
+///   archives/      of decided jobs, made when somebody asks
+///   receiving/     what nodes of a Slurm cluster are about to hand in
+class StateFolder {
+ public:
+  /// Makes what is missing. Errors: `refused` for a folder that is somebody else's or open to
+  /// others; `io`.
+  static core::Result<StateFolder> open(std::string path);
+
+  /// Changes nothing. Errors: as above, and `not_found`.
+  static core::Result<StateFolder> existing(std::string path);
+
+  [[nodiscard]] const std::string& path() const { return path_; }
+  [[nodiscard]] std::string facts() const { return path_ + "/facts.jsonl"; }
+  [[nodiscard]] std::string ledger() const { return path_ + "/ledger.jsonl"; }
+  [[nodiscard]] std::string snapshot() const { return path_ + "/snapshot"; }
+  [[nodiscard]] std::string history() const { return path_ + "/history.db"; }
+  [[nodiscard]] std::string attestations() const { return path_ + "/attestations"; }
+  [[nodiscard]] std::string checkpoint() const { return path_ + "/checkpoint"; }
+  [[nodiscard]] std::string signed_memory() const { return path_ + "/signed"; }
+  [[nodiscard]] std::string cache() const { return path_ + "/cache"; }
+  [[nodiscard]] std::string images() const { return path_ + "/images"; }
+  [[nodiscard]] std::string archives() const { return path_ + "/archives"; }
+  [[nodiscard]] std::string receiving() const { return path_ + "/receiving"; }
+  [[nodiscard]] std::string job(core::JobId job) const;
+  [[nodiscard]] std::string replica(core::JobId job, core::ReplicaId replica,
+                                    std::uint32_t attempt) const;
+  [[nodiscard]] std::string node_key_file(const std::string& node) const;
+
+  /// The key of that file below `keys/`, which is made where there is none, for the identity
+  /// `name`. Errors: those of `io::read_key_file` and `io::write_key_file`.
+  [[nodiscard]] core::Result<io::NoteSigner> key(const std::string& file,
+                                                 const std::string& name) const;
+
+ private:
+  explicit StateFolder(std::string path) : path_(std::move(path)) {}
+  std::string path_;
+};
+
+/// The identities of a cluster's keys: `NAME/coordinator`, `NAME/node/cpu-1`. In statements they
+/// stand behind `https://`.
+std::string coordinator_name(const std::string& cluster);
+std::string node_name(const std::string& cluster, const std::string& node);
+
+}  // namespace nexa::daemon

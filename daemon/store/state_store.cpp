@@ -1,0 +1,207 @@
+#include "daemon/store/state_store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/store/fact_replay.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::ErrorCode;
+using core::Result;
+
+constexpr std::uint64_t fewest_events_per_snapshot = 2000;
+constexpr std::uint64_t events_per_live_job = 4;
+constexpr core::Duration snapshot_interval = core::seconds(3600);
+
+core::Error fault_in(ErrorCode code, const std::string& file, std::string message,
+                     std::string hint = {}, int line = 0) {
+  return core::make_error(code, std::move(message), std::move(hint),
+                          {.file = file, .line = line, .column = 0});
+}
+
+/// An error of a snapshot that a later release has written gets advice.
+core::Error with_advice(core::Error error, const std::string& snapshot) {
+  if (error.where.file.empty()) error.where.file = snapshot;
+  if (error.code == ErrorCode::unsupported && error.hint.empty()) {
+    error.hint = "a later release has written it: run that one, or restore an earlier backup";
+  }
+  return error;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<StateStore>> StateStore::open(io::Storage& storage, const StateFolder& state,
+                                                     Options options) {
+  std::unique_ptr<StateStore> store(new StateStore(storage, state, options));
+  const auto snapshot = store->usable_snapshot();
+  if (!snapshot) return snapshot.error();
+  if (auto done = store->recover(*snapshot); !done) return done.error();
+  return store;
+}
+
+Result<std::optional<Snapshot>> StateStore::usable_snapshot() {
+  const std::optional<Snapshot> none;
+  if (!options_.use_snapshot) return none;
+  auto snapshot = read_snapshot(storage_, state_.snapshot());
+  if (!snapshot && snapshot.error().code == ErrorCode::not_found) return none;
+  const Result<void> fits = snapshot ? check_files_against(*snapshot) : snapshot.error();
+  if (fits) return std::optional(std::move(*snapshot));
+  if (fits.error().code != ErrorCode::corrupt) return with_advice(fits.error(), state_.snapshot());
+  snapshot_fault_ = fits.error();
+  return none;
+}
+
+/// `corrupt`: the event log can make up for it.
+Result<void> StateStore::check_files_against(const Snapshot& snapshot) {
+  const auto log = tail_digest(storage_, state_.facts(), snapshot.log.bytes);
+  if (!log) return log.error();
+  if (!*log) {
+    return fault_in(ErrorCode::refused, state_.facts(),
+                    "the event log is missing or ends before the snapshot, which follows event " +
+                        std::to_string(snapshot.log.lines - 1),
+                    "restore it from a backup; to go back to an older state, restore the whole "
+                    "state directory");
+  }
+  if (**log != snapshot.log_tail) {
+    return fault_in(ErrorCode::corrupt, state_.facts(), "it was changed after the snapshot");
+  }
+  const auto ledger = tail_digest(storage_, state_.ledger(), snapshot.ledger.bytes);
+  if (!ledger) return ledger.error();
+  if (*ledger != snapshot.ledger_tail) {
+    return fault_in(ErrorCode::corrupt, state_.ledger(),
+                    "it is missing, or was truncated or changed after the snapshot");
+  }
+  auto history = HistoryFile::open(state_.history(), options_.read_only);
+  if (!history) return history.error();
+  if ((*history)->events() < snapshot.history_events) {
+    return fault_in(ErrorCode::corrupt, state_.history(),
+                    "it is missing or older than the snapshot");
+  }
+  history_ = std::move(*history);
+  return {};
+}
+
+Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
+  // The ledger is written by commits alone, so that it is never ahead of the event log.
+  auto ledger = ReplayedLedger::open(storage_,
+                                     {.journal = state_.ledger(),
+                                      .checkpoint = state_.checkpoint(),
+                                      .memory = state_.signed_memory(),
+                                      .piece = SIZE_MAX},
+                                     snapshot ? snapshot->ledger : io::LedgerPosition{});
+  if (!ledger) return ledger.error();
+  ledger_ = std::move(*ledger);
+
+  FactReplay replay;
+  if (snapshot) {
+    auto restored = Cluster::restore(snapshot->cluster, ledger_.get(), history_.get());
+    if (!restored) return with_advice(restored.error(), state_.snapshot());
+    replay.cluster = std::move(*restored);
+    attempted_ = covered_ = snapshot->log.lines - 1;
+    attempted_at_ = replay.cluster->time();
+  } else {
+    history_ = HistoryFile::start_again(state_.history(), options_.read_only);
+  }
+
+  const auto take = [&](RecordedFact&& recorded, int line) -> Result<void> {
+    if (auto done = decide_again(replay, recorded, line, ledger_.get(), history_.get()); !done) {
+      return done;
+    }
+    if (replay.divergence) {
+      return fault_in(ErrorCode::corrupt, state_.facts(),
+                      "after this event the recorded " + replay.divergence->what +
+                          " differ from what is decided now",
+                      "the event log was changed: restore it from a backup", line);
+    }
+    purges_.insert(replay.cluster->purges().begin(), replay.cluster->purges().end());
+    replay.cluster->release_final_jobs();
+    if (!std::holds_alternative<Compacted>(recorded.fact)) return {};
+    // Frees memory in a long replay. If the disk is full, the next snapshot tries again.
+    static_cast<void>(history_->commit(static_cast<std::uint64_t>(line - 1)).has_value());
+    return ledger_->commit();
+  };
+  auto log =
+      FactLog::open(storage_, state_.facts(), take, snapshot ? snapshot->log : LogPosition{});
+  if (!log) return log.error();
+  log_.emplace(std::move(*log));
+  cluster_ = std::move(replay.cluster);
+
+  if (auto done = ledger_->commit(); !done) return done;
+  if (ledger_->entries_ahead() == 0) return {};
+  return fault_in(ErrorCode::corrupt, state_.facts(),
+                  "the ledger has entries that the event log does not account for",
+                  "the event log is missing or is an old copy: restore it from a backup");
+}
+
+Result<void> StateStore::found(const Founded& fact, core::Time now) {
+  auto cluster = Cluster::found(fact, now, ledger_.get(), history_.get());
+  if (!cluster) return cluster.error();
+  cluster_ = std::move(*cluster);
+  attempted_at_ = now;
+  record(fact, now);
+  return {};
+}
+
+void StateStore::record(const ClusterFact& fact, core::Time now) {
+  log_->append({.time = now,
+                .fact = fact,
+                .decisions = cluster_->decisions(),
+                .entries = cluster_->entries()});
+}
+
+Result<void> StateStore::apply(const ClusterFact& fact, core::Time now) {
+  auto answer = cluster_->apply(fact, now);
+  record(fact, now);
+  purges_.insert(cluster_->purges().begin(), cluster_->purges().end());
+  return answer;
+}
+
+Result<void> StateStore::commit_ledger() {
+  if (auto done = log_->commit(); !done) return done;
+  return ledger_->commit();
+}
+
+bool StateStore::is_snapshot_due(core::Time now) const {
+  const std::uint64_t events = log_->facts() - attempted_;
+  // One event is the wake-up that follows a snapshot.
+  if (events > 1 && now - attempted_at_ >= snapshot_interval) return true;
+  return events >=
+         std::max(fewest_events_per_snapshot,
+                  events_per_live_job * (cluster_->jobs().size() + cluster_->vesting_jobs()));
+}
+
+Result<Snapshot> StateStore::take_snapshot(core::Time now) {
+  if (auto done = apply(Compacted{}, now); !done) return done.error();
+  if (auto done = commit_ledger(); !done) return done.error();
+  attempted_ = log_->facts();
+  attempted_at_ = now;
+  Snapshot snapshot;
+  snapshot.log = log_->position();
+  snapshot.ledger = ledger_->file().position();
+  snapshot.cluster = cluster_->save();
+  return snapshot;
+}
+
+Result<void> StateStore::save(Snapshot snapshot) {
+  const std::uint64_t events = snapshot.log.lines - 1;
+  if (auto done = history_->commit(events); !done) return done;
+  snapshot.history_events = history_->events();
+
+  const auto log = tail_digest(storage_, state_.facts(), snapshot.log.bytes);
+  if (!log) return log.error();
+  const auto ledger = tail_digest(storage_, state_.ledger(), snapshot.ledger.bytes);
+  if (!ledger) return ledger.error();
+  if (!*log || !*ledger) {
+    return fault_in(ErrorCode::corrupt, *log ? state_.ledger() : state_.facts(),
+                    "it was deleted or truncated while nexad was running");
+  }
+  snapshot.log_tail = **log;
+  snapshot.ledger_tail = **ledger;
+  if (auto done = write_snapshot(storage_, state_.snapshot(), snapshot); !done) return done;
+  covered_ = events;
+  return {};
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,90 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/state/cluster.hpp"
+#include "daemon/store/fact_log.hpp"
+#include "daemon/store/history_file.hpp"
+#include "daemon/store/replayed_ledger.hpp"
+#include "daemon/store/snapshot_file.hpp"
+#include "daemon/store/state_folder.hpp"
+
+namespace nexa::daemon {
+
+/// A cluster and the files that make it durable. The event log is authoritative; the ledger, the
+/// history and the snapshot are derived from it, and are written after it, in this order.
+class StateStore {
+ public:
+  struct Options {
+    bool read_only = false;  ///< of the history; the other files go by the storage
+    bool use_snapshot = true;
+  };
+
+  /// Loads the snapshot and replays the events after it. Without a usable snapshot it replays all
+  /// events, which also rebuilds the ledger and the history. `storage` must outlive the store.
+  ///
+  /// Errors: `conflict` if another process has the files; `corrupt` if they contradict each other;
+  /// `unsupported` if a later release has written them; `io`.
+  static core::Result<std::unique_ptr<StateStore>> open(io::Storage& storage,
+                                                        const StateFolder& state, Options options);
+
+  /// Null until `found`.
+  [[nodiscard]] Cluster* cluster() const { return cluster_.get(); }
+  [[nodiscard]] const HistoryFile& history() const { return *history_; }
+  [[nodiscard]] io::LedgerJournal& ledger() const { return ledger_->file(); }
+  [[nodiscard]] const FactLog& log() const { return *log_; }
+  /// Why the snapshot was not used, if there is one.
+  [[nodiscard]] const std::optional<core::Error>& snapshot_fault() const { return snapshot_fault_; }
+  /// Events that the last snapshot does not cover.
+  [[nodiscard]] std::uint64_t events_to_replay() const { return log_->facts() - covered_; }
+  /// `Cluster::purges` since the last call. Replayed events count: a crash may have left files.
+  [[nodiscard]] std::set<core::JobId> take_purges() { return std::exchange(purges_, {}); }
+
+  /// Converts an event log of an earlier format. Must precede the first new event.
+  core::Result<void> migrate() { return log_->migrate(); }
+  core::Result<void> found(const Founded& fact, core::Time now);
+  /// Applies an event and appends it to the log. Returns the answer of `Cluster::apply`.
+  core::Result<void> apply(const ClusterFact& fact, core::Time now);
+
+  // After an error of these the process must end.
+  core::Result<void> commit_events() { return log_->commit(); }
+  /// Commits the events too: the ledger must never be ahead of them.
+  core::Result<void> commit_ledger();
+  /// Applies `Compacted`, commits, and returns the state at that event for `save`.
+  core::Result<Snapshot> take_snapshot(core::Time now);
+
+  /// After an error the previous snapshot is still valid, and the cluster can go on.
+  core::Result<void> save(Snapshot snapshot);
+  /// Snapshots come after a number of events in proportion to their own cost, or hourly.
+  [[nodiscard]] bool is_snapshot_due(core::Time now) const;
+
+ private:
+  StateStore(io::Storage& storage, StateFolder state, Options options)
+      : storage_(storage), state_(std::move(state)), options_(options) {}
+
+  core::Result<std::optional<Snapshot>> usable_snapshot();
+  core::Result<void> check_files_against(const Snapshot& snapshot);
+  core::Result<void> recover(const std::optional<Snapshot>& snapshot);
+  void record(const ClusterFact& fact, core::Time now);
+
+  io::Storage& storage_;
+  StateFolder state_;
+  Options options_;
+  std::unique_ptr<ReplayedLedger> ledger_;
+  std::unique_ptr<HistoryFile> history_;
+  std::unique_ptr<Cluster> cluster_;
+  std::optional<FactLog> log_;
+  std::optional<core::Error> snapshot_fault_;
+  std::set<core::JobId> purges_;
+  std::uint64_t covered_ = 0;    ///< events
+  std::uint64_t attempted_ = 0;  ///< events at the last snapshot, even if it could not be saved
+  core::Time attempted_at_{};
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,231 @@
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <system_error>
+#include <utility>
+
+#include "daemon/verify/evidence.hpp"
+#include "io/attest/archive.hpp"
+#include "io/attest/manifest.hpp"
+#include "io/crypto/minisign.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+using Json = nlohmann::ordered_json;
+namespace fs = std::filesystem;
+
+constexpr const char* readme_text =
+    R"(The verified result of job {job}, and what is needed to check it without asking anybody.
+
+  {job}.intoto.jsonl     what each node has signed about its own copy, and the verdict
+  SHA256SUMS             of all files: sha256sum --check SHA256SUMS
+  {job}.evidence/        contract.json: what was asked for; its SHA-256 is the contract's digest
+                         tree.json: the result with its folders, links and modes
+                         receipts/: entries of the ledger about this job, with proofs
+                         nodes.vkeys, coordinator.vkey: the keys, as the cluster names them
+
+  nexa attest verify --archive {job}.tar --key nodes.vkeys --verifier coordinator.vkey
+  minisign -Vm {job}.tar -p coordinator.pub
+
+Keys that came with the archive show that it is consistent. That they are the right ones you have
+to know from elsewhere: ask the cluster's administrator for the coordinator's key.
+)";
+
+/// Names at the top of the archive that are its own.
+bool is_taken(const std::string& name, const std::string& job) {
+  const std::string first = name.substr(0, name.find('/'));
+  return first == io::manifest_name || first == job + ".evidence" ||
+         first.ends_with(io::bundle_suffix);
+}
+
+Result<void> make_folders(const std::string& path) {
+  std::error_code failure;
+  fs::create_directories(path, failure);
+  if (failure) return io::system_error("make the folder", path, failure.value());
+  return {};
+}
+
+/// Gives a file a second name, or copies it where that cannot be.
+Result<void> put_output(const std::string& from, const std::string& to) {
+  std::error_code failure;
+  fs::create_hard_link(from, to, failure);
+  if (!failure) return {};
+  fs::copy_file(from, to, failure);
+  if (failure) return io::system_error("copy to", to, failure.value());
+  return {};
+}
+
+const char* word_for(io::TreeEntryKind kind) {
+  switch (kind) {
+    case io::TreeEntryKind::file:
+      return "file";
+    case io::TreeEntryKind::folder:
+      return "folder";
+    case io::TreeEntryKind::link:
+      return "link";
+  }
+  return "unknown";
+}
+
+class ArchiveMaker {
+ public:
+  ArchiveMaker(const JobEvidence& evidence, const ArchivePlan& plan,
+               const io::NoteSigner& coordinator)
+      : evidence_(evidence),
+        plan_(plan),
+        coordinator_(coordinator),
+        folder_(plan.work + '/' + evidence.job),
+        extras_(folder_ + '/' + evidence.job + ".evidence") {}
+
+  Result<EvidenceArchive> run() {
+    const auto bundle = make_bundle(evidence_, coordinator_);
+    if (!bundle) return bundle.error();
+    if (auto made = make_folders(extras_ + "/receipts"); !made) return made.error();
+    if (auto put = put_outputs(); !put) return put.error();
+    const std::string name = folder_ + '/' + evidence_.job + std::string(io::bundle_suffix);
+    if (auto put = put_text(name, bundle->text); !put) return put.error();
+    if (auto put = put_extras(); !put) return put.error();
+    if (auto put = put_receipts(); !put) return put.error();
+    return packed();
+  }
+
+ private:
+  static Result<void> put_text(const std::string& path, std::string_view text) {
+    return io::write_file(path, text);
+  }
+
+  Result<void> put_outputs() {
+    for (const io::TreeEntry& entry : plan_.tree.entries) {
+      if (is_taken(entry.name, evidence_.job)) {
+        return make_error(ErrorCode::unsupported,
+                          "the output '" + entry.name + "' has a name that the archive uses itself",
+                          "fetch the outputs without an archive, and give it another name in the "
+                          "job");
+      }
+      if (auto put = put_entry(entry); !put) return put;
+    }
+    return {};
+  }
+
+  Result<void> put_entry(const io::TreeEntry& entry) {
+    if (entry.kind != io::TreeEntryKind::file) return {};
+    const std::string to = folder_ + '/' + entry.name;
+    const std::string from = plan_.outputs + '/' + entry.name;
+    if (auto made = make_folders(fs::path(to).parent_path().string()); !made) return made;
+    if (auto put = put_output(from, to); !put) return put;
+    const auto digest = io::sha256_file(to);
+    if (!digest) return digest.error();
+    if (*digest != entry.sha256) {
+      return make_error(ErrorCode::conflict,
+                        "the output '" + entry.name +
+                            "' is no longer what was verified: its "
+                            "SHA-256 is " +
+                            to_hex(*digest) + " instead of " + to_hex(entry.sha256),
+                        "somebody has changed the daemon's state folder");
+    }
+    return {};
+  }
+
+  [[nodiscard]] Result<std::string> tree_text() const {
+    Json document{{"schema", "nexa.tree/1"},
+                  {"digest", to_hex(plan_.tree.digest)},
+                  {"bytes", plan_.tree.bytes},
+                  {"entries", Json::array()}};
+    for (const io::TreeEntry& entry : plan_.tree.entries) {
+      Json row{{"name", entry.name}, {"kind", word_for(entry.kind)}};
+      if (entry.kind == io::TreeEntryKind::file) {
+        row["executable"] = entry.executable;
+        row["bytes"] = entry.bytes;
+      }
+      if (entry.kind == io::TreeEntryKind::link) {
+        std::error_code failure;
+        const std::string path = plan_.outputs + '/' + entry.name;
+        row["target"] = fs::read_symlink(path, failure).string();
+        if (failure) return io::system_error("read the link", path, failure.value());
+      }
+      row["sha256"] = to_hex(entry.sha256);
+      document["entries"].push_back(std::move(row));
+    }
+    return document.dump(1) + '\n';
+  }
+
+  [[nodiscard]] std::string node_keys() const {
+    std::string text;
+    for (const EvidenceReplica& replica : evidence_.replicas) {
+      const std::string line = replica.key.to_text() + '\n';
+      if (text.find(line) == std::string::npos) text += line;
+    }
+    return text;
+  }
+
+  Result<void> put_extras() {
+    const auto tree = tree_text();
+    if (!tree) return tree.error();
+    std::string readme = fmt::format(readme_text, fmt::arg("job", evidence_.job));
+    if (!evidence_.unverified.empty()) readme += "\nNot compared, and therefore not verified:\n";
+    for (const io::UnverifiedPart& each : evidence_.unverified) {
+      readme += "  " + each.path + ": " + each.part + '\n';
+    }
+    const std::pair<const char*, std::string> files[] = {
+        {"contract.json", evidence_.contract},
+        {"tree.json", *tree},
+        {"nodes.vkeys", node_keys()},
+        {"coordinator.vkey", coordinator_.key().to_text() + '\n'},
+        {"README", readme}};
+    for (const auto& [name, text] : files) {
+      if (auto put = put_text(extras_ + '/' + name, text); !put) return put;
+    }
+    return {};
+  }
+
+  Result<void> put_receipts() {
+    for (const EvidenceReceipt& receipt : evidence_.receipts) {
+      const std::string path = extras_ + "/receipts/" + std::to_string(receipt.index);
+      // The proof is one of the line without its line break, so the file has none either.
+      if (auto put = put_text(path + ".json", receipt.line); !put) return put;
+      if (auto put = put_text(path + ".tlog-proof", receipt.proof); !put) return put;
+    }
+    return {};
+  }
+
+  [[nodiscard]] Result<EvidenceArchive> packed() const {
+    EvidenceArchive archive;
+    archive.name = evidence_.job + ".tar";
+    archive.path = plan_.work + '/' + archive.name;
+    if (auto written = io::write_archive(folder_, archive.path); !written) return written.error();
+    const io::PublicKey& key = coordinator_.key().key();
+    const io::MinisignId id = io::minisign_id(key);
+    auto signature = io::minisign_sign(
+        archive.path, coordinator_.signing_key(), id, "nexapod result archive",
+        "file:" + archive.name + "\tsigner:" + coordinator_.key().name() + "\thashed");
+    if (!signature) return signature.error();
+    archive.signature = *std::move(signature);
+    archive.public_key = io::to_text(io::MinisignKey{.id = id, .key = key});
+    return archive;
+  }
+
+  const JobEvidence& evidence_;
+  const ArchivePlan& plan_;
+  const io::NoteSigner& coordinator_;
+  std::string folder_;  ///< what is packed
+  std::string extras_;  ///< … and the folder in it that is ours
+};
+
+}  // namespace
+
+Result<EvidenceArchive> write_evidence_archive(const JobEvidence& evidence, const ArchivePlan& plan,
+                                               const io::NoteSigner& coordinator) {
+  return ArchiveMaker(evidence, plan, coordinator).run();
+}
+
+}  // namespace nexa::daemon

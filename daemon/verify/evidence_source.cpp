@@ -1,0 +1,163 @@
+#include "daemon/verify/evidence_source.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <filesystem>
+#include <utility>
+
+#include "io/attest/dsse.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/journal/ledger_proof.hpp"
+#include "io/journal/receipt.hpp"
+#include "io/os/read_file.hpp"
+#include "protocol/replica_task.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+constexpr std::size_t longest_evidence = std::size_t{8} << 20;
+/// Each costs a pass over the ledger. The verdict comes first, and what was paid behind it.
+constexpr std::size_t most_receipts = 32;
+
+/// A folder that goes with what is in it.
+class TemporaryFolder {
+ public:
+  explicit TemporaryFolder(std::string pattern) : path_(std::move(pattern)) {
+    if (::mkdtemp(path_.data()) == nullptr) path_.clear();
+  }
+  TemporaryFolder(const TemporaryFolder&) = delete;
+  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
+  ~TemporaryFolder() {
+    std::error_code ignored;
+    if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  }
+  [[nodiscard]] const std::string& path() const { return path_; }
+
+ private:
+  std::string path_;
+};
+
+/// The key that a result is signed with. Its node may have another one by now, or have left.
+Result<io::NoteKey> key_behind(const Host& host, const std::string& node,
+                               const std::string& envelope) {
+  const auto current = host.node_note_key(node);
+  const auto [begin, end] = host.cluster().former_keys().equal_range(node);
+  const auto signed_by = io::parse_envelope(envelope, "envelope");
+  for (auto former = begin; former != end && signed_by; ++former) {
+    const std::string id = io::envelope_key_id(former->second.key());
+    if (!signed_by->signatures.empty() && signed_by->signatures[0].key_id == id) {
+      return former->second;
+    }
+  }
+  return current || begin == end ? current : Result<io::NoteKey>(std::prev(end)->second);
+}
+
+Result<EvidenceReplica> evidence_of(const Host& host, const JobRecord& job,
+                                    const ReplicaRecord& replica) {
+  const core::VirtualNode& node = host.cluster().nodes()[replica.node.value].node;
+  std::string envelope;
+  const std::string file = host.folder_of(job, replica) + "/reveal.json";
+  if (const auto text = io::read_file(file, longest_evidence)) {
+    if (auto reveal = protocol::parse_replica_reveal(*text, file))
+      envelope = std::move(reveal->envelope);
+  }
+  const auto key = key_behind(host, node.name, envelope);
+  if (!key) return key.error();
+  EvidenceReplica evidence{
+      .invocation = {.job = std::to_string(job.id.value),
+                     .replica = replica.replica.value,
+                     .attempt = replica.attempt},
+      .node = node.name,
+      .key = *key,
+      .state = replica.verdict.state,
+      .ground = replica.verdict.ground,
+      .envelope = std::move(envelope),
+      .domains = {{"machine", node.name}, {"owner", node.owner}, {"site", node.site}}};
+  if (!node.rack.empty()) evidence.domains.emplace_back("rack", node.site + '/' + node.rack);
+  return evidence;
+}
+
+}  // namespace
+
+Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job) {
+  EvidenceSource source;
+  JobEvidence& evidence = source.evidence_;
+  evidence.job = std::to_string(job.id.value);
+  evidence.contract = job.plan.contract;
+  evidence.contract_digest = job.plan.contract_digest;
+  evidence.policy = io::sha256(host.cluster().setup_text().file);
+  evidence.decided = job.decided->time;
+  evidence.rule = job.decided->rule;
+  const ReplicaRecord& canonical = *job.find(job.canonical());
+  evidence.canonical = {
+      .job = evidence.job, .replica = canonical.replica.value, .attempt = canonical.attempt};
+  for (const ReplicaRecord& replica : job.replicas) {
+    auto one = evidence_of(host, job, replica);
+    if (!one) return one.error();
+    evidence.replicas.push_back(std::move(*one));
+  }
+  // The verdict names the files of the canonical replica, so no others can stand in for them.
+  source.stored_ = StoredResult::of_verdict(host, job, StoredResult::Fallback::identical);
+  for (const core::JobOutput& output : job.description.outputs) {
+    std::string part = io::job::unverified_part(output);
+    if (!part.empty()) evidence.unverified.push_back({output.path, std::move(part)});
+  }
+  source.work_ = host.state().archives();
+  source.journal_ = host.state().ledger();
+  const auto entries = host.cluster().entries_of(job.id);
+  for (const JobEntry& entry : entries) source.entries_.push_back(entry.number);
+  if (source.entries_.size() > most_receipts) {
+    source.entries_.erase(source.entries_.begin(),
+                          source.entries_.end() - static_cast<std::ptrdiff_t>(most_receipts));
+  }
+  auto checkpoint = host.sign_ledger();
+  if (!checkpoint) return checkpoint.error();
+  source.checkpoint_ = std::move(*checkpoint);
+  source.coordinator_key_file_ = host.state().path() + "/keys/coordinator.key";
+  return source;
+}
+
+Result<void> EvidenceSource::add_receipts(JobEvidence& evidence) const {
+  for (const std::uint64_t entry : entries_) {
+    auto proven = io::prove_entry(journal_, entry, checkpoint_);
+    if (!proven) return proven.error();
+    evidence.receipts.push_back(
+        {.index = entry, .line = proven->line, .proof = io::to_text(proven->receipt)});
+  }
+  return {};
+}
+
+Result<MadeArchive> EvidenceSource::make() const {
+  const auto result = stored_.find_intact();
+  if (!result) return result.error();
+  JobEvidence evidence = evidence_;
+  if (auto added = add_receipts(evidence); !added) return added.error();
+  auto coordinator = io::read_key_file(coordinator_key_file_);
+  if (!coordinator) return coordinator.error();
+  const TemporaryFolder work(work_ + "/making.XXXXXX");
+  if (work.path().empty()) return io::system_error("make a folder in", work_, errno);
+  auto archive = write_evidence_archive(
+      evidence, {.outputs = result->directory, .tree = result->tree, .work = work.path()},
+      *coordinator);
+  if (!archive) return archive.error();
+  MadeArchive made;
+  made.file.reset(::open(archive->path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+  struct stat found {};
+  if (!made.file.is_open() || ::fstat(made.file.get(), &found) != 0) {
+    return io::system_error("open", archive->path, errno);
+  }
+  made.bytes = static_cast<std::uint64_t>(found.st_size);
+  made.archive = std::move(*archive);
+  made.verifier = coordinator->key().to_text();
+  return made;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,172 @@
+#include "daemon/verify/examination.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <limits>
+#include <optional>
+#include <utility>
+
+#include "daemon/verify/result_stage.hpp"
+#include "io/attest/dsse.hpp"
+#include "io/compare/output_comparer.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/os/boot_id.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/read_file.hpp"
+#include "io/tree/output_tree.hpp"
+#include "validator/commit.hpp"
+#include "worker/result_subjects.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+constexpr std::size_t longest_reveal = std::size_t{8} << 20;
+
+/// Why the statement does not prove the result; nothing where it does.
+std::optional<std::string> fault_of_statement(const Examination& wanted,
+                                              const protocol::ReplicaReveal& reveal,
+                                              const io::OutputTree& tree) {
+  const io::PublicKey key{wanted.node_key};
+  const auto envelope = io::parse_envelope(reveal.envelope, "envelope");
+  if (!envelope) return "its statement is no envelope: " + envelope.error().message;
+  const auto payload = io::verify_envelope(*envelope, std::span(&key, 1));
+  if (!payload) return "its statement is not signed by the node's key";
+  const auto statement = io::parse_statement(*payload, "statement");
+  if (!statement) return "its statement cannot be read: " + statement.error().message;
+  const auto* result = std::get_if<io::ResultAttestation>(&*statement);
+  if (result == nullptr) return "its statement is not about a result";
+  if (!(result->invocation == wanted.invocation)) {
+    return "its statement is about replica " + io::to_text(result->invocation) + " and not " +
+           io::to_text(wanted.invocation);
+  }
+  if (!result->binding || !(*result->binding == wanted.binding)) {
+    return "its statement was made for another contract or attempt";
+  }
+  if (result->node != wanted.node_uri) return "its statement is that of another node";
+  std::vector<io::OutputFile> files = worker::subjects_of(tree);
+  std::vector<io::OutputFile> stated = result->outputs;
+  std::sort(files.begin(), files.end());
+  std::sort(stated.begin(), stated.end());
+  if (files != stated) return "its statement names other files than it handed in";
+  return std::nullopt;
+}
+
+/// Puts files and names of a tree on disk.
+Result<void> make_durable(const std::string& folder) {
+  std::error_code error;
+  std::vector<std::string> paths{folder};
+  for (auto it = std::filesystem::recursive_directory_iterator(folder, error);
+       !error && it != std::filesystem::recursive_directory_iterator(); it.increment(error)) {
+    const auto kind = it->symlink_status(error).type();
+    const bool has_content = kind == std::filesystem::file_type::regular ||
+                             kind == std::filesystem::file_type::directory;
+    if (has_content) paths.push_back(it->path().string());
+  }
+  if (error) return io::system_error("list", folder, error.value());
+  for (const std::string& path : paths) {
+    const io::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+    if (!file.is_open()) return io::system_error("open", path, errno);
+    if (::fsync(file.get()) != 0) return io::system_error("sync", path, errno);
+  }
+  return {};
+}
+
+std::uint64_t distance_in_ppm(double distance) {
+  const double scaled = distance * 1e6;
+  return scaled < 1e18 ? static_cast<std::uint64_t>(scaled)
+                       : std::numeric_limits<std::uint64_t>::max();
+}
+
+/// What the outputs of two replicas are to each other, all comparators together.
+Result<ResultComparison> compare_with(io::compare::OutputComparer& comparer, const std::string& own,
+                                      const EarlierResult& earlier, const ResultStage& stage) {
+  const auto paths = comparer.compare(stage.outputs_of(own), stage.outputs_of(earlier.folder),
+                                      io::compare::OutputComparer::Until::first_difference);
+  if (!paths) return paths.error();
+  ResultComparison found{
+      .other = earlier.replica, .equal = true, .distance = 0, .lean_permille = 0, .reason = {}};
+  for (const io::compare::ComparedPath& path : *paths) {
+    found.equal = path.outcome.equal;
+    found.distance = std::max(found.distance, distance_in_ppm(path.outcome.distance));
+    if (!path.outcome.reason.empty()) found.reason = path.name + ": " + path.outcome.reason;
+  }
+  return found;
+}
+
+Examined unproven(std::string problem) {
+  Examined examined;
+  examined.problem = std::move(problem);
+  return examined;
+}
+
+/// Whether this machine has run since the node committed to it: outputs are put on disk here, so
+/// some of them may have been lost if not.
+bool is_of_this_boot(const std::string& folder) {
+  const std::string file = folder + "/commit.json";
+  const auto text = io::read_file(file, longest_reveal);
+  const auto commit = text ? protocol::parse_replica_commit(*text, file) : text.error();
+  return commit && commit->boot == io::boot_id();
+}
+
+Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
+  const std::string file = wanted.folder + "/reveal.json";
+  const auto text = io::read_file(file, longest_reveal);
+  if (!text) return text.error();
+  const auto reveal = protocol::parse_replica_reveal(*text, file);
+  if (!reveal) return unproven("what it handed in cannot be read: " + reveal.error().message);
+  const bool holds = validator::opens(io::sha256_of_parts, wanted.commitment,
+                                      {.task = wanted.binding.contract,
+                                       .node_key = wanted.node_key,
+                                       .attempt = wanted.invocation.attempt},
+                                      {.result = reveal->result, .salt = reveal->salt});
+  if (!holds) return unproven("its result is not the one that it committed to");
+  const auto tree =
+      io::job::hash_job_outputs(wanted.folder + "/outputs", wanted.outputs, wanted.files);
+  // That this machine cannot read them well is no fault of theirs.
+  const bool is_readable = tree || (tree.error().code != core::ErrorCode::io &&
+                                    tree.error().code != core::ErrorCode::conflict);
+  if (!is_readable) return tree.error();
+  if (!tree) return unproven("its outputs cannot be hashed: " + tree.error().message);
+  if (tree->digest != reveal->result) {
+    return unproven("the outputs that it handed in are not those that it committed to");
+  }
+  if (auto fault = fault_of_statement(wanted, *reveal, *tree)) return unproven(*fault);
+  if (!wanted.outputs.empty()) {
+    if (auto durable = make_durable(wanted.folder + "/outputs"); !durable) return durable.error();
+  }
+  Examined examined;
+  examined.proven = true;
+  examined.digest = tree->digest;
+  examined.envelope = reveal->envelope;
+  if (wanted.exact || wanted.earlier.empty()) return examined;
+  io::compare::OutputComparer comparer(wanted.outputs, wanted.folder);
+  for (const EarlierResult& earlier : wanted.earlier) {
+    auto comparison = compare_with(comparer, wanted.folder, earlier, stage);
+    if (!comparison) return comparison.error();
+    examined.comparisons.push_back(std::move(*comparison));
+  }
+  return examined;
+}
+
+}  // namespace
+
+Result<Examined> examine(const Examination& wanted) {
+  return examine(wanted, ResultStage());
+}
+
+Result<Examined> examine(const Examination& wanted, const ResultStage& stage) {
+  auto examined = look_at(wanted, stage);
+  const bool is_kept = wanted.handed_in || is_of_this_boot(wanted.folder);
+  if ((examined && examined->proven) || is_kept) return examined;
+  return core::make_error(core::ErrorCode::corrupt,
+                          "this machine went down before its outputs were on disk");
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,193 @@
+#include "daemon/verify/result_findings.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/host.hpp"
+#include "daemon/verify/result_stage.hpp"
+#include "io/compare/archive_reader.hpp"
+#include "io/compare/diagnosis/diagnosis.hpp"
+#include "io/compare/result_tree.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/os/read_file.hpp"
+#include "worker/replica_folder.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// They become part of a reply, whose size the protocol limits.
+constexpr std::size_t longest_findings = std::size_t{1} << 20;
+
+std::string findings_text(const Json& findings) {
+  return findings.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
+/// Null if the replica has none.
+Json read_findings(const std::string& folder) {
+  const auto text = io::read_file(folder + "/findings.json", longest_findings);
+  Json findings = text ? Json::parse(*text, nullptr, false) : Json();
+  return findings.is_object() ? findings : Json();
+}
+
+/// The last line of a replica's standard error that is not blank; empty if there is none.
+std::string last_error_line(const std::string& folder) {
+  constexpr off_t tail_bytes = 300;
+  const io::FileDescriptor file(
+      ::open((folder + "/stderr").c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+  const off_t size = file.is_open() ? ::lseek(file.get(), 0, SEEK_END) : 0;
+  if (size <= 0) return {};
+  std::string tail(static_cast<std::size_t>(std::min(size, tail_bytes)), '\0');
+  if (::pread(file.get(), tail.data(), tail.size(), size - std::ssize(tail)) < 0) return {};
+  tail.erase(tail.find_last_not_of(" \t\r\n") + 1);
+  return tail.substr(tail.rfind('\n') + 1);
+}
+
+/// `fails | gzip > out.gz` leaves a few bytes that unpack to nothing.
+bool is_empty_output(const std::string& path, io::compare::EntryKind kind) {
+  constexpr std::uintmax_t largest_empty_archive = 64;
+  std::error_code error;
+  if (kind == io::compare::EntryKind::link) return false;
+  if (std::filesystem::is_empty(path, error)) return true;
+  if (std::filesystem::file_size(path, error) > largest_empty_archive) return false;
+  const auto packing = io::compare::packing_of(path);
+  if (!packing || packing->empty()) return false;
+  // The first byte of data ends the pass with an error.
+  return io::compare::read_archive_members(
+             path, {.member = [](const io::compare::ArchiveMember&) { return true; },
+                    .data = [](std::string_view bytes) -> core::Result<void> {
+                      if (bytes.empty()) return {};
+                      return core::Error();
+                    }})
+      .has_value();
+}
+
+/// The first compared output that is empty; an empty text if there is none.
+std::string first_empty_output(const Examination& examination) {
+  const std::string directory = examination.folder + "/outputs";
+  const auto entries = io::compare::list_tree(directory);
+  if (!entries) return {};
+  for (const auto& [name, kind] : *entries) {
+    const auto match = io::job::output_for(examination.outputs, name);
+    if (!match || !examination.outputs[match->index].compare) continue;
+    if (kind == io::compare::EntryKind::folder && !match->is_root) continue;
+    if (is_empty_output(directory + '/' + name, kind)) return name;
+  }
+  return {};
+}
+
+/// The latest results that differ from the examined one and from each other.
+std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& examination,
+                                                             const Examined& examined,
+                                                             const ResultStage& stage) {
+  constexpr std::size_t most_results = 3;
+  std::vector<io::compare::ReplicaOutputs> others;
+  std::set<core::Digest> seen;
+  for (const EarlierResult& earlier : examination.earlier) {
+    const auto compared =
+        std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
+                     [&](const ResultComparison& one) { return one.other == earlier.replica; });
+    const bool agrees = compared == examined.comparisons.end() ? earlier.digest == examined.digest
+                                                               : compared->equal;
+    if (agrees || !seen.insert(earlier.digest).second) continue;
+    others.push_back({earlier.replica.value, stage.outputs_of(earlier.folder)});
+  }
+  while (others.size() > most_results) others.erase(others.begin());
+  return others;
+}
+
+core::Result<Json> diagnosis_of(const Examination& examination,
+                                const std::vector<io::compare::ReplicaOutputs>& others,
+                                const ResultStage& stage) {
+  const auto diagnosis =
+      io::compare::diagnose(examination.outputs, others,
+                            {examination.invocation.replica, stage.outputs_of(examination.folder)},
+                            examination.folder, std::time(nullptr));
+  if (!diagnosis) return diagnosis.error();
+  std::vector<core::JobOutput> submitted = examination.outputs;
+  for (const auto& [output, comparator] : examination.submitted_comparators) {
+    if (output < submitted.size()) submitted[output].comparator = comparator;
+  }
+  Json json = io::compare::to_json(*diagnosis, submitted);
+  for (std::size_t most = 500; most > 0 && findings_text(json).size() > longest_findings / 2;
+       most /= 2) {
+    for (const char* list : {"differing", "agreeing", "uncompared"}) {
+      while (json[list].size() > most) json[list].erase(most);
+    }
+    if (most == 1) json.erase("suggestion");
+  }
+  return json;
+}
+
+Json verdict_warnings(const Host& host, const JobRecord& job) {
+  Json warnings = Json::array();
+  const ReplicaRecord& canonical = *job.find(job.canonical());
+  const Json findings = read_findings(host.folder_of(job, canonical));
+  if (findings.contains("empty_output")) {
+    warnings.push_back({{"code", "empty_output"},
+                        {"message", findings["empty_output"]},
+                        {"hint", "a command in a pipeline may have failed; see 'nexa job log " +
+                                     std::to_string(job.id.value) +
+                                     " --stderr', and add 'set -o pipefail' to the script"}});
+  }
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.verdict.state != validator::ReplicaState::valid) continue;
+    for (const ResultComparison& one : replica.comparisons) {
+      if (!one.equal || one.reason.empty()) continue;
+      warnings.push_back({{"code", "identical_nan"},
+                          {"message", one.reason},
+                          {"hint", "add nan=equal to its comparator if NaN is a valid result"}});
+      return warnings;
+    }
+  }
+  return warnings;
+}
+
+}  // namespace
+
+core::Result<void> write_findings(const Examination& examination, const Examined& examined,
+                                  const ResultStage& stage) {
+  Json findings;
+  if (const std::string line = last_error_line(examination.folder); !line.empty()) {
+    if (const std::string name = first_empty_output(examination); !name.empty()) {
+      findings["empty_output"] =
+          "the output '" + name + "' is empty, and the job wrote to standard error: " + line;
+    }
+  }
+  if (const auto others = disagreeing_results(examination, examined, stage); !others.empty()) {
+    auto diagnosis = diagnosis_of(examination, others, stage);
+    if (!diagnosis) return diagnosis.error();
+    findings["diagnosis"] = std::move(*diagnosis);
+  }
+  if (findings.is_null()) return {};
+  return worker::write_record(examination.folder + "/findings.json", findings_text(findings));
+}
+
+void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
+  for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
+    Json findings = replica->digest ? read_findings(host.folder_of(job, *replica)) : Json();
+    if (!findings.contains("diagnosis")) continue;
+    verdict["diagnosis"] = std::move(findings["diagnosis"]);
+    break;
+  }
+  if (job.canonical().value == 0) return;
+  if (Json warnings = verdict_warnings(host, job); !warnings.empty()) {
+    verdict["warnings"] = std::move(warnings);
+  }
+  for (const core::JobOutput& output : job.description.outputs) {
+    const std::string part = io::job::unverified_part(output);
+    if (!part.empty()) verdict["unverified"].push_back({{"path", output.path}, {"part", part}});
+  }
+}
+
+}  // namespace nexa::daemon

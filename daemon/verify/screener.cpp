@@ -1,0 +1,117 @@
+#include "daemon/verify/screener.hpp"
+
+#include <fcntl.h>
+#include <spdlog/spdlog.h>
+#include <sys/random.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
+#include <memory>
+#include <utility>
+
+#include "protocol/control_job.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+constexpr core::Duration pause_after_failed_control = core::seconds(10);
+
+Result<io::NamedControl> prepare_builtin() {
+  core::Digest seed;
+  if (::getrandom(seed.bytes.data(), seed.bytes.size(), 0) != std::ssize(seed.bytes)) {
+    return io::system_error("read", "the system's random numbers", errno);
+  }
+  // Twice, so that a transient fault of this machine cannot convict a node.
+  const core::Digest answer = protocol::builtin_control_answer(seed);
+  if (answer != protocol::builtin_control_answer(seed)) {
+    return core::make_error(core::ErrorCode::corrupt,
+                            "this machine computed two different answers; check its hardware");
+  }
+  return io::NamedControl{.file = {}, .job = protocol::builtin_control(seed), .answer = answer};
+}
+
+Result<void> cache_control_inputs(const core::JobDescription& job, const io::ContentCache& cache) {
+  for (const core::JobInput& input : job.inputs) {
+    if (cache.find(*input.sha256)) continue;
+    const io::FileDescriptor file(::open(input.source.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    if (!file.is_open()) return io::system_error("open", input.source, errno);
+    if (auto added = cache.add(file, UINT64_MAX, input.sha256); !added) return added.error();
+  }
+  return {};
+}
+
+Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& named,
+                                         const io::ContentCache& cache) {
+  if (!named) return prepare_builtin();
+  const auto cached = cache_control_inputs(named->job, cache);
+  if (cached) return *named;
+  spdlog::error("control job {}: {}; using the built-in one", named->file, cached.error().message);
+  return prepare_builtin();
+}
+
+bool fits_node(const core::JobDescription& job, const NodeRecord& node, const TierTable& tiers) {
+  const auto allowed = tiers.numbers_for(job.tier, job.capability);
+  const std::string& gpu_type = job.resources.gpu_type;
+  return allowed && (*allowed >> node.spec.tier.value & 1U) != 0 &&
+         node.spec.capacity.contains(request_of(job).per_slot) &&
+         (gpu_type.empty() || gpu_type == node.node.gpu_type);
+}
+
+}  // namespace
+
+/// Job files and built-in kernels take turns on each node: a node can recognize the kernels, and it
+/// can remember the answer to a job file.
+std::optional<io::NamedControl> Screener::named_control_for(const NodeRecord& node) {
+  const Cluster& cluster = host_.cluster();
+  const NodeScreening& past = node.screening;
+  if ((past.passed + past.failed + past.inconclusive) % 2 != 0) return std::nullopt;
+  const auto standing = cluster.coordinator().validator().standing(node.id);
+  const bool is_suspect = standing && standing->attribution.suspect;
+  std::vector<const io::NamedControl*> usable;
+  for (const io::NamedControl& control : named_) {
+    // A suspect needs a job that it can fail.
+    if (is_suspect && !cluster.controls().confirmed.contains(control.answer)) continue;
+    if (fits_node(control.job, node, cluster.tiers())) usable.push_back(&control);
+  }
+  if (usable.empty()) return std::nullopt;
+  return *usable[turn_++ % usable.size()];
+}
+
+void Screener::advance() {
+  const Cluster& cluster = host_.cluster();
+  log_.update(cluster);
+  if (is_preparing_ || cluster.controls().wanted.empty() || host_.now() < retry_at_) return;
+  is_preparing_ = true;
+  const NodeRecord& node = cluster.nodes()[cluster.controls().wanted.front().value];
+  const auto prepared = std::make_shared<std::optional<Result<io::NamedControl>>>();
+  workers_.run([prepared, named = named_control_for(node),
+                cache = host_.cache()] { prepared->emplace(prepare_control(named, cache)); },
+               [this, prepared, name = node.node.name] {
+                 is_preparing_ = false;
+                 Result<io::NamedControl>& control = **prepared;
+                 if (control) return submit(name, std::move(*control));
+                 spdlog::error("cannot prepare a control job: {}", control.error().message);
+                 retry_at_ = host_.now() + pause_after_failed_control;
+               });
+}
+
+void Screener::submit(const std::string& node, io::NamedControl control) {
+  const ControlAsked fact{.job = host_.cluster().next_job(),
+                          .node = node,
+                          .user = host_.cluster().setup().controls.user,
+                          .description = std::move(control.job),
+                          .answer = control.answer};
+  if (const auto done = host_.tell(fact); !done) spdlog::error("{}", done.error().message);
+}
+
+bool Screener::is_busy() const {
+  const auto& jobs = host_.cluster().jobs();
+  return is_preparing_ || std::any_of(jobs.begin(), jobs.end(), [](const auto& entry) {
+           return entry.second.control && entry.second.phase() == JobPhase::running;
+         });
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/result.hpp"
+#include "daemon/host.hpp"
+#include "daemon/verify/node_log.hpp"
+#include "io/config/cluster_controls.hpp"
+#include "io/os/workers.hpp"
+
+namespace nexa::daemon {
+
+/// Submits the control jobs that a cluster wants. A worker thread prepares one at a time: it draws
+/// a seed and computes the answer, or copies the inputs of an operator's job file into the cache.
+/// Job and answer are then recorded in a `ControlAsked` event, so a replay needs neither the
+/// kernels nor the files.
+class Screener {
+ public:
+  /// Both must outlive this, and `workers` must not complete any work after its end.
+  Screener(Host& host, io::Workers& workers) : host_(host), workers_(workers) {}
+
+  /// The operator's job files, used from now on.
+  void use(std::vector<io::NamedControl> named) { named_ = std::move(named); }
+
+  /// Logs what has changed about nodes, and starts to prepare the next control job.
+  void advance();
+
+  /// Whether a control job is being prepared, runs, or is being verified. Those that wait for
+  /// their node do not count.
+  [[nodiscard]] bool is_busy() const;
+
+ private:
+  [[nodiscard]] std::optional<io::NamedControl> named_control_for(const NodeRecord& node);
+  void submit(const std::string& node, io::NamedControl control);
+
+  Host& host_;
+  io::Workers& workers_;
+  NodeLog log_;
+  std::vector<io::NamedControl> named_;
+  std::size_t turn_ = 0;
+  bool is_preparing_ = false;
+  core::Time retry_at_{};
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,2 @@
+nexa_module(experiment DEPENDS core tier ledger validator scheduler coordinator simulator tuner io
+  LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} nexa_build_info)

@@ -1,0 +1,237 @@
+#include "experiment/study/study_runs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cmath>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "io/crypto/sha256.hpp"
+#include "tuner/comparison.hpp"
+
+namespace nexa::experiment {
+
+namespace {
+
+using core::Result;
+using Json = nlohmann::ordered_json;
+
+constexpr std::chrono::milliseconds look_interval{100};
+constexpr std::size_t most_problems = 5;
+
+double seconds_from(std::chrono::steady_clock::time_point begin) {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
+}
+
+/// The lists of blocks, by their names in requests.
+std::array<std::pair<const char*, const std::vector<io::StudyBlock>*>, 3> lists_of(
+    const io::Study& study) {
+  return {{{"training", &study.training()},
+           {"short_training", &study.short_training()},
+           {"holdout", &study.holdout()}}};
+}
+
+/// By how much a bound is broken, relative to it.
+double excess(double value, double bound) {
+  return bound == 0 ? value : (value - bound) / std::abs(bound);
+}
+
+}  // namespace
+
+tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
+                            const Figures* of_default) {
+  tuner::RunFigures result;
+  for (const io::StudyObjective& objective : study.options().objectives) {
+    const double value = figures.at(objective.figure.value);
+    result.objectives.push_back(objective.maximize ? -value : value);
+  }
+  for (const io::StudyConstraint& constraint : study.options().constraints) {
+    const double value = figures.at(constraint.figure.value);
+    if (constraint.at_most) result.excess.push_back(excess(value, *constraint.at_most));
+    if (constraint.at_least) result.excess.push_back(-excess(value, *constraint.at_least));
+    if (constraint.times_default) {
+      const double usual = of_default == nullptr ? value : of_default->at(constraint.figure.value);
+      // More than nothing is more than any number of times nothing, but no worse than twice a
+      // bound.
+      const double own = usual == 0 ? std::min(value, 1.0) : value;
+      result.excess.push_back(excess(own, *constraint.times_default * usual));
+    }
+  }
+  return result;
+}
+
+tuner::SearchOptions search_options(const io::Study& study) {
+  const io::StudySearch& search = study.options().search;
+  return {.objectives = study.options().objectives.size(),
+          .blocks = study.training().size(),
+          .runs = search.runs,
+          .prefix = search.prefix,
+          .first_blocks = search.first_blocks,
+          .finalists = search.finalists,
+          .wave = search.wave,
+          .level = search.level};
+}
+
+Result<void> StudyRuns::try_out() {
+  const auto figures = simulator_.run({{.baseline = 0, .places = {}}, &study_.training().front()});
+  if (!figures) return figures.error();
+  return {};
+}
+
+std::string StudyRuns::key_of(const StudyRun& run) const {
+  constexpr std::size_t digits = 16;
+  return core::to_hex(io::sha256(study_.identity(run.setting, *run.block))).substr(0, digits);
+}
+
+std::string StudyRuns::request_of(const StudyRun& run) const {
+  const auto index_in = [&run](const std::vector<io::StudyBlock>& blocks) -> std::size_t {
+    const io::StudyBlock* const first = blocks.data();
+    const bool is_there = run.block >= first && run.block < first + blocks.size();
+    return is_there ? static_cast<std::size_t>(run.block - first) : SIZE_MAX;
+  };
+  Json request{{"places", run.setting.places}};
+  if (run.setting.baseline) request["baseline"] = *run.setting.baseline;
+  for (const auto& [name, blocks] : lists_of(study_)) {
+    if (const std::size_t index = index_in(*blocks); index != SIZE_MAX) request[name] = index;
+  }
+  return request.dump();
+}
+
+std::string StudyRuns::answer(std::string_view text) {
+  const auto begin = std::chrono::steady_clock::now();
+  try {
+    const Json request = Json::parse(text);
+    StudyRun run;
+    request.at("places").get_to(run.setting.places);
+    if (request.contains("baseline")) run.setting.baseline = request["baseline"].get<std::size_t>();
+    for (const auto& [name, blocks] : lists_of(study_)) {
+      if (request.contains(name)) run.block = &blocks->at(request[name]);
+    }
+    const auto figures = simulator_.run(run);
+    if (!figures) return Json{{"error", figures.error().message}}.dump();
+    return Json{{"figures", *figures}, {"s", seconds_from(begin)}}.dump();
+  } catch (const std::exception& error) {
+    return Json{{"error", error.what()}}.dump();
+  }
+}
+
+void StudyRuns::look_up(std::span<const std::string> keys, Queue& queue,
+                        FiguresOfRuns& figures) const {
+  std::erase_if(queue, [&](std::size_t position) {
+    const io::JournalRun* const known = journal_.find(keys[position]);
+    if (known == nullptr) return false;
+    // Another try may end better: memory was short, or a rank was lost.
+    if (!known->problem.empty()) return workers_ == nullptr;
+    figures[position] = known->figures;
+    return true;
+  });
+}
+
+std::optional<StudyRuns::FiguresOfRuns> StudyRuns::make(std::span<const StudyRun> runs) {
+  FiguresOfRuns figures(runs.size());
+  std::vector<std::string> keys;
+  keys.reserve(runs.size());
+  std::map<std::string, std::size_t> first_of;
+  Queue queue;
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    keys.push_back(key_of(runs[i]));
+    if (first_of.emplace(keys.back(), i).second) queue.push_back(i);
+  }
+  look_up(keys, queue, figures);
+  if (!queue.empty() && workers_ == nullptr) return std::nullopt;
+  if (!queue.empty() && !work_off(runs, keys, std::move(queue), figures)) return std::nullopt;
+  // Points that differ only in what has no say are one to the simulator.
+  for (std::size_t i = 0; i < runs.size(); ++i) figures[i] = figures[first_of.at(keys[i])];
+  return figures;
+}
+
+bool StudyRuns::work_off(std::span<const StudyRun> runs, std::span<const std::string> keys,
+                         Queue queue, FiguresOfRuns& figures) {
+  std::size_t running = 0;
+  auto last_refresh = std::chrono::steady_clock::now();
+  while (running > 0 || !queue.empty()) {
+    if (stop_) return false;
+    while (!queue.empty() && workers_->idle() > 0) {
+      const std::size_t next = queue.front();
+      queue.pop_front();
+      if (auto asked = workers_->ask(next, request_of(runs[next])); !asked) {
+        error_ = asked.error();
+        return false;
+      }
+      ++running;
+    }
+    for (const io::Workforce::Answer& answer : workers_->wait(look_interval)) {
+      --running;
+      const auto taken = take(runs[answer.id], keys[answer.id], answer, figures[answer.id]);
+      if (!taken) {
+        error_ = taken.error();
+        return false;
+      }
+    }
+    // Another process may work on the same study.
+    if (seconds_from(last_refresh) > 1) {
+      last_refresh = std::chrono::steady_clock::now();
+      if (journal_.refresh()) look_up(keys, queue, figures);
+    }
+    if (progress_) progress_(state_, made_);
+  }
+  return true;
+}
+
+Result<void> StudyRuns::take(const StudyRun& run, const std::string& key,
+                             const io::Workforce::Answer& answer, std::optional<Figures>& figures) {
+  ++made_;
+  io::JournalRun entry;
+  entry.key = key;
+  entry.block = run.block->name;
+  if (run.setting.baseline) {
+    entry.values.emplace_back("baseline", study_.baselines()[*run.setting.baseline]);
+  } else {
+    entry.values = study_.values_at(run.setting.places);
+  }
+  const Json parsed = Json::parse(answer.text, nullptr, false);
+  if (parsed.contains("figures")) {
+    parsed.at("figures").get_to(entry.figures);
+    entry.seconds = parsed.at("s").get<double>();
+    figures = entry.figures;
+  } else {
+    entry.problem = parsed.contains("error") ? parsed["error"].get<std::string>() : answer.problem;
+    if (entry.problem.empty()) entry.problem = "it gave no answer";
+    if (problems_.size() < most_problems) {
+      problems_.push_back(fmt::format("{}: {}", run.block->name, entry.problem));
+    }
+  }
+  return journal_.add(std::move(entry));
+}
+
+std::optional<std::vector<std::optional<tuner::RunFigures>>> StudyRuns::run(
+    std::span<const tuner::WantedRun> wanted) {
+  std::vector<StudyRun> runs;
+  runs.reserve(wanted.size());
+  for (const tuner::WantedRun& run : wanted) {
+    StudyRun& next = runs.emplace_back();
+    next.block = &(run.is_short ? study_.short_training() : study_.training())[run.block];
+    if (run.point) {
+      next.setting.places = *run.point;
+    } else {
+      next.setting.baseline = 0;
+    }
+  }
+  const auto figures = make(runs);
+  if (!figures) return std::nullopt;
+  of_default_.resize(study_.training().size());
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (!wanted[i].point) of_default_[wanted[i].block] = (*figures)[i];
+  }
+  std::vector<std::optional<tuner::RunFigures>> answers(wanted.size());
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    const std::optional<Figures>& usual = of_default_[wanted[i].block];
+    if ((*figures)[i]) answers[i] = to_search(study_, *(*figures)[i], usual ? &*usual : nullptr);
+  }
+  return answers;
+}
+
+}  // namespace nexa::experiment

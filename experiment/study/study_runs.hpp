@@ -1,0 +1,99 @@
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/result.hpp"
+#include "experiment/study/study_simulator.hpp"
+#include "io/config/study_file.hpp"
+#include "io/os/worker_processes.hpp"
+#include "io/results/study_journal.hpp"
+#include "tuner/search.hpp"
+
+namespace nexa::experiment {
+
+/// Makes the runs of a study in worker processes, and writes each into the journal as it ends. What
+/// the journal has is not run again, whoever ran it.
+class StudyRuns final : public tuner::RunHost {
+ public:
+  using FiguresOfRuns = std::vector<std::optional<Figures>>;
+  /// Called while runs are in progress. `made` counts the runs that the journal did not have.
+  using Progress = std::function<void(const tuner::SearchState& state, std::uint64_t made)>;
+
+  /// All must outlive this. Without workers only the journal answers.
+  StudyRuns(const io::Study& study, io::StudyJournal& journal, const std::atomic<bool>& stop,
+            Progress progress = {})
+      : study_(study), journal_(journal), stop_(stop), progress_(std::move(progress)) {}
+
+  /// What a worker does with a request.
+  [[nodiscard]] const io::WorkerProcesses::Handler& handler() const { return handler_; }
+  /// Reads all files, for workers that are forked from now on.
+  core::Result<void> read_workloads() { return simulator_.read_workloads(); }
+  /// Who makes the runs from now on, with `handler`.
+  void use(io::Workforce& workers) { workers_ = &workers; }
+
+  /// Runs the default once, in this process, and says what is wrong with the names of figures.
+  core::Result<void> try_out();
+
+  /// The figures in the order of the runs, nothing for one that failed. No list if a signal, or an
+  /// error of the journal, ended it.
+  std::optional<FiguresOfRuns> make(std::span<const StudyRun> runs);
+
+  std::optional<std::vector<std::optional<tuner::RunFigures>>> run(
+      std::span<const tuner::WantedRun> runs) override;
+  void show(const tuner::SearchState& state) override { state_ = state; }
+
+  /// What ended the last list of runs, if it was no signal.
+  [[nodiscard]] const std::optional<core::Error>& error() const { return error_; }
+  /// What runs failed of, the first few.
+  [[nodiscard]] const std::vector<std::string>& problems() const { return problems_; }
+  [[nodiscard]] std::uint64_t made() const { return made_; }
+
+ private:
+  /// Runs that are still to be made, by their positions.
+  using Queue = std::deque<std::size_t>;
+
+  [[nodiscard]] std::string key_of(const StudyRun& run) const;
+  /// Takes what the journal has, and leaves the others.
+  void look_up(std::span<const std::string> keys, Queue& queue, FiguresOfRuns& figures) const;
+  bool work_off(std::span<const StudyRun> runs, std::span<const std::string> keys, Queue queue,
+                FiguresOfRuns& figures);
+  core::Result<void> take(const StudyRun& run, const std::string& key,
+                          const io::Workforce::Answer& answer, std::optional<Figures>& figures);
+  [[nodiscard]] std::string request_of(const StudyRun& run) const;
+  [[nodiscard]] std::string answer(std::string_view request);
+
+  const io::Study& study_;
+  io::StudyJournal& journal_;
+  const std::atomic<bool>& stop_;
+  Progress progress_;
+  StudySimulator simulator_{study_};
+  io::WorkerProcesses::Handler handler_ = [this](std::string_view request) {
+    return answer(request);
+  };
+  io::Workforce* workers_ = nullptr;
+  tuner::SearchState state_;
+  FiguresOfRuns of_default_;  ///< by block of the training, as far as it was run
+  std::uint64_t made_ = 0;
+  std::optional<core::Error> error_;
+  std::vector<std::string> problems_;
+};
+
+/// The options of the search that a study asks for.
+tuner::SearchOptions search_options(const io::Study& study);
+
+/// The figures as a search compares them. `of_default` are those of the default in the same block;
+/// null if it has none.
+tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
+                            const Figures* of_default);
+
+}  // namespace nexa::experiment

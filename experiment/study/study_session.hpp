@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "experiment/study/study_runs.hpp"
+#include "io/config/study_file.hpp"
+#include "io/results/study_journal.hpp"
+#include "tuner/comparison.hpp"
+#include "tuner/search.hpp"
+
+namespace nexa::experiment {
+
+/// How one policy has done on the hold-out.
+struct HoldoutRow {
+  std::string name;                  ///< of a baseline, or `#17` for a point
+  std::optional<std::size_t> point;  ///< its position among the candidates; none: a baseline
+  std::vector<double> figures;       ///< of the first objective, by block
+  std::vector<double> by_instance;   ///< their means, as `StudyOutcome::instances`
+  tuner::Comparison to_default;
+  /// The sum over constraints of how far their means lie beyond the bound, relative to it; 0: kept.
+  double violation = 0;
+};
+
+/// What a study has found.
+struct StudyOutcome {
+  tuner::SearchResult search;
+  std::vector<std::string> instances;  ///< of the hold-out
+  std::vector<HoldoutRow> holdout;     ///< baselines, the default first, and then the best points
+  bool is_complete = false;            ///< all runs were made
+};
+
+/// Searches as the study says, and tries the best points and all baselines on the hold-out. Where
+/// the journal has all runs, none is made, and the outcome is that of the process that made them.
+StudyOutcome conclude(const io::Study& study, StudyRuns& runs);
+
+/// A relative difference of `tuner::Candidate::scores` as people read it: `-57.1 %`.
+std::string difference_text(double difference);
+
+/// A point's number, as people know it: `#17`.
+std::string point_name(std::size_t candidate);
+
+/// Whether the study has looked at this point; points count from 1. Errors: `not_found`.
+core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point);
+
+/// The document of schema `nexa.tune/1`, with a line break at its end.
+std::string to_json(const io::Study& study, const StudyOutcome& outcome);
+
+}  // namespace nexa::experiment

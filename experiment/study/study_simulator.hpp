@@ -1,0 +1,47 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+#include "core/workload.hpp"
+#include "experiment/run/sim_inputs.hpp"
+#include "io/config/study_file.hpp"
+#include "io/traces/swf.hpp"
+
+namespace nexa::experiment {
+
+/// One simulation that a study wants.
+struct StudyRun {
+  io::StudySetting setting;
+  const io::StudyBlock* block = nullptr;
+};
+
+/// Figures by name: `bounded_slowdown.mean`.
+using Figures = std::map<std::string, double>;
+
+/// Runs the simulations of a study, one at a time. Workload files are read once and kept.
+class StudySimulator {
+ public:
+  /// `study` must outlive this.
+  explicit StudySimulator(const io::Study& study) : study_(study) {}
+
+  /// Reads what the blocks of each instance need, so that processes that are forked from now on
+  /// share it.
+  core::Result<void> read_workloads();
+  /// What the run simulates. Errors: those of a scenario.
+  core::Result<SimInputs> inputs_of(const StudyRun& run);
+  /// The figures that the study names, and some that everybody wants to see. Errors:
+  /// `invalid_argument`, with the place in the study, for a figure that the run does not have;
+  /// otherwise those of a scenario.
+  core::Result<Figures> run(const StudyRun& run);
+
+ private:
+  core::Result<core::Workload> read(const std::string& file, const io::SwfOptions& options);
+
+  const io::Study& study_;
+  std::map<std::string, core::Workload> workloads_;  ///< whole ones, by file and options
+};
+
+}  // namespace nexa::experiment

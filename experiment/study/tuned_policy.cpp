@@ -1,0 +1,137 @@
+#include "experiment/study/tuned_policy.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <vector>
+
+#include "core/build_info.hpp"
+#include "core/policy_component.hpp"
+#include "experiment/run/sim_inputs.hpp"
+#include "io/config/platform_file.hpp"
+#include "io/text/words.hpp"
+#include "scheduler/policy_descriptor.hpp"
+
+namespace nexa::experiment {
+
+namespace {
+
+using core::Result;
+
+constexpr std::array<std::string_view, 4> slots{"order", "backfill", "filter", "score"};
+
+std::string_view slot_of(const io::PolicyComponent& component) {
+  if (!component.slot.empty()) return component.slot;
+  const scheduler::PolicyDescriptor* const policy =
+      scheduler::find_policy(core::policy_name_of(component.text));
+  if (policy == nullptr || policy->orders) return "order";
+  if (policy->backfills) return "backfill";
+  return policy->filters ? "filter" : "score";
+}
+
+/// `{name: easy, order: saf}`, or the name alone.
+std::string component_yaml(const std::string& text) {
+  const auto parameters = core::policy_parameters_of(text);
+  const std::string name(core::policy_name_of(text));
+  if (!parameters || parameters->empty()) return name;
+  std::string yaml = "{name: " + name;
+  for (const auto& [key, value] : *parameters) {
+    const bool is_plain = std::all_of(value.begin(), value.end(), [](char c) {
+      return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '_' || c == '-';
+    });
+    yaml += fmt::format(", {}: {}", key, is_plain ? value : io::quoted_text(value));
+  }
+  return yaml + '}';
+}
+
+std::string policy_yaml(const io::PolicyText& policy) {
+  std::string yaml;
+  for (const std::string_view slot : slots) {
+    std::vector<std::string> parts;
+    for (const io::PolicyComponent& component : policy.components) {
+      if (slot_of(component) == slot) parts.push_back(component_yaml(component.text));
+    }
+    if (parts.size() == 1) yaml += fmt::format("{}: {}\n", slot, parts.front());
+    if (parts.size() > 1) yaml += fmt::format("{}: [{}]\n", slot, io::comma_separated(parts));
+  }
+  return yaml;
+}
+
+std::string result_text(const StudyOutcome& outcome, std::size_t index) {
+  for (const HoldoutRow& row : outcome.holdout) {
+    if (row.name != point_name(index)) continue;
+    return fmt::format("{} on the hold-out, {} to {} with a confidence of 95 %",
+                       difference_text(row.to_default.difference),
+                       difference_text(row.to_default.low), difference_text(row.to_default.high));
+  }
+  return "not tried on the hold-out";
+}
+
+std::string provenance_yaml(const io::Study& study, const StudyOutcome& outcome,
+                            std::size_t index) {
+  std::string yaml = "provenance:\n";
+  const auto add = [&yaml](const char* key, const std::string& value) {
+    yaml += fmt::format("  {}: {}\n", key, io::quoted_text(value));
+  };
+  add("study", study.options().name);
+  add("point", fmt::format("{} of {}", index + 1, outcome.search.candidates.size()));
+  add("objective", study.options().objectives.front().figure.value);
+  add("to_default", result_text(outcome, index));
+  add("seed", std::to_string(study.options().seed));
+  add("nexa", fmt::format("{}, commit {}", core::build_version(), core::build_commit()));
+  for (const auto& [name, digest] : study.files()) {
+    yaml += fmt::format("  {}: sha256 {}\n", io::quoted_text("file " + name), digest);
+  }
+  return yaml;
+}
+
+/// The sections beside the policy in which something was open.
+std::string sections_yaml(const io::Study& study, const io::ScenarioSpec& spec) {
+  const auto is_open = [&study](std::string_view section) {
+    return std::any_of(study.open_values().begin(), study.open_values().end(),
+                       [&](const io::OpenValue& value) { return value.name.starts_with(section); });
+  };
+  std::string yaml;
+  if (spec.validation && is_open("validation.")) {
+    yaml += "validation: " + io::written(io::validation_codec(), *spec.validation) + '\n';
+  }
+  if (spec.credits && is_open("credits.")) {
+    yaml += "credits: " + io::written(io::credits_codec(), *spec.credits) + '\n';
+  }
+  return yaml;
+}
+
+/// A scenario that can be read from any folder.
+std::string scenario_yaml(io::ScenarioSpec spec) {
+  const auto make_absolute = [](std::string& file) {
+    file = std::filesystem::absolute(file).lexically_normal();
+  };
+  if (!spec.workload.synthetic) make_absolute(spec.workload.file.value);
+  if (!io::is_short_platform(spec.platform.value)) make_absolute(spec.platform.value);
+  for (io::AvailabilitySource& source : spec.availability) {
+    if (!source.trace.value.empty()) make_absolute(source.trace.value);
+  }
+  return config_yaml(spec);
+}
+
+}  // namespace
+
+Result<TunedPolicy> tuned_policy(const io::Study& study, const StudyOutcome& outcome,
+                                 std::size_t point) {
+  const tuner::SearchResult& search = outcome.search;
+  const std::size_t best = search.best.empty() ? 0 : search.best.front();
+  const std::size_t index = point == 0 ? best : point - 1;
+  if (auto known = check_point(outcome, index + 1); !known) return known.error();
+  io::Diagnostics diagnostics;
+  const auto spec = study.scenario({.baseline = {}, .places = search.candidates[index].point},
+                                   study.shown_block(), diagnostics);
+  if (!spec) return spec.error();
+  return TunedPolicy{.file = fmt::format("name: {}-{}\n", study.options().name, index + 1) +
+                             provenance_yaml(study, outcome, index) + policy_yaml(spec->policy),
+                     .scenario = scenario_yaml(*spec),
+                     .sections = sections_yaml(study, *spec)};
+}
+
+}  // namespace nexa::experiment

@@ -1,0 +1,257 @@
+#include "io/config/cluster_nodes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "io/config/field_helpers.hpp"
+#include "io/config/platform_file.hpp"
+#include "io/text/name_list.hpp"
+#include "io/yaml/table.hpp"
+
+namespace nexa::io {
+namespace {
+
+using core::VirtualFault;
+using core::VirtualMisbehaviour;
+using core::VirtualNode;
+
+constexpr std::size_t most_capabilities = 100;
+constexpr std::int64_t most_collusions = 1'000'000;
+
+/// `as` names no `none`: a node that does nothing wrong has no entry.
+Codec<VirtualFault> fault_codec() {
+  const std::vector<std::string> words(core::virtual_fault_names.begin() + 1,
+                                       core::virtual_fault_names.end());
+  Codec<VirtualFault> codec;
+  const Codec<std::size_t> index = choice_index(words);
+  codec.shape = index.shape;
+  codec.decode = [index](const Cursor& at, VirtualFault& out) {
+    const std::size_t errors = at.diagnostics().count();
+    std::size_t chosen = 0;
+    index.decode(at, chosen);
+    if (at.diagnostics().count() == errors) out = static_cast<VirtualFault>(chosen + 1);
+  };
+  codec.print = [](const VirtualFault& fault) { return std::string(core::name_of(fault)); };
+  return codec;
+}
+
+/// `group` and `delay` as written, to tell a key that is absent from one that says nothing new.
+struct MisbehaviourFields {
+  VirtualFault fault = VirtualFault::none;
+  std::uint32_t probability_ppm = VirtualMisbehaviour{}.probability_ppm;
+  std::optional<std::uint32_t> group;
+  std::optional<core::Duration> delay;
+};
+
+void check_misbehaviour(const Cursor& at, const MisbehaviourFields& fields) {
+  if (fields.fault == VirtualFault::none) return;  // `as` is absent or wrong, and that is reported
+  const auto unused = [&](std::string_view key, VirtualFault wanted) {
+    const std::string_view keys[] = {key};
+    at.diagnostics().add(at.place_of_first(keys),
+                         fmt::format("'{}.{}' says nothing of a node that {}", at.path(), key,
+                                     core::name_of(fields.fault)),
+                         fmt::format("take it out, or write as: {}", core::name_of(wanted)));
+  };
+  if (fields.group && fields.fault != VirtualFault::colludes) {
+    unused("group", VirtualFault::colludes);
+  }
+  if (fields.delay && fields.fault != VirtualFault::slow) unused("delay", VirtualFault::slow);
+  if (!fields.delay && fields.fault == VirtualFault::slow) {
+    at.missing_key("delay", "how much longer a slow node takes, such as 30s");
+  }
+}
+
+Codec<VirtualMisbehaviour> misbehaviour_codec() {
+  Table<MisbehaviourFields> table("a mapping that says how nodes misbehave");
+  table
+      .required("as", &MisbehaviourFields::fault, fault_codec(),
+                "what the nodes do; see docs/admin/cluster-file.md")
+      .optional("probability", &MisbehaviourFields::probability_ppm, part_ppm({1, 1'000'000}),
+                "part of its replicas to which a node does so")
+      .optional("group", &MisbehaviourFields::group, number({0, most_collusions}),
+                "nodes that collude in one group change a result in the same way; 0 if left out")
+      .optional("delay", &MisbehaviourFields::delay, time_span(core::Duration{1000}),
+                "how much longer a slow node takes")
+      .check([](const Cursor& at, MisbehaviourFields& fields) { check_misbehaviour(at, fields); });
+  Codec<VirtualMisbehaviour> codec;
+  codec.shape = table.shape();
+  codec.decode = [table](const Cursor& at, VirtualMisbehaviour& out) {
+    MisbehaviourFields fields;
+    table.decode(at, fields);
+    out = {fields.fault, fields.probability_ppm, fields.group.value_or(0),
+           fields.delay.value_or(core::Duration{})};
+  };
+  codec.write = [table](const VirtualMisbehaviour& value) {
+    MisbehaviourFields fields{value.fault, value.probability_ppm, {}, {}};
+    if (value.fault == VirtualFault::colludes) fields.group = value.group;
+    if (value.fault == VirtualFault::slow) fields.delay = value.delay;
+    return table.write(fields);
+  };
+  return codec;
+}
+
+void add_placement(Table<ClusterNodesEntry>& table) {
+  const auto names = [](const char* expected) { return located(text(expected)); };
+  table
+      .required("name", &ClusterNodesEntry::name, names("a name, or several such as cpu-[1-4]"),
+                "what the nodes are called; as many as there are names")
+      .required("tier", &ClusterNodesEntry::tier, located(name()), "a tier of the tier catalogue")
+      .required("owner", &ClusterNodesEntry::owner, names("a name, or several such as lab-[1-4]"),
+                "who runs the nodes; several owners are dealt to the nodes in turn")
+      .optional("site", &ClusterNodesEntry::site, names("a name, or several such as site-[1-2]"),
+                "where the nodes stand; several are dealt in turn")
+      .optional("rack", &ClusterNodesEntry::rack, names("a name, or several such as rack-[1-2]"),
+                "the rack that the nodes stand in; several are dealt in turn")
+      .optional("host_class", &ClusterNodesEntry::host_class, name(),
+                "nodes whose results may be compared bit by bit have the same, such as x86-64-v4");
+}
+
+Table<ClusterNodesEntry> nodes_table() {
+  Table<ClusterNodesEntry> table("a mapping that describes nodes that are alike");
+  add_placement(table);
+  table
+      .optional("cores", &ClusterNodesEntry::cores, number({1, PlatformLimits::cores_per_node}),
+                "cores per node")
+      .required("memory", &ClusterNodesEntry::memory_kib,
+                memory_kib({1024, PlatformLimits::memory_kib_per_node}), "memory per node")
+      .optional("gpus", &ClusterNodesEntry::gpus, gpus_codec(),
+                "GPUs of each node; leave it out for nodes without GPUs")
+      .optional("speed", &ClusterNodesEntry::speed_permille,
+                as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
+                "run times divide by it where they are estimated; the reference core has 1")
+      .optional("price", &ClusterNodesEntry::price,
+                credits({core::Credits{}, core::Credits::whole(PlatformLimits::price_credits)}),
+                "credits per core hour that the owner asks for")
+      .optional("stake", &ClusterNodesEntry::stake, credit_amount(),
+                "credits per node that a conviction takes, or a part of them")
+      .optional("capabilities", &ClusterNodesEntry::capabilities,
+                list_of(located(name()), "a list of capabilities", {0, most_capabilities}),
+                "what jobs may ask for by name, of the tier catalogue")
+      .optional("misbehaves", &ClusterNodesEntry::misbehaviour, misbehaviour_codec(),
+                "what the nodes do wrong, for demonstrations and tests; nothing if left out");
+  return table;
+}
+
+/// The names that a host list stands for; none after a report.
+std::vector<std::string> names_of(const Located<std::string>& list, Diagnostics& diagnostics) {
+  if (list.value.empty()) return {};  // is absent or wrong, and that is reported
+  auto names = expand_names(list.value, most_virtual_nodes);
+  if (names) return std::move(*names);
+  diagnostics.add(list.place, names.error());
+  return {};
+}
+
+/// The names of what several nodes share; `what` is plural.
+std::vector<std::string> dealt_names(const Located<std::string>& list, std::size_t nodes,
+                                     std::string_view what, Diagnostics& diagnostics) {
+  std::vector<std::string> names = names_of(list, diagnostics);
+  if (names.size() <= nodes || nodes == 0) return names;
+  diagnostics.add(
+      list.place,
+      fmt::format("{} {} cannot be dealt among {} {}", names.size(), what, nodes,
+                  nodes == 1 ? "node" : "nodes"),
+      fmt::format("an entry has at most as many {} as nodes; name more nodes, such as n[1-{}]",
+                  what, names.size()));
+  return names;
+}
+
+std::string dealt(const std::vector<std::string>& names, std::size_t position) {
+  return names.empty() ? std::string() : names[position % names.size()];
+}
+
+void check_nodes_tier(const ClusterNodesEntry& entry, const tier::Catalog& tiers,
+                      Diagnostics& diagnostics) {
+  if (entry.tier.value.empty()) return;
+  const auto found = tier::find_tier(tiers, entry.tier.value);
+  if (!found) {
+    diagnostics.add(entry.tier.place, found.error().message, found.error().hint);
+  }
+}
+
+void check_capabilities(const ClusterNodesEntry& entry, const tier::Catalog& tiers,
+                        Diagnostics& diagnostics) {
+  for (const Located<std::string>& capability : entry.capabilities) {
+    if (capability.value.empty()) continue;
+    const auto found = tier::tiers_with_capability(tiers, capability.value);
+    if (!found) diagnostics.add(capability.place, found.error().message, found.error().hint);
+  }
+}
+
+/// What all nodes of an entry have in common.
+VirtualNode common_part(const ClusterNodesEntry& entry) {
+  VirtualNode node;
+  node.tier = entry.tier.value;
+  node.host_class = entry.host_class;
+  node.capacity = {entry.cores, entry.gpus ? entry.gpus->count : 0, entry.memory_kib};
+  if (entry.gpus) node.gpu_type = entry.gpus->type;
+  node.speed_permille = entry.speed_permille;
+  node.price_per_core_hour = entry.price;
+  node.stake = entry.stake;
+  for (const Located<std::string>& capability : entry.capabilities) {
+    node.capabilities.push_back(capability.value);
+  }
+  node.misbehaviour = entry.misbehaviour;
+  return node;
+}
+
+void append_nodes(const ClusterNodesEntry& entry, std::vector<PlacedNode>& nodes,
+                  Diagnostics& diagnostics) {
+  const std::vector<std::string> names = names_of(entry.name, diagnostics);
+  const std::size_t count = names.size();
+  const auto owners = dealt_names(entry.owner, count, "owners", diagnostics);
+  const auto sites = dealt_names(entry.site, count, "sites", diagnostics);
+  std::vector<std::string> racks;
+  if (entry.rack) racks = dealt_names(*entry.rack, count, "racks", diagnostics);
+  if (nodes.size() + count > most_virtual_nodes) {
+    diagnostics.add(entry.name.place,
+                    fmt::format("with these there are {} nodes, at most {} are allowed",
+                                nodes.size() + count, most_virtual_nodes));
+    return;
+  }
+  const VirtualNode common = common_part(entry);
+  for (std::size_t position = 0; position < count; ++position) {
+    VirtualNode node = common;
+    node.name = names[position];
+    node.owner = dealt(owners, position);
+    node.site = dealt(sites, position);
+    node.rack = dealt(racks, position);
+    nodes.push_back({std::move(node), entry.name.place});
+  }
+}
+
+void check_node_names(const std::vector<PlacedNode>& nodes, Diagnostics& diagnostics) {
+  std::map<std::string_view, const Place*> seen;
+  for (const PlacedNode& placed : nodes) {
+    const auto [known, is_new] = seen.emplace(placed.node.name, &placed.place);
+    if (is_new) continue;
+    diagnostics.add(
+        placed.place,
+        fmt::format("the node name {} is used twice, first at {}:{}", in_quotes(placed.node.name),
+                    known->second->line, known->second->column),
+        "give each node a name of its own");
+  }
+}
+
+}  // namespace
+
+Codec<std::vector<ClusterNodesEntry>> cluster_nodes_codec() {
+  return list_of(nodes_table().codec(), "a list of nodes", {1, most_virtual_nodes});
+}
+
+std::vector<PlacedNode> expand_nodes(const std::vector<ClusterNodesEntry>& entries,
+                                     const tier::Catalog& tiers, Diagnostics& diagnostics) {
+  std::vector<PlacedNode> nodes;
+  for (const ClusterNodesEntry& entry : entries) {
+    check_nodes_tier(entry, tiers, diagnostics);
+    check_capabilities(entry, tiers, diagnostics);
+    append_nodes(entry, nodes, diagnostics);
+  }
+  check_node_names(nodes, diagnostics);
+  return nodes;
+}
+
+}  // namespace nexa::io

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/cluster_setup.hpp"
+#include "io/config/gpus_field.hpp"
+#include "io/yaml/codec.hpp"
+#include "io/yaml/diagnostics.hpp"
+#include "tier/catalog.hpp"
+
+namespace nexa::io {
+
+/// So many virtual nodes may one machine pretend to be; each has a key of its own.
+inline constexpr std::size_t most_virtual_nodes = 1000;
+
+/// An entry of `nodes`: nodes that are alike but for their names and perhaps their owners, sites
+/// and racks. Those are host lists, as `name` is, and are dealt to the nodes in turn.
+struct ClusterNodesEntry {
+  Located<std::string> name;
+  Located<std::string> tier;
+  Located<std::string> owner;
+  Located<std::string> site{"main", {}};
+  std::optional<Located<std::string>> rack;
+  std::string host_class;
+  std::uint32_t cores = 1;
+  std::uint64_t memory_kib = 0;
+  std::optional<GpusOfNode> gpus;
+  std::uint32_t speed_permille = 1000;
+  core::Credits price = core::VirtualNode{}.price_per_core_hour;
+  core::Credits stake;
+  std::vector<Located<std::string>> capabilities;
+  core::VirtualMisbehaviour misbehaviour;
+};
+
+Codec<std::vector<ClusterNodesEntry>> cluster_nodes_codec();
+
+/// A node, and the entry that it is from.
+struct PlacedNode {
+  core::VirtualNode node;
+  Place place;
+};
+
+/// The nodes of all entries, in their order. Reports host lists that are none, names that are used
+/// twice, more owners, sites or racks than nodes, tiers and capabilities that `tiers` lacks.
+std::vector<PlacedNode> expand_nodes(const std::vector<ClusterNodesEntry>& entries,
+                                     const tier::Catalog& tiers, Diagnostics& diagnostics);
+
+}  // namespace nexa::io

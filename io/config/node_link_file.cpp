@@ -1,0 +1,150 @@
+#include "io/config/node_link_file.hpp"
+
+#include <pwd.h>
+
+#include <array>
+#include <charconv>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "io/yaml/table.hpp"
+
+namespace nexa::io {
+namespace {
+
+constexpr std::string_view node_mark = "%n";
+
+bool is_host_and_port(std::string_view text) {
+  const std::size_t colon = text.rfind(':');
+  if (colon == std::string_view::npos || colon == 0) return false;
+  const std::string_view port = text.substr(colon + 1);
+  unsigned number = 0;
+  const auto read = std::from_chars(port.data(), port.data() + port.size(), number);
+  const bool is_port = read.ec == std::errc{} && read.ptr == port.data() + port.size();
+  return is_port && number > 0 && number <= 65'535;
+}
+
+Codec<std::string> address_codec() {
+  const std::string expected = "a host and a port, such as head.example.org:7310";
+  Codec<std::string> codec = text(expected);
+  codec.shape.pattern = "^.+:[0-9]+$";
+  codec.decode = [expected](const Cursor& at, std::string& out) {
+    const std::string* typed = scalar_text(at, expected);
+    if (typed == nullptr) return;
+    if (is_host_and_port(*typed)) {
+      out = *typed;
+    } else {
+      at.mismatch(expected);
+    }
+  };
+  return codec;
+}
+
+Codec<std::string> path_codec() {
+  const std::string expected = "an absolute path";
+  Codec<std::string> codec = text(expected);
+  codec.shape.pattern = "^/";
+  codec.decode = [expected](const Cursor& at, std::string& out) {
+    const std::string* typed = scalar_text(at, expected);
+    if (typed == nullptr) return;
+    if (typed->starts_with('/')) {
+      out = *typed;
+    } else {
+      at.mismatch(expected);
+    }
+  };
+  return codec;
+}
+
+std::optional<std::uint32_t> number_of_user(const std::string& name) {
+  std::array<char, 4096> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  if (::getpwnam_r(name.c_str(), &entry, buffer.data(), buffer.size(), &found) == 0 &&
+      found != nullptr) {
+    return entry.pw_uid;
+  }
+  std::uint32_t number = 0;
+  const char* const end = name.data() + name.size();
+  const auto read = std::from_chars(name.data(), end, number);
+  return read.ec == std::errc{} && read.ptr == end ? std::optional(number) : std::nullopt;
+}
+
+Codec<std::uint32_t> user_codec() {
+  Codec<std::uint32_t> codec;
+  const std::string expected = "a user of this machine, or the number of one";
+  codec.shape = text(expected).shape;
+  codec.decode = [expected](const Cursor& at, std::uint32_t& out) {
+    const std::string* typed = scalar_text(at, expected);
+    if (typed == nullptr) return;
+    if (const auto number = number_of_user(*typed)) {
+      out = *number;
+    } else {
+      at.mismatch(expected);
+    }
+  };
+  codec.print = [](const std::uint32_t& user) {
+    return user == 0 ? std::string("root") : std::to_string(user);
+  };
+  return codec;
+}
+
+Table<NodeLinkFile> node_link_table() {
+  Table<NodeLinkFile> table("a mapping that says how a node reaches nexad");
+  table
+      .required("nexad", &NodeLinkFile::nexad, address_codec(),
+                "where nexad listens for nodes, as host:port")
+      .optional("key", &NodeLinkFile::key, path_codec(),
+                "private key of the node, which only root may read; %n is the node's name")
+      .optional("spool", &NodeLinkFile::spool, path_codec(),
+                "folder in which replicas run, and which keeps results until nexad has them; %n is "
+                "the node's name")
+      .optional("munge_socket", &NodeLinkFile::munge_socket, path_codec(),
+                "where munged listens, if that is not where it does by default")
+      .optional("nexad_user", &NodeLinkFile::nexad_user, user_codec(),
+                "user that nexad runs as; nobody else but root is believed to be nexad");
+  return table;
+}
+
+void fill_in(std::string& path, const std::string& node) {
+  for (std::size_t at = path.find(node_mark); at != std::string::npos;
+       at = path.find(node_mark, at + node.size())) {
+    path.replace(at, node_mark.size(), node);
+  }
+}
+
+}  // namespace
+
+core::Result<NodeLinkFile> decode_node_link(const SourcePtr& source, const std::string& node,
+                                            Diagnostics& diagnostics) {
+  const std::size_t errors_before = diagnostics.count();
+  const auto document = parse_yaml(source, diagnostics);
+  if (!document) return diagnostics.first_error();
+  NodeLinkFile link;
+  node_link_table().decode(Cursor(*document, diagnostics), link);
+  if (!is_name(node)) {
+    diagnostics.add(core::make_error(core::ErrorCode::invalid_argument,
+                                     in_quotes(node) + " is no name of a node",
+                                     "a name has letters, digits, '.', '_' and '-'"));
+  }
+  if (diagnostics.count() != errors_before) return diagnostics.first_error();
+  for (std::string* const path : {&link.key, &link.spool, &link.munge_socket}) fill_in(*path, node);
+  return link;
+}
+
+core::Result<NodeLinkFile> load_node_link(const std::string& file, const std::string& node,
+                                          Diagnostics& diagnostics) {
+  const auto source = read_source(file, YamlLimits{}.bytes);
+  if (!source) {
+    diagnostics.add(source.error());
+    return source.error();
+  }
+  return decode_node_link(*source, node, diagnostics);
+}
+
+std::string node_link_json_schema() {
+  return json_schema(node_link_table().shape(), "nexapod node link");
+}
+
+}  // namespace nexa::io

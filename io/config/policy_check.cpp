@@ -1,0 +1,32 @@
+#include "io/config/policy_check.hpp"
+
+#include <string>
+#include <string_view>
+
+#include "scheduler/policy_descriptor.hpp"
+#include "scheduler/policy_set.hpp"
+
+namespace nexa::io {
+namespace {
+
+bool has_role(const scheduler::PolicyDescriptor& policy, std::string_view role) {
+  return (role == "order" && policy.orders) || (role == "filter" && policy.filters) ||
+         (role == "score" && policy.scores) || (role == "backfill" && policy.backfills);
+}
+
+}  // namespace
+
+core::Result<void> check_policy_component(const PolicyComponent& component) {
+  const auto policies = scheduler::parse_policy_set(component.text);
+  if (!policies) return policies.error();
+  if (component.slot.empty()) return {};
+  const std::string name = component.text.substr(0, component.text.find(':'));
+  const scheduler::PolicyDescriptor* policy = scheduler::find_policy(name);
+  if (policy == nullptr || has_role(*policy, component.slot)) return {};
+  return core::Error{.code = core::ErrorCode::invalid_argument,
+                     .message = "'" + name + "' is no " + component.slot + " policy",
+                     .hint = "'nexa policy list' shows which policy does what",
+                     .where = {}};
+}
+
+}  // namespace nexa::io

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "core/result.hpp"
+#include "io/config/policy_text.hpp"
+
+namespace nexa::io {
+
+/// Whether the parts of a policy text are known to the scheduler, fit the extension point at which
+/// they stand, and go together. For `check_policy`.
+core::Result<void> check_policy_component(const PolicyComponent& component);
+
+}  // namespace nexa::io

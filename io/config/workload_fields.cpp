@@ -1,0 +1,90 @@
+#include "io/config/workload_fields.hpp"
+
+#include <fmt/format.h>
+
+#include "io/config/field_helpers.hpp"
+#include "io/config/platform_file.hpp"
+#include "io/yaml/table.hpp"
+
+namespace nexa::io {
+namespace {
+
+constexpr std::int64_t most_jobs = 100'000'000;
+constexpr std::int64_t largest_factor = 1'000'000;
+
+/// What only independent jobs have: those of parallel ones follow from the model.
+void check_kind(const Cursor& at, const core::WorkloadModel& model) {
+  if (model.kind != core::WorkloadKind::parallel) return;
+  for (const YamlEntry& entry : at.node().entries) {
+    if (entry.key != "min_run_time" && entry.key != "max_run_time" && entry.key != "cores") {
+      continue;
+    }
+    const Cursor below = at.entry(entry);
+    below.error(fmt::format("{} does nothing for parallel jobs", in_quotes(below.path())),
+                "their sizes and run times follow from the model; leave it out");
+  }
+}
+
+/// The fields as a table wants them.
+struct SyntheticFields : core::WorkloadModel {
+  Located<std::string> tier;
+};
+
+Table<SyntheticFields> synthetic_table() {
+  using Model = core::WorkloadModel;
+  Table<SyntheticFields> table("a mapping that describes a workload model");
+  table
+      .optional("model", inherited<SyntheticFields>(&Model::kind),
+                choice<core::WorkloadKind>({"independent", "parallel"}),
+                "independent: short jobs of one size, for validation; parallel: sizes, run times "
+                "and a daily cycle as of recorded workloads (Lublin and Feitelson)")
+      .optional("jobs", inherited<SyntheticFields>(&Model::jobs), number({1, most_jobs}),
+                "number of jobs")
+      .optional("min_run_time", inherited<SyntheticFields>(&Model::min_run_time),
+                time_span(core::seconds(1)), "shortest run time, at reference speed")
+      .optional("max_run_time", inherited<SyntheticFields>(&Model::max_run_time),
+                time_span(core::seconds(1)),
+                "longest run time; run times are log-uniform between the two")
+      .optional("limit", inherited<SyntheticFields>(&Model::limit_permille),
+                factor_permille({1000, largest_factor}),
+                "time limit of a job, of its run time; of parallel jobs the longest")
+      .optional("load", inherited<SyntheticFields>(&Model::load_permille),
+                factor_permille({1, 100'000}),
+                "part of the cores that is busy if every job is run once; jobs arrive as a "
+                "Poisson process")
+      .optional("cores", inherited<SyntheticFields>(&Model::cores),
+                number({1, PlatformLimits::cores_per_node}), "cores of each job, on one node")
+      .optional("users", inherited<SyntheticFields>(&Model::users), number({1, 1'000'000}),
+                "number of users, who submit equally often")
+      .optional("tier", &SyntheticFields::tier, located(name()),
+                "jobs run on this tier only, and the load is that of its cores; all if left out")
+      .check([](const Cursor& at, SyntheticFields& fields) {
+        if (fields.min_run_time > fields.max_run_time) {
+          at.error("min_run_time is longer than max_run_time");
+        }
+        check_kind(at, fields);
+      });
+  return table;
+}
+
+}  // namespace
+
+Codec<SyntheticSource> synthetic_codec() {
+  Codec<SyntheticSource> codec;
+  codec.shape = synthetic_table().shape();
+  codec.decode = [table = synthetic_table()](const Cursor& at, SyntheticSource& out) {
+    SyntheticFields fields;
+    table.decode(at, fields);
+    const core::WorkloadModel& model = fields;
+    out = {model, fields.tier};
+  };
+  codec.write = [table = synthetic_table()](const SyntheticSource& source) {
+    SyntheticFields fields;
+    static_cast<core::WorkloadModel&>(fields) = source.model;
+    fields.tier = source.tier;
+    return table.write(fields);
+  };
+  return codec;
+}
+
+}  // namespace nexa::io

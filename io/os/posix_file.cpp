@@ -1,0 +1,68 @@
+#include "io/os/posix_file.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <system_error>
+
+namespace nexa::io {
+namespace {
+
+const char* hint_for(int error_number) {
+  switch (error_number) {
+    case ENOSPC:
+    case EDQUOT:
+    case EFBIG:
+      return "free some space or write to another place";
+    case EACCES:
+    case EPERM:
+      return "check the permissions of the file and of its folder";
+    case EROFS:
+      return "the file system is mounted read-only; write to another place";
+    case ENOENT:
+      return "check the path; folders are not created";
+    default:
+      return "";
+  }
+}
+
+}  // namespace
+
+void FileDescriptor::reset(int fd) noexcept {
+  if (fd_ >= 0) ::close(fd_);
+  fd_ = fd;
+}
+
+bool write_all(int file, std::string_view bytes) noexcept {
+  while (!bytes.empty()) {
+    const ssize_t count = ::write(file, bytes.data(), bytes.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count == 0) errno = ENOSPC;  // a device that takes nothing would be asked forever
+    if (count <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(count));
+  }
+  return true;
+}
+
+core::Error system_error(const std::string& action, const std::string& path, int error_number) {
+  // std::generic_category is used because strerror may share its buffer between threads.
+  const std::string reason = std::generic_category().message(error_number);
+  return core::Error{
+      .code = error_number == ENOENT ? core::ErrorCode::not_found : core::ErrorCode::io,
+      .message = "cannot " + action + " '" + path + "': " + reason,
+      .hint = hint_for(error_number),
+      .where = {.file = path, .line = 0, .column = 0}};
+}
+
+core::Result<void> make_folder(const std::string& path) {
+  if (::mkdir(path.c_str(), S_IRWXU) == 0 || errno == EEXIST) return {};
+  return system_error("make the folder", path, errno);
+}
+
+std::uint64_t bytes_kept_free(std::uint64_t total_bytes) {
+  return std::min(std::uint64_t{256} << 20, total_bytes / 10);
+}
+
+}  // namespace nexa::io

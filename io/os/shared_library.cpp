@@ -1,0 +1,21 @@
+#include "io/os/shared_library.hpp"
+
+#include <dlfcn.h>
+
+namespace nexa::io {
+
+core::Result<SharedLibrary> SharedLibrary::load(const char* file, const std::string& hint) {
+  void* const handle = ::dlopen(file, RTLD_NOW | RTLD_LOCAL);
+  if (handle != nullptr) return SharedLibrary(handle);
+  const char* const reason = ::dlerror();  // NOLINT(concurrency-mt-unsafe): of this thread
+  return core::make_error(core::ErrorCode::unsupported,
+                          std::string("cannot load ") + file + ": " +
+                              (reason != nullptr ? reason : "no reason is given"),
+                          hint);
+}
+
+void* SharedLibrary::address_of(const char* name) const {
+  return ::dlsym(handle_, name);
+}
+
+}  // namespace nexa::io

@@ -1,0 +1,148 @@
+#include "io/os/worker_processes.hpp"
+
+#include <fmt/format.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <utility>
+
+namespace nexa::io {
+
+namespace {
+
+using core::Result;
+
+constexpr std::size_t longest_message = std::size_t{128} << 10;
+
+/// Waits for a process that has closed its socket, and says how it ended.
+std::string end_of(pid_t number) {
+  int status = 0;
+  while (::waitpid(number, &status, 0) < 0 && errno == EINTR) {
+  }
+  if (WIFSIGNALED(status))
+    return fmt::format("its process died of {}", ::strsignal(WTERMSIG(status)));
+  return fmt::format("its process ended with status {}", WEXITSTATUS(status));
+}
+
+}  // namespace
+
+WorkerProcesses::WorkerProcesses(std::size_t count, const Handler& handler)
+    : handler_(handler), workers_(count) {}
+
+WorkerProcesses::~WorkerProcesses() {
+  for (const Worker& worker : workers_) {
+    if (worker.number > 0) ::kill(worker.number, SIGKILL);
+  }
+  for (const Worker& worker : workers_) {
+    if (worker.number > 0) end_of(worker.number);
+  }
+}
+
+std::size_t WorkerProcesses::idle() const {
+  return static_cast<std::size_t>(std::count_if(
+      workers_.begin(), workers_.end(), [](const Worker& worker) { return !worker.busy_with; }));
+}
+
+Result<void> WorkerProcesses::start_all() {
+  for (Worker& worker : workers_) {
+    if (worker.number >= 0) continue;
+    if (auto started = start(worker); !started) return started;
+  }
+  return {};
+}
+
+Result<void> WorkerProcesses::start(Worker& worker) {
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    return system_error("make", "a socket", errno);
+  }
+  FileDescriptor ours(ends[0]);
+  const FileDescriptor theirs(ends[1]);
+  // What is buffered would be written by both.
+  std::fflush(nullptr);
+  const pid_t parent = ::getpid();
+  const pid_t number = ::fork();
+  if (number < 0) return system_error("start", "a worker", errno);
+  if (number == 0) {
+    // Ctrl-C goes to all processes of a terminal, and the first one says what it means.
+    ::signal(SIGINT, SIG_IGN);
+    ::signal(SIGTERM, SIG_DFL);
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (::getppid() != parent) ::_exit(0);
+    // The others' sockets would keep them from noticing that the first process is gone.
+    for (const Worker& other : workers_) {
+      if (other.socket.is_open()) ::close(other.socket.get());
+    }
+    ::close(ours.get());
+    serve(theirs.get());
+  }
+  worker.number = number;
+  worker.socket = std::move(ours);
+  worker.busy_with.reset();
+  return {};
+}
+
+void WorkerProcesses::serve(int socket) const {
+  std::string buffer(longest_message, '\0');
+  while (true) {
+    const ssize_t size = ::recv(socket, buffer.data(), buffer.size(), 0);
+    if (size < 0 && errno == EINTR) continue;
+    if (size <= 0) break;
+    const std::string answer = handler_({buffer.data(), static_cast<std::size_t>(size)});
+    if (::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL) != std::ssize(answer)) break;
+  }
+  std::fflush(nullptr);
+  ::_exit(0);
+}
+
+Result<void> WorkerProcesses::ask(std::uint64_t id, const std::string& request) {
+  const auto worker = std::find_if(workers_.begin(), workers_.end(),
+                                   [](const Worker& one) { return !one.busy_with; });
+  if (worker->number < 0) {
+    if (auto started = start(*worker); !started) return started;
+  }
+  // One that died meanwhile is noticed by `wait`.
+  ::send(worker->socket.get(), request.data(), request.size(), MSG_NOSIGNAL);
+  worker->busy_with = id;
+  return {};
+}
+
+std::vector<Workforce::Answer> WorkerProcesses::wait(std::chrono::microseconds most) {
+  std::vector<pollfd> polled;
+  std::vector<Worker*> asked;
+  for (Worker& worker : workers_) {
+    if (!worker.busy_with) continue;
+    polled.push_back({worker.socket.get(), POLLIN, 0});
+    asked.push_back(&worker);
+  }
+  std::vector<Answer> answers;
+  const timespec longest{most.count() / 1'000'000, most.count() % 1'000'000 * 1000};
+  if (::ppoll(polled.data(), polled.size(), &longest, nullptr) <= 0) return answers;
+  std::string buffer(longest_message, '\0');
+  for (std::size_t i = 0; i < polled.size(); ++i) {
+    if (polled[i].revents == 0) continue;
+    Worker& worker = *asked[i];
+    Answer& answer = answers.emplace_back();
+    answer.id = *worker.busy_with;
+    worker.busy_with.reset();
+    const ssize_t size = ::recv(worker.socket.get(), buffer.data(), buffer.size(), 0);
+    if (size > 0) {
+      answer.text = buffer.substr(0, static_cast<std::size_t>(size));
+      continue;
+    }
+    answer.problem = end_of(worker.number);
+    worker = Worker{};
+  }
+  return answers;
+}
+
+}  // namespace nexa::io

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/result.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/workforce.hpp"
+
+namespace nexa::io {
+
+/// Processes that answer requests, each one at a time. They share the memory that there was when
+/// they began, and what crashes one of them costs its request alone: another takes its place.
+class WorkerProcesses final : public Workforce {
+ public:
+  /// Runs in a worker.
+  using Handler = std::function<std::string(std::string_view request)>;
+
+  /// `handler` must outlive this. No threads may run when this is made or a worker ends.
+  WorkerProcesses(std::size_t count, const Handler& handler);
+  /// Ends all of them, whatever they do.
+  ~WorkerProcesses() override;
+
+  /// Starts all of them now, not when they are needed. Errors: `io`.
+  core::Result<void> start_all();
+
+  [[nodiscard]] std::size_t idle() const override;
+  core::Result<void> ask(std::uint64_t id, const std::string& request) override;
+  std::vector<Answer> wait(std::chrono::microseconds most) override;
+
+ private:
+  struct Worker {
+    pid_t number = -1;
+    FileDescriptor socket;
+    std::optional<std::uint64_t> busy_with;
+  };
+
+  core::Result<void> start(Worker& worker);
+  [[noreturn]] void serve(int socket) const;
+
+  const Handler& handler_;
+  std::vector<Worker> workers_;
+};
+
+}  // namespace nexa::io

@@ -1,0 +1,1 @@
+nexa_module(protocol DEPENDS core io LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET})

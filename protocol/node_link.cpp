@@ -1,0 +1,215 @@
+#include "protocol/node_link.hpp"
+
+#include <sys/random.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <utility>
+
+#include "core/error_names.hpp"
+#include "io/text/hex.hpp"
+#include "io/text/json_fields.hpp"
+#include "io/text/strict_json.hpp"
+
+namespace nexa::protocol {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+using io::JsonFields;
+using Json = nlohmann::ordered_json;
+
+constexpr std::size_t challenge_bytes = 32;
+constexpr std::string_view signed_domain{"nexapod/node-link/v1\0", 21};
+// Each side says which one it is. Otherwise whoever pretends to be nexad could let one node make
+// the credential that another one wants to see.
+constexpr std::string_view node_greeting = "nexapod node at ";
+constexpr std::string_view nexad_greeting = "nexapod nexad ";
+
+/// What a node signs: it speaks as this node, on this connection.
+std::string signed_text(std::string_view nexads, std::string_view nodes, std::string_view name) {
+  std::string text(signed_domain);
+  text += nexads;
+  text += nodes;
+  text += name;
+  return text;
+}
+
+std::optional<io::Signature> signature_of(std::string_view hex) {
+  const auto bytes = io::bytes_of_hex(hex);
+  io::Signature signature;
+  if (!bytes || bytes->size() != signature.bytes.size()) return std::nullopt;
+  std::transform(bytes->begin(), bytes->end(), signature.bytes.begin(),
+                 [](char c) { return static_cast<std::uint8_t>(c); });
+  return signature;
+}
+
+core::Error error_of(const Json& message) {
+  const auto error = message.find("error");
+  const auto text = [&](const char* name) {
+    const auto found = error->find(name);
+    return found != error->end() && found->is_string() ? found->get<std::string>() : std::string();
+  };
+  if (!error->is_object()) return make_error(ErrorCode::corrupt, "the other side gave up");
+  return make_error(core::error_code_of(text("code")).value_or(ErrorCode::internal),
+                    text("message"), text("hint"));
+}
+
+/// What a node has a credential made for. It names the address that was called, so that nobody who
+/// listens at another one can stand between a node and nexad.
+std::string text_of_node(const std::string& address, const std::string& challenge) {
+  return std::string(node_greeting) + address + ' ' + challenge;
+}
+
+/// Root may speak for both sides, and this user for this one.
+Result<void> check_user(std::uint32_t found, std::uint32_t user) {
+  if (found == 0 || found == user) return {};
+  return make_error(
+      ErrorCode::refused, "a credential is of user " + std::to_string(found),
+      user == 0 ? "nodes speak to nexad as root" : "'nexad_user' says which user nexad runs as");
+}
+
+}  // namespace
+
+Result<void> check_link_version(std::uint64_t version) {
+  if (version == link_version) return {};
+  return make_error(ErrorCode::unsupported,
+                    "the other side speaks version " + std::to_string(version) +
+                        " of the link, and this one version " + std::to_string(link_version),
+                    "install the same version of nexapod on both machines");
+}
+
+Result<std::string> new_challenge() {
+  std::array<std::uint8_t, challenge_bytes> bytes{};
+  if (::getrandom(bytes.data(), bytes.size(), 0) != std::ssize(bytes)) {
+    return io::system_error("read", "the system's random numbers", errno);
+  }
+  return io::hex_of(bytes);
+}
+
+bool is_challenge(std::string_view text) {
+  return text.size() == 2 * challenge_bytes && io::bytes_of_hex(text).has_value();
+}
+
+Result<void> send_message(NodeStream& stream, const Json& message) {
+  const std::string line = message.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n';
+  if (auto written = stream.write(line); !written) return written;
+  return stream.flush();
+}
+
+void send_error(NodeStream& stream, const core::Error& error) {
+  const Json message{
+      {"error",
+       {{"code", core::to_string(error.code)}, {"message", error.message}, {"hint", error.hint}}}};
+  static_cast<void>(send_message(stream, message).has_value());
+}
+
+Result<Json> read_message(NodeStream& stream, std::size_t most_bytes) {
+  const auto line = stream.read_line(most_bytes);
+  if (!line) return line.error();
+  auto message = io::parse_strict_json(*line, "the message");
+  if (!message) return message;
+  if (!message->is_object()) return make_error(ErrorCode::corrupt, "the message is no object");
+  if (message->contains("error")) return error_of(*message);
+  return message;
+}
+
+Result<Introduction> hear_caller(NodeStream& stream) {
+  auto challenge = new_challenge();
+  if (!challenge) return challenge.error();
+  auto sent = send_message(stream, {{"nexad", link_version}, {"challenge", *challenge}});
+  if (!sent) return sent.error();
+  auto message = read_message(stream);
+  if (!message) return message.error();
+  return Introduction{.challenge = std::move(*challenge), .message = std::move(*message)};
+}
+
+Result<std::string> hear_nexad(NodeStream& stream) {
+  const auto message = read_message(stream);
+  if (!message) return message.error();
+  const std::string what = "nexad's greeting";
+  JsonFields greeting(*message, what, "");
+  const std::uint64_t version = greeting.number("nexad");
+  const std::string challenge = greeting.text("challenge");
+  if (!is_challenge(challenge)) greeting.fail("challenge", "32 bytes in hexadecimal digits");
+  if (greeting.error()) return *greeting.error();
+  if (auto same = check_link_version(version); !same) return same.error();
+  return challenge;
+}
+
+Result<std::uint32_t> user_of_credential(io::CredentialService& credentials,
+                                         const std::string& credential,
+                                         const std::string& payload) {
+  const auto read = credentials.decode(credential);
+  if (!read) return read.error();
+  if (read->payload == payload) return read->user;
+  return make_error(ErrorCode::refused, "a credential was made for another connection",
+                    "nexad must be called at an address of its own machine, and by no proxy");
+}
+
+Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialService& credentials,
+                                         const std::string& payload) {
+  const auto message = read_message(stream);
+  if (!message) return message.error();
+  const std::string what = "nexad's answer";
+  JsonFields answer(*message, what, "");
+  const std::string credential = answer.text("credential");
+  if (answer.error()) return *answer.error();
+  return user_of_credential(credentials, credential, payload);
+}
+
+Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
+                                 io::CredentialService& credentials, const KeyOfNode& key_of) {
+  const std::string what = "the node's greeting";
+  JsonFields fields(said.message, what, "");
+  const std::string name = fields.text("node");
+  const std::string nodes = fields.text("challenge");
+  const auto signature = signature_of(fields.text("signature"));
+  const std::string credential = fields.text("credential");
+  if (!is_challenge(nodes)) fields.fail("challenge", "32 bytes in hexadecimal digits");
+  if (!signature) fields.fail("signature", "64 bytes in hexadecimal digits");
+  if (fields.error()) return *fields.error();
+  const std::string payload = text_of_node(address_of_nexad(stream, ::getsockname), said.challenge);
+  const auto user = user_of_credential(credentials, credential, payload);
+  if (!user) return user.error();
+  if (auto root = check_user(*user, 0); !root) return root.error();
+  const auto key = key_of(name);
+  if (!key) return key.error();
+  const std::string text = signed_text(said.challenge, nodes, name);
+  if (!io::verify(*key, core::bytes_of(text), *signature)) {
+    return make_error(ErrorCode::refused,
+                      "who speaks for node '" + name + "' has not signed with its key",
+                      "the key file of a node must be the one that nexad knows it by");
+  }
+  const auto own = credentials.encode(std::string(nexad_greeting) + nodes);
+  if (!own) return own.error();
+  auto sent = send_message(stream, {{"credential", *own}});
+  if (!sent) return sent.error();
+  return name;
+}
+
+Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentials,
+                            const NodeIdentity& node) {
+  const auto nexads = hear_nexad(stream);
+  if (!nexads) return nexads.error();
+  const auto own = new_challenge();
+  if (!own) return own.error();
+  const auto credential =
+      credentials.encode(text_of_node(address_of_nexad(stream, ::getpeername), *nexads));
+  if (!credential) return credential.error();
+  const std::string text = signed_text(*nexads, *own, node.name);
+  auto sent =
+      send_message(stream, {{"node", node.name},
+                            {"challenge", *own},
+                            {"credential", *credential},
+                            {"signature", io::hex_of(node.key.sign(core::bytes_of(text)).bytes)}});
+  if (!sent) return sent;
+  const auto user = hear_user_of_nexad(stream, credentials, std::string(nexad_greeting) + *own);
+  if (!user) return user.error();
+  return check_user(*user, node.nexad_user);
+}
+
+}  // namespace nexa::protocol

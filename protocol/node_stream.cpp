@@ -1,0 +1,266 @@
+#include "protocol/node_stream.hpp"
+
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstring>
+#include <memory>
+#include <optional>
+#include <system_error>
+#include <utility>
+
+#include "io/os/chunk_bytes.hpp"
+
+namespace nexa::protocol {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+
+constexpr std::size_t first_room = std::size_t{8} << 10;
+constexpr std::uint64_t bytes_per_patience = std::uint64_t{1} << 20;
+
+core::Error lost_connection(const std::string& why) {
+  return make_error(ErrorCode::unreachable, "the connection was lost: " + why,
+                    "what was not confirmed is sent again");
+}
+
+core::Error lost_connection(int error_number) {
+  return lost_connection(std::generic_category().message(error_number));
+}
+
+using Addresses = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
+
+Result<Addresses> addresses_of(const std::string& address, int flags) {
+  const std::size_t colon = address.rfind(':');
+  if (colon == std::string::npos || colon == 0 || colon + 1 == address.size()) {
+    return make_error(ErrorCode::invalid_argument, "'" + address + "' is no host and port",
+                      "write it as head.example.org:7310");
+  }
+  std::string host = address.substr(0, colon);
+  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+  addrinfo wanted{};
+  wanted.ai_socktype = SOCK_STREAM;
+  wanted.ai_flags = flags | AI_NUMERICSERV;
+  addrinfo* found = nullptr;
+  const int status =
+      ::getaddrinfo(host.c_str(), address.substr(colon + 1).c_str(), &wanted, &found);
+  if (status == 0) return Addresses(found, ::freeaddrinfo);
+  return make_error(ErrorCode::not_found,
+                    "the host of '" + address + "' is not known: " + ::gai_strerror(status));
+}
+
+io::FileDescriptor socket_for(const addrinfo& address) {
+  return io::FileDescriptor(::socket(
+      address.ai_family, address.ai_socktype | SOCK_CLOEXEC | SOCK_NONBLOCK, address.ai_protocol));
+}
+
+void set_option(int socket, int level, int option, int value) {
+  ::setsockopt(socket, level, option, &value, sizeof value);
+}
+
+/// Zero once it is connected, or else why not.
+int finish_connecting(const io::FileDescriptor& socket, const addrinfo& address,
+                      core::Duration longest) {
+  if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return 0;
+  if (errno != EINPROGRESS) return errno;
+  pollfd polled{socket.get(), POLLOUT, 0};
+  const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(longest).count();
+  if (::poll(&polled, 1, static_cast<int>(milliseconds)) <= 0) return ETIMEDOUT;
+  int status = 0;
+  socklen_t size = sizeof status;
+  ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &status, &size);
+  return status;
+}
+
+}  // namespace
+
+NodeStream::NodeStream(io::FileDescriptor socket, core::Duration patience)
+    : socket_(std::move(socket)), patience_(patience), received_(first_room, '\0') {
+  set_option(socket_.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+}
+
+Result<void> NodeStream::wait_for(short events, Clock::time_point until) const {
+  while (true) {
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now()).count();
+    if (left <= 0) return lost_connection("the other side is too slow");
+    pollfd polled{socket_.get(), events, 0};
+    constexpr long long longest = 60'000;
+    const int count = ::poll(&polled, 1, static_cast<int>(std::min<long long>(left, longest)));
+    if (count > 0) return {};
+    if (count < 0 && errno != EINTR) return lost_connection(errno);
+  }
+}
+
+/// Takes what has come, once all that was there has been used.
+Result<void> NodeStream::fill(Clock::time_point until) {
+  // Most connections bring little.
+  if (end_ == received_.size()) received_.resize(io::chunk_bytes);
+  begin_ = end_ = 0;
+  while (true) {
+    const ssize_t count = ::recv(socket_.get(), received_.data(), received_.size(), 0);
+    if (count > 0) {
+      end_ = static_cast<std::size_t>(count);
+      return {};
+    }
+    if (count == 0) return lost_connection("the other side has ended it");
+    if (errno == EINTR) continue;
+    if (errno != EAGAIN) return lost_connection(errno);
+    if (auto ready = wait_for(POLLIN, until); !ready) return ready;
+  }
+}
+
+bool NodeStream::is_at_end() {
+  if (begin_ != end_) return false;
+  char next = 0;
+  return wait_for(POLLIN, deadline()).has_value() && ::recv(socket_.get(), &next, 1, MSG_PEEK) == 0;
+}
+
+Result<std::string> NodeStream::read_line(std::size_t most) {
+  const auto until = deadline();
+  std::string line;
+  while (true) {
+    const std::string_view there = std::string_view(received_).substr(begin_, end_ - begin_);
+    const std::size_t end = there.find('\n');
+    const std::string_view piece = there.substr(0, end);
+    if (line.size() + piece.size() > most) {
+      return make_error(ErrorCode::limit_exceeded,
+                        "a line has more than " + std::to_string(most) + " bytes");
+    }
+    line += piece;
+    begin_ += piece.size();
+    if (end != std::string_view::npos) {
+      ++begin_;
+      return line;
+    }
+    if (auto filled = fill(until); !filled) return filled.error();
+  }
+}
+
+Result<void> NodeStream::read_bytes(std::uint64_t count, const Use& use) {
+  auto until = deadline();
+  std::uint64_t since = 0;
+  while (count > 0) {
+    if (begin_ == end_) {
+      if (auto filled = fill(until); !filled) return filled;
+    }
+    const auto bytes = static_cast<std::size_t>(std::min<std::uint64_t>(end_ - begin_, count));
+    if (auto used = use(std::string_view(received_).substr(begin_, bytes)); !used) return used;
+    begin_ += bytes;
+    count -= bytes;
+    since += bytes;
+    if (since >= bytes_per_patience) {
+      since = 0;
+      until = deadline();
+    }
+  }
+  return {};
+}
+
+Result<void> NodeStream::write(std::string_view bytes) {
+  if (to_send_.size() + bytes.size() <= io::chunk_bytes) {
+    to_send_ += bytes;
+    return {};
+  }
+  if (auto sent = flush(); !sent) return sent;
+  return send(bytes);
+}
+
+Result<void> NodeStream::flush() {
+  auto sent = send(to_send_);
+  to_send_.clear();
+  return sent;
+}
+
+Result<void> NodeStream::send(std::string_view bytes) {
+  auto until = deadline();
+  std::uint64_t since = 0;
+  while (!bytes.empty()) {
+    const ssize_t count = ::send(socket_.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
+    if (count >= 0) {
+      bytes.remove_prefix(static_cast<std::size_t>(count));
+      since += static_cast<std::uint64_t>(count);
+      if (since >= bytes_per_patience) {
+        since = 0;
+        until = deadline();
+      }
+    } else if (errno == EAGAIN) {
+      if (auto ready = wait_for(POLLOUT, until); !ready) return ready;
+    } else if (errno != EINTR) {
+      return lost_connection(errno);
+    }
+  }
+  return {};
+}
+
+Result<io::FileDescriptor> listen_for_nodes(const std::string& address) {
+  const auto addresses = addresses_of(address, AI_PASSIVE);
+  if (!addresses) return addresses.error();
+  io::FileDescriptor socket = socket_for(**addresses);
+  if (!socket.is_open()) return io::system_error("make a socket for", address, errno);
+  // The port of a daemon that has just ended can be had at once.
+  set_option(socket.get(), SOL_SOCKET, SO_REUSEADDR, 1);
+  if (::bind(socket.get(), (*addresses)->ai_addr, (*addresses)->ai_addrlen) != 0 ||
+      ::listen(socket.get(), SOMAXCONN) != 0) {
+    if (errno != EADDRINUSE) return io::system_error("listen at", address, errno);
+    return make_error(ErrorCode::conflict, "another program listens at '" + address + "'",
+                      "stop it, or choose another port");
+  }
+  return socket;
+}
+
+unsigned port_of(const io::FileDescriptor& listener) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): how the interface wants it.
+  if (::getsockname(listener.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0) return 0;
+  // The port is at the same place in the addresses of both families.
+  sockaddr_in of_either{};
+  std::memcpy(&of_either, &address, sizeof of_either);
+  return ntohs(of_either.sin_port);
+}
+
+std::string address_of_nexad(const NodeStream& stream, int (*ask)(int, sockaddr*, socklen_t*)) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): how the interface wants it.
+  auto* const generic = reinterpret_cast<sockaddr*>(&address);
+  std::array<char, NI_MAXHOST> host{};
+  std::array<char, NI_MAXSERV> port{};
+  if (ask(stream.descriptor(), generic, &size) != 0 ||
+      ::getnameinfo(generic, size, host.data(), host.size(), port.data(), port.size(),
+                    NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
+    return "";
+  }
+  std::string_view text = host.data();
+  // One side may see an address of IPv4 as one of IPv6, and a link has another name on each.
+  constexpr std::string_view mapped = "::ffff:";
+  if (text.starts_with(mapped)) text.remove_prefix(mapped.size());
+  return std::string(text.substr(0, text.find('%'))) + ' ' + port.data();
+}
+
+Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Duration longest) {
+  const auto addresses = addresses_of(address, 0);
+  if (!addresses && addresses.error().code == ErrorCode::invalid_argument) {
+    return addresses.error();
+  }
+  std::string reason = addresses ? "" : addresses.error().message;
+  for (const addrinfo* at = addresses ? addresses->get() : nullptr; at != nullptr;
+       at = at->ai_next) {
+    io::FileDescriptor socket = socket_for(*at);
+    const int status = socket.is_open() ? finish_connecting(socket, *at, longest) : errno;
+    if (status == 0) return socket;
+    reason = std::generic_category().message(status);
+  }
+  return make_error(ErrorCode::unreachable, "no nexad answers at '" + address + "': " + reason,
+                    "nexad must run there, and listen for nodes");
+}
+
+}  // namespace nexa::protocol

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include "core/result.hpp"
+#include "io/config/node_link_file.hpp"
+#include "io/crypto/munge.hpp"
+#include "protocol/connection.hpp"
+#include "protocol/node_stream.hpp"
+#include "protocol/remote_user.hpp"
+
+namespace nexa::protocol {
+
+/// Where the nexad of a cluster is, if a text that names its socket means another machine:
+/// `tcp:HOST:PORT`, or a file `….yaml` such as /etc/nexapod/client.yaml, which says that in the
+/// keys of `io::NodeLinkFile`. Nothing for the path of a socket. Errors: those of the file.
+core::Result<std::optional<io::NodeLinkFile>> find_remote_nexad(const std::string& named);
+
+/// A connection to the nexad of another machine. What speaks to it has a Unix socket before it, as
+/// if nexad were here; a thread passes on what goes over it.
+class RemoteClient {
+ public:
+  /// Errors: those of `connect_to_nexad` and `introduce_user`.
+  static core::Result<std::unique_ptr<RemoteClient>> connect(const std::string& address,
+                                                             io::CredentialService& credentials,
+                                                             const UserIdentity& identity);
+  RemoteClient(const RemoteClient&) = delete;
+  RemoteClient& operator=(const RemoteClient&) = delete;
+  /// Ends the connection.
+  ~RemoteClient();
+
+  /// The socket, once.
+  io::FileDescriptor take_socket() { return std::move(socket_); }
+
+ private:
+  RemoteClient(NodeStream remote, io::FileDescriptor passed_on, io::FileDescriptor socket);
+
+  NodeStream remote_;
+  LineChannel passed_on_;
+  io::FileDescriptor socket_;
+  std::thread thread_;
+};
+
+}  // namespace nexa::protocol

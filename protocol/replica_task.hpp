@@ -1,0 +1,140 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/cluster_setup.hpp"
+#include "core/digest.hpp"
+#include "core/result.hpp"
+#include "core/time.hpp"
+#include "io/attest/statement.hpp"
+#include "io/sandbox/software_directory.hpp"
+
+// What passes between nexad and the executor of one replica, as files of the replica's folder:
+//
+//   task.json      nexad → executor: what to run; there before the executor starts
+//   lock           held (flock) by the executor as long as it lives; its pid as text
+//   commit.json    executor → nexad: it has ended, and commits to its result
+//   reveal.json    executor → nexad: the result. nexad opens it when all replicas of the job that
+//                  were started have committed or failed
+//   failed.json    executor → nexad, in place of both: how it failed
+//   outputs/       the declared outputs, copied out of the sandbox
+//   stdout, stderr what the job printed, the first `log_bytes` of each
+//
+// Files appear whole under their names (written under another name and renamed). An executor that
+// no longer holds its lock and left neither commit nor failure was killed.
+
+namespace nexa::protocol {
+
+/// A file or folder that the job finds at `/input/<name>`.
+struct TaskInput {
+  std::string name;
+  std::string path;  ///< on this machine, readable
+  core::Digest sha256;
+  bool executable = false;
+  bool from_job = false;  ///< a stored output of another job; the executor checks its digest
+  friend bool operator==(const TaskInput&, const TaskInput&) = default;
+};
+
+struct TaskOutput {
+  std::string path;
+  bool optional = false;
+  friend bool operator==(const TaskOutput&, const TaskOutput&) = default;
+};
+
+struct TaskLimits {
+  core::Duration wall{};
+  std::uint32_t cores = 1;
+  std::uint32_t gpus = 0;
+  std::uint64_t memory_bytes = 0;
+  std::uint64_t disk_bytes = 0;
+  std::uint32_t processes = 0;
+  std::uint32_t files = 0;
+  std::uint64_t log_bytes = std::uint64_t{1} << 20;
+  friend bool operator==(const TaskLimits&, const TaskLimits&) = default;
+};
+
+/// One execution of a job on one virtual node.
+struct ReplicaTask {
+  io::Invocation invocation;
+  io::JobBinding binding;
+  std::string node_name;
+  std::string node_uri;
+  std::string node_key_file;
+  std::string build_type;  ///< URI of the kind of job
+  std::vector<std::string> command;
+  std::string script;     ///< one of the two is not empty
+  std::string container;  ///< image; empty: the node's own /usr
+  std::string images;     ///< folder that keeps the files of images
+  std::vector<std::pair<std::string, std::string>> environment;
+  std::vector<TaskInput> inputs;
+  std::vector<TaskOutput> outputs;
+  TaskLimits limits;
+  bool network = false;
+  core::VirtualMisbehaviour misbehaviour;
+  std::string
+      copy_from;  ///< folder of another replica, for a node that copies or replays; or empty
+  std::vector<io::SoftwareDirectory> software{};
+  std::string unavailable{};  ///< why the replica cannot run, such as a missing input; or empty
+  friend bool operator==(const ReplicaTask&, const ReplicaTask&) = default;
+};
+
+/// `commit.json`: no digest of the result can be read from it.
+struct ReplicaCommit {
+  core::Digest commitment;
+  io::Usage usage;
+  std::string boot;  ///< `io::boot_id` of when it was written
+  friend bool operator==(const ReplicaCommit&, const ReplicaCommit&) = default;
+};
+
+/// `reveal.json`.
+struct ReplicaReveal {
+  core::Digest result;  ///< digest of the tree of outputs
+  std::array<std::uint8_t, 32> salt{};
+  std::string envelope;  ///< the node's signed statement, one line
+  int exit_status = 0;
+  io::Usage usage;
+  friend bool operator==(const ReplicaReveal&, const ReplicaReveal&) = default;
+};
+
+enum class FailedHow : std::uint8_t {
+  exit_status,  ///< the job ended with another exit status than 0
+  signal,       ///< it was killed, not by us
+  wall_limit,
+  memory_limit,
+  disk_limit,      ///< bytes or files of its working folder
+  output_missing,  ///< a declared output is not there
+  output_refused,  ///< an output is no plain file or folder, leads out, or has an unusable name
+  sandbox,         ///< the sandbox could not be set up: no fault of the job
+  cancelled,       ///< SIGTERM of nexad
+  image,           ///< the container image is not to be had, or is another one
+  machine,         ///< this machine could not read or write, as with a full disk: it may pass
+  unavailable,     ///< a software directory or an output of an earlier job cannot be provided
+};
+
+/// `failed.json`.
+struct ReplicaFailure {
+  FailedHow how = FailedHow::exit_status;
+  int exit_status = 0;  ///< of the job, or the number of the signal
+  std::string message;  ///< for a person, starting in lower case
+  std::string hint;
+  io::Usage usage;
+  friend bool operator==(const ReplicaFailure&, const ReplicaFailure&) = default;
+};
+
+/// JSON of each, one document with a schema, and back. Errors: `corrupt` with what is wrong.
+std::string to_json(const ReplicaTask& task);
+std::string to_json(const ReplicaCommit& commit);
+std::string to_json(const ReplicaReveal& reveal);
+std::string to_json(const ReplicaFailure& failure);
+core::Result<ReplicaTask> parse_replica_task(std::string_view json, const std::string& file);
+core::Result<ReplicaCommit> parse_replica_commit(std::string_view json, const std::string& file);
+core::Result<ReplicaReveal> parse_replica_reveal(std::string_view json, const std::string& file);
+core::Result<ReplicaFailure> parse_replica_failure(std::string_view json, const std::string& file);
+
+}  // namespace nexa::protocol

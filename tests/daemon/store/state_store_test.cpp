@@ -1,0 +1,265 @@
+#include "daemon/store/state_store.hpp"
+
+#include <gtest/gtest.h>
+#include <signal.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "daemon/store/fact_replay.hpp"
+#include "io/journal/ledger_statement.hpp"
+#include "io/os/read_file.hpp"
+#include "tests/daemon/state/random_work.hpp"
+#include "tests/io/scratch.hpp"
+
+namespace nexa::daemon::state_store_test {
+namespace {
+
+namespace fs = std::filesystem;
+using core::Result;
+
+/// Kills this process before its so-manyth change to a file. A write is cut in half.
+class KillingStorage final : public io::Storage {
+ public:
+  explicit KillingStorage(int changes) : left_(changes) {}
+
+  Result<std::unique_ptr<io::StorageFile>> open(const std::string& path, Mode mode) override {
+    if (mode != Mode::read) change();
+    auto file = io::posix_storage().open(path, mode);
+    if (!file) return file;
+    return std::unique_ptr<io::StorageFile>(std::make_unique<File>(*this, std::move(*file)));
+  }
+  Result<void> rename(const std::string& from, const std::string& to) override {
+    change();
+    return io::posix_storage().rename(from, to);
+  }
+  Result<void> sync_folder_of(const std::string& /*path*/) override {
+    return change(), Result<void>();
+  }
+
+ private:
+  struct File final : io::StorageFile {
+    File(KillingStorage& owner, std::unique_ptr<io::StorageFile> real)
+        : storage(owner), file(std::move(real)) {}
+    Result<std::size_t> read(std::uint64_t offset, std::span<char> buffer) override {
+      return file->read(offset, buffer);
+    }
+    Result<std::size_t> write(std::uint64_t offset, std::string_view bytes) override {
+      static_cast<void>(file->write(offset, bytes.substr(0, bytes.size() / 2 + 1)).has_value());
+      storage.change();
+      return file->write(offset, bytes);
+    }
+    Result<void> truncate(std::uint64_t size) override {
+      return storage.change(), file->truncate(size);
+    }
+    void reserve(std::uint64_t /*until*/) override {}
+    void start_writing(std::uint64_t /*offset*/, std::uint64_t /*bytes*/) override {}
+    Result<void> sync() override { return storage.change(), Result<void>(); }
+    Result<void> lock() override { return file->lock(); }
+
+    KillingStorage& storage;
+    std::unique_ptr<io::StorageFile> file;
+  };
+
+  void change() {
+    if (--left_ == 0) ::raise(SIGKILL);
+  }
+
+  int left_;
+};
+
+std::string text_of_file(const std::string& path) {
+  return io::read_file(path, std::size_t{1} << 26).value();
+}
+
+class StateStoreTest : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    store_ = open().value();
+    const Founded founded{.setup = RandomSetup{}.text(),
+                          .secret = io::sha256("secret"),
+                          .rules = validator::RuleSet::strikes};
+    ASSERT_TRUE(store_->found(founded, core::at_seconds(1)));
+  }
+
+  Result<std::unique_ptr<StateStore>> open(io::Storage& storage = io::posix_storage()) {
+    store_.reset();
+    return StateStore::open(storage, state_, {});
+  }
+
+  void work(int events) {
+    for (int event = 0; event < events; ++event) {
+      const core::Time now = work_.next_time(*store_->cluster());
+      static_cast<void>(store_->apply(work_.next(*store_->cluster()), now).has_value());
+    }
+    ASSERT_TRUE(store_->apply(Woke{}, store_->cluster()->time()));
+    ASSERT_TRUE(store_->commit_ledger());
+  }
+
+  static bool snapshot(StateStore& store) {
+    auto taken = store.take_snapshot(store.cluster()->time());
+    return taken && store.save(std::move(*taken));
+  }
+
+  /// Two snapshots, and events after them.
+  void work_with_snapshots() {
+    for (int round = 0; round < 2; ++round) {
+      work(120);
+      ASSERT_TRUE(snapshot(*store_));
+    }
+    work(20);
+    ASSERT_GT(store_->history().events(), 0U);
+  }
+
+  /// Migrates and takes a snapshot in a child that is killed at each change in turn.
+  void expect_no_loss_at_any_kill() {
+    const std::vector<std::string> answers = answers_of(*store_->cluster());
+    store_.reset();
+    const std::string ledger = text_of_file(state_.ledger());
+    fs::copy(state_.path(), scratch_.file("before"), fs::copy_options::recursive);
+    int kills = 0;
+    for (int status = -1; status != 0; ++kills) {
+      store_.reset();
+      fs::remove_all(state_.path());
+      fs::copy(scratch_.file("before"), state_.path(), fs::copy_options::recursive);
+      const pid_t child = ::fork();
+      if (child == 0) {
+        KillingStorage storage(kills + 1);
+        auto store = open(storage);
+        ::_exit(store && (*store)->migrate() && snapshot(**store) ? 0 : 1);
+      }
+      ASSERT_EQ(::waitpid(child, &status, 0), child);
+      ASSERT_TRUE(status == 0 || (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL)) << kills;
+
+      auto store = open();
+      ASSERT_TRUE(store) << kills << ": " << store.error().message;
+      EXPECT_FALSE((*store)->snapshot_fault()) << kills;
+      EXPECT_EQ(answers_of(*(*store)->cluster()), answers) << kills;
+      EXPECT_TRUE(text_of_file(state_.ledger()).starts_with(ledger)) << kills;
+      EXPECT_TRUE((*store)->migrate() && snapshot(**store)) << kills;
+    }
+    EXPECT_GT(kills, 12);
+  }
+
+  io::testing::Scratch scratch_;
+  StateFolder state_ = StateFolder::open(scratch_.file("state")).value();
+  RandomWork work_{7};
+  std::unique_ptr<StateStore> store_;
+};
+
+TEST_F(StateStoreTest, ReplaysOnlyTheEventsAfterTheSnapshot) {
+  work_with_snapshots();
+  const std::vector<std::string> answers = answers_of(*store_->cluster());
+  store_ = open().value();
+  EXPECT_EQ(store_->events_to_replay(), 21U);
+  EXPECT_EQ(answers_of(*store_->cluster()), answers);
+
+  // The whole log and the whole ledger still check out by themselves.
+  work(60);
+  const auto replayed = replay_facts(state_.facts());
+  ASSERT_TRUE(replayed && !replayed->divergence);
+  EXPECT_EQ(answers_of(*replayed->cluster), answers_of(*store_->cluster()));
+}
+
+TEST_F(StateStoreTest, RebuildsAnyDerivedFileThatIsLostOrDamaged) {
+  work_with_snapshots();
+  const std::vector<std::string> answers = answers_of(*store_->cluster());
+  const std::string ledger = text_of_file(state_.ledger());
+  for (const std::string& file : {state_.snapshot(), state_.history(), state_.ledger()}) {
+    for (const bool is_lost : {false, true}) {
+      store_.reset();
+      if (is_lost) {
+        fs::remove(file);
+      } else {
+        fs::resize_file(file, fs::file_size(file) / 2);
+      }
+      auto store = open();
+      ASSERT_TRUE(store) << file << ": " << store.error().message;
+      store_ = std::move(*store);
+      const auto& fault = store_->snapshot_fault();
+      EXPECT_EQ(fault ? fault->where.file : state_.snapshot(), file);
+      EXPECT_EQ(answers_of(*store_->cluster()), answers) << file;
+      EXPECT_EQ(text_of_file(state_.ledger()), ledger) << file;
+      ASSERT_TRUE(snapshot(*store_));
+    }
+  }
+}
+
+TEST_F(StateStoreTest, RefusesAnEventLogThatEndsBeforeTheSnapshot) {
+  work_with_snapshots();
+  store_.reset();
+  fs::resize_file(state_.facts(), fs::file_size(state_.facts()) / 2);
+  const auto store = open();
+  ASSERT_FALSE(store);
+  EXPECT_EQ(store.error().where.file, state_.facts());
+  EXPECT_NE(store.error().message.find("ends before the snapshot"), std::string::npos);
+}
+
+TEST_F(StateStoreTest, RefusesASnapshotOfALaterRelease) {
+  work(5);
+  std::ofstream(state_.snapshot()) << R"({"schema":"nexa.snapshot/9","version":"9.1.0"})" << '\n';
+  const auto store = open();
+  ASSERT_FALSE(store);
+  EXPECT_EQ(store.error().message,
+            "the format nexa.snapshot/9 of nexad 9.1.0 is newer than this release can read");
+}
+
+TEST_F(StateStoreTest, RefusesALineBeyondTheLimitWithoutCuttingIt) {
+  work(5);
+  store_.reset();
+  const std::uintmax_t size = fs::file_size(state_.facts()) + longest_event_line + 1;
+  fs::resize_file(state_.facts(), size);
+  const auto store = open();
+  ASSERT_FALSE(store);
+  EXPECT_EQ(store.error().message, "the line is longer than 64 MiB");
+  EXPECT_EQ(store.error().where.line, 9);
+  EXPECT_EQ(fs::file_size(state_.facts()), size);
+}
+
+TEST_F(StateStoreTest, LosesNothingIfKilledAtAnyPointOfASnapshot) {
+  work(70);
+  ASSERT_TRUE(snapshot(*store_));
+  work(50);
+  expect_no_loss_at_any_kill();
+}
+
+TEST_F(StateStoreTest, LosesNothingIfKilledAtAnyPointOfAMigration) {
+  work(70);
+  const std::string log = text_of_file(state_.facts());
+  std::ofstream(state_.facts()) << R"({"schema":"nexa.facts/1"})" << log.substr(log.find('\n'));
+  expect_no_loss_at_any_kill();
+  EXPECT_TRUE(text_of_file(state_.facts()).starts_with(log));
+}
+
+TEST_F(StateStoreTest, ReadsFromTheFileTheStatementsThatWholeBooksGive) {
+  work(400);
+  const ledger::Ledger& books = store_->cluster()->ledger();
+  const core::Time since = core::at_seconds(100);
+  for (std::uint32_t number = 1; number <= 30; ++number) {
+    const ledger::AccountId account{number};
+    const ledger::Statement whole = ledger::statement(books, account, since, core::never);
+    const auto read = io::read_statement(state_.ledger(), store_->cluster()->entries(),
+                                         std::string(books.names()[account]), since);
+    ASSERT_TRUE(read);
+    EXPECT_EQ(read->statement.opening, whole.opening);
+    EXPECT_EQ(read->statement.closing, books.account(account));
+    ASSERT_EQ(read->statement.lines.size(), whole.lines.size());
+    const auto fields = [](const ledger::StatementLine& line) {
+      return std::tie(line.time, line.event, line.transfer, line.pending, line.reason,
+                      line.is_debit, line.moved, line.reserved, line.released, line.after);
+    };
+    for (std::size_t i = 0; i < whole.lines.size(); ++i) {
+      EXPECT_TRUE(fields(read->statement.lines[i]) == fields(whole.lines[i])) << number << ' ' << i;
+      EXPECT_EQ(read->others[read->statement.lines[i].other.value],
+                books.names()[whole.lines[i].other]);
+    }
+  }
+}
+
+}  // namespace
+}  // namespace nexa::daemon::state_store_test

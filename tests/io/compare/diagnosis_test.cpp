@@ -1,0 +1,232 @@
+#include "io/compare/diagnosis/diagnosis.hpp"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "io/compare/output_comparer.hpp"
+#include "io/job/job_file.hpp"
+#include "tests/io/job/job_samples.hpp"
+#include "tests/io/scratch.hpp"
+
+namespace nexa::io::compare::diagnosis_test {
+namespace {
+
+using testing::gzipped;
+using testing::Scratch;
+using Causes = std::vector<std::string>;
+
+constexpr std::time_t now = 1'750'000'000;  // 2025-06-15
+
+bool agree(const std::string& a, const std::string& b, const core::JobOutput& rules) {
+  const Scratch scratch;
+  const auto comparer = FileComparer::prepare(rules, scratch.path());
+  const bool equal = comparer->compare(scratch.file("a", a), scratch.file("b", b))->equal;
+  EXPECT_EQ(scratch.names().size(), 2U) << "temporary files are removed";
+  return equal;
+}
+
+/// Two replicas that wrote a file `out`, and the same file `same`.
+struct Diagnosed {
+  Diagnosed(const std::string& a, const std::string& b, const std::string& comparator = "exact") {
+    const Scratch one;
+    const Scratch two;
+    for (const auto& [replica, text] : {std::pair(&one, &a), std::pair(&two, &b)}) {
+      static_cast<void>(replica->file("out", *text));
+      static_cast<void>(replica->file("same", "1\n"));
+    }
+    const std::vector<core::JobOutput> outputs{{.path = "out", .comparator = comparator},
+                                               {.path = "same"}};
+    const Diagnosis diagnosis = *diagnose(outputs, {{1, one.path()}}, {2, two.path()},
+                                          std::filesystem::temp_directory_path(), now);
+    EXPECT_EQ(diagnosis.agreeing, std::vector<std::string>{"same"});
+    findings = diagnosis.differing.at(0).found.findings;
+    for (const Finding& finding : findings) causes.emplace_back(name_of(finding.cause));
+    has_hint = !diagnosis.changes.empty();
+    // As a user would: paste the hint into the job file.
+    Diagnostics diagnostics;
+    const std::string yaml = outputs_yaml(with_changes(outputs, diagnosis.changes));
+    const auto file = decode_job(testing::source_of("name: a\nscript: b\n" + yaml), diagnostics);
+    EXPECT_TRUE(file) << diagnostics.to_text();
+    hint = file->job.outputs.at(0);
+    EXPECT_EQ(!hint.compare || agree(a, b, hint), has_hint) << yaml;
+  }
+
+  std::vector<Finding> findings;
+  Causes causes;
+  bool has_hint = false;
+  core::JobOutput hint;
+};
+
+TEST(Diagnosis, RecognizesLinesThatVaryAndStillComparesTheOthers) {
+  struct Case {
+    const char *cause, *a, *b, *later;
+  };
+  for (const Case& one : std::vector<Case>{
+           {"timestamp", "Sun Jun 15 15:06:40 UTC 2025", "Sun Jun 15 15:06:41 UTC 2025",
+            "Thu Jan  1 00:00:00 UTC 2026"},
+           {"timestamp", "started 2025-06-15T15:06:40.1Z", "started 2025-06-15T15:06:40.27Z",
+            "started 2026-01-01T00:00:00.3Z"},
+           {"timestamp", "1750000000.123456789", "1750000000.223456789", "1760000000.1"},
+           {"timestamp", "/CreationDate (D:20250615150640)", "/CreationDate (D:20250615150641)",
+            "/CreationDate (D:20260101000000)"},
+           {"elapsed_time", "real\t0m1.203s", "real\t0m1.250s", "real\t12m0.003s"},
+           {"elapsed_time", "it's done in 12 ms", "it's done in 9 ms", "it's done in 1.5e3 ms"},
+           {"elapsed_time", "Total wall time: 0:00:01", "Total wall time: 0:00:02",
+            "Total wall time: 11:00:00"},
+           {"hostname", "Host: alpha", "Host: beta.example.org", "Host: c-3"},
+           {"hostname", "node01", "node17", "gpu-3"},
+           {"run_identifier", "wrote /tmp/RtmpAb3/x", "wrote /tmp/Rtmp9zz/x", "wrote /tmp/y/x"}}) {
+    SCOPED_TRACE(one.a);
+    const auto file = [](const char* line, const char* result) {
+      return std::string("steps 10\n") + line + "\nenergy " + result + '\n';
+    };
+    const Diagnosed found(file(one.a, "1.5"), file(one.b, "1.5"));
+    EXPECT_EQ(found.causes, Causes{one.cause});
+    EXPECT_EQ(found.findings.at(0).line, 2U);
+    EXPECT_TRUE(agree(file(one.a, "1.5"), file(one.later, "1.5"), found.hint));
+    EXPECT_FALSE(agree(file(one.a, "1.5"), file(one.a, "1.6"), found.hint));
+  }
+}
+
+TEST(Diagnosis, CoversTimingsThatAgreedByChance) {
+  const auto log = [](const char* setup, const char* force, const char* rest) {
+    return std::string("setup CPU = ") + setup + " seconds\nForce cutoff 2.5\n\nTiming summary\n" +
+           "Part | share\nForce | " + force + "\nRest  | " + rest + "\n\nenergy 3\n";
+  };
+  const Diagnosed found(log("0.001", "80.1", "0"), log("0.001", "79.5", "0"));
+  EXPECT_TRUE(agree(log("0.001", "80.1", "0"), log("0.02", "  9", "1e-05"), found.hint));
+  EXPECT_FALSE(agree("Force cutoff 2.5\n", "Force cutoff 2.6\n", found.hint));
+}
+
+TEST(Diagnosis, DoesNotExcludeResultsThatStartLikeATiming) {
+  const Diagnosed found("step 1 took 3 s\nstep 1 energy 5\n", "step 1 took 4 s\nstep 1 energy 5\n");
+  EXPECT_TRUE(found.has_hint);
+  EXPECT_FALSE(agree("step 1 energy 5\n", "step 1 energy 6\n", found.hint));
+}
+
+TEST(Diagnosis, GivesNoHintForResultsThatReallyDiffer) {
+  for (const auto& [a, b] : std::vector<std::pair<const char*, const char*>>{
+           {"pi 3.1412\n", "pi 3.1487\n"},
+           {"id 100000001\n", "id 100000002\n"},
+           {"seed 1234567890\n", "seed 1234567891\n"},
+           {"charge 1.6e-19\n", "charge 1.9e-19\n"},
+           {"loss 0.5 time 1.2 s\n", "loss 0.7 time 1.3 s\n"},
+           {"Step Time Temp\n1 0.5 300.1\n", "Step Time Temp\n1 0.5 310.7\n"},
+           {"x 1.5\n", "x nan\n"},
+           {"a\n", "a\nb\n"}}) {
+    const Diagnosed found(a, b);
+    EXPECT_EQ(found.causes, Causes{"values"}) << a;
+    EXPECT_FALSE(found.has_hint) << a;
+  }
+  EXPECT_EQ(Diagnosed("a\nb\nc\n", "b\nc\na\n").causes, Causes{"line_order"});
+}
+
+TEST(Diagnosis, ExcludesATableWithAColumnOfTimes) {
+  const Diagnosed found("n,seconds\n1,0.5\n2,0.5\n3,0.5\n4,0.5\n",
+                        "n,seconds\n1,0.6\n2,0.7\n3,0.5\n4,0.5\n");
+  EXPECT_EQ(found.causes, Causes{"elapsed_time"});
+  EXPECT_FALSE(found.hint.compare);
+}
+
+TEST(Diagnosis, DoesNotExcludeResultsThatLookLikeARowOfTimes) {
+  const auto log = [](const char* times, const char* result) {
+    return std::string("user system elapsed\n") + times + "\n\n" + result + '\n';
+  };
+  const Diagnosed found(log("0.1 0.2 0.3", "42.5"), log("0.2 0.2 0.4", "42.5"));
+  EXPECT_FALSE(agree(log("0.1 0.2 0.3", "42.5"), log("0.1 0.2 0.3", "42.6"), found.hint));
+  EXPECT_FALSE(Diagnosed(log("0.1 0.2 0.3", "1 2 3"), log("0.2 0.2 0.4", "1 2 3")).hint.compare);
+}
+
+TEST(Diagnosis, IgnoresBareNumbersOnlyInTheFileThatHasTimes) {
+  const Scratch one;
+  const Scratch two;
+  for (const auto& [replica, time] : {std::pair(&one, "1.52"), std::pair(&two, "1.61")}) {
+    static_cast<void>(replica->file("time.txt", std::string("elapsed\n") + time + '\n'));
+    static_cast<void>(replica->file("result.txt", "42.5\n"));
+  }
+  const Diagnosis diagnosis = *diagnose({{.path = "*.txt"}}, {{1, one.path()}}, {2, two.path()},
+                                        std::filesystem::temp_directory_path(), now);
+  ASSERT_EQ(diagnosis.changes.size(), 1U);
+  EXPECT_EQ(diagnosis.changes[0].rules.path, "time.txt");
+}
+
+TEST(Diagnosis, SuggestsAToleranceWithAMargin) {
+  const Diagnosed sum("1.0707963267948\n", "1.0707963267951\n");
+  EXPECT_EQ(sum.hint.comparator, "absrel:rtol=1e-10");
+  EXPECT_EQ(sum.findings.at(0).detail, "largest relative difference 2.8e-13");
+  EXPECT_EQ(Diagnosed("2.5 3e-17\n", "2.5 -1e-17\n").hint.comparator, "absrel:atol=1e-14");
+  EXPECT_EQ(Diagnosed("1.000003\n", "1.000001\n", "absrel:rtol=1e-9,atol=1e-20").hint.comparator,
+            "absrel:rtol=1e-3,atol=1e-20");
+  EXPECT_EQ(Diagnosed("nan 1.0000000003\n", "nan 1.0\n").hint.comparator,
+            "absrel:rtol=1e-7,nan=equal");
+  EXPECT_EQ(Diagnosed("1,0000000003;2\n", "1,0000000001;2\n").hint.comparator,
+            "absrel:format=text_comma,rtol=1e-7");
+}
+
+TEST(Diagnosis, NamesNan) {
+  EXPECT_TRUE(agree("1.5,nan\n", "1.5,nan\n", {.path = "t", .comparator = "absrel:rtol=1e-6"}));
+  const Diagnosed found("1.5,nan\n", "1.5,nan\n", "absrel:nan=reject");
+  EXPECT_EQ(found.causes, Causes{"nan"});
+  EXPECT_EQ(found.hint.comparator, "absrel:nan=equal");
+}
+
+TEST(Diagnosis, ShowsTheOffsetAndBytesOfBinaryFiles) {
+  const Diagnosed found(std::string("a\n\0\1\2", 5), std::string("a\n\0\7\2", 5));
+  EXPECT_EQ(found.causes, Causes{"binary"});
+  EXPECT_EQ(found.findings.at(0).offset, 3U);
+  EXPECT_EQ(found.findings.at(0).a + '|' + found.findings.at(0).b, "01 02|07 02");
+}
+
+std::string gzipped_later(std::string bytes) {
+  std::string file = gzipped(std::move(bytes));
+  file[4] = 1;  // the first byte of the time in the header
+  return file;
+}
+
+TEST(Diagnosis, LooksInsideCompressedFiles) {
+  const Diagnosed metadata(gzipped("42\n"), gzipped_later("42\n"));
+  EXPECT_EQ(metadata.causes, Causes{"archive_metadata"});
+  EXPECT_EQ(metadata.findings.at(0).offset, 4U);
+  const Diagnosed timing(gzipped("took 1 s\n42\n"), gzipped("took 2 s\n42\n"));
+  EXPECT_EQ(timing.causes, Causes{"elapsed_time"});
+  EXPECT_FALSE(agree(gzipped("42\n"), gzipped("43\n"), timing.hint));
+}
+
+TEST(Unpacking, ComparesDataThatLooksLikeAnEmptyTar) {
+  const core::JobOutput rules{.path = "a", .unpack = true};
+  const std::string zeros(20'000, '\0');
+  EXPECT_FALSE(agree(gzipped(zeros + "1"), gzipped(zeros + "2"), rules));
+  EXPECT_FALSE(agree(gzipped(zeros), gzipped(zeros + zeros), rules));
+  EXPECT_TRUE(agree(gzipped(zeros + "1"), gzipped_later(zeros + "1"), rules));
+  EXPECT_TRUE(agree(gzipped(""), gzipped_later(""), rules));
+}
+
+TEST(Unpacking, RejectsDamagedFilesAndBombs) {
+  const std::string whole = gzipped(std::string(1 << 20, 'x'));
+  EXPECT_FALSE(agree(whole, whole.substr(0, whole.size() / 2), {.path = "a", .unpack = true}));
+  const Scratch scratch;
+  const std::string a = scratch.file("a", whole);
+  const std::string b = scratch.file("b", gzipped(std::string(1 << 20, 'y')));
+  for (UnpackLimits limits : {UnpackLimits{1, 1 << 30, 1 << 30}, UnpackLimits{9, 1 << 20, 1 << 30},
+                              UnpackLimits{9, 1 << 30, 1 << 20}}) {
+    EXPECT_EQ(differing_members(a, b, scratch.path(), limits).error().code,
+              core::ErrorCode::limit_exceeded);
+  }
+  EXPECT_EQ(scratch.names().size(), 2U);
+}
+
+TEST(IgnoredLines, MayDifferInNumberAndEncoding) {
+  const core::JobOutput rules{.path = "a", .ignore_lines = {"^t=.*s$", "(x+x+)+y"}};
+  EXPECT_TRUE(agree("t=1\xb5s\r\n1\n", "t=2s\nt=3s\n1\nt=4s", rules));
+  const std::string hard(60'000, 'x');
+  EXPECT_FALSE(agree(hard + "1\n", hard + "2\n", rules));
+  const std::string long_line = "t=" + std::string(70'000, '0');
+  EXPECT_FALSE(agree(long_line + "1s\n", long_line + "2s\n", rules));
+}
+
+}  // namespace
+}  // namespace nexa::io::compare::diagnosis_test

@@ -1,0 +1,396 @@
+#include <poll.h>
+#include <sys/random.h>
+#include <sys/signalfd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <system_error>
+#include <variant>
+
+#include "core/gpu_variables.hpp"
+#include "io/attest/dsse.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/crypto/secrets.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/hardware/control_kernels.hpp"
+#include "io/hardware/gpu_devices.hpp"
+#include "io/job/output_patterns.hpp"
+#include "io/os/boot_id.hpp"
+#include "io/os/read_file.hpp"
+#include "io/sandbox/job_sandbox.hpp"
+#include "io/sandbox/oci_image.hpp"
+#include "io/tree/output_tree.hpp"
+#include "io/tree/tree_copy.hpp"
+#include "protocol/control_job.hpp"
+#include "protocol/replica_task.hpp"
+#include "validator/commit.hpp"
+#include "worker/executor.hpp"
+#include "worker/replica_failure.hpp"
+#include "worker/replica_fault.hpp"
+#include "worker/replica_folder.hpp"
+#include "worker/result_statement.hpp"
+#include "worker/result_subjects.hpp"
+
+namespace nexa::worker {
+namespace {
+
+namespace fs = std::filesystem;
+using core::Result;
+using core::VirtualFault;
+
+constexpr std::size_t most_task_bytes = std::size_t{64} << 20;
+
+/// The two files of a result, as they will be.
+struct HandedIn {
+  std::string commit;
+  std::string reveal;
+};
+using Ending = std::variant<HandedIn, protocol::ReplicaFailure>;
+
+/// SIGTERM and SIGINT as something to wait for. They stay blocked for good: this process ends by
+/// itself, soon after them.
+class Cancellation {
+ public:
+  Cancellation() {
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, SIGTERM);
+    sigaddset(&signals, SIGINT);
+    ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    signals_ = io::FileDescriptor(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
+  }
+
+  [[nodiscard]] int descriptor() const { return signals_.get(); }
+
+  /// Waits until it came, at most so long. Whether it came.
+  [[nodiscard]] bool within(core::Duration time) const {
+    const auto end = std::chrono::steady_clock::now() + time;
+    while (true) {
+      const auto left =
+          std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now())
+              .count();
+      constexpr long long longest = 60'000;
+      pollfd polled{descriptor(), POLLIN, 0};
+      const int wait = static_cast<int>(std::clamp<long long>(left, 0, longest));
+      if (::poll(&polled, 1, wait) > 0) return true;
+      if (left <= 0) return false;
+    }
+  }
+
+ private:
+  io::FileDescriptor signals_;
+};
+
+io::JobSandboxLimits sandbox_limits(const protocol::TaskLimits& limits) {
+  const auto wall_s = std::chrono::ceil<std::chrono::seconds>(limits.wall).count();
+  io::JobSandboxLimits out;
+  out.wall = limits.wall;
+  // More than this it can only use with more cores than it has asked for.
+  out.cpu_s = static_cast<std::uint64_t>(wall_s + 1) * std::max(limits.cores, 1U);
+  out.memory_bytes = limits.memory_bytes;
+  out.disk_bytes = limits.disk_bytes;
+  // The kernel takes about 1 KiB of memory for a file of any length, which nothing else counts.
+  out.files =
+      std::min<std::uint64_t>(limits.files, (limits.memory_bytes + limits.disk_bytes) >> 10U);
+  out.processes = limits.processes;
+  out.log_bytes = limits.log_bytes;
+  return out;
+}
+
+/// Slurm ends a job by a signal to all of its processes, and this one may get it last.
+constexpr core::Duration patience_with_signals{200'000};
+
+/// What a shell says of a program that a signal has ended is a status above 128.
+core::Duration patience_after(const io::SandboxedRun& outcome) {
+  constexpr int ended_by_signal = 128;
+  const bool by_signal = outcome.end == io::JobEnd::signalled ||
+                         (outcome.end == io::JobEnd::exited && outcome.status > ended_by_signal);
+  return by_signal ? patience_with_signals : core::Duration{};
+}
+
+std::string absolute_copy_from(const protocol::ReplicaTask& task, const std::string& folder) {
+  if (task.copy_from.empty() || task.copy_from.front() == '/') return task.copy_from;
+  return (fs::path(folder).parent_path() / task.copy_from).string();
+}
+
+io::JobRun run_of(const protocol::ReplicaTask& task, const ReplicaFolder& folder,
+                  const io::OciImage& image, int cancel_fd) {
+  const std::string cores = std::to_string(task.limits.cores);
+  io::JobRun run{.command = task.command,
+                 .script = task.script,
+                 .environment = image.environment,
+                 .inputs = {},
+                 .root = image.root,
+                 .limits = sandbox_limits(task.limits),
+                 .network = task.network,
+                 .output_file = folder.file("stdout"),
+                 .error_file = folder.file("stderr"),
+                 .cancel_fd = cancel_fd,
+                 .used = {folder.path()},
+                 .software = task.software,
+                 .secrets = {task.node_key_file, folder.path()}};
+  // Of two values of one name, the later one holds.
+  const auto add = [&run](const auto& more) {
+    run.environment.insert(run.environment.end(), more.begin(), more.end());
+  };
+  add(std::initializer_list<std::pair<std::string, std::string>>{
+      {"NEXA_JOB_ID", task.invocation.job},
+      {"NEXA_CORES", cores},
+      {"NEXA_MEMORY_KIB", std::to_string(task.limits.memory_bytes >> 10U)},
+      {"NEXA_INPUT", "/input"},
+      {"OMP_NUM_THREADS", cores},
+      {"OPENBLAS_NUM_THREADS", cores},
+      {"MKL_NUM_THREADS", cores}});
+  add(task.environment);
+  for (const protocol::TaskInput& input : task.inputs) {
+    run.inputs.push_back({.name = input.name, .path = input.path, .executable = input.executable});
+  }
+  if (task.limits.gpus != 0) {
+    run.devices = io::gpu_device_files();
+    for (const char* const name : core::gpu_variables) {
+      // NOLINTNEXTLINE(concurrency-mt-unsafe): an executor has one thread.
+      if (const char* value = std::getenv(name)) run.environment.emplace_back(name, value);
+    }
+  }
+  if (!task.copy_from.empty()) run.used.push_back(absolute_copy_from(task, folder.path()));
+  return run;
+}
+
+/// Checks the inputs that are outputs of earlier jobs, and makes them readable for the job.
+Result<void> prepare_sources(const protocol::ReplicaTask& task) {
+  if (!task.unavailable.empty()) {
+    return core::make_error(core::ErrorCode::refused, task.unavailable);
+  }
+  for (const protocol::TaskInput& input : task.inputs) {
+    if (!input.from_job) continue;
+    const auto digest = io::sha256_file(input.path);
+    if (!digest || *digest != input.sha256) {
+      return core::make_error(
+          core::ErrorCode::refused,
+          "the stored file behind the input '" + input.name + "' differs from the verified result",
+          "run the earlier job again");
+    }
+    // The directory around it stays closed to other users.
+    struct stat status {};
+    if (::stat(input.path.c_str(), &status) != 0 ||
+        ::chmod(input.path.c_str(), (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644) != 0) {
+      return io::system_error("change the mode of", input.path, errno);
+    }
+  }
+  return {};
+}
+
+core::Time time_now() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return core::Time{std::chrono::duration_cast<core::Duration>(now)};
+}
+
+class Executor {
+ public:
+  Executor(const ReplicaFolder& folder, const protocol::ReplicaTask& task)
+      : folder_(folder), task_(task) {}
+
+  Ending execute() {
+    if (auto ready = prepare_sources(task_); !ready) return failure_of_source(ready.error());
+    io::OciImage image;
+    if (!task_.container.empty()) {
+      auto provided = io::provide_image(task_.images, task_.container, cancellation_.descriptor());
+      if (cancellation_.within({})) return failure_by_cancellation();
+      if (!provided) return failure_of_image(provided.error());
+      image = std::move(*provided);
+    }
+    auto key = io::read_key_file(task_.node_key_file);
+    if (!key) return failure_of_node(key.error());
+    fault_ = fault_of(task_);
+    if (const auto seed = protocol::control_seed_of(task_.command)) {
+      return run_control(*seed, key->signing_key());
+    }
+    auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
+    if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
+    if (!ran) return failure_of_source(ran.error());
+    for (const io::JobStage::Software& software : ran->stage.software()) {
+      software_.push_back({.name = "software:" + software.path,
+                           .uri = "file://" + software.real_path,
+                           .sha256 = software.listing});
+    }
+    const io::SandboxedRun& outcome = ran->outcome;
+    if (outcome.end != io::JobEnd::exited || outcome.status != 0) {
+      if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
+      return failure_of_job(outcome, task_.limits);
+    }
+    Ending ending = collect(ran->stage.work(), outcome, key->signing_key());
+    if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ending)) {
+      failure->usage = outcome.usage;
+      std::error_code ignored;
+      fs::remove_all(folder_.file("outputs"), ignored);
+    }
+    return ending;
+  }
+
+ private:
+  /// The kernels are nexad's own code and read nothing but the seed, so they need no sandbox.
+  Ending run_control(const core::Digest& seed, const io::SigningKey& key) {
+    io::SandboxedRun outcome;
+    outcome.started = time_now();
+    const std::string answer = io::run_control_kernels(seed);
+    const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});
+    outcome.usage.wall_us = outcome.usage.core_us = static_cast<std::uint64_t>(wall.count());
+    const std::string work = folder_.file("work");
+    std::error_code ignored;  // writing reports it
+    fs::create_directory(work, ignored);
+    const auto written = write_record(work + '/' + protocol::control_output, answer);
+    Ending ending = written ? collect(work, outcome, key) : failure_of_node(written.error());
+    fs::remove_all(work, ignored);
+    return ending;
+  }
+
+  /// Copies the outputs and hashes the copy, so that what is kept is what was hashed.
+  Ending collect(const std::string& work, const io::SandboxedRun& outcome,
+                 const io::SigningKey& key) {
+    std::set<std::string> declared;
+    const std::string outputs = folder_.file("outputs");
+    for (const protocol::TaskOutput& output : task_.outputs) {
+      const auto paths = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
+                                                       : std::vector{output.path};
+      if (!paths) return failure_of_outputs(paths.error(), outputs);
+      if (paths->empty() && !output.optional) return failure_of_missing_output(output.path);
+      declared.insert(paths->begin(), paths->end());
+    }
+    const auto found =
+        io::copy_tree(work, outputs, std::vector(declared.begin(), declared.end()),
+                      {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
+    if (!found) return failure_of_outputs(found.error(), outputs);
+    for (const protocol::TaskOutput& output : task_.outputs) {
+      const bool is_there = std::find(found->begin(), found->end(), output.path) != found->end();
+      if (is_there || output.optional || io::job::is_glob(output.path)) continue;
+      return failure_of_missing_output(output.path);
+    }
+    if (fault_ == VirtualFault::lies || fault_ == VirtualFault::flips ||
+        fault_ == VirtualFault::colludes) {
+      const auto done = falsify(task_, fault_, outputs, *found);
+      if (!done) return failure_of_node(done.error());
+    }
+    // Exactly as nexad will: a pattern can match more in the copy than in the working directory.
+    std::vector<core::JobOutput> wanted;
+    for (const protocol::TaskOutput& output : task_.outputs) {
+      wanted.push_back({.path = output.path, .optional = output.optional});
+    }
+    const auto tree = io::job::hash_job_outputs(outputs, wanted, task_.limits.files);
+    if (!tree) return failure_of_outputs(tree.error(), outputs);
+    return hand_in(outcome, *tree, key);
+  }
+
+  Ending hand_in(const io::SandboxedRun& outcome, const io::OutputTree& tree,
+                 const io::SigningKey& key) {
+    if (fault_ == VirtualFault::crashes) ::kill(::getpid(), SIGKILL);
+    if (fault_ == VirtualFault::slow && cancellation_.within(task_.misbehaviour.delay)) {
+      return failure_by_cancellation();
+    }
+    if (fault_ == VirtualFault::copies || fault_ == VirtualFault::replays) {
+      if (auto other = result_of_another()) return std::move(*other);
+    }
+    if (cancellation_.within({})) return failure_by_cancellation();
+    return own_result(outcome, tree, key);
+  }
+
+  /// What a node hands in that copies or replays; nothing where there is nothing to be had, and
+  /// then it has to be honest.
+  std::optional<Ending> result_of_another() {
+    const std::string folder = absolute_copy_from(task_, folder_.path());
+    if (folder.empty()) return std::nullopt;
+    const auto end = std::chrono::steady_clock::now() + task_.limits.wall;
+    while (true) {
+      if (auto other = result_of_other(folder)) {
+        return HandedIn{.commit = std::move(other->commit), .reveal = std::move(other->reveal)};
+      }
+      const bool may_come = fault_ == VirtualFault::copies && !has_no_result(folder) &&
+                            std::chrono::steady_clock::now() < end;
+      if (!may_come) return std::nullopt;
+      constexpr core::Duration pause{20'000};
+      if (cancellation_.within(pause)) return failure_by_cancellation();
+    }
+  }
+
+  Ending own_result(const io::SandboxedRun& outcome, const io::OutputTree& tree,
+                    const io::SigningKey& key) {
+    io::ResultAttestation attestation;
+    attestation.outputs = subjects_of(tree);
+    attestation.build_type = task_.build_type;
+    attestation.invocation = task_.invocation;
+    attestation.binding = task_.binding;
+    for (const protocol::TaskInput& input : task_.inputs) {
+      attestation.materials.push_back({.name = input.name, .uri = "", .sha256 = input.sha256});
+    }
+    attestation.materials.insert(attestation.materials.end(), software_.begin(), software_.end());
+    attestation.node = task_.node_uri;
+    attestation.started = outcome.started;
+    attestation.finished = std::max(time_now(), outcome.started);
+    attestation.usage = outcome.usage;
+    protocol::ReplicaReveal reveal;
+    reveal.result = tree.digest;
+    if (::getrandom(reveal.salt.data(), reveal.salt.size(), 0) != std::ssize(reveal.salt)) {
+      return failure_of_node(io::system_error("read", "the system's random numbers", errno));
+    }
+    auto envelope = sign_result(std::move(attestation), key);
+    if (!envelope) return failure_of_outputs(envelope.error(), folder_.file("outputs"));
+    reveal.envelope = std::move(*envelope);
+    reveal.usage = outcome.usage;
+    const core::Digest commitment =
+        validator::commitment(io::sha256_of_parts,
+                              {.task = task_.binding.contract,
+                               .node_key = key.public_key().bytes,
+                               .attempt = task_.invocation.attempt},
+                              {.result = reveal.result, .salt = reveal.salt});
+    return HandedIn{.commit = protocol::to_json(protocol::ReplicaCommit{
+                        .commitment = commitment, .usage = outcome.usage, .boot = io::boot_id()}),
+                    .reveal = protocol::to_json(reveal)};
+  }
+
+  const ReplicaFolder& folder_;
+  const protocol::ReplicaTask& task_;
+  Cancellation cancellation_;
+  VirtualFault fault_ = VirtualFault::none;
+  std::vector<io::Material> software_;
+};
+
+Result<void> write_ending(const ReplicaFolder& folder, const Ending& ending) {
+  if (const auto* const failure = std::get_if<protocol::ReplicaFailure>(&ending)) {
+    return folder.write("failed.json", protocol::to_json(*failure));
+  }
+  const HandedIn& result = std::get<HandedIn>(ending);
+  // nexad looks for the commitment. When it is there, the rest is too.
+  if (auto done = folder.write("reveal.json", result.reveal); !done) return done;
+  return folder.write("commit.json", result.commit);
+}
+
+}  // namespace
+
+Result<void> execute_replica(const std::string& path) {
+  const auto folder = ReplicaFolder::take(path);
+  if (!folder) return folder.error();
+  const std::string file = folder->file("task.json");
+  const auto text = io::read_file(file, most_task_bytes);
+  if (!text) return text.error();
+  const auto task = protocol::parse_replica_task(*text, file);
+  if (!task) return write_ending(*folder, failure_of_node(task.error()));
+  return write_ending(*folder, Executor(*folder, *task).execute());
+}
+
+int run_executor(const std::string& folder) {
+  io::protect_secrets();
+  const auto done = execute_replica(folder);
+  if (done) return 0;
+  std::fprintf(stderr, "nexad: %s\n", done.error().message.c_str());
+  return 1;
+}
+
+}  // namespace nexa::worker

@@ -1,0 +1,99 @@
+#include "worker/node_client.hpp"
+
+#include <algorithm>
+
+#include "io/text/json_fields.hpp"
+#include "protocol/node_files.hpp"
+
+namespace nexa::worker {
+namespace {
+
+using core::ErrorCode;
+using core::Result;
+using Json = nlohmann::ordered_json;
+
+constexpr core::Duration longest_connecting = core::seconds(10);
+/// Longer than nexad's own, which has to wait for its disk.
+constexpr core::Duration patience_with_nexad = core::seconds(120);
+constexpr std::uint64_t most_task_text = std::uint64_t{64} << 20;
+
+}  // namespace
+
+Result<NodeClient> NodeClient::connect(const std::string& address,
+                                       const protocol::NodeIdentity& node,
+                                       io::CredentialService& credentials) {
+  auto socket = protocol::connect_to_nexad(address, longest_connecting);
+  if (!socket) return socket.error();
+  NodeClient client(protocol::NodeStream(std::move(*socket), longest_connecting));
+  if (auto known = protocol::introduce_node(client.stream_, credentials, node); !known)
+    return known.error();
+  client.stream_.set_patience(patience_with_nexad);
+  return client;
+}
+
+/// What nexad has said before it ended the connection, if that is why it is gone.
+core::Error NodeClient::reason_of(const core::Error& error) {
+  if (error.code != ErrorCode::unreachable) return error;
+  stream_.set_patience(core::seconds(1));
+  const auto last = protocol::read_message(stream_);
+  return last || last.error().code == ErrorCode::unreachable ? error : last.error();
+}
+
+Result<protocol::ReplicaTask> NodeClient::fetch_task(const core::ReplicaAttempt& replica,
+                                                     const std::string& inputs) {
+  auto sent = protocol::send_message(stream_, {{"task", to_text(replica)}});
+  if (!sent) return reason_of(sent.error());
+  const auto message = protocol::read_message(stream_);
+  if (!message) return message.error();
+  const std::string what = "the task";
+  io::JsonFields fields(*message, what, "");
+  const std::uint64_t size = fields.number("bytes");
+  if (size > most_task_text) fields.fail("bytes", "a number up to 64 MiB");
+  if (fields.error()) return *fields.error();
+  std::string text;
+  auto received = stream_.read_bytes(size, [&text](std::string_view bytes) {
+    text += bytes;
+    return Result<void>();
+  });
+  if (!received) return received.error();
+  auto task = protocol::parse_replica_task(text, what);
+  if (!task) return task;
+  for (std::size_t i = 0; i < task->inputs.size(); ++i) {
+    task->inputs[i].path = inputs + '/' + std::to_string(i);
+    if (received = protocol::receive_input(stream_, task->inputs[i]); !received) {
+      return received.error();
+    }
+  }
+  return task;
+}
+
+Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {
+  Json keys = Json::array();
+  for (const HandIn& result : results) keys.push_back(to_text(result.replica));
+  auto sent = protocol::send_message(stream_, {{"hand_in", std::move(keys)}});
+  if (!sent) return reason_of(sent.error());
+  auto answer = protocol::read_message(stream_);
+  if (!answer) return answer.error();
+  const std::string what = "nexad's answer";
+  io::JsonFields fields(*answer, what, "");
+  const Json& wanted = fields.array("send");
+  if (fields.error()) return *fields.error();
+  for (const Json& key : wanted) {
+    const auto result = std::find_if(results.begin(), results.end(), [&](const HandIn& one) {
+      return key == to_text(one.replica);
+    });
+    if (result == results.end()) {
+      return core::make_error(ErrorCode::corrupt, "nexad wants what nobody has offered");
+    }
+    sent = protocol::send_replica_files(stream_, result->folder);
+    if (!sent) return reason_of(sent.error());
+  }
+  sent = stream_.flush();
+  if (!sent) return reason_of(sent.error());
+  answer = protocol::read_message(stream_);
+  if (!answer) return answer.error();
+  if (answer->contains("taken")) return {};
+  return core::make_error(ErrorCode::corrupt, "nexad does not say that it has the results");
+}
+
+}  // namespace nexa::worker

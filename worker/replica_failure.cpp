@@ -1,0 +1,168 @@
+#include "worker/replica_failure.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <initializer_list>
+
+#include "io/text/values.hpp"
+
+namespace nexa::worker {
+namespace {
+
+std::string signal_text(int number) {
+  const char* const name = ::sigabbrev_np(number);
+  const char* const meaning = ::sigdescr_np(number);
+  if (name == nullptr || meaning == nullptr) return fmt::format("signal {}", number);
+  return fmt::format("signal {} (SIG{}: {})", number, name, meaning);
+}
+
+std::string with_last_words(std::string message, const io::SandboxedRun& outcome) {
+  if (outcome.last_words.empty()) return message;
+  return message +
+         fmt::format("; the last line of its standard error was '{}'", outcome.last_words);
+}
+
+/// Names the limit or the missing software behind a program's own error message.
+std::string likely_cause(const io::SandboxedRun& outcome, const protocol::TaskLimits& limits) {
+  const auto said = [&](std::initializer_list<const char*> texts) {
+    return std::any_of(texts.begin(), texts.end(), [&](const char* text) {
+      return outcome.error_tail.find(text) != std::string::npos;
+    });
+  };
+  if (said({"Cannot fork", "fork: ", "can't start new thread", "Thread creation failed",
+            "pthread_create failed", "unable to create native thread"})) {
+    return fmt::format("; it may have reached its limit of {} processes (resources.processes)",
+                       limits.processes);
+  }
+  if (said({"MemoryError", "bad_alloc", "annot allocate", "ut of memory", "memory exhausted"})) {
+    return fmt::format("; it ran out of memory, and its memory limit is {} (resources.memory)",
+                       io::memory_text(limits.memory_bytes >> 10U));
+  }
+  constexpr int command_not_found = 127;
+  const bool lacks_directory = said({"/opt/", "/home/", "/etc/"}) && said({"No such file"});
+  if (outcome.status == command_not_found || lacks_directory) {
+    return "; a job sees programs outside /usr only if it lists their directory under 'software'";
+  }
+  return {};
+}
+
+std::string disk_limit_text(io::DiskFull which, const protocol::TaskLimits& limits) {
+  if (which == io::DiskFull::files) {
+    return fmt::format("the job exceeded its limit of {} files on disk (raise resources.files)",
+                       limits.files);
+  }
+  return fmt::format("the job exceeded its disk limit of {} (raise resources.disk)",
+                     io::memory_text(limits.disk_bytes >> 10U));
+}
+
+}  // namespace
+
+protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
+                                        const protocol::TaskLimits& limits) {
+  protocol::ReplicaFailure failure;
+  failure.usage = outcome.usage;
+  failure.exit_status = outcome.status;
+  switch (outcome.end) {
+    case io::JobEnd::exited:
+      failure.how = protocol::FailedHow::exit_status;
+      failure.message =
+          with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome) +
+          likely_cause(outcome, limits);
+      failure.hint = outcome.status == 126 || outcome.status == 127
+                         ? "a command must be a program of this machine's /usr, or an input that "
+                           "is declared as executable"
+                         : "all that it printed is in its stdout and stderr";
+      break;
+    case io::JobEnd::signalled:
+      failure.how = protocol::FailedHow::signal;
+      failure.message =
+          with_last_words("the job was killed by " + signal_text(outcome.status), outcome) +
+          likely_cause(outcome, limits);
+      failure.hint = "all that it printed is in its stdout and stderr";
+      break;
+    case io::JobEnd::wall_limit:
+      failure.how = protocol::FailedHow::wall_limit;
+      failure.message =
+          fmt::format("the job was killed after its time limit of {}", io::to_text(limits.wall));
+      failure.hint = "give it more time, or less to do";
+      break;
+    case io::JobEnd::memory_limit:
+      failure.how = protocol::FailedHow::memory_limit;
+      failure.message =
+          fmt::format("the job exceeded its memory limit of {} (raise resources.memory)",
+                      io::memory_text(limits.memory_bytes >> 10U));
+      failure.hint = "give it more memory, or let it use less";
+      break;
+    case io::JobEnd::disk_limit:
+      failure.how = protocol::FailedHow::disk_limit;
+      failure.message = with_last_words(disk_limit_text(outcome.disk, limits), outcome);
+      failure.hint = "give it more disk or files, or let it write less to /work and /tmp";
+      break;
+    case io::JobEnd::cancelled:
+      failure = failure_by_cancellation();
+      failure.usage = outcome.usage;
+      break;
+  }
+  return failure;
+}
+
+protocol::ReplicaFailure failure_of_node(const core::Error& error) {
+  const bool may_pass = error.code == core::ErrorCode::io;
+  return {.how = may_pass ? protocol::FailedHow::machine : protocol::FailedHow::sandbox,
+          .exit_status = 0,
+          .message = error.message,
+          .hint = error.hint,
+          .usage = {}};
+}
+
+protocol::ReplicaFailure failure_of_image(const core::Error& error) {
+  protocol::ReplicaFailure failure = failure_of_node(error);
+  if (failure.how == protocol::FailedHow::sandbox) failure.how = protocol::FailedHow::image;
+  return failure;
+}
+
+protocol::ReplicaFailure failure_of_source(const core::Error& error) {
+  protocol::ReplicaFailure failure = failure_of_node(error);
+  if (error.code != core::ErrorCode::refused) return failure;
+  failure.how = protocol::FailedHow::unavailable;
+  // The verdict shows only the message.
+  if (!error.hint.empty()) failure.message += "; " + error.hint;
+  return failure;
+}
+
+protocol::ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& folder) {
+  protocol::ReplicaFailure failure = failure_of_node(error);
+  const std::string before = folder + '/';
+  for (std::size_t at = 0; (at = failure.message.find(before, at)) != std::string::npos;) {
+    failure.message.erase(at, before.size());
+  }
+  // A glob can match a file whose name is not allowed.
+  if (error.code == core::ErrorCode::unsupported ||
+      error.code == core::ErrorCode::invalid_argument) {
+    failure.how = protocol::FailedHow::output_refused;
+  }
+  if (error.code == core::ErrorCode::limit_exceeded) failure.how = protocol::FailedHow::disk_limit;
+  return failure;
+}
+
+protocol::ReplicaFailure failure_of_missing_output(const std::string& path) {
+  return {.how = protocol::FailedHow::output_missing,
+          .exit_status = 0,
+          .message = "the job exited with status 0, but left no '" + path + "'",
+          .hint =
+              "outputs are paths below its working folder /work; one that is not always there "
+              "can be declared as optional",
+          .usage = {}};
+}
+
+protocol::ReplicaFailure failure_by_cancellation() {
+  return {.how = protocol::FailedHow::cancelled,
+          .exit_status = 0,
+          .message = "it was ended on its node, from outside the job",
+          .hint = "",
+          .usage = {}};
+}
+
+}  // namespace nexa::worker

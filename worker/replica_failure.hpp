@@ -1,0 +1,25 @@
+#pragma once
+
+#include "core/result.hpp"
+#include "io/sandbox/job_sandbox.hpp"
+#include "protocol/replica_task.hpp"
+
+namespace nexa::worker {
+
+/// Why a replica has no result, in words for the researcher whose job it is. The first is for jobs
+/// that ended otherwise than with exit status 0.
+protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
+                                        const protocol::TaskLimits& limits);
+/// Of what could not be set up or written on the node.
+protocol::ReplicaFailure failure_of_node(const core::Error& error);
+/// Of what was said of the job's container image.
+protocol::ReplicaFailure failure_of_image(const core::Error& error);
+/// Of what copying or hashing the outputs said; `folder`, where they lie, is left out of the
+/// message.
+protocol::ReplicaFailure failure_of_outputs(const core::Error& error, const std::string& folder);
+/// Of a software directory or an input from an earlier job.
+protocol::ReplicaFailure failure_of_source(const core::Error& error);
+protocol::ReplicaFailure failure_of_missing_output(const std::string& path);
+protocol::ReplicaFailure failure_by_cancellation();
+
+}  // namespace nexa::worker

@@ -1,0 +1,56 @@
+#include "worker/replica_folder.hpp"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstdio>
+#include <cstdlib>
+#include <memory>
+
+namespace nexa::worker {
+namespace {
+
+using core::Result;
+
+core::Error held_folder(const std::string& path, const std::string& why) {
+  return core::make_error(core::ErrorCode::conflict, "the replica in '" + path + "' " + why,
+                          "a replica is executed once; another attempt gets another folder");
+}
+
+}  // namespace
+
+Result<ReplicaFolder> ReplicaFolder::take(const std::string& path) {
+  const std::unique_ptr<char, void (*)(void*)> real(::realpath(path.c_str(), nullptr), std::free);
+  if (!real) return io::system_error("open", path, errno);
+  const std::string folder = real.get();
+  const std::string name = folder + "/lock";
+  io::FileDescriptor lock(::open(name.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600));
+  if (!lock.is_open()) return io::system_error("open", name, errno);
+  if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
+    if (errno == EWOULDBLOCK) return held_folder(folder, "is being executed by another process");
+    return io::system_error("lock", name, errno);
+  }
+  for (const char* const end : {"/commit.json", "/failed.json"}) {
+    if (::access((folder + end).c_str(), F_OK) == 0) return held_folder(folder, "has ended before");
+  }
+  const bool is_written = ::ftruncate(lock.get(), 0) == 0 &&
+                          io::write_all(lock.get(), std::to_string(::getpid()) + '\n');
+  if (!is_written) return io::system_error("write", name, errno);
+  return ReplicaFolder(folder, std::move(lock));
+}
+
+Result<void> write_record(const std::string& path, std::string_view text) {
+  const std::string partial = path + ".partial";
+  const io::FileDescriptor opened(
+      ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600));
+  const bool is_done = opened.is_open() && io::write_all(opened.get(), text) &&
+                       std::rename(partial.c_str(), path.c_str()) == 0;
+  if (is_done) return {};
+  const int reason = errno;
+  ::unlink(partial.c_str());
+  return io::system_error("write", path, reason);
+}
+
+}  // namespace nexa::worker

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "core/result.hpp"
+#include "io/os/posix_file.hpp"
+
+namespace nexa::worker {
+
+/// Writes a file that appears whole under its name. It survives the end of this process, but maybe
+/// not that of the machine: then it is made anew. Errors: `io`.
+core::Result<void> write_record(const std::string& path, std::string_view text);
+
+/// The folder of a replica, held by its executor as long as this object lives.
+class ReplicaFolder {
+ public:
+  /// Takes the lock. Errors: `conflict` where another executor holds it or has ended there already;
+  /// `not_found`, `io`.
+  static core::Result<ReplicaFolder> take(const std::string& path);
+
+  /// Absolute, without links.
+  [[nodiscard]] const std::string& path() const { return path_; }
+  [[nodiscard]] std::string file(std::string_view name) const {
+    return path_ + '/' + std::string(name);
+  }
+
+  /// As `write_record` does.
+  [[nodiscard]] core::Result<void> write(std::string_view name, std::string_view text) const {
+    return write_record(file(name), text);
+  }
+
+ private:
+  ReplicaFolder(std::string path, io::FileDescriptor lock)
+      : path_(std::move(path)), lock_(std::move(lock)) {}
+
+  std::string path_;
+  io::FileDescriptor lock_;
+};
+
+}  // namespace nexa::worker
