@@ -23,7 +23,7 @@ namespace {
 using core::Result;
 
 /// The server's end of the socket.
-constexpr int server_fd = io::Process::passed_as;
+constexpr int server_fd = io::Subprocess::passed_as;
 /// Two paths and a word.
 constexpr std::size_t longest_request = 16'384;
 /// Room for the words of a child in the server's command line.
@@ -129,15 +129,15 @@ Result<void> ForkServer::open() {
   const io::FileDescriptor theirs(ends[1]);
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &longest_answer, sizeof longest_answer);
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &longest_answer, sizeof longest_answer);
-  auto server = io::Process::start(
+  auto server = io::Subprocess::start(
       {program_, std::string(fork_server_mode), std::string(title_room, ' ')}, theirs.get());
   if (!server) return server.error();
   server_ = std::move(*server);
   return {};
 }
 
-Result<io::Process> ForkServer::start(std::string_view mode, const std::string& folder,
-                                      const std::string& output) {
+Result<io::Subprocess> ForkServer::start(std::string_view mode, const std::string& folder,
+                                         const std::string& output) {
   const std::string request = to_request(mode, folder, output);
   if (request.size() > longest_request) return io::system_error("start for", folder, ENAMETOOLONG);
   // A server that somebody has killed is noticed only when it is asked.
@@ -153,7 +153,7 @@ Result<io::Process> ForkServer::start(std::string_view mode, const std::string& 
     const ssize_t got = asked ? ::recv(socket_.get(), &number, sizeof number, 0) : -1;
     if (got == sizeof number) {
       if (number < 0) return io::system_error("start for", folder, -number);
-      return io::Process::adopt(number);
+      return io::Subprocess::adopt(number);
     }
     reason = got == 0 ? ECONNRESET : errno;
     close();

@@ -6,7 +6,7 @@
 
 #include "core/result.hpp"
 #include "io/os/posix_file.hpp"
-#include "io/os/process.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::worker {
 
@@ -29,8 +29,8 @@ class ForkServer {
 
   /// Starts `run_child` in a session of its own, with nothing as its input and `output` (appended
   /// to) as what it prints. It goes on when this process ends. Errors: `io`.
-  core::Result<io::Process> start(std::string_view mode, const std::string& folder,
-                                  const std::string& output);
+  core::Result<io::Subprocess> start(std::string_view mode, const std::string& folder,
+                                     const std::string& output);
 
  private:
   core::Result<void> open();
@@ -38,7 +38,7 @@ class ForkServer {
 
   std::string program_;
   io::FileDescriptor socket_;
-  std::optional<io::Process> server_;
+  std::optional<io::Subprocess> server_;
 };
 
 /// Returns the exit status of a forked process; nothing for an unknown mode.

@@ -3,7 +3,6 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -22,6 +21,7 @@
 #include "io/crypto/secrets.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
+#include "io/os/subprocess.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/executor.hpp"
 #include "worker/node_client.hpp"
@@ -182,33 +182,30 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
   const sigset_t child_alone = signals;
   for (const int number : {SIGTERM, SIGINT}) ::sigaddset(&signals, number);
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
-  const pid_t child = ::fork();
-  if (child == 0) {
+  const auto child = io::run_in_child("the executor in " + entry.replica(), [&] {
     nexad.close();
     ::sigprocmask(SIG_UNBLOCK, &child_alone, nullptr);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    const int status = run_executor(entry.replica());
-    std::fflush(nullptr);
-    ::_exit(status);
-  }
-  if (child < 0) {
-    say(io::system_error("start the executor in", entry.replica(), errno));
+    return run_executor(entry.replica());
+  });
+  if (!child) {
+    say(child.error());
     return false;
   }
-  int status = 0;
-  while (::waitpid(child, &status, WNOHANG) == 0) {
+  std::optional<int> status;
+  while (!(status = child->try_wait())) {
     const int number =
         ::sigtimedwait(&signals, nullptr, nexad.is_open() ? &longest_held_connection : nullptr);
     if (number < 0) {
       nexad.close();
     } else if (number != SIGCHLD) {
-      ::kill(child, number);
+      child->signal(number);
     }
   }
-  if (WIFSIGNALED(status)) {
-    std::fprintf(stderr, "nexad: signal %d has killed the executor\n", WTERMSIG(status));
+  if (*status < 0) {
+    std::fprintf(stderr, "nexad: signal %d has killed the executor\n", -*status);
   }
-  return WIFEXITED(status) && WEXITSTATUS(status) == 0;
+  return *status == 0;
 }
 
 /// The exit status that a shell would give for what an executor has left.

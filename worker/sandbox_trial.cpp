@@ -17,7 +17,7 @@ using core::Result;
 constexpr std::size_t longest_report = 4096;
 constexpr int longest_trial_ms = 30'000;
 
-bool ends_in_time(const io::Process& process) {
+bool ends_in_time(const io::Subprocess& process) {
   pollfd polled{process.handle(), POLLIN, 0};
   int ready = 0;
   do {

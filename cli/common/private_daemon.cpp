@@ -5,7 +5,6 @@
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -109,11 +108,11 @@ std::string end_of_log(const std::string& file) {
 }
 
 /// Becomes nexad; only what is safe between fork and exec.
-[[noreturn]] void become(const std::vector<char*>& words, int log, pid_t parent) {
+int become(const std::vector<char*>& words, int log, pid_t parent) {
   // A terminal's interrupt is for the command, which cancels the job and then stops nexad.
   ::setsid();
   ::prctl(PR_SET_PDEATHSIG, SIGTERM);
-  if (::getppid() != parent) ::_exit(127);
+  if (::getppid() != parent) return 127;
   const int null = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
   ::dup2(null, STDIN_FILENO);
   ::dup2(log, STDOUT_FILENO);
@@ -124,7 +123,7 @@ std::string end_of_log(const std::string& file) {
     ::sigaction(number, &standard, nullptr);
   }
   ::execv(words.front(), words.data());
-  ::_exit(127);
+  return 127;
 }
 
 }  // namespace
@@ -171,7 +170,7 @@ PrivateDaemon::PrivateDaemon(PrivateDaemon&& other) noexcept
       in_use_(other.in_use_),
       keep_(other.keep_),
       lock_(std::move(other.lock_)),
-      pid_(std::exchange(other.pid_, -1)),
+      process_(std::exchange(other.process_, std::nullopt)),
       status_(other.status_) {}
 
 PrivateDaemon::~PrivateDaemon() {
@@ -276,17 +275,18 @@ Result<void> PrivateDaemon::launch(const std::string& program, const std::string
   for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   const pid_t parent = ::getpid();
-  pid_ = ::fork();
-  if (pid_ == 0) become(arguments, log.get(), parent);
-  if (pid_ < 0) return io::system_error("start", program, errno);
+  auto process = io::run_in_child(program, [&] { return become(arguments, log.get(), parent); });
+  if (!process) return process.error();
+  process_ = std::move(*process);
   return {};
 }
 
 bool PrivateDaemon::has_ended() {
-  if (pid_ < 0) return true;
-  const pid_t ended = ::waitpid(pid_, &status_, WNOHANG);
-  if (ended == 0 || (ended < 0 && errno == EINTR)) return false;
-  pid_ = -1;
+  if (!process_) return true;
+  const auto status = process_->try_wait();
+  if (!status) return false;
+  status_ = *status;
+  process_.reset();
   return true;
 }
 
@@ -305,8 +305,8 @@ Result<void> PrivateDaemon::wait_until_ready() {
     said.resize(at);
   }
   std::replace(said.begin(), said.end(), '\n', ' ');
-  const bool ended = pid_ < 0;
-  const bool wrong_input = ended && WIFEXITED(status_) && WEXITSTATUS(status_) == exit_usage;
+  const bool ended = !process_;
+  const bool wrong_input = ended && status_ == exit_usage;
   return make_error(wrong_input ? ErrorCode::invalid_argument : ErrorCode::unreachable,
                     "nexad did not come up" + (said.empty() ? std::string() : ": " + said),
                     ended ? remedy + "nexad's log is " + state_ + "/nexad.log"
@@ -314,7 +314,7 @@ Result<void> PrivateDaemon::wait_until_ready() {
 }
 
 void PrivateDaemon::stop() {
-  if (pid_ >= 0) {
+  if (process_) {
     // A client of its own: that of the command may have been interrupted in the middle of a call.
     if (auto client = protocol::Client::connect(socket_)) {
       client->set_tick([this] { return !has_ended(); });
@@ -324,9 +324,9 @@ void PrivateDaemon::stop() {
         {{longest_stop, SIGTERM}, {longest_end, SIGKILL}}};
     for (const auto& step : steps) {
       if (wait_until(step.first, [this] { return has_ended(); })) break;
-      ::kill(pid_, step.second);
+      process_->signal(step.second);
     }
-    if (pid_ >= 0) wait_until(longest_end, [this] { return has_ended(); });
+    if (process_) wait_until(longest_end, [this] { return has_ended(); });
   }
   if (temporary_ && !keep_) {
     std::error_code ignored;

@@ -6,6 +6,7 @@
 #include "core/job_description.hpp"
 #include "core/result.hpp"
 #include "io/os/posix_file.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::cli {
 
@@ -74,7 +75,7 @@ class PrivateDaemon {
   bool in_use_ = false;
   bool keep_ = false;
   io::FileDescriptor lock_;
-  int pid_ = -1;
+  std::optional<io::Subprocess> process_;
   int status_ = 0;  ///< as it ended
 };
 

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -11,10 +10,12 @@
 #include <cerrno>
 #include <chrono>
 #include <exception>
+#include <optional>
 #include <string_view>
 #include <utility>
 
 #include "io/os/posix_file.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -23,7 +24,7 @@ using Clock = std::chrono::steady_clock;
 
 /// The process of a check, and the pipe into which it writes what it has found.
 struct Looking {
-  pid_t process = -1;
+  std::optional<io::Subprocess> process;
   io::FileDescriptor pipe;
 };
 
@@ -39,7 +40,7 @@ Finding unpacked(const std::string& text) {
   return {static_cast<Health>(text[0] - '0'), text.substr(1, zero - 1), text.substr(zero + 1)};
 }
 
-[[noreturn]] void look_and_end(const Check& check, int pipe) {
+int look_and_report(const Check& check, int pipe) {
   Finding finding;
   try {
     finding = check.look();
@@ -47,7 +48,7 @@ Finding unpacked(const std::string& text) {
     finding = {Health::problem, std::string("the check has failed: ") + error.what(), ""};
   }
   io::write_all(pipe, packed(finding));
-  ::_exit(0);
+  return 0;
 }
 
 Looking start(const Check& check) {
@@ -56,8 +57,8 @@ Looking start(const Check& check) {
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return looking;
   looking.pipe.reset(ends[0]);
   const io::FileDescriptor theirs(ends[1]);
-  looking.process = ::fork();
-  if (looking.process == 0) look_and_end(check, theirs.get());
+  auto process = io::run_in_child("a check", [&] { return look_and_report(check, theirs.get()); });
+  if (process) looking.process = std::move(*process);
   return looking;
 }
 
@@ -72,21 +73,21 @@ bool is_ready(int pipe, Clock::time_point until) {
 }
 
 Finding result_of(const Looking& looking, Clock::time_point until) {
-  if (looking.process < 0) return {Health::problem, "no process can be started", ""};
+  if (!looking.process) return {Health::problem, "no process can be started", ""};
   std::string text;
   std::array<char, 4096> buffer{};
   while (is_ready(looking.pipe.get(), until)) {
     const ssize_t count = ::read(looking.pipe.get(), buffer.data(), buffer.size());
     if (count < 0 && errno == EINTR) continue;
     if (count <= 0) {
-      ::waitpid(looking.process, nullptr, 0);
+      looking.process->wait();
       return unpacked(text);
     }
     text.append(buffer.data(), static_cast<std::size_t>(count));
   }
-  ::kill(looking.process, SIGKILL);
+  looking.process->signal(SIGKILL);
   // One that waits for a disk does not even end now, and is left alone.
-  ::waitpid(looking.process, nullptr, WNOHANG);
+  static_cast<void>(looking.process->try_wait());
   return {Health::problem, "there was no answer in time", ""};
 }
 

@@ -71,8 +71,8 @@ Result<void> Relays::try_start(io::FileDescriptor connection, std::uint32_t user
   }
   // One too many sees its connection end, as at the socket of nexad.
   if (!server_.serve_at(std::move(ours), user)) return {};
-  auto process =
-      io::Process::start({program_, std::string(relay_mode), std::to_string(user)}, theirs.get());
+  auto process = io::Subprocess::start({program_, std::string(relay_mode), std::to_string(user)},
+                                       theirs.get());
   if (!process) return process.error();
   const pid_t number = process->number();
   const int handle = process->handle();
@@ -96,7 +96,7 @@ int run_relay(const std::string& user) {
                  user.c_str());
     return 1;
   }
-  protocol::LineChannel nexad{io::FileDescriptor(io::Process::passed_as)};
+  protocol::LineChannel nexad{io::FileDescriptor(io::Subprocess::passed_as)};
   auto first = nexad.feed() ? nexad.next() : std::nullopt;
   if (!first || !first->descriptor.is_open()) return 1;
   protocol::NodeStream remote(std::move(first->descriptor), patience_with_users);

@@ -12,7 +12,7 @@
 #include "core/result.hpp"
 #include "io/os/poller.hpp"
 #include "io/os/posix_file.hpp"
-#include "io/os/process.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -44,7 +44,7 @@ class Relays {
 
  private:
   struct Relay {
-    io::Process process;
+    io::Subprocess process;
     std::uint32_t user = 0;
   };
   core::Result<void> try_start(io::FileDescriptor connection, std::uint32_t user);

@@ -49,7 +49,7 @@ void end_session_of(const std::string& folder) {
   const auto session = last_holder_of(folder);
   if (!session || *session <= 1) return;
   // One of that number that has not ended is another process; one that has may still be listed.
-  if (const auto leader = io::Process::find(*session)) {
+  if (const auto leader = io::Subprocess::find(*session)) {
     pollfd polled{leader->handle(), POLLIN, 0};
     if (::poll(&polled, 1, 0) == 0) return;
   }
@@ -57,7 +57,7 @@ void end_session_of(const std::string& folder) {
 }
 
 /// The executor that holds the lock of a folder; nothing where nobody does.
-std::optional<io::Process> holder_of(const std::string& folder) {
+std::optional<io::Subprocess> holder_of(const std::string& folder) {
   const std::string path = folder + "/lock";
   const io::FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   if (!lock.is_open()) return std::nullopt;
@@ -69,7 +69,7 @@ std::optional<io::Process> holder_of(const std::string& folder) {
   if (!is_held()) return std::nullopt;
   const auto number = last_holder_of(folder);
   if (!number) return std::nullopt;
-  auto process = io::Process::find(*number);
+  auto process = io::Subprocess::find(*number);
   // Only if it still holds the lock is the process of that number the one that wrote it.
   if (!process || !is_held()) return std::nullopt;
   return std::move(*process);
@@ -164,7 +164,7 @@ Executors::~Executors() {
   for (const auto& [key, process] : examinations_) poller_.remove(process.handle());
 }
 
-Result<void> Executors::watch(const Key& key, io::Process process) {
+Result<void> Executors::watch(const Key& key, io::Subprocess process) {
   const int handle = process.handle();
   replicas_.insert_or_assign(key, Running{std::move(process), std::nullopt});
   return poller_.add(handle, [this, key](const io::Poller::Happened&) { ended(key); });

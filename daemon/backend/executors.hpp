@@ -15,7 +15,7 @@
 #include "daemon/store/state_folder.hpp"
 #include "daemon/verify/examination.hpp"
 #include "io/os/poller.hpp"
-#include "io/os/process.hpp"
+#include "io/os/subprocess.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/fork_server.hpp"
 #include "worker/sandbox_trial.hpp"
@@ -67,14 +67,14 @@ class Executors {
 
  private:
   struct Running {
-    io::Process process;
+    io::Subprocess process;
     std::optional<core::Time> kill_at;
   };
 
   [[nodiscard]] std::string folder_of(const Key& key) const {
     return state_.replica(key.job, key.replica, key.attempt);
   }
-  core::Result<void> watch(const Key& key, io::Process process);
+  core::Result<void> watch(const Key& key, io::Subprocess process);
   void ended(const Key& key);
   void examined(const Key& key);
   core::Result<void> start_examination(const Key& key);
@@ -87,7 +87,7 @@ class Executors {
   ReplicaEnded replica_ended_;
   ResultExamined result_examined_;
   std::map<Key, Running> replicas_;
-  std::map<Key, io::Process> examinations_;
+  std::map<Key, io::Subprocess> examinations_;
   std::set<Key> unexamined_;  ///< that wait for one of these to end
 };
 

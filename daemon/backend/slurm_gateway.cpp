@@ -106,7 +106,7 @@ void SlurmGateway::start(core::Time now) {
   const io::FileDescriptor theirs(ends[1]);
   ::fcntl(own.get(), F_SETFL, O_NONBLOCK);
   // It reads its standard input and writes to its standard output; the shell finds it in PATH.
-  auto process = io::Process::start(
+  auto process = io::Subprocess::start(
       {"/bin/sh", "-c", R"(exec "$0" "$1" <&3 >&3 3>&-)", program_, fmt::format("{:08x}", nexad_)},
       theirs.get());
   if (!process) {

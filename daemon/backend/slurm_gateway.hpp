@@ -12,7 +12,7 @@
 #include "daemon/backend/executors.hpp"
 #include "io/os/poller.hpp"
 #include "io/os/posix_file.hpp"
-#include "io/os/process.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -115,7 +115,7 @@ class SlurmGateway {
   std::string program_;
   std::uint32_t nexad_;
   Handlers handlers_;
-  std::optional<io::Process> process_;
+  std::optional<io::Subprocess> process_;
   io::FileDescriptor socket_;
   std::string received_;
   std::string to_send_;

@@ -3,9 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,6 +16,7 @@
 #include <utility>
 
 #include "io/os/posix_file.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::io {
 namespace {
@@ -42,35 +41,6 @@ struct Pipe {
   }
 };
 
-/// Zero, or the reason why it could not be started. It leads a process group of its own.
-int spawn(pid_t& process, const ProgramRun& run, const Pipe& output, const Pipe& errors) {
-  std::vector<std::string> copies = run.words;
-  std::vector<char*> pointers;
-  pointers.reserve(copies.size() + 1);
-  for (std::string& word : copies) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawnattr_t attributes;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawnattr_init(&attributes);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&actions, output.theirs.get(), STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, errors.theirs.get(), STDERR_FILENO);
-  if (!run.folder.empty()) {
-    ::posix_spawn_file_actions_addchdir_np(&actions, run.folder.c_str());
-  }
-  sigset_t none;
-  ::sigemptyset(&none);
-  ::posix_spawnattr_setsigmask(&attributes, &none);
-  ::posix_spawnattr_setflags(&attributes,
-                             static_cast<short>(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP));
-  const int status =
-      ::posix_spawnp(&process, pointers[0], &actions, &attributes, pointers.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  ::posix_spawnattr_destroy(&attributes);
-  return status;
-}
-
 /// Appends what can be read; false at the end.
 bool read_some(int fd, std::string& text) {
   std::array<char, 4096> buffer{};
@@ -91,7 +61,7 @@ std::string last_line(std::string_view text) {
 /// A program that runs, and what it has said.
 class Running {
  public:
-  Running(const ProgramRun& run, pid_t process) : run_(run), process_(process) {}
+  Running(const ProgramRun& run, const Subprocess& process) : run_(run), process_(process) {}
 
   /// Until it has closed what it prints to; why it was killed before.
   std::optional<Error> watch(int output, int errors) {
@@ -113,13 +83,10 @@ class Running {
     return std::nullopt;
   }
 
-  void kill() const { ::kill(-process_, SIGKILL); }
+  void kill() const { ::kill(-process_.number(), SIGKILL); }
 
   Result<std::string> result() {
-    int status = 0;
-    while (::waitpid(process_, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (!WIFEXITED(status) || WEXITSTATUS(status) != 0) {
+    if (const int status = process_.wait(); status != 0 && status != Subprocess::status_lost) {
       return error(ErrorCode::io, "has failed: " + last_line(errors_));
     }
     output_.erase(output_.find_last_not_of('\n') + 1);
@@ -132,7 +99,7 @@ class Running {
   }
 
   const ProgramRun& run_;
-  pid_t process_;
+  const Subprocess& process_;
   std::string output_;
   std::string errors_;
 };
@@ -145,12 +112,14 @@ Result<std::string> run_program(const ProgramRun& run) {
   if (!output.open() || !errors.open()) {
     return system_error("open the pipes of", run.words.front(), errno);
   }
-  pid_t process = 0;
-  const int status = spawn(process, run, output, errors);
-  if (status != 0) return system_error("start", run.words.front(), status);
+  const auto process = Subprocess::spawn({.arguments = run.words,
+                                          .output = output.theirs.get(),
+                                          .errors = errors.theirs.get(),
+                                          .directory = run.folder});
+  if (!process) return process.error();
   output.theirs.reset(-1);
   errors.theirs.reset(-1);
-  Running running(run, process);
+  Running running(run, *process);
   const auto stopped = running.watch(output.ours.get(), errors.ours.get());
   if (stopped) running.kill();
   auto result = running.result();

@@ -5,13 +5,11 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <cstdio>
 #include <cstring>
 #include <utility>
 
@@ -24,13 +22,10 @@ using core::Result;
 constexpr std::size_t longest_message = std::size_t{128} << 10;
 
 /// Waits for a process that has closed its socket, and says how it ended.
-std::string end_of(pid_t number) {
-  int status = 0;
-  while (::waitpid(number, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (WIFSIGNALED(status))
-    return fmt::format("its process died of {}", ::strsignal(WTERMSIG(status)));
-  return fmt::format("its process ended with status {}", WEXITSTATUS(status));
+std::string end_of(const Subprocess& process) {
+  const int status = process.wait();
+  if (status < 0) return fmt::format("its process died of {}", ::strsignal(-status));
+  return fmt::format("its process ended with status {}", status);
 }
 
 }  // namespace
@@ -40,10 +35,10 @@ WorkerProcesses::WorkerProcesses(std::size_t count, const Handler& handler)
 
 WorkerProcesses::~WorkerProcesses() {
   for (const Worker& worker : workers_) {
-    if (worker.number > 0) ::kill(worker.number, SIGKILL);
+    if (worker.process) worker.process->signal(SIGKILL);
   }
   for (const Worker& worker : workers_) {
-    if (worker.number > 0) end_of(worker.number);
+    if (worker.process) worker.process->wait();
   }
 }
 
@@ -54,7 +49,7 @@ std::size_t WorkerProcesses::idle() const {
 
 Result<void> WorkerProcesses::start_all() {
   for (Worker& worker : workers_) {
-    if (worker.number >= 0) continue;
+    if (worker.process) continue;
     if (auto started = start(worker); !started) return started;
   }
   return {};
@@ -67,25 +62,23 @@ Result<void> WorkerProcesses::start(Worker& worker) {
   }
   FileDescriptor ours(ends[0]);
   const FileDescriptor theirs(ends[1]);
-  // What is buffered would be written by both.
-  std::fflush(nullptr);
   const pid_t parent = ::getpid();
-  const pid_t number = ::fork();
-  if (number < 0) return system_error("start", "a worker", errno);
-  if (number == 0) {
+  auto process = run_in_child("a worker", [&] {
     // Ctrl-C goes to all processes of a terminal, and the first one says what it means.
     ::signal(SIGINT, SIG_IGN);
     ::signal(SIGTERM, SIG_DFL);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != parent) ::_exit(0);
+    if (::getppid() != parent) return 0;
     // The others' sockets would keep them from noticing that the first process is gone.
     for (const Worker& other : workers_) {
       if (other.socket.is_open()) ::close(other.socket.get());
     }
     ::close(ours.get());
     serve(theirs.get());
-  }
-  worker.number = number;
+    return 0;
+  });
+  if (!process) return process.error();
+  worker.process = std::move(*process);
   worker.socket = std::move(ours);
   worker.busy_with.reset();
   return {};
@@ -100,14 +93,12 @@ void WorkerProcesses::serve(int socket) const {
     const std::string answer = handler_({buffer.data(), static_cast<std::size_t>(size)});
     if (::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL) != std::ssize(answer)) break;
   }
-  std::fflush(nullptr);
-  ::_exit(0);
 }
 
 Result<void> WorkerProcesses::ask(std::uint64_t id, const std::string& request) {
   const auto worker = std::find_if(workers_.begin(), workers_.end(),
                                    [](const Worker& one) { return !one.busy_with; });
-  if (worker->number < 0) {
+  if (!worker->process) {
     if (auto started = start(*worker); !started) return started;
   }
   // One that died meanwhile is noticed by `wait`.
@@ -139,7 +130,7 @@ std::vector<Workforce::Answer> WorkerProcesses::wait(std::chrono::microseconds m
       answer.text = buffer.substr(0, static_cast<std::size_t>(size));
       continue;
     }
-    answer.problem = end_of(worker.number);
+    answer.problem = end_of(*worker.process);
     worker = Worker{};
   }
   return answers;

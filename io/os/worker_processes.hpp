@@ -1,7 +1,5 @@
 #pragma once
 
-#include <sys/types.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -12,6 +10,7 @@
 
 #include "core/result.hpp"
 #include "io/os/posix_file.hpp"
+#include "io/os/subprocess.hpp"
 #include "io/os/workforce.hpp"
 
 namespace nexa::io {
@@ -37,13 +36,13 @@ class WorkerProcesses final : public Workforce {
 
  private:
   struct Worker {
-    pid_t number = -1;
+    std::optional<Subprocess> process;
     FileDescriptor socket;
     std::optional<std::uint64_t> busy_with;
   };
 
   core::Result<void> start(Worker& worker);
-  [[noreturn]] void serve(int socket) const;
+  void serve(int socket) const;
 
   const Handler& handler_;
   std::vector<Worker> workers_;

@@ -38,9 +38,9 @@ struct RelayProcess {
     EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, remote.data()), 0);
     number = ::fork();
     if (number == 0) {
-      const bool is_ready =
-          testing::keep_capabilities(capabilities) && ::dup2(local[1], io::Process::passed_as) >= 0;
-      ::close_range(io::Process::passed_as + 1, ~0U, 0);
+      const bool is_ready = testing::keep_capabilities(capabilities) &&
+                            ::dup2(local[1], io::Subprocess::passed_as) >= 0;
+      ::close_range(io::Subprocess::passed_as + 1, ~0U, 0);
       ::_exit(is_ready ? run_relay(std::to_string(user_of_relay)) : 99);
     }
     ::close(local[1]);
