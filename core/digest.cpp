@@ -1,20 +1,11 @@
 #include "core/digest.hpp"
 
+#include "core/hex.hpp"
+
 namespace nexa::core {
-namespace {
-
-constexpr char hex_digits[] = "0123456789abcdef";
-
-}  // namespace
 
 std::string to_hex(const Digest& digest) {
-  std::string text;
-  text.reserve(2 * digest.bytes.size());
-  for (const std::uint8_t byte : digest.bytes) {
-    text += hex_digits[byte >> 4];
-    text += hex_digits[byte & 15];
-  }
-  return text;
+  return to_hex(Bytes(digest.bytes));
 }
 
 std::string to_hex(std::uint64_t value) {

@@ -1,5 +1,6 @@
 #include "core/policy_fields.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 
@@ -16,8 +17,12 @@ Error bad_value(const FieldInfo& info, std::string_view text, std::string expect
 }
 
 std::string range_of_numbers(const FieldInfo& info, std::string_view what) {
+  const auto bound = [&](double limit) {
+    const bool is_integer = info.kind == FieldKind::integer && std::abs(limit) < 0x1p63;
+    return is_integer ? to_text(static_cast<std::int64_t>(limit)) : to_text(limit);
+  };
   std::string text =
-      std::string(what) + " from " + to_text(info.minimum) + " to " + to_text(info.maximum);
+      std::string(what) + " from " + bound(info.minimum) + " to " + bound(info.maximum);
   if (!info.unit.empty()) text += " (" + std::string(info.unit) + ")";
   return text;
 }
@@ -56,6 +61,34 @@ Result<void> read_value(std::string_view text, const FieldInfo& info, bool& out)
   return {};
 }
 
+Result<void> read_value(std::string_view text, const FieldInfo& info, std::uint64_t& out) {
+  return read_number(text, info, out);
+}
+
+Result<void> read_value(std::string_view text, const FieldInfo& info, std::string& out) {
+  if (text.empty()) return bad_value(info, text, "a file name");
+  out = text;
+  return {};
+}
+
+Result<std::size_t> detail::read_choice(std::string_view text, const FieldInfo& info) {
+  const auto found = std::find(info.choices.begin(), info.choices.end(), text);
+  if (found != info.choices.end()) {
+    return static_cast<std::size_t>(found - info.choices.begin());
+  }
+  const std::string_view near = nearest(text, info.choices);
+  if (!near.empty()) {
+    Error error = bad_value(info, text, {});
+    error.hint = "did you mean '" + std::string(near) + "'?";
+    return error;
+  }
+  std::string expected;
+  for (const std::string_view choice : info.choices) {
+    expected += (expected.empty() ? "" : ", ") + std::string(choice);
+  }
+  return bad_value(info, text, "one of " + expected);
+}
+
 std::string to_text(std::int64_t value) {
   return std::to_string(value);
 }
@@ -69,15 +102,36 @@ std::string to_text(double value) {
   return {std::begin(buffer), end};
 }
 
-Error detail::unknown_parameter(std::string_view policy, std::string_view typed,
+Error detail::unknown_parameter(std::string_view owner, std::string_view typed,
                                 const std::vector<FieldInfo>& known) {
   std::vector<std::string_view> names;
   for (const FieldInfo& info : known) names.push_back(info.name);
   return {.code = ErrorCode::invalid_argument,
-          .message =
-              "policy '" + std::string(policy) + "' has no parameter '" + std::string(typed) + "'",
+          .message = std::string(owner) + " has no parameter '" + std::string(typed) + "'",
           .hint = names.empty() ? "it has no parameters" : suggestion(typed, names),
           .where = {}};
+}
+
+const char* name_of(FieldKind kind) {
+  switch (kind) {
+    case FieldKind::integer:
+      return "integer";
+    case FieldKind::real:
+      return "number";
+    case FieldKind::flag:
+      return "flag";
+    case FieldKind::list:
+      return "integers";
+    case FieldKind::formula:
+      return "formula";
+    case FieldKind::choice:
+      return "choice";
+    case FieldKind::file:
+      return "file";
+    case FieldKind::order:
+      break;
+  }
+  return "order policy";
 }
 
 }  // namespace nexa::core

@@ -1,4 +1,5 @@
 #include "ledger/amount.hpp"
+#include "core/hex.hpp"
 
 #include <algorithm>
 
@@ -31,7 +32,7 @@ std::string to_hex(Amount id) {
   std::string digits;
   do {
     for (int i = 0; i < 2; ++i) {
-      digits += "0123456789abcdef"[static_cast<std::size_t>(id & 15)];
+      digits += core::hex_digits[static_cast<std::size_t>(id & 15)];
       id >>= 4;
     }
   } while (id != 0);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/big_endian.hpp"
+#include "core/hex.hpp"
 
 namespace nexa::ledger {
 namespace {
@@ -17,13 +18,7 @@ constexpr std::size_t max_identity_bytes = 1024;
 
 /// A few bytes are enough to tell keys apart in a message.
 std::string short_name(const KeyBytes& key) {
-  constexpr char digits[] = "0123456789abcdef";
-  std::string text;
-  for (std::size_t i = 0; i < 8; ++i) {
-    text += digits[key[i] >> 4];
-    text += digits[key[i] & 15];
-  }
-  return "key " + text + "…";
+  return "key " + core::to_hex(core::Bytes(key).first(8)) + "…";
 }
 
 void append(std::vector<std::uint8_t>& message, core::Bytes bytes) {

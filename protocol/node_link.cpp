@@ -87,7 +87,7 @@ Result<std::string> new_challenge() {
   if (::getrandom(bytes.data(), bytes.size(), 0) != std::ssize(bytes)) {
     return io::system_error("read", "the system's random numbers", errno);
   }
-  return io::hex_of(bytes);
+  return core::to_hex(bytes);
 }
 
 bool is_challenge(std::string_view text) {
@@ -201,11 +201,11 @@ Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentia
       credentials.encode(text_of_node(address_of_nexad(stream, ::getpeername), *nexads));
   if (!credential) return credential.error();
   const std::string text = signed_text(*nexads, *own, node.name);
-  auto sent =
-      send_message(stream, {{"node", node.name},
-                            {"challenge", *own},
-                            {"credential", *credential},
-                            {"signature", io::hex_of(node.key.sign(core::bytes_of(text)).bytes)}});
+  auto sent = send_message(
+      stream, {{"node", node.name},
+               {"challenge", *own},
+               {"credential", *credential},
+               {"signature", core::to_hex(node.key.sign(core::bytes_of(text)).bytes)}});
   if (!sent) return sent;
   const auto user = hear_user_of_nexad(stream, credentials, std::string(nexad_greeting) + *own);
   if (!user) return user.error();

@@ -117,6 +117,8 @@ enum class FailedHow : std::uint8_t {
   unavailable,     ///< a software directory or an output of an earlier job cannot be provided
 };
 
+std::string_view to_text(FailedHow how);
+
 /// `failed.json`.
 struct ReplicaFailure {
   FailedHow how = FailedHow::exit_status;

@@ -26,8 +26,8 @@ namespace {
 
 using validator::compare::Agreement;
 using validator::compare::ComparatorInfo;
-using Parameter = validator::compare::FieldInfo;
-using ParameterKind = validator::compare::FieldKind;
+using Parameter = core::FieldInfo;
+using ParameterKind = core::FieldKind;
 using Json = nlohmann::ordered_json;
 
 struct CompareArguments {
@@ -65,20 +65,6 @@ int run_compare(const CompareArguments& arguments, const GlobalOptions& options)
   return verdict_exit_code(found->agreement);
 }
 
-const char* kind_word(ParameterKind kind) {
-  switch (kind) {
-    case ParameterKind::real:
-      return "number";
-    case ParameterKind::integer:
-      return "integer";
-    case ParameterKind::choice:
-      return "choice";
-    case ParameterKind::file:
-      break;
-  }
-  return "file";
-}
-
 std::string parameter_range(const Parameter& field) {
   if (field.kind == ParameterKind::file) return "a path";
   std::string text;
@@ -95,7 +81,7 @@ std::string parameter_range(const Parameter& field) {
 }
 
 Json parameter_json(const Parameter& field) {
-  Json json{{"name", field.name}, {"type", kind_word(field.kind)}};
+  Json json{{"name", field.name}, {"type", core::name_of(field.kind)}};
   if (field.kind == ParameterKind::real || field.kind == ParameterKind::integer) {
     json["minimum"] = field.minimum;
     json["maximum"] = field.maximum;
@@ -140,7 +126,7 @@ std::string doc_text(const ComparatorInfo& info, const GlobalOptions& options) {
   } else {
     Table table({"PARAMETER", "TYPE", "RANGE", "DEFAULT", "MEANING"});
     for (const Parameter& field : info.fields) {
-      table.add({std::string(field.name), kind_word(field.kind), parameter_range(field),
+      table.add({std::string(field.name), core::name_of(field.kind), parameter_range(field),
                  field.default_text, std::string(field.doc)});
     }
     text += '\n' + table.text(options);

@@ -66,24 +66,6 @@ bool is_about_money(const ListedPolicy& policy) {
   return policy.kinds.front() == "price" || policy.kinds.front() == "reward";
 }
 
-const char* field_kind_word(FieldKind kind) {
-  switch (kind) {
-    case FieldKind::integer:
-      return "integer";
-    case FieldKind::real:
-      return "number";
-    case FieldKind::flag:
-      return "flag";
-    case FieldKind::list:
-      return "integers";
-    case FieldKind::formula:
-      return "formula";
-    case FieldKind::order:
-      break;
-  }
-  return "order policy";
-}
-
 bool has_range(const FieldInfo& field) {
   return field.kind == FieldKind::integer || field.kind == FieldKind::real ||
          field.kind == FieldKind::list;
@@ -99,7 +81,7 @@ std::string range_text(const FieldInfo& field) {
 }
 
 Json to_json(const FieldInfo& field) {
-  Json json{{"name", field.name}, {"type", field_kind_word(field.kind)}};
+  Json json{{"name", field.name}, {"type", core::name_of(field.kind)}};
   if (has_range(field)) {
     json["minimum"] = field.minimum;
     json["maximum"] = field.maximum;
@@ -158,7 +140,7 @@ std::string doc_text(const ListedPolicy& policy, const GlobalOptions& options) {
   if (policy.fields.empty()) return text + "\nIt has no parameters.\n" + use_text(policy);
   Table table({"PARAMETER", "TYPE", "RANGE", "DEFAULT", "MEANING"});
   for (const FieldInfo& field : policy.fields) {
-    table.add({std::string(field.name), field_kind_word(field.kind), range_text(field),
+    table.add({std::string(field.name), core::name_of(field.kind), range_text(field),
                field.default_text, std::string(field.doc)});
   }
   return text + '\n' + table.text(options) + use_text(policy);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/hex.hpp"
 #include "daemon/api/calls.hpp"
 
 namespace nexa::daemon {
@@ -20,7 +21,7 @@ std::optional<BatchJob> parse_batch_job(const Json& object) {
   const auto text = submission->get<std::string>();
   const bool is_good = number >= 1 && number <= UINT32_MAX && !text.empty() &&
                        text.size() <= longest &&
-                       text.find_first_not_of("0123456789abcdef") == std::string::npos;
+                       text.find_first_not_of(core::hex_digits) == std::string::npos;
   if (!is_good) return std::nullopt;
   BatchJob job{static_cast<std::uint32_t>(number), text};
   if (const auto step = object.find("step"); step != object.end()) {

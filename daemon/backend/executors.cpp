@@ -85,36 +85,6 @@ ReplicaUsage usage_of_record(const io::Usage& usage) {
           .memory_peak_kib = usage.memory_peak_kib};
 }
 
-std::string word_of(protocol::FailedHow how) {
-  switch (how) {
-    case protocol::FailedHow::exit_status:
-      return "exit_status";
-    case protocol::FailedHow::signal:
-      return "signal";
-    case protocol::FailedHow::wall_limit:
-      return "wall_limit";
-    case protocol::FailedHow::memory_limit:
-      return "memory_limit";
-    case protocol::FailedHow::disk_limit:
-      return "disk_limit";
-    case protocol::FailedHow::output_missing:
-      return "output_missing";
-    case protocol::FailedHow::output_refused:
-      return "output_refused";
-    case protocol::FailedHow::sandbox:
-      return "sandbox";
-    case protocol::FailedHow::image:
-      return "image";
-    case protocol::FailedHow::machine:
-      return "machine";
-    case protocol::FailedHow::unavailable:
-      return "unavailable";
-    case protocol::FailedHow::cancelled:
-      break;
-  }
-  return "cancelled";
-}
-
 }  // namespace
 
 ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
@@ -136,7 +106,7 @@ ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& 
   if (const auto text = io::read_file(folder + "/failed.json", longest_record)) {
     if (const auto failure = protocol::parse_replica_failure(*text, "failed.json")) {
       lost.ending = coordinator::ReplicaEnding::error;
-      lost.how = word_of(failure->how);
+      lost.how = to_text(failure->how);
       lost.message = failure->message;
       lost.exit_status = failure->exit_status;
       lost.usage = usage_of_record(failure->usage);

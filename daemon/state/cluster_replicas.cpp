@@ -56,7 +56,7 @@ std::string Cluster::nonce_of(core::JobId job, const ReplicaRecord& replica) con
   const std::array<core::Bytes, 4> parts{core::bytes_of(prefix), job_bytes, replica_bytes,
                                          attempt_bytes};
   const core::Digest code = core::hmac_sha256(io::sha256_of_parts, secret_.bytes, parts);
-  return io::hex_of(core::Bytes(code.bytes).first(16));
+  return core::to_hex(core::Bytes(code.bytes).first(16));
 }
 
 // --- what is decided

@@ -1,6 +1,5 @@
 #include "daemon/store/fact_json.hpp"
 
-#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -8,9 +7,7 @@
 
 #include "io/job/job_file.hpp"
 #include "io/text/hex.hpp"
-#include "io/text/json_fields.hpp"
 #include "io/text/strict_json.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -29,382 +26,197 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "rules_changed",   "control_asked",  "screening_asked", "pardon_granted",
     "job_purged",      "compacted"};
 
-// --- writing
+using io::JsonRecord;
 
-Json usage_members(const ReplicaUsage& usage) {
-  return {{"wall_us", usage.wall.count()},
-          {"core_us", usage.core_time.count()},
-          {"memory_peak_kib", usage.memory_peak_kib}};
-}
-
-Json setup_members(const io::ClusterText& setup) {
-  Json json{{"setup", setup.file}};
-  if (!setup.policy.empty()) json["policy"] = setup.policy;
-  return json;
+void fields(JsonRecord& json, ReplicaUsage& usage) {
+  json.object("usage", [&](JsonRecord& part) {
+    part.field("wall_us", usage.wall, core::Duration::min());
+    part.field("core_us", usage.core_time, core::Duration::min());
+    part.field("memory_peak_kib", usage.memory_peak_kib);
+  });
 }
 
-Json members(const Founded& fact) {
-  Json json = setup_members(fact.setup);
-  json["secret"] = core::to_hex(fact.secret);
-  json["rules"] = name_of(fact.rules);
-  return json;
+void fields(JsonRecord& json, io::ClusterText& setup) {
+  json.field("setup", setup.file);
+  if (json.has("policy", !setup.policy.empty())) json.field("policy", setup.policy);
 }
 
-Json members(const RulesChanged& fact) {
-  return {{"rules", name_of(fact.rules)}};
-}
-Json members(const SetupChanged& fact) {
-  return setup_members(fact.setup);
-}
-Json members(const Restarted& fact) {
-  return {{"version", fact.version}};
-}
-Json members(const JobAsked& fact) {
-  Json json{{"job", fact.job.value},
-            {"user", fact.user},
-            {"description", Json::parse(io::to_json(fact.description))}};
-  if (fact.array_first != 0) {
-    json["array"] = {{"first", fact.array_first}, {"index", fact.array_index}};
-  }
-  if (fact.batch_job) {
-    json["batch_job"] = {{"id", fact.batch_job->id}, {"submission", fact.batch_job->submission}};
-    if (fact.batch_job->step) json["batch_job"]["step"] = *fact.batch_job->step;
-  }
-  return json;
-}
-Json members(const JobWithdrawn& fact) {
-  return {{"job", fact.job.value}, {"by", fact.by}};
-}
-Json members(const ReplicaCommitted& fact) {
-  return {{"job", fact.job.value},
-          {"replica", fact.replica.value},
-          {"commitment", core::to_hex(fact.commitment)},
-          {"usage", usage_members(fact.usage)}};
-}
-Json members(const ResultRevealed& fact) {
-  Json json{{"job", fact.job.value}, {"replica", fact.replica.value}};
-  if (!fact.proven) {
-    json["problem"] = fact.problem;
-    if (fact.blameless) json["blameless"] = true;
-    return json;
-  }
-  json["digest"] = core::to_hex(fact.digest);
-  Json list = Json::array();
-  for (const ResultComparison& one : fact.comparisons) {
-    Json item{{"other", one.other.value}, {"equal", one.equal}};
-    if (one.distance != 0) item["distance"] = one.distance;
-    if (one.lean_permille != 0) item["lean_permille"] = one.lean_permille;
-    if (!one.reason.empty()) item["reason"] = one.reason;
-    list.push_back(std::move(item));
-  }
-  if (!list.empty()) json["comparisons"] = std::move(list);
-  return json;
-}
-Json members(const ReplicaLost& fact) {
-  return {{"job", fact.job.value},
-          {"replica", fact.replica.value},
-          {"ending", to_text(fact.ending)},
-          {"how", fact.how},
-          {"message", fact.message},
-          {"exit_status", fact.exit_status},
-          {"usage", usage_members(fact.usage)}};
-}
-Json members(const ReplicaRetried& fact) {
-  return {{"job", fact.job.value}, {"replica", fact.replica.value}, {"attempt", fact.attempt}};
-}
-Json members(const ReplicaPlaced& fact) {
-  return {{"job", fact.job.value},
-          {"replica", fact.replica.value},
-          {"attempt", fact.attempt},
-          {"node", fact.node},
-          {"launch", fact.launch}};
-}
-Json members(const ReplicaRefused& fact) {
-  return {{"job", fact.job.value},
-          {"replica", fact.replica.value},
-          {"attempt", fact.attempt},
-          {"for_good", fact.for_good},
-          {"message", fact.message}};
-}
-Json members(const NodeDrained& fact) {
-  return {{"node", fact.node}, {"undo", fact.undo}, {"by", fact.by}};
-}
-Json members(const ControlAsked& fact) {
-  return {{"job", fact.job.value},
-          {"node", fact.node},
-          {"user", fact.user},
-          {"description", Json::parse(io::to_json(fact.description))},
-          {"answer", core::to_hex(fact.answer)}};
-}
-Json members(const ScreeningAsked& fact) {
-  return {{"node", fact.node}, {"by", fact.by}};
-}
-Json members(const PardonGranted& fact) {
-  return {{"node", fact.node}, {"reason", fact.reason}, {"by", fact.by}};
-}
-Json members(const CreditGranted& fact) {
-  return {{"user", fact.user}, {"amount", io::to_text(fact.amount)}, {"by", fact.by}};
-}
-Json members(const CreditTransferred& fact) {
-  return {{"from", fact.from}, {"to", fact.to}, {"amount", io::to_text(fact.amount)}};
-}
-Json members(const DisputeOpened& fact) {
-  return {{"job", fact.job.value}, {"by", fact.by}};
-}
-Json members(const JobPurged& fact) {
-  return {{"job", fact.job.value},
-          {"by", fact.by},
-          {"outputs", fact.outputs},
-          {"logs", fact.logs},
-          {"inputs", fact.inputs}};
+void fields(JsonRecord& json, core::JobDescription& description) {
+  Json object = json.is_reading() ? Json() : Json::parse(io::to_json(description));
+  json.field("description", object);
+  if (!json.is_reading()) return;
+  auto job = io::parse_job_json(object.dump(), "description");
+  if (!job) return json.require(false, "description", "a job: " + job.error().message);
+  description = std::move(*job);
 }
 
-Json members(const Compacted& /*fact*/) {
-  return Json::object();
+template <class Fact>
+void replica_fields(JsonRecord& json, Fact& fact) {
+  json.field("job", fact.job.value);
+  json.field("replica", fact.replica.value);
+  if constexpr (requires { fact.attempt; }) json.field("attempt", fact.attempt);
 }
 
-Json members(const Woke& /*fact*/) {
-  return Json::object();
-}
-
-// --- reading
-
-class FactReader {
- public:
-  FactReader(const Json& object, const std::string& file, std::string path)
-      : json_(object), fields_(object, file, std::move(path)) {}
-
-  core::JobId job() { return core::JobId{number32("job")}; }
-  core::ReplicaId replica(std::string_view name = "replica") {
-    return core::ReplicaId{number32(name)};
-  }
-  std::uint32_t number32(std::string_view name) {
-    const std::uint64_t number = fields_.number(name);
-    if (number > UINT32_MAX) fields_.fail(name, "a number below 2^32");
-    return static_cast<std::uint32_t>(number);
-  }
-  std::uint64_t number(std::string_view name) { return fields_.number(name); }
-  std::string text(std::string_view name) { return fields_.text(name); }
-  bool flag(std::string_view name) {
-    const auto member = json_.find(std::string(name));
-    if (member != json_.end() && member->is_boolean()) return member->get<bool>();
-    fields_.fail(name, "true or false");
-    return false;
-  }
-  std::int64_t whole(std::string_view name) {
-    const auto member = json_.find(std::string(name));
-    if (member != json_.end() && member->is_number_integer()) return member->get<std::int64_t>();
-    fields_.fail(name, "a whole number");
-    return 0;
-  }
-  core::Digest digest(std::string_view name) {
-    const auto digest = io::digest_of_hex(fields_.text(name));
-    if (!digest) fields_.fail(name, "a digest of 64 hexadecimal digits");
-    return digest.value_or(core::Digest{});
-  }
-  core::Credits credits(std::string_view name) {
-    const auto amount = io::parse_credits(fields_.text(name));
-    if (!amount) fields_.fail(name, "an amount of credits");
-    return amount ? *amount : core::Credits{};
-  }
-  ReplicaUsage usage() {
-    io::JsonFields part = fields_.object("usage");
-    ReplicaUsage usage;
-    usage.wall = core::Duration{static_cast<std::int64_t>(part.number("wall_us"))};
-    usage.core_time = core::Duration{static_cast<std::int64_t>(part.number("core_us"))};
-    usage.memory_peak_kib = part.number("memory_peak_kib");
-    fields_.adopt(part);
-    return usage;
-  }
-  [[nodiscard]] bool has(std::string_view name) const { return fields_.has(name); }
-  [[nodiscard]] const Json& json() const { return json_; }
-  io::JsonFields& fields() { return fields_; }
-
- private:
-  const Json& json_;
-  io::JsonFields fields_;
-};
-
-io::ClusterText read_setup(FactReader& from) {
-  return {.file = from.text("setup"),
-          .policy = from.has("policy") ? from.text("policy") : std::string()};
-}
-
-validator::RuleSet read_rule_set(FactReader& from) {
-  const auto& names = validator::rule_set_names;
-  const auto* const found = std::find(names.begin(), names.end(), from.text("rules"));
-  if (found != names.end()) return static_cast<validator::RuleSet>(found - names.begin());
-  from.fields().fail("rules", "a rule set that this release knows");
-  return {};
-}
-
-void read(FactReader& from, RulesChanged& fact) {
-  fact.rules = read_rule_set(from);
-}
-
-void read(FactReader& from, Founded& fact) {
+void fields(JsonRecord& json, Founded& fact) {
+  fields(json, fact.setup);
+  json.field("secret", fact.secret);
+  if (json.has("rules")) return json.choice("rules", fact.rules, validator::rule_set_names);
   // Format 1 had one rule set, and did not name it.
-  fact.rules = from.has("rules") ? read_rule_set(from) : validator::RuleSet::strikes;
-  fact.setup = read_setup(from);
-  fact.secret = from.digest("secret");
-}
-void read(FactReader& from, SetupChanged& fact) {
-  fact.setup = read_setup(from);
-}
-void read(FactReader& from, Restarted& fact) {
-  fact.version = from.text("version");
-}
-void read_description(FactReader& from, core::JobDescription& out) {
-  const auto description = from.json().find("description");
-  if (description == from.json().end()) {
-    from.fields().fail("description", "a job");
-    return;
-  }
-  auto job = io::parse_job_json(description->dump(), "description");
-  if (!job) {
-    from.fields().fail("description", "a job: " + job.error().message);
-  } else {
-    out = std::move(*job);
-  }
-}
-void read(FactReader& from, JobAsked& fact) {
-  fact.job = from.job();
-  fact.user = from.text("user");
-  read_description(from, fact.description);
-  if (from.has("array")) {
-    io::JsonFields array = from.fields().object("array");
-    fact.array_first = static_cast<std::uint32_t>(array.number("first"));
-    fact.array_index = static_cast<std::uint32_t>(array.number("index"));
-    from.fields().adopt(array);
-  }
-  if (!from.has("batch_job")) return;
-  io::JsonFields batch_job = from.fields().object("batch_job");
-  const std::uint64_t id = batch_job.number("id");
-  if (id == 0 || id > UINT32_MAX) batch_job.fail("id", "a number from 1 and below 2^32");
-  fact.batch_job = {static_cast<std::uint32_t>(id), batch_job.text("submission")};
-  if (batch_job.has("step")) {
-    const std::uint64_t step = batch_job.number("step");
-    if (step > UINT32_MAX) batch_job.fail("step", "a number below 2^32");
-    fact.batch_job->step = static_cast<std::uint32_t>(step);
-  }
-  from.fields().adopt(batch_job);
-}
-void read(FactReader& from, JobWithdrawn& fact) {
-  fact.job = from.job();
-  fact.by = from.text("by");
-}
-void read(FactReader& from, ReplicaCommitted& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  fact.commitment = from.digest("commitment");
-  fact.usage = from.usage();
-}
-void read(FactReader& from, ResultRevealed& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  fact.proven = !from.has("problem");
-  if (!fact.proven) {
-    fact.problem = from.text("problem");
-    if (from.has("blameless")) fact.blameless = from.flag("blameless");
-    return;
-  }
-  fact.digest = from.digest("digest");
-  if (!from.has("comparisons")) return;
-  for (const Json& item : from.fields().array("comparisons")) {
-    FactReader one(item, from.fields().file(), "comparisons");
-    ResultComparison comparison;
-    comparison.other = one.replica("other");
-    comparison.equal = one.flag("equal");
-    if (one.has("distance")) comparison.distance = one.number("distance");
-    if (one.has("lean_permille")) {
-      comparison.lean_permille = static_cast<std::int32_t>(one.whole("lean_permille"));
-    }
-    if (one.has("reason")) comparison.reason = one.text("reason");
-    from.fields().adopt(one.fields());
-    fact.comparisons.push_back(std::move(comparison));
-  }
-}
-void read(FactReader& from, ReplicaLost& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  const std::string ending = from.text("ending");
-  bool known = false;
-  for (std::size_t i = 0; i < ending_words.size(); ++i) {
-    if (ending_words.at(i) != ending) continue;
-    fact.ending = static_cast<coordinator::ReplicaEnding>(i);
-    known = true;
-  }
-  if (!known) from.fields().fail("ending", "an ending of a replica");
-  fact.how = from.text("how");
-  fact.message = from.text("message");
-  fact.exit_status = static_cast<int>(from.whole("exit_status"));
-  fact.usage = from.usage();
-}
-void read(FactReader& from, ReplicaRetried& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  fact.attempt = from.number32("attempt");
-}
-void read(FactReader& from, ReplicaPlaced& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  fact.attempt = from.number32("attempt");
-  fact.node = from.text("node");
-  if (from.has("launch")) fact.launch = from.number("launch");
-}
-void read(FactReader& from, ReplicaRefused& fact) {
-  fact.job = from.job();
-  fact.replica = from.replica();
-  fact.attempt = from.number32("attempt");
-  fact.for_good = from.flag("for_good");
-  fact.message = from.text("message");
-}
-void read(FactReader& from, NodeDrained& fact) {
-  fact.node = from.text("node");
-  fact.undo = from.flag("undo");
-  fact.by = from.text("by");
-}
-void read(FactReader& from, ControlAsked& fact) {
-  fact.job = from.job();
-  fact.node = from.text("node");
-  fact.user = from.text("user");
-  read_description(from, fact.description);
-  fact.answer = from.digest("answer");
-}
-void read(FactReader& from, ScreeningAsked& fact) {
-  fact.node = from.text("node");
-  fact.by = from.text("by");
-}
-void read(FactReader& from, PardonGranted& fact) {
-  fact.node = from.text("node");
-  fact.reason = from.text("reason");
-  fact.by = from.text("by");
-}
-void read(FactReader& from, CreditGranted& fact) {
-  fact.user = from.text("user");
-  fact.amount = from.credits("amount");
-  fact.by = from.text("by");
-}
-void read(FactReader& from, CreditTransferred& fact) {
-  fact.from = from.text("from");
-  fact.to = from.text("to");
-  fact.amount = from.credits("amount");
-}
-void read(FactReader& from, DisputeOpened& fact) {
-  fact.job = from.job();
-  fact.by = from.text("by");
-}
-void read(FactReader& from, JobPurged& fact) {
-  fact.job = from.job();
-  fact.by = from.text("by");
-  fact.outputs = from.flag("outputs");
-  fact.logs = from.flag("logs");
-  fact.inputs = from.flag("inputs");
+  fact.rules = validator::RuleSet::strikes;
 }
 
-void read(FactReader& /*from*/, Compacted& /*fact*/) {}
+void fields(JsonRecord& json, RulesChanged& fact) {
+  json.choice("rules", fact.rules, validator::rule_set_names);
+}
 
-void read(FactReader& /*from*/, Woke& /*fact*/) {}
+void fields(JsonRecord& json, SetupChanged& fact) {
+  fields(json, fact.setup);
+}
+
+void fields(JsonRecord& json, Restarted& fact) {
+  json.field("version", fact.version);
+}
+
+void fields(JsonRecord& json, JobAsked& fact) {
+  json.field("job", fact.job.value);
+  json.field("user", fact.user);
+  fields(json, fact.description);
+  if (json.has("array", fact.array_first != 0)) {
+    json.object("array", [&](JsonRecord& array) {
+      array.field("first", fact.array_first);
+      array.field("index", fact.array_index);
+    });
+  }
+  if (!json.has("batch_job", fact.batch_job.has_value())) return;
+  BatchJob& batch_job = fact.batch_job ? *fact.batch_job : fact.batch_job.emplace();
+  json.object("batch_job", [&](JsonRecord& part) {
+    part.field("id", batch_job.id, 1);
+    part.field("submission", batch_job.submission);
+    if (!part.has("step", batch_job.step.has_value())) return;
+    part.field("step", batch_job.step ? *batch_job.step : batch_job.step.emplace());
+  });
+}
+
+void fields(JsonRecord& json, JobWithdrawn& fact) {
+  json.field("job", fact.job.value);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, ReplicaCommitted& fact) {
+  replica_fields(json, fact);
+  json.field("commitment", fact.commitment);
+  fields(json, fact.usage);
+}
+
+void fields(JsonRecord& json, ResultRevealed& fact) {
+  replica_fields(json, fact);
+  if (json.has("problem", !fact.proven)) {
+    if (json.is_reading()) fact.proven = false;
+    json.field("problem", fact.problem);
+    if (json.has("blameless", fact.blameless)) json.field("blameless", fact.blameless);
+    return;
+  }
+  json.field("digest", fact.digest);
+  if (!json.has("comparisons", !fact.comparisons.empty())) return;
+  json.list("comparisons", fact.comparisons, comparison_fields);
+}
+
+void fields(JsonRecord& json, ReplicaLost& fact) {
+  replica_fields(json, fact);
+  json.choice("ending", fact.ending, ending_words);
+  json.field("how", fact.how);
+  json.field("message", fact.message);
+  json.field("exit_status", fact.exit_status);
+  fields(json, fact.usage);
+}
+
+void fields(JsonRecord& json, ReplicaRetried& fact) {
+  replica_fields(json, fact);
+}
+
+void fields(JsonRecord& json, ReplicaPlaced& fact) {
+  replica_fields(json, fact);
+  json.field("node", fact.node);
+  if (json.has("launch")) json.field("launch", fact.launch);
+}
+
+void fields(JsonRecord& json, ReplicaRefused& fact) {
+  replica_fields(json, fact);
+  json.field("for_good", fact.for_good);
+  json.field("message", fact.message);
+}
+
+void fields(JsonRecord& json, NodeDrained& fact) {
+  json.field("node", fact.node);
+  json.field("undo", fact.undo);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, ControlAsked& fact) {
+  json.field("job", fact.job.value);
+  json.field("node", fact.node);
+  json.field("user", fact.user);
+  fields(json, fact.description);
+  json.field("answer", fact.answer);
+}
+
+void fields(JsonRecord& json, ScreeningAsked& fact) {
+  json.field("node", fact.node);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, PardonGranted& fact) {
+  json.field("node", fact.node);
+  json.field("reason", fact.reason);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, CreditGranted& fact) {
+  json.field("user", fact.user);
+  json.field("amount", fact.amount);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, CreditTransferred& fact) {
+  json.field("from", fact.from);
+  json.field("to", fact.to);
+  json.field("amount", fact.amount);
+}
+
+void fields(JsonRecord& json, DisputeOpened& fact) {
+  json.field("job", fact.job.value);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, JobPurged& fact) {
+  json.field("job", fact.job.value);
+  json.field("by", fact.by);
+  json.field("outputs", fact.outputs);
+  json.field("logs", fact.logs);
+  json.field("inputs", fact.inputs);
+}
+
+void fields(JsonRecord& /*json*/, Compacted& /*fact*/) {}
+
+void fields(JsonRecord& /*json*/, Woke& /*fact*/) {}
+
+void fields(JsonRecord& json, RecordedFact& recorded) {
+  core::Duration time = recorded.time.time_since_epoch();
+  std::string decisions = core::to_hex(recorded.decisions);
+  json.field("t_us", time);
+  json.object(fact_words.at(recorded.fact.index()), [&](JsonRecord& part) {
+    std::visit([&](auto& fact) { fields(part, fact); }, recorded.fact);
+  });
+  json.field("decisions", decisions);
+  json.field("entries", recorded.entries);
+  if (!json.is_reading()) return;
+  recorded.time = core::Time{time};
+  const std::string hash = io::bytes_of_hex(decisions).value_or("");
+  json.require(hash.size() == 8, "decisions", "16 hexadecimal digits");
+  for (const char byte : hash) {
+    recorded.decisions = recorded.decisions << 8 | static_cast<unsigned char>(byte);
+  }
+}
 
 template <std::size_t index = 0>
 std::optional<ClusterFact> make_fact(std::string_view word) {
@@ -429,14 +241,18 @@ std::string_view to_text(coordinator::ReplicaEnding ending) {
   return ending_words.at(static_cast<std::size_t>(ending));
 }
 
+void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
+  json.field("other", comparison.other.value);
+  json.field("equal", comparison.equal);
+  if (json.has("distance", comparison.distance != 0)) json.field("distance", comparison.distance);
+  if (json.has("lean_permille", comparison.lean_permille != 0)) {
+    json.field("lean_permille", comparison.lean_permille);
+  }
+  if (json.has("reason", !comparison.reason.empty())) json.field("reason", comparison.reason);
+}
+
 std::string to_line(const RecordedFact& recorded) {
-  Json json{{"t_us", recorded.time.time_since_epoch().count()}};
-  json[std::string(fact_words.at(recorded.fact.index()))] =
-      std::visit([](const auto& fact) { return members(fact); }, recorded.fact);
-  json["decisions"] = core::to_hex(recorded.decisions);
-  json["entries"] = recorded.entries;
-  // What a program has printed need not be UTF-8.
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n';
+  return io::write_json([&](JsonRecord& json) { fields(json, io::for_writing(recorded)); }) + '\n';
 }
 
 core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::string& file,
@@ -447,25 +263,13 @@ core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::str
     return corrupt_line("a line must have a time, a fact, decisions and entries", file,
                         line_number);
   }
-  io::JsonFields fields(*json, file, "");
-  RecordedFact recorded;
-  recorded.time = core::Time{core::Duration{static_cast<std::int64_t>(fields.number("t_us"))}};
-  recorded.entries = fields.number("entries");
-  const auto hash = io::bytes_of_hex(fields.text("decisions"));
-  if (!hash || hash->size() != 8) fields.fail("decisions", "16 hexadecimal digits");
-  if (fields.error()) return corrupt_line(fields.error()->message, file, line_number);
-  for (const char byte : *hash) {
-    recorded.decisions = recorded.decisions << 8 | static_cast<unsigned char>(byte);
-  }
   const auto member = std::next(json->begin());
   auto fact = make_fact(member.key());
   if (!fact) return corrupt_line("no fact is called '" + member.key() + "'", file, line_number);
+  RecordedFact recorded;
   recorded.fact = std::move(*fact);
-  FactReader reader(*member, file, member.key());
-  std::visit([&](auto& alternative) { read(reader, alternative); }, recorded.fact);
-  if (reader.fields().error()) {
-    return corrupt_line(reader.fields().error()->message, file, line_number);
-  }
+  const auto read = io::read_json(*json, file, [&](JsonRecord& from) { fields(from, recorded); });
+  if (!read) return corrupt_line(read.error().message, file, line_number);
   return recorded;
 }
 

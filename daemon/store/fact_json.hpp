@@ -5,6 +5,7 @@
 
 #include "core/result.hpp"
 #include "daemon/state/cluster_fact.hpp"
+#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 
@@ -19,5 +20,7 @@ core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::str
 
 /// `result`, `error`, `no_reply`, `aborted`, `node_lost`.
 std::string_view to_text(coordinator::ReplicaEnding ending);
+
+void comparison_fields(io::JsonRecord& json, ResultComparison& comparison);
 
 }  // namespace nexa::daemon

@@ -117,8 +117,8 @@ std::string to_json_line(std::uint64_t index, const KeyAdd& record) {
               {"seq", index},
               {"type", "key.add"},
               {"identity", record.identity},
-              {"key", hex_of(record.key)},
-              {"voucher", hex_of(record.voucher)},
+              {"key", core::to_hex(record.key)},
+              {"voucher", core::to_hex(record.voucher)},
               {"sig_key", to_base64(record.by_key)},
               {"sig_voucher", to_base64(record.by_voucher)}}
       .dump();
@@ -129,9 +129,9 @@ std::string to_json_line(std::uint64_t index, const KeyRevoke& record) {
               {"seq", index},
               {"type", "key.revoke"},
               {"identity", record.identity},
-              {"key", hex_of(record.key)},
+              {"key", core::to_hex(record.key)},
               {"from", record.from},
-              {"signer", hex_of(record.signer)},
+              {"signer", core::to_hex(record.signer)},
               {"sig_signer", to_base64(record.by_signer)}}
       .dump();
 }

@@ -5,6 +5,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/hex.hpp"
 #include "io/compare/read_ahead.hpp"
 
 namespace nexa::io::compare {
@@ -51,14 +52,13 @@ std::string index_place(const std::string& name, std::uint64_t index) {
 
 std::string shown(std::string_view text) {
   constexpr std::size_t most_shown = 40;
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out = "'";
   for (const char c : text.substr(0, most_shown)) {
     const auto code = static_cast<unsigned char>(c);
     if (code >= ' ' && code < 127) {
       out += c;
     } else {
-      out += {'\\', 'x', digits[code / 16U], digits[code % 16U]};
+      core::append_hex(out += "\\x", code);
     }
   }
   return out + (text.size() > most_shown ? "…'" : "'");

@@ -1,5 +1,7 @@
 #include "io/hardware/hwloc_pci_names.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <fstream>
@@ -34,10 +36,7 @@ constexpr std::array<std::pair<std::uint16_t, std::string_view>, 19> known_vendo
 }};
 
 std::string hex4(std::uint16_t value) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (int shift = 12; shift >= 0; shift -= 4) text += digits[(value >> shift) & 0xf];
-  return text;
+  return fmt::format("{:04x}", value);
 }
 
 std::string_view next_id_line(std::string_view& text) {

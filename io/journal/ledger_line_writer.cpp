@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "core/hex.hpp"
 #include "io/crypto/note_key.hpp"
 #include "io/journal/ledger_line.hpp"
 #include "io/journal/ledger_words.hpp"
-#include "io/text/hex_pairs.hpp"
 #include "io/text/json_check.hpp"
 #include "io/yaml/source.hpp"
 
@@ -42,7 +42,7 @@ class Pen {
   void number(std::uint64_t value) { at_ = std::to_chars(at_, at_ + 20, value).ptr; }
   void number(core::Duration value) { number(static_cast<std::uint64_t>(value.count())); }
   void byte(std::uint8_t value) {
-    std::memcpy(at_, hex_pairs[value].data(), 2);
+    std::memcpy(at_, core::hex_pairs[value].data(), 2);
     at_ += 2;
   }
   void digest(const core::Digest& digest) {

@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "core/hex.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/hex.hpp"
-#include "io/text/hex_pairs.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io {
@@ -24,7 +24,7 @@ std::array<char, 64> hex_digits(const core::Digest& digest) {
   std::array<char, 64> text{};
   char* at = text.data();
   for (const std::uint8_t byte : digest.bytes) {
-    std::memcpy(at, hex_pairs[byte].data(), 2);
+    std::memcpy(at, core::hex_pairs[byte].data(), 2);
     at += 2;
   }
   return text;

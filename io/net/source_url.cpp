@@ -1,5 +1,7 @@
 #include "io/net/source_url.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "io/yaml/source.hpp"
@@ -38,16 +40,13 @@ Error unreadable(std::string_view source, const std::string& why, std::string hi
 /// A path with all but the characters that need no escape (RFC 3986, 2.3) and slashes escaped, as
 /// signatures of S3 count it.
 std::string escaped_path(std::string_view path) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   std::string text;
   for (const char c : path) {
     const auto byte = static_cast<unsigned char>(c);
     if (is_letter_or_digit(c) || std::string_view("-._~/").find(c) != std::string_view::npos) {
       text += c;
     } else {
-      text += '%';
-      text += digits[byte >> 4];
-      text += digits[byte & 15];
+      text += fmt::format("%{:02X}", byte);
     }
   }
   return text;

@@ -8,6 +8,7 @@
 #include <variant>
 #include <vector>
 
+#include "io/results/event_fields.hpp"
 #include "io/results/event_names.hpp"
 
 namespace nexa::io {
@@ -52,6 +53,22 @@ class EventFields {
     return *this;
   }
 
+  // For `visit_fields`.
+  void field(std::string_view name, std::integral auto value, auto... /*bounds*/) {
+    add(name, value);
+  }
+  void field(std::string_view name, core::Duration value) { add(name, value.count()); }
+  void field(std::string_view name, core::Time value) { field(name, value.time_since_epoch()); }
+  void field(std::string_view name, core::Credits value) { add(name, value.micro()); }
+  void field_unless_zero(std::string_view name, auto value, auto... /*bounds*/) {
+    if (value != 0) add(name, value);
+  }
+  void choice(std::string_view name, auto value, const auto& names) {
+    add(name, name_of(names, value));
+  }
+  /// Policies that can be read have no character that JSON would escape.
+  void policy(std::string_view name, std::string_view text) { add(name, text); }
+
  private:
   void put_digits(std::integral auto value) {
     char digits[24];
@@ -70,23 +87,6 @@ class EventFields {
   bool first_ = true;
 };
 
-void put_job(EventFields& fields, const core::Job& job) {
-  const core::Request& request = job.request;
-  fields.add("job", job.id.value)
-      .add("user", job.user.value)
-      .add("submit", job.submit.time_since_epoch().count())
-      .add("time_limit", job.time_limit.count())
-      .add("slots", request.slots)
-      .add("cores", request.per_slot.cores)
-      .add("gpus", request.per_slot.gpus)
-      .add("memory_kib", request.per_slot.memory_kib)
-      .add("tiers", request.tiers)
-      .add("gpu_type", request.gpu_type.value)
-      .add("sharing", name_of(sharing_names, request.sharing));
-  if (request.min_trust != 0) fields.add("min_trust", unsigned{request.min_trust});
-  if (request.host_class.value != 0) fields.add("host_class", request.host_class.value);
-}
-
 /// `"owners":[3,8]`, for each kind of which there is a domain.
 void put_domains(EventFields& fields, std::span<const core::FaultDomain> domains) {
   for (std::size_t kind = 0; kind < domain_names.size(); ++kind) {
@@ -98,71 +98,15 @@ void put_domains(EventFields& fields, std::span<const core::FaultDomain> domains
   }
 }
 
-void put(EventFields fields, const scheduler::JobSubmitted& fact) {
-  put_job(fields, fact.job);
-  if (fact.place != 0) fields.add("place", fact.place);
-  if (fact.avoid.empty()) return;
-  EventFields avoid = fields.object("avoid");
-  put_domains(avoid, fact.avoid);
-  avoid.close();
-}
-
-void put(EventFields fields, const scheduler::JobChanged& fact) {
-  put_job(fields, fact.job);
-}
-
-void put(EventFields fields, const scheduler::JobCancelled& fact) {
-  fields.add("job", fact.job.value);
-}
-
-void put_node(EventFields& fields, core::NodeId node, const core::NodeSpec& spec) {
-  fields.add("node", node.value)
-      .add("tier", unsigned{spec.tier.value})
-      .add("cores", spec.capacity.cores)
-      .add("gpus", spec.capacity.gpus)
-      .add("memory_kib", spec.capacity.memory_kib)
-      .add("gpu_type", spec.gpu_type.value)
-      .add("speed_permille", spec.speed_permille)
-      .add("owner", spec.owner.value)
-      .add("site", spec.site.value)
-      .add("price_microcredits", spec.price_per_core_hour.micro())
-      .add("trust_bucket", unsigned{spec.trust_bucket});
-  if (spec.host_class.value != 0) fields.add("host_class", spec.host_class.value);
-  if (spec.rack.value != 0) fields.add("rack", spec.rack.value);
-}
-
-void put(EventFields fields, const scheduler::NodeAdded& fact) {
-  put_node(fields, fact.node, fact.spec);
-}
-
-void put(EventFields fields, const scheduler::NodeChanged& fact) {
-  put_node(fields, fact.node, fact.spec);
-}
-
-void put(EventFields fields, const scheduler::NodeRemoved& fact) {
-  fields.add("node", fact.node.value);
-}
-
-void put(EventFields fields, const scheduler::NodeStateChanged& fact) {
-  fields.add("node", fact.node.value)
-      .add("availability", name_of(availability_names, fact.availability));
-}
-
-void put(EventFields fields, const scheduler::ReplicaEnded& fact) {
-  fields.add("job", fact.job.value)
-      .add("replica", fact.replica.value)
-      .add("how", name_of(replica_end_names, fact.how));
-}
-
-void put(EventFields fields, const scheduler::CommandRejected& fact) {
-  fields.add("job", fact.job.value).add("replica", fact.replica.value);
-}
-
-void put(EventFields /*fields*/, const scheduler::Tick& /*fact*/) {}
-
-/// Policies that can be read have no character that JSON would escape.
-void put(EventFields fields, const scheduler::PolicyReloaded& fact) {
-  fields.add("policy", fact.policies);
+template <class Fact>
+void put(EventFields fields, Fact fact) {
+  visit_fields(fields, fact);
+  if constexpr (requires { fact.avoid; }) {
+    if (fact.avoid.empty()) return;
+    EventFields avoid = fields.object("avoid");
+    put_domains(avoid, fact.avoid);
+    avoid.close();
+  }
 }
 
 void put_time(std::string& out, core::Time time) {

@@ -9,6 +9,7 @@
 
 #include "core/suggest.hpp"
 #include "io/config/platform_file.hpp"
+#include "io/results/event_fields.hpp"
 #include "io/results/event_names.hpp"
 #include "scheduler/policy_set.hpp"
 
@@ -64,11 +65,6 @@ Unsigned whole(const ParsedJson& object, const char* name, std::int64_t least = 
   return static_cast<Unsigned>(integer_at(object, name, least, most));
 }
 
-template <class Id>
-Id id(const ParsedJson& object, const char* name) {
-  return Id{whole<typename Id::rep>(object, name)};
-}
-
 std::string text_at(const ParsedJson& object, const char* name) {
   const ParsedJson& value = member(object, name);
   if (!value.is_string()) {
@@ -90,25 +86,36 @@ core::Time time(const ParsedJson& object, const char* name) {
   return core::Time{core::Duration{integer_at(object, name, 0, latest)}};
 }
 
-core::Job job_of(const ParsedJson& fact) {
-  core::Job job;
-  job.id = id<core::JobId>(fact, "job");
-  job.user = id<core::UserId>(fact, "user");
-  job.submit = time(fact, "submit");
-  job.time_limit = core::Duration{integer_at(fact, "time_limit", 1, latest)};
-  core::Request& request = job.request;
-  request.slots = whole<std::uint32_t>(fact, "slots", 1);
-  request.per_slot.cores = whole<std::uint32_t>(fact, "cores", 1, PlatformLimits::cores_per_node);
-  request.per_slot.gpus = whole<std::uint32_t>(fact, "gpus", 0, PlatformLimits::gpus_per_node);
-  request.per_slot.memory_kib = static_cast<std::uint64_t>(
-      integer_at(fact, "memory_kib", 0, std::int64_t{PlatformLimits::memory_kib_per_node}));
-  request.tiers = whole<core::TierMask>(fact, "tiers");
-  request.gpu_type = id<core::GpuTypeId>(fact, "gpu_type");
-  request.sharing = choice_at<core::Sharing>(fact, "sharing", sharing_names);
-  if (fact.contains("min_trust")) request.min_trust = whole<std::uint8_t>(fact, "min_trust");
-  if (fact.contains("host_class")) request.host_class = id<core::HostClassId>(fact, "host_class");
-  return job;
-}
+/// For `visit_fields`.
+struct EventReader {
+  const ParsedJson& fact;
+
+  template <std::unsigned_integral T>
+  void field(const char* name, T& value, std::uint64_t least = 0,
+             std::uint64_t most = std::numeric_limits<T>::max()) const {
+    const auto limit = static_cast<std::int64_t>(std::min<std::uint64_t>(most, INT64_MAX));
+    value = static_cast<T>(integer_at(fact, name, static_cast<std::int64_t>(least), limit));
+  }
+  void field(const char* name, core::Duration& value) const {
+    value = core::Duration{integer_at(fact, name, 1, latest)};
+  }
+  void field(const char* name, core::Time& value) const { value = time(fact, name); }
+  void field(const char* name, core::Credits& value) const {
+    value = core::Credits::from_micro(integer_at(fact, name, INT64_MIN, INT64_MAX));
+  }
+  void field_unless_zero(const char* name, auto& value, std::uint64_t least = 0) const {
+    if (fact.contains(name)) field(name, value, least);
+  }
+  template <class Enum>
+  void choice(const char* name, Enum& value, const auto& names) const {
+    value = choice_at<Enum>(fact, name, names);
+  }
+  void policy(const char* name, std::string_view& text) const {
+    const auto set = scheduler::parse_policy_set(text_at(fact, name));
+    if (!set) throw BadValue{set.error().message, set.error().hint};
+    text = member(fact, name).get_ref<const std::string&>();
+  }
+};
 
 /// What a job has to avoid; null if that is nothing.
 std::shared_ptr<const std::vector<core::FaultDomain>> domains_of(const ParsedJson& fact) {
@@ -135,88 +142,15 @@ std::shared_ptr<const std::vector<core::FaultDomain>> domains_of(const ParsedJso
   return std::make_shared<const std::vector<core::FaultDomain>>(std::move(domains));
 }
 
-scheduler::Fact read(const ParsedJson& fact, const scheduler::JobSubmitted* /*kind*/) {
-  scheduler::JobSubmitted submitted{job_of(fact)};
-  if (fact.contains("place")) {
-    submitted.place = static_cast<std::uint64_t>(integer_at(fact, "place", 1, INT64_MAX));
-  }
-  return submitted;
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::JobChanged* /*kind*/) {
-  return scheduler::JobChanged{job_of(fact)};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::PolicyReloaded* /*kind*/) {
-  const ParsedJson& policies = member(fact, "policy");
-  const auto set = scheduler::parse_policy_set(text_at(fact, "policy"));
-  if (!set) throw BadValue{set.error().message, set.error().hint};
-  return scheduler::PolicyReloaded{policies.get_ref<const std::string&>()};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::JobCancelled* /*kind*/) {
-  return scheduler::JobCancelled{id<core::JobId>(fact, "job")};
-}
-
-core::NodeSpec spec_of(const ParsedJson& fact) {
-  core::NodeSpec spec;
-  spec.tier = core::TierId{whole<std::uint8_t>(fact, "tier", 0, core::max_tiers - 1)};
-  spec.capacity.cores = whole<std::uint32_t>(fact, "cores", 1, PlatformLimits::cores_per_node);
-  spec.capacity.gpus = whole<std::uint32_t>(fact, "gpus", 0, PlatformLimits::gpus_per_node);
-  spec.capacity.memory_kib = static_cast<std::uint64_t>(
-      integer_at(fact, "memory_kib", 0, std::int64_t{PlatformLimits::memory_kib_per_node}));
-  spec.gpu_type = id<core::GpuTypeId>(fact, "gpu_type");
-  spec.speed_permille =
-      whole<std::uint32_t>(fact, "speed_permille", 1, PlatformLimits::speed_permille);
-  spec.owner = id<core::OwnerId>(fact, "owner");
-  spec.site = id<core::SiteId>(fact, "site");
-  spec.price_per_core_hour =
-      core::Credits::from_micro(integer_at(fact, "price_microcredits", INT64_MIN, INT64_MAX));
-  spec.trust_bucket = whole<std::uint8_t>(fact, "trust_bucket");
-  if (fact.contains("host_class")) spec.host_class = id<core::HostClassId>(fact, "host_class");
-  if (fact.contains("rack")) spec.rack = id<core::RackId>(fact, "rack");
-  return spec;
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::NodeAdded* /*kind*/) {
-  return scheduler::NodeAdded{id<core::NodeId>(fact, "node"), spec_of(fact)};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::NodeChanged* /*kind*/) {
-  return scheduler::NodeChanged{id<core::NodeId>(fact, "node"), spec_of(fact)};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::NodeRemoved* /*kind*/) {
-  return scheduler::NodeRemoved{id<core::NodeId>(fact, "node")};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::NodeStateChanged* /*kind*/) {
-  return scheduler::NodeStateChanged{
-      id<core::NodeId>(fact, "node"),
-      choice_at<core::NodeAvailability>(fact, "availability", availability_names)};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::ReplicaEnded* /*kind*/) {
-  return scheduler::ReplicaEnded{id<core::JobId>(fact, "job"), id<core::ReplicaId>(fact, "replica"),
-                                 choice_at<scheduler::ReplicaEnd>(fact, "how", replica_end_names)};
-}
-
-scheduler::Fact read(const ParsedJson& fact, const scheduler::CommandRejected* /*kind*/) {
-  return scheduler::CommandRejected{id<core::JobId>(fact, "job"),
-                                    id<core::ReplicaId>(fact, "replica")};
-}
-
-scheduler::Fact read(const ParsedJson& /*fact*/, const scheduler::Tick* /*kind*/) {
-  return scheduler::Tick{};
-}
-
 template <std::size_t I = 0>
 scheduler::Fact read_fact(const ParsedJson& fact, std::size_t index) {
   if constexpr (I + 1 < std::variant_size_v<scheduler::Fact>) {
     if (index != I) return read_fact<I + 1>(fact, index);
   }
-  const std::variant_alternative_t<I, scheduler::Fact>* const kind = nullptr;
-  return read(fact, kind);
+  std::variant_alternative_t<I, scheduler::Fact> read;
+  const EventReader reader{fact};
+  visit_fields(reader, read);
+  return read;
 }
 
 LoggedStep read_step(const ParsedJson& step) {

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "io/text/base64.hpp"
+
 /// Columns of numbers in the document of a report: `TYPE:BASE64` of little-endian numbers.
 namespace nexa::io::report {
-
-void append_base64(std::string& out, const std::vector<std::uint8_t>& bytes);
 
 template <std::unsigned_integral Word>
 void append_little_endian(std::vector<std::uint8_t>& bytes, Word word) {
@@ -45,9 +45,7 @@ std::string column(const std::vector<Value>& values) {
   std::vector<std::uint8_t> bytes;
   bytes.reserve(values.size() * sizeof(Stored));
   for (const Value& value : values) append_little_endian(bytes, stored_bits<Stored>(value));
-  std::string text(type_name<Stored>());
-  append_base64(text, bytes);
-  return text;
+  return std::string(type_name<Stored>()) + to_base64(bytes);
 }
 
 }  // namespace nexa::io::report

@@ -4,13 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "core/bytes.hpp"
 #include "core/digest.hpp"
+#include "core/hex.hpp"
 
 namespace nexa::io {
-
-/// Two lower-case hexadecimal digits per byte.
-std::string hex_of(core::Bytes bytes);
 
 /// The bytes of an even number of hexadecimal digits, upper or lower case; nothing for any other
 /// text.

@@ -38,9 +38,11 @@ class JsonFields {
   [[nodiscard]] const std::string& path() const { return path_; }
   [[nodiscard]] const std::string& file() const { return file_; }
 
- private:
-  const nlohmann::ordered_json& find(std::string_view name) const;
+  /// Null if there is no such member.
+  [[nodiscard]] const nlohmann::ordered_json& find(std::string_view name) const;
   [[nodiscard]] std::string path_of(std::string_view name) const;
+
+ private:
   void keep(std::string message);
 
   const nlohmann::ordered_json& object_;

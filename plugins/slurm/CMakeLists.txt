@@ -9,7 +9,7 @@ set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 
 # The modules are built for programs. What is needed of them here is compiled again, for libraries.
 file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/core/*.cpp")
-foreach(name comparator fields path_pattern)
+foreach(name comparator path_pattern)
   list(APPEND sources "${PROJECT_SOURCE_DIR}/validator/compare/${name}.cpp")
 endforeach()
 add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/os/posix_file.cpp")

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "core/hex.hpp"
 #include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {
@@ -17,7 +18,6 @@ constexpr std::string_view apart_prefix = ";apart=";
 constexpr std::string_view of_prefix = ";of=";
 constexpr std::string_view failed_prefix = ";failed=";
 constexpr std::string_view ranking_prefix = ";ranking=";
-constexpr std::string_view hex_digits = "0123456789abcdef";
 constexpr std::size_t nexad_digits = 8;
 constexpr std::array<std::pair<std::string_view, FaultDomainKind>, 4> domain_words{
     {{"machine", machine}, {"owner", owner}, {"rack", rack}, {"site", site}}};
@@ -58,7 +58,7 @@ std::string to_text(const ReplicaMark& mark) {
     text += name;
   }
   text += of_prefix;
-  for (int shift = 28; shift >= 0; shift -= 4) text += hex_digits[(mark.of >> shift) & 15U];
+  for (int shift = 28; shift >= 0; shift -= 4) text += core::hex_digits[(mark.of >> shift) & 15U];
   for (const std::uint32_t& replica : mark.failed) {
     text += &replica == &mark.failed.front() ? failed_prefix : ",";
     text += std::to_string(replica);
@@ -96,7 +96,8 @@ std::optional<ReplicaMark> parse_replica_mark(std::string_view admin_comment) {
 }
 
 std::optional<std::uint32_t> parse_nexad(std::string_view text) {
-  if (text.size() != nexad_digits || text.find_first_not_of(hex_digits) != std::string_view::npos) {
+  if (text.size() != nexad_digits ||
+      text.find_first_not_of(core::hex_digits) != std::string_view::npos) {
     return std::nullopt;
   }
   std::uint32_t nexad = 0;

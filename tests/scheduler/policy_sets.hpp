@@ -20,6 +20,11 @@ inline std::vector<std::string> values_of(const scheduler::FieldInfo& field) {
     case scheduler::FieldKind::formula:
       values.insert(values.end(), {"(limit*cores)", "(wait/-limit)"});
       break;
+    case scheduler::FieldKind::choice:
+      values.insert(values.end(), field.choices.begin(), field.choices.end());
+      break;
+    case scheduler::FieldKind::file:
+      break;
     case scheduler::FieldKind::flag:
       values.insert(values.end(), {"true", "false"});
       break;

@@ -39,14 +39,14 @@ core::Result<JobLogSummary> verified(const std::vector<JobLogEntry>& log) {
 }
 
 TEST(JobLog, ReproducesTheVectors) {
-  EXPECT_EQ(io::hex_of(first_key()), vector_value("kdf subkey id=42 ctx=nexalog1"));
+  EXPECT_EQ(core::to_hex(first_key()), vector_value("kdf subkey id=42 ctx=nexalog1"));
   const std::vector<JobLogEntry> log = entries();
   for (std::size_t i = 0; i < log.size(); ++i) {
     EXPECT_EQ(to_hex(log[i].mac), vector_value("mac[" + std::to_string(i) + "]"));
   }
   LogKey key = first_key();
   for (int i = 0; i < 3; ++i) key = next_log_key(sha256_of_secrets, key);
-  EXPECT_EQ(io::hex_of(key), vector_value("k3"));
+  EXPECT_EQ(core::to_hex(key), vector_value("k3"));
   EXPECT_EQ(verified(log).value(), attested());
 }
 

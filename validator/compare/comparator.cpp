@@ -1,9 +1,11 @@
 #include "validator/compare/comparator.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
 #include "core/assert.hpp"
+#include "core/hex.hpp"
 #include "core/suggest.hpp"
 #include "validator/compare/path_pattern.hpp"
 
@@ -32,7 +34,7 @@ ComparatorInfo info_of(std::string_view name, std::string_view doc, std::string_
   return {.name = name,
           .version = reads_text ? 2U : 1U,
           .doc = doc,
-          .fields = describe_fields<Table>(),
+          .fields = core::describe_fields<Table>(),
           .has_rules = std::is_same_v<Kind, Hdf5Parameters>,
           .example = example};
 }
@@ -40,13 +42,11 @@ ComparatorInfo info_of(std::string_view name, std::string_view doc, std::string_
 /// Rules start at a plus before a slash, which no number contains.
 constexpr std::string_view rule_mark = "+/";
 
-std::string joined(const std::vector<FieldText>& fields) {
+std::string joined(const std::vector<core::ParameterText>& fields) {
   std::string text;
   for (const auto& [name, value] : fields) text += (text.empty() ? "" : ",") + name + '=' + value;
   return text;
 }
-
-constexpr std::string_view hex_digits = "0123456789abcdef";
 
 std::string escaped(std::string_view pattern) {
   std::string text;
@@ -55,7 +55,7 @@ std::string escaped(std::string_view pattern) {
     if (code > ' ' && code < 127 && std::string_view("%:+,=").find(c) == std::string_view::npos) {
       text += c;
     } else {
-      text += {'%', hex_digits[code / 16U], hex_digits[code % 16U]};
+      core::append_hex(text += '%', code);
     }
   }
   return text;
@@ -82,6 +82,32 @@ Result<std::string> unescaped(std::string_view text) {
   return pattern;
 }
 
+/// Splits `name=value,name=value`; empty text has no parameters.
+Result<std::vector<core::ParameterText>> split_fields(std::string_view text,
+                                                      std::string_view owner) {
+  std::vector<core::ParameterText> fields;
+  bool more = !text.empty();
+  while (more) {
+    const std::size_t comma = text.find(',');
+    const std::string_view part = text.substr(0, comma);
+    more = comma != std::string_view::npos;
+    if (more) text.remove_prefix(comma + 1);
+    const std::size_t equals = part.find('=');
+    if (equals == std::string_view::npos) {
+      return invalid(std::string(owner) + " is followed by '" + std::string(part) + "'",
+                     "write parameters as name=value, separated by commas");
+    }
+    const std::string name(part.substr(0, equals));
+    const auto is_same = [&](const core::ParameterText& other) { return other.first == name; };
+    if (std::any_of(fields.begin(), fields.end(), is_same)) {
+      return invalid("parameter '" + name + "' of " + std::string(owner) + " is given twice",
+                     "keep one of the two values");
+    }
+    fields.emplace_back(name, part.substr(equals + 1));
+  }
+  return fields;
+}
+
 Result<DatasetRule> parse_rule(std::string_view text, const DatasetParameters& everywhere) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) {
@@ -94,7 +120,8 @@ Result<DatasetRule> parse_rule(std::string_view text, const DatasetParameters& e
   const auto fields = split_fields(text.substr(colon + 1), owner);
   if (!fields) return fields.error();
   DatasetRule rule{.pattern = std::move(*pattern), .parameters = everywhere};
-  if (auto status = set_fields(rule.parameters, owner, *fields); !status) return status.error();
+  if (auto status = core::set_parameters(rule.parameters, owner, *fields); !status)
+    return status.error();
   return rule;
 }
 
@@ -151,10 +178,10 @@ Result<Comparator> parse_kind(std::string_view name, std::string_view rest) {
   if (!fields) return fields.error();
   Result<void> status;
   if constexpr (std::is_same_v<Kind, Hdf5Parameters>) {
-    status = set_fields(kind.everywhere, owner, *fields);
+    status = core::set_parameters(kind.everywhere, owner, *fields);
     if (status) status = parse_rules(rules, kind);
   } else {
-    status = set_fields(kind, owner, *fields);
+    status = core::set_parameters(kind, owner, *fields);
   }
   if (status) status = check(kind);
   if (!status) return status.error();
@@ -181,18 +208,18 @@ void append_text(std::string& bytes, std::string_view text) {
 
 /// All parameters as text; with `files`, those that name a file too.
 std::string parameters_text(const Comparator& comparator, bool files) {
-  std::vector<FieldText> texts =
-      std::visit([](const auto& kind) { return field_texts(table_of(kind)); }, comparator);
-  const std::vector<FieldInfo> infos = all_comparators()[comparator.index()].fields;
+  std::vector<core::ParameterText> texts =
+      std::visit([](const auto& kind) { return core::field_texts(table_of(kind)); }, comparator);
+  const std::vector<core::FieldInfo> infos = all_comparators()[comparator.index()].fields;
   NEXA_ASSERT(infos.size() == texts.size(), "texts and descriptions come from one table");
-  std::vector<FieldText> kept;
+  std::vector<core::ParameterText> kept;
   for (std::size_t i = 0; i < texts.size(); ++i) {
-    if (files || infos[i].kind != FieldKind::file) kept.push_back(std::move(texts[i]));
+    if (files || infos[i].kind != core::FieldKind::file) kept.push_back(std::move(texts[i]));
   }
   std::string text = joined(kept);
   if (const auto* hdf5 = std::get_if<Hdf5Parameters>(&comparator)) {
     for (const DatasetRule& rule : hdf5->rules) {
-      text += '+' + escaped(rule.pattern) + ':' + joined(field_texts(rule.parameters));
+      text += '+' + escaped(rule.pattern) + ':' + joined(core::field_texts(rule.parameters));
     }
   }
   return text;

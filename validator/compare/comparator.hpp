@@ -24,7 +24,7 @@ struct ComparatorInfo {
   /// Counts the changes of what the kind does. Results of two versions may differ.
   std::uint32_t version = 1;
   std::string_view doc;
-  std::vector<FieldInfo> fields;
+  std::vector<core::FieldInfo> fields;
   bool has_rules = false;  ///< takes `+/PATTERN:name=value` after its parameters
   std::string_view example;
 };

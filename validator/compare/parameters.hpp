@@ -9,11 +9,18 @@
 #include <tuple>
 #include <vector>
 
-#include "validator/compare/fields.hpp"
+#include "core/policy_fields.hpp"
 #include "validator/compare/tolerance.hpp"
 
 /// The parameters of each comparator, with their one table.
 namespace nexa::validator::compare {
+
+using core::field;
+
+/// What a comparator cannot be, or cannot be given.
+inline core::Error invalid(std::string message, std::string hint) {
+  return core::make_error(core::ErrorCode::invalid_argument, std::move(message), std::move(hint));
+}
 
 /// What the bytes of a file are. `text_comma` is text whose numbers have a decimal comma.
 enum class FileFormat : std::uint8_t {

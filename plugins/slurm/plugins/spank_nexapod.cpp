@@ -49,6 +49,7 @@ extern const unsigned int spank_plugin_version;
 #pragma GCC visibility pop
 
 #include "core/assert.hpp"
+#include "core/hex.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 #include "plugins/slurm/guard.hpp"
 #include "plugins/slurm/replica_mark.hpp"
@@ -248,11 +249,7 @@ void pass_on_wishes(spank_t spank) {
   if (::getrandom(random.data(), random.size(), 0) != static_cast<ssize_t>(random.size())) {
     throw std::runtime_error("the system gives no random numbers");
   }
-  std::string submission;
-  for (const std::uint8_t byte : random) {
-    for (const int digit : {byte >> 4, byte & 15}) submission += "0123456789abcdef"[digit];
-  }
-  wishes.insert_or_assign(nexa::slurm::submission_variable, submission);
+  wishes.insert_or_assign(nexa::slurm::submission_variable, nexa::core::to_hex(random));
   for (const auto& [variable, value] : wishes) {
     // srun gives the first to no task, but its own SLURM_… to all, whatever --export says.
     const bool is_set =

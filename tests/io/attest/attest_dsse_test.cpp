@@ -43,7 +43,7 @@ TEST(Dsse, ReproducesTheVectors) {
   EXPECT_EQ(encoding, vector_bytes("pae.bin"));
   EXPECT_EQ(to_hex(sha256(encoding)), vector_value("pae.sha256"));
   const Envelope made = sign_envelope(envelope.payload_type, envelope.payload, node_key());
-  EXPECT_EQ(hex_of(core::bytes_of(made.signatures[0].bytes)), vector_value("dsse.sig"));
+  EXPECT_EQ(core::to_hex(core::bytes_of(made.signatures[0].bytes)), vector_value("dsse.sig"));
   EXPECT_EQ(to_json(made), vector_bytes("env.json"));
   EXPECT_EQ(to_json(envelope), vector_bytes("env.json"));
 }

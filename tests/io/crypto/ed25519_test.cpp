@@ -43,12 +43,12 @@ TEST(Ed25519, AgreesWithTheStandard) {
   for (const Known& known : known_answers) {
     const SigningKey key = SigningKey::from_seed(array_of_hex<32>(known.seed));
     const std::string message = bytes_of_hex(known.message).value();
-    EXPECT_EQ(hex_of(key.public_key().bytes), known.key);
+    EXPECT_EQ(core::to_hex(key.public_key().bytes), known.key);
     const Signature made = key.sign(core::bytes_of(message));
-    EXPECT_EQ(hex_of(made.bytes), known.signature);
+    EXPECT_EQ(core::to_hex(made.bytes), known.signature);
     EXPECT_TRUE(verify(public_key(known.key), core::bytes_of(message), made));
     EXPECT_TRUE(is_valid_public_key(public_key(known.key)));
-    EXPECT_EQ(hex_of(key.seed()), known.seed);
+    EXPECT_EQ(core::to_hex(key.seed()), known.seed);
   }
 }
 

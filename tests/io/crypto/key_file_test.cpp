@@ -34,7 +34,8 @@ TEST(KeyFile, KeepsAKey) {
   const auto read = read_key_file(path);
   ASSERT_TRUE(read.has_value()) << read.error().message;
   EXPECT_EQ(read->key().to_text(), named_key().key().to_text());
-  EXPECT_EQ(hex_of(read->signing_key().seed()), hex_of(named_key().signing_key().seed()));
+  EXPECT_EQ(core::to_hex(read->signing_key().seed()),
+            core::to_hex(named_key().signing_key().seed()));
 }
 
 TEST(KeyFile, IsNeverReplaced) {
