@@ -1,11 +1,10 @@
 # The program is main.cpp; the rest is a library, so that tests can link it.
 nexa_module(cli DEPENDS core tier ledger validator scheduler coordinator simulator tuner io
   protocol worker daemon experiment EXCEPT main.cpp
-  LIBRARIES CLI11::CLI11 nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} nexa_build_info)
+  LIBRARIES CLI11::CLI11 nlohmann_json::nlohmann_json fmt::fmt nexa_build_info)
 
 add_executable(nexa main.cpp)
 target_link_libraries(nexa PRIVATE nexa_cli nexa_compiler)
-nexa_link_cxx_statically(nexa)
 nexa_lint(nexa)
 if(TARGET nexa_mpi)
   add_dependencies(nexa nexa_mpi)

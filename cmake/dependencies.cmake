@@ -41,9 +41,8 @@ nexa_find(Eigen3 Eigen3::Eigen libeigen3-dev)
 nexa_find(Boost Boost::headers libboost-dev)
 nexa_find(ZLIB ZLIB::ZLIB zlib1g-dev)
 nexa_pkg_config(hwloc libhwloc-dev hwloc)
-# For SHA-256, which it computes five times as fast as libsodium. The shared library would take
-# longer to load than the digest of a small trace takes.
-set(OPENSSL_USE_STATIC_LIBS TRUE)
+nexa_pkg_config(seccomp libseccomp-dev libseccomp)
+# For SHA-256, which it computes five times as fast as libsodium.
 nexa_find(OpenSSL OpenSSL::Crypto libssl-dev)
 # For signatures, and what makes and keeps their keys.
 nexa_pkg_config(sodium libsodium-dev libsodium)
@@ -65,9 +64,9 @@ target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchi
 nexa_find(SQLite3 SQLite::SQLite3 libsqlite3-dev)
 # For users' regular expressions, which it matches in linear time.
 nexa_pkg_config(re2 libre2-dev re2)
+set_target_properties(PkgConfig::NEXA_re2 PROPERTIES INTERFACE_COMPILE_OPTIONS "")  # -std=c++11
 # Debian's hdf5.pc is an alternative that an installed MPI flavour may take over.
 nexa_pkg_config(hdf5 libhdf5-dev hdf5-serial hdf5)
-include(static_libraries)
 
 if(NEXA_DEVELOPER_MODE)
   nexa_find(GTest GTest::gtest_main libgtest-dev)

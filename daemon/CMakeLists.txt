@@ -3,13 +3,12 @@ add_subdirectory(state)
 # The program is main.cpp; the rest is a library, so that tests and `nexa` can link it.
 nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator io protocol worker
   daemon_state EXCEPT main.cpp state/
-  LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} spdlog::spdlog_header_only
+  LIBRARIES nlohmann_json::nlohmann_json fmt::fmt spdlog::spdlog
             Threads::Threads nexa_build_info)
 
 add_executable(nexad main.cpp)
 target_link_libraries(nexad PRIVATE nexa_daemon nexa_compiler CLI11::CLI11
-  spdlog::spdlog_header_only ${NEXA_FMT_TARGET} nexa_build_info)
-nexa_link_cxx_statically(nexad)
+  spdlog::spdlog fmt::fmt nexa_build_info)
 # Its fork server looks functions up once, and not each of the processes that it forks.
 target_link_options(nexad PRIVATE -Wl,-z,relro,-z,now)
 nexa_lint(nexad)

@@ -1,1 +1,1 @@
-nexa_module(protocol DEPENDS core io LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET})
+nexa_module(protocol DEPENDS core io LIBRARIES nlohmann_json::nlohmann_json fmt::fmt)

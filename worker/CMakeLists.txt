@@ -1,2 +1,2 @@
 nexa_module(worker DEPENDS core validator io protocol
-  LIBRARIES nlohmann_json::nlohmann_json ${NEXA_FMT_TARGET} Threads::Threads nexa_build_info)
+  LIBRARIES nlohmann_json::nlohmann_json fmt::fmt Threads::Threads nexa_build_info)

@@ -67,7 +67,7 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
     words.insert(words.end(), more.begin(), more.end());
   };
   if (run.network) add({"--share-net"});
-  if (!job_call_filter().empty()) add({"--seccomp", std::to_string(filter_fd)});
+  add({"--seccomp", std::to_string(filter_fd)});
   add({"--clearenv"});
   set_variable(words, "PATH", job_search_path(stage));
   for (const auto& [name, value] : default_job_environment()) set_variable(words, name, value);
@@ -376,13 +376,12 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const std::string words = joined(job_arguments(run, *stage));
   const FileDescriptor arguments = memory_file(core::bytes_of(words));
-  const FileDescriptor filter = memory_file(core::bytes_of(job_call_filter()));
-  if (!arguments.is_open() || !filter.is_open()) {
-    return system_error("open the pipes of", "bwrap", errno);
-  }
+  if (!arguments.is_open()) return system_error("open the pipes of", "bwrap", errno);
+  const auto filter = job_call_filter();
+  if (!filter) return filter.error();
   SandboxLaunch launch{.arguments = {"--args", std::to_string(arguments_fd), "--"},
                        .readable = {},
-                       .passed = {arguments.get(), filter.get()},
+                       .passed = {arguments.get(), filter->get()},
                        .limits = process_limits_of(run.limits)};
   const std::vector<std::string> command = job_command(run);
   launch.arguments.insert(launch.arguments.end(), command.begin(), command.end());

@@ -1,27 +1,17 @@
 #include "io/sandbox/system_call_filter.hpp"
 
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
+#include <seccomp.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <unistd.h>
 
 #include <array>
 #include <cerrno>
-#include <cstddef>
-#include <cstdint>
-#include <vector>
+#include <memory>
 
 namespace nexa::io {
 namespace {
-
-#if defined(__x86_64__)
-constexpr std::uint32_t own_architecture = AUDIT_ARCH_X86_64;
-#elif defined(__aarch64__)
-constexpr std::uint32_t own_architecture = AUDIT_ARCH_AARCH64;
-#else
-constexpr std::uint32_t own_architecture = 0;
-#endif
 
 /// Calls that fail as if one had no right to them.
 constexpr std::array forbidden_calls{SYS_mount,
@@ -63,59 +53,45 @@ constexpr std::array forbidden_calls{SYS_mount,
                                      SYS_kcmp};
 
 /// `memfd_secret`, which the headers do not know everywhere.
-constexpr long secret_memory_call = 447;
+constexpr int secret_memory_call = 447;
 
 /// Calls that fail as on a kernel that does not know them, so that programs take another way.
-constexpr std::array<long, 7> absent_calls{
-    SYS_memfd_create,   secret_memory_call, SYS_shmget,           SYS_msgget,
-    SYS_io_uring_setup, SYS_io_uring_enter, SYS_io_uring_register};
+constexpr std::array absent_calls{SYS_memfd_create,     secret_memory_call, SYS_shmget,
+                                  SYS_msgget,           SYS_io_uring_setup, SYS_io_uring_enter,
+                                  SYS_io_uring_register};
 
-sock_filter statement(std::uint16_t code, std::uint32_t value) {
-  return {.code = code, .jt = 0, .jf = 0, .k = value};
-}
-
-sock_filter jump(std::uint16_t code, std::uint32_t value, std::uint8_t if_so, std::uint8_t if_not) {
-  return {.code = code, .jt = if_so, .jf = if_not, .k = value};
-}
-
-std::string compiled() {
-  if (own_architecture == 0) return {};
-  constexpr auto load = static_cast<std::uint16_t>(BPF_LD | BPF_W | BPF_ABS);
-  constexpr auto equal = static_cast<std::uint16_t>(BPF_JMP | BPF_JEQ | BPF_K);
-  constexpr auto at_least = static_cast<std::uint16_t>(BPF_JMP | BPF_JGE | BPF_K);
-  constexpr auto answer = static_cast<std::uint16_t>(BPF_RET | BPF_K);
-  const auto error = [&](std::uint32_t number) {
-    return statement(answer, SECCOMP_RET_ERRNO | number);
-  };
-  std::vector<sock_filter> program{
-      statement(load, offsetof(seccomp_data, arch)), jump(equal, own_architecture, 1, 0),
-      error(ENOSYS), statement(load, offsetof(seccomp_data, nr)),
-      // The numbers from here on are those of x86-64 with 32-bit pointers.
-      jump(at_least, 0x40000000, 0, 1), error(ENOSYS)};
-  for (const long call : forbidden_calls) {
-    program.push_back(jump(equal, static_cast<std::uint32_t>(call), 0, 1));
-    program.push_back(error(EPERM));
+/// Zero, or a negated error number.
+int add_rules(scmp_filter_ctx filter) {
+  int status = ::seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ERRNO(ENOSYS));
+  for (const int call : forbidden_calls) {
+    if (status == 0) status = ::seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), call, 0);
   }
-  for (const long call : absent_calls) {
-    program.push_back(jump(equal, static_cast<std::uint32_t>(call), 0, 1));
-    program.push_back(error(ENOSYS));
+  for (const int call : absent_calls) {
+    if (status == 0) status = ::seccomp_rule_add(filter, SCMP_ACT_ERRNO(ENOSYS), call, 0);
   }
-  // That a process ends with its parent is what ends a sandbox whose executor was killed. The first
-  // process of a sandbox is there as well, and others of its user could make it forget.
-  program.push_back(jump(equal, static_cast<std::uint32_t>(SYS_prctl), 0, 3));
-  program.push_back(statement(load, offsetof(seccomp_data, args)));
-  program.push_back(jump(equal, PR_SET_PDEATHSIG, 0, 1));
-  program.push_back(error(0));
-  program.push_back(statement(answer, SECCOMP_RET_ALLOW));
-  // The kernel reads the instructions as they lie in memory.
-  return {reinterpret_cast<const char*>(program.data()), program.size() * sizeof(sock_filter)};
+  if (status != 0) return status;
+  // The parent-death signal ends a sandbox whose executor was killed, so a job must not be able to
+  // clear it. The kernel reads only the low 32 bits of the option.
+  const scmp_arg_cmp option{0, SCMP_CMP_MASKED_EQ, 0xffff'ffff, PR_SET_PDEATHSIG};
+  return ::seccomp_rule_add_array(filter, SCMP_ACT_ERRNO(0), SYS_prctl, 1, &option);
 }
 
 }  // namespace
 
-const std::string& job_call_filter() {
-  static const std::string filter = compiled();
-  return filter;
+core::Result<FileDescriptor> job_call_filter() {
+  const auto failure = [](int reason) {
+    return system_error("build", "the seccomp filter", reason);
+  };
+  const std::unique_ptr<void, decltype(&::seccomp_release)> filter(::seccomp_init(SCMP_ACT_ALLOW),
+                                                                   ::seccomp_release);
+  if (!filter) return failure(ENOMEM);
+  if (const int status = add_rules(filter.get()); status != 0) return failure(-status);
+  FileDescriptor file(::memfd_create("seccomp", MFD_CLOEXEC));
+  if (!file.is_open()) return failure(errno);
+  if (const int status = ::seccomp_export_bpf(filter.get(), file.get()); status != 0)
+    return failure(-status);
+  if (::lseek(file.get(), 0, SEEK_SET) != 0) return failure(errno);
+  return file;
 }
 
 }  // namespace nexa::io

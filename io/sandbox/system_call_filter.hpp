@@ -1,11 +1,11 @@
 #pragma once
 
-#include <string>
+#include "core/result.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::io {
 
-/// A program of the kernel's packet filter (seccomp) that a job's sandbox is started with, as bytes
-/// for `bwrap --seccomp`; empty for a processor that it is not written for.
+/// The seccomp filter of a job's sandbox, as a file for `bwrap --seccomp`. Errors: `io`.
 ///
 /// It refuses what no computation needs and what past holes of the kernel were reached by: mounts,
 /// modules, keys, other kernels, `bpf`, `perf_event_open`, `userfaultfd`, `io_uring`, joining
@@ -13,6 +13,6 @@ namespace nexa::io {
 /// and System V shared memory and messages; POSIX shared memory lies in `/dev/shm`). Calls of
 /// another architecture, such as 32-bit ones, are refused as a whole. `prctl(PR_SET_PDEATHSIG)` has
 /// no effect.
-const std::string& job_call_filter();
+core::Result<FileDescriptor> job_call_filter();
 
 }  // namespace nexa::io

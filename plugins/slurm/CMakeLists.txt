@@ -49,7 +49,7 @@ set_source_files_properties("${build_info_source}" PROPERTIES
   SKIP_UNITY_BUILD_INCLUSION ON)  # it changes with each commit
 add_dependencies(nexa_slurm_engine nexa_write_build_info)
 target_link_libraries(nexa_slurm_engine PUBLIC nexa_slurm_modules
-  PRIVATE nexa_compiler nlohmann_json::nlohmann_json ${NEXA_YAML_CPP_TARGET} fmt::fmt-header-only)
+  PRIVATE nexa_compiler nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp fmt::fmt)
 
 # Only the files named controller_* speak to Slurm. They are parts of the plugin.
 file(GLOB headers CONFIGURE_DEPENDS "scheduling/*.hpp")
@@ -96,7 +96,7 @@ foreach(source IN LISTS sources)
   # are called. The C++ library is its own, whatever else the program has loaded; but a shared
   # library of C++ would bring a second one.
   target_link_options(${plugin} PRIVATE -Wl,-z,lazy "LINKER:--version-script=${exports}")
-  if(NEXA_YAML_CPP_ARCHIVE OR NOT name MATCHES "^sched_")
+  if(NOT name MATCHES "^sched_")
     target_link_options(${plugin} PRIVATE -static-libstdc++ -static-libgcc)
   endif()
   if(name MATCHES "^sched_")
