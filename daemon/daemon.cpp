@@ -13,7 +13,6 @@
 #include "core/build_info.hpp"
 #include "daemon/api/relay.hpp"
 #include "daemon/api/server.hpp"
-#include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/host.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/store/retention.hpp"
@@ -75,14 +74,17 @@ class Daemon {
     io::Diagnostics diagnostics;
     const auto setup = io::read_cluster_text(options_.cluster, diagnostics);
     if (!setup) return setup.error();
-    auto host = Host::open({.state = options_.state,
-                            .setup = *setup,
-                            .setup_file = options_.cluster,
-                            .program = options_.program,
-                            .version = std::string(core::build_version()),
-                            .is_private = options_.for_one,
-                            .replace_lost_keys = options_.replace_lost_keys},
-                           *poller);
+    auto host = Host::open(
+        {.state = options_.state,
+         .setup = *setup,
+         .setup_file = options_.cluster,
+         .program = options_.program,
+         .version = std::string(core::build_version()),
+         .is_private = options_.for_one,
+         .replace_lost_keys = options_.replace_lost_keys,
+         .serve_user = [this](io::FileDescriptor connection,
+                              std::uint32_t user) { relays_->start(std::move(connection), user); }},
+        *poller);
     if (!host) return host.error();
     host_ = std::move(*host);
     auto workers = io::Workers::create(*poller, worker_threads);
@@ -90,17 +92,11 @@ class Daemon {
     screener_ = std::make_unique<Screener>(*host_, **workers);
     load_named_controls();
     retention_.emplace(*host_, **workers);
-    if (host_->cluster().setup().slurm) {
-      auto slurm = SlurmReplicas::open(*poller, *host_,
-                                       [this](io::FileDescriptor connection, std::uint32_t user) {
-                                         relays_->start(std::move(connection), user);
-                                       });
-      if (!slurm) return slurm.error();
-      slurm_ = std::move(*slurm);
-      host_->attach(slurm_.get());
-    }
-    auto server = Server::open({.socket = options_.socket, .open_to_all = !options_.for_one},
-                               *poller, *host_, **workers);
+    auto api = Api::create(*poller, *host_, **workers);
+    if (!api) return api.error();
+    api_ = std::move(*api);
+    auto server =
+        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, *poller, *api_);
     if (!server) return server.error();
     server_ = std::move(*server);
     relays_ = std::make_unique<Relays>(options_.program, *poller, *server_);
@@ -113,12 +109,11 @@ class Daemon {
     tell_service_manager("STOPPING=1");
     relays_.reset();
     server_.reset();
+    api_.reset();
     workers->reset();
     screener_.reset();
     retention_.reset();
     if (done) host_->snapshot_before_stop();
-    host_->attach(nullptr);
-    slurm_.reset();
     host_.reset();
     return done;
   }
@@ -141,7 +136,7 @@ class Daemon {
       load_named_controls();
     } else {
       was_signalled_ = true;
-      server_->ask_to_stop();
+      api_->ask_to_stop();
     }
   }
 
@@ -191,7 +186,7 @@ class Daemon {
 
   Result<void> loop(io::Poller& poller) {
     screener_->advance();
-    while (!server_->is_asked_to_stop()) {
+    while (!api_->is_asked_to_stop()) {
       std::optional<core::Duration> timeout = host_->until_next_event();
       if (const auto sweep = retention_->until_next_event()) {
         timeout = std::min(*sweep, timeout.value_or(*sweep));
@@ -222,9 +217,9 @@ class Daemon {
   DaemonOptions options_;
   bool was_signalled_ = false;
   std::unique_ptr<Host> host_;
-  std::unique_ptr<SlurmReplicas> slurm_;  ///< none where replicas run on this machine
   std::unique_ptr<Screener> screener_;
   std::optional<RetentionSweeper> retention_;
+  std::unique_ptr<Api> api_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Relays> relays_;  ///< of users of other machines
 };

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "daemon/backend/local_backend.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/state_check.hpp"
@@ -40,7 +41,6 @@ Host::Host(const HostOptions& options, io::Poller& poller, StateFolder state,
       store_(std::move(store)),
       cluster_(store_->cluster()),
       executors_(poller, state_, options.program) {
-  executors_.on_replica_ended([this](const core::ReplicaAttempt& key) { replica_ended(key); });
   executors_.on_result_examined([this](const core::ReplicaAttempt& key,
                                        const Result<Examined>& result) { examined(key, result); });
 }
@@ -69,11 +69,11 @@ Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, io::Poller&
   if (!log) return log.error();
   std::unique_ptr<Host> host(new Host(options, poller, std::move(*state), std::move(*store),
                                       std::move(*cache), std::move(*coordinator), std::move(*log)));
-  if (auto done = host->recover(options); !done) return done.error();
+  if (auto done = host->recover(options, poller); !done) return done.error();
   return host;
 }
 
-Result<void> Host::recover(const HostOptions& options) {
+Result<void> Host::recover(const HostOptions& options, io::Poller& poller) {
   const auto& fault = store_->snapshot_fault();
   if (fault) {
     spdlog::warn("{}: {}; the state was rebuilt from the event log", fault->where.file,
@@ -101,7 +101,19 @@ Result<void> Host::recover(const HostOptions& options) {
   }
   pending_.clear();  // what is to be done follows from how things stand
   if (auto done = commit(); !done) return done;
+  if (auto opened = open_backend(options, poller); !opened) return opened;
   return resume_replicas();
+}
+
+Result<void> Host::open_backend(const HostOptions& options, io::Poller& poller) {
+  if (!cluster_->setup().slurm) {
+    backend_ = std::make_unique<LocalBackend>(*this, executors_);
+    return {};
+  }
+  auto slurm = SlurmReplicas::open(poller, *this, options.serve_user);
+  if (!slurm) return slurm.error();
+  backend_ = std::move(*slurm);
+  return {};
 }
 
 Result<void> Host::found(const io::ClusterText& setup) {
@@ -150,21 +162,16 @@ Result<void> Host::resume_replicas() {
   std::vector<core::ReplicaAttempt> on_node;
   for (const auto& [id, job] : cluster_->jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
-      if (replica.phase == ReplicaPhase::on_node && cluster_->setup().slurm) {
-        // It is compared with what Slurm says it knows, and may have a result already.
-        open_at_[id] = now() + SlurmReplicas::patience_with_results;
-      } else if (replica.phase == ReplicaPhase::on_node) {
+      if (replica.phase == ReplicaPhase::on_node) {
         on_node.push_back({id, replica.replica, replica.attempt});
       }
       if (replica.phase != ReplicaPhase::ended) to_reveal_.insert(id);
     }
   }
   for (const core::ReplicaAttempt& key : on_node) {
-    const JobRecord& job = *cluster_->find(key.job);
-    const ReplicaRecord& replica = *job.find(key.replica);
-    const bool stopped = replica.stopped;
-    start(job, replica);
-    if (stopped) executors_.stop(key, now());
+    // Its node may have a result already.
+    if (backend_->is_remote()) open_at_[key.job] = now() + Backend::upload_timeout;
+    backend_->resume(key);
   }
   return commit();
 }
@@ -277,18 +284,12 @@ Result<io::SignedCheckpoint> Host::sign_ledger() {
   return store_->ledger().sign_checkpoint(ledger_key_, now());
 }
 
-std::string Host::waiting_text(const core::ReplicaAttempt& key) const {
-  return slurm_ == nullptr ? "waits" : slurm_->waiting_text(key);
-}
-
 void Host::advance() {
   cluster_->release_final_jobs();
   const core::Time time = now();
   const auto wakeup = cluster_->next_wakeup();
   if (wakeup && *wakeup <= time) static_cast<void>(tell(Woke{}).has_value());
-  executors_.advance(time);
-  if (slurm_ != nullptr) slurm_->advance(time);
-  retry_what_is_due(time);
+  backend_->advance(time);
   for (auto* const waiting : {&examine_again_, &open_at_}) {
     std::erase_if(*waiting, [&](const auto& due) {
       if (due.second > time) return false;
@@ -303,13 +304,11 @@ std::optional<core::Duration> Host::until_next_event() const {
   const auto consider = [&](std::optional<core::Time> time) {
     if (time && (!next || *time < *next)) next = time;
   };
-  consider(executors_.next_event());
-  if (slurm_ != nullptr) consider(slurm_->next_event());
+  consider(backend_->next_event());
   consider(ledger_due_);
   for (const auto* const waiting : {&examine_again_, &open_at_}) {
     for (const auto& [job, time] : *waiting) consider(time);
   }
-  for (const auto& [key, time] : retry_) consider(time);
   if (!next) return std::nullopt;
   return std::max(*next - now(), core::Duration{});
 }

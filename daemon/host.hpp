@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "daemon/backend/backend.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/host_clock.hpp"
 #include "daemon/state/cluster.hpp"
@@ -20,8 +21,6 @@
 
 namespace nexa::daemon {
 
-class SlurmReplicas;
-
 struct HostOptions {
   std::string state;  ///< folder
   io::ClusterText setup;
@@ -30,6 +29,8 @@ struct HostOptions {
   std::string version;
   bool is_private = false;  ///< started by `nexa run`, for its user alone
   bool replace_lost_keys = false;
+  /// Takes the connection of a user who calls from another machine of a Slurm cluster.
+  std::function<void(io::FileDescriptor, std::uint32_t)> serve_user{};
 };
 
 /// A cluster on this machine: facts come in, are decided on by `Cluster`, put on disk, and only
@@ -84,16 +85,7 @@ class Host {
   /// Where a replica has left what it left.
   [[nodiscard]] std::string folder_of(const JobRecord& job, const ReplicaRecord& replica) const;
 
-  /// Whether jobs can be run here at all. Errors: `unsupported`, with what to do.
-  core::Result<void> check_sandbox() {
-    return cluster_->setup().slurm ? core::Result<void>{} : executors_.try_sandbox();
-  }
-
-  /// Who runs the replicas of a cluster with `ClusterFile::slurm`; until then none are. It must
-  /// outlive the host's last commit; null: nobody any more.
-  void attach(SlurmReplicas* slurm) { slurm_ = slurm; }
-  /// See `SlurmReplicas::waiting_text`.
-  [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
+  [[nodiscard]] Backend& backend() const { return *backend_; }
   /// What a node needs to know to run a replica.
   [[nodiscard]] protocol::ReplicaTask task_of(const JobRecord& job,
                                               const ReplicaRecord& replica) const;
@@ -104,15 +96,14 @@ class Host {
   void advance();
   /// When something is.
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
-  [[nodiscard]] std::size_t running_executors() const { return executors_.running(); }
-  void stop_executors() { executors_.stop_all(now()); }
 
  private:
   Host(const HostOptions& options, io::Poller& poller, StateFolder state,
        std::unique_ptr<StateStore> store, io::ContentCache cache, io::NoteSigner coordinator_key,
        io::NoteSigner ledger_key);
 
-  core::Result<void> recover(const HostOptions& options);
+  core::Result<void> recover(const HostOptions& options, io::Poller& poller);
+  core::Result<void> open_backend(const HostOptions& options, io::Poller& poller);
   core::Result<void> found(const io::ClusterText& setup);
   core::Result<void> follow_rule_set();
   core::Result<void> make_node_keys();
@@ -128,11 +119,8 @@ class Host {
   void perform(const UnqueueReplica& effect);
   void perform(const JobWasDecided& effect);
   void perform(const VerdictWasRevised& effect);
-  void start(const JobRecord& job, const ReplicaRecord& replica);
   [[nodiscard]] std::string source_of_copies(const JobRecord& job,
                                              const ReplicaRecord& replica) const;
-  void go_on_or_give_up(const core::ReplicaAttempt& key, bool stopped, const ReplicaLost& lost);
-  void retry_what_is_due(core::Time time);
 
   void reveal_if_closed(core::JobId job);
   void examine(const JobRecord& job, const ReplicaRecord& replica);
@@ -150,15 +138,14 @@ class Host {
   const Cluster* cluster_;  ///< of the store
   std::optional<HostClock> clock_;
   Executors executors_;
-  SlurmReplicas* slurm_ = nullptr;
+  std::unique_ptr<Backend> backend_;
   std::vector<ClusterEffect> pending_;
   std::set<core::JobId> changed_;
   std::set<core::JobId> to_reveal_;
   std::set<core::JobId> examining_;
   std::map<core::JobId, core::Time> open_at_;  ///< results, though other replicas compute
   std::map<core::JobId, core::Time> examine_again_;
-  std::map<core::ReplicaAttempt, core::Time> retry_;  ///< replicas that this machine could not run
-  std::map<core::JobId, int> examinations_failed_;    ///< in a row
+  std::map<core::JobId, int> examinations_failed_;  ///< in a row
   std::optional<core::Time> ledger_due_;
   std::function<void(core::JobId)> job_changed_;
 };

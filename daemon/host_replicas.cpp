@@ -7,7 +7,6 @@
 
 #include "core/assert.hpp"
 #include "daemon/api/job_sources.hpp"
-#include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/host.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "io/crypto/sha256.hpp"
@@ -22,12 +21,7 @@ using core::Result;
 
 constexpr std::string_view scheme = "https://";
 constexpr core::Duration examine_again_after = core::seconds(5);
-/// What keeps this machine from running a replica, such as a full disk, may pass; for so long.
-constexpr core::Duration retry_after = core::seconds(5);
-constexpr std::uint32_t most_retries = 60;
 constexpr int most_examinations = 60;  ///< that fail in a row, of one job
-/// Of one replica. An executor that is killed so often is not killed by accident.
-constexpr std::uint32_t most_attempts = 3;
 
 core::ReplicaAttempt key_of(const JobRecord& job, const ReplicaRecord& replica) {
   return {job.id, replica.replica, replica.attempt};
@@ -155,49 +149,32 @@ protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& r
   return task;
 }
 
-void Host::start(const JobRecord& job, const ReplicaRecord& replica) {
-  const core::ReplicaAttempt key = key_of(job, replica);
-  const auto started = executors_.start(key, task_of(job, replica));
-  if (started) return;
-  go_on_or_give_up(key, replica.stopped,
-                   {.job = job.id,
-                    .replica = replica.replica,
-                    .ending = coordinator::ReplicaEnding::node_lost,
-                    .how = "machine",
-                    .message = started.error().message,
-                    .exit_status = 0,
-                    .usage = {}});
-}
-
 void Host::perform(const StartExecutor& effect) {
   const JobRecord* job = cluster_->find(effect.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(effect.replica);
   NEXA_ASSERT(replica != nullptr, "the cluster knows what it starts");
-  if (replica->phase == ReplicaPhase::on_node) start(*job, *replica);
+  backend_->submit(key_of(*job, *replica));
   changed_.insert(effect.job);
 }
 
 void Host::perform(const QueueReplica& effect) {
   const JobRecord& job = *cluster_->find(effect.job);
   const QueuedReplica* replica = job.find_queued(effect.replica);
-  if (slurm_ != nullptr && replica != nullptr) slurm_->submit(job, *replica);
+  if (replica != nullptr) backend_->submit({job.id, replica->replica, replica->attempt});
   changed_.insert(effect.job);
 }
 
 void Host::perform(const UnqueueReplica& effect) {
-  if (slurm_ != nullptr) slurm_->cancel({effect.job, effect.replica, effect.attempt});
+  backend_->cancel({effect.job, effect.replica, effect.attempt});
 }
 
 void Host::perform(const StopExecutor& effect) {
   const JobRecord& job = *cluster_->find(effect.job);
-  const core::ReplicaAttempt key = key_of(job, *job.find(effect.replica));
-  if (slurm_ != nullptr) return slurm_->cancel(key);
-  if (retry_.erase(key) > 0) return replica_ended(key);
-  executors_.stop(key, now());
+  backend_->cancel(key_of(job, *job.find(effect.replica)));
 }
 
 void Host::perform(const JobWasDecided& effect) {
-  if (slurm_ != nullptr) slurm_->decided(*cluster_->find(effect.job));
+  backend_->job_decided(*cluster_->find(effect.job));
   changed_.insert(effect.job);
 }
 
@@ -211,42 +188,8 @@ void Host::replica_ended(const core::ReplicaAttempt& key) {
   if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
   if (replica->attempt != key.attempt) return;
   const ClusterFact left = what_is_left(folder_of(*job, *replica), key, replica->stopped);
-  if (const auto* const lost = std::get_if<ReplicaLost>(&left)) {
-    go_on_or_give_up(key, replica->stopped, *lost);
-  } else {
-    static_cast<void>(tell(left).has_value());
-  }
-}
-
-/// A replica that ended by nobody's doing is tried again on the same node.
-void Host::go_on_or_give_up(const core::ReplicaAttempt& key, bool stopped,
-                            const ReplicaLost& lost) {
-  // Slurm gives the node to others meanwhile: whoever comes next gets a replica of its own.
-  if (cluster_->setup().slurm) {
-    static_cast<void>(tell(lost).has_value());
-    return;
-  }
-  const bool may_pass = lost.how == "machine";
-  const bool was_killed = lost.how == "executor_lost" || lost.how == "cancelled";
-  const std::uint32_t most = may_pass ? most_retries : was_killed ? most_attempts : 0;
-  if (stopped || key.attempt + 1 >= most) {
-    static_cast<void>(tell(lost).has_value());
-  } else if (may_pass) {
-    spdlog::warn("replica {} of job {} could not be run here: {}", key.replica.value, key.job.value,
-                 lost.message);
-    retry_[key] = now() + retry_after;
-  } else {
-    static_cast<void>(tell(ReplicaRetried{key.job, key.replica, key.attempt + 1}).has_value());
-  }
-}
-
-void Host::retry_what_is_due(core::Time time) {
-  std::erase_if(retry_, [&](const auto& waiting) {
-    if (waiting.second > time) return false;
-    const core::ReplicaAttempt& key = waiting.first;
-    static_cast<void>(tell(ReplicaRetried{key.job, key.replica, key.attempt + 1}).has_value());
-    return true;
-  });
+  const auto* const lost = std::get_if<ReplicaLost>(&left);
+  if (lost == nullptr || !backend_->retry(key, *lost)) static_cast<void>(tell(left).has_value());
 }
 
 // --- results
@@ -288,7 +231,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.binding = {.contract = job.plan.contract_digest,
                     .nonce = replica.nonce,
                     .comparator = worker::bound_comparator(comparator_text(job.description))};
-  wanted.handed_in = cluster_->setup().slurm.has_value();
+  wanted.handed_in = backend_->is_remote();
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;
   wanted.outputs = job.description.outputs;

@@ -160,8 +160,9 @@ class Daemon {
                                    .version = "fuzz"},
                                   poller_));
   std::unique_ptr<io::Workers> workers_ = value_of(io::Workers::create(poller_, 1));
-  std::unique_ptr<daemon::Server> server_ = value_of(
-      daemon::Server::open({.socket = folder_.path() + "/socket"}, poller_, *host_, *workers_));
+  std::unique_ptr<daemon::Api> api_ = value_of(daemon::Api::create(poller_, *host_, *workers_));
+  std::unique_ptr<daemon::Server> server_ =
+      value_of(daemon::Server::open({.socket = folder_.path() + "/socket"}, poller_, *api_));
   protocol::LineChannel client_{connected(folder_.path() + "/socket")};
   int changes_ = 0;
 };

@@ -48,8 +48,8 @@ constexpr std::array<NamedCall, 27> all_calls{{{"hello", call_hello},
                                                {"daemon.stop", call_stop}}};
 
 const Json* member_of(const Call& call, const char* name) {
-  const auto found = call.request.with.find(name);
-  return found == call.request.with.end() || found->is_null() ? nullptr : &*found;
+  const auto found = call.params.find(name);
+  return found == call.params.end() || found->is_null() ? nullptr : &*found;
 }
 
 void refuse_member(const Call& call, const char* name, const std::string& expected) {
@@ -61,10 +61,9 @@ void refuse_member(const Call& call, const char* name, const std::string& expect
 
 }  // namespace
 
-void serve_call(Call&& call) {
-  const auto found = std::find_if(all_calls.begin(), all_calls.end(), [&](const NamedCall& one) {
-    return one.name == call.request.call;
-  });
+void serve_call(std::string_view name, Call&& call) {
+  const auto found = std::find_if(all_calls.begin(), all_calls.end(),
+                                  [&](const NamedCall& one) { return one.name == name; });
   if (found != all_calls.end()) {
     found->serve(std::move(call));
     return;
@@ -72,8 +71,8 @@ void serve_call(Call&& call) {
   std::array<std::string_view, all_calls.size()> names{};
   std::transform(all_calls.begin(), all_calls.end(), names.begin(),
                  [](const NamedCall& one) { return one.name; });
-  refuse(call, core::ErrorCode::not_found, "no call is named '" + call.request.call + '\'',
-         core::suggestion(call.request.call, names));
+  refuse(call, core::ErrorCode::not_found, "no call is named '" + std::string(name) + '\'',
+         core::suggestion(name, names));
 }
 
 void refuse(const Call& call, core::Error error, std::string pointer) {
@@ -175,7 +174,7 @@ void call_hello(Call&& call) {
 void call_stop(Call&& call) {
   if (!demand_admin(call)) return;
   call.answer(CallAnswer{});
-  call.server.ask_to_stop();
+  call.api.ask_to_stop();
 }
 
 }  // namespace nexa::daemon

@@ -5,11 +5,14 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/api/server.hpp"
+#include "daemon/api/api.hpp"
 
 // The calls that clients make, one function each. `docs/reference/protocol.md` describes them.
 
 namespace nexa::daemon {
+
+/// Runs the handler of that name.
+void serve_call(std::string_view name, Call&& call);
 
 void call_hello(Call&& call);
 void call_stop(Call&& call);

@@ -34,8 +34,8 @@ std::optional<BatchJob> parse_batch_job(const Json& object) {
 }  // namespace
 
 bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
-  const auto found = call.request.with.find("batch_job");
-  if (found == call.request.with.end()) return true;
+  const auto found = call.params.find("batch_job");
+  if (found == call.params.end()) return true;
   batch_job = parse_batch_job(*found);
   if (!batch_job) {
     refuse(call, core::ErrorCode::invalid_argument,

@@ -127,7 +127,7 @@ void call_credit_statement(Call&& call) {
   const auto name = account_of(call);
   if (!name) return;
   core::Time since{};
-  if (call.request.with.contains("since_us")) {
+  if (call.params.contains("since_us")) {
     const auto given = number_of(call, "since_us");
     if (!given) return;
     since = core::Time{core::Duration{static_cast<std::int64_t>(*given)}};

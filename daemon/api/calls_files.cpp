@@ -64,7 +64,7 @@ struct AskedOutputs {
 
 /// Nothing after an answer.
 std::optional<AskedOutputs> asked_outputs(const Call& call) {
-  const bool is_named = call.request.with.contains("replica");
+  const bool is_named = call.params.contains("replica");
   const JobRecord* job = is_named ? decided_job_of(call) : accepted_job_of(call);
   if (job == nullptr || !has_outputs(call, *job)) return std::nullopt;
   if (!is_named) return AskedOutputs{job, job->find(job->canonical()), false};
@@ -160,15 +160,15 @@ Json result_json(const IntactResult& result, const std::vector<core::JobOutput>&
 }  // namespace
 
 void call_input_put(Call&& call) {
-  if (!call.descriptor.is_open()) {
+  if (!call.body.is_open()) {
     refuse(call, core::ErrorCode::invalid_argument,
            "no file came with the call, or one that only its user may look at",
            "an input is sent as an open descriptor (SCM_RIGHTS); what lies in a FUSE mount of your "
            "own is copied elsewhere first");
     return;
   }
-  io::FileDescriptor file = std::move(call.descriptor);
-  InputCopies& copies = call.server.input_copies();
+  io::FileDescriptor file = std::move(call.body);
+  InputCopies& copies = call.api.input_copies();
   const auto asked = std::make_shared<Call>(std::move(call));
   copies.add(asked->caller.user, std::move(file),
              [asked](const core::Result<core::Digest>& digest) {
@@ -176,7 +176,7 @@ void call_input_put(Call&& call) {
                  refuse(*asked, digest.error());
                  return;
                }
-               asked->server.input_owners().note(asked->caller.user, *digest);
+               asked->api.input_owners().note(asked->caller.user, *digest);
                CallAnswer answer;
                answer.result = {{"sha256", core::to_hex(*digest)}};
                asked->answer(std::move(answer));

@@ -20,8 +20,8 @@ using Json = nlohmann::ordered_json;
 /// The description of a call; nothing after an answer. To try a job out, its inputs need not be
 /// here.
 std::optional<core::JobDescription> description_of(const Call& call, bool dry_run) {
-  const auto found = call.request.with.find("description");
-  if (found == call.request.with.end()) {
+  const auto found = call.params.find("description");
+  if (found == call.params.end()) {
     refuse(call, core::ErrorCode::invalid_argument, "'description' is missing", {}, "/description");
     return std::nullopt;
   }
@@ -35,7 +35,7 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
     if (io::job::is_job_source(input.source)) continue;
     // Whoever knows a digest need not know the file.
     const bool is_here = input.sha256 &&
-                         call.server.input_owners().may_use(call.caller.user, *input.sha256) &&
+                         call.api.input_owners().may_use(call.caller.user, *input.sha256) &&
                          call.host.cache().find(*input.sha256);
     if (is_here || (dry_run && input.sha256)) continue;
     refuse(call, core::ErrorCode::not_found, "the input '" + input.name + "' has not been put here",
@@ -162,7 +162,7 @@ void call_job_submit(Call&& call) {
   }
   const Cluster& cluster = call.host.cluster();
   // What cannot be is refused without a trace: only what was taken is a fact.
-  if (const auto able = call.host.check_sandbox(); !able) {
+  if (const auto able = call.host.backend().check(); !able) {
     refuse(call, able.error());
     return;
   }
@@ -219,7 +219,7 @@ void call_job_list(Call&& call) {
     Json row = row_json(call.host.cluster(), job);
     if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
       const QueuedReplica& first = job.queued.front();
-      row["reason"] = call.host.waiting_text({job.id, first.replica, first.attempt});
+      row["reason"] = call.host.backend().pending_reason({job.id, first.replica, first.attempt});
     }
     answer.result["jobs"].push_back(std::move(row));
   };
@@ -264,8 +264,8 @@ void call_job_cancel(Call&& call) {
 }
 
 void call_job_wait(Call&& call) {
-  const auto list = call.request.with.find("job");
-  if (list == call.request.with.end() || !list->is_array() || list->empty()) {
+  const auto list = call.params.find("job");
+  if (list == call.params.end() || !list->is_array() || list->empty()) {
     refuse(call, core::ErrorCode::invalid_argument, "'job' is not a list of jobs", {}, "/job");
     return;
   }
@@ -281,7 +281,7 @@ void call_job_wait(Call&& call) {
     }
     jobs.push_back(id);
   }
-  call.server.wait_for(call, std::move(jobs));
+  call.api.wait_for(call, std::move(jobs));
 }
 
 namespace {
@@ -289,7 +289,7 @@ namespace {
 /// Where a replica waits that the cluster's own scheduler is to start, as a line.
 std::string queue_text(const Host& host, const JobRecord& job, const QueuedReplica& replica) {
   std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
-                     host.waiting_text({job.id, replica.replica, replica.attempt});
+                     host.backend().pending_reason({job.id, replica.replica, replica.attempt});
   if (!replica.refused.empty()) text += "\n  before: " + replica.refused;
   return text + '\n';
 }

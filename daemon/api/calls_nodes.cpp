@@ -43,8 +43,8 @@ std::optional<std::set<core::NodeId>> nodes_to_screen(const Call& call) {
     for (const NodeRecord& node : call.host.cluster().nodes()) nodes.insert(node.id);
     return nodes;
   }
-  const auto names = call.request.with.find("nodes");
-  if (names == call.request.with.end() || !names->is_array() || names->empty() ||
+  const auto names = call.params.find("nodes");
+  if (names == call.params.end() || !names->is_array() || names->empty() ||
       !std::all_of(names->begin(), names->end(),
                    [](const Json& name) { return name.is_string(); })) {
     refuse(call, core::ErrorCode::invalid_argument, "'nodes' is not a list of names", {}, "/nodes");

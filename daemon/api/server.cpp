@@ -1,17 +1,13 @@
 #include "daemon/api/server.hpp"
 
 #include <fcntl.h>
-#include <pwd.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <chrono>
 #include <utility>
-
-#include "daemon/api/call_json.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -22,80 +18,51 @@ constexpr unsigned for_all = 0666;
 constexpr unsigned for_us = 0600;
 constexpr std::chrono::milliseconds rest_without_descriptors{100};
 
-/// The name of a user as accounts of the ledger spell it.
-std::string user_name(uid_t user) {
-  std::array<char, 4096> buffer{};
-  passwd entry{};
-  passwd* found = nullptr;
-  if (::getpwuid_r(user, &entry, buffer.data(), buffer.size(), &found) != 0 || found == nullptr) {
-    return "uid" + std::to_string(user);
-  }
-  std::string name = entry.pw_name;
-  const auto is_plain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  };
-  // Two users must never share an account because their names were made plain.
-  if (name.empty() || name.size() > 64 || !std::all_of(name.begin(), name.end(), is_plain)) {
-    return "uid" + std::to_string(user);
-  }
-  return name;
-}
-
 }  // namespace
 
-void Call::answer(CallOutcome outcome) const {
-  server.answer(connection, request.id, std::move(outcome));
-}
+class Server::SocketResponder final : public Responder {
+ public:
+  SocketResponder(Server& server, std::uint64_t connection, std::uint64_t request)
+      : server_(server), connection_(connection), request_(request) {}
 
-Server::Server(Options options, io::Poller& poller, Host& host, io::Workers& workers,
-               io::FileDescriptor listener, std::unique_ptr<InputCopies> input_copies)
-    : options_(std::move(options)),
-      poller_(poller),
-      host_(host),
-      workers_(workers),
-      listener_(std::move(listener)),
-      input_copies_(std::move(input_copies)),
-      input_owners_(host.history()) {
-  for (const auto& [id, job] : host_.cluster().jobs()) {
-    for (const core::JobInput& input : job.description.inputs) {
-      if (input.sha256) input_owners_.note(job.user, *input.sha256);
-    }
+  void send_event(const nlohmann::ordered_json& event) override {
+    server_.send(connection_, protocol::event_line(request_, event));
   }
-}
+  void answer(CallOutcome outcome) override {
+    server_.answer(connection_, request_, std::move(outcome));
+  }
+  [[nodiscard]] bool is_connected() const override {
+    return server_.connections_.contains(connection_);
+  }
 
-Result<std::unique_ptr<Server>> Server::open(const Options& options, io::Poller& poller, Host& host,
-                                             io::Workers& workers) {
+ private:
+  Server& server_;
+  std::uint64_t connection_;
+  std::uint64_t request_;
+};
+
+Server::Server(Options options, io::Poller& poller, Api& api, io::FileDescriptor listener)
+    : options_(std::move(options)), poller_(poller), api_(api), listener_(std::move(listener)) {}
+
+Result<std::unique_ptr<Server>> Server::open(const Options& options, io::Poller& poller, Api& api) {
   auto listener = protocol::listen_at(options.socket, options.open_to_all ? for_all : for_us);
   if (!listener) return listener.error();
-  auto copies = InputCopies::create(poller, host.cache());
-  if (!copies) return copies.error();
-  std::unique_ptr<Server> server(
-      new Server(options, poller, host, workers, std::move(*listener), std::move(*copies)));
+  std::unique_ptr<Server> server(new Server(options, poller, api, std::move(*listener)));
   Server* const self = server.get();
   auto added =
       poller.add(self->listener_.get(), [self](const io::Poller::Happened&) { self->accept(); });
   if (!added) return added.error();
-  host.on_job_changed([self](core::JobId job) { self->job_changed(job); });
   return server;
 }
 
 Server::~Server() {
-  host_.on_job_changed({});
   poller_.remove(listener_.get());
   for (const auto& [number, connection] : connections_) {
     poller_.remove(connection.channel.descriptor());
   }
+  connections_.clear();
+  api_.drop_disconnected();
   ::unlink(options_.socket.c_str());
-}
-
-Caller Server::caller_of(std::uint32_t user) const {
-  Caller caller;
-  caller.user = user_name(user);
-  const auto& named = host_.cluster().setup().administrators;
-  caller.is_admin = user == 0 || user == ::geteuid() ||
-                    std::find(named.begin(), named.end(), caller.user) != named.end();
-  return caller;
 }
 
 bool Server::may_connect(const Caller& caller) const {
@@ -125,7 +92,7 @@ void Server::accept() {
 }
 
 bool Server::serve_at(io::FileDescriptor socket, std::uint32_t user) {
-  Caller caller = caller_of(user);
+  Caller caller = api_.caller_of(user);
   if (!may_connect(caller)) return false;
   const std::uint64_t number = ++last_connection_;
   const int descriptor = socket.get();
@@ -169,13 +136,8 @@ void Server::serve(std::uint64_t number, protocol::Line line) {
   }
   Connection& connection = connections_.at(number);
   ++connection.unanswered;
-  serve_call({.server = *this,
-              .host = host_,
-              .workers = workers_,
-              .caller = connection.caller,
-              .connection = number,
-              .request = std::move(*request),
-              .descriptor = std::move(line.descriptor)});
+  api_.serve(request->call, connection.caller, std::move(request->with), std::move(line.descriptor),
+             std::make_shared<SocketResponder>(*this, number, request->id));
 }
 
 void Server::send(std::uint64_t number, std::string line, io::FileDescriptor descriptor) {
@@ -231,51 +193,7 @@ void Server::drop(std::uint64_t number) {
   if (found == connections_.end()) return;
   poller_.remove(found->second.channel.descriptor());
   connections_.erase(found);
-  std::erase_if(waiting_, [&](const Waiting& one) { return one.connection == number; });
-}
-
-// --- who waits for jobs
-
-void Server::wait_for(const Call& call, std::vector<core::JobId> jobs) {
-  Waiting waiting{call.connection, call.request.id, std::move(jobs), {}, {}};
-  waiting.asked_for.insert(waiting.jobs.begin(), waiting.jobs.end());
-  for (const core::JobId id : waiting.jobs) {
-    const JobRecord& job = *host_.cluster().find(id);
-    send(waiting.connection,
-         protocol::event_line(waiting.request, progress_json(host_.cluster(), job)));
-    if (!job.decided) waiting.undecided.insert(id);
-  }
-  if (waiting.undecided.empty()) {
-    answer(waiting);
-  } else {
-    waiting_.push_back(std::move(waiting));
-  }
-}
-
-void Server::answer(const Waiting& waiting) {
-  nlohmann::ordered_json list = nlohmann::ordered_json::array();
-  for (const core::JobId id : waiting.jobs) {
-    const JobRecord& job = *host_.cluster().find(id);
-    list.push_back({{"job", id.value},
-                    {"state", to_text(job.phase())},
-                    {"outcome", validator::to_text(job.decided->outcome)}});
-  }
-  CallAnswer all;
-  all.result["jobs"] = std::move(list);
-  answer(waiting.connection, waiting.request, std::move(all));
-}
-
-void Server::job_changed(core::JobId id) {
-  const JobRecord* job = host_.cluster().find(id);
-  if (job == nullptr) return;
-  for (Waiting& waiting : waiting_) {
-    if (!waiting.asked_for.contains(id)) continue;
-    send(waiting.connection,
-         protocol::event_line(waiting.request, progress_json(host_.cluster(), *job)));
-    if (job->decided) waiting.undecided.erase(id);
-    if (waiting.undecided.empty()) answer(waiting);
-  }
-  std::erase_if(waiting_, [](const Waiting& waiting) { return waiting.undecided.empty(); });
+  api_.drop_disconnected();
 }
 
 }  // namespace nexa::daemon

@@ -1,52 +1,18 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "core/result.hpp"
-#include "daemon/host.hpp"
-#include "daemon/store/input_copies.hpp"
-#include "daemon/store/input_owners.hpp"
+#include "daemon/api/api.hpp"
 #include "io/os/poller.hpp"
-#include "io/os/workers.hpp"
 #include "protocol/connection.hpp"
 #include "protocol/protocol.hpp"
 
 namespace nexa::daemon {
-
-/// Who calls, by the kernel's word.
-struct Caller {
-  std::string user;
-  bool is_admin = false;  ///< root, the user of the daemon, or one whom the cluster's file names
-};
-
-/// What a call is answered with.
-struct CallAnswer {
-  nlohmann::ordered_json result = nlohmann::ordered_json::object();
-  io::FileDescriptor descriptor;
-};
-using CallOutcome = std::variant<CallAnswer, protocol::CallError>;
-
-class Server;
-
-/// A call in progress: what was asked, and by whom.
-struct Call {
-  Server& server;
-  Host& host;
-  io::Workers& workers;
-  Caller caller;
-  std::uint64_t connection = 0;
-  protocol::Request request;
-  io::FileDescriptor descriptor;  ///< that came along; not open: none
-
-  /// Answers it, now or later; once.
-  void answer(CallOutcome outcome) const;
-};
 
 /// Serves clients at a Unix socket.
 ///
@@ -68,7 +34,7 @@ class Server {
 
   /// Errors: those of `listen_at`.
   static core::Result<std::unique_ptr<Server>> open(const Options& options, io::Poller& poller,
-                                                    Host& host, io::Workers& workers);
+                                                    Api& api);
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
   ~Server();
@@ -79,16 +45,7 @@ class Server {
 
   /// Sends what clients are to be told.
   void flush();
-  [[nodiscard]] bool is_asked_to_stop() const { return stop_; }
-  void ask_to_stop() { stop_ = true; }
   [[nodiscard]] std::size_t connections() const { return connections_.size(); }
-
-  // For calls.
-  void answer(std::uint64_t connection, std::uint64_t request, CallOutcome outcome);
-  /// Tells the caller of each change of these jobs, and answers once all of them are decided.
-  void wait_for(const Call& call, std::vector<core::JobId> jobs);
-  [[nodiscard]] InputCopies& input_copies() { return *input_copies_; }
-  [[nodiscard]] InputOwners& input_owners() { return input_owners_; }
 
  private:
   struct Connection {
@@ -98,16 +55,9 @@ class Server {
     io::Poller::Happened wanted{.readable = true, .writable = false};
     bool broken = false;
   };
-  struct Waiting {
-    std::uint64_t connection = 0;
-    std::uint64_t request = 0;
-    std::vector<core::JobId> jobs;    ///< in the order of the answer
-    std::set<core::JobId> asked_for;  ///< the same
-    std::set<core::JobId> undecided;  ///< of them
-  };
+  class SocketResponder;
 
-  Server(Options options, io::Poller& poller, Host& host, io::Workers& workers,
-         io::FileDescriptor listener, std::unique_ptr<InputCopies> input_copies);
+  Server(Options options, io::Poller& poller, Api& api, io::FileDescriptor listener);
   void accept();
   [[nodiscard]] bool may_connect(const Caller& caller) const;
   void read(std::uint64_t number);
@@ -117,26 +67,15 @@ class Server {
   void send(std::uint64_t number, std::string line, io::FileDescriptor descriptor = {});
   void watch(Connection& connection);
   void drop(std::uint64_t number);
-  void job_changed(core::JobId job);
-  /// True once it is answered.
-  void answer(const Waiting& waiting);
-  [[nodiscard]] Caller caller_of(std::uint32_t user) const;
+  void answer(std::uint64_t connection, std::uint64_t request, CallOutcome outcome);
 
   Options options_;
   io::Poller& poller_;
-  Host& host_;
-  io::Workers& workers_;
+  Api& api_;
   io::FileDescriptor listener_;
-  std::unique_ptr<InputCopies> input_copies_;
-  InputOwners input_owners_;
   std::map<std::uint64_t, Connection> connections_;
   std::uint64_t last_connection_ = 0;
-  std::vector<Waiting> waiting_;
   std::set<std::uint64_t> to_flush_;
-  bool stop_ = false;
 };
-
-/// Finds the call and lets it answer. Unknown ones are answered with the nearest known name.
-void serve_call(Call&& call);
 
 }  // namespace nexa::daemon

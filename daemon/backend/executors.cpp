@@ -178,10 +178,6 @@ void Executors::stop(const Key& key, core::Time now) {
   found->second.kill_at = now + time_to_stop;
 }
 
-void Executors::stop_all(core::Time now) {
-  for (const auto& [key, running] : replicas_) stop(key, now);
-}
-
 void Executors::advance(core::Time now) {
   for (auto& [key, running] : replicas_) {
     if (!running.kill_at || *running.kill_at > now) continue;

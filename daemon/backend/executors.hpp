@@ -62,8 +62,6 @@ class Executors {
   void advance(core::Time now);
   [[nodiscard]] std::optional<core::Time> next_event() const;
   [[nodiscard]] std::size_t running() const { return replicas_.size(); }
-  /// Asks all of them to end.
-  void stop_all(core::Time now);
 
  private:
   struct Running {

@@ -127,7 +127,6 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
   auto nodes = NodeServer::open(std::move(options), poller, std::move(handlers));
   if (!nodes) return nodes.error();
   slurm->nodes_ = std::move(*nodes);
-  slurm->take_what_is_there();
   return slurm;
 }
 
@@ -153,6 +152,10 @@ void SlurmReplicas::submit(const JobRecord& job, const QueuedReplica& replica) {
   } else {
     offer(job, replica);
   }
+}
+
+void SlurmReplicas::submit(const core::ReplicaAttempt& key) {
+  if (const auto* queued = find_queued(key)) submit(*host_.cluster().find(key.job), *queued);
 }
 
 void SlurmReplicas::cancel(const core::ReplicaAttempt& key) {
@@ -224,7 +227,7 @@ void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
       if (known.contains(key) || submit_at_.contains(key)) continue;
       submit(*host_.cluster().find(key.job), *queued);
     } else if (const ReplicaRecord* replica = find_begun(key)) {
-      if (!known.contains(key)) give_up_at_.try_emplace(key, host_.now() + patience_with_results);
+      if (!known.contains(key)) give_up_at_.try_emplace(key, host_.now() + upload_timeout);
       if (replica->stopped) gateway_.cancel(key);
     }
   }
@@ -322,7 +325,7 @@ void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& 
   refuse(key, "Slurm says '" + message + "'; " + request, true);
 }
 
-std::string SlurmReplicas::waiting_text(const core::ReplicaAttempt& key) const {
+std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const {
   if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
     return "waits until Slurm takes it: " + refusal->second;
   }
@@ -334,7 +337,7 @@ std::string SlurmReplicas::waiting_text(const core::ReplicaAttempt& key) const {
 }
 
 void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
-  const core::Duration time = has_result(job) ? patience_with_results : patience_without_results;
+  const core::Duration time = has_result(job) ? upload_timeout : patience_without_results;
   const auto waiting = give_up_at_.try_emplace(job.key, core::Time::max()).first;
   waiting->second = std::min(waiting->second, host_.now() + time);
 }

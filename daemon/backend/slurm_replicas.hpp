@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "daemon/backend/backend.hpp"
 #include "daemon/backend/node_server.hpp"
 #include "daemon/backend/slurm_batch_jobs.hpp"
 #include "daemon/backend/slurm_gateway.hpp"
@@ -26,38 +27,31 @@ class Host;
 /// lost.
 ///
 /// A replica that its user or an administrator ends by `scancel` ends its job.
-class SlurmReplicas {
+class SlurmReplicas final : public Backend {
  public:
-  /// How long a node that has a result is waited for, once Slurm says that its job has ended, or
-  /// nexad has been away. It keeps the result, and sends it again until it is taken.
-  static constexpr core::Duration patience_with_results = core::seconds(120);
-
   /// Listens for nodes and starts the gateway. Users who come to the same port are `serve_user`'s
   /// (`NodeHandlers`). The cluster must have `ClusterFile::slurm`; all of these must outlive this.
   /// Errors: those of listening.
   static core::Result<std::unique_ptr<SlurmReplicas>> open(
       io::Poller& poller, Host& host,
       std::function<void(io::FileDescriptor, std::uint32_t)> serve_user);
-  SlurmReplicas(const SlurmReplicas&) = delete;
-  SlurmReplicas& operator=(const SlurmReplicas&) = delete;
 
-  /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
-  void submit(const JobRecord& job, const QueuedReplica& replica);
-  /// Takes an attempt out of it, or ends it.
-  void cancel(const core::ReplicaAttempt& key);
-
-  void decided(const JobRecord& job) {
+  void submit(const core::ReplicaAttempt& key) override;
+  void cancel(const core::ReplicaAttempt& key) override;
+  void advance(core::Time now) override;
+  [[nodiscard]] std::optional<core::Time> next_event() const override;
+  [[nodiscard]] std::string pending_reason(const core::ReplicaAttempt& key) const override;
+  [[nodiscard]] bool is_remote() const override { return true; }
+  void resume(const core::ReplicaAttempt& key) override;
+  void job_decided(const JobRecord& job) override {
     killed_.erase(job.id);
     batch_jobs_.decided(job);
   }
 
-  /// What is due.
-  void advance(core::Time now);
-  [[nodiscard]] std::optional<core::Time> next_event() const;
+  /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
+  void submit(const JobRecord& job, const QueuedReplica& replica);
   /// What Slurm said last of a replica that waits or runs; null if nothing.
   [[nodiscard]] const SlurmJob* find(const core::ReplicaAttempt& key) const;
-  /// Where a replica waits, and why: `waits in Slurm as job 5: Resources`.
-  [[nodiscard]] std::string waiting_text(const core::ReplicaAttempt& key) const;
 
  private:
   SlurmReplicas(io::Poller& poller, Host& host);
@@ -81,7 +75,6 @@ class SlurmReplicas {
   void look_for_killing(const core::ReplicaAttempt& key);
   void count_killed(core::JobId job);
 
-  void take_what_is_there();
   void handed_in(const core::ReplicaAttempt& key);
   [[nodiscard]] const ReplicaRecord* find_running(const core::ReplicaAttempt& key,
                                                   const std::string& node) const;

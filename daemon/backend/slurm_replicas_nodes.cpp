@@ -10,17 +10,11 @@ namespace nexa::daemon {
 using core::Result;
 
 /// Results that came whole when nexad was about to end are not announced again.
-void SlurmReplicas::take_what_is_there() {
-  std::vector<core::ReplicaAttempt> there;
-  for (const auto& [id, job] : host_.cluster().jobs()) {
-    for (const ReplicaRecord& replica : job.replicas) {
-      if (replica.phase != ReplicaPhase::on_node) continue;
-      if (std::filesystem::exists(host_.folder_of(job, replica))) {
-        there.push_back({id, replica.replica, replica.attempt});
-      }
-    }
-  }
-  for (const core::ReplicaAttempt& key : there) handed_in(key);
+void SlurmReplicas::resume(const core::ReplicaAttempt& key) {
+  const ReplicaRecord* replica = find_begun(key);
+  if (replica == nullptr) return;
+  if (std::filesystem::exists(host_.folder_of(*host_.cluster().find(key.job), *replica)))
+    handed_in(key);
 }
 
 void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {

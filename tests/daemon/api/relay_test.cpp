@@ -135,8 +135,9 @@ class RelayTest : public ::testing::Test {
                                                      .version = "test"},
                                                     poller_));
   std::unique_ptr<io::Workers> workers_ = value_of(io::Workers::create(poller_, 1));
+  std::unique_ptr<Api> api_ = value_of(Api::create(poller_, *host_, *workers_));
   std::unique_ptr<Server> server_ =
-      value_of(Server::open({.socket = scratch_.file("socket")}, poller_, *host_, *workers_));
+      value_of(Server::open({.socket = scratch_.file("socket")}, poller_, *api_));
   std::vector<std::thread> relays_;
   std::unique_ptr<NodeServer> nodes_ = value_of(
       NodeServer::open({.address = "127.0.0.1:0",

@@ -312,7 +312,7 @@ class SlurmReplicasTest : public ::testing::Test {
                               .program = "/bin/false",
                               .version = "test"},
                              poller_));
-    slurm_ = taken(SlurmReplicas::open(poller_, *host_, {}));
+    slurm_ = dynamic_cast<SlurmReplicas*>(&host_->backend());
   }
 
   JobId ask(const core::JobDescription& description = small_job()) {
@@ -345,7 +345,7 @@ class SlurmReplicasTest : public ::testing::Test {
   io::testing::Scratch scratch_;
   io::Poller poller_ = taken(io::Poller::create());
   std::unique_ptr<Host> host_;
-  std::unique_ptr<SlurmReplicas> slurm_;
+  SlurmReplicas* slurm_ = nullptr;
 };
 
 TEST_F(SlurmReplicasTest, WhoCancelsAReplicaCancelsItsJobUnlessItHasAResult) {

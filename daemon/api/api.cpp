@@ -1,0 +1,128 @@
+#include "daemon/api/api.hpp"
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+/// The name of a user as accounts of the ledger spell it.
+std::string user_name(uid_t user) {
+  std::array<char, 4096> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  if (::getpwuid_r(user, &entry, buffer.data(), buffer.size(), &found) != 0 || found == nullptr) {
+    return "uid" + std::to_string(user);
+  }
+  std::string name = entry.pw_name;
+  const auto is_plain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == '-';
+  };
+  // Two users must never share an account because their names were made plain.
+  if (name.empty() || name.size() > 64 || !std::all_of(name.begin(), name.end(), is_plain)) {
+    return "uid" + std::to_string(user);
+  }
+  return name;
+}
+
+}  // namespace
+
+Api::Api(Host& host, io::Workers& workers, std::unique_ptr<InputCopies> input_copies)
+    : host_(host),
+      workers_(workers),
+      input_copies_(std::move(input_copies)),
+      input_owners_(host.history()) {
+  for (const auto& [id, job] : host_.cluster().jobs()) {
+    for (const core::JobInput& input : job.description.inputs) {
+      if (input.sha256) input_owners_.note(job.user, *input.sha256);
+    }
+  }
+  host.on_job_changed([this](core::JobId job) { job_changed(job); });
+}
+
+core::Result<std::unique_ptr<Api>> Api::create(io::Poller& poller, Host& host,
+                                               io::Workers& workers) {
+  auto copies = InputCopies::create(poller, host.cache());
+  if (!copies) return copies.error();
+  return std::unique_ptr<Api>(new Api(host, workers, std::move(*copies)));
+}
+
+Api::~Api() {
+  host_.on_job_changed({});
+}
+
+void Api::serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
+                io::FileDescriptor body, std::shared_ptr<Responder> responder) {
+  serve_call(name, {.api = *this,
+                    .host = host_,
+                    .workers = workers_,
+                    .caller = std::move(caller),
+                    .params = std::move(params),
+                    .body = std::move(body),
+                    .responder = std::move(responder)});
+}
+
+Caller Api::caller_of(std::uint32_t uid) const {
+  Caller caller;
+  caller.user = user_name(uid);
+  const auto& named = host_.cluster().setup().administrators;
+  caller.is_admin = uid == 0 || uid == ::geteuid() ||
+                    std::find(named.begin(), named.end(), caller.user) != named.end();
+  return caller;
+}
+
+void Api::drop_disconnected() {
+  std::erase_if(waiting_, [](const Waiting& one) { return !one.responder->is_connected(); });
+}
+
+// --- who waits for jobs
+
+void Api::wait_for(const Call& call, std::vector<core::JobId> jobs) {
+  Waiting waiting{call.responder, std::move(jobs), {}, {}};
+  waiting.asked_for.insert(waiting.jobs.begin(), waiting.jobs.end());
+  for (const core::JobId id : waiting.jobs) {
+    const JobRecord& job = *host_.cluster().find(id);
+    waiting.responder->send_event(progress_json(host_.cluster(), job));
+    if (!job.decided) waiting.undecided.insert(id);
+  }
+  if (waiting.undecided.empty()) {
+    answer(waiting);
+  } else {
+    waiting_.push_back(std::move(waiting));
+  }
+}
+
+void Api::answer(const Waiting& waiting) {
+  nlohmann::ordered_json list = nlohmann::ordered_json::array();
+  for (const core::JobId id : waiting.jobs) {
+    const JobRecord& job = *host_.cluster().find(id);
+    list.push_back({{"job", id.value},
+                    {"state", to_text(job.phase())},
+                    {"outcome", validator::to_text(job.decided->outcome)}});
+  }
+  CallAnswer all;
+  all.result["jobs"] = std::move(list);
+  waiting.responder->answer(std::move(all));
+}
+
+void Api::job_changed(core::JobId id) {
+  const JobRecord* job = host_.cluster().find(id);
+  if (job == nullptr) return;
+  for (Waiting& waiting : waiting_) {
+    if (!waiting.asked_for.contains(id)) continue;
+    waiting.responder->send_event(progress_json(host_.cluster(), *job));
+    if (job->decided) waiting.undecided.erase(id);
+    if (waiting.undecided.empty()) answer(waiting);
+  }
+  std::erase_if(waiting_, [](const Waiting& waiting) { return waiting.undecided.empty(); });
+}
+
+}  // namespace nexa::daemon

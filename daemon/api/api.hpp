@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <set>
+#include <string_view>
+#include <vector>
+
+#include "core/result.hpp"
+#include "daemon/api/call.hpp"
+#include "daemon/host.hpp"
+#include "daemon/store/input_copies.hpp"
+#include "daemon/store/input_owners.hpp"
+#include "io/os/poller.hpp"
+#include "io/os/workers.hpp"
+
+namespace nexa::daemon {
+
+/// The calls of nexad with their authorization, shared by all transports. A transport authenticates
+/// the caller, passes each request to `serve`, and delivers the response.
+class Api {
+ public:
+  /// All three must outlive the result. Errors: `io`.
+  static core::Result<std::unique_ptr<Api>> create(io::Poller& poller, Host& host,
+                                                   io::Workers& workers);
+  Api(const Api&) = delete;
+  Api& operator=(const Api&) = delete;
+  ~Api();
+
+  /// Runs the handler of a call. An unknown name is answered with the nearest known one.
+  void serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
+             io::FileDescriptor body, std::shared_ptr<Responder> responder);
+  [[nodiscard]] Caller caller_of(std::uint32_t uid) const;
+  /// Drops the waiting calls of clients that have disconnected.
+  void drop_disconnected();
+
+  [[nodiscard]] bool is_asked_to_stop() const { return stop_; }
+  void ask_to_stop() { stop_ = true; }
+
+  // For handlers.
+  /// Sends an event for each change of these jobs, and answers once all of them are decided.
+  void wait_for(const Call& call, std::vector<core::JobId> jobs);
+  [[nodiscard]] InputCopies& input_copies() { return *input_copies_; }
+  [[nodiscard]] InputOwners& input_owners() { return input_owners_; }
+
+ private:
+  struct Waiting {
+    std::shared_ptr<Responder> responder;
+    std::vector<core::JobId> jobs;    ///< in the order of the answer
+    std::set<core::JobId> asked_for;  ///< the same
+    std::set<core::JobId> undecided;  ///< of them
+  };
+
+  Api(Host& host, io::Workers& workers, std::unique_ptr<InputCopies> input_copies);
+  void job_changed(core::JobId id);
+  void answer(const Waiting& waiting);
+
+  Host& host_;
+  io::Workers& workers_;
+  std::unique_ptr<InputCopies> input_copies_;
+  InputOwners input_owners_;
+  std::vector<Waiting> waiting_;
+  bool stop_ = false;
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,60 @@
+#pragma once
+
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "io/os/posix_file.hpp"
+#include "io/os/workers.hpp"
+#include "protocol/protocol.hpp"
+
+namespace nexa::daemon {
+
+class Api;
+class Host;
+
+/// The user that a transport has authenticated.
+struct Caller {
+  std::string user;
+  bool is_admin = false;  ///< root, the user of the daemon, or one whom the cluster's file names
+};
+
+/// What a call is answered with.
+struct CallAnswer {
+  nlohmann::ordered_json result = nlohmann::ordered_json::object();
+  io::FileDescriptor descriptor;
+};
+using CallOutcome = std::variant<CallAnswer, protocol::CallError>;
+
+/// The way back to the client of one call. A transport must hold what it is given until the host
+/// has committed, and discards it if the client has disconnected.
+class Responder {
+ public:
+  Responder() = default;
+  Responder(const Responder&) = delete;
+  Responder& operator=(const Responder&) = delete;
+  virtual ~Responder() = default;
+
+  /// Any number of events may precede the answer.
+  virtual void send_event(const nlohmann::ordered_json& event) = 0;
+  virtual void answer(CallOutcome outcome) = 0;
+  [[nodiscard]] virtual bool is_connected() const = 0;
+};
+
+/// A call in progress, whatever transport it came by.
+struct Call {
+  Api& api;
+  Host& host;
+  io::Workers& workers;
+  Caller caller;
+  nlohmann::ordered_json params;
+  io::FileDescriptor body;  ///< an uploaded file; not open: none
+  std::shared_ptr<Responder> responder;
+
+  /// Answers it, now or later; once.
+  void answer(CallOutcome outcome) const { responder->answer(std::move(outcome)); }
+};
+
+}  // namespace nexa::daemon
