@@ -13,16 +13,16 @@ help: ## list the targets
 	@echo "usage: make TARGET [JOBS=n]"
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-demo: build ## install what is missing, build, run a real trace, write a report
+demo: setup ## install what is missing, build nexa, run a real trace, write a report
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target nexa
 	@mkdir -p out
 	$(nexa) sim run $(DEMO) --report out/demo.html --out out/demo.h5 --csv out/demo
+	cmake --build --preset release --parallel $(JOBS) --target nexad
+	@echo "The report is out/demo.html"
 
 test: setup-test setup-slurm ## install what is missing, build, run all tests but the long ones
-	cmake --preset test
-	cmake --build --preset test --parallel $(JOBS)
-	ctest --preset test --parallel $(JOBS)
-	ctest --preset clusters
-	fuzz/run.sh smoke
+	JOBS=$(JOBS) tests/run.sh
 
 test-all: setup-test setup-slurm ## like test, with the long tests
 	cmake --preset test

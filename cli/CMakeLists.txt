@@ -5,7 +5,6 @@ nexa_module(cli DEPENDS core tier ledger validator scheduler coordinator simulat
 
 add_executable(nexa main.cpp)
 target_link_libraries(nexa PRIVATE nexa_cli nexa_compiler)
-nexa_lint(nexa)
 if(TARGET nexa_mpi)
   add_dependencies(nexa nexa_mpi)
 endif()

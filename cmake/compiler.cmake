@@ -44,6 +44,15 @@ if(NEXA_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(nexa_compiler INTERFACE -Wno-subobject-linkage)
 endif()
 
+if(NEXA_DEVELOPER_MODE)
+  # Optimising the modules that do I/O takes longer than it saves the tests.
+  set(NEXA_HOST_CODE_OPTIONS $<$<CONFIG:Release>:-O1>)
+  find_program(NEXA_LLD ld.lld)
+  if(NEXA_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    target_link_options(nexa_compiler INTERFACE -fuse-ld=lld)
+  endif()
+endif()
+
 # nexa_instrument(flag...): compiles and links every target with these flags.
 function(nexa_instrument)
   # Reports name files and lines, and want no more than that; more makes large objects slowly.
@@ -67,13 +76,6 @@ endif()
 if(NEXA_FUZZERS)
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     message(FATAL_ERROR "the fuzzers need clang, found ${CMAKE_CXX_COMPILER_ID}: use --preset dev")
-  endif()
-endif()
-
-if(NEXA_CLANG_TIDY)
-  find_program(NEXA_CLANG_TIDY_PROGRAM NAMES clang-tidy-14 clang-tidy)
-  if(NOT NEXA_CLANG_TIDY_PROGRAM)
-    message(FATAL_ERROR "clang-tidy was not found: install Debian's package 'clang-tidy'")
   endif()
 endif()
 

@@ -17,10 +17,13 @@ function(nexa_module name)
   target_sources(nexa_${name} PUBLIC
     FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
   nexa_unity(nexa_${name})
-  target_compile_options(nexa_${name} PRIVATE ${NEXA_TESTED_CODE_OPTIONS})
+  if(name MATCHES "^(io|protocol|worker|daemon|daemon_state|experiment|cli)$")
+    target_compile_options(nexa_${name} PRIVATE ${NEXA_HOST_CODE_OPTIONS})
+  else()
+    target_compile_options(nexa_${name} PRIVATE ${NEXA_TESTED_CODE_OPTIONS})
+  endif()
   list(TRANSFORM arg_DEPENDS PREPEND nexa_)
   target_link_libraries(nexa_${name} PUBLIC ${arg_DEPENDS} PRIVATE nexa_compiler ${arg_LIBRARIES})
-  nexa_lint(nexa_${name})
 endfunction()
 
 # nexa_unity(TARGET...)
@@ -28,20 +31,6 @@ endfunction()
 # Compiles the sources of each target several at a time, unless NEXA_UNITY_BUILD is off. Two thirds
 # of what a source takes alone are its headers and their templates.
 function(nexa_unity)
-  set(sources_at_once 24)
-  if(NEXA_CLANG_TIDY)
-    # All, so that two helpers of one name are found now, and not when a new file makes them meet.
-    set(sources_at_once 0)
-  endif()
   set_target_properties(${ARGN} PROPERTIES
-    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE ${sources_at_once})
-endfunction()
-
-# Runs clang-tidy on a target's sources where that was asked for. That sources include sources is
-# how a unity build is made.
-function(nexa_lint target)
-  if(NEXA_CLANG_TIDY)
-    set_target_properties(${target} PROPERTIES CXX_CLANG_TIDY
-      "${NEXA_CLANG_TIDY_PROGRAM};--quiet;--checks=-bugprone-suspicious-include")
-  endif()
+    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 24)
 endfunction()

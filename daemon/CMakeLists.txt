@@ -11,6 +11,5 @@ target_link_libraries(nexad PRIVATE nexa_daemon nexa_compiler CLI11::CLI11
   spdlog::spdlog fmt::fmt nexa_build_info)
 # Its fork server looks functions up once, and not each of the processes that it forks.
 target_link_options(nexad PRIVATE -Wl,-z,relro,-z,now)
-nexa_lint(nexad)
 # Beside `nexa`, which starts it.
 set_target_properties(nexad PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/cli")

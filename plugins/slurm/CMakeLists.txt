@@ -2,6 +2,7 @@
 # files beside this one are what they share. Those need no Slurm, and are tested without it.
 include(slurm)
 
+add_compile_options(${NEXA_HOST_CODE_OPTIONS})
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_INTERPROCEDURAL_OPTIMIZATION OFF)  # which does not know what Slurm looks up by name
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
@@ -23,7 +24,6 @@ target_sources(nexa_slurm_common PUBLIC
   FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
 target_link_libraries(nexa_slurm_common PUBLIC nexa_slurm_modules Boost::headers Threads::Threads
   PRIVATE nexa_compiler)
-nexa_lint(nexa_slurm_common)
 
 # Only these files of the gateway speak to Slurm.
 set(slurm_sources gateway/main.cpp gateway/job_record.cpp gateway/slurm_controller.cpp
@@ -33,7 +33,6 @@ list(REMOVE_ITEM sources ${slurm_sources})
 add_library(nexa_slurm_gateway STATIC ${sources})
 target_link_libraries(nexa_slurm_gateway PUBLIC nexa_slurm_common
   PRIVATE nexa_compiler nlohmann_json::nlohmann_json)
-nexa_lint(nexa_slurm_gateway)
 
 # The engine for sched/nexapod, the reader of policy files, and the writer of its log.
 file(GLOB sources CONFIGURE_DEPENDS
@@ -62,7 +61,6 @@ add_library(nexa_slurm_scheduling STATIC ${scheduling_sources})
 target_sources(nexa_slurm_scheduling PUBLIC
   FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
 target_link_libraries(nexa_slurm_scheduling PUBLIC nexa_slurm_engine PRIVATE nexa_compiler)
-nexa_lint(nexa_slurm_scheduling)
 
 # Not the other two, of which each plugin takes only the few objects that it needs.
 nexa_unity(nexa_slurm_gateway nexa_slurm_engine nexa_slurm_scheduling)
@@ -75,7 +73,6 @@ endif()
 
 add_executable(nexa-slurm ${slurm_sources})
 target_link_libraries(nexa-slurm PRIVATE nexa_slurm_gateway nexa_slurm_library nexa_compiler)
-nexa_lint(nexa-slurm)
 
 set(exports "${CMAKE_CURRENT_SOURCE_DIR}/plugins/exports.map")
 get_filename_component(slurm_plugin_folder "${NEXA_SLURM_SELECT_PLUGIN}" DIRECTORY)
@@ -112,7 +109,6 @@ foreach(source IN LISTS sources)
     set_target_properties(${plugin} PROPERTIES
       NO_SONAME ON BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH "${slurm_plugin_folder}")
   endif()
-  nexa_lint(${plugin})
   list(APPEND plugins ${plugin})
 endforeach()
 add_dependencies(nexa_slurm nexa-slurm ${plugins})

@@ -2,7 +2,7 @@
 # builds that have the plugins. These mostly wait, so the preset `clusters` runs several at a time.
 
 file(GLOB sources CONFIGURE_DEPENDS "*_test.cpp")
-nexa_test_program(test_slurm slurm LABEL slurm TIMEOUT 600
+nexa_test_program(test_slurm slurm LABEL host TIMEOUT 600
   LIBRARIES nexa_slurm_gateway nexa_slurm_scheduling SOURCES ${sources})
 
 if(NOT TARGET nexa-slurm)
@@ -12,7 +12,8 @@ file(GLOB scripts CONFIGURE_DEPENDS "*_test.py")
 
 # nexa_slurm_test(NAME SCRIPT LABEL [VARIABLE=value...])
 function(nexa_slurm_test name script label)
-  add_test(NAME ${name} COMMAND "${Python3_EXECUTABLE}" "${script}")
+  add_test(NAME ${name} COMMAND "${Python3_EXECUTABLE}" "${script}"
+    $<$<STREQUAL:${label},cluster>:--verbose> COMMAND_EXPAND_LISTS)
   set(environment "NEXA=$<TARGET_FILE:nexa>" "SOURCE_DIR=${PROJECT_SOURCE_DIR}" ${ARGN})
   set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "${environment}")

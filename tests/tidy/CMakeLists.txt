@@ -28,6 +28,7 @@ nexa_tidy_test(purity_finds_violations
 
 nexa_tidy_test(build_info_names_the_commit
   "${Python3_EXECUTABLE}" "${folder}/build_info_test.py")
+nexa_tidy_test(summary_lists_skips "${Python3_EXECUTABLE}" "${folder}/summary_test.py")
 nexa_tidy_test(missing_library_is_named
   "${Python3_EXECUTABLE}" "${folder}/missing_library_test.py")
 nexa_tidy_test(setup_installs_what_is_missing

@@ -11,21 +11,31 @@ import re
 import tidy
 
 # Which modules each module may include, as in docs/dev/architecture.md.
+PURE = {"core", "tier", "ledger", "validator", "scheduler", "coordinator", "simulator"}
+DECISIONS = PURE - {"simulator"}
 MODULES = {
     "core": set(),
     "tier": {"core"},
     "ledger": {"core"},
     "validator": {"core"},
-    "scheduler": {"core", "tier", "ledger", "validator"},
-    "simulator": {"core", "tier", "ledger", "validator", "scheduler"},
-    "tuner": {"core", "tier", "ledger", "validator", "scheduler", "simulator"},
-    "io": {"core", "tier", "ledger", "validator", "scheduler"},
-    "plugins": {"core", "tier", "ledger", "validator", "scheduler", "io"},
-    "daemon": {"core", "tier", "ledger", "validator", "scheduler", "io"},
-    "cli": {"core", "tier", "ledger", "validator", "scheduler", "simulator", "tuner", "io",
-            "daemon"},
+    "scheduler": {"core"},
+    "coordinator": DECISIONS,
+    "simulator": DECISIONS,
+    "tuner": PURE,
+    "io": DECISIONS,
+    "plugins": {"core", "validator", "scheduler", "io"},
+    "protocol": {"core", "io"},
+    "worker": {"core", "validator", "io", "protocol"},
+    "daemon": DECISIONS | {"io", "protocol", "worker"},
+    "experiment": PURE | {"tuner", "io"},
+    "cli": PURE | {"tuner", "io", "protocol", "worker", "daemon", "experiment"},
 }
-PURE = {"core", "tier", "ledger", "validator", "scheduler", "simulator"}
+# daemon/state is pure too. Beyond the pure modules it may include only these, which do no I/O.
+STATE_INCLUDES = (r"daemon/state/.+|protocol/control_job\.hpp|io/(text/.+|crypto/sha256\.hpp"
+                  r"|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
+# All their sources are in subdirectories.
+WITHOUT_LOOSE_FILES = ("io", "experiment")
+HOSTS = {"io", "protocol", "worker", "daemon", "experiment", "cli"}
 
 # Which modules may include the headers of a library. A header that matches no row and is not of
 # the standard library is a finding in every module.
@@ -36,12 +46,13 @@ LIBRARIES = [
     (r"(zlib|zconf)\.h", {"io"}),
     (r"sodium(\.h|/.+)", {"io"}),
     (r"curl/.+", {"io"}),
+    (r"seccomp\.h", {"io"}),
     (r"munge\.h", {"io"}),
     (r"archive(_entry)?\.h|re2/.+", {"io"}),
     (r"openssl/.+", {"io"}),
     (r"(sqlite3|libpq-fe)\.h", {"io"}),
-    (r"nlohmann/.+", {"io", "cli", "daemon", "plugins"}),
-    (r"fmt/.+", {"io", "tuner", "cli", "daemon"}),
+    (r"nlohmann/.+", HOSTS | {"plugins"}),
+    (r"fmt/.+", HOSTS | {"tuner"}),
     (r"spdlog/.+", {"cli", "daemon"}),
     (r"CLI/.+", {"cli", "daemon"}),
     (r"httplib\.h", {"cli", "daemon"}),
@@ -53,8 +64,8 @@ LIBRARIES = [
     (r"(\w+mmintrin|arm_neon)\.h", {"io"}),
     # POSIX and Linux
     (r"(unistd|fcntl|signal|termios|dirent|dlfcn|fnmatch|poll|pwd|grp|netdb|sched|spawn|cpuid)\.h",
-     {"io", "tuner", "cli", "daemon", "plugins"}),
-    (r"(sys|netinet|arpa|linux)/.+", {"io", "tuner", "cli", "daemon", "plugins"}),
+     HOSTS | {"tuner", "plugins"}),
+    (r"(sys|netinet|arpa|linux)/.+", HOSTS | {"tuner", "plugins"}),
 ]
 
 STANDARD = set("""
@@ -98,13 +109,25 @@ def problem(module, quote, header):
     return "is neither of the standard library nor in the table of tests/tidy/layers.py"
 
 
+def state_problem(quote, header):
+    """Why daemon/state may not include the header, or None."""
+    if quote == "<":
+        is_pure = header in STANDARD - IMPURE or header.startswith(("fmt/", "nlohmann/"))
+    else:
+        is_pure = header.split("/")[0] in DECISIONS or re.fullmatch(STATE_INCLUDES, header)
+    return None if is_pure else "is not allowed in the pure module daemon/state"
+
+
 def check(root):
-    findings = []
+    findings = [f"{path.relative_to(root)}: belongs in a subdirectory"
+                for module in WITHOUT_LOOSE_FILES for path in (root / module).glob("*.[ch]pp")]
     for module in MODULES:
         for path in tidy.files(root / module, "*.cpp", "*.hpp", "*.h", "*.c"):
             for number, text in tidy.lines(path):
                 match = INCLUDE.match(text)
                 why = match and problem(module, match[1], match[2])
+                if match and path.parent == root / "daemon/state":
+                    why = why or state_problem(match[1], match[2])
                 if why:
                     where = f"{path.relative_to(root)}:{number}"
                     findings.append(f"{where}: #include {match[1]}{match[2]} {why}")
@@ -114,17 +137,25 @@ def check(root):
 GOOD = {
     "core/time.hpp": "#pragma once\n#include <chrono>\n#include <cstdint>\n",
     "scheduler/engine.cpp": '#include "scheduler/engine.hpp"\n#include "core/time.hpp"\n',
-    "io/yaml.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "tier/catalog.hpp"\n',
+    "io/os/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "tier/catalog.hpp"\n',
     "cli/main.cpp": "#include <CLI/CLI.hpp>\n#include <nlohmann/json.hpp>\n#include <iostream>\n",
     "plugins/slurm/a.cpp": '#include "config.h"\n#include "src/common/log.h"\n'
                            '#include "plugins/slurm/a.hpp"\n',
     "build/core/generated.cpp": "#include <fstream>\n",
 }
 BAD = [
+    ({"scheduler/a.cpp": '#include "ledger/ledger.hpp"\n'}, "scheduler must not know ledger"),
+    ({"worker/a.cpp": '#include "daemon/host.hpp"\n'}, "worker must not know daemon"),
+    ({"protocol/a.cpp": '#include "worker/executor.hpp"\n'}, "protocol must not know worker"),
+    ({"experiment/run/a.cpp": '#include "cli/app.hpp"\n'}, "experiment must not know cli"),
+    ({"daemon/state/a.cpp": '#include "io/os/storage.hpp"\n'}, "pure module daemon/state"),
+    ({"daemon/state/a.cpp": "#include <fstream>\n"}, "pure module daemon/state"),
+    ({"io/a.hpp": ""}, "belongs in a subdirectory"),
     ({"core/a.cpp": '#include "scheduler/engine.hpp"\n'}, "core must not know scheduler"),
     ({"scheduler/policies/a.cpp": '#include "io/traces/swf.hpp"\n'}, "scheduler must not know io"),
     ({"io/a.cpp": '#include "simulator/simulation.hpp"\n'}, "io must not know simulator"),
-    ({"simulator/a.cpp": '\n  #  include "cli/common/table.hpp"\n'}, r"a\.cpp:2: .* must not know cli"),
+    ({"simulator/a.cpp": '\n  #  include "cli/common/table.hpp"\n'},
+     r"a\.cpp:2: .* must not know cli"),
     ({"daemon/a.cpp": '#include "cli/common/table.hpp"\n'}, "daemon must not know cli"),
     ({"core/a.hpp": "#include <fstream>\n"}, "not allowed in the pure module core"),
     ({"tier/a.hpp": "#include <iostream>\n"}, "not allowed in the pure module tier"),

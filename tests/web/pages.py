@@ -33,7 +33,8 @@ def main():
         skip(f"the tests of the pages need Node {oldest_major()} or newer, found {version}")
     tests = sorted(str(path.relative_to(WEB)) for path in (WEB / "test").glob("*.test.js"))
     os.chdir(WEB)
-    sys.exit(subprocess.run([node, "--test", *tests], check=False).returncode)
+    sys.exit(subprocess.run([node, "--test", "--test-reporter=tap", *tests],
+                            check=False).returncode)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy on the listed files: all product sources, and other files added after 0.1.0.
+
+usage: clang_tidy.py FILE_WITH_PATHS
+
+The files of one module are checked as one translation unit, which parses their headers once and
+finds helpers of the same name before a unity build makes them meet.
+"""
+
+import json
+import os
+import shlex
+import subprocess
+import sys
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[1]
+BUILD = ROOT / "build/tidy"
+OUTSIDE_PRODUCT = ("tests/", "bench/", "fuzz/")
+# These define functions of the same name in several files, such as main.
+CHECKED_ALONE = ("bench/", "fuzz/", "plugins/slurm/plugins/", "tuner/mpi/")
+
+
+def compile_flags() -> dict[str, list[str]]:
+    """The flags of each source, from a configuration without unity builds."""
+    subprocess.run(["cmake", "--preset", "tidy", "--log-level=ERROR"], cwd=ROOT, check=True,
+                   stdout=subprocess.DEVNULL)
+    flags: dict[str, list[str]] = {}
+    for entry in json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8")):
+        words = shlex.split(entry["command"])
+        flags.setdefault(os.path.relpath(entry["file"], ROOT), words[1:words.index("-o")])
+    return flags
+
+
+def flags_for(path: str, flags: dict[str, list[str]]) -> list[str]:
+    """A header, or a source of another configuration, takes the flags of its nearest source."""
+    if path in flags:
+        return flags[path]
+    return flags[max(flags, key=lambda source: len(os.path.commonprefix([source, path])))]
+
+
+def unit_of(path: str) -> str:
+    if path.startswith(CHECKED_ALONE) or path.endswith("/main.cpp"):
+        return path
+    parts = path.split("/")
+    return "/".join(parts[:2]) if parts[0] == "tests" else parts[0]
+
+
+def check(name: str, paths: list[str], flags: list[str]) -> bool:
+    unit = BUILD / f"unit_{name.replace('/', '_')}.cpp"
+    unit.write_text("".join(f'#include "{path}"\n' for path in paths), encoding="utf-8")
+    only = json.dumps([{"name": f"{ROOT}/{path}"} for path in paths])
+    done = subprocess.run(
+        ["clang-tidy", "--quiet", "--checks=-bugprone-suspicious-include", "--header-filter=.*",
+         f"--line-filter={only}", str(unit), "--", *flags],
+        capture_output=True, text=True, check=False)
+    print(f"clang-tidy: {name}, {len(paths)} files\n{done.stdout}", end="", flush=True)
+    if done.returncode != 0 and not done.stdout:
+        print(done.stderr, end="", flush=True)
+    return done.returncode == 0
+
+
+def main() -> int:
+    listed = Path(sys.argv[1]).read_text(encoding="utf-8").splitlines()
+    if ".clang-tidy" in listed:
+        listed = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
+    added = set(subprocess.check_output([ROOT / ".ci/added"], text=True).splitlines())
+    flags = compile_flags()
+    units: dict[tuple[str, tuple[str, ...]], list[str]] = defaultdict(list)
+    for path in listed:
+        is_covered = path in added or not path.startswith(OUTSIDE_PRODUCT)
+        if path.endswith((".cpp", ".hpp")) and is_covered and (ROOT / path).exists():
+            units[unit_of(path), tuple(flags_for(path, flags))].append(path)
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        largest_first = sorted(units.items(), key=lambda unit: -len(unit[1]))
+        results = [pool.submit(check, f"{name}.{number}", paths, list(words))
+                   for number, ((name, words), paths) in enumerate(largest_first)]
+    return 0 if all(result.result() for result in results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
