@@ -3,8 +3,8 @@
 
     growth.py BUILD_DIR [--quick]
 
-Renews the growth section of docs/benchmarks/performance.md and docs/images/growth.svg. The time is that of
-the simulation proper (`simulate_s`), without start and reading; of three runs the least.
+Renews the growth section of docs/benchmarks/performance.md and docs/images/growth.svg. The time is
+that of the simulation proper (`simulate_s`), without start and reading; of three runs the least.
 """
 
 import json

@@ -155,9 +155,6 @@ std::size_t Coordinator::queue_length() const {
 std::size_t Coordinator::running_replicas() const {
   return state_->delegated ? state_->delegated->running_jobs() : state_->engine.running_jobs();
 }
-std::uint64_t Coordinator::engine_steps() const {
-  return state_->steps;
-}
 std::uint64_t Coordinator::engine_events() const {
   return state_->events;
 }

@@ -147,8 +147,6 @@ class Coordinator {
                                                               core::Time now) const;
   [[nodiscard]] std::size_t queue_length() const;
   [[nodiscard]] std::size_t running_replicas() const;
-  /// Steps that the engine took.
-  [[nodiscard]] std::uint64_t engine_steps() const;
   /// Facts that the engine was told.
   [[nodiscard]] std::uint64_t engine_events() const;
   /// Of the engine's commands, as `add_to_hash` folds them.

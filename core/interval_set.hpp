@@ -24,16 +24,10 @@ struct Interval {
 /// sets have equal intervals.
 void canonicalise(std::vector<Interval>& intervals);
 
-/// The number of integers in a canonical set.
-std::uint64_t cardinality(std::span<const Interval> intervals);
-
 /// Batsim's text form, e.g. `1-3 5`. The empty set prints as nothing.
 std::string to_text(std::span<const Interval> intervals);
 
 /// Appends what `to_text` gives.
 void append_text(std::string& out, std::span<const Interval> intervals);
-
-/// Reads the text form; accepts any order and overlaps, and gives the canonical set.
-Result<std::vector<Interval>> parse_interval_set(std::string_view text);
 
 }  // namespace nexa::core

@@ -40,17 +40,6 @@ std::string to_hex(Amount id) {
   return digits;
 }
 
-std::optional<Amount> parse_hex(std::string_view digits) {
-  if (digits.empty() || digits.size() > 32) return std::nullopt;
-  Amount id = 0;
-  for (const char digit : digits) {
-    const bool decimal = digit >= '0' && digit <= '9';
-    if (!decimal && (digit < 'a' || digit > 'f')) return std::nullopt;
-    id = id << 4 | static_cast<Amount>(decimal ? digit - '0' : digit - 'a' + 10);
-  }
-  return id;
-}
-
 std::string to_decimal(const Balance& balance) {
   return (balance.negative ? "-" : "") + to_decimal(balance.magnitude);
 }

@@ -24,10 +24,6 @@ std::optional<Amount> parse_amount(std::string_view digits);
 /// how the journal and messages write the ids of transfers and groups ("01", "0abc").
 std::string to_hex(Amount id);
 
-/// The inverse of `to_hex`; leading zeros are allowed, capital letters are not. Empty if the text
-/// is empty, longer than 32 digits or has another character.
-std::optional<Amount> parse_hex(std::string_view digits);
-
 /// What an account has (credits less debits), or owes. Zero is never negative.
 struct Balance {
   Amount magnitude = 0;

@@ -21,10 +21,6 @@ enum class Continuation : std::uint8_t {
   false_proof,  ///< the proof does not lead from the one to the other
 };
 
-constexpr bool is_contradiction(Continuation how) {
-  return how == Continuation::other_root || how == Continuation::false_proof;
-}
-
 /// The rule by which a witness cosigns, and by which any reader may follow a journal. `proof` is
 /// meant to lead from a tree of `proof_from` entries to `next`; zero entries or none said: there is
 /// no proof. Costs a step per digest of the proof.

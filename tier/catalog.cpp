@@ -134,14 +134,6 @@ core::Result<core::TierId> find_tier(const Catalog& catalog, std::string_view na
   return unknown_name("tier", name, catalog.tiers);
 }
 
-core::Result<core::TierMask> tiers_at_least(const Catalog& catalog, std::string_view name) {
-  const auto lowest = find_tier(catalog, name);
-  if (!lowest) return lowest.error();
-  core::TierMask mask = 0;
-  for (std::size_t i = lowest->value; i < catalog.tiers.size(); ++i) mask |= core::TierMask{1} << i;
-  return mask;
-}
-
 core::Result<CapabilityTiers> tiers_with_capability(const Catalog& catalog, std::string_view name) {
   const auto capability =
       std::find_if(catalog.capabilities.begin(), catalog.capabilities.end(),

@@ -127,9 +127,6 @@ std::vector<CatalogProblem> problems(const Catalog& catalog);
 /// The tier called `name`. Unknown names give `not_found` with a suggestion.
 core::Result<core::TierId> find_tier(const Catalog& catalog, std::string_view name);
 
-/// The tiers that a job with `min_tier: name` may run on: that one and all above it.
-core::Result<core::TierMask> tiers_at_least(const Catalog& catalog, std::string_view name);
-
 /// Where nodes with a capability are found.
 struct CapabilityTiers {
   core::TierMask always = 0;    ///< every node of these tiers has it, by the tier's own rules

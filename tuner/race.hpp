@@ -36,9 +36,6 @@ class Race {
   /// worse while it ran.
   [[nodiscard]] double mean_score(std::size_t candidate) const;
   [[nodiscard]] std::size_t leader() const;
-  [[nodiscard]] std::size_t blocks_of(std::size_t candidate) const {
-    return scores_[candidate].size();
-  }
 
  private:
   void drop_losers();

@@ -42,10 +42,4 @@ Result<std::vector<BundleLine>> parse_bundle(std::string_view text, const std::s
   return lines;
 }
 
-Result<std::vector<BundleLine>> read_bundle(const std::string& path) {
-  const Result<std::string> text = read_file(path, most_bundle_bytes);
-  if (!text) return text.error();
-  return parse_bundle(*text, path);
-}
-
 }  // namespace nexa::io

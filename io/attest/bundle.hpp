@@ -25,7 +25,4 @@ struct BundleLine {
 /// `limit_exceeded`.
 core::Result<std::vector<BundleLine>> parse_bundle(std::string_view text, const std::string& file);
 
-/// The same from a file. Errors: also `not_found`, `io`.
-core::Result<std::vector<BundleLine>> read_bundle(const std::string& path);
-
 }  // namespace nexa::io

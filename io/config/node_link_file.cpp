@@ -147,4 +147,8 @@ std::string node_link_json_schema() {
   return json_schema(node_link_table().shape(), "nexapod node link");
 }
 
+std::string node_link_reference() {
+  return field_reference(node_link_table().shape(), "node");
+}
+
 }  // namespace nexa::io

@@ -28,5 +28,6 @@ core::Result<NodeLinkFile> decode_node_link(const SourcePtr& source, const std::
 
 /// JSON Schema of the file.
 std::string node_link_json_schema();
+std::string node_link_reference();
 
 }  // namespace nexa::io

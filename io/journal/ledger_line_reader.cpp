@@ -21,7 +21,7 @@ using ledger::TransferKind;
 
 constexpr std::size_t most_quoted = 24;
 
-/// `ledger::parse_hex` in halves of 64 bits.
+/// Reads what `ledger::to_hex` writes, in halves of 64 bits.
 std::optional<Amount> parse_id(std::string_view digits) {
   constexpr std::size_t half_digits = 16;
   if (digits.empty() || digits.size() > 2 * half_digits) return std::nullopt;

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "core/job.hpp"
 #include "io/config/platform_file.hpp"
 #include "io/results/event_names.hpp"
 #include "scheduler/event.hpp"

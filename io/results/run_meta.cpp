@@ -28,8 +28,4 @@ std::string to_json(const RunMeta& meta, bool complete) {
   return document.dump(2, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
-core::Result<void> write_run_meta(const std::string& path, const RunMeta& meta, bool complete) {
-  return write_file(path, to_json(meta, complete));
-}
-
 }  // namespace nexa::io

@@ -34,7 +34,4 @@ struct RunMeta {
 /// no room for it, such as `jobs.csv`. `complete` is false where the run was stopped.
 std::string to_json(const RunMeta& meta, bool complete);
 
-/// Writes `to_json` to a file, which appears whole or not at all.
-core::Result<void> write_run_meta(const std::string& path, const RunMeta& meta, bool complete);
-
 }  // namespace nexa::io

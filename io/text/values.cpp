@@ -319,14 +319,6 @@ std::string to_text(core::Duration duration) {
   return text;
 }
 
-std::string to_slurm_text(core::Duration duration) {
-  const std::int64_t total = std::max<std::int64_t>(duration.count(), 0) / second;
-  const std::int64_t days = total / 86'400;
-  const std::string clock =
-      fmt::format("{:02}:{:02}:{:02}", total / 3'600 % 24, total / 60 % 60, total % 60);
-  return days == 0 ? clock : fmt::format("{}-{}", days, clock);
-}
-
 std::string memory_text(std::uint64_t kib) {
   constexpr std::array<std::string_view, 5> names{"KiB", "MiB", "GiB", "TiB", "PiB"};
   std::size_t power = 0;

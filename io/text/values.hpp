@@ -35,9 +35,6 @@ core::Result<std::int64_t> parse_integer(std::string_view text);
 /// `1h 30m`; `0s` for no time. `parse_duration` reads it back.
 std::string to_text(core::Duration duration);
 
-/// `D-HH:MM:SS` or `HH:MM:SS`, as Slurm prints; parts of a second are cut.
-std::string to_slurm_text(core::Duration duration);
-
 /// `4 GiB`: the largest unit that needs no fraction.
 std::string memory_text(std::uint64_t kib);
 

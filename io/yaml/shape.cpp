@@ -103,6 +103,16 @@ std::string value_text(const Shape& shape) {
   return shape.kind == ShapeKind::mapping ? "a mapping" : "text";
 }
 
+/// Text for a cell of a Markdown table.
+std::string cell(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '|') escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
 void append_reference(std::string& out, const Shape& shape, const std::string& title) {
   if (shape.kind == ShapeKind::list) {
     append_reference(out, shape.parts.at(0), title + "[]");
@@ -121,8 +131,8 @@ void append_reference(std::string& out, const Shape& shape, const std::string& t
     const std::string fallback = field.required               ? "required"
                                  : field.default_text.empty() ? ""
                                                               : "`" + field.default_text + "`";
-    out += fmt::format("| `{}` | {} | {} | {} |\n", field.key, value_text(field.shape), fallback,
-                       field.doc);
+    out += fmt::format("| `{}` | {} | {} | {} |\n", field.key, cell(value_text(field.shape)),
+                       cell(fallback), cell(field.doc));
   }
   for (const FieldShape& field : shape.fields) {
     append_reference(out, field.shape, title + "." + field.key);

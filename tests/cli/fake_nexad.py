@@ -1,7 +1,7 @@
 """A nexad that says what a test wants it to say, right or wrong.
 
-It speaks the protocol of protocol/protocol.hpp over a Unix socket, descriptors included, and runs in
-a thread of the test.
+It speaks the protocol of protocol/protocol.hpp over a Unix socket, descriptors included, and runs
+in a thread of the test.
 """
 
 import array

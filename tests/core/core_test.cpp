@@ -100,36 +100,18 @@ TEST(RandomDeath, comes_from_an_empty_range) {
   EXPECT_DEATH(random_below({}, 0), "");
 }
 
-std::string canonical(std::string_view text) {
-  const auto intervals = parse_interval_set(text);
-  return intervals ? to_text(*intervals) : intervals.error().message;
-}
-
-TEST(IntervalSets, print_as_they_were_read) {
-  for (const char* text : {"", "0", "1-3 5", "0-4294967295", "4294967295", "7 9 11-12"}) {
-    EXPECT_EQ(canonical(text), text);
-  }
+std::string canonical(std::vector<Interval> intervals) {
+  canonicalise(intervals);
+  return to_text(intervals);
 }
 
 TEST(IntervalSets, become_canonical) {
-  EXPECT_EQ(canonical("5 1-3"), "1-3 5");
-  EXPECT_EQ(canonical("1-3 2-7 8"), "1-8");
-  EXPECT_EQ(canonical("1-9 3"), "1-9");
-  EXPECT_EQ(canonical("  4   4-4 "), "4");
-  EXPECT_EQ(canonical("4294967294-4294967295 4294967295 1"), "1 4294967294-4294967295");
-}
-
-TEST(IntervalSets, refuse_what_is_malformed) {
-  for (const char* text : {"a", "1-", "-1", "3-1", "1--2", "1,2", "4294967296", "1-2-3", "1\t2"}) {
-    EXPECT_EQ(canonical(text), "malformed interval set '" + std::string(text) + "'");
-  }
-}
-
-TEST(IntervalSets, count_their_members) {
-  EXPECT_EQ(cardinality(*parse_interval_set("")), 0U);
-  EXPECT_EQ(cardinality(*parse_interval_set("1-3 5")), 4U);
-  // The whole range of 32 bits has one member more than 32 bits can count.
-  EXPECT_EQ(cardinality(*parse_interval_set("1-4294967295")), 4294967295U);
+  EXPECT_EQ(canonical({}), "");
+  EXPECT_EQ(canonical({{5, 5}, {1, 3}}), "1-3 5");
+  EXPECT_EQ(canonical({{1, 3}, {2, 7}, {8, 8}}), "1-8");
+  EXPECT_EQ(canonical({{1, 9}, {3, 3}}), "1-9");
+  EXPECT_EQ(canonical({{UINT32_MAX - 1, UINT32_MAX}, {UINT32_MAX, UINT32_MAX}, {1, 1}}),
+            "1 4294967294-4294967295");
 }
 
 TEST(IntervalSets, agree_with_a_set_of_numbers) {
@@ -150,7 +132,6 @@ TEST(IntervalSets, agree_with_a_set_of_numbers) {
       EXPECT_GT(intervals[i].first, intervals[i - 1].last + 1) << "seed " << seed;
     }
     EXPECT_EQ(kept, members) << "seed " << seed;
-    EXPECT_EQ(cardinality(intervals), members.size()) << "seed " << seed;
   }
 }
 

@@ -52,14 +52,5 @@ TEST(Continuation, OfNothingIsAnything) {
   EXPECT_EQ(follow(head_of("a", 0), "b", 0, 0), Continuation::same);
 }
 
-TEST(Continuation, ContradictionsAreEvidence) {
-  EXPECT_TRUE(is_contradiction(Continuation::other_root));
-  EXPECT_TRUE(is_contradiction(Continuation::false_proof));
-  EXPECT_FALSE(is_contradiction(Continuation::same));
-  EXPECT_FALSE(is_contradiction(Continuation::continues));
-  EXPECT_FALSE(is_contradiction(Continuation::unproven)) << "it may be asked for";
-  EXPECT_FALSE(is_contradiction(Continuation::smaller)) << "it may be offered again";
-}
-
 }  // namespace
 }  // namespace nexa::ledger::continuation_test

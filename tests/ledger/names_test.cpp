@@ -27,13 +27,6 @@ TEST(Amount, OfAnIdIsWrittenInPairsOfHexadecimalDigits) {
   EXPECT_EQ(ledger::to_hex(1), "01");
   EXPECT_EQ(ledger::to_hex(0xabc), "0abc");
   EXPECT_EQ(ledger::to_hex(~Amount{0}), std::string(32, 'f'));
-  EXPECT_EQ(parse_hex("0abc"), Amount{0xabc});
-  EXPECT_EQ(parse_hex("abc"), Amount{0xabc});
-  EXPECT_EQ(parse_hex(std::string(32, 'f')), ~Amount{0});
-  for (const std::string& bad : {std::string(), std::string("AB"), std::string("0x1"),
-                                 std::string(33, '0'), std::string("g")}) {
-    EXPECT_EQ(parse_hex(bad), std::nullopt) << bad;
-  }
 }
 
 TEST(Amount, OfABalanceHasASign) {

@@ -35,21 +35,6 @@ TEST(Catalog, DefaultHasThreeTiersInOrderAndNoProblem) {
   EXPECT_EQ(catalog.tiers[2].name, "hpc");
 }
 
-TEST(Catalog, TiersAtLeastHoldsTheTierAndAllAbove) {
-  const Catalog catalog = default_catalog();
-  EXPECT_EQ(tiers_at_least(catalog, "cpu").value(), 0b111U);
-  EXPECT_EQ(tiers_at_least(catalog, "consumer_gpu").value(), 0b110U);
-  EXPECT_EQ(tiers_at_least(catalog, "hpc").value(), 0b100U);
-}
-
-TEST(Catalog, UnknownTierSuggestsTheNearest) {
-  const auto mask = tiers_at_least(default_catalog(), "consumer_gpus");
-  ASSERT_FALSE(mask);
-  EXPECT_EQ(mask.error().code, core::ErrorCode::not_found);
-  EXPECT_EQ(mask.error().message, "unknown tier 'consumer_gpus'");
-  EXPECT_EQ(mask.error().hint, "did you mean 'consumer_gpu'?");
-}
-
 TEST(Catalog, GpuIsCertainOnlyWhereEveryRuleOfTheTierAsksForOne) {
   const auto tiers = tiers_with_capability(default_catalog(), "gpu");
   ASSERT_TRUE(tiers);

@@ -40,15 +40,5 @@ TEST(RunMeta, SurvivesPathsThatAreNotUtf8) {
   EXPECT_EQ(nlohmann::json::parse(to_json(meta, true))["inputs"][0]["path"], "caf\xef\xbf\xbd.swf");
 }
 
-TEST(RunMeta, IsWrittenWholeOrNotAtAll) {
-  const Scratch scratch;
-  const std::string path = scratch.file("meta.json");
-  ASSERT_TRUE(write_run_meta(path, sample(), true).has_value());
-  EXPECT_EQ(bytes_of(path), to_json(sample(), true));
-  EXPECT_FALSE(write_run_meta("/dev/full", sample(), true).has_value());
-  EXPECT_FALSE(write_run_meta(scratch.file("missing/meta.json"), sample(), true).has_value());
-  EXPECT_EQ(scratch.names(), std::vector<std::string>{"meta.json"});
-}
-
 }  // namespace
 }  // namespace nexa::io::run_meta_test

@@ -110,12 +110,6 @@ TEST(Durations, PrintInLargeUnitsFirst) {
   EXPECT_EQ(to_text(core::Duration{INT64_MIN}), to_text(core::Duration{-INT64_MAX}));
 }
 
-TEST(Durations, PrintAsSlurmDoes) {
-  EXPECT_EQ(to_slurm_text(core::seconds(5400)), "01:30:00");
-  EXPECT_EQ(to_slurm_text(core::Duration{2 * day + 3 * hour + 4 * minute + 5 * s}), "2-03:04:05");
-  EXPECT_EQ(to_slurm_text(core::Duration{999'999}), "00:00:00");
-}
-
 TEST(Durations, ReadWhatTheyPrint) {
   for (std::int64_t micro = 1; micro > 0 && micro < INT64_MAX / 7; micro = micro * 7 + 13) {
     const auto again = parse_duration(to_text(core::Duration{micro}));
