@@ -42,14 +42,14 @@ std::string version_text() {
 }
 
 void add_global_options(CLI::App& root, GlobalOptions& options) {
-  root.add_flag("--json", options.json, "One JSON document instead of text for people");
-  root.add_flag("--parsable", options.parsable, "Tables with columns separated by '|'");
-  root.add_flag("--no-header", options.no_header, "Tables without their header");
-  root.add_option("--color", options.color, "Colours on a terminal")
+  root.add_flag("--json", options.json, "Print one JSON document instead of text");
+  root.add_flag("--parsable", options.parsable, "Separate table columns with '|'");
+  root.add_flag("--no-header", options.no_header, "Omit table headers");
+  root.add_option("--color", options.color, "When to use colour")
       ->check(CLI::IsMember({"auto", "always", "never"}))
       ->type_name("WHEN");
-  root.add_flag("-q,--quiet", options.quiet, "No notes and no progress");
-  root.add_flag("-v,--verbose", options.verbose, "Say more on standard error");
+  root.add_flag("-q,--quiet", options.quiet, "Suppress notes and progress");
+  root.add_flag("-v,--verbose", options.verbose, "Print more detail to standard error");
 }
 
 /// Every page of help says what is understood everywhere.
@@ -57,8 +57,9 @@ void mention_global_options(CLI::App& app) {
   for (CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
     const bool is_group = !sub->get_subcommands([](const CLI::App*) { return true; }).empty();
     if (!is_group) {
-      sub->footer("Everywhere: --json --quiet --verbose --color WHEN --parsable --no-header\n\n" +
-                  sub->get_footer());
+      sub->footer(
+          "Global options: --json --quiet --verbose --color WHEN --parsable --no-header\n\n" +
+          sub->get_footer());
     }
     mention_global_options(*sub);
   }
@@ -69,7 +70,7 @@ int flushed(int exit_code) {
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return exit_code;
   const core::Error error{.code = core::ErrorCode::io,
                           .message = "cannot write to standard output",
-                          .hint = "free some space or write to another place",
+                          .hint = "free disk space or redirect the output elsewhere",
                           .where = {}};
   std::fputs(error_text(error).c_str(), stderr);
   return exit_code == exit_done ? exit_code_of(error.code) : exit_code;
@@ -113,7 +114,7 @@ std::string nearest_or_help(const std::string& typed, const std::vector<std::str
   const std::vector<std::string_view> candidates(names.begin(), names.end());
   const std::string_view near = core::nearest(typed, candidates);
   if (!near.empty()) return "did you mean '" + std::string(near) + "'?";
-  return "'" + command + " --help' lists what there is";
+  return "'" + command + " --help' lists the commands and options";
 }
 
 core::Error usage_error(std::string message, std::string hint) {
@@ -131,8 +132,8 @@ core::Error unknown_word(const Command& command, const std::string& typed) {
   }
   const std::vector<std::string> known = subcommands_of(*command.app);
   if (known.empty()) {
-    return usage_error("'" + command.name + "' cannot use the argument '" + typed + "'",
-                       "'" + command.name + " --help' shows how to call it");
+    return usage_error("'" + command.name + "' does not accept the argument '" + typed + "'",
+                       "'" + command.name + " --help' shows the usage");
   }
   return usage_error("unknown command '" + command.name + ' ' + typed + "'",
                      nearest_or_help(typed, known, command.name));
@@ -158,14 +159,14 @@ core::Error to_error(const CLI::App& root, const CLI::ParseError& error,
   if (!unknown.empty()) return unknown_word(command, unknown.front());
   if (command.app->get_require_subcommand_min() > 0) {
     const std::vector<std::string> known = subcommands_of(*command.app);
-    return usage_error("'" + command.name + "' needs a command behind it",
+    return usage_error("'" + command.name + "' requires a subcommand",
                        "one of: " + io::comma_separated(known));
   }
   std::string message = error.what();
   if (!message.empty() && message[0] >= 'A' && message[0] <= 'Z') {
     message[0] = static_cast<char>(message[0] - 'A' + 'a');
   }
-  return usage_error(std::move(message), "'" + command.name + " --help' shows how to call it");
+  return usage_error(std::move(message), "'" + command.name + " --help' shows the usage");
 }
 
 bool wants_json(int argc, char** argv) {
@@ -185,7 +186,7 @@ std::string command_line(int argc, char** argv) {
 
 int run_app(int argc, char** argv) {
   CommandContext context;
-  CLI::App root("nexapod: a batch scheduler that knows tiers", "nexa");
+  CLI::App root("nexapod: a tier-aware batch scheduler", "nexa");
   root.set_help_flag("-h,--help", "Print this help and exit");
   root.set_version_flag("--version", version_text, "Print the version and exit");
   root.get_formatter()->column_width(34);

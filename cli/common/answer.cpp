@@ -118,8 +118,8 @@ core::Result<void> need(const Answered& answer, const std::vector<const char*>& 
   for (const char* name : names) {
     if (!member(answer, name).is_null()) continue;
     return core::make_error(core::ErrorCode::corrupt,
-                            fmt::format("nexad's answer has no '{}'", name),
-                            "nexad is of another version, or no nexad");
+                            fmt::format("invalid response from nexad: missing '{}'", name),
+                            "the server is a different version of nexad, or is not nexad");
   }
   return {};
 }

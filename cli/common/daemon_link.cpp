@@ -53,14 +53,13 @@ Result<DaemonLink> connect_to_state(const std::string& state) {
 
 void add_socket_option(CLI::App& command, std::string& socket) {
   command
-      .add_option("--socket", socket,
-                  "Where nexad listens, or tcp:HOST:PORT (default: $NEXA_SOCKET, …)")
+      .add_option("--socket", socket, "nexad's socket, or tcp:HOST:PORT (default: $NEXA_SOCKET, …)")
       ->type_name("PATH");
 }
 
 void add_daemon_options(CLI::App& command, DaemonChoice& choice) {
   add_socket_option(command, choice.socket);
-  command.add_option("--state", choice.state, "What 'nexa run --state DIR' has left")
+  command.add_option("--state", choice.state, "State directory of a 'nexa run'")
       ->type_name("DIR")
       ->excludes(command.get_option("--socket"));
 }
@@ -84,10 +83,9 @@ Result<DaemonLink> connect_daemon(const std::string& given) {
   if (!hello) return std::move(hello).error();
   if (number_in(hello->result, "protocol") != protocol::protocol_version) {
     return make_error(ErrorCode::unsupported,
-                      "nexad speaks version " + cell(hello->result, "protocol") +
-                          " of the protocol, this command version " +
-                          std::to_string(protocol::protocol_version),
-                      "install the same version of both");
+                      "protocol version mismatch: nexad uses " + cell(hello->result, "protocol") +
+                          ", this command uses " + std::to_string(protocol::protocol_version),
+                      "install the same version of nexa and nexad");
   }
   return DaemonLink{.own = {}, .client = *std::move(client), .hello = std::move(hello->result)};
 }
@@ -95,8 +93,8 @@ Result<DaemonLink> connect_daemon(const std::string& given) {
 Result<DaemonLink> connect_daemon(const DaemonChoice& choice, const GlobalOptions& options) {
   if (!choice.state.empty()) {
     if (is_state_of_run(choice.state)) return connect_to_state(choice.state);
-    return make_error(ErrorCode::not_found, "no 'nexa run' has worked in '" + choice.state + "'",
-                      "name the folder that 'nexa run' was given with --state");
+    return make_error(ErrorCode::not_found, "no 'nexa run' state found in '" + choice.state + "'",
+                      "specify the directory that was passed to 'nexa run --state'");
   }
   auto link = connect_daemon(choice.socket);
   const bool is_named = !choice.socket.empty() || !environment_value("NEXA_SOCKET").empty();
@@ -104,7 +102,7 @@ Result<DaemonLink> connect_daemon(const DaemonChoice& choice, const GlobalOption
   const std::string state = own_private_state("");
   if (!is_state_of_run(state)) return link;
   if (!options.quiet) {
-    std::fprintf(stderr, "note: no nexad runs; this is what 'nexa run' keeps in %s\n",
+    std::fprintf(stderr, "note: nexad is not running; using the state of 'nexa run' in %s\n",
                  state.c_str());
   }
   return connect_to_state(state);

@@ -65,8 +65,8 @@ Result<std::string> default_cluster() {
     const std::string path = folder + place;
     if (fs::exists(path, ignored)) return fs::weakly_canonical(path, ignored).string();
   }
-  return make_error(ErrorCode::not_found, "no cluster file comes with this program",
-                    "name one with --cluster; configs/local.yaml of the sources is an example");
+  return make_error(ErrorCode::not_found, "cannot find the default cluster file",
+                    "specify one with --cluster; see configs/local.yaml in the source tree");
 }
 
 Result<void> size_cluster_for(const std::string& file, const core::JobDescription& job) {
@@ -79,9 +79,9 @@ Result<void> size_cluster_for(const std::string& file, const core::JobDescriptio
 Result<void> make_private_folder(const std::string& path) {
   std::error_code failure;
   fs::create_directories(fs::path(path).parent_path(), failure);
-  if (failure) return io::system_error("make the folder of", path, failure.value());
+  if (failure) return io::system_error("create the parent directory of", path, failure.value());
   if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
-    return io::system_error("make the folder", path, errno);
+    return io::system_error("create the directory", path, errno);
   }
   return {};
 }
@@ -135,8 +135,8 @@ Result<std::string> find_nexad() {
   }
   std::string in_path = io::find_in_path("nexad", io::PathFolders::all);
   if (!in_path.empty()) return in_path;
-  return make_error(ErrorCode::not_found, "the program nexad is not beside this one nor in $PATH",
-                    "install nexad, or name the socket of one that runs with --socket");
+  return make_error(ErrorCode::not_found, "cannot find nexad next to this program or in $PATH",
+                    "install nexad, or specify the socket of a running nexad with --socket");
 }
 
 std::string own_private_state(const std::string& cluster) {
@@ -214,8 +214,8 @@ Result<void> PrivateDaemon::lock_state() {
   });
   if (failure == 0) return {};
   if (failure != EWOULDBLOCK) return io::system_error("lock", file, failure);
-  return make_error(ErrorCode::conflict, "another 'nexa run' works in '" + state_ + "'",
-                    "wait for it, or name another folder with --state");
+  return make_error(ErrorCode::conflict, "another 'nexa run' is using '" + state_ + "'",
+                    "wait for it to finish, or specify another directory with --state");
 }
 
 Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
@@ -238,7 +238,7 @@ Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
   const std::string runtime = daemon_variable("XDG_RUNTIME_DIR");
   std::string pattern = (runtime.empty() ? std::string("/tmp") : runtime) + "/nexa-run-XXXXXX";
   if (::mkdtemp(pattern.data()) == nullptr) {
-    return io::system_error("make the folder", pattern, errno);
+    return io::system_error("create the directory", pattern, errno);
   }
   temporary_ = true;
   state_ = pattern;
@@ -308,9 +308,9 @@ Result<void> PrivateDaemon::wait_until_ready() {
   const bool ended = !process_;
   const bool wrong_input = ended && status_ == exit_usage;
   return make_error(wrong_input ? ErrorCode::invalid_argument : ErrorCode::unreachable,
-                    "nexad did not come up" + (said.empty() ? std::string() : ": " + said),
+                    "nexad failed to start" + (said.empty() ? std::string() : ": " + said),
                     ended ? remedy + "nexad's log is " + state_ + "/nexad.log"
-                          : "it runs, and does not listen at " + socket_);
+                          : "nexad is running but not listening on " + socket_);
 }
 
 void PrivateDaemon::stop() {

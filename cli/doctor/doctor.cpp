@@ -102,16 +102,17 @@ int examine(const DoctorPlaces& places, const GlobalOptions& options) {
 void add_doctor_command(CLI::App& root, CommandContext& context) {
   const auto places = std::make_shared<DoctorPlaces>();
   CLI::App* doctor = add_command(
-      root, "doctor", "Say what keeps this machine from its part in a cluster",
-      "Looks at Slurm, its plugins, MUNGE, keys and nexad, whatever of them this\n"
-      "machine has, and changes nothing. Root sees more. Exits with 1 for a problem.\n\n"
+      root, "doctor", "Diagnose this machine's cluster setup",
+      "Checks Slurm, its plugins, MUNGE, keys and nexad, where present, and changes nothing.\n"
+      "Some checks require root. The exit code is 1 if a problem is found.\n\n"
       "Examples:\n"
       "  nexa doctor\n"
       "  nexa doctor --json");
-  doctor->add_option("--name", places->node, "Slurm's name of this node (default: host name)")
+  doctor->add_option("--name", places->node, "Slurm node name (default: host name)")
       ->type_name("NAME");
   doctor
-      ->add_option("--config", places->settings, "Settings of the node (default: what Slurm says)")
+      ->add_option("--config", places->settings,
+                   "Node settings file (default: from plugstack.conf)")
       ->type_name("FILE");
   doctor->add_option("--cluster", places->cluster, "Cluster file of the nexad on this machine")
       ->type_name("FILE")

@@ -66,8 +66,8 @@ core::Result<std::int64_t> since_of(const std::string& text, std::int64_t now_us
     return now_us - length->count();
   }
   if (const auto time = io::parse_utc(text)) return time->time_since_epoch().count();
-  return core::make_error(core::ErrorCode::invalid_argument, "'" + text + "' is no time",
-                          "write 2026-11-30T12:00:00Z, or -6h for six hours ago");
+  return core::make_error(core::ErrorCode::invalid_argument, "'" + text + "' is not a valid time",
+                          "use a time such as 2026-11-30T12:00:00Z, or -6h for six hours ago");
 }
 
 int show_statement(const CreditArguments& given, const GlobalOptions& options) {
@@ -108,22 +108,23 @@ int move_credits(const CreditArguments& given, const char* call, const char* to,
 
 void add_balance_and_statement(CLI::App& credit, CommandContext& context) {
   const auto given = std::make_shared<CreditArguments>();
-  CLI::App* balance = add_command(credit, "balance", "What an account has, and what of it is held",
+  CLI::App* balance = add_command(credit, "balance", "Show an account's balance and held credits",
                                   "Examples:\n"
                                   "  nexa credit balance\n"
                                   "  nexa credit balance --account alice --json");
-  balance->add_option("--account", given->account, "Whose (default: one's own)")->type_name("NAME");
+  balance->add_option("--account", given->account, "Account (default: your own)")
+      ->type_name("NAME");
   add_daemon_options(*balance, given->daemon);
   balance->callback(
       [given, &context] { context.exit_code = show_balance(*given, context.options); });
 
-  CLI::App* statement = add_command(credit, "statement", "All that moved on an account",
+  CLI::App* statement = add_command(credit, "statement", "List an account's transfers",
                                     "Examples:\n"
                                     "  nexa credit statement\n"
                                     "  nexa credit statement --since=-7d --json");
-  statement->add_option("--account", given->account, "Whose (default: one's own)")
+  statement->add_option("--account", given->account, "Account (default: your own)")
       ->type_name("NAME");
-  statement->add_option("--since", given->since, "From when on: -6h, or a time in UTC")
+  statement->add_option("--since", given->since, "Start time: relative, such as -6h, or in UTC")
       ->type_name("TIME");
   add_daemon_options(*statement, given->daemon);
   statement->callback(
@@ -132,25 +133,27 @@ void add_balance_and_statement(CLI::App& credit, CommandContext& context) {
 
 void add_grant_and_transfer(CLI::App& credit, CommandContext& context) {
   const auto given = std::make_shared<CreditArguments>();
-  CLI::App* grant = add_command(credit, "grant", "Make credits and give them to a user",
+  CLI::App* grant = add_command(credit, "grant", "Issue new credits to a user",
                                 "For administrators.\n\n"
                                 "Examples:\n"
                                 "  nexa credit grant alice 100\n"
                                 "  nexa credit grant alice 0.5 --json");
-  grant->add_option("user", given->account, "To whom")->required()->type_name("USER");
-  grant->add_option("amount", given->amount, "How many")->required()->type_name("CREDITS");
+  grant->add_option("user", given->account, "Recipient")->required()->type_name("USER");
+  grant->add_option("amount", given->amount, "Amount of credits")->required()->type_name("CREDITS");
   add_daemon_options(*grant, given->daemon);
   grant->callback([given, &context] {
     context.exit_code =
         move_credits(*given, "credit.grant", "user", "nexa.credit_grant/1", context.options);
   });
 
-  CLI::App* transfer = add_command(credit, "transfer", "Give credits of one's own to another user",
+  CLI::App* transfer = add_command(credit, "transfer", "Transfer your credits to another user",
                                    "Examples:\n"
                                    "  nexa credit transfer bob 2.5\n"
                                    "  nexa credit transfer bob 2.5 --quiet");
-  transfer->add_option("to", given->account, "To whom")->required()->type_name("USER");
-  transfer->add_option("amount", given->amount, "How many")->required()->type_name("CREDITS");
+  transfer->add_option("to", given->account, "Recipient")->required()->type_name("USER");
+  transfer->add_option("amount", given->amount, "Amount of credits")
+      ->required()
+      ->type_name("CREDITS");
   add_daemon_options(*transfer, given->daemon);
   transfer->callback([given, &context] {
     context.exit_code =
@@ -161,7 +164,7 @@ void add_grant_and_transfer(CLI::App& credit, CommandContext& context) {
 }  // namespace
 
 void add_credit_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* credit = root.add_subcommand("credit", "What jobs cost, and who pays");
+  CLI::App* credit = root.add_subcommand("credit", "Show and transfer credits");
   credit->require_subcommand(1);
   credit->fallthrough();
   credit->footer(

@@ -146,7 +146,7 @@ std::string suggestion_text(const Answered& suggestion, SubmittedBy form) {
   }
   const char* const action = form == SubmittedBy::job_file
                                  ? "replace 'outputs' in the job file with"
-                             : options.empty() ? "submit a job file with 'nexa submit' that has"
+                             : options.empty() ? "use 'nexa submit' with a job file that contains"
                              : form == SubmittedBy::sbatch ? "add to the top of the script"
                                                            : "add to the options of srun";
   return io::labelled_line("hint", fmt::format("to make these replicas agree, {}:", action)) +
@@ -172,7 +172,7 @@ bool needs_a_change(const Answered& verdict) {
 std::string diagnosis_text(const Answered& verdict, SubmittedBy form) {
   const Answered& diagnosis = member(verdict, "diagnosis");
   if (!diagnosis.is_object()) return "";
-  const char* const note = "the result stands; this is how an outvoted replica differs from it";
+  const char* const note = "the result is accepted; an outvoted replica differs as follows";
   const bool is_accepted = text_in(verdict, "outcome") == "accepted";
   const Answered suggestion =
       needs_a_change(verdict) ? member(diagnosis, "suggestion") : Answered();

@@ -28,8 +28,8 @@ int open_dispute(const DisputeArguments& given, const GlobalOptions& options) {
                           .needs = {"bond"},
                           .text = [&](const Answered& answer) {
                             return fmt::format(
-                                "job {} is looked at again; a bond of {} is held, until {}\n",
-                                given.job, cell(answer, "bond"), time_cell(answer, "deadline_us"));
+                                "job {} is disputed; a bond of {} is held until {}\n", given.job,
+                                cell(answer, "bond"), time_cell(answer, "deadline_us"));
                           }};
   return ask_daemon(given.daemon, question, options);
 }
@@ -55,7 +55,7 @@ int list_disputes(const DisputeArguments& given, const GlobalOptions& options) {
 }  // namespace
 
 void add_dispute_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* dispute = root.add_subcommand("dispute", "Doubts about the results of jobs");
+  CLI::App* dispute = root.add_subcommand("dispute", "Dispute job results");
   dispute->require_subcommand(1);
   dispute->fallthrough();
   dispute->footer(
@@ -63,18 +63,18 @@ void add_dispute_commands(CLI::App& root, CommandContext& context) {
       "  nexa dispute open 17\n"
       "  nexa dispute list");
   const auto given = std::make_shared<DisputeArguments>();
-  CLI::App* open = add_command(*dispute, "open", "Have a trusted node compute a job again",
-                               "It costs a bond, which comes back where the result was wrong.\n\n"
+  CLI::App* open = add_command(*dispute, "open", "Rerun a job on a trusted node",
+                               "Requires a bond, which is refunded if the result was wrong.\n\n"
                                "Examples:\n"
                                "  nexa dispute open 17\n"
                                "  nexa dispute open 17 --json");
-  open->add_option("job", given->job, "Number of the job")
+  open->add_option("job", given->job, "Job ID")
       ->required()
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("JOB");
   add_daemon_options(*open, given->daemon);
   open->callback([given, &context] { context.exit_code = open_dispute(*given, context.options); });
-  CLI::App* list = add_command(*dispute, "list", "List the disputes that are open",
+  CLI::App* list = add_command(*dispute, "list", "List open disputes",
                                "Examples:\n"
                                "  nexa dispute list\n"
                                "  nexa dispute list --json");

@@ -62,9 +62,9 @@ std::string job_text(const Answered& job, const GlobalOptions& options) {
   text += io::labelled_line("cores", cell(job, "cores")) +
           io::labelled_line("tier", cell(job, "tier")) +
           io::labelled_line("contract", cell(job, "contract")) +
-          io::labelled_line("costs at most", cell(member(job, "quote"), "worst_case"));
+          io::labelled_line("maximum cost", cell(member(job, "quote"), "worst_case"));
   const std::string money = money_text(job);
-  if (!money.empty()) text += io::labelled_line("money", money);
+  if (!money.empty()) text += io::labelled_line("credits", money);
   return text + purged_line(job) + table.text(options);
 }
 
@@ -195,7 +195,7 @@ CLI::App* add_job_command(CLI::App& group, CommandContext& context, const char* 
                           const char* doc, const char* footer,
                           const std::shared_ptr<JobArguments>& given, JobAction action) {
   CLI::App* command = add_command(group, name, doc, footer);
-  command->add_option("job", given->job, "Number of the job")
+  command->add_option("job", given->job, "Job ID")
       ->required()
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("JOB");
@@ -208,7 +208,7 @@ CLI::App* add_job_command(CLI::App& group, CommandContext& context, const char* 
 }  // namespace
 
 void add_job_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* job = root.add_subcommand("job", "Jobs, their verdicts and results");
+  CLI::App* job = root.add_subcommand("job", "Show jobs, their verdicts and results");
   job->require_subcommand(1);
   job->fallthrough();
   job->footer(
@@ -216,41 +216,44 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
       "  nexa job verdict 17\n"
       "  nexa job result 17 --output pi");
   const auto given = std::make_shared<JobArguments>();
-  add_job_command(*job, context, "show", "What a job is, and how far its replicas are",
+  add_job_command(*job, context, "show", "Show a job and the state of its replicas",
                   "Examples:\n"
                   "  nexa job show 17\n"
                   "  nexa job show 17 --json",
                   given, show_job);
-  add_job_command(*job, context, "verdict", "What was decided on a job, why, and who was paid",
+  add_job_command(*job, context, "verdict", "Show a job's verdict, evidence and payments",
                   "Examples:\n"
                   "  nexa job verdict 17\n"
                   "  nexa job verdict 17 --json",
                   given, show_verdict);
   CLI::App* result =
       add_job_command(*job, context, "result", "List or fetch the verified result of a job",
-                      "The archive holds all that 'nexa attest verify' needs to check it offline.\n"
+                      "The archive contains everything for an offline 'nexa attest verify'.\n"
                       "The stored files are checked against the digests of the verdict first.\n\n"
                       "Examples:\n"
                       "  nexa job result 17 --output pi\n"
                       "  nexa job result 17 --archive 17.tar",
                       given, fetch_result);
-  result->add_option("--output", given->output, "Write the files into a new folder")
+  result->add_option("--output", given->output, "Write the files to a new directory")
       ->type_name("DIR");
-  result->add_option("--archive", given->archive, "Write files, attestations and receipts, signed")
+  result
+      ->add_option("--archive", given->archive,
+                   "Write a signed archive of files, attestations and receipts")
       ->type_name("FILE.tar");
-  result->add_option("--replica", given->replica, "The outputs of this replica, even if unverified")
+  result->add_option("--replica", given->replica, "Use this replica's outputs, even if unverified")
       ->check(whole_number(1, UINT32_MAX))
       ->excludes("--archive")
       ->type_name("N");
-  CLI::App* log = add_job_command(*job, context, "log", "What a replica printed, once decided",
+  CLI::App* log = add_job_command(*job, context, "log", "Print a replica's log after the verdict",
                                   "Examples:\n"
                                   "  nexa job log 17 --replica 2\n"
                                   "  nexa job log 17 --stderr",
                                   given, show_log);
-  log->add_option("--replica", given->replica, "Which (default: the canonical one)")
+  log->add_option("--replica", given->replica, "Replica (default: the canonical one)")
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("N");
-  log->add_flag("--stderr", given->standard_error, "Its standard error");
+  log->add_flag("--stderr", given->standard_error,
+                "Print standard error instead of standard output");
   add_job_purge_command(*job, context);
 }
 

@@ -49,10 +49,10 @@ Result<io::FileDescriptor> open_input(const std::string& path) {
   io::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
   if (!file.is_open()) return io::system_error("open the input", path, errno);
   struct stat status {};
-  if (::fstat(file.get(), &status) != 0) return io::system_error("look at", path, errno);
+  if (::fstat(file.get(), &status) != 0) return io::system_error("stat", path, errno);
   if (!S_ISREG(status.st_mode)) {
-    return make_error(ErrorCode::unsupported, "the input '" + path + "' is no regular file",
-                      "inputs are files, and folders of files");
+    return make_error(ErrorCode::unsupported, "the input '" + path + "' is not a regular file",
+                      "an input must be a file or a directory of files");
   }
   return file;
 }
@@ -93,8 +93,8 @@ class InputFinder {
   Result<void> add_remote(const JobInput& input) {
     if (!input.sha256) {
       return make_error(ErrorCode::invalid_argument,
-                        "'" + input.source + "' is on the network and has no pin",
-                        "add its sha256, so that all replicas read the same");
+                        "'" + input.source + "' is a remote input without a checksum",
+                        "add its sha256, so that all replicas read the same data");
     }
     if (!fetch_) {
       add(input, "");
@@ -120,8 +120,9 @@ class InputFinder {
     }
     const auto path = cache_->find(*input.sha256);
     if (!path) {
-      return make_error(ErrorCode::io, "'" + input.source + "' was fetched and is gone again",
-                        "another program empties " + cache_folder());
+      return make_error(ErrorCode::io,
+                        "'" + input.source + "' disappeared from the cache after download",
+                        "another program is deleting files in " + cache_folder());
     }
     add(input, *path);
     return {};
@@ -145,8 +146,8 @@ class InputFinder {
   Result<void> add_folder(const JobInput& input, const std::string& path) {
     if (input.sha256) {
       return make_error(ErrorCode::invalid_argument,
-                        "the folder '" + path + "' has a sha256, which is one of a file",
-                        "name its files one by one to pin them");
+                        "the directory '" + path + "' has a sha256, which applies only to files",
+                        "list its files individually to pin them");
     }
     std::vector<std::string> names;
     std::error_code failure;
@@ -160,10 +161,11 @@ class InputFinder {
                           "pack them into an archive that the job unpacks");
       }
     }
-    if (failure) return io::system_error("read the folder", path, failure.value());
+    if (failure) return io::system_error("read the directory", path, failure.value());
     if (names.empty()) {
-      return make_error(ErrorCode::invalid_argument, "the folder '" + path + "' has no files",
-                        "a job that needs an empty folder makes one");
+      return make_error(ErrorCode::invalid_argument,
+                        "the directory '" + path + "' contains no files",
+                        "if the job needs an empty directory, create it in the job");
     }
     std::sort(names.begin(), names.end());
     for (const std::string& name : names) {
@@ -175,7 +177,7 @@ class InputFinder {
       if (!S_ISREG(status.st_mode)) {
         return make_error(ErrorCode::unsupported,
                           "'" + below + "' is neither a file nor a link to one",
-                          "leave it out, or name what it leads to as an input of its own");
+                          "remove it, or list its target as a separate input");
       }
       add({.name = input.name + '/' + name,
            .source = input.source + '/' + name,
@@ -201,7 +203,7 @@ Result<void> note_digest(JobInput& input, const std::string& path, const core::D
     return make_error(
         ErrorCode::refused,
         "'" + path + "' has the SHA-256 " + to_hex(digest) + " instead of " + to_hex(*input.sha256),
-        "the file has changed since it was pinned; if that is right, change its sha256");
+        "the file has changed since it was pinned; if that is intended, update its sha256");
   }
   input.sha256 = digest;
   return {};
@@ -211,13 +213,14 @@ Result<void> send_input(protocol::Client& client, JobInput& input, const std::st
   auto file = open_input(path);
   if (!file) return std::move(file).error();
   struct stat status {};
-  if (::fstat(file->get(), &status) != 0) return io::system_error("look at", path, errno);
+  if (::fstat(file->get(), &status) != 0) return io::system_error("stat", path, errno);
   const auto answer =
       client.call("input.put", Answered{{"bytes", status.st_size}}, *std::move(file));
   if (!answer) return answer.error();
   const auto digest = io::digest_of_hex(text_in(answer->result, "sha256"));
   if (!digest) {
-    return make_error(ErrorCode::corrupt, "nexad does not say what it has got for '" + path + "'");
+    return make_error(ErrorCode::corrupt,
+                      "invalid response from nexad: missing SHA-256 of '" + path + "'");
   }
   return note_digest(input, path, *digest);
 }

@@ -18,7 +18,7 @@ core::Result<std::uint32_t> replica_to_show(protocol::Client& client, std::uint3
   const Answered replicas = rows_in(verdict->result, "replicas");
   if (replicas.empty()) {
     return core::make_error(core::ErrorCode::not_found,
-                            fmt::format("job {} has printed nothing: no replica of it ran", job));
+                            fmt::format("job {} has no log: no replica ran", job));
   }
   for (const Answered& replica : replicas) {
     if (text_in(replica, "digest").empty()) continue;
@@ -33,7 +33,7 @@ core::Result<std::string> read_job_log(protocol::Client& client, std::uint32_t j
       client.call("job.log", Answered{{"job", job}, {"replica", replica}, {"stream", stream}});
   if (!answer) return answer.error();
   if (!answer->descriptor.is_open()) {
-    return core::make_error(core::ErrorCode::corrupt, "nexad did not send the log");
+    return core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing log");
   }
   std::string text;
   std::string buffer(std::size_t{64} << 10, '\0');

@@ -60,7 +60,7 @@ Result<void> read_all(const io::FileDescriptor& from, const std::string& what,
 Result<void> make_folders(const std::string& path) {
   std::error_code failure;
   fs::create_directories(path, failure);
-  if (failure) return io::system_error("make the folder", path, failure.value());
+  if (failure) return io::system_error("create the directory", path, failure.value());
   return {};
 }
 
@@ -107,8 +107,9 @@ class OutputWriter {
   Result<void> write_entry(const Answered& entry) {
     const std::string name = text_in(entry, "name");
     if (!stays_below(name)) {
-      return make_error(ErrorCode::corrupt, "the result has an output of the name '" + name + "'",
-                        "it is not written, since it would lead out of the folder");
+      return make_error(ErrorCode::corrupt,
+                        "the result has an output with the invalid name '" + name + "'",
+                        "the output was not written because its path leaves the directory");
     }
     const std::string path = written_.folder + '/' + name;
     const std::string kind = text_in(entry, "kind");
@@ -124,11 +125,11 @@ class OutputWriter {
     if (!stays_inside(name, target) || to_hex(io::sha256(target)) != text_in(entry, "sha256")) {
       return make_error(ErrorCode::corrupt,
                         "the output '" + name + "' is a link to '" + target + "'",
-                        "it is not written, since it is not what was verified");
+                        "the link was not written because it does not match the verified result");
     }
     std::error_code failure;
     fs::create_symlink(target, path, failure);
-    if (failure) return io::system_error("make the link", path, failure.value());
+    if (failure) return io::system_error("create the link", path, failure.value());
     return {};
   }
 
@@ -138,7 +139,8 @@ class OutputWriter {
     const auto answer = client_.call("job.file", request);
     if (!answer) return answer.error();
     if (!answer->descriptor.is_open()) {
-      return make_error(ErrorCode::corrupt, "nexad did not send the output '" + name + "'");
+      return make_error(ErrorCode::corrupt,
+                        "invalid response from nexad: missing output '" + name + "'");
     }
     const mode_t mode = flag_in(entry, "executable") ? executable_mode : plain_mode;
     const io::FileDescriptor to(
@@ -158,7 +160,7 @@ class OutputWriter {
       return make_error(ErrorCode::corrupt,
                         "the output '" + name + "' has the SHA-256 " + found + " instead of " +
                             cell(entry, "sha256"),
-                        "what nexad keeps of the result was changed; the job can be run again");
+                        "the result stored by nexad was modified; run the job again");
     }
     return {};
   }
@@ -183,8 +185,8 @@ Result<void> check_is_free(const std::string& folder) {
   const fs::file_status status = fs::symlink_status(folder, failure);
   if (status.type() == fs::file_type::not_found) return {};
   if (fs::is_directory(folder, failure) && fs::is_empty(folder, failure) && !failure) return {};
-  return make_error(ErrorCode::conflict, "'" + folder + "' is there and is no empty folder",
-                    "name another folder with --output, or remove it", {.file = folder});
+  return make_error(ErrorCode::conflict, "'" + folder + "' exists and is not an empty directory",
+                    "specify another directory with --output, or remove it", {.file = folder});
 }
 
 Answered result_request(std::uint32_t job, std::uint32_t replica) {
@@ -217,7 +219,7 @@ Result<void> write_result_archive(protocol::Client& client, std::uint32_t job,
   if (!answer) return answer.error();
   if (auto complete = need(answer->result, {"bytes", "signature"}); !complete) return complete;
   if (!answer->descriptor.is_open()) {
-    return make_error(ErrorCode::corrupt, "nexad did not send the archive of the job");
+    return make_error(ErrorCode::corrupt, "invalid response from nexad: missing job archive");
   }
   std::int64_t bytes = 0;
   auto copied = read_all(answer->descriptor, "the archive", [&](std::string_view part) {

@@ -59,7 +59,7 @@ void JobProgress::note_wait(std::int64_t number, const Answered& event) {
   last_blocked_ = reason;
   // In full, and above the lines that are redrawn.
   if (drawn_lines_ > 0) fmt::print(stderr, "\033[{}A\r\033[J", std::exchange(drawn_lines_, 0));
-  fmt::print(stderr, "note: job {} waits: {}\n", number, reason);
+  fmt::print(stderr, "note: job {} is waiting: {}\n", number, reason);
 }
 
 void JobProgress::update(const Answered& event) {

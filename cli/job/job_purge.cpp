@@ -40,8 +40,8 @@ int purge_jobs(const PurgeArguments& given, const GlobalOptions& options) {
         deferred.empty()
             ? fmt::format("job {}: purged\n", job)
             : fmt::format(
-                  "job {}: purged; its {} stay until no job, dispute or audit can need them\n", job,
-                  deferred));
+                  "job {}: purged; its {} are kept until no job, dispute or audit can need them\n",
+                  job, deferred));
   }
   if (options.json)
     io::print(document_text(Answered{{"schema", "nexa.job_purge/1"}, {"purged", purged}}));
@@ -53,7 +53,7 @@ int purge_jobs(const PurgeArguments& given, const GlobalOptions& options) {
 void add_job_purge_command(CLI::App& group, CommandContext& context) {
   CLI::App* purge =
       add_command(group, "purge", "Delete the outputs, logs and inputs of finished jobs",
-                  "The verdict, the attestations and the ledger entries stay.\n\n"
+                  "The verdict, the attestations and the ledger entries are kept.\n\n"
                   "Examples:\n"
                   "  nexa job purge 17\n"
                   "  nexa job purge 17 18 19");

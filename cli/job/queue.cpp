@@ -62,13 +62,13 @@ int show_queue(const QueueArguments& given, const GlobalOptions& options) {
 }
 
 void add_queue(CLI::App& root, CommandContext& context) {
-  CLI::App* queue = add_command(root, "queue", "List the jobs that wait and run",
+  CLI::App* queue = add_command(root, "queue", "List waiting and running jobs",
                                 "Examples:\n"
                                 "  nexa queue\n"
                                 "  nexa queue --all --user alice --json");
   const auto given = std::make_shared<QueueArguments>();
-  queue->add_flag("--all", given->all, "Also those that have ended");
-  queue->add_option("--user", given->user, "Of one user only")->type_name("USER");
+  queue->add_flag("--all", given->all, "Include finished jobs");
+  queue->add_option("--user", given->user, "List only this user's jobs")->type_name("USER");
   add_daemon_options(*queue, given->daemon);
   queue->callback([given, &context] { context.exit_code = show_queue(*given, context.options); });
 }
@@ -110,12 +110,12 @@ int explain_job(const JobsArguments& given, const GlobalOptions& options) {
 }
 
 void add_explain(CLI::App& root, CommandContext& context) {
-  CLI::App* explain = add_command(root, "explain", "Say why a job waits, or what became of it",
+  CLI::App* explain = add_command(root, "explain", "Explain why a job is waiting, or how it ended",
                                   "Examples:\n"
                                   "  nexa explain 17\n"
                                   "  nexa explain 17 --json");
   const auto given = std::make_shared<JobsArguments>();
-  explain->add_option("job", given->jobs, "Number of the job")
+  explain->add_option("job", given->jobs, "Job ID")
       ->required()
       ->expected(1)
       ->check(whole_number(0, UINT32_MAX))
@@ -145,13 +145,13 @@ int cancel_jobs(const JobsArguments& given, const GlobalOptions& options) {
 }
 
 void add_cancel(CLI::App& root, CommandContext& context) {
-  CLI::App* cancel = add_command(root, "cancel", "Cancel jobs that have not ended",
-                                 "A job is its submitter's or an administrator's to cancel.\n\n"
+  CLI::App* cancel = add_command(root, "cancel", "Cancel waiting or running jobs",
+                                 "Only the submitter or an administrator can cancel a job.\n\n"
                                  "Examples:\n"
                                  "  nexa cancel 17\n"
                                  "  nexa cancel 17 18 19");
   const auto given = std::make_shared<JobsArguments>();
-  cancel->add_option("job", given->jobs, "Numbers of the jobs")
+  cancel->add_option("job", given->jobs, "Job IDs")
       ->required()
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("JOB…");

@@ -46,11 +46,10 @@ class RunCommand {
     if (!submission_.load()) return report_errors(submission_.diagnostics(), options_);
     const bool several = submission_.job().array.has_value();
     if (several && !given_.archive.empty()) {
-      return report_error(core::make_error(core::ErrorCode::unsupported,
-                                           "an archive is one of a single job, and this is an "
-                                           "array",
-                                           "fetch them with 'nexa job result JOB --archive FILE'"),
-                          options_);
+      return report_error(
+          core::make_error(core::ErrorCode::unsupported, "--archive does not support job arrays",
+                           "fetch each archive with 'nexa job result JOB --archive FILE'"),
+          options_);
     }
     // Found out before hours of work, rather than after.
     if (!given_.output.empty()) {
@@ -82,11 +81,12 @@ class RunCommand {
     if (!own) return std::move(own).error();
     own_.emplace(*std::move(own));
     if (own_->own_folder_was_in_use() && !options_.quiet) {
-      fmt::print(stderr,
-                 "note: another run is going on; this one has its own books and nodes in {}\n",
-                 own_->state());
+      fmt::print(
+          stderr,
+          "note: another run is in progress; this one uses a separate ledger and nodes in {}\n",
+          own_->state());
     } else if (!given_.own.cluster.empty() && given_.own.state.empty() && !options_.quiet) {
-      fmt::print(stderr, "note: what becomes of this cluster stays in {}, for --state\n",
+      fmt::print(stderr, "note: this cluster's state is kept in {}; pass it to --state\n",
                  own_->state());
     }
     return connect_daemon(own_->socket());
@@ -97,9 +97,9 @@ class RunCommand {
     if (!answer) return submission_.report(answer.error());
     const std::vector<std::uint32_t> jobs = submitted_jobs(*answer);
     if (jobs.empty()) {
-      return report_error(core::make_error(core::ErrorCode::corrupt,
-                                           "nexad does not say which job it has made of it"),
-                          options_);
+      return report_error(
+          core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID"),
+          options_);
     }
     const auto waited = wait_for_jobs(client, jobs, options_);
     if (!waited) {
@@ -207,26 +207,27 @@ class RunCommand {
 
 void add_run_command(CLI::App& root, CommandContext& context) {
   CLI::App* run = add_command(
-      root, "run", "Run a job on several nodes, and get its verified outputs",
-      "Where no nexad runs, one of this command's own does the work; what it knows, such as\n"
-      "credits, stays in ~/.local/state/nexapod/private, where 'nexa job' and its like look too.\n"
-      "Exit code 1: the job failed; 2: its file is wrong; 3: it can never run here; 4: refused.\n"
-      "Interrupted, it cancels the job.\n\n"
+      root, "run", "Run a job on several nodes and fetch its verified outputs",
+      "If nexad is not running, a private instance is started. Its state, such as credits, is\n"
+      "kept in ~/.local/state/nexapod/private, which 'nexa job' and related commands also read.\n"
+      "Exit codes: 1 job failed, 2 invalid job file, 3 job can never run here, 4 refused.\n"
+      "Interrupting the command cancels the job.\n\n"
       "Examples:\n"
       "  nexa run examples/01-monte-carlo/job.yaml\n"
       "  nexa run job.yaml --output result --archive result.tar");
   const auto given = std::make_shared<RunArguments>();
-  run->add_option("file", given->file, "Description of the job")->required()->type_name("JOB.yaml");
-  run->add_option("--output", given->output, "New folder for its outputs (default: NAME-JOB)")
+  run->add_option("file", given->file, "Job file")->required()->type_name("JOB.yaml");
+  run->add_option("--output", given->output, "New directory for the outputs (default: NAME-JOB)")
       ->type_name("DIR");
-  run->add_option("--archive", given->archive, "Also write the result with all evidence, signed")
+  run->add_option("--archive", given->archive,
+                  "Also write a signed archive of the result and its evidence")
       ->type_name("FILE.tar");
-  run->add_option("--cluster", given->own.cluster, "Start a nexad with these nodes")
+  run->add_option("--cluster", given->own.cluster, "Start a private nexad with this cluster file")
       ->type_name("FILE");
   run->add_option("--state", given->own.state,
-                  "… that keeps what it knows there (default: by cluster)")
+                  "State directory of the private nexad (default: per cluster)")
       ->type_name("DIR");
-  run->add_flag("--keep", given->own.keep, "Keep a folder that was made for this run alone");
+  run->add_flag("--keep", given->own.keep, "Keep the temporary state directory, if one is created");
   add_socket_option(*run, given->socket);
   run->callback(
       [given, &context] { context.exit_code = RunCommand(*given, context.options).run(); });

@@ -29,7 +29,7 @@ struct SubmitArguments {
 std::string quote_text(const Answered& answer) {
   const Answered& quote = member(answer, "quote");
   if (!quote.is_object()) return "";
-  return io::labelled_line("costs at most", cell(quote, "worst_case")) +
+  return io::labelled_line("maximum cost", cell(quote, "worst_case")) +
          io::labelled_line("per replica", cell(quote, "per_replica"));
 }
 
@@ -72,7 +72,7 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
   if (!link) {
     core::Error error = link.error();
     if (error.code == core::ErrorCode::unreachable) {
-      error.hint += "; 'nexa run' needs none, and waits for the job";
+      error.hint += "; 'nexa run' works without a running nexad and waits for the job";
     }
     return report_call_error(error, options);
   }
@@ -81,9 +81,9 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
   if (!answer) return submission.report(answer.error());
   const std::vector<std::uint32_t> jobs = submitted_jobs(*answer);
   if (jobs.empty()) {
-    return report_error(core::make_error(core::ErrorCode::corrupt,
-                                         "nexad does not say which job it has made of it"),
-                        options);
+    return report_error(
+        core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID"),
+        options);
   }
   if (!options.json) io::print(submitted_text(jobs, options));
   if (!given.wait) {
@@ -107,19 +107,18 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
 
 void add_submit_command(CLI::App& root, CommandContext& context) {
   CLI::App* submit = add_command(
-      root, "submit", "Submit a job to nexad, with its inputs",
-      "Exit code 2: the file is wrong; 3: it can never run here; 4: refused, for example for\n"
-      "credits; 5: no nexad. With --wait 1: the job failed. With --parsable the number alone.\n\n"
+      root, "submit", "Submit a job to nexad and upload its inputs",
+      "Exit codes: 1 job failed (with --wait), 2 invalid job file, 3 job can never run here,\n"
+      "4 refused (for example, insufficient credits), 5 nexad is unreachable.\n"
+      "With --parsable, only the job ID is printed.\n\n"
       "Examples:\n"
       "  nexa submit job.yaml\n"
       "  nexa submit job.yaml --wait --json");
   const auto given = std::make_shared<SubmitArguments>();
-  submit->add_option("file", given->file, "Description of the job")
-      ->required()
-      ->type_name("JOB.yaml");
-  CLI::Option* dry =
-      submit->add_flag("--dry-run", given->dry_run, "Say whether and for what it would run");
-  submit->add_flag("--wait", given->wait, "Wait for its verdict")->excludes(dry);
+  submit->add_option("file", given->file, "Job file")->required()->type_name("JOB.yaml");
+  CLI::Option* dry = submit->add_flag("--dry-run", given->dry_run,
+                                      "Only report whether the job can run, and its cost");
+  submit->add_flag("--wait", given->wait, "Wait for the verdict")->excludes(dry);
   add_socket_option(*submit, given->socket);
   submit->callback([given, &context] { context.exit_code = submit_job(*given, context.options); });
 }

@@ -110,11 +110,11 @@ std::string money_text(const Answered& answer) {
   constexpr std::array<std::pair<const char*, const char*>, 7> parts{
       {{"held", "held"},
        {"reward", "reward"},
-       {"pending", "of it pending"},
+       {"pending", "of which pending"},
        {"fee", "fee"},
        {"arbitration", "arbitration"},
        {"bounty_paid", "bounty"},
-       {"refund", "given back"}}};
+       {"refund", "refund"}}};
   std::string text;
   for (const auto& [name, label] : parts) {
     if (member(money, name).is_null()) continue;
@@ -151,7 +151,7 @@ std::string verdict_text(const Answered& verdict, const GlobalOptions& options) 
   text += diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
           unverified_text(verdict) + warnings_text(verdict);
   const std::string money = money_text(verdict);
-  if (!money.empty()) text += io::labelled_line("money", money);
+  if (!money.empty()) text += io::labelled_line("credits", money);
   text += ledger_text(verdict, options);
   for (const Answered& revised : rows_in(verdict, "revised")) {
     text += io::labelled_line(

@@ -52,8 +52,7 @@ void note_left_out_threads(const SlurmNode& node, const NodeReport& report,
                            const GlobalOptions& options) {
   if (node.threads_left_out == 0 || options.quiet) return;
   std::cerr << "note: " << node.threads_left_out << " of " << report.profile.hardware_threads
-            << " hardware threads are left out: Slurm describes a node by equal sockets of equal "
-               "cores\n";
+            << " hardware threads are omitted: Slurm requires identical sockets and cores\n";
 }
 
 int print_slurm(const NodeReport& report, const ProfileOptions& options,
@@ -92,13 +91,15 @@ void run_profile(const ProfileOptions& options, CommandContext& context) {
 }  // namespace
 
 void add_node_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* node = root.add_subcommand("node", "Nodes and their tiers");
+  CLI::App* node = root.add_subcommand("node", "Manage nodes and their tiers");
   node->require_subcommand(1);
   node->fallthrough();
-  CLI::App* profile = node->add_subcommand("profile", "Measure a machine and say which tier it is");
+  CLI::App* profile = node->add_subcommand("profile", "Profile a machine and report its tier");
   profile->fallthrough();
   const auto options = std::make_shared<ProfileOptions>();
-  profile->add_option("--hwloc-xml", options->hwloc_xml, "hwloc's XML export of any machine")
+  profile
+      ->add_option("--hwloc-xml", options->hwloc_xml,
+                   "Read an hwloc XML export instead of probing this machine")
       ->type_name("FILE");
   profile->add_option("--catalog", options->catalog, "Tier catalogue (default: the built-in one)")
       ->type_name("FILE");

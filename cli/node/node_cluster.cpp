@@ -116,19 +116,19 @@ int show_cluster_node(const DaemonChoice& daemon, const std::string& name,
 
 void add_cluster_node_commands(CLI::App& node, CommandContext& context) {
   const auto given = std::make_shared<ClusterNodeArguments>();
-  CLI::App* list = add_command(node, "list", "List the nodes of the cluster, and how they stand",
+  CLI::App* list = add_command(node, "list", "List the cluster's nodes and their status",
                                "Examples:\n"
                                "  nexa node list\n"
                                "  nexa node list --json");
   add_daemon_options(*list, given->daemon);
   list->callback([given, &context] { context.exit_code = list_nodes(*given, context.options); });
-  CLI::App* drain = add_command(node, "drain", "Give a node no new replicas",
-                                "For administrators. What runs on it ends as it would.\n\n"
+  CLI::App* drain = add_command(node, "drain", "Stop scheduling new replicas on a node",
+                                "For administrators. Running replicas are not affected.\n\n"
                                 "Examples:\n"
                                 "  nexa node drain n03\n"
                                 "  nexa node drain n03 --undo");
   drain->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
-  drain->add_flag("--undo", given->undo, "Give it replicas again");
+  drain->add_flag("--undo", given->undo, "Resume scheduling on the node");
   add_daemon_options(*drain, given->daemon);
   drain->callback([given, &context] { context.exit_code = drain_node(*given, context.options); });
 }

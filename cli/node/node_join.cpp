@@ -83,9 +83,10 @@ Result<Settings> settle(const JoinArguments& arguments, const std::string& node)
   const std::string& file = arguments.settings;
   if (::access(file.c_str(), F_OK) != 0) {
     if (!arguments.nexad.empty()) return wanted_settings(arguments, node, "");
-    return make_error(ErrorCode::invalid_argument,
-                      "'" + file + "' is not there, and would have to say where nexad is",
-                      "give --nexad HOST:PORT: 'listen' of 'slurm:' in nexad's cluster file");
+    return make_error(
+        ErrorCode::invalid_argument,
+        "'" + file + "' does not exist, so the address of nexad is unknown",
+        "specify --nexad HOST:PORT, the value of 'slurm.listen' in nexad's cluster file");
   }
   io::Diagnostics diagnostics;
   auto known = io::load_node_link(file, node, diagnostics);
@@ -93,8 +94,9 @@ Result<Settings> settle(const JoinArguments& arguments, const std::string& node)
   const auto wanted = wanted_settings(arguments, node, known->nexad);
   if (!wanted) return wanted.error();
   const auto conflict = [&file](const char* what, const std::string& there, const char* option) {
-    return make_error(ErrorCode::conflict, fmt::format("'{}' says {}: {}", file, what, there),
-                      fmt::format("change it there, or leave {} out", option));
+    return make_error(ErrorCode::conflict,
+                      fmt::format("'{}' already sets {}: {}", file, what, there),
+                      fmt::format("edit that file, or omit {}", option));
   };
   if (wanted->link.nexad != known->nexad) return conflict("nexad", known->nexad, "--nexad");
   if (!arguments.key.empty() && wanted->link.key != known->key) {
@@ -112,20 +114,20 @@ Result<std::optional<io::NoteSigner>> known_key(const std::string& file, const s
   if (key->key().name() == name) return std::optional(std::move(*key));
   return make_error(
       ErrorCode::conflict,
-      fmt::format("the key in '{}' is that of '{}', not of '{}'", file, key->key().name(), name),
-      "keys are never overwritten: move it away if this node is another one now");
+      fmt::format("the key in '{}' belongs to '{}', not to '{}'", file, key->key().name(), name),
+      "keys are never overwritten: move the file away if the node's identity has changed");
 }
 
 Result<void> make_folder_above(const std::string& file) {
   std::error_code failure;
   const fs::path folder = fs::absolute(file).parent_path();
   fs::create_directories(folder, failure);
-  if (failure) return io::system_error("make the folder", folder.string(), failure.value());
+  if (failure) return io::system_error("create the directory", folder.string(), failure.value());
   return {};
 }
 
 void tell_made(const std::string& file, const GlobalOptions& options) {
-  if (!options.quiet) io::print_note("note", "made " + file);
+  if (!options.quiet) io::print_note("note", "created " + file);
 }
 
 /// Makes what is missing, and gives the public key.
@@ -159,18 +161,18 @@ std::string join_text(const NodeRegistration& node, const std::string& key,
                       const std::string& plugstack) {
   return fmt::format(
       "# {}: {}\n\n"
-      "# In the cluster file of nexad, below 'nodes:'\n"
+      "# Add to nexad's cluster file, under 'nodes:'\n"
       "{}\n"
-      "# There too, below 'keys:' of 'slurm:'\n"
+      "# Add to the same file, under 'keys:' in 'slurm:'\n"
       "    - {}\n\n"
-      "# In slurm.conf, on all machines{}\n"
+      "# Add to slurm.conf on all machines{}\n"
       "{}\n\n"
-      "# Or instead of that line, for a node that comes and goes, on the node\n"
+      "# Or, for a dynamic node, run this on the node instead\n"
       "{}\n\n"
-      "# In plugstack.conf, beside slurm.conf, on the node\n"
+      "# Add to plugstack.conf, next to slurm.conf, on the node\n"
       "{}\n",
       node.name, node.reason, entry_text(node.entry), key,
-      node.has_gpus ? "; GPUs need GresTypes=gpu there, and a gres.conf" : "", node.slurm_conf,
+      node.has_gpus ? "; GPUs also need GresTypes=gpu and a gres.conf" : "", node.slurm_conf,
       node.dynamic_slurmd, plugstack);
 }
 
@@ -201,8 +203,8 @@ bool is_cluster_name(const std::string& name) {
 Result<NodeRegistration> measure(JoinArguments& arguments) {
   if (!is_cluster_name(arguments.cluster)) {
     return make_error(ErrorCode::invalid_argument,
-                      "'" + arguments.cluster + "' cannot be the name of a cluster",
-                      "it is 'name' in the cluster file, such as example.org/lab");
+                      "'" + arguments.cluster + "' is not a valid cluster name",
+                      "use the value of 'name' in the cluster file, such as example.org/lab");
   }
   const auto price = io::parse_credits(arguments.price);
   if (!price) return price.error();
@@ -231,27 +233,28 @@ int join_node(JoinArguments arguments, const GlobalOptions& options) {
 void add_node_join_command(CLI::App& node, CommandContext& context) {
   const auto given = std::make_shared<JoinArguments>();
   CLI::App* join = add_command(
-      node, "join", "Make a node of a Slurm cluster one of nexapod's",
-      "For root, on the node. Makes its key and settings where there are none, and prints\n"
-      "what to paste into the cluster file and Slurm's. A second time it changes nothing.\n\n"
+      node, "join", "Register this Slurm node with nexapod",
+      "Run as root on the node. Creates its key and settings if missing, and prints the lines\n"
+      "to add to the cluster file and Slurm's configuration. Running it again changes nothing.\n\n"
       "Examples:\n"
       "  nexa node join --cluster example.org/lab --owner physics --nexad head:7310\n"
       "  nexa node join --cluster example.org/lab --owner physics --json");
   const auto add = [join](const char* name, std::string& value, const char* doc, const char* type) {
     return join->add_option(name, value, doc)->type_name(type);
   };
-  add("--cluster", given->cluster, "The cluster: 'name' in nexad's cluster file", "NAME")
+  add("--cluster", given->cluster, "Cluster name ('name' in nexad's cluster file)", "NAME")
       ->required();
-  add("--owner", given->claims.owner, "Who runs the node", "NAME")->required();
-  add("--nexad", given->nexad, "Where nexad listens for nodes (needed once)", "HOST:PORT");
-  add("--name", given->claims.name, "The node in Slurm (default: its host name)", "NAME");
-  add("--site", given->claims.site, "Where the node stands", "NAME")->capture_default_str();
-  add("--rack", given->claims.rack, "The rack that it stands in", "NAME");
-  add("--tier", given->claims.tier, "Its tier (default: as measured)", "NAME");
+  add("--owner", given->claims.owner, "Owner of the node", "NAME")->required();
+  add("--nexad", given->nexad, "nexad's address for nodes (required the first time)", "HOST:PORT");
+  add("--name", given->claims.name, "Slurm node name (default: host name)", "NAME");
+  add("--site", given->claims.site, "Site of the node", "NAME")->capture_default_str();
+  add("--rack", given->claims.rack, "Rack of the node", "NAME");
+  add("--tier", given->claims.tier, "Tier (default: as measured)", "NAME");
   add("--price", given->price, "Credits per core hour", "AMOUNT")->capture_default_str();
-  add("--stake", given->stake, "Credits that a conviction takes", "AMOUNT")->capture_default_str();
-  add("--config", given->settings, "The node's settings", "FILE")->capture_default_str();
-  add("--key", given->key, "Its private key (default: /etc/nexapod/node.key)", "FILE");
+  add("--stake", given->stake, "Credits that are slashed on a confirmed fault", "AMOUNT")
+      ->capture_default_str();
+  add("--config", given->settings, "Node settings file", "FILE")->capture_default_str();
+  add("--key", given->key, "Private key file (default: /etc/nexapod/node.key)", "FILE");
   join->callback([given, &context] { context.exit_code = join_node(*given, context.options); });
 }
 

@@ -28,9 +28,9 @@ Result<void> check_names(const std::string& node, const NodeClaims& claims) {
   for (const auto& [what, name] : names) {
     if (io::is_name(name)) continue;
     return core::make_error(ErrorCode::invalid_argument,
-                            fmt::format("'{}' cannot be the name of {}", name, what),
-                            "Slurm and the cluster file take up to 64 letters, digits, '.', '_' "
-                            "and '-', a letter or digit first");
+                            fmt::format("'{}' is not a valid name for {}", name, what),
+                            "Slurm and the cluster file accept up to 64 letters, digits, '.', '_' "
+                            "and '-', starting with a letter or digit");
   }
   return {};
 }
@@ -92,7 +92,7 @@ Result<NodeRegistration> register_node(const NodeClaims& claims, const tier::Pro
     if (!known) return known.error();
     tier = claims.tier;
     node->weight = slurm_weight(*known);
-    reason = fmt::format("tier {}: by --tier; measured was {}", tier, reason);
+    reason = fmt::format("tier {}: set by --tier; measured: {}", tier, reason);
   }
   node->feature = fmt::format(
       "{}", fmt::join(slurm_features(tier, claims.owner, claims.site, claims.rack), ","));

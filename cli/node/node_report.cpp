@@ -104,7 +104,7 @@ std::string gpu_rows(const NodeReport& report) {
     std::string line = fmt::format("{} x {} {}", count, gpu.vendor, gpu.model);
     if (gpu.memory_kib) line += ", " + size_text(*gpu.memory_kib);
     if (found == GpuClass::display_only) {
-      line += " (screen only, not counted)";
+      line += " (display only, not counted)";
     } else {
       line += fmt::format(" ({}, by {})", to_string(found), gpu.backend);
     }

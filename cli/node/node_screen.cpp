@@ -90,8 +90,8 @@ std::string screening_text(const Answered& answer, const GlobalOptions& options)
 
 int screen_nodes(const ScreenArguments& given, const GlobalOptions& options) {
   if (given.nodes.empty() && !given.all) {
-    return report_error(core::make_error(core::ErrorCode::invalid_argument, "no node is named",
-                                         "name the nodes to screen, or give --all"),
+    return report_error(core::make_error(core::ErrorCode::invalid_argument, "no node specified",
+                                         "specify the nodes to screen, or use --all"),
                         options);
   }
   auto link = connect_daemon(given.daemon, options);
@@ -159,7 +159,7 @@ void add_pardon(CLI::App& node, CommandContext& context) {
       "  nexa node pardon n03 --reason \"DIMM replaced\"");
   const auto given = std::make_shared<PardonArguments>();
   pardon->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
-  pardon->add_option("--reason", given->reason, "Why, for the ledger")
+  pardon->add_option("--reason", given->reason, "Reason to record in the ledger")
       ->required()
       ->type_name("TEXT");
   add_daemon_options(*pardon, given->daemon);

@@ -62,10 +62,10 @@ const core::NodeGroup& group_of(const core::Platform& platform, core::NodeId mac
 }
 
 core::Error no_such_node(const ShowOptions& options, std::size_t nodes, std::size_t names) {
-  std::string hint = "nodes 0 to " + std::to_string(nodes - 1) + " are the platform's";
+  std::string hint = "nodes 0 to " + std::to_string(nodes - 1) + " belong to the platform";
   if (names > nodes) {
     hint += ", " + std::to_string(nodes) + " to " + std::to_string(names - 1) +
-            " are machines that came back under another name by then";
+            " are machines that had rejoined under a new identity by then";
   }
   return error_at(core::ErrorCode::not_found, options.flags.scenario,
                   "there is no node " + std::to_string(options.node), std::move(hint));
@@ -115,7 +115,7 @@ class Show {
     if (!inputs_->spec.validation) {
       return report_error(
           error_at(core::ErrorCode::invalid_argument, options_.flags.scenario,
-                   "the scenario has no 'validation', so nothing is known of its nodes",
+                   "the scenario has no 'validation' section, so its nodes have no records",
                    "add a section such as 'validation: {policy: adaptive, target_nresults: 1}'"),
           global_);
     }
@@ -149,9 +149,9 @@ class Show {
     if (run.is_over() && at != core::never && history.last_instant() < at) {
       return report_error(
           error_at(core::ErrorCode::invalid_argument, "--at",
-                   "the run is over at " + io::to_text(history.last_instant().time_since_epoch()) +
+                   "the run ends at " + io::to_text(history.last_instant().time_since_epoch()) +
                        ", before " + options_.at,
-                   "name an earlier time, or none for the end of the run"),
+                   "specify an earlier time, or omit --at for the end of the run"),
           global_);
     }
     return print(run.validator(), history, group, run.is_over() ? history.last_instant() : at);
@@ -197,8 +197,8 @@ int show(ShowOptions& options, const GlobalOptions& global) {
   const auto number = io::parse_integer(options.name);
   if (!number || *number < 0 || *number >= UINT32_MAX) {
     return report_error(core::make_error(core::ErrorCode::invalid_argument,
-                                         "'" + options.name + "' is no number of a node",
-                                         "nodes of a simulation are whole numbers from 0 on"),
+                                         "'" + options.name + "' is not a valid node ID",
+                                         "node IDs in a simulation are integers starting at 0"),
                         global);
   }
   options.node = static_cast<std::uint32_t>(*number);
@@ -209,17 +209,17 @@ int show(ShowOptions& options, const GlobalOptions& global) {
 
 void add_node_show_command(CLI::App& node, CommandContext& context) {
   CLI::App* command =
-      node.add_subcommand("show", "Show how a node of the cluster, or of a simulated run, stands");
+      node.add_subcommand("show", "Show the status of a cluster node or a simulated node");
   command->fallthrough();
   const auto options = std::make_shared<ShowOptions>();
-  command->add_option("node", options->name, "Its name; in a simulation its number, from 0")
+  command->add_option("node", options->name, "Node name, or node ID (from 0) in a simulation")
       ->required()
       ->type_name("NODE");
   command->add_option("--scenario", options->flags.scenario, "Scenario with a 'validation' section")
       ->type_name("FILE");
-  command->add_option("--at", options->at, "When in the run, as 12h (default: its end)")
+  command->add_option("--at", options->at, "Simulated time, such as 12h (default: end of the run)")
       ->type_name("TIME");
-  command->add_option("--last", options->last, "How many changes to list (default: 20)")
+  command->add_option("--last", options->last, "Number of changes to list (default: 20)")
       ->check(whole_number(0, 1'000'000))
       ->type_name("N");
   add_scenario_overrides(*command, options->flags);

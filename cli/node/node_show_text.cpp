@@ -48,7 +48,7 @@ std::string bucket_row(const NodeShow& show) {
   const std::string level = share_text(show.setup.config.established_quantile_ppm);
   std::string why;
   if (standing.bucket == TrustBucket::trusted) {
-    why = "nodes of its tier arbitrate, and run nothing else";
+    why = "nodes of its tier run only as arbiters";
   } else if (standing.bucket == TrustBucket::established) {
     why = fmt::format("{} checked results of {} needed, at a reputation of {} or more", has,
                       standing.earned_needed, level);
@@ -64,8 +64,7 @@ std::string bucket_row(const NodeShow& show) {
   const std::uint32_t usual = show.setup.config.newcomer_results;
   if (standing.earned_needed > usual) {
     text += io::labelled_line(
-        "", fmt::format("{} instead of {} are needed, for machines of its owner were "
-                        "expelled",
+        "", fmt::format("{} are needed instead of {} because machines of its owner were expelled",
                         standing.earned_needed, usual));
   }
   return text;
@@ -80,19 +79,20 @@ std::string earned_rows(const NodeShow& show) {
         fmt::format("k = {} with job class {}", entry.checked, entry.job_class.value);
     if (standing.bucket != TrustBucket::trusted && relies_on_earned_trust(show.setup.rules)) {
       if (entry.checked < standing.earned_needed) {
-        line += fmt::format(": no result of its own is enough before {}", standing.earned_needed);
+        line += fmt::format(": its results need replication until k = {}", standing.earned_needed);
       } else {
-        line += fmt::format(": relied on alone, and audited in max({} / (1 + k), {}) = {}",
+        line += fmt::format(": accepted without replication, audit rate max({} / (1 + k), {}) = {}",
                             config.audit_numerator, percent(config.audit_min_ppm),
                             percent(audit_share_ppm(config, entry.checked)));
       }
     }
     text += io::labelled_line(text.empty() ? "earned" : "", line);
   }
-  return text.empty() ? io::labelled_line("earned",
-                                          "nothing: no result of it was compared with another "
-                                          "since it joined or was struck")
-                      : text;
+  return text.empty()
+             ? io::labelled_line(
+                   "earned",
+                   "none: no result was compared since the node joined or received a strike")
+             : text;
 }
 
 std::string evidence_row(std::string_view label, std::uint32_t reputation_ppm, double good,
@@ -107,7 +107,7 @@ std::string reputation_rows(const NodeShow& show) {
   std::string text =
       evidence_row("reputation", standing.reputation_ppm, standing.good, standing.bad);
   text += io::labelled_line(
-      "", fmt::format("each checked result adds 1 to good or bad, when both have lost {}",
+      "", fmt::format("each checked result decays good and bad by {}, then adds 1 to one of them",
                       percent(show.setup.config.forget_permille * 1000)));
   text += io::labelled_line(
       "results",
@@ -134,7 +134,7 @@ std::string strikes_rows(const NodeShow& show) {
   const NodeStanding& standing = show.standing;
   const validator::ValidatorConfig& config = show.setup.config;
   std::string text = io::labelled_line(
-      "strikes", fmt::format("{} among its last {} results{}; {} expel",
+      "strikes", fmt::format("{} in its last {} results{}; expelled at {}",
                              standing.strikes_that_count, config.strike_memory,
                              standing.inherited_strikes == 0
                                  ? std::string()
@@ -145,22 +145,22 @@ std::string strikes_rows(const NodeShow& show) {
   if (!standing.soft_strikes.empty()) {
     text += io::labelled_line(
         "soft strikes",
-        fmt::format("{}; {} among {} results make a hard one", standing.soft_strikes.size(),
+        fmt::format("{}; {} in {} results count as a hard strike", standing.soft_strikes.size(),
                     config.soft_strikes_to_hard, config.soft_strike_window));
     text += strike_rows(show, standing.soft_strikes);
   }
   if (standing.wrong_crowds > 0) {
     text += io::labelled_line(
-        "crowds", fmt::format("in {} wrong results of several nodes, suspected with {}; a soft "
-                              "strike from {}",
-                              standing.wrong_crowds, share_text(standing.suspicion_ppm),
-                              share_text(config.crowd_blame_ppm)));
+        "multi-node",
+        fmt::format("part of {} wrong multi-node results, suspicion {}; soft strike at {}",
+                    standing.wrong_crowds, share_text(standing.suspicion_ppm),
+                    share_text(config.crowd_blame_ppm)));
   }
   if (standing.lean_comparisons > 0) {
     text += io::labelled_line(
-        "lean", fmt::format("{} thousandths of the tolerance in the mean of {} comparisons, {}",
+        "bias", fmt::format("{} thousandths of the tolerance, averaged over {} comparisons, {}",
                             standing.lean_permille, standing.lean_comparisons,
-                            standing.leans ? "more than chance explains" : "which may be chance"));
+                            standing.leans ? "statistically significant" : "not significant"));
   }
   if (standing.intermittent > 0) {
     text +=
@@ -173,7 +173,7 @@ std::string run_row(std::string_view label, const validator::Run& run,
                     const validator::BackOff& rule) {
   std::string text = fmt::format("{}, {} in a row", run.total, run.length);
   if (rule.first > core::Duration{}) {
-    text += fmt::format("; at {} in a row it rests, the next time for {}", rule.after,
+    text += fmt::format("; quarantined at {} in a row, next time for {}", rule.after,
                         io::to_text(next_rest(rule, run)));
   }
   return io::labelled_line(label, text);
@@ -181,15 +181,15 @@ std::string run_row(std::string_view label, const validator::Run& run,
 
 std::string rest_row(const NodeShow& show) {
   const NodeStanding& standing = show.standing;
-  std::string text = "gets it";
+  std::string text = "eligible";
   if (standing.expelled) {
-    text = "gets none any more: it was expelled";
+    text = "ineligible: expelled";
   } else if (standing.quarantined_until) {
-    text = fmt::format("gets none until {}: {}", whole_seconds_text(*standing.quarantined_until),
+    text = fmt::format("ineligible until {}: {}", whole_seconds_text(*standing.quarantined_until),
                        reason_text(standing.quarantined_for));
   } else if (standing.bucket != TrustBucket::trusted &&
              standing.in_flight >= standing.in_flight_cap) {
-    text = "gets none until a replica ends";
+    text = "ineligible until a replica ends";
   }
   text += fmt::format("; has {} in flight", standing.in_flight);
   if (standing.bucket != TrustBucket::trusted) {
@@ -220,17 +220,17 @@ std::string host_class_rows(const NodeShow& show) {
   if (standing.host_class == core::HostClassId{}) return "";
   std::string text = io::labelled_line(
       "host class",
-      fmt::format("{}: {}, {} mismatches in {} results that another class computed; {} make it "
-                  "suspected",
-                  name, standing.suspected ? "suspected, jobs keep away from it" : "believed",
-                  standing.mismatches, standing.samples, config.class_mismatches));
+      fmt::format(
+          "{}: {}, {} mismatches in {} results recomputed by another class; suspected at {}", name,
+          standing.suspected ? "suspected, avoided by jobs" : "not suspected", standing.mismatches,
+          standing.samples, config.class_mismatches));
   if (standing.samples == 0) return text;
   text += evidence_row("", standing.reputation_ppm, standing.good, standing.bad);
   if (standing.suspected) {
     text += io::labelled_line(
-        "", fmt::format("{} right ones of {} since the last mismatch, and it is believed "
-                        "again",
-                        standing.clean_run, config.class_clean_samples));
+        "",
+        fmt::format("{} correct results since the last mismatch; the suspicion is cleared at {}",
+                    standing.clean_run, config.class_clean_samples));
   }
   return text + mismatch_rows(show.history.suspicions());
 }
@@ -259,15 +259,15 @@ std::string truth_rows(const NodeShow& show) {
   std::string text = "\nknown to the simulation only\n";
   text += io::labelled_line("behaviour", behaviours.empty() ? "honest" : behaviours);
   text += io::labelled_line(
-      "answers",
-      fmt::format("{} of {} handed in were wrong{}", history.wrong_results(), history.results(),
-                  history.first_wrong()
-                      ? ", the first at " + whole_seconds_text(*history.first_wrong())
-                      : std::string()));
+      "answers", fmt::format("{} of {} uploaded results were wrong{}", history.wrong_results(),
+                             history.results(),
+                             history.first_wrong()
+                                 ? ", the first at " + whole_seconds_text(*history.first_wrong())
+                                 : std::string()));
   for (const simulator::NodeHistory::Name& name : history.names()) {
     if (name.one_record) continue;
     text += io::labelled_line(
-        "", fmt::format("is also node {} of owner {} since {}, which nobody else can know",
+        "", fmt::format("is also node {} of owner {} since {}, unknown to the validator",
                         name.node.value, name.owner.value, whole_seconds_text(name.since)));
   }
   return text;
@@ -341,18 +341,17 @@ void add_change(Table& table, const StandingChange& change) {
 
 std::string change_table(const NodeShow& show, const GlobalOptions& options) {
   const simulator::NodeHistory& history = show.history;
-  if (history.changes().empty()) return "\nno replica has changed any of these numbers\n";
+  if (history.changes().empty()) return "\nno replica has changed any of these metrics\n";
   Table table({"AT", "REPLICA", "WHAT", "NUMBERS"});
   bool any_is_wrong = false;
   for (const StandingChange& change : history.changes()) {
     add_change(table, change);
     for (const NodeEvent& event : change.events) any_is_wrong = any_is_wrong || event.wrong;
   }
-  std::string text =
-      fmt::format("\nwhat made the numbers, the last {} of {} changes\n", history.changes().size(),
-                  history.changes().size() + history.changes_left_out());
+  std::string text = fmt::format("\nhistory, the last {} of {} changes\n", history.changes().size(),
+                                 history.changes().size() + history.changes_left_out());
   text += table.text(options);
-  if (any_is_wrong) text += "* wrong, which only the simulation knows\n";
+  if (any_is_wrong) text += "* wrong result, known to the simulation only\n";
   return text;
 }
 
@@ -375,8 +374,7 @@ std::string to_text(const NodeShow& show, const GlobalOptions& options) {
   text += run_row("wrong", standing.wrong, config.wrong);
   text += run_row("late", standing.late, config.late);
   if (standing.aborted > 0) {
-    text +=
-        io::labelled_line("aborted", fmt::format("{}, which counts for nothing", standing.aborted));
+    text += io::labelled_line("aborted", fmt::format("{}, not counted", standing.aborted));
   }
   text += rest_row(show) + host_class_rows(show) + truth_rows(show);
   return text + change_table(show, options);

@@ -76,19 +76,19 @@ std::string against_text(core::ReplicaId replica, core::ReplicaId against,
 std::string_view reason_text(validator::QuarantineReason reason) {
   switch (reason) {
     case validator::QuarantineReason::errors:
-      return "failed too often in a row";
+      return "too many consecutive failures";
     case validator::QuarantineReason::wrong:
-      return "was struck";
+      return "received a strike";
     case validator::QuarantineReason::late:
-      return "did not answer too often in a row";
+      return "too many consecutive timeouts";
     case validator::QuarantineReason::expelled:
-      return "has too many strikes";
+      return "too many strikes";
     case validator::QuarantineReason::admission:
-      return "its owner brings in machines too fast";
+      return "its owner exceeded the admission rate";
     case validator::QuarantineReason::in_flight:
       break;
   }
-  return "has as many replicas as it has earned";
+  return "reached its limit of replicas in flight";
 }
 
 std::string_view kind_text(NodeEvent::Kind kind) {

@@ -28,11 +28,11 @@ core::Result<std::string> node_name(const tier::Profile& profile, const std::str
       given.empty() ? profile.hostname.substr(0, profile.hostname.find('.')) : given;
   if (name.empty()) {
     return Error{
-        ErrorCode::invalid_argument, "the topology does not name its host", "give --name NAME", {}};
+        ErrorCode::invalid_argument, "the topology has no host name", "specify --name NAME", {}};
   }
   if (!is_node_name(name)) {
     return Error{ErrorCode::invalid_argument,
-                 "'" + name + "' is not a node name for Slurm",
+                 "'" + name + "' is not a valid Slurm node name",
                  "use letters, digits, '-', '_' and '.'",
                  {}};
   }

@@ -30,8 +30,8 @@ class SlurmJobCommand {
   int run() {
     if (job_.script.empty() || job_.name().empty() || job_.wish("SUBMISSION").empty()) {
       return report_error(core::make_error(core::ErrorCode::invalid_argument,
-                                           "this is no job that 'sbatch --nexa-…' has submitted",
-                                           "'nexa submit' submits jobs from anywhere"),
+                                           "not running in a job submitted by 'sbatch --nexa-…'",
+                                           "use 'nexa submit' to submit a job directly"),
                           options_);
     }
     // Whoever has said --no-requeue wants no work done twice, and it is not.
@@ -59,11 +59,10 @@ class SlurmJobCommand {
   /// hold would do as well, but Slurm takes that of a requeued job for an administrator's. Where
   /// all else fails, the job looks by itself after a day.
   Result<int> wait_for(std::uint32_t number) {
-    fmt::print(
-        stderr,
-        "nexapod: job {} runs the script on several nodes, and this one waits for its result; "
-        "'nexa explain {}' says how far it is\n",
-        number, number);
+    fmt::print(stderr,
+               "nexapod: job {} runs the script on several nodes, and this Slurm job waits for its "
+               "result; 'nexa explain {}' shows its progress\n",
+               number, number);
     const auto deferred = ask_slurm({"sh", "-c",
                                      "trap '' TERM; scontrol requeue \"$0\" && "
                                      "exec scontrol update jobid=\"$0\" starttime=now+24hours",
@@ -74,8 +73,7 @@ class SlurmJobCommand {
 
   /// Slurm starts the job again after some minutes, and nothing is lost meanwhile.
   int try_later(const core::Error& error) {
-    fmt::print(stderr, "nexapod: {}; this job is started again until nexad answers\n",
-               error.message);
+    fmt::print(stderr, "nexapod: {}; this job is requeued until nexad responds\n", error.message);
     const auto queued = ask_slurm({"scontrol", "requeue", job_.name()});
     return queued ? exit_code_of(error.code) : report_error(queued.error(), options_);
   }
@@ -86,10 +84,10 @@ class SlurmJobCommand {
 
 void add_slurm_check_command(CLI::App& root, CommandContext& context) {
   CLI::App* command = root.add_subcommand(
-      "slurm-check", "Says whether nexad can take what 'sbatch --nexa-…' is about to submit");
+      "slurm-check", "Check whether nexad would accept a job from 'sbatch --nexa-…'");
   command->group("");  // Slurm's plugin calls it, and no person
   command->footer(
-      "The options are in its environment. sbatch submits nothing after the exit codes 3 and 4.\n\n"
+      "Reads the options from the environment. On exit code 3 or 4, sbatch submits nothing.\n\n"
       "Examples:\n"
       "  nexa slurm-check\n"
       "  nexa slurm-check --json");
@@ -104,10 +102,10 @@ void add_slurm_check_command(CLI::App& root, CommandContext& context) {
 void add_slurm_job_command(CLI::App& root, CommandContext& context) {
   add_slurm_check_command(root, context);
   CLI::App* command = root.add_subcommand(
-      "slurm-job", "Stands for the script of a job that 'sbatch --nexa-…' has submitted");
+      "slurm-job", "Run in place of the script of a job submitted by 'sbatch --nexa-…'");
   command->group("");  // Slurm's plugin calls it, and no person
   command->footer(
-      "It runs in that job, once to ask nexad for replicas, and once to bring their result.\n\n"
+      "Runs twice in that job: to request replicas from nexad, and to fetch their result.\n\n"
       "Examples:\n"
       "  nexa slurm-job /var/spool/slurmd/job00012/slurm_script\n"
       "  nexa slurm-job /tmp/script.sh --steps 100");

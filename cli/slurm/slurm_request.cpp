@@ -253,24 +253,24 @@ bool SlurmJob::halve_unasked_memory() {
 core::Result<std::string> job_file_of(const SlurmJob& job) {
   if (job.step && number_of_text(job.variable("SLURM_STEP_NUM_TASKS")) > 1) {
     return core::make_error(core::ErrorCode::unsupported,
-                            "the step has several tasks, and a replica is one",
-                            "ask for '--ntasks=1'; '--cpus-per-task' gives it more cores");
+                            "the step has several tasks, but a replica runs only one",
+                            "use '--ntasks=1'; request more cores with '--cpus-per-task'");
   }
   if ((!job.step && number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1) ||
       !job.variable("SLURM_HET_SIZE").empty()) {
     return core::make_error(core::ErrorCode::unsupported,
-                            "the job is one on several nodes, and a replica runs on one",
-                            "ask for '--nodes=1', and for no heterogeneous job");
+                            "the job spans several nodes, but a replica runs on only one",
+                            "use '--nodes=1'; heterogeneous jobs are not supported");
   }
   if (!job.constraint.empty()) {
     return core::make_error(core::ErrorCode::unsupported,
-                            "replicas cannot keep to the constraint '" + job.constraint + "'",
-                            "'--nexa-tier' asks for nodes of a tier, or of a higher one");
+                            "replicas do not support the constraint '" + job.constraint + "'",
+                            "use '--nexa-tier' to request a minimum node tier");
   }
   if (!job.variable("SLURM_CONTAINER").empty()) {
     return core::make_error(core::ErrorCode::unsupported,
-                            "replicas do not run in the bundle of '--container'",
-                            "name an image in a job file, for 'nexa submit'");
+                            "replicas do not support '--container' bundles",
+                            "specify an image in a job file and use 'nexa submit'");
   }
   std::string shell(enter_folder);
   if (!job.step) shell += provide_srun;

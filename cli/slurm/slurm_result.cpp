@@ -133,7 +133,7 @@ Result<int> bring_result(protocol::Client& client, std::uint32_t number, const S
     std::fflush(file);
   }
   if (unverified != 0) {
-    print_notes(fmt::format("the log above is that of replica {}, and is UNVERIFIED", unverified));
+    print_notes(fmt::format("the log above is from replica {} and is UNVERIFIED", unverified));
   }
   if (needs_a_change(verdict->result)) {
     const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;

@@ -38,8 +38,9 @@ Result<void> locate_program(SlurmJob& job) {
   std::error_code failure;
   const fs::path file = fs::absolute(in_path.empty() ? job.script : in_path, failure);
   if (!io::is_program(file)) {
-    return core::make_error(core::ErrorCode::not_found, "there is no program '" + job.script + "'",
-                            "name an executable file, or a program in $PATH");
+    return core::make_error(core::ErrorCode::not_found,
+                            "cannot find the program '" + job.script + "'",
+                            "specify an executable file or a program in $PATH");
   }
   // Its own name stays, also if it is a link: some programs do what that says.
   const std::string place = fs::canonical(file.parent_path(), failure) / file.filename();
@@ -57,12 +58,12 @@ Result<SlurmJob> this_step(const std::vector<std::string>& words) {
   const std::string step = job.variable("SLURM_STEP_ID");
   if (job.script.empty() || step.empty() || job.wish("SUBMISSION").empty()) {
     return core::make_error(core::ErrorCode::invalid_argument,
-                            "this is no step that 'srun --nexa-…' has started",
-                            "'nexa run' runs jobs from anywhere");
+                            "not running in a step started by 'srun --nexa-…'",
+                            "use 'nexa run' to run a job directly");
   }
   if (::isatty(STDIN_FILENO) == 1) {
     return core::make_error(core::ErrorCode::unsupported, "replicas have no terminal",
-                            "leave out '--pty'");
+                            "omit '--pty'");
   }
   job.step = static_cast<std::uint32_t>(std::strtoul(step.c_str(), nullptr, 10));
   if (auto found = locate_program(job); !found) return found.error();
@@ -73,8 +74,9 @@ Result<SlurmJob> this_step(const std::vector<std::string>& words) {
 void warn_of_unread_input() {
   int bytes = 0;
   if (::ioctl(STDIN_FILENO, FIONREAD, &bytes) != 0 || bytes == 0) return;
-  fmt::print(stderr,
-             "nexapod: warning: replicas get no standard input; '--nexa-input' sends files\n");
+  fmt::print(
+      stderr,
+      "nexapod: warning: replicas get no standard input; upload files with '--nexa-input'\n");
 }
 
 /// A step cannot go back into Slurm's queue as a script does, so it waits for the verdict where it
@@ -114,7 +116,7 @@ class SlurmStepCommand {
     if (!verified) return verified.error();
     failures_in_a_row_ = 0;
     if (!std::exchange(has_named_job_, true)) {
-      fmt::print(stderr, "nexapod: waiting for job {0}; 'nexa explain {0}' says how far it is\n",
+      fmt::print(stderr, "nexapod: waiting for job {0}; 'nexa explain {0}' shows its progress\n",
                  verified->number);
     }
     if (!verified->is_decided) return std::optional<int>();
@@ -139,7 +141,7 @@ class SlurmStepCommand {
     const auto verified = find_verified_job(*client, job_);
     if (!verified || verified->is_decided) return;
     if (client->call("job.cancel", Answered{{"job", verified->number}})) {
-      fmt::print(stderr, "nexapod: job {} is cancelled\n", verified->number);
+      fmt::print(stderr, "nexapod: job {} was cancelled\n", verified->number);
     }
   }
 
@@ -154,10 +156,10 @@ class SlurmStepCommand {
 
 void add_slurm_step_command(CLI::App& root, CommandContext& context) {
   CLI::App* command =
-      root.add_subcommand("slurm-step", "Stands for the program of 'srun --nexa-…'");
+      root.add_subcommand("slurm-step", "Run in place of the program of 'srun --nexa-…'");
   command->group("");  // Slurm's plugin calls it, and no person
   command->footer(
-      "It runs in that step, asks nexad for replicas, waits for them, and brings their result.\n\n"
+      "Runs in that step: requests replicas from nexad, waits, and fetches their result.\n\n"
       "Examples:\n"
       "  nexa slurm-step sort words\n"
       "  nexa slurm-step ./solve --steps 100");

@@ -110,8 +110,7 @@ Result<VerifiedJob> submit_slurm_job(protocol::Client& client, const SlurmJob& j
   if (!answer) return answer.error();
   const std::vector<std::uint32_t> jobs = submitted_jobs(answer->result);
   if (!jobs.empty()) return VerifiedJob{.number = jobs.front()};
-  return core::make_error(core::ErrorCode::corrupt,
-                          "nexad does not say which job it has made of it");
+  return core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID");
 }
 
 }  // namespace

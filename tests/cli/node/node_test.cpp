@@ -112,9 +112,9 @@ TEST(NodeProfile, SlurmLineOfAHybridMachineCountsEveryCoreOnce) {
   EXPECT_EQ(run.out,
             "NodeName=laptop CPUs=14 Boards=1 SocketsPerBoard=1 CoresPerSocket=14 ThreadsPerCore=1 "
             "RealMemory=31744 Weight=1 Feature=nexa_tier_cpu\n");
-  EXPECT_EQ(run.err,
-            "note: 6 of 20 hardware threads are left out: Slurm describes a node by equal sockets "
-            "of equal cores\n");
+  EXPECT_EQ(
+      run.err,
+      "note: 6 of 20 hardware threads are omitted: Slurm requires identical sockets and cores\n");
   EXPECT_EQ(profile_of("hybrid_laptop.xml", {"--slurm", "--quiet"}).err, "");
 }
 
@@ -132,7 +132,7 @@ TEST(NodeProfile, SlurmRefusesANameThatItCannotHold) {
   EXPECT_EQ(run.exit_code, exit_usage);
   EXPECT_EQ(run.out, "");
   EXPECT_EQ(run.err,
-            "nexa: error: 'a b' is not a node name for Slurm\n"
+            "nexa: error: 'a b' is not a valid Slurm node name\n"
             "     = help: use letters, digits, '-', '_' and '.'\n");
 }
 
