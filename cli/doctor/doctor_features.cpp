@@ -52,18 +52,19 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
   for (const std::string& feature : slurm_features(node.tier, node.owner, node.site, node.rack)) {
     if (std::count(known.features.begin(), known.features.end(), feature) != 0) continue;
     return {Health::problem,
-            fmt::format("Slurm does not know that {} has the feature {}", node.name, feature),
+            fmt::format("node {} lacks the feature {} in Slurm", node.name, feature),
             mend("add it to Feature=")};
   }
   if (known.memory_mib <= 1) {  // Slurm's default, which does for jobs that ask for none
     return {Health::problem,
-            fmt::format("Slurm knows no memory of {}, and replicas ask for some", node.name),
-            mend("write RealMemory=")};
+            fmt::format("node {} has no memory configured in Slurm, but replicas request memory",
+                        node.name),
+            mend("set RealMemory=")};
   }
   if (known.takes_replicas) return {};
   return {Health::warning,
-          fmt::format("{} is not in the partition of replicas, and gets none", node.name),
-          "name a partition with all nodes as 'partition' of 'slurm' in the cluster file"};
+          fmt::format("{} is not in the replica partition and receives no replicas", node.name),
+          "set 'slurm.partition' in the cluster file to a partition with all nodes"};
 }
 
 }  // namespace
@@ -74,21 +75,22 @@ Finding look_at_features(const io::ClusterFile& cluster) {
       io::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %m %f"},
                        .folder = "",
                        .longest = longest_sinfo});
-  if (!answer) return {Health::skipped, "sinfo does not tell those of the nodes", ""};
+  if (!answer) return {Health::skipped, "cannot get the node features from sinfo", ""};
   const auto known = parse_sinfo(*answer, cluster.slurm ? cluster.slurm->partition : "");
   std::optional<Finding> warning;
   for (const core::VirtualNode& node : cluster.nodes) {
     const auto in_slurm = known.find(node.name);
     if (in_slurm == known.end()) {
       return {Health::problem, fmt::format("Slurm has no node '{}'", node.name),
-              "take it out of the cluster file, or add it to slurm.conf"};
+              "remove it from the cluster file, or add it to slurm.conf"};
     }
     Finding finding = look_at_node_in_slurm(node, in_slurm->second);
     if (finding.health == Health::problem) return finding;
     if (finding.health == Health::warning && !warning) warning = finding;
   }
   if (warning) return *warning;
-  return {Health::ok, fmt::format("Slurm knows tiers and owners of {} nodes", cluster.nodes.size()),
+  return {Health::ok,
+          fmt::format("Slurm has the tier and owner features of {} nodes", cluster.nodes.size()),
           ""};
 }
 

@@ -81,12 +81,12 @@ std::string foreign_power_over(const std::string& path) {
     struct stat about {};
     if (::stat(at.c_str(), &about) != 0) break;
     if (about.st_uid != 0) {
-      return at.string() + " belongs to user " + std::to_string(about.st_uid);
+      return at.string() + " is owned by UID " + std::to_string(about.st_uid);
     }
     // In a folder such as /tmp nobody can take away what belongs to root.
     const bool is_shared = S_ISDIR(about.st_mode) && (about.st_mode & S_ISVTX) != 0;
     if ((about.st_mode & (S_IWGRP | S_IWOTH)) != 0 && !is_shared) {
-      return "others than root can write to " + at.string();
+      return "non-root users can write to " + at.string();
     }
     if (at == at.root_path()) break;
   }

@@ -50,22 +50,21 @@ Finding look_at_cluster_file(const Machine& machine) {
 
 Finding look_at_socket(const Machine& machine) {
   const auto link = connect_daemon(machine.places.socket);
-  if (link) return {Health::ok, "answers at " + machine.places.socket, ""};
+  if (link) return {Health::ok, "responds at " + machine.places.socket, ""};
   const bool is_down = link.error().code == ErrorCode::unreachable;
-  return {
-      Health::problem, link.error().message,
-      is_down ? "systemctl start nexad; journalctl -u nexad says why it ended" : link.error().hint};
+  return {Health::problem, link.error().message,
+          is_down ? "systemctl start nexad; journalctl -u nexad shows why it stopped"
+                  : link.error().hint};
 }
 
 /// Where nodes call: nobody else may have the port.
 Finding look_at_port(const std::string& address) {
   const auto there = greet_nexad(address);
-  if (there) return {Health::ok, "nexad listens at " + address, ""};
+  if (there) return {Health::ok, "nexad is listening on " + address, ""};
   if (there.error().code != ErrorCode::corrupt) return problem_of(there.error());
-  return {
-      Health::problem, there.error().message,
-      "ss -ltnp names the program: stop it, or change 'listen' of 'slurm:' in the cluster file, "
-      "and 'nexad' in the settings of all nodes"};
+  return {Health::problem, there.error().message,
+          "find the program with ss -ltnp and stop it, or change 'slurm.listen' in the cluster "
+          "file and 'nexad' in the settings of all nodes"};
 }
 
 Finding look_at_gateway(const std::string& gateway) {
@@ -73,7 +72,7 @@ Finding look_at_gateway(const std::string& gateway) {
                                       .folder = "",
                                       .longest = longest_greeting});
   if (found) return {Health::ok, *found, ""};
-  return {Health::problem, fmt::format("'{}', which speaks to Slurm, is not there", gateway),
+  return {Health::problem, fmt::format("cannot find the Slurm gateway '{}'", gateway),
           "install nexapod with its Slurm plugins on this machine"};
 }
 
@@ -83,7 +82,7 @@ Finding look_at_sandbox() {
   const fs::path nexad = fs::read_symlink("/proc/self/exe", ignored).parent_path() / "nexad";
   std::string folder = (fs::temp_directory_path(ignored) / "nexa-doctor-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) {
-    return problem_of(io::system_error("make the folder", folder, errno));
+    return problem_of(io::system_error("create the directory", folder, errno));
   }
   // Where it fails it prints what is wrong, and in the next line what to do.
   const auto report =
@@ -93,9 +92,9 @@ Finding look_at_sandbox() {
                        .longest = longest_trial});
   fs::remove_all(folder, ignored);
   if (!report) return problem_of(report.error());
-  if (report->empty()) return {Health::ok, "jobs can be run in one", ""};
+  if (report->empty()) return {Health::ok, "jobs can run in a sandbox", ""};
   const std::vector<std::string> lines = items_of(*report, '\n');
-  return {Health::problem, "jobs cannot be run in one: " + lines.front(),
+  return {Health::problem, "jobs cannot run in a sandbox: " + lines.front(),
           lines.size() > 2 ? lines[1] : ""};
 }
 
@@ -112,7 +111,8 @@ Result<void> greet_nexad(const std::string& address) {
   protocol::NodeStream stream(std::move(*socket), longest_greeting);
   const auto greeting = protocol::read_message(stream);
   if (greeting && greeting->contains("nexad")) return {};
-  return make_error(ErrorCode::corrupt, fmt::format("what listens at {} is not nexad", address));
+  return make_error(ErrorCode::corrupt,
+                    fmt::format("the service listening on {} is not nexad", address));
 }
 
 std::vector<Check> nexad_checks(const Machine& machine) {
@@ -135,7 +135,8 @@ std::vector<Check> nexad_checks(const Machine& machine) {
   } else {
     checks.push_back(
         {"nexad", [] {
-           return Finding{Health::skipped, "none runs here; 'nexa run' starts one of its own", ""};
+           return Finding{Health::skipped,
+                          "not running on this machine; 'nexa run' starts a private instance", ""};
          }});
   }
   if (!machine.slurm || machine.is_node || machine.has_nexad) {

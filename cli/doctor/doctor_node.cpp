@@ -45,7 +45,8 @@ Finding look_at_settings(const Machine& machine) {
     return {Health::problem, link.error().message, is_missing ? how_to_join : link.error().hint};
   }
   if (const std::string power = foreign_power_over(file); !power.empty()) {
-    return {Health::problem, power, fmt::format("only root may change {}: see chown, chmod", file)};
+    return {Health::problem, power,
+            fmt::format("make {} writable by root only, with chown and chmod", file)};
   }
   return {Health::ok, fmt::format("{}: nexad is at {}", file, link->nexad), ""};
 }
@@ -55,11 +56,11 @@ std::optional<Finding> openness_of(const std::string& path, const struct stat& a
                                    const char* mode) {
   if (about.st_uid != 0) {
     return Finding{Health::problem,
-                   fmt::format("'{}' belongs to user {}, not to root", path, about.st_uid),
+                   fmt::format("'{}' is owned by UID {}, not by root", path, about.st_uid),
                    fmt::format("chown root: {}", path)};
   }
   if ((about.st_mode & (S_IRWXG | S_IRWXO)) != 0) {
-    return Finding{Health::problem, fmt::format("'{}' is open to others than root", path),
+    return Finding{Health::problem, fmt::format("'{}' is accessible to non-root users", path),
                    fmt::format("chmod {} {}", mode, path)};
   }
   return std::nullopt;
@@ -75,8 +76,8 @@ std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::N
   }
   return Finding{
       Health::problem,
-      fmt::format("{} does not name the key of {}", machine.places.cluster, machine.places.node),
-      fmt::format("write {} below 'keys:' of 'slurm:' there", key.to_text())};
+      fmt::format("{} does not list the key of {}", machine.places.cluster, machine.places.node),
+      fmt::format("add {} to 'slurm.keys' in that file", key.to_text())};
 }
 
 Finding look_at_key(const Machine& machine, const io::NodeLinkFile& link) {
@@ -86,16 +87,17 @@ Finding look_at_key(const Machine& machine, const io::NodeLinkFile& link) {
             how_to_join};
   }
   if (auto open = openness_of(link.key, about, "600")) return *std::move(open);
-  if (::geteuid() != 0) return {Health::ok, link.key + ", which only root may read", ""};
+  if (::geteuid() != 0) return {Health::ok, link.key + ", readable by root only", ""};
   io::protect_secrets();
   const auto signer = io::read_key_file(link.key);
   if (!signer) return problem_of(signer.error());
   const io::NoteKey& key = signer->key();
   if (!key.name().ends_with("/node/" + machine.places.node)) {
-    return {Health::problem, fmt::format("the key in '{}' is that of '{}'", link.key, key.name()),
-            fmt::format("the node is called '{}': move the file away, and let 'nexa node join' "
-                        "make a new one",
-                        machine.places.node)};
+    return {
+        Health::problem, fmt::format("the key in '{}' belongs to '{}'", link.key, key.name()),
+        fmt::format(
+            "this node is '{}': move the file away and run 'nexa node join' to create a new key",
+            machine.places.node)};
   }
   if (auto conflict = conflict_with_cluster(machine, key)) return *std::move(conflict);
   return {Health::ok, fmt::format("{}: {}", link.key, key.to_text()), ""};
@@ -128,44 +130,45 @@ Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
   if (::stat(link.spool.c_str(), &about) != 0) {
     const std::string above = fs::path(link.spool).parent_path().string();
     if (errno == ENOENT && ::access(above.c_str(), F_OK) == 0) {
-      return {Health::ok, link.spool + ", which the first replica makes", ""};
+      return {Health::ok, link.spool + ", to be created by the first replica", ""};
     }
-    return {Health::problem, io::system_error("find the folder", link.spool, errno).message,
+    return {Health::problem, io::system_error("find the directory", link.spool, errno).message,
             fmt::format("install -d -m 700 {}", link.spool)};
   }
   if (!S_ISDIR(about.st_mode)) {
-    return {Health::problem, fmt::format("'{}' is no folder", link.spool),
+    return {Health::problem, fmt::format("'{}' is not a directory", link.spool),
             fmt::format("move it away, or correct 'spool' in {}", machine.places.settings)};
   }
   if (auto open = openness_of(link.spool, about, "700")) return *std::move(open);
-  if (::geteuid() != 0) return {Health::ok, link.spool + ", which only root may read", ""};
+  if (::geteuid() != 0) return {Health::ok, link.spool + ", readable by root only", ""};
   const Waiting waiting = waiting_in(link.spool);
   if (waiting.stuck > 0) {
     return {Health::warning,
-            fmt::format("{}: {} results wait for nexad, {} of them for more than 5 minutes",
+            fmt::format("{}: {} results await upload to nexad, {} of them for more than 5 minutes",
                         link.spool, waiting.results, waiting.stuck),
             fmt::format("nexad --node-deliver {} {}, which should always run on a node",
                         machine.places.settings, machine.places.node)};
   }
-  return {Health::ok, fmt::format("{}: {} results wait for nexad", link.spool, waiting.results),
-          ""};
+  return {Health::ok,
+          fmt::format("{}: {} results await upload to nexad", link.spool, waiting.results), ""};
 }
 
 /// Calls nexad as the node does, and asks for nothing.
 Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
   if (::geteuid() != 0) {
     if (auto there = greet_nexad(link.nexad); !there) return problem_of(there.error());
-    return {Health::ok, link.nexad + " answers; root can see whether it knows this node", ""};
+    return {Health::ok, link.nexad + " responds; run as root to test this node's authentication",
+            ""};
   }
   io::protect_secrets();
   const auto signer = io::read_key_file(link.key);
-  if (!signer) return {Health::skipped, "without a key nexad cannot be called", ""};
+  if (!signer) return {Health::skipped, "cannot connect to nexad without a key", ""};
   io::Munge munge(link.munge_socket);
   const protocol::NodeIdentity identity{
       .name = machine.places.node, .key = signer->signing_key(), .nexad_user = link.nexad_user};
   const auto client = worker::NodeClient::connect(link.nexad, identity, munge);
   if (!client) return problem_of(client.error());
-  return {Health::ok, link.nexad + " knows this node", ""};
+  return {Health::ok, link.nexad + " authenticated this node", ""};
 }
 
 }  // namespace
@@ -173,7 +176,9 @@ Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
 std::vector<Check> node_checks(const Machine& machine) {
   if (!machine.slurm) return {};
   if (!machine.is_node) {
-    return {{"node", [] { return Finding{Health::skipped, "slurmd does not run here", ""}; }}};
+    return {{"node", [] {
+               return Finding{Health::skipped, "slurmd is not running on this machine", ""};
+             }}};
   }
   std::vector<Check> checks{{"node settings", [&machine] { return look_at_settings(machine); }}};
   const auto link = settings_of(machine);

@@ -63,8 +63,8 @@ core::Result<std::uint32_t> plugin_version(const std::string& plugin) {
       if (const auto version = version_in(*file, *header, *section)) return *version;
     }
   }
-  return core::make_error(core::ErrorCode::corrupt, "'" + plugin + "' is no plugin of Slurm",
-                          "install it again");
+  return core::make_error(core::ErrorCode::corrupt, "'" + plugin + "' is not a Slurm plugin",
+                          "reinstall it");
 }
 
 std::string slurm_version_text(std::uint32_t version) {

@@ -12,7 +12,7 @@ namespace nexa::cli {
 
 Finding look_at_screening(const std::string& socket) {
   auto link = connect_daemon(socket);
-  if (!link) return {Health::skipped, "nexad does not answer", ""};
+  if (!link) return {Health::skipped, "nexad is not responding", ""};
   const auto listed = link->client.call("node.list", Answered::object());
   if (!listed) return problem_of(listed.error());
   std::vector<std::string> findings;

@@ -41,16 +41,15 @@ std::optional<Finding> trouble_with_folder(const std::string& folder, const Slur
     path /= part;
     struct stat about {};
     if (::stat(path.c_str(), &about) != 0) {
-      return Finding{
-          Health::problem,
-          fmt::format("'{}', of PluginDir in {}, is not there: no command of Slurm works", folder,
-                      conf.file),
-          fmt::format("(umask 022; mkdir -p {})", folder)};
+      return Finding{Health::problem,
+                     fmt::format("'{}' (PluginDir in {}) does not exist: all Slurm commands fail",
+                                 folder, conf.file),
+                     fmt::format("(umask 022; mkdir -p {})", folder)};
     }
     const mode_t needed = path == folder ? S_IROTH | S_IXOTH : S_IXOTH;
     if ((about.st_mode & needed) == needed) continue;
     return Finding{Health::problem,
-                   fmt::format("'{}' is closed to some users, for whom no command of Slurm works",
+                   fmt::format("'{}' is inaccessible to some users: all their Slurm commands fail",
                                path.string()),
                    fmt::format("chmod a+rx {}", path.string())};
   }
@@ -82,15 +81,16 @@ Finding look_at_backup(const SlurmConf& conf) {
   constexpr std::uint32_t first_sound_version = 0x170204;
   if (items_of(conf.value("slurmctldhost"), ',').size() < 2 &&
       conf.value("backupcontroller").empty()) {
-    return {Health::skipped, "there is none", ""};
+    return {Health::skipped, "not configured", ""};
   }
   const auto version = installed_version(conf);
-  if (!version) return {Health::skipped, "Slurm's version is not known", ""};
+  if (!version) return {Health::skipped, "the Slurm version is unknown", ""};
   const std::string slurm = "Slurm " + slurm_version_text(*version);
-  if (*version >= first_sound_version) return {Health::ok, "of " + slurm, ""};
+  if (*version >= first_sound_version) return {Health::ok, "runs " + slurm, ""};
   return {Health::warning,
-          "in " + slurm + " it lacks the main scheduler, and may hang when it steps down again",
-          "on the backup, each time that the primary has come back: systemctl restart slurmctld"};
+          "in " + slurm +
+              " the backup lacks the main scheduler and may hang when it relinquishes control",
+          "on the backup, whenever the primary resumes control: systemctl restart slurmctld"};
 }
 
 enum class Match : std::uint8_t { release, micro_release };
@@ -99,7 +99,7 @@ enum class Match : std::uint8_t { release, micro_release };
 Finding look_at_file(const SlurmConf& conf, const std::string& plugin, Match match) {
   struct stat about {};
   if (::stat(plugin.c_str(), &about) != 0) {
-    return {Health::problem, fmt::format("'{}' is not there", plugin),
+    return {Health::problem, fmt::format("'{}' does not exist", plugin),
             "install nexapod with its Slurm plugins on this machine"};
   }
   if ((about.st_mode & S_IROTH) == 0) {
@@ -112,9 +112,9 @@ Finding look_at_file(const SlurmConf& conf, const std::string& plugin, Match mat
   const unsigned ignored_bits = match == Match::release ? 8 : 0;
   if (installed && *built_for >> ignored_bits != *installed >> ignored_bits) {
     return {Health::problem,
-            fmt::format("'{}' was built for Slurm {}, and {} is installed: Slurm refuses it",
+            fmt::format("'{}' was built for Slurm {}, but {} is installed: Slurm will not load it",
                         plugin, slurm_version_text(*built_for), slurm_version_text(*installed)),
-            "build the plugins on a machine with this Slurm, and install them"};
+            "rebuild the plugins against this Slurm version and install them"};
   }
   return {Health::ok, fmt::format("{}, for Slurm {}", plugin, slurm_version_text(*built_for)), ""};
 }
@@ -133,8 +133,8 @@ Finding look_in_plugin_folders(const SlurmConf& conf, const std::string& name) {
   return {Health::problem,
           found.empty()
               ? fmt::format("{} is not in Slurm's PluginDir '{}'", name, folders)
-              : fmt::format("Slurm takes {}, and not nexapod's plugin of that name", found),
-          is_installed ? fmt::format("write PluginDir={}:{} into {}, and restart slurmctld", home,
+              : fmt::format("Slurm loads {} instead of nexapod's plugin of the same name", found),
+          is_installed ? fmt::format("set PluginDir={}:{} in {}, and restart slurmctld", home,
                                      folders, place_to_write(conf.file))
                        : "install nexapod with its Slurm plugins on this machine"};
 }
@@ -143,9 +143,9 @@ Finding look_in_plugin_folders(const SlurmConf& conf, const std::string& name) {
 Finding unnamed(const SlurmConf& conf, const std::string& key, const std::string& value,
                 const std::string& wanted) {
   return {Health::problem,
-          value.empty() ? fmt::format("{} has no {}", conf.file, key)
-                        : fmt::format("{} says {}={}", conf.file, key, value),
-          fmt::format("write {}={} into {}, and restart Slurm's daemons", key, wanted,
+          value.empty() ? fmt::format("{} does not set {}", conf.file, key)
+                        : fmt::format("{} sets {}={}", conf.file, key, value),
+          fmt::format("set {}={} in {}, and restart the Slurm daemons", key, wanted,
                       place_to_write(conf.file))};
 }
 
@@ -162,10 +162,12 @@ Finding look_at_select(const Machine& machine) {
   const std::vector<std::string> words = items_of(conf.value("slurmctldparameters"), ',');
   const bool is_shadow = std::find(words.begin(), words.end(), "nexapod_shadow") != words.end();
   if (finding.health != Health::ok || !is_shadow) return finding;
-  return {Health::warning, "it only says what it would do: Slurm does not keep replicas apart",
-          fmt::format("take nexapod_shadow out of SlurmctldParameters in {}, and run 'scontrol "
-                      "reconfigure'",
-                      place_to_write(conf.file))};
+  return {
+      Health::warning,
+      "shadow mode: decisions are only logged, so Slurm does not keep replicas apart",
+      fmt::format(
+          "remove nexapod_shadow from SlurmctldParameters in {}, and run 'scontrol reconfigure'",
+          place_to_write(conf.file))};
 }
 
 /// Only who has chosen it needs it, and slurmctld does not start without it.
@@ -195,8 +197,8 @@ Finding look_at_jobcomp(const Machine& machine) {
   const SlurmConf& conf = *machine.slurm;
   if (conf.value("jobcomptype") != "jobcomp/nexapod") {
     return {Health::skipped,
-            "without JobCompType=jobcomp/nexapod, nexad misses how replicas end while it is away "
-            "for long",
+            "without JobCompType=jobcomp/nexapod, nexad misses replica completions during a long "
+            "outage",
             ""};
   }
   if (!machine.is_controller) return {Health::ok, "JobCompType=jobcomp/nexapod", ""};
@@ -213,13 +215,13 @@ Finding look_at_jobcomp(const Machine& machine) {
       (about.st_mode & (S_IWGRP | S_IWOTH)) != 0 ||
       (owner != nullptr && about.st_uid != owner->pw_uid)) {
     return {Health::problem,
-            fmt::format("JobCompLoc={} is no folder that {} alone can write to", folder, user),
+            fmt::format("JobCompLoc={} is not a directory writable only by {}", folder, user),
             mend};
   }
   // nexad is root without the right to read everything.
   const mode_t to_list = about.st_uid == 0 ? 0500 : about.st_gid == 0 ? 0050 : 0005;
   if ((about.st_mode & to_list) != to_list) {
-    return {Health::problem, fmt::format("JobCompLoc={} is closed to nexad", folder), mend};
+    return {Health::problem, fmt::format("JobCompLoc={} is not readable by nexad", folder), mend};
   }
   return look_in_plugin_folders(conf, "jobcomp_nexapod.so");
 }
@@ -244,7 +246,8 @@ Finding look_at_spank(const Machine& machine) {
   const std::string program = line.argument("program", "/usr/bin/nexad");
   if (!io::is_program(program)) {
     return {Health::problem,
-            fmt::format("{} names the program '{}', which is not there", line.file, program),
+            fmt::format("{} specifies the program '{}', which is missing or not executable",
+                        line.file, program),
             "install nexapod on this machine, or correct program= in that line"};
   }
   for (const std::string& path : {plugin, program}) {
@@ -252,7 +255,7 @@ Finding look_at_spank(const Machine& machine) {
     if (power.empty()) continue;
     return {
         Health::problem, power,
-        fmt::format("root runs {}, so that only root may change it: see chown and chmod", path)};
+        fmt::format("{} runs as root: make it writable by root only, with chown and chmod", path)};
   }
   return finding;
 }
@@ -267,7 +270,7 @@ Finding look_at_munge(const SlurmConf& conf) {
   }
   const auto read = munge.decode(*credential);
   if (!read) return problem_of(read.error());
-  return {Health::ok, "makes credentials, and reads them", ""};
+  return {Health::ok, "encodes and decodes credentials", ""};
 }
 
 Finding look_at_slurmctld(const SlurmConf& conf) {
@@ -275,8 +278,9 @@ Finding look_at_slurmctld(const SlurmConf& conf) {
       "command -v scontrol >/dev/null || exit 0; scontrol ping 2>&1 || true";
   const auto answer = io::run_program(
       {.words = {"/bin/sh", "-c", script}, .folder = "", .longest = longest_slurm_command});
-  const std::vector<std::string> lines = items_of(answer ? *answer : "no answer in 5 s", '\n');
-  if (lines.empty()) return {Health::skipped, "scontrol, which asks it, is not installed", ""};
+  const std::vector<std::string> lines =
+      items_of(answer ? *answer : "no response within 5 s", '\n');
+  if (lines.empty()) return {Health::skipped, "scontrol is not installed", ""};
   // There may be several; one is enough.
   for (const std::string& line : lines) {
     if (line.ends_with(" is UP")) return {Health::ok, line, ""};
@@ -309,11 +313,11 @@ Finding look_at_clock() {
       io::run_program({.words = {"sdiag"}, .folder = "", .longest = longest_slurm_command});
   const std::int64_t after = seconds_now();
   const auto theirs = answer ? time_of_sdiag(*answer) : std::nullopt;
-  if (!theirs) return {Health::skipped, "slurmctld does not tell its time", ""};
+  if (!theirs) return {Health::skipped, "cannot get the time from slurmctld", ""};
   const std::int64_t apart = std::max<std::int64_t>({*theirs - after, before - *theirs, 0});
-  const std::string found = fmt::format("{} s apart from slurmctld's", apart);
+  const std::string found = fmt::format("{} s offset from slurmctld", apart);
   if (apart <= most_seconds_apart) return {Health::ok, found, ""};
-  return {Health::warning, found + "; credentials of MUNGE last for some minutes",
+  return {Health::warning, found + "; MUNGE credentials expire after a few minutes",
           "timedatectl set-ntp true, on both machines"};
 }
 
@@ -331,8 +335,8 @@ std::vector<Check> slurm_checks(const Machine& machine) {
   if (!machine.slurm) {
     return {{"slurm", [] {
                return Finding{Health::skipped,
-                              "no slurm.conf: this machine is in no Slurm cluster, which 'nexa "
-                              "run' does not need",
+                              "no slurm.conf: this machine is not in a Slurm cluster; 'nexa run' "
+                              "works without one",
                               ""};
              }}};
   }

@@ -279,7 +279,7 @@ std::string name_text(const NumberChange& change) {
     return "k of class " + change.name.substr(2, change.name.size() - 3);
   }
   if (change.name == "reputation_ppm") return "reputation";
-  if (change.name == "rests_until_us") return "rests until";
+  if (change.name == "rests_until_us") return "quarantined until";
   std::string name = change.name;
   std::replace(name.begin(), name.end(), '_', ' ');
   return name;
@@ -308,7 +308,7 @@ std::string numbers_text(const StandingChange& change) {
       add(fmt::format("{} {} -> {}", name_text(number), before, after));
     }
   }
-  if (change.forfeited > 0) add(fmt::format("{} rewards void", change.forfeited));
+  if (change.forfeited > 0) add(fmt::format("{} rewards voided", change.forfeited));
   return text;
 }
 
@@ -321,10 +321,11 @@ void add_change(Table& table, const StandingChange& change) {
   const std::string numbers = numbers_text(change);
   const std::string at = whole_seconds_text(change.last);
   if (change.uncompared) {
-    const std::string what = change.moments == 1
-                                 ? std::string("believed alone")
-                                 : fmt::format("the last of {} believed alone, the first at {}",
-                                               change.moments, whole_seconds_text(change.first));
+    const std::string what =
+        change.moments == 1
+            ? std::string("accepted without replication")
+            : fmt::format("the last of {} accepted without replication, the first at {}",
+                          change.moments, whole_seconds_text(change.first));
     table.add({at, name_of_replica(change.events.front()), what, numbers});
     return;
   }
@@ -336,7 +337,7 @@ void add_change(Table& table, const StandingChange& change) {
     const NodeEvent& event = change.events[i];
     table.add({at, name_of_replica(event), event_text(event), i == 0 ? numbers : ""});
   }
-  if (change.events.empty()) table.add({at, "", "rewards are void", numbers});
+  if (change.events.empty()) table.add({at, "", "rewards voided", numbers});
 }
 
 std::string change_table(const NodeShow& show, const GlobalOptions& options) {

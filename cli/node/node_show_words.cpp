@@ -45,13 +45,13 @@ std::string verdict_text(const NodeEvent& event) {
 std::string failure_words(FailureKind how) {
   switch (how) {
     case FailureKind::error:
-      return "crashed, or left nothing that can be read";
+      return "crashed or left no readable output";
     case FailureKind::no_reply:
-      return "did not answer in time";
+      return "timed out";
     case FailureKind::aborted:
       return "aborted";
     case FailureKind::node_lost:
-      return "the node went away";
+      return "the node was lost";
     case FailureKind::bad_proof:
       break;
   }
@@ -142,25 +142,25 @@ std::string event_text(const NodeEvent& event) {
     case NodeEvent::Kind::revision:
       return "revised: " + verdict_text(event);
     case NodeEvent::Kind::result:
-      return "a result was handed in";
+      return "result uploaded";
     case NodeEvent::Kind::failure:
       return failure_words(event.failure);
     case NodeEvent::Kind::cancelled:
-      return "not wanted any more";
+      return "no longer needed";
     case NodeEvent::Kind::strike:
       return fmt::format("{} strike, {}{}", to_text(event.strike),
                          against_text(event.replica, event.against, event.against_node),
-                         event.convicted ? "" : ", without consequences yet");
+                         event.convicted ? "" : ", no penalty yet");
     case NodeEvent::Kind::diagnosis:
       return event.diagnosis == validator::Diagnosis::intermittent
-                 ? "run again, it disagrees with itself"
-                 : "run again, it is wrong in the same way";
+                 ? "rerun disagrees with its first result"
+                 : "rerun repeats the wrong result";
     case NodeEvent::Kind::renamed:
       return fmt::format("registers as node {}", event.node.value);
     case NodeEvent::Kind::released:
       break;
   }
-  return "may get work again";
+  return "eligible for work again";
 }
 
 }  // namespace nexa::cli
