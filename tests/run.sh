@@ -22,6 +22,7 @@ timed() {
 }
 
 # run_tests NAME CTEST_ARGUMENT...
+# shellcheck disable=SC2317  # called by `timed`
 run_tests() {
   ctest --output-junit "$results/$1.xml" --test-output-size-passed 1000000 "${@:2}"
 }
