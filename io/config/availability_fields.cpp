@@ -18,7 +18,7 @@ void check_fields(const Cursor& at, const AvailabilityFields& fields) {
   const bool has_trace = !fields.trace.value.empty();
   if (has_trace == (fields.mean_up.count() > 0)) {
     at.error("an entry needs either 'mean_up' or 'trace'",
-             "mean_up: failures are drawn; trace: they are recorded");
+             "'mean_up' generates synthetic failures; 'trace' replays recorded ones");
   }
   if (!has_trace && fields.system != 0) at.error("'system' needs 'trace'");
 }
@@ -27,22 +27,23 @@ Table<AvailabilityFields> availability_table() {
   using Model = core::NodeAvailabilityModel;
   // Below a tenth the distribution has no mean that a simulation would ever meet.
   const auto shape = [] { return factor_permille({100, 10'000}); };
-  Table<AvailabilityFields> table("a mapping that says how nodes come and go");
+  Table<AvailabilityFields> table("a mapping that describes node failures");
   table
       .optional("group", &AvailabilityFields::in_group, located(name()),
-                "a node group of the platform; every group without an entry of its own if left out")
+                "node group that the entry applies to; default: every group without its own entry")
       .optional("mean_up", inherited<AvailabilityFields>(&Model::mean_up), time_span(),
                 "mean time from a repair to the next failure")
       .optional("mean_down", inherited<AvailabilityFields>(&Model::mean_down),
                 time_span(core::seconds(1)), "mean time to repair")
       .optional("up_shape", inherited<AvailabilityFields>(&Model::up_shape_permille), shape(),
-                "Weibull shape of the times up; 1: exponential")
+                "Weibull shape parameter of the uptimes; 1: exponential")
       .optional("down_shape", inherited<AvailabilityFields>(&Model::down_shape_permille), shape(),
-                "Weibull shape of the times down; 1: exponential")
-      .optional("trace", &AvailabilityFields::trace, located(text("the name of a file")),
-                "recorded failures in place of drawn ones, .csv or .csv.gz, relative to this file")
+                "Weibull shape parameter of the downtimes; 1: exponential")
+      .optional("trace", &AvailabilityFields::trace, located(text("a file name")),
+                "failure trace (.csv or .csv.gz) to use instead of synthetic failures, relative to "
+                "this file")
       .optional("system", &AvailabilityFields::system, number({0, 1'000'000}),
-                "which system of the trace; the first if left out")
+                "system to read from the trace; default: the first")
       .check(check_fields);
   return table;
 }
@@ -67,7 +68,7 @@ Codec<std::vector<AvailabilitySource>> availability_codec() {
     fields.system = source.system;
     return table.write(fields);
   };
-  return list_of(entry, "a list of how nodes come and go", {0, most_entries});
+  return list_of(entry, "a list of failure models", {0, most_entries});
 }
 
 }  // namespace nexa::io

@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t most_behaviours = 32;
 constexpr std::uint32_t all_nodes_ppm = 1'000'000;
-constexpr std::string_view kind_doc = "what the nodes do";
+constexpr std::string_view kind_doc = "behaviour of the nodes";
 
 bool is_hostile(const core::Behaviour& behaviour) {
   return core::intent_of(behaviour) == core::Intent::hostile;
@@ -52,10 +52,10 @@ const BehaviourKind* find_kind(const Cursor& at) {
 std::uint32_t nodes_of(const BehaviourEntry& entry, std::uint32_t count, Diagnostics& diagnostics) {
   if (entry.count) {
     if (entry.count->value <= count) return entry.count->value;
-    diagnostics.add(
-        entry.count->place,
-        fmt::format("{} nodes of a group of {} cannot behave like this", entry.count->value, count),
-        "count: at most that of the group");
+    diagnostics.add(entry.count->place,
+                    fmt::format("the behaviour is assigned to {} nodes, but the group has {}",
+                                entry.count->value, count),
+                    "'count' must not exceed the size of the group");
     return 0;
   }
   if (!entry.share_ppm) return count;
@@ -63,9 +63,9 @@ std::uint32_t nodes_of(const BehaviourEntry& entry, std::uint32_t count, Diagnos
   const auto nodes = static_cast<std::uint32_t>((scaled + all_nodes_ppm / 2) / all_nodes_ppm);
   if (nodes == 0) {
     diagnostics.add(entry.share_ppm->place,
-                    fmt::format("a share of {} of {} nodes is no node",
+                    fmt::format("a share of {} of {} nodes rounds to zero nodes",
                                 decimal_text(entry.share_ppm->value, 6), count),
-                    "write count: 1, or a larger share");
+                    "use 'count: 1' or a larger share");
   }
   return nodes;
 }
@@ -83,8 +83,8 @@ Codec<std::vector<BehaviourEntry>> behaviours_codec() {
     out.place = at.place();
     kind->decode(at, out);
     if (out.share_ppm && out.count) {
-      at.diagnostics().add(out.count->place, "both 'share' and 'count' say how many nodes",
-                           "leave one of them out");
+      at.diagnostics().add(out.count->place, "'share' and 'count' are mutually exclusive",
+                           "remove one of them");
     }
   };
   return list_of(entry, "a list of behaviours", {0, most_behaviours});
@@ -104,8 +104,9 @@ std::vector<core::BehaviourShare> resolve_behaviours(const std::vector<Behaviour
     if (hostile > count && hostile - nodes <= count) {
       diagnostics.add(
           entry.place,
-          fmt::format("{} nodes are to be hostile, but the group has {}", hostile, count),
-          "a node has one hostile behaviour; lower the shares");
+          fmt::format("hostile behaviours are assigned to {} nodes, but the group has {}", hostile,
+                      count),
+          "a node can have only one hostile behaviour; lower the shares");
     }
   }
   return shares;

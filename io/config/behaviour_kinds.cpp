@@ -26,19 +26,20 @@ template <class Knobs>
 class KindTable {
  public:
   KindTable() : table_("a mapping with a kind of behaviour"), name_(core::name_of(Knobs{})) {
-    table_.required("kind", &Entry<Knobs>::kind, one_word(name_), "what the nodes do")
+    table_.required("kind", &Entry<Knobs>::kind, one_word(name_), "behaviour of the nodes")
         .optional("share", &Entry<Knobs>::share_ppm, located(part_ppm({1, 1'000'000})),
-                  "part of the group's nodes, rounded to the nearest number; all if left out")
+                  "fraction of the group's nodes, rounded to the nearest node; default: all")
         .optional("count", &Entry<Knobs>::count, located(number({1, 1'000'000})),
-                  "number of the group's nodes, in place of 'share'");
+                  "number of the group's nodes; an alternative to 'share'");
     if (core::intent_of(Knobs{}) != core::Intent::hostile) return;
     table_
         .optional("whitewash_after", &Entry<Knobs>::whitewash_after, number({0, largest_count}),
-                  "strikes after which a node leaves and comes back under a new identity; 0: never")
+                  "number of strikes after which a node leaves and rejoins under a new identity; "
+                  "0: never")
         .optional("whitewash_rest", &Entry<Knobs>::whitewash_rest, time_span(),
-                  "time between leaving and coming back")
+                  "time between leaving and rejoining")
         .optional("recognises_controls", &Entry<Knobs>::recognises_controls, boolean(),
-                  "the node tells control jobs from other work, and behaves well on them");
+                  "whether the node recognises control jobs and runs them honestly");
   }
 
   template <class V>
@@ -87,7 +88,7 @@ class KindTable {
   std::string name_;
 };
 
-constexpr const char* rate_doc = "part of its replicas";
+constexpr const char* rate_doc = "fraction of the node's replicas that are affected";
 
 BehaviourKind noisy() {
   return KindTable<core::Noisy>()
@@ -101,23 +102,23 @@ BehaviourKind lazy() {
   return KindTable<core::Lazy>()
       .knob("rate", &core::Lazy::rate_ppm, part_ppm(), rate_doc)
       .knob("forges_header", &core::Lazy::forges_header, boolean(),
-            "whether the old output is made to name the new job")
+            "whether the node forges the reused output's header to match the new job")
       .kind();
 }
 BehaviourKind guesser() {
   return KindTable<core::Guesser>()
       .knob("rate", &core::Guesser::rate_ppm, part_ppm(), rate_doc)
       .knob("plausible_answers", &core::Guesser::plausible_answers, number({1, largest_count}),
-            "number of wrong answers that it chooses from")
+            "number of wrong results that the node chooses from")
       .kind();
 }
 BehaviourKind copier() {
   return KindTable<core::Copier>()
       .knob("rate", &core::Copier::rate_ppm, part_ppm(), rate_doc)
       .knob("wait", &core::Copier::wait, time_span(),
-            "how much later than a computed result it answers")
+            "delay of the copied result relative to a computed one")
       .knob("searchable_bits", &core::Copier::searchable_bits, number({0, 256}),
-            "entropy of an answer up to which it reverses a hash without salt")
+            "maximum entropy of a result, in bits, for which the node can reverse an unsalted hash")
       .kind();
 }
 BehaviourKind saboteur() {
@@ -127,76 +128,78 @@ BehaviourKind saboteur() {
 }
 BehaviourKind targeted() {
   return KindTable<core::Targeted>()
-      .knob("rate", &core::Targeted::rate_ppm, part_ppm(), "part of its replicas of target jobs")
-      .knob("jobs", &core::Targeted::jobs_ppm, part_ppm(), "part of the jobs that are targets")
+      .knob("rate", &core::Targeted::rate_ppm, part_ppm(),
+            "fraction of the node's replicas of target jobs that are affected")
+      .knob("jobs", &core::Targeted::jobs_ppm, part_ppm(), "fraction of jobs that are targets")
       .knob("min_value", &core::Targeted::min_value,
             credits({core::Credits{}, core::Credits::whole(1'000'000'000)}),
-            "only jobs that pay at least this many credits")
+            "minimum credits that a job must pay to be a target")
       .knob("job_class", &core::Targeted::job_class, number({0, largest_count}),
-            "only jobs of this class")
+            "restricts the behaviour to jobs of this class")
       .kind();
 }
 BehaviourKind biased() {
   return KindTable<core::Biased>()
       .knob("bias", &core::Biased::bias_permille, factor_permille({0, 1000}),
-            "shift of all numbers, in units of the tolerance")
+            "systematic bias of all numbers, in units of the tolerance")
       .kind();
 }
 BehaviourKind colluder() {
   return KindTable<core::Colluder>()
       .knob("group", &core::Colluder::group, number({1, most_groups}),
-            "nodes with the same number give the same wrong answers")
+            "collusion group; its nodes return the same wrong results")
       .knob("jobs", &core::Colluder::jobs_ppm, part_ppm(),
-            "part of the jobs that the group falsifies")
+            "fraction of jobs that the group falsifies")
       .kind();
 }
 BehaviourKind sleeper() {
   return KindTable<core::Sleeper>()
       .knob("build", &core::Sleeper::build, number({0, largest_count}),
-            "valid results in a row before it betrays")
+            "number of consecutive valid results before the node starts to cheat")
       .knob("betrayals", &core::Sleeper::betrayals, number({0, largest_count}),
-            "wrong answers before it builds trust anew; 0: until it is caught")
-      .knob("rate", &core::Sleeper::rate_ppm, part_ppm(), "part of its replicas while it betrays")
+            "number of wrong results before the node rebuilds trust; 0: until it is caught")
+      .knob("rate", &core::Sleeper::rate_ppm, part_ppm(),
+            "fraction of the node's replicas that are affected while it cheats")
       .knob("group", &core::Sleeper::group, number({0, most_groups}),
-            "nodes with the same number give the same wrong answers; 0: its own")
+            "collusion group; its nodes return the same wrong results; 0: no group")
       .knob("counts_unchecked", &core::Sleeper::counts_unchecked, boolean(),
-            "whether results that nobody compared count as trust")
+            "whether results that were never compared count towards 'build'")
       .kind();
 }
 BehaviourKind sdc() {
   return KindTable<core::SilentCorruption>()
       .knob("min_rate", &core::SilentCorruption::min_rate_ppm, part_ppm({1, 1'000'000}),
-            "smallest part of its replicas that a node corrupts")
+            "minimum fraction of its replicas that a node corrupts")
       .knob("max_rate", &core::SilentCorruption::max_rate_ppm, part_ppm({1, 1'000'000}),
-            "largest such part; each node's own is drawn log-uniformly between them")
+            "maximum fraction; each node's rate is sampled log-uniformly between the two")
       .knob("repeatable", &core::SilentCorruption::repeatable_ppm, part_ppm(),
-            "part of the nodes whose defect depends on the data and not on temperature")
+            "fraction of nodes whose defect depends on the data rather than on temperature")
       .check([](const Cursor& at, const core::SilentCorruption& knobs) {
-        if (knobs.min_rate_ppm > knobs.max_rate_ppm) at.error("min_rate is more than max_rate");
+        if (knobs.min_rate_ppm > knobs.max_rate_ppm) at.error("min_rate is greater than max_rate");
       })
       .kind();
 }
 BehaviourKind class_defect() {
   return KindTable<core::ClassDefect>()
       .knob("defect", &core::ClassDefect::defect, number({1, most_groups}),
-            "nodes with the same number have the same defect")
+            "defect ID; nodes with the same ID have the same defect")
       .knob("jobs", &core::ClassDefect::jobs_ppm, part_ppm(),
-            "part of the jobs that meet the defect")
+            "fraction of jobs that trigger the defect")
       .knob("job_class", &core::ClassDefect::job_class, number({0, largest_count}),
-            "only jobs of this class")
+            "restricts the behaviour to jobs of this class")
       .kind();
 }
 BehaviourKind flaky() {
   return KindTable<core::Flaky>()
       .knob("mtbf", &core::Flaky::mtbf, time_span(core::seconds(1)),
-            "mean time between crashes while it computes")
+            "mean time between crashes while the node is computing")
       .kind();
 }
 BehaviourKind straggler() {
   return KindTable<core::Straggler>()
       .knob("rate", &core::Straggler::rate_ppm, part_ppm(), rate_doc)
       .knob("slowdown", &core::Straggler::slowdown_permille, factor_permille({1000, 1'000'000'000}),
-            "run times are multiplied by it")
+            "factor by which run times are multiplied")
       .kind();
 }
 BehaviourKind hoarder() {
@@ -206,17 +209,18 @@ BehaviourKind hoarder() {
 }
 BehaviourKind time_forger() {
   return KindTable<core::TimeForger>()
-      .knob("skew", &core::TimeForger::skew, time_span(), "error of its clock, ahead or behind")
+      .knob("skew", &core::TimeForger::skew, time_span(),
+            "offset of the node's clock, ahead or behind")
       .knob("backwards", &core::TimeForger::backwards_ppm, part_ppm(),
-            "part of its replicas that end before they start, by its clock")
+            "fraction of the node's replicas whose reported end precedes their start")
       .kind();
 }
 BehaviourKind replayer() {
   return KindTable<core::Replayer>()
       .knob("rate", &core::Replayer::rate_ppm, part_ppm(),
-            "part of its replicas for which it shows the attestation of an earlier one")
+            "fraction of the node's replicas for which it replays an earlier attestation")
       .knob("resends", &core::Replayer::resends, number({0, 1000}),
-            "times that it sends each attestation again")
+            "number of times that the node resends each attestation")
       .kind();
 }
 BehaviourKind signature_forger() {
@@ -227,21 +231,23 @@ BehaviourKind signature_forger() {
 BehaviourKind overclaimer() {
   return KindTable<core::Overclaimer>()
       .knob("claim", &core::Overclaimer::claim_permille, factor_permille({0, 1'000'000}),
-            "usage that it claims, of the true one")
+            "reported usage as a multiple of the actual usage")
       .kind();
 }
 BehaviourKind cherry_picker() {
   return KindTable<core::CherryPicker>()
       .knob("longest", &core::CherryPicker::longest, time_span(),
-            "it gives back jobs with a longer time limit")
+            "the node aborts jobs whose time limit is longer than this")
       .kind();
 }
 BehaviourKind stolen_key() {
   return KindTable<core::StolenKey>()
-      .knob("stolen_at", &core::StolenKey::stolen_at, time_span(), "since the beginning")
-      .knob("revoked_after", &core::StolenKey::revoked_after, time_span(), "since the theft")
+      .knob("stolen_at", &core::StolenKey::stolen_at, time_span(),
+            "time of the key theft, from the start of the simulation")
+      .knob("revoked_after", &core::StolenKey::revoked_after, time_span(),
+            "time from the theft to the revocation of the key")
       .knob("rate", &core::StolenKey::rate_ppm, part_ppm(),
-            "part of its replicas, from the theft on")
+            "fraction of the node's replicas that are affected after the theft")
       .kind();
 }
 BehaviourKind wrong_shape() {
@@ -257,7 +263,7 @@ BehaviourKind checker_exploit() {
 BehaviourKind opportunist() {
   return KindTable<core::Opportunist>()
       .knob("rate", &core::Opportunist::rate_ppm, part_ppm(),
-            "part of its replicas while cheating pays")
+            "fraction of the node's replicas that are affected while cheating is profitable")
       .kind();
 }
 

@@ -68,14 +68,14 @@ Codec<ControlSettings> controls_codec() {
   Table<ControlEntry> entry("a mapping with a job file and the digest of its result");
   entry
       .required("file", &ControlEntry::file, located(text("the path of a job file")),
-                "the job file, relative to the cluster file")
+                "path of the job file, relative to the cluster file")
       .required("digest", &ControlEntry::digest, job::sha256(),
-                "digest of the correct result, as 'nexa job verdict JOB --json' shows it");
+                "digest of the correct result, as shown by 'nexa job verdict JOB --json'");
   Table<ControlSettings> table("a mapping that describes control jobs");
-  table.optional("user", &ControlSettings::user, name(), "the user as whom Slurm runs control jobs")
+  table.optional("user", &ControlSettings::user, name(), "user that Slurm runs control jobs as")
       .optional("jobs", &ControlSettings::jobs,
                 list_of(entry.codec(), "a list of control jobs", {0, most_control_files}),
-                "jobs with a known result, used in turn with the built-in kernels");
+                "jobs with a known result, used in rotation with the built-in kernels");
   return table.codec();
 }
 

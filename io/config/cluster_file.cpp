@@ -91,13 +91,13 @@ Table<SponsorFields> sponsor_table() {
   Table<SponsorFields> table("a mapping that describes a sponsor");
   table
       .required("name", &SponsorFields::name, located(name()),
-                "what jobs call the sponsor who pays for them")
+                "name by which jobs refer to the sponsor")
       .required("amount", &SponsorFields::amount, some_credits(),
-                "credits that the sponsor has when the cluster is founded")
+                "credits granted to the sponsor when the cluster is initialized")
       .optional("per_job", &SponsorFields::per_job, credit_amount(),
-                "at most so many credits for a job; 0: no limit")
+                "maximum credits per job; 0: no limit")
       .optional("per_user", &SponsorFields::per_user, credit_amount(),
-                "at most so many credits for all jobs of a user; 0: no limit");
+                "maximum credits for all jobs of one user; 0: no limit");
   return table;
 }
 
@@ -107,7 +107,7 @@ Codec<Retention> retention_codec() {
       .optional("max_age", &RetentionLimits::max_age, time_span(core::seconds(1)),
                 "delete files this long after the job's verdict, or an input's last use")
       .optional("max_size", &RetentionLimits::max_size_kib, memory_kib({1, std::uint64_t{1} << 50}),
-                "delete the oldest files while all of this kind together take more");
+                "delete the oldest files while the total size of this kind exceeds the limit");
   Table<Retention> table("a mapping of limits for outputs, logs and inputs");
   table.optional("outputs", &Retention::outputs, limits.codec(), "output files of all replicas")
       .optional("logs", &Retention::logs, limits.codec(), "standard output and error of replicas")
@@ -119,37 +119,38 @@ Table<ClusterFields> cluster_table() {
   Table<ClusterFields> table("a mapping that describes a cluster");
   table
       .required("name", &ClusterFields::name, ledger_name(),
-                "name of the cluster and of its ledger, which no other cluster should have")
-      .optional("policy", &ClusterFields::policy, policy_codec(), "how jobs are scheduled")
+                "name of the cluster and its ledger; should be unique among clusters")
+      .optional("policy", &ClusterFields::policy, policy_codec(), "scheduling policy")
       .required("nodes", &ClusterFields::nodes, cluster_nodes_codec(),
-                "the virtual nodes, in entries of nodes that are alike")
+                "nodes of the cluster; each entry describes identical nodes")
       .optional("validation", &ClusterFields::validation, cluster_validation_codec(),
-                "how results are validated where a job does not say; two nodes of two owners must "
-                "agree if left out")
-      .optional("credits", &ClusterFields::credits, credits_codec(), "how jobs are paid for")
+                "validation rules that apply unless a job overrides them; default: two nodes of "
+                "different owners must agree")
+      .optional("credits", &ClusterFields::credits, credits_codec(), "pricing and payment rules")
       .optional("sponsors", &ClusterFields::sponsors,
                 list_of(sponsor_table().codec(), "a list of sponsors", {0, most_sponsors}),
-                "who pays for jobs of others")
+                "accounts that pay for other users' jobs")
       .optional("welcome", &ClusterFields::welcome, credit_amount(),
-                "credits that each user is granted with the first job")
-      .optional(
-          "administrators", &ClusterFields::administrators,
-          list_of(name(), "a list of users", {0, most_administrators}),
-          "users who may drain nodes, grant credits and see all jobs; root and who runs the daemon "
-          "may do so in any case")
+                "credits granted to each user with their first job")
+      .optional("administrators", &ClusterFields::administrators,
+                list_of(name(), "a list of users", {0, most_administrators}),
+                "users who may drain nodes, grant credits and see all jobs, in addition to root "
+                "and the user that runs nexad")
       .optional("software", &ClusterFields::software,
                 list_of(software_root(), "a list of directories", {0, most_software_roots}),
                 "directories that jobs may mount read-only, with their subdirectories")
-      .optional("controls", &ClusterFields::controls, controls_codec(),
-                "control jobs, whose known results test nodes; built-in kernels if left out")
+      .optional(
+          "controls", &ClusterFields::controls, controls_codec(),
+          "control jobs, which test nodes against known results; default: the built-in kernels")
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
-                "the Slurm cluster whose nodes these are; without it they are virtual nodes on the "
-                "daemon's own machine")
+                "Slurm cluster that the nodes belong to; default: virtual nodes on the machine "
+                "that runs nexad")
       .optional("retention", &ClusterFields::retention, retention_codec(),
-                "when the files of finished jobs are deleted; never if left out")
-      .refused("trusted_tier", "is a rule of validation", "write validation: {trusted_tier: ...}")
-      .refused("groups", "belongs to platforms of simulations",
-               "a cluster has nodes: {name: cpu-[1-4], ...}");
+                "when the files of finished jobs are deleted; default: never")
+      .refused("trusted_tier", "belongs under 'validation'",
+               "write validation: {trusted_tier: ...}")
+      .refused("groups", "is valid only in platform files for simulations",
+               "a cluster file uses nodes: {name: cpu-[1-4], ...}");
   return table;
 }
 
@@ -174,8 +175,8 @@ void check_sponsors(const std::vector<SponsorFields>& sponsors, Diagnostics& dia
   for (const SponsorFields& sponsor : sponsors) {
     if (sponsor.name.value.empty() || seen.insert(sponsor.name.value).second) continue;
     diagnostics.add(sponsor.name.place,
-                    fmt::format("the sponsor {} is named twice", in_quotes(sponsor.name.value)),
-                    "give each sponsor a name of its own");
+                    fmt::format("the sponsor {} is defined twice", in_quotes(sponsor.name.value)),
+                    "give each sponsor a unique name");
   }
 }
 
@@ -194,9 +195,9 @@ void check_trusted_tier(const ClusterFields& fields, const std::vector<PlacedNod
   std::set<std::string> known;
   for (const PlacedNode& placed : nodes) known.insert(placed.node.tier);
   no_room(trusted.place,
-          fmt::format("no node has the trusted tier {}, so nobody could arbitrate",
+          fmt::format("no node has the trusted tier {}, so no arbiter is available",
                       in_quotes(trusted.value)),
-          fmt::format("add a node of that tier; there are nodes of: {}", fmt::join(known, ", ")),
+          fmt::format("add a node of that tier; tiers with nodes: {}", fmt::join(known, ", ")),
           diagnostics);
 }
 
@@ -236,17 +237,18 @@ void check_distinct(const ClusterFields& fields, const std::vector<PlacedNode>& 
     if ((rules.distinct & kind) == 0) continue;
     const std::size_t there = domains_of(fields, nodes, kind);
     if (there >= needed) continue;
-    no_room(wanted.source ? wanted : nodes_place,
-            fmt::format("the replicas of a job need {} distinct {}s, and there {} {} for them",
-                        needed, word, there == 1 ? "is" : "are", there),
-            fmt::format("add nodes{}, or ask for fewer replicas under 'validation'{}",
-                        kind == validator::distinct_machine
-                            ? std::string()
-                            : fmt::format(" of other {}s, take '{}' out of 'distinct'", word, word),
-                        fields.validation.trusted_tier.value.empty()
-                            ? ""
-                            : "; nodes of the trusted tier do nothing but arbitrate"),
-            diagnostics);
+    no_room(
+        wanted.source ? wanted : nodes_place,
+        fmt::format("the replicas of a job need {} distinct {}s, but there {} only {} available",
+                    needed, word, there == 1 ? "is" : "are", there),
+        fmt::format("add nodes{}, or request fewer replicas under 'validation'{}",
+                    kind == validator::distinct_machine
+                        ? std::string()
+                        : fmt::format(" of other {}s, remove '{}' from 'distinct'", word, word),
+                    fields.validation.trusted_tier.value.empty()
+                        ? ""
+                        : "; nodes of the trusted tier only arbitrate"),
+        diagnostics);
   }
 }
 
@@ -261,7 +263,7 @@ void check_stakes(const ClusterFields& fields, const std::vector<PlacedNode>& no
     if (is_trusted || placed.node.stake >= locked) continue;
     if (!told.emplace(placed.place.line, placed.place.column).second) continue;
     no_room(placed.place,
-            fmt::format("node {} has a stake of {} credits, and each replica locks {}",
+            fmt::format("node {} has a stake of {} credits, but each replica locks {}",
                         in_quotes(placed.node.name), to_text(placed.node.stake), to_text(locked)),
             "raise its 'stake', or lower 'stake_per_replica' under 'credits'", diagnostics);
   }

@@ -52,30 +52,30 @@ void check_misbehaviour(const Cursor& at, const MisbehaviourFields& fields) {
   const auto unused = [&](std::string_view key, VirtualFault wanted) {
     const std::string_view keys[] = {key};
     at.diagnostics().add(at.place_of_first(keys),
-                         fmt::format("'{}.{}' says nothing of a node that {}", at.path(), key,
-                                     core::name_of(fields.fault)),
-                         fmt::format("take it out, or write as: {}", core::name_of(wanted)));
+                         fmt::format("'{}.{}' does not apply to nodes with 'as: {}'", at.path(),
+                                     key, core::name_of(fields.fault)),
+                         fmt::format("remove it, or use 'as: {}'", core::name_of(wanted)));
   };
   if (fields.group && fields.fault != VirtualFault::colludes) {
     unused("group", VirtualFault::colludes);
   }
   if (fields.delay && fields.fault != VirtualFault::slow) unused("delay", VirtualFault::slow);
   if (!fields.delay && fields.fault == VirtualFault::slow) {
-    at.missing_key("delay", "how much longer a slow node takes, such as 30s");
+    at.missing_key("delay", "extra run time of a slow node, such as 30s");
   }
 }
 
 Codec<VirtualMisbehaviour> misbehaviour_codec() {
-  Table<MisbehaviourFields> table("a mapping that says how nodes misbehave");
+  Table<MisbehaviourFields> table("a mapping that describes how nodes misbehave");
   table
       .required("as", &MisbehaviourFields::fault, fault_codec(),
-                "what the nodes do; see docs/admin/cluster-file.md")
+                "fault to inject; see docs/admin/cluster-file.md")
       .optional("probability", &MisbehaviourFields::probability_ppm, part_ppm({1, 1'000'000}),
-                "part of its replicas to which a node does so")
+                "fraction of a node's replicas that are affected")
       .optional("group", &MisbehaviourFields::group, number({0, most_collusions}),
-                "nodes that collude in one group change a result in the same way; 0 if left out")
+                "collusion group; its nodes alter a result in the same way; default: 0")
       .optional("delay", &MisbehaviourFields::delay, time_span(core::Duration{1000}),
-                "how much longer a slow node takes")
+                "extra run time of a slow node")
       .check([](const Cursor& at, MisbehaviourFields& fields) { check_misbehaviour(at, fields); });
   Codec<VirtualMisbehaviour> codec;
   codec.shape = table.shape();
@@ -98,20 +98,21 @@ void add_placement(Table<ClusterNodesEntry>& table) {
   const auto names = [](const char* expected) { return located(text(expected)); };
   table
       .required("name", &ClusterNodesEntry::name, names("a name, or several such as cpu-[1-4]"),
-                "what the nodes are called; as many as there are names")
-      .required("tier", &ClusterNodesEntry::tier, located(name()), "a tier of the tier catalogue")
+                "node names; the entry defines one node per name")
+      .required("tier", &ClusterNodesEntry::tier, located(name()),
+                "tier of the nodes, from the tier catalogue")
       .required("owner", &ClusterNodesEntry::owner, names("a name, or several such as lab-[1-4]"),
-                "who runs the nodes; several owners are dealt to the nodes in turn")
+                "owner of the nodes; several owners are assigned round-robin")
       .optional("site", &ClusterNodesEntry::site, names("a name, or several such as site-[1-2]"),
-                "where the nodes stand; several are dealt in turn")
+                "site of the nodes; several sites are assigned round-robin")
       .optional("rack", &ClusterNodesEntry::rack, names("a name, or several such as rack-[1-2]"),
-                "the rack that the nodes stand in; several are dealt in turn")
+                "rack of the nodes; several racks are assigned round-robin")
       .optional("host_class", &ClusterNodesEntry::host_class, name(),
-                "nodes whose results may be compared bit by bit have the same, such as x86-64-v4");
+                "host class, such as x86-64-v4; results within a class can be compared bit by bit");
 }
 
 Table<ClusterNodesEntry> nodes_table() {
-  Table<ClusterNodesEntry> table("a mapping that describes nodes that are alike");
+  Table<ClusterNodesEntry> table("a mapping that describes identical nodes");
   add_placement(table);
   table
       .optional("cores", &ClusterNodesEntry::cores, number({1, PlatformLimits::cores_per_node}),
@@ -119,20 +120,20 @@ Table<ClusterNodesEntry> nodes_table() {
       .required("memory", &ClusterNodesEntry::memory_kib,
                 memory_kib({1024, PlatformLimits::memory_kib_per_node}), "memory per node")
       .optional("gpus", &ClusterNodesEntry::gpus, gpus_codec(),
-                "GPUs of each node; leave it out for nodes without GPUs")
+                "GPUs per node; omit for nodes without GPUs")
       .optional("speed", &ClusterNodesEntry::speed_permille,
                 as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
-                "run times divide by it where they are estimated; the reference core has 1")
+                "speed relative to the reference core; estimated run times are divided by it")
       .optional("price", &ClusterNodesEntry::price,
                 credits({core::Credits{}, core::Credits::whole(PlatformLimits::price_credits)}),
-                "credits per core hour that the owner asks for")
+                "owner's price, in credits per core hour")
       .optional("stake", &ClusterNodesEntry::stake, credit_amount(),
-                "credits per node that a conviction takes, or a part of them")
+                "stake per node, in credits; a confirmed fault slashes all or part of it")
       .optional("capabilities", &ClusterNodesEntry::capabilities,
                 list_of(located(name()), "a list of capabilities", {0, most_capabilities}),
-                "what jobs may ask for by name, of the tier catalogue")
+                "capabilities that jobs can request, from the tier catalogue")
       .optional("misbehaves", &ClusterNodesEntry::misbehaviour, misbehaviour_codec(),
-                "what the nodes do wrong, for demonstrations and tests; nothing if left out");
+                "fault injection for demonstrations and tests; default: none");
   return table;
 }
 
@@ -152,10 +153,10 @@ std::vector<std::string> dealt_names(const Located<std::string>& list, std::size
   if (names.size() <= nodes || nodes == 0) return names;
   diagnostics.add(
       list.place,
-      fmt::format("{} {} cannot be dealt among {} {}", names.size(), what, nodes,
+      fmt::format("cannot assign {} {} to {} {}", names.size(), what, nodes,
                   nodes == 1 ? "node" : "nodes"),
-      fmt::format("an entry has at most as many {} as nodes; name more nodes, such as n[1-{}]",
-                  what, names.size()));
+      fmt::format("an entry cannot have more {} than nodes; add node names, such as n[1-{}]", what,
+                  names.size()));
   return names;
 }
 
@@ -208,7 +209,7 @@ void append_nodes(const ClusterNodesEntry& entry, std::vector<PlacedNode>& nodes
   if (entry.rack) racks = dealt_names(*entry.rack, count, "racks", diagnostics);
   if (nodes.size() + count > most_virtual_nodes) {
     diagnostics.add(entry.name.place,
-                    fmt::format("with these there are {} nodes, at most {} are allowed",
+                    fmt::format("this entry brings the total to {} nodes; the limit is {}",
                                 nodes.size() + count, most_virtual_nodes));
     return;
   }
@@ -232,7 +233,7 @@ void check_node_names(const std::vector<PlacedNode>& nodes, Diagnostics& diagnos
         placed.place,
         fmt::format("the node name {} is used twice, first at {}:{}", in_quotes(placed.node.name),
                     known->second->line, known->second->column),
-        "give each node a name of its own");
+        "give each node a unique name");
   }
 }
 

@@ -16,16 +16,16 @@ constexpr std::int64_t most_priority = 100'000'000;
 
 Codec<SlurmPriority> priority_codec() {
   const auto points = as<std::uint32_t>(integer({0, most_priority}));
-  Table<SlurmPriority> table("a mapping of points of priority");
+  Table<SlurmPriority> table("a mapping of priority points");
   table
       .optional("policy", &SlurmPriority::policy, points,
-                "for the replica that the cluster's policy would start first")
+                "points for the replica that the cluster's policy would start first")
       .optional("deadline", &SlurmPriority::deadline, points,
-                "for the replica whose job has the nearest deadline")
+                "points for the replica whose job has the nearest deadline")
       .optional("credits", &SlurmPriority::credits, points,
-                "for the replicas of the user with the most credits")
+                "points for the replicas of the user with the most credits")
       .optional("reputation", &SlurmPriority::reputation, points,
-                "for the replicas of the owner whose nodes have the best reputation");
+                "points for the replicas of the owner whose nodes have the best reputation");
   return table.codec();
 }
 
@@ -35,20 +35,20 @@ Codec<SlurmFields> slurm_codec() {
   Table<SlurmFields> table("a mapping that describes the Slurm cluster");
   table
       .required("listen", &SlurmFields::listen, text("an address such as 0.0.0.0:7310"),
-                "where nodes fetch the tasks of replicas and hand in results")
+                "address at which nodes fetch their tasks and upload results")
       .required("keys", &SlurmFields::keys,
-                located(list_of(located(text("a public key, as 'nexa node join' prints it")),
+                located(list_of(located(text("a public key as printed by 'nexa node join'")),
                                 "a list of keys", {1, most_keys})),
-                "the public key of each node")
+                "public key of each node")
       .optional("partition", &SlurmFields::partition, name(),
-                "the partition of replicas; Slurm's default if left out")
+                "partition in which replicas run; default: Slurm's default partition")
       .optional("priority", &SlurmFields::priority, priority_codec(),
-                "what waiting replicas get beyond Slurm's own priorities: all of it the first, "
-                "nothing the last, and those between them a part")
+                "points added to the Slurm priority of pending replicas; for each factor the first "
+                "replica gets all points, the last none, and the others a part")
       .optional("gateway", &SlurmFields::gateway, text("a program"),
-                "the program that speaks to Slurm, found in PATH or by its path")
+                "gateway program that calls Slurm: a path, or a name to look up in PATH")
       .optional("munge_socket", &SlurmFields::munge_socket, text("a path"),
-                "MUNGE's socket, if it is not the usual one");
+                "path of the MUNGE socket; default: MUNGE's default socket");
   return table.codec();
 }
 
@@ -71,18 +71,20 @@ SlurmSettings check_slurm(const SlurmFields& fields, std::string_view cluster,
     const std::string node =
         key->name().substr(0, prefix.size()) == prefix ? key->name().substr(prefix.size()) : "";
     if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) {
-      diagnostics.add(typed.place, fmt::format("{} is the key of no node", in_quotes(key->name())),
-                      fmt::format("the key of a node is called {}NAME", prefix));
+      diagnostics.add(typed.place,
+                      fmt::format("the key {} does not belong to any node", in_quotes(key->name())),
+                      fmt::format("node keys are named {}NAME", prefix));
     } else if (!settings.keys.emplace(node, std::move(*key)).second) {
-      diagnostics.add(typed.place, fmt::format("node {} has a key already", in_quotes(node)),
-                      "keep the one that the node has");
+      diagnostics.add(typed.place, fmt::format("node {} already has a key", in_quotes(node)),
+                      "keep only the key that is installed on the node");
     }
   }
   if (diagnostics.count() != errors_before) return settings;
   for (const std::string_view node : nodes) {
     if (settings.keys.contains(std::string(node))) continue;
-    diagnostics.add(fields.keys.place, fmt::format("node {} has no key", in_quotes(node)),
-                    "'nexa node join' makes one on the node and prints what belongs here");
+    diagnostics.add(
+        fields.keys.place, fmt::format("node {} has no key", in_quotes(node)),
+        "run 'nexa node join' on the node; it creates a key and prints the entry to add here");
   }
   return settings;
 }

@@ -26,9 +26,10 @@ void check_spans(const Cursor& at, const CoordinatorFields& fields) {
   for (std::size_t i = 1; i < fields.down.size(); ++i) {
     const core::Duration end = fields.down[i - 1].from + fields.down[i - 1].length;
     if (fields.down[i].from > end) continue;
-    at.error(fmt::format("bank_down: {} does not come after the end of the span before it, {}",
-                         to_text(fields.down[i].from), to_text(end)),
-             "write the spans in the order of time, and join those that touch");
+    at.error(
+        fmt::format("bank_down: the interval at {} must start after the previous one ends at {}",
+                    to_text(fields.down[i].from), to_text(end)),
+        "list the intervals in chronological order, and merge adjacent ones");
     return;
   }
 }
@@ -36,22 +37,23 @@ void check_spans(const Cursor& at, const CoordinatorFields& fields) {
 Table<CoordinatorFields> coordinator_table() {
   using Faults = core::CoordinatorFaults;
   Table<SpanFields> span("a mapping with 'from' and 'for'");
-  span.required("from", &SpanFields::from, time_span(), "beginning, since that of the simulation")
-      .required("for", &SpanFields::length, time_span(core::seconds(1)), "length");
-  Table<CoordinatorFields> table("a mapping that says what goes wrong at the coordinator");
+  span.required("from", &SpanFields::from, time_span(),
+                "start of the interval, from the start of the simulation")
+      .required("for", &SpanFields::length, time_span(core::seconds(1)), "length of the interval");
+  Table<CoordinatorFields> table("a mapping that describes coordinator faults");
   table
       .optional("skip_audits", inherited<CoordinatorFields>(&Faults::skip_audit_ppm), part_ppm(),
-                "part of the audits that the lottery demands and that are not made")
+                "fraction of the audits selected by the lottery that are skipped")
       .optional("favoured_group", &CoordinatorFields::favoured, located(name()),
-                "only audits of nodes of this group are skipped; of all if left out")
+                "node group whose audits are skipped; default: all groups")
       .optional("fork_at", inherited<CoordinatorFields>(&Faults::fork_at),
                 as<std::uint64_t>(integer({0, INT64_MAX})),
-                "ledger entry from which on one reader is shown another ledger; 0: never")
+                "ledger entry from which one reader is shown a forked ledger; 0: never")
       .optional("backdate", inherited<CoordinatorFields>(&Faults::backdate_by), time_span(),
-                "ledger entries claim to be this much older")
+                "time by which ledger entries are backdated")
       .optional("bank_down", &CoordinatorFields::down,
-                list_of(span.codec(), "a list of spans of time", {0, most_spans}),
-                "when the ledger answers nothing")
+                list_of(span.codec(), "a list of time intervals", {0, most_spans}),
+                "intervals during which the ledger is unavailable")
       .check(check_spans);
   return table;
 }
@@ -63,40 +65,46 @@ Codec<core::Defences> defences_codec() {
   Table<Defences> table("a mapping of defences");
   table.optional("commit_reveal", &Defences::commit_reveal,
                  choice<core::CommitReveal>({"none", "unsalted", "salted"}),
-                 "what hides answers until all nodes have committed to theirs");
+                 "commitment scheme that hides results until all nodes have committed");
   const auto flag = [&](const char* key, bool Defences::*member, const char* doc) {
     table.optional(key, member, boolean(), doc);
   };
-  flag("output_header", &Defences::output_header, "outputs must name the job that they are for");
+  flag("output_header", &Defences::output_header,
+       "outputs must identify the job that they belong to");
   flag("domain_placement", &Defences::domain_placement,
-       "replicas of a job go to nodes of different owners");
+       "replicas of a job run on nodes of different owners");
   flag("identity_cost", &Defences::identity_cost,
-       "a new identity costs a fee and a stake, and is on probation");
+       "a new identity requires a fee and a stake, and starts on probation");
   flag("audit_floor", &Defences::audit_floor, "the audit probability never falls below p_min");
-  flag("vesting", &Defences::vesting, "pay is withheld for a while, and lost by a conviction");
+  flag("vesting", &Defences::vesting,
+       "rewards vest after a delay and are forfeited on a confirmed fault");
   flag("backtracking", &Defences::backtracking,
-       "earlier results of a convicted node are looked at again");
-  flag("value_weighting", &Defences::value_weighting, "what pays more is audited more");
-  flag("cross_class", &Defences::cross_class, "some replicas go to another host class");
-  flag("in_flight_cap", &Defences::in_flight_cap, "a node without trust holds few replicas");
-  flag("poison_stop", &Defences::poison_stop, "a job that fails at several owners is stopped");
-  flag("ledger_time", &Defences::ledger_time, "times that nodes report move no money");
+       "earlier results of a faulty node are verified again");
+  flag("value_weighting", &Defences::value_weighting,
+       "jobs of higher value are audited more often");
+  flag("cross_class", &Defences::cross_class, "some replicas run on another host class");
+  flag("in_flight_cap", &Defences::in_flight_cap,
+       "a node without reputation may run only a few replicas at once");
+  flag("poison_stop", &Defences::poison_stop,
+       "a job that fails on nodes of several owners is stopped");
+  flag("ledger_time", &Defences::ledger_time, "times reported by nodes do not affect payments");
   flag("signature_checks", &Defences::signature_checks,
        "keys and signatures must be canonical and not revoked");
   flag("usage_by_peers", &Defences::usage_by_peers,
        "usage is priced by the median of the replicas");
-  flag("dispute_bond", &Defences::dispute_bond, "who loses a dispute pays for it");
+  flag("dispute_bond", &Defences::dispute_bond, "the party that loses a dispute pays for it");
   flag("witness", &Defences::witness,
-       "outsiders recompute the lottery and cosign the ledger's checkpoints");
-  flag("strict_structure", &Defences::strict_structure, "a result of another shape is different");
-  flag("sandbox", &Defences::sandbox, "comparators run out of process, with limits");
+       "independent witnesses recompute the lottery and cosign the ledger's checkpoints");
+  flag("strict_structure", &Defences::strict_structure,
+       "results with different structures never match");
+  flag("sandbox", &Defences::sandbox, "comparators run in a separate process with resource limits");
   table
       .refused("dedupe", "cannot be set",
-               "leave it out: a result is known by its job and replica, so one that comes again "
-               "changes nothing, and nothing could make it count twice")
-      .refused("drift_test", "names no defence",
-               "leave it out: answers within the comparator's tolerance are right, to whichever "
-               "side they deviate");
+               "remove it: results are identified by job and replica, so a duplicate has no effect "
+               "and can never count twice")
+      .refused("drift_test", "is not a defence",
+               "remove it: results within the comparator's tolerance are correct, in whichever "
+               "direction they deviate");
   return table.codec();
 }
 

@@ -39,43 +39,46 @@ void add_prices(Table<CreditFields>& table) {
       .optional("price", inherited<CreditFields>(&CreditSource::price),
                 accepted_policy("a price policy, such as flat_per_tier:fixed=100",
                                 ledger::make_price_policy),
-                "what a replica costs")
+                "price policy, which sets the cost of a replica")
       .optional(
           "reward", inherited<CreditFields>(&CreditSource::reward),
           accepted_policy("a reward policy, such as quality_weighted", ledger::make_reward_policy),
-          "what the price of valid replicas becomes")
+          "reward policy, which converts the price of valid replicas into rewards")
       .optional("fee", inherited<CreditFields>(&CreditSource::fee), part_in_basis_points(),
-                "the platform's part of what is charged")
+                "platform fee, as a fraction of each charge")
       .optional("arbitration_copies", inherited<CreditFields>(&CreditSource::arbitration_copies),
                 number({0, 1000}),
-                "set aside for trusted copies, in the highest price of a replica")
+                "credits reserved for arbitration, as a multiple of the highest price of a replica")
       .optional("late", &CreditFields::late, part_in_basis_points(),
-                "of the price, for a late result")
-      .optional("not_needed", &CreditFields::not_needed, part_in_basis_points(),
-                "of the price, for a replica that was stopped because others had decided")
+                "fraction of the price that is paid for a late result")
+      .optional(
+          "not_needed", &CreditFields::not_needed, part_in_basis_points(),
+          "fraction of the price that is paid for a replica stopped because others decided the job")
       .optional("inconclusive", &CreditFields::inconclusive, part_in_basis_points(),
-                "of the price, for a result that nobody knows to be right or wrong")
+                "fraction of the price that is paid for an inconclusive result")
       .optional("stream", inherited<CreditFields>(&CreditSource::stream),
                 choice<ledger::StreamMode>({"none", "vested", "immediate"}),
-                "whether replicas earn by the second while they run")
+                "whether replicas are paid per second while they run")
       .optional("stream_grace", inherited<CreditFields>(&CreditSource::stream_grace), time_span(),
-                "a stream earns so long after its last tick");
+                "how long a stream keeps earning after its last tick");
 }
 
 void add_risks(Table<CreditFields>& table) {
   table
       .optional("dispute_window", inherited<CreditFields>(&CreditSource::dispute_window),
-                time_span(), "rewards are not paid out before")
+                time_span(), "minimum time before rewards are paid out")
       .optional("longest_vesting", inherited<CreditFields>(&CreditSource::longest_vesting),
-                time_span(core::seconds(1)), "rewards are paid out at the latest then")
+                time_span(core::seconds(1)), "maximum time before rewards are paid out")
       .optional("slash", inherited<CreditFields>(&CreditSource::slash), part_in_basis_points(),
-                "part of a node's stake that a conviction takes")
+                "fraction of a node's stake that is slashed for a confirmed fault")
       .optional("stake_per_replica", inherited<CreditFields>(&CreditSource::stake_per_replica),
-                credit_amount(), "locked of a node's stake while a replica waits for its verdict")
+                credit_amount(),
+                "credits of a node's stake that are locked while a replica awaits its verdict")
       .optional("bond", inherited<CreditFields>(&CreditSource::bond), credit_amount(),
-                "put up by who disputes a verdict")
+                "credits that must be deposited to dispute a verdict")
       .optional("dispute_timeout", inherited<CreditFields>(&CreditSource::dispute_timeout),
-                time_span(core::seconds(1)), "after this a verdict stands that is disputed");
+                time_span(core::seconds(1)),
+                "timeout of a dispute, after which the verdict stands");
 }
 
 void check_stream(const Cursor& at, const CreditFields& fields) {
@@ -83,7 +86,7 @@ void check_stream(const Cursor& at, const CreditFields& fields) {
   const auto price = ledger::make_price_policy(fields.price);
   if (!price || (*price)->stream_rate()) return;
   at.error("price '" + fields.price + "' is not known while a replica runs",
-           "streams want a price by the second: posted_stream");
+           "streams require a per-second price: posted_stream");
 }
 
 Table<CreditFields> credit_table() {

@@ -6,26 +6,26 @@
 namespace nexa::io {
 Codec<core::Economy> economy_codec() {
   using core::Economy;
-  Table<Economy> table("a mapping that describes what providers reckon with");
+  Table<Economy> table("a mapping that describes the economics of providers");
   table
       .optional("review_every", &Economy::review_every, time_span(core::seconds(1)),
-                "how often each provider reckons")
+                "interval at which each provider reviews its profit")
       .optional("cost", &Economy::cost_per_core_hour, credit_amount(),
-                "what an hour of computing costs the provider, per core")
+                "provider's cost per core hour of computing")
       .optional("idle_cost", &Economy::idle_cost_per_core_hour, credit_amount(),
-                "what an hour costs the provider whether it computes or not, per core")
+                "provider's fixed cost per core hour, whether busy or idle")
       .optional("stake", &Economy::stake, credit_amount(),
-                "locked by each node at its registration, lost by a conviction")
+                "credits that each node locks at registration and loses on a confirmed fault")
       .optional("registration_fee", &Economy::registration_fee, credit_amount(),
-                "paid for each identity, and not given back")
+                "non-refundable fee for each identity")
       .optional("patience", &Economy::patience, number({1, 1'000'000}),
-                "reviews with a loss in a row, after which a node leaves")
+                "number of consecutive reviews with a loss after which a node leaves")
       .optional("horizon", &Economy::horizon, number({1, 1'000'000}),
-                "reviews within which a fee must have paid off")
+                "number of reviews within which the registration fee must pay off")
       .optional("probation_jobs", &Economy::probation_jobs, number({0, 1'000'000}),
-                "jobs of a new identity whose pay is withheld")
+                "number of jobs for which a new identity's rewards are withheld")
       .optional("present", &Economy::present_ppm, part_ppm(),
-                "part of the nodes that take part at the beginning; the others join when it pays");
+                "fraction of nodes present at the start; the others join when it is profitable");
   return table.codec();
 }
 

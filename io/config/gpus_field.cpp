@@ -7,7 +7,7 @@ namespace nexa::io {
 
 Codec<GpusOfNode> gpus_codec() {
   Table<GpusOfNode> table("a mapping with the type and count of GPUs");
-  table.required("type", &GpusOfNode::type, name(), "model of the GPUs, such as a100")
+  table.required("type", &GpusOfNode::type, name(), "GPU model, such as a100")
       .required("count", &GpusOfNode::count,
                 as<std::uint32_t>(integer({1, PlatformLimits::gpus_per_node})), "GPUs per node");
   return table.codec();

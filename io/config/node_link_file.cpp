@@ -73,7 +73,7 @@ std::optional<std::uint32_t> number_of_user(const std::string& name) {
 
 Codec<std::uint32_t> user_codec() {
   Codec<std::uint32_t> codec;
-  const std::string expected = "a user of this machine, or the number of one";
+  const std::string expected = "a local user name or UID";
   codec.shape = text(expected).shape;
   codec.decode = [expected](const Cursor& at, std::uint32_t& out) {
     const std::string* typed = scalar_text(at, expected);
@@ -91,19 +91,20 @@ Codec<std::uint32_t> user_codec() {
 }
 
 Table<NodeLinkFile> node_link_table() {
-  Table<NodeLinkFile> table("a mapping that says how a node reaches nexad");
+  Table<NodeLinkFile> table("a mapping that describes how a node connects to nexad");
   table
       .required("nexad", &NodeLinkFile::nexad, address_codec(),
-                "where nexad listens for nodes, as host:port")
-      .optional("key", &NodeLinkFile::key, path_codec(),
-                "private key of the node, which only root may read; %n is the node's name")
+                "address on which nexad listens for nodes, as host:port")
+      .optional(
+          "key", &NodeLinkFile::key, path_codec(),
+          "path of the node's private key, readable only by root; %n expands to the node name")
       .optional("spool", &NodeLinkFile::spool, path_codec(),
-                "folder in which replicas run, and which keeps results until nexad has them; %n is "
-                "the node's name")
+                "directory in which replicas run and results are kept until they are uploaded to "
+                "nexad; %n expands to the node name")
       .optional("munge_socket", &NodeLinkFile::munge_socket, path_codec(),
-                "where munged listens, if that is not where it does by default")
+                "path of the MUNGE socket; default: MUNGE's default socket")
       .optional("nexad_user", &NodeLinkFile::nexad_user, user_codec(),
-                "user that nexad runs as; nobody else but root is believed to be nexad");
+                "user that nexad runs as; only this user and root are authenticated as nexad");
   return table;
 }
 
@@ -125,8 +126,8 @@ core::Result<NodeLinkFile> decode_node_link(const SourcePtr& source, const std::
   node_link_table().decode(Cursor(*document, diagnostics), link);
   if (!is_name(node)) {
     diagnostics.add(core::make_error(core::ErrorCode::invalid_argument,
-                                     in_quotes(node) + " is no name of a node",
-                                     "a name has letters, digits, '.', '_' and '-'"));
+                                     in_quotes(node) + " is not a valid node name",
+                                     "use letters, digits, '.', '_' and '-'"));
   }
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
   for (std::string* const path : {&link.key, &link.spool, &link.munge_socket}) fill_in(*path, node);

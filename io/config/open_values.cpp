@@ -31,9 +31,9 @@ void check_range(const Cursor& at, const RangeFields& range) {
     at.error("a range needs both 'from' and 'to'");
     return;
   }
-  if (*range.from >= *range.to) at.error("'from' must be smaller than 'to'");
+  if (*range.from >= *range.to) at.error("'from' must be less than 'to'");
   if (range.scale == Scale::log && *range.from <= 0) {
-    at.error("a logarithmic range must begin above 0");
+    at.error("a logarithmic range must start above 0");
   }
   if (range.step < 0) at.error("'step' must not be negative");
 }
@@ -41,13 +41,13 @@ void check_range(const Cursor& at, const RangeFields& range) {
 const Table<RangeFields>& range_table() {
   static const Table<RangeFields> table = [] {
     Table<RangeFields> made("a list of choices, or a mapping with 'from' and 'to'");
-    made.optional("from", &RangeFields::from, real(), "smallest number")
-        .optional("to", &RangeFields::to, real(), "largest number")
+    made.optional("from", &RangeFields::from, real(), "lower bound")
+        .optional("to", &RangeFields::to, real(), "upper bound")
         .optional("scale", &RangeFields::scale, choice<Scale>({"linear", "log"}),
-                  "log: factors count, not differences")
+                  "scale on which the range is searched")
         .optional("step", &RangeFields::step, real(),
-                  "only numbers so far apart; 1: whole numbers; 0: any, of four digits")
-        .optional("unit", &RangeFields::unit, text("a unit"), "what stands behind the number")
+                  "step between values; 1: integers; 0: any value, to four digits")
+        .optional("unit", &RangeFields::unit, text("a unit"), "unit appended to the number")
         .check(check_range);
     return made;
   }();
@@ -214,7 +214,7 @@ void OpenValues::take_range_of_policy(const Cursor& owner, const YamlEntry& entr
   const auto parameter = parameter_of(owner.node(), *entry.value);
   if (!parameter || parameter->minimum >= parameter->maximum) {
     const Cursor below = owner.entry(entry);
-    below.error(fmt::format("{} has no range of its own", in_quotes(below.path())),
+    below.error(fmt::format("{} has no default range", in_quotes(below.path())),
                 "write {tune: {from: ..., to: ...}} or {tune: [...]}");
     return;
   }

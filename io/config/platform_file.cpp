@@ -43,36 +43,37 @@ struct PlatformFields {
 };
 
 Table<GroupFields> group_table() {
-  Table<GroupFields> table("a mapping that describes a group of equal nodes");
+  Table<GroupFields> table("a mapping that describes a group of identical nodes");
   table
       .required("name", &GroupFields::name, located(name()),
-                "nodes are called by it, followed by a number")
+                "name of the group; node names are this name followed by a number")
       .required("count", &GroupFields::count,
                 as<std::uint32_t>(integer({1, PlatformLimits::nodes})), "number of nodes")
-      .required("tier", &GroupFields::tier, located(name()), "a tier of the tier catalogue")
+      .required("tier", &GroupFields::tier, located(name()),
+                "tier of the nodes, from the tier catalogue")
       .required("cores", &GroupFields::cores,
                 as<std::uint32_t>(integer({1, PlatformLimits::cores_per_node})), "cores per node")
       .required("memory", &GroupFields::memory_kib,
                 memory_kib({1024, PlatformLimits::memory_kib_per_node}), "memory per node")
       .optional("gpus", &GroupFields::gpus, gpus_codec(),
-                "GPUs of each node; leave it out for nodes without GPUs")
+                "GPUs per node; omit for nodes without GPUs")
       .optional("speed", &GroupFields::speed_permille,
                 as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
-                "run times divide by it; the reference core has 1")
-      .optional("owner", &GroupFields::owner, name(), "who runs the nodes")
-      .optional("site", &GroupFields::site, name(), "where the nodes stand")
+                "speed relative to the reference core; run times are divided by it")
+      .optional("owner", &GroupFields::owner, name(), "owner of the nodes")
+      .optional("site", &GroupFields::site, name(), "site of the nodes")
       .optional("price", &GroupFields::price,
                 credits({core::Credits{}, core::Credits::whole(PlatformLimits::price_credits)}),
-                "credits per core hour")
+                "price, in credits per core hour")
       .optional("behaviours", &GroupFields::behaviours, behaviours_codec(),
-                "how nodes misbehave in simulations; all are honest if left out")
+                "simulated faults and attacks of the nodes; default: all nodes are honest")
       .optional("owners", &GroupFields::owners,
                 located(as<std::uint32_t>(integer({1, PlatformLimits::owners}))),
-                "number of owners among whom the nodes are dealt in turn; they are called by "
-                "'owner', or 'owner' if that is left out, followed by a number from 1")
-      .optional("rack", &GroupFields::rack, name(), "the rack that the nodes stand in")
+                "number of owners, assigned to the nodes round-robin; their names are the value of "
+                "'owner' (default: owner) followed by a number from 1")
+      .optional("rack", &GroupFields::rack, name(), "rack of the nodes")
       .optional("host_class", &GroupFields::host_class, name(),
-                "nodes whose results may be compared bit by bit have the same, such as x86-64-v4");
+                "host class, such as x86-64-v4; results within a class can be compared bit by bit");
   return table;
 }
 
@@ -82,7 +83,7 @@ Table<PlatformFields> platform_table() {
       .required(
           "groups", &PlatformFields::groups,
           list_of(group_table().codec(), "a list of node groups", {1, PlatformLimits::groups}),
-          "the nodes, in groups of equal ones");
+          "groups of identical nodes");
   return table;
 }
 
@@ -113,7 +114,7 @@ void check_group_names(const std::vector<GroupFields>& groups, Diagnostics& diag
         group.name.place,
         fmt::format("the group name {} is used twice, first at {}:{}", in_quotes(group.name.value),
                     known->second->line, known->second->column),
-        "give each group a name of its own");
+        "give each group a unique name");
   }
 }
 
@@ -121,7 +122,7 @@ void check_total(const PlatformFields& fields, const Cursor& root) {
   std::int64_t nodes = 0;
   for (const GroupFields& group : fields.groups) nodes += group.count;
   if (nodes <= PlatformLimits::nodes) return;
-  root.error(fmt::format("the groups have {} nodes together, at most {} are allowed", nodes,
+  root.error(fmt::format("the groups have {} nodes in total; the limit is {}", nodes,
                          PlatformLimits::nodes));
 }
 
@@ -145,8 +146,8 @@ void check_owners(const std::vector<GroupFields>& groups, Diagnostics& diagnosti
     if (group.owners.value <= group.count) continue;
     diagnostics.add(
         group.owners.place,
-        fmt::format("{} nodes cannot be dealt among {} owners", group.count, group.owners.value),
-        "a group has at most as many owners as nodes");
+        fmt::format("cannot distribute {} nodes among {} owners", group.count, group.owners.value),
+        "a group cannot have more owners than nodes");
   }
 }
 
@@ -215,11 +216,12 @@ core::Result<core::Platform> parse_short_platform(std::string_view text,
   NEXA_ASSERT(is_short_platform(text), "the caller has looked at the form");
   const auto count = parse_integer(text.substr(short_prefix.size()));
   if (!count || *count < 1 || *count > PlatformLimits::nodes) {
-    return core::Error{core::ErrorCode::invalid_argument,
-                       fmt::format("the short platform {} must name a number of cores from 1 to {}",
-                                   in_quotes(text), PlatformLimits::nodes),
-                       "write cores:100, or the path of a platform file",
-                       {}};
+    return core::Error{
+        core::ErrorCode::invalid_argument,
+        fmt::format("the platform shorthand {} must specify a core count from 1 to {}",
+                    in_quotes(text), PlatformLimits::nodes),
+        "write cores:100, or the path of a platform file",
+        {}};
   }
   core::Platform platform;
   platform.name = std::string(text);

@@ -24,8 +24,8 @@ core::Result<void> check_policy_component(const PolicyComponent& component) {
   const scheduler::PolicyDescriptor* policy = scheduler::find_policy(name);
   if (policy == nullptr || has_role(*policy, component.slot)) return {};
   return core::Error{.code = core::ErrorCode::invalid_argument,
-                     .message = "'" + name + "' is no " + component.slot + " policy",
-                     .hint = "'nexa policy list' shows which policy does what",
+                     .message = "'" + name + "' is not a valid " + component.slot + " policy",
+                     .hint = "'nexa policy list' shows the roles of each policy",
                      .where = {}};
 }
 

@@ -18,10 +18,10 @@ struct Slot {
 };
 
 constexpr std::array<Slot, 4> policy_slots{
-    {{"order", "the order of the queue"},
-     {"backfill", "which jobs may overtake the head of the queue"},
-     {"filter", "which nodes a job must not use"},
-     {"score", "which nodes a job should use first"}}};
+    {{"order", "policy that orders the queue"},
+     {"backfill", "policy that selects the jobs that may start ahead of the head job"},
+     {"filter", "policy that excludes nodes for a job"},
+     {"score", "policy that ranks the nodes for a job"}}};
 
 constexpr std::array<std::string_view, 3> file_keys{"name", "description", "provenance"};
 
@@ -96,7 +96,7 @@ class MappingReader {
       }
     }
     if (policy_.components.empty() && at.diagnostics().count() == errors_before)
-      at.error("the policy names no order, backfill, filter or score");
+      at.error("the policy specifies no order, backfill, filter or score");
   }
 
  private:
@@ -139,7 +139,7 @@ class MappingReader {
       if (separator != std::string::npos) {
         below.error(
             fmt::format("{} must not contain '{}'", in_quotes(below.path()), (*value)[separator]),
-            "a formula stands in parentheses");
+            "enclose a formula in parentheses");
       } else if (entry.key == "name") {
         name = *value;
       } else {
@@ -244,8 +244,8 @@ Codec<PolicyText> policy_codec() {
 
 std::string policy_json_schema() {
   Shape shape = mapping_shape();
-  shape.fields.push_back({"name", "what the policy is called", {}, false, text_shape("text")});
-  shape.fields.push_back({"description", "what it is for", {}, false, text_shape("text")});
+  shape.fields.push_back({"name", "name of the policy", {}, false, text_shape("text")});
+  shape.fields.push_back({"description", "purpose of the policy", {}, false, text_shape("text")});
   Shape provenance = text_shape("");
   Shape mapping;
   mapping.kind = ShapeKind::mapping;
@@ -253,7 +253,7 @@ std::string policy_json_schema() {
   mapping.parts = {text_shape("")};
   provenance.kind = ShapeKind::one_of;
   provenance.parts = {text_shape(""), mapping};
-  shape.fields.push_back({"provenance", "where the parameters come from", {}, false, provenance});
+  shape.fields.push_back({"provenance", "origin of the parameter values", {}, false, provenance});
   return json_schema(shape, "nexapod policy");
 }
 

@@ -18,44 +18,43 @@ constexpr std::size_t most_requester_groups = 1000;
 
 Table<Group> requester_table() {
   Table<Group> table("a mapping that describes a group of users");
-  table.required("name", &Group::name, name(), "what the group is called in the figures")
+  table.required("name", &Group::name, name(), "name of the group in the metrics")
       .optional("share", &Group::share_ppm, part_ppm({1, 1'000'000}),
-                "part of the users that no group before it took, drawn by the seed")
+                "fraction of the users not in an earlier group, selected at random")
       .optional("budget", &Group::budget,
                 credits({core::Credits{}, core::Credits::whole(1'000'000'000)}),
-                "credits that each user has at the beginning; no limit if left out")
+                "initial credits of each user; default: no limit")
       .optional("bounty", &Group::bounty,
                 credits({core::Credits{}, core::Credits::whole(1'000'000'000)}),
-                "credits that each job offers beside its price, to whoever's result becomes the "
-                "canonical one")
+                "credits that each job offers for the canonical result, in addition to its price")
       .optional("poison", &Group::poison_ppm, part_ppm(),
-                "part of the jobs that crash on every node")
+                "fraction of jobs that crash on every node")
       .optional("cancels", &Group::cancel_ppm, part_ppm(),
-                "part of the jobs that are cancelled while they run")
+                "fraction of jobs that are cancelled while they run")
       .optional("cancels_at", &Group::cancel_at_permille, factor_permille({0, 1000}),
-                "how far they have come when they are cancelled, of their run time")
-      .optional(
-          "withholds", &Group::withholds, boolean(),
-          "whether the users never trigger a payment by themselves; nobody waits for that, so it "
-          "changes nothing")
+                "fraction of its run time after which such a job is cancelled")
+      .optional("withholds", &Group::withholds, boolean(),
+                "whether the users never trigger a payment; has no effect, because payments do not "
+                "wait for users")
       .optional("disputes", &Group::dispute_ppm, part_ppm(),
-                "part of the right results that are disputed")
+                "fraction of correct results that are disputed")
       .optional("notices", &Group::notice_ppm, part_ppm(),
-                "part of the wrong results that are noticed, and disputed")
+                "fraction of wrong results that are noticed and disputed")
       .optional("slanders", &Group::slander_ppm, part_ppm(),
-                "part of the jobs that are followed by an invented rating of a node")
+                "fraction of jobs that are followed by a fake rating of a node")
       .optional("burst", &Group::burst, number({1, 1'000'000}),
-                "so many jobs of a user are submitted at one instant")
+                "number of jobs that a user submits at the same time")
       .optional("users", &Group::users, number({0, 1'000'000}),
-                "exactly so many users, the first that no group before it took; 0: as share says")
+                "exact number of users, taken in order from those not in an earlier group; 0: use "
+                "'share'")
       .optional("nondeterministic", &Group::nondeterministic_ppm, part_ppm(),
-                "part of the replicas whose answer is right but agrees with no other")
+                "fraction of replicas whose result is correct but matches no other")
       .optional("changes_every", &Group::changes_every, time_span(),
-                "the answer depends on the time of day, and changes so often; 0s: never")
+                "interval at which the correct result changes with the time of day; 0s: never")
       .optional("crashes", &Group::crash_ppm, part_ppm(),
-                "part of the replicas that crash at random")
+                "fraction of replicas that crash at random")
       .optional("frames", &Group::frames, number({0, 1'000'000'000}),
-                "number of a node on which the jobs give another answer than on all others");
+                "ID of the one node on which the jobs return a different result");
   return table;
 }
 
@@ -64,16 +63,16 @@ void check_bounty(const Cursor& at, const Group& group) {
   if (!group.budget || group.bounty <= *group.budget) return;
   const std::string_view keys[] = {"bounty"};
   at.diagnostics().add(at.place_of_first(keys),
-                       fmt::format("a bounty of {} from users with a budget of {}",
+                       fmt::format("the bounty of {} exceeds the users' budget of {}",
                                    to_text(group.bounty), to_text(*group.budget)),
-                       "raise the budget, or offer less");
+                       "raise the budget, or lower the bounty");
 }
 
 }  // namespace
 
 Codec<std::vector<Group>> requesters_codec() {
   auto codec =
-      list_of(requester_table().codec(), "a list of groups of users", {0, most_requester_groups});
+      list_of(requester_table().codec(), "a list of user groups", {0, most_requester_groups});
   codec.decode = [decode = codec.decode](const Cursor& at, std::vector<Group>& out) {
     decode(at, out);
     for (std::size_t i = 0; i < out.size(); ++i) {
@@ -83,7 +82,7 @@ Codec<std::vector<Group>> requesters_codec() {
       if (std::find_if(out.begin(), out.begin() + static_cast<std::ptrdiff_t>(i), same) !=
           out.begin() + static_cast<std::ptrdiff_t>(i)) {
         at.item(i).error(fmt::format("the name {} is used twice", in_quotes(out[i].name)),
-                         "give each group a name of its own");
+                         "give each group a unique name");
       }
     }
   };

@@ -67,7 +67,7 @@ void check_rule_fits(const TierRule& rule, const core::Platform& platform,
     impossible(rule.tier.place,
                fmt::format("no node of platform {} has tier {}", in_quotes(platform.name),
                            in_quotes(rule.tier.value)),
-               "its tiers: " + tiers_with_nodes(platform), diagnostics);
+               "tiers with nodes: " + tiers_with_nodes(platform), diagnostics);
     return;
   }
   if (!keep_gpu_type(rule, platform, groups, diagnostics)) return;
@@ -76,11 +76,12 @@ void check_rule_fits(const TierRule& rule, const core::Platform& platform,
     return group->spec.capacity.contains(slot);
   };
   if (std::any_of(groups.begin(), groups.end(), fits)) return;
-  impossible(rule.tier.place,
-             fmt::format("no node of the rule's tiers has the {} cores and {} GPUs{} of one slot",
-                         slot.cores, slot.gpus,
-                         rule.gpu_type.value.empty() ? "" : " of type " + rule.gpu_type.value),
-             "lower cores_per_slot or gpus_per_slot, or name another tier", diagnostics);
+  impossible(
+      rule.tier.place,
+      fmt::format("no node of the rule's tiers has the {} cores and {} GPUs{} that one slot needs",
+                  slot.cores, slot.gpus,
+                  rule.gpu_type.value.empty() ? "" : " of type " + rule.gpu_type.value),
+      "lower cores_per_slot or gpus_per_slot, or choose another tier", diagnostics);
 }
 
 void check_group(const Located<std::string>& group, const core::Platform& platform,
@@ -142,15 +143,12 @@ void check_domains(const ScenarioSpec& scenario, const core::Platform& platform,
     if (there >= needed) continue;
     impossible(
         scenario.validation->distinct_place,
-        fmt::format("the replicas of a job need {} distinct {}s, and on platform {} there {} "
-                    "{} for them",
+        fmt::format("the replicas of a job need {} distinct {}s, but on platform {} there {} only "
+                    "{} available",
                     needed, word, in_quotes(platform.name), there == 1 ? "is" : "are", there),
-        fmt::format("add {0}s to the platform, take '{0}' out of 'distinct', or ask for fewer "
-                    "replicas{1}",
-                    word,
-                    scenario.trusted_tiers == 0
-                        ? ""
-                        : "; nodes of the trusted tier do nothing but arbitrate"),
+        fmt::format(
+            "add {0}s to the platform, remove '{0}' from 'distinct', or request fewer replicas{1}",
+            word, scenario.trusted_tiers == 0 ? "" : "; nodes of the trusted tier only arbitrate"),
         diagnostics);
   }
 }
@@ -167,7 +165,7 @@ void check_names(const ScenarioSpec& scenario, const core::Platform& platform,
   impossible(source.tier.place,
              fmt::format("no node of platform {} has tier {}", in_quotes(platform.name),
                          in_quotes(source.tier.value)),
-             "its tiers: " + tiers_with_nodes(platform), diagnostics);
+             "tiers with nodes: " + tiers_with_nodes(platform), diagnostics);
 }
 
 void check_rules(const ScenarioSpec& scenario, const core::Platform& platform,

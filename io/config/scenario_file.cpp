@@ -64,19 +64,19 @@ struct ScenarioFields {
 void check_rule(const Cursor& at, const RuleFields& rule) {
   if (rule.tier.has_value() == rule.min_tier.has_value()) {
     at.error(fmt::format("{} needs either 'tier' or 'min_tier'", in_quotes(at.path())),
-             "tier: only that one; min_tier: that one and all above it");
+             "'tier' selects one tier; 'min_tier' also allows all higher tiers");
   }
   if (rule.min_slots && rule.max_slots && *rule.min_slots > *rule.max_slots) {
-    at.error(fmt::format("{} takes no job: min_slots is {}, max_slots is {}", in_quotes(at.path()),
-                         *rule.min_slots, *rule.max_slots));
+    at.error(fmt::format("{} matches no job: min_slots is {}, max_slots is {}",
+                         in_quotes(at.path()), *rule.min_slots, *rule.max_slots));
   }
   if (rule.min_time_limit && rule.max_time_limit && *rule.min_time_limit > *rule.max_time_limit) {
-    at.error(fmt::format("{} takes no job: min_time_limit is longer than max_time_limit",
+    at.error(fmt::format("{} matches no job: min_time_limit is longer than max_time_limit",
                          in_quotes(at.path())));
   }
   if (rule.gpu_type && rule.gpus_per_slot == 0) {
     at.diagnostics().add(rule.gpu_type->place, "gpu_type needs gpus_per_slot",
-                         "say how many GPUs each slot needs");
+                         "specify how many GPUs each slot needs");
   }
 }
 
@@ -84,25 +84,26 @@ Table<RuleFields> rule_table() {
   const auto slots = [] { return as<std::uint32_t>(integer({1, largest_count})); };
   const auto limit = [] { return duration({shortest_limit, longest_limit}); };
   Table<RuleFields> table("a mapping that describes a rule");
-  table.optional("tier", &RuleFields::tier, located(name()), "jobs run on this tier only")
+  table.optional("tier", &RuleFields::tier, located(name()), "tier on which matching jobs run")
       .optional("min_tier", &RuleFields::min_tier, located(name()),
-                "jobs run on this tier or any above it")
-      .optional("min_slots", &RuleFields::min_slots, slots(), "only jobs with at least so many")
-      .optional("max_slots", &RuleFields::max_slots, slots(), "only jobs with at most so many")
+                "lowest tier on which matching jobs run")
+      .optional("min_slots", &RuleFields::min_slots, slots(),
+                "match only jobs with at least this many slots")
+      .optional("max_slots", &RuleFields::max_slots, slots(),
+                "match only jobs with at most this many slots")
       .optional("min_time_limit", &RuleFields::min_time_limit, limit(),
-                "only jobs that ask for at least this time")
+                "match only jobs with at least this time limit")
       .optional("max_time_limit", &RuleFields::max_time_limit, limit(),
-                "only jobs that ask for at most this time")
+                "match only jobs with at most this time limit")
       .optional("share", &RuleFields::share_ppm, as<std::uint32_t>(decimal(6, {1, 1'000'000})),
-                "part of those jobs, drawn by the seed; the others go on to the next rule")
+                "fraction of matching jobs, selected at random; the others pass to the next rule")
       .optional("cores_per_slot", &RuleFields::cores_per_slot,
                 as<std::uint32_t>(integer({1, PlatformLimits::cores_per_node})),
                 "cores that each slot of the job needs on one node")
       .optional("gpus_per_slot", &RuleFields::gpus_per_slot,
                 as<std::uint32_t>(integer({0, PlatformLimits::gpus_per_node})),
                 "GPUs that each slot of the job needs on its node")
-      .optional("gpu_type", &RuleFields::gpu_type, located(name()),
-                "model of those GPUs; any model if left out")
+      .optional("gpu_type", &RuleFields::gpu_type, located(name()), "GPU model; default: any")
       .check(check_rule);
   return table;
 }
@@ -116,47 +117,47 @@ bool has_key(const Cursor& at, std::string_view key) {
 /// Looks at the keys, since the fields are empty too where their values are wrong.
 void check_workload(const Cursor& at) {
   if (has_key(at, "synthetic") && has_key(at, "skip")) {
-    at.error(fmt::format("{} skips drawn jobs, which are all alike", in_quotes(at.path())),
-             "take another seed instead");
+    at.error(fmt::format("{} cannot use 'skip' with synthetic jobs", in_quotes(at.path())),
+             "use a different seed instead");
   }
   if (has_key(at, "file") != has_key(at, "synthetic")) return;
   at.error(fmt::format("{} needs either 'file' or 'synthetic'", in_quotes(at.path())),
-           "file: jobs that were recorded; synthetic: jobs that are drawn");
+           "'file' replays recorded jobs; 'synthetic' generates jobs");
 }
 
 Table<WorkloadFields> workload_table() {
   Table<WorkloadFields> table("a mapping that describes a workload");
   table
-      .optional("file", &WorkloadFields::file, located(text("the name of a file")),
+      .optional("file", &WorkloadFields::file, located(text("a file name")),
                 "workload in the Standard Workload Format, .swf or .swf.gz, relative to this file")
       .optional("synthetic", &WorkloadFields::synthetic, synthetic_codec(),
-                "jobs that are drawn by the seed, in place of a file")
+                "model that generates jobs from the seed; an alternative to 'file'")
       .optional("strict", &WorkloadFields::strict, boolean(),
-                "stop at the first wrong line instead of mending and counting")
+                "stop at the first invalid line instead of repairing and counting such lines")
       .optional("skip", &WorkloadFields::skip, as<std::uint64_t>(integer({0, largest_count})),
-                "so many jobs of a file from the start are left out")
+                "number of jobs to skip at the start of the file")
       .optional("first", &WorkloadFields::first, as<std::uint64_t>(integer({1, largest_count})),
-                "only so many jobs of those that are left; all if left out")
+                "maximum number of jobs to use after 'skip'; default: all")
       .optional("sharing", &WorkloadFields::sharing,
                 choice<core::Sharing>({"shared", "whole_nodes"}),
-                "shared: a slot is a core anywhere; whole_nodes: a slot is an idle node")
+                "shared: a slot is a core on any node; whole_nodes: a slot is an idle node")
       .optional("memory", &WorkloadFields::memory, choice<MemoryUse>({"ignore", "requested"}),
-                "requested: each slot needs the memory that the workload says it asked for")
+                "requested: each slot needs the requested memory recorded in the workload")
       .optional("tiers", &WorkloadFields::tiers,
                 list_of(rule_table().codec(), "a list of rules", {0, most_tier_rules}),
-                "which jobs run on which tiers; the first rule that takes a job decides, and jobs "
-                "that none takes run anywhere")
+                "rules that assign jobs to tiers; the first matching rule applies, and other jobs "
+                "run on any tier")
       .check([](const Cursor& at, const WorkloadFields& /*workload*/) { check_workload(at); });
   return table;
 }
 
 Table<OutputFiles> outputs_table() {
-  const auto file = [] { return text("the name of a file"); };
+  const auto file = [] { return text("a file name"); };
   Table<OutputFiles> table("a mapping of the files to write");
-  table.optional("report", &OutputFiles::report, file(), "report page, .html")
-      .optional("hdf5", &OutputFiles::hdf5, file(), "columns of all jobs and series, .h5")
-      .optional("csv", &OutputFiles::csv, text("the name of a folder"),
-                "folder for jobs.csv in Batsim's form")
+  table.optional("report", &OutputFiles::report, file(), "HTML report, .html")
+      .optional("hdf5", &OutputFiles::hdf5, file(), "per-job columns and time series, .h5")
+      .optional("csv", &OutputFiles::csv, text("a directory name"),
+                "directory for jobs.csv, in Batsim's format")
       .optional("json", &OutputFiles::json, file(), "summary, .json");
   return table;
 }
@@ -164,30 +165,30 @@ Table<OutputFiles> outputs_table() {
 Table<ScenarioFields> scenario_table() {
   Table<ScenarioFields> table("a mapping that describes a scenario");
   table.required("name", &ScenarioFields::name, name(), "short name of the scenario")
-      .required("workload", &ScenarioFields::workload, workload_table().codec(),
-                "the jobs that arrive")
+      .required("workload", &ScenarioFields::workload, workload_table().codec(), "jobs to submit")
       .required("platform", &ScenarioFields::platform,
                 located(text("the name of a platform file, or cores:N")),
-                "the cluster; a platform file relative to this file, or cores:100")
-      .optional("policy", &ScenarioFields::policy, policy_codec(), "how jobs are scheduled")
+                "simulated cluster: a platform file relative to this file, or a shorthand such as "
+                "cores:100")
+      .optional("policy", &ScenarioFields::policy, policy_codec(), "scheduling policy")
       .optional("seed", &ScenarioFields::seed, as<std::uint64_t>(integer({0, INT64_MAX})),
-                "of all random draws")
+                "seed for all random numbers")
       .optional("outputs", &ScenarioFields::outputs, outputs_table().codec(),
-                "files to write, relative to the current folder")
+                "files to write, relative to the current directory")
       .optional("requesters", &ScenarioFields::requesters, requesters_codec(),
-                "what users can pay and what they try; all are honest and can pay if left out")
+                "budgets and behaviours of users; default: all are honest and have no budget limit")
       .optional("economy", &ScenarioFields::economy, economy_codec(),
-                "what providers reckon with; they neither come nor go if left out")
+                "costs and decisions of providers; default: providers neither join nor leave")
       .optional("availability", &ScenarioFields::availability, availability_codec(),
-                "how nodes fail and are repaired; never if left out")
+                "node failures and repairs; default: nodes never fail")
       .optional("defences", &ScenarioFields::defences, defences_codec(),
-                "defences against attacks, all on unless switched off here")
+                "defences against attacks; each is enabled unless disabled here")
       .optional("coordinator", &ScenarioFields::coordinator, coordinator_codec(),
-                "what goes wrong at the coordinator; nothing if left out")
+                "faults of the coordinator; default: none")
       .optional("validation", &ScenarioFields::validation, validation_codec(),
-                "how results are validated; every job runs once and is believed if left out")
+                "validation rules; default: each job runs once and its result is accepted")
       .optional("credits", &ScenarioFields::credits, credits_codec(),
-                "how jobs are paid for; nobody pays if left out");
+                "pricing and payment rules; default: jobs are free");
   return table;
 }
 

@@ -50,14 +50,15 @@ struct ObjectiveFields {
 
 Codec<StudyObjective> objective_codec() {
   Table<ObjectiveFields> table("a mapping with 'minimize' or 'maximize'");
-  const auto figure = [] { return located(text("a figure such as bounded_slowdown.mean")); };
+  const auto figure = [] { return located(text("a metric such as bounded_slowdown.mean")); };
   table
       .optional("minimize", &ObjectiveFields::minimize, figure(),
-                "figure of 'nexa sim run --json' that is to be small")
-      .optional("maximize", &ObjectiveFields::maximize, figure(), "one that is to be large")
+                "metric of 'nexa sim run --json' to minimize")
+      .optional("maximize", &ObjectiveFields::maximize, figure(),
+                "metric of 'nexa sim run --json' to maximize")
       .check([](const Cursor& at, const ObjectiveFields& fields) {
         if (fields.minimize.has_value() == fields.maximize.has_value()) {
-          at.error("an objective is either to 'minimize' or to 'maximize'");
+          at.error("an objective needs either 'minimize' or 'maximize'");
         }
       });
   Codec<StudyObjective> codec;
@@ -76,18 +77,18 @@ Codec<StudyConstraint> constraint_codec() {
   Table<StudyConstraint> table("a mapping with 'figure' and a bound");
   table
       .required("figure", &StudyConstraint::figure,
-                located(text("a figure such as wrong_accepted")),
-                "whose mean over all runs is bounded")
+                located(text("a metric such as wrong_accepted")),
+                "metric whose mean over all runs is bounded")
       .optional("at_most", &StudyConstraint::at_most, real(), "upper bound")
       .optional("at_least", &StudyConstraint::at_least, real(), "lower bound")
       .optional("times_default", &StudyConstraint::times_default, real(),
-                "at most so many times what the default has in the same run")
+                "upper bound, as a multiple of the default baseline's value in the same run")
       .check([](const Cursor& at, const StudyConstraint& fields) {
         if (!fields.at_most && !fields.at_least && !fields.times_default) {
           at.error("a constraint needs 'at_most', 'at_least' or 'times_default'");
         }
         if (fields.times_default && *fields.times_default <= 0) {
-          at.error("'times_default' must be above 0");
+          at.error("'times_default' must be greater than 0");
         }
       });
   return table.codec();
@@ -97,32 +98,33 @@ Table<StudySearch> search_table() {
   const auto count = [](std::int64_t low, std::int64_t high) {
     return as<std::size_t>(integer({low, high}));
   };
-  Table<StudySearch> table("a mapping that says how to search");
+  Table<StudySearch> table("a mapping of search settings");
   table
       .optional("sampler", &StudySearch::sampler,
                 choice<SamplerKind>({"automatic", "random", "sobol", "cma_es", "tpe", "nsga2"}),
-                "automatic: nsga2 for several objectives, tpe where something is a choice, cma_es "
-                "for numbers alone")
+                "search algorithm; automatic: nsga2 for several objectives, tpe if any parameter "
+                "is a choice, otherwise cma_es")
       .optional("runs", &StudySearch::runs, as<std::uint64_t>(integer({1, largest_count})),
-                "simulations to spend, beside those of the hold-out; short ones count as what they "
-                "are")
-      .optional("prefix", &StudySearch::prefix, real(),
-                "share of its jobs that each simulation has until the finals, which are whole")
+                "budget of simulations, excluding the hold-out; a shortened run counts as its "
+                "fraction of a full one")
+      .optional(
+          "prefix", &StudySearch::prefix, real(),
+          "fraction of the jobs that each run simulates before the finals, which simulate all jobs")
       .optional("batch", &StudySearch::batch, count(0, 100'000),
-                "points that are proposed at once; 0: as many as the sampler likes")
+                "number of trials proposed at once; 0: chosen by the sampler")
       .optional("first_blocks", &StudySearch::first_blocks, count(1, 100'000),
-                "runs of each point before any is dropped")
+                "number of runs of each trial before any trial is dropped")
       .optional("finalists", &StudySearch::finalists, count(1, 1000),
-                "points that may run everything in the end")
+                "number of trials that may complete all runs in the finals")
       .optional("wave", &StudySearch::wave, count(1, 1'000'000),
-                "runs that can be made at once, at least; as many as there are processors, for a "
-                "large machine")
+                "minimum number of runs available to execute in parallel; on a large machine, set "
+                "it to the number of processors")
       .optional("level", &StudySearch::level, real(),
-                "chance that a point is dropped which is as good as the best")
+                "significance level: probability of dropping a trial that is as good as the best")
       .check([](const Cursor& at, const StudySearch& search) {
-        if (search.level <= 0 || search.level >= 1) at.error("'level' must lie between 0 and 1");
+        if (search.level <= 0 || search.level >= 1) at.error("'level' must be between 0 and 1");
         if (search.prefix <= 0 || search.prefix > 1) {
-          at.error("'prefix' must be above 0, and 1 at most");
+          at.error("'prefix' must be greater than 0 and at most 1");
         }
       });
   return table;
@@ -140,33 +142,32 @@ Table<StudyFields> study_table() {
   Table<Fields> table("a mapping that describes a study");
   table.required("name", inherited<Fields>(&StudyOptions::name), name(), "short name of the study")
       .optional("seed", inherited<Fields>(&StudyOptions::seed),
-                as<std::uint64_t>(integer({0, INT64_MAX})), "of the search")
+                as<std::uint64_t>(integer({0, INT64_MAX})), "random seed of the search")
       .required("scenario", &Fields::scenario,
-                raw(ShapeKind::mapping, "a scenario with 'tune' where a value is open"),
-                "as in a scenario file; in place of a value, {tune: [a, b]} or {tune: {from: 1, "
-                "to: 9}}")
+                raw(ShapeKind::mapping, "a scenario with 'tune' in place of each value to tune"),
+                "keys of a scenario file; write {tune: [a, b]} or {tune: {from: 1, to: 9}} for "
+                "each value to tune")
       .required("baselines", &Fields::baselines,
-                raw(ShapeKind::mapping, "a mapping from names to keys of the scenario"),
-                "what the result is compared with, as keys that replace those of the scenario; the "
+                raw(ShapeKind::mapping, "a mapping from names to scenario keys"),
+                "configurations to compare the result with, as overrides of scenario keys; the "
                 "first is the default")
       .required("training", &Fields::training,
-                raw(ShapeKind::list, "a list of mappings with keys of the scenario"),
-                "what to tune on: keys that replace those of the scenario, with 'name', 'seeds' or "
-                "'parts'")
+                raw(ShapeKind::list, "a list of mappings with scenario keys"),
+                "instances to tune on: overrides of scenario keys, with 'name', 'seeds' or 'parts'")
       .optional("holdout", &Fields::holdout,
-                raw(ShapeKind::list, "a list of mappings with keys of the scenario"),
-                "the same, for what the result is judged by")
+                raw(ShapeKind::list, "a list of mappings with scenario keys"),
+                "instances on which the result is evaluated, in the same form as 'training'")
       .required("objectives", inherited<Fields>(&StudyOptions::objectives),
-                list_of(objective_codec(), "a list of objectives", {1, 10}), "what is better")
+                list_of(objective_codec(), "a list of objectives", {1, 10}),
+                "metrics to minimize or maximize")
       .optional("constraints", inherited<Fields>(&StudyOptions::constraints),
                 list_of(constraint_codec(), "a list of constraints", {0, 10}),
-                "what has to be kept")
+                "bounds that the result must satisfy")
       .optional("search", inherited<Fields>(&StudyOptions::search), search_table().codec(),
-                "how to look for the best")
+                "search algorithm and budget")
       .optional(
-          "journal", inherited<Fields>(&StudyOptions::journal), text("the name of a file"),
-          "where all runs are written down, relative to the current folder; out/NAME.jsonl if "
-          "left out");
+          "journal", inherited<Fields>(&StudyOptions::journal), text("a file name"),
+          "file that records all runs, relative to the current directory; default: out/NAME.jsonl");
   return table;
 }
 
@@ -184,19 +185,19 @@ struct InstanceFields {
 
 Table<InstanceFields> instance_table() {
   using Parts = InstanceFields::Parts;
-  Table<Parts> parts("a mapping of parts of a trace");
+  Table<Parts> parts("a mapping that describes the parts of a trace");
   parts
       .required("jobs", &Parts::jobs, as<std::uint64_t>(integer({1, largest_count})),
-                "jobs of each part")
-      .required("count", &Parts::count, number({1, 100'000}), "number of parts, one after another")
+                "number of jobs in each part")
+      .required("count", &Parts::count, number({1, 100'000}), "number of consecutive parts")
       .optional("skip", &Parts::skip, as<std::uint64_t>(integer({0, largest_count})),
-                "jobs before the first part");
-  Table<InstanceFields> table("a mapping of an instance");
-  table.required("name", &InstanceFields::name, name(), "what tables call it")
+                "number of jobs to skip before the first part");
+  Table<InstanceFields> table("a mapping that describes an instance");
+  table.required("name", &InstanceFields::name, name(), "name of the instance in tables")
       .optional("seeds", &InstanceFields::seeds, number({1, 100'000}),
-                "so many runs, each with a seed of its own")
+                "number of runs, each with a different seed")
       .optional("parts", &InstanceFields::parts, parts.codec(),
-                "so many runs, each with a part of the trace");
+                "splits the trace into parts, with one run for each");
   return table;
 }
 
@@ -308,15 +309,16 @@ void Study::read_baselines(const Cursor& at) {
   for (const YamlEntry& entry : at.node().entries) {
     const Cursor below = at.entry(entry);
     if (below.node().kind != YamlKind::mapping) {
-      below.mismatch("a mapping with keys of the scenario, such as {policy: fcfs+easy}");
+      below.mismatch("a mapping with scenario keys, such as {policy: fcfs+easy}");
       continue;
     }
     baselines_.push_back(entry.key);
     baseline_nodes_.push_back(&below.node());
     for (const YamlEntry& open : scenario_->entries) {
       if (!open_.has_below(*open.value) || find_entry(below.node(), open.key) != nullptr) continue;
-      below.error(fmt::format("{} leaves {} open", in_quotes(below.path()), in_quotes(open.key)),
-                  fmt::format("say what '{}' is for this baseline", open.key));
+      below.error(fmt::format("{} does not set the tuned key {}", in_quotes(below.path()),
+                              in_quotes(open.key)),
+                  fmt::format("set '{}' for this baseline", open.key));
     }
   }
   if (at.node().entries.empty()) {
@@ -331,7 +333,7 @@ void Study::read_instances(const Cursor& at, std::uint64_t first_seed,
   for (std::size_t i = 0; i < at.node().items.size(); ++i) {
     const Cursor item = at.item(i);
     if (item.node().kind != YamlKind::mapping) {
-      item.mismatch("a mapping with keys of the scenario");
+      item.mismatch("a mapping with scenario keys");
       continue;
     }
     YamlDocument own(document_->source());
@@ -462,9 +464,9 @@ void Study::check_seeds(const StudyBlock& block, Diagnostics& diagnostics) const
   const auto spec = scenario({.baseline = 0, .places = {}}, block, diagnostics);
   if (!spec || depends_on_seed(*spec)) return;
   diagnostics.add(place_of(document_->source(), instance_nodes_[block.instance]->mark),
-                  fmt::format("nothing is drawn in {}, so that all seeds give the same run",
+                  fmt::format("nothing is random in {}, so all seeds give the same run",
                               in_quotes(instances_[block.instance])),
-                  "take 'parts' of the trace in place of 'seeds'");
+                  "use 'parts' of the trace instead of 'seeds'");
 }
 
 /// Each instance with each baseline, and each open value with all of its choices or both ends of
@@ -525,7 +527,8 @@ core::Result<Study> Study::load(const std::string& file, std::span<const std::st
   const auto below = [&](const char* key) { return root.entry(*find_entry(root.node(), key)); };
   study.open_ = OpenValues::find(below("scenario"));
   if (study.open_.all().empty()) {
-    below("scenario").error("nothing is open in the scenario", "write {tune: [a, b]} for a value");
+    below("scenario")
+        .error("the scenario has no value to tune", "write {tune: [a, b]} in place of a value");
   }
   study.read_baselines(below("baselines"));
   study.read_instances(below("training"), first_training_seed, study.training_);
@@ -533,7 +536,7 @@ core::Result<Study> Study::load(const std::string& file, std::span<const std::st
     study.read_instances(below("holdout"), first_holdout_seed, study.holdout_);
   }
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
-  if (study.training_.empty()) below("training").error("there is nothing to tune on");
+  if (study.training_.empty()) below("training").error("the study has no training instances");
   if (study.options_.search.prefix < 1) study.short_training_ = study.training_;
   for (StudyBlock& block : study.short_training_) {
     block.prefix = study.options_.search.prefix;

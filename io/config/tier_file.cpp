@@ -30,7 +30,7 @@ Codec<std::int64_t> figure_codec(tier::FigureUnit unit) {
 Codec<std::vector<tier::Condition>> conditions_codec() {
   Codec<std::vector<tier::Condition>> codec;
   codec.shape.kind = ShapeKind::mapping;
-  codec.shape.expected = "a mapping of figures to the least values that hold";
+  codec.shape.expected = "a mapping of metrics to their minimum values";
   std::vector<std::string_view> known;
   for (const tier::FigureInfo& figure : tier::all_figures()) {
     codec.shape.fields.push_back({std::string(figure.key),
@@ -64,8 +64,8 @@ Table<tier::Rule> file_rule_table() {
   Table<tier::Rule> table("a mapping that describes a rule");
   table
       .required("name", &tier::Rule::name, text("a short phrase"),
-                "what the rule recognises; `nexa node profile` shows it")
-      .required("all_of", &tier::Rule::all_of, conditions_codec(), "conditions that all must hold");
+                "name of the rule, shown by `nexa node profile`")
+      .required("all_of", &tier::Rule::all_of, conditions_codec(), "conditions that must all hold");
   return table;
 }
 
@@ -75,21 +75,26 @@ Codec<std::vector<tier::Rule>> rules_codec() {
 
 Table<tier::Tier> tier_table() {
   Table<tier::Tier> table("a mapping that describes a tier");
-  table.required("name", &tier::Tier::name, name(), "what jobs and platforms call the tier")
-      .required("doc", &tier::Tier::doc, text("a sentence"), "what nodes of the tier are like")
-      .optional("min_benchmark", &tier::Tier::min_benchmark, integer({1, largest_figure}),
-                "per mille of the reference core's speed; slower nodes fall to a lower tier")
+  table
+      .required("name", &tier::Tier::name, name(),
+                "name by which jobs and platforms refer to the tier")
+      .required("doc", &tier::Tier::doc, text("a sentence"), "description of the tier's nodes")
+      .optional(
+          "min_benchmark", &tier::Tier::min_benchmark, integer({1, largest_figure}),
+          "minimum speed, in per mille of the reference core; slower nodes fall to a lower tier")
       .required("any_of", &tier::Tier::any_of, rules_codec(),
-                "rules of which one must hold for a node to reach the tier");
+                "rules; a node qualifies for the tier if at least one holds");
   return table;
 }
 
 Table<tier::Capability> capability_table() {
   Table<tier::Capability> table("a mapping that describes a capability");
-  table.required("name", &tier::Capability::name, name(), "what jobs ask for")
-      .required("doc", &tier::Capability::doc, text("a sentence"), "what it means")
+  table
+      .required("name", &tier::Capability::name, name(),
+                "name by which jobs request the capability")
+      .required("doc", &tier::Capability::doc, text("a sentence"), "description of the capability")
       .required("any_of", &tier::Capability::any_of, rules_codec(),
-                "rules of which one must hold for a node to have the capability");
+                "rules; a node has the capability if at least one holds");
   return table;
 }
 
@@ -98,13 +103,10 @@ Table<tier::GpuModels> gpu_models_table() {
     return list_of(text("words of a GPU's name"), "a list of GPU names", {0, most_tier_entries});
   };
   Table<tier::GpuModels> table("a mapping of GPU classes to lists of names");
-  table
-      .optional("datacenter", &tier::GpuModels::datacenter, patterns(),
-                "GPUs made for data centres")
+  table.optional("datacenter", &tier::GpuModels::datacenter, patterns(), "data centre GPUs")
       .optional("display_only", &tier::GpuModels::display_only, patterns(),
-                "chips that only drive a screen; not counted as GPUs")
-      .optional("consumer", &tier::GpuModels::consumer, patterns(),
-                "GPUs of workstations and gaming machines");
+                "display-only chips, which are not counted as GPUs")
+      .optional("consumer", &tier::GpuModels::consumer, patterns(), "workstation and gaming GPUs");
   return table;
 }
 
@@ -113,13 +115,13 @@ Table<CatalogFields> catalog_table() {
   table
       .required("tiers", &CatalogFields::tiers,
                 list_of(tier_table().codec(), "a list of tiers", {1, core::max_tiers}),
-                "the tiers, lowest first")
+                "tiers, lowest first")
       .optional(
           "capabilities", &CatalogFields::capabilities,
           list_of(capability_table().codec(), "a list of capabilities", {0, most_tier_entries}),
-          "what jobs may ask for by name, whatever the tier; the built-in ones if left out")
+          "capabilities that jobs can request, independent of the tier; default: the built-in ones")
       .optional("gpu_models", &CatalogFields::gpu_models, gpu_models_table().codec(),
-                "GPU models by words of their names; the built-in lists if left out");
+                "GPU classes, matched by words in the model name; default: the built-in lists");
   return table;
 }
 

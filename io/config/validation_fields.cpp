@@ -61,18 +61,19 @@ Codec<validator::BackOff> back_off_codec() {
   Table<Own> table("a mapping with 'after', 'first' and 'longest'");
   table
       .optional("after", inherited<Own>(&BackOff::after), number({1, most_results}),
-                "so many in a row, and the node is left alone")
+                "number of consecutive occurrences after which the node is suspended")
       .optional("first", inherited<Own>(&BackOff::first), time_span(),
-                "for so long, and twice as long each time that it happens again")
-      .optional("longest", inherited<Own>(&BackOff::longest), time_span(), "at most so long")
+                "length of the first suspension; it doubles with each repetition")
+      .optional("longest", inherited<Own>(&BackOff::longest), time_span(),
+                "maximum length of a suspension")
       .check([](const Cursor& at, Own& fields) {
         if (fields.first <= fields.longest) return;
         const std::string_view keys[] = {"first", "longest"};
         at.diagnostics().add(at.place_of_first(keys),
                              in_quotes(at.path()) +
-                                 " begins with a longer time than its longest, " +
+                                 " has a 'first' that exceeds its 'longest' of " +
                                  to_text(fields.longest),
-                             "raise longest, or lower first");
+                             "raise 'longest', or lower 'first'");
       });
   const Codec<Own> own = table.codec();
   Codec<BackOff> codec;
@@ -96,111 +97,127 @@ void add_rules(Table<Fields>& table, std::size_t policies) {
   const auto nodes = [] { return number({1, most_nodes}); };
   const auto replicas = [] { return number({1, validator::most_replicas_compared}); };
   table
-      .optional("policy", inherited<Fields>(&Redundancy::policy),
-                choice<validator::RedundancyPolicy>({validator::redundancy_policy_names.begin(),
-                                                     validator::redundancy_policy_names.begin() +
-                                                         static_cast<std::ptrdiff_t>(policies)}),
-                "how many copies a job gets, and which of them count")
+      .optional(
+          "policy", inherited<Fields>(&Redundancy::policy),
+          choice<validator::RedundancyPolicy>(
+              {validator::redundancy_policy_names.begin(),
+               validator::redundancy_policy_names.begin() + static_cast<std::ptrdiff_t>(policies)}),
+          "redundancy policy, which sets how many replicas a job gets and which of them count")
       .optional("target_nresults", inherited<Fields>(&Redundancy::target_nresults), replicas(),
-                "replicas that are sent at first")
+                "initial number of replicas")
       .optional("min_quorum", inherited<Fields>(&Redundancy::min_quorum), replicas(),
-                "agreeing replicas that make a result")
+                "number of agreeing replicas that a result needs")
       .optional("max_error_results", inherited<Fields>(&Redundancy::max_error_results), nodes(),
-                "more failed replicas than this end a job")
+                "maximum number of failed replicas; a job with more fails")
       .optional("max_total_results", inherited<Fields>(&Redundancy::max_total_results), replicas(),
-                "replicas of one job at the most")
+                "maximum number of replicas per job")
       .optional("max_success_results", inherited<Fields>(&Redundancy::max_success_results), nodes(),
-                "results of one job at the most, before it is arbitrated or given up")
+                "maximum number of results per job before it is arbitrated or fails")
       .optional("delay_bound", inherited<Fields>(&Redundancy::delay_bound), time_span(),
-                "a replica is late so long after its start; 0s: never")
+                "time after its start at which a replica is late; 0s: never")
       .optional("distinct", inherited<Fields>(&Redundancy::distinct), domains_codec(),
-                "what no two replicas of a job may share")
+                "fault domains that no two replicas of a job may share")
       .optional("hr", inherited<Fields>(&Redundancy::host_class),
                 choice<validator::HostClassRule>({"none", "isa", "uarch", "image"}),
-                "which nodes may be compared bit by bit");
+                "homogeneous redundancy: what nodes must share for their results to be compared "
+                "bit by bit");
 }
 
 void add_comparator(Table<Fields>& table) {
   table.optional("comparator", &Fields::comparator,
                  choice<validator::ComparatorKind>({"exact", "tolerance"}),
-                 "results agree if they are equal, or within a tolerance");
+                 "whether results must be equal, or within a tolerance, to agree");
 }
 
 void add_audits(Table<Fields>& table) {
   table
       .optional("p_min", inherited<Fields>(&ValidatorConfig::audit_min_ppm),
                 part_ppm({1, whole_ppm}),
-                "probability of an audit, however good a node's record is; without one a patient "
-                "liar is never found")
+                "minimum audit probability, regardless of reputation; without it a node that first "
+                "builds trust is never caught")
       .optional("audit_numerator", inherited<Fields>(&ValidatorConfig::audit_numerator),
-                number({0, most_results}), "audits fall as this / (1 + checked results)")
+                number({0, most_results}),
+                "the audit probability decreases as this / (1 + checked results)")
       .optional("p_trusted", inherited<Fields>(&ValidatorConfig::spot_check_ppm), part_ppm(),
-                "part of all results that a trusted node computes again")
+                "fraction of all results that a trusted node recomputes")
       .optional("p_trusted_newcomers", inherited<Fields>(&ValidatorConfig::newcomer_spot_check_ppm),
-                part_ppm(), "the same where no established node has a vote")
+                part_ppm(), "replaces 'p_trusted' when no established node has a vote")
       .optional("newcomer_results", inherited<Fields>(&ValidatorConfig::newcomer_results),
-                number({1, most_results}), "checked results before one of a node is enough")
+                number({1, most_results}),
+                "number of checked results before a node's result can be accepted on its own")
       .optional("newcomer_share", inherited<Fields>(&ValidatorConfig::newcomer_share_ppm),
-                part_ppm(), "part of the jobs that newcomers may take where they are few")
+                part_ppm(), "fraction of jobs that newcomers may run while they are a minority")
       .optional("established_quantile",
                 inherited<Fields>(&ValidatorConfig::established_quantile_ppm), part_ppm(),
                 "reputation below which a node stays a newcomer")
       .optional("value_weight_max", inherited<Fields>(&ValidatorConfig::value_weight_max),
-                number({1, most_results}), "audits grow with a job's value, to so many times")
+                number({1, most_results}),
+                "maximum factor by which a job's value increases its audit probability")
       .optional("p_arbiter", inherited<Fields>(&ValidatorConfig::arbiter_check_ppm), part_ppm(),
-                "part of the arbitrations that a second trusted node looks at")
+                "fraction of arbitrations that a second trusted node checks")
       .optional("max_arbiters", inherited<Fields>(&ValidatorConfig::max_arbiters),
-                number({1, most_nodes}), "trusted replicas of one job at the most")
+                number({1, most_nodes}), "maximum number of trusted replicas per job")
       .optional("cross_class", inherited<Fields>(&ValidatorConfig::cross_class_ppm), part_ppm(),
-                "part of the jobs with an hr rule that another host class computes too")
+                "fraction of jobs with an 'hr' rule that also run on another host class")
       .optional("class_mismatches", inherited<Fields>(&ValidatorConfig::class_mismatches),
-                number({1, most_results}), "mismatches from which on jobs keep away from the class")
-      .optional("class_clean_samples", inherited<Fields>(&ValidatorConfig::class_clean_samples),
-                number({1, most_results}), "right results in a row until they no longer do")
+                number({1, most_results}),
+                "number of mismatches after which jobs avoid a host class")
+      .optional(
+          "class_clean_samples", inherited<Fields>(&ValidatorConfig::class_clean_samples),
+          number({1, most_results}),
+          "number of consecutive correct results after which a host class is no longer avoided")
       .optional("suspected_share", inherited<Fields>(&ValidatorConfig::suspected_share_ppm),
-                part_ppm(), "part of the jobs that use such a class still, each of them checked")
+                part_ppm(),
+                "fraction of jobs that still run on an avoided host class; each is checked")
       .optional("epoch", &Fields::epoch, time_span(core::seconds(1)),
-                "how long one seed of the audit lottery is in force");
+                "lifetime of each seed of the audit lottery");
 }
 
 void add_convictions(Table<Fields>& table) {
   table
       .optional("vest_results", inherited<Fields>(&ValidatorConfig::vest_results),
-                number({0, most_results}), "unconfirmed results that a conviction reopens")
+                number({0, most_results}),
+                "number of a node's unconfirmed results that a confirmed fault reopens")
       .optional("strikes_to_expel", inherited<Fields>(&ValidatorConfig::strikes_to_expel),
-                number({1, most_results}), "hard strikes that end a node's part")
+                number({1, most_results}), "number of hard strikes after which a node is expelled")
       .optional("strike_memory", inherited<Fields>(&ValidatorConfig::strike_memory),
-                number({1, 1'000'000'000}), "results after which a strike is forgotten")
+                number({1, 1'000'000'000}), "number of results after which a strike expires")
       .optional("soft_strikes_to_hard", inherited<Fields>(&ValidatorConfig::soft_strikes_to_hard),
-                number({1, most_results}), "soft strikes that make a hard one")
+                number({1, most_results}), "number of soft strikes that count as one hard strike")
       .optional("soft_strike_window", inherited<Fields>(&ValidatorConfig::soft_strike_window),
-                number({1, most_results}), "results within which soft strikes count together")
+                number({1, most_results}),
+                "number of recent results over which soft strikes are counted")
       .optional("crowd_blame", inherited<Fields>(&ValidatorConfig::crowd_blame_ppm), part_ppm(),
-                "a node of a wrong result of several nodes gets a soft strike if it is the culprit "
-                "with this probability at least")
+                "minimum probability that a node caused a multi-node replica's wrong result for it "
+                "to get a soft strike")
       .optional("rerun_after_strike", inherited<Fields>(&ValidatorConfig::rerun_after_strike),
-                boolean(), "ask the node that was wrong for the same again")
+                boolean(), "whether a node that returned a wrong result runs the job again")
       .optional("poison_errors", inherited<Fields>(&ValidatorConfig::poison_errors),
-                number({1, most_results}), "failures in a row after which a job is at fault")
+                number({1, most_results}),
+                "number of consecutive failures after which the job is considered at fault")
       .optional("poison_nodes", inherited<Fields>(&ValidatorConfig::poison_nodes),
-                number({1, most_nodes}), "over at least so many nodes")
+                number({1, most_nodes}),
+                "minimum number of nodes on which the failures of 'poison_errors' must occur")
       .optional("errors", inherited<Fields>(&ValidatorConfig::errors),
                 back_off_codec<&ValidatorConfig::errors>(),
-                "when a node is left alone whose "
-                "replicas crash")
+                "back-off for a node whose replicas crash")
       .optional("wrong", inherited<Fields>(&ValidatorConfig::wrong),
-                back_off_codec<&ValidatorConfig::wrong>(), "the same for wrong results")
+                back_off_codec<&ValidatorConfig::wrong>(),
+                "back-off for a node that returns wrong results")
       .optional("late", inherited<Fields>(&ValidatorConfig::late),
-                back_off_codec<&ValidatorConfig::late>(), "the same for results that come late")
+                back_off_codec<&ValidatorConfig::late>(),
+                "back-off for a node that returns late results")
       .optional("in_flight_at_first", inherited<Fields>(&ValidatorConfig::in_flight_at_first),
-                number({1, most_results}), "replicas at once of a node without a record")
+                number({1, most_results}),
+                "maximum number of concurrent replicas on a node without history")
       .optional("admission_burst", inherited<Fields>(&ValidatorConfig::admission_burst),
-                number({1, most_results}), "new machines of one owner at once")
+                number({1, most_results}), "number of new machines that one owner may add at once")
       .optional("admission_period", inherited<Fields>(&ValidatorConfig::admission_period),
-                time_span(), "and then one more in each such time")
+                time_span(),
+                "interval at which an owner may add one more machine after 'admission_burst'")
       .optional("forget", inherited<Fields>(&ValidatorConfig::forget_permille),
                 factor_permille({0, 999}),
-                "part of a node's record that fades with each new result");
+                "fraction by which a node's history decays with each new result");
 }
 
 void add_attribution(Table<Fields>& table) {
@@ -208,26 +225,32 @@ void add_attribution(Table<Fields>& table) {
       .optional("rules", inherited<Fields>(&ValidatorConfig::rule_set),
                 choice<validator::RuleSet>(
                     {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
-                "attribution penalizes only confirmed faults; strikes, every lost vote and crash")
+                "rule set; attribution penalizes only confirmed faults, strikes penalizes every "
+                "lost vote and crash")
       .optional("controls_per_loss", inherited<Fields>(&ValidatorConfig::controls_per_loss),
-                number({1, 1000}), "control jobs that a suspect node must pass for each lost vote")
-      .optional("keep_off_after", inherited<Fields>(&ValidatorConfig::keep_off_after),
-                number({1, 16}), "losses on one submitter's jobs that keep a node off them")
+                number({1, 1000}),
+                "number of control jobs that a suspect node must pass for each lost vote")
+      .optional(
+          "keep_off_after", inherited<Fields>(&ValidatorConfig::keep_off_after), number({1, 16}),
+          "number of lost votes on one submitter's jobs after which a node is excluded from them")
       .optional("confirm_submitters", inherited<Fields>(&ValidatorConfig::confirm_submitters),
                 number({2, most_results}),
-                "submitters needed to confirm a fault by its mismatch rate")
-      .optional("poison_alike", inherited<Fields>(&ValidatorConfig::poison_alike),
-                number({2, most_nodes}), "a job that fails alike on so many nodes is at fault")
+                "number of submitters needed to confirm a fault by its mismatch rate")
+      .optional(
+          "poison_alike", inherited<Fields>(&ValidatorConfig::poison_alike),
+          number({2, most_nodes}),
+          "number of nodes on which a job must fail in the same way to be considered at fault")
       .optional("check_budget", inherited<Fields>(&ValidatorConfig::check_budget),
                 number({1, most_results}),
-                "control jobs and audits that one submitter can cause at once")
-      .optional("check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
-                "part of a control job or audit that each job adds to its submitter's check budget")
+                "maximum number of control jobs and audits that one submitter can cause at once")
+      .optional(
+          "check_share", inherited<Fields>(&ValidatorConfig::check_share_ppm), part_ppm(),
+          "fraction of a control job or audit that each job adds to its submitter's check budget")
       .optional("circuit_breaker", inherited<Fields>(&ValidatorConfig::breaker_ppm), part_ppm(),
-                "part of a tier that may be quarantined automatically; at least one node")
+                "fraction of a tier that may be quarantined automatically; at least one node")
       .optional("control_interval", inherited<Fields>(&ValidatorConfig::control_interval),
                 time_span(),
-                "least time between automatic screenings of a node that is not suspect")
+                "minimum time between automatic screenings of a node that is not suspect")
       .optional("nondeterministic_for", inherited<Fields>(&ValidatorConfig::nondeterministic_for),
                 time_span(), "how long a job family stays labelled nondeterministic")
       .optional("evidence_memory", inherited<Fields>(&ValidatorConfig::evidence_memory),
@@ -238,56 +261,60 @@ void add_credibility(Table<Fields>& table) {
   table
       .optional("theta", inherited<Fields>(&ValidatorConfig::theta_ppm),
                 part_ppm({1, whole_ppm - 1}),
-                "credibility that a result needs, of policy credibility")
+                "credibility that a result needs (policy credibility)")
       .optional("assumed_faulty", inherited<Fields>(&ValidatorConfig::assumed_faulty_ppm),
                 part_ppm({1, whole_ppm / 2 - 1}),
-                "share of nodes that are taken for saboteurs, of policy credibility")
+                "assumed fraction of saboteurs among the nodes (policy credibility)")
       .optional("odds_per_domain", inherited<Fields>(&ValidatorConfig::odds_per_domain),
                 number({1, most_results}),
-                "the most that one fault domain is believed, of policy credibility");
+                "maximum odds that one fault domain contributes to a result (policy credibility)");
 }
 
 /// Of the policies that others run, which simulations compare with ours.
 void add_imitations(Table<Fields>& table) {
   table
       .optional("boinc_trusted_from", inherited<Fields>(&ValidatorConfig::boinc_trusted_from),
-                number({1, most_results}), "valid results in a row, of policy boinc_adaptive")
+                number({1, most_results}),
+                "number of consecutive valid results after which a node is trusted (policy "
+                "boinc_adaptive)")
       .optional("poco_trust", inherited<Fields>(&ValidatorConfig::poco_trust),
-                number({2, most_results}), "1 / (1 - credibility), of policy iexec_poco");
+                number({2, most_results}),
+                "trust level, 1 / (1 - credibility) (policy iexec_poco)");
 }
 
 void add_worth(Table<Fields>& table) {
   table
       .optional("trusted_tier", &Fields::trusted_tier, located(name()),
-                "tier whose nodes arbitrate and run nothing else; none if left out")
+                "tier whose nodes arbitrate and run nothing else; default: none")
       .optional("value", &Fields::value_per_core_hour,
                 credits({core::Credits{}, core::Credits::whole(1'000'000)}),
-                "what a result is worth, per core hour of the job's time limit");
+                "value of a result, in credits per core hour of the job's time limit");
 }
 
 /// What a simulation has to be told, because its answers are drawn and not computed.
 void add_simulated_world(Table<Fields>& table) {
   table
       .optional("job_classes", &Fields::job_classes, number({1, 1000}),
-                "a node's record with one class of jobs says nothing of another")
+                "number of job classes; a node has a separate reputation for each")
       .optional("answer_bits", &Fields::answer_bits, number({1, 256}),
-                "entropy of an answer to somebody who has not computed it")
+                "entropy of a result, in bits, for a node that has not computed it")
       .optional("recognises_machines", &Fields::recognises_machines, boolean(),
-                "a machine that comes back under a new name keeps its record");
+                "whether a machine that rejoins under a new identity keeps its reputation");
 }
 
 void refuse_simulated_world(Table<Fields>& table) {
-  const std::string simulated = "is for simulations, and a cluster has no use for it";
-  const std::string remove = "take it out";
+  const std::string simulated = "is valid only in simulations";
+  const std::string remove = "remove it";
   table
-      .refused("comparator", "is for simulations: on a cluster each output of a job has its own",
-               "take it out, and give outputs of jobs a comparator")
+      .refused("comparator",
+               "is valid only in simulations; on a cluster each job output has its own comparator",
+               "remove it, and set a comparator on the outputs in the job file")
       .refused("boinc_trusted_from", simulated, remove)
       .refused("poco_trust", simulated, remove)
       .refused("job_classes", simulated, remove)
       .refused("answer_bits", simulated, remove)
       .refused("recognises_machines", simulated,
-               "take it out: a node is known by its key, and keeps its record");
+               "remove it: a node is identified by its key and keeps its reputation");
 }
 
 /// The members of `Redundancy` that a rule can be about are called as their keys are.
@@ -302,7 +329,7 @@ void check_rules_together(const Cursor& at, Fields& fields) {
       fields.trusted_tier.value.empty()) {
     const std::string_view keys[] = {"policy"};
     at.diagnostics().add(at.place_of_first(keys), "policy arbitrated needs a trusted tier",
-                         "name the tier that decides: trusted_tier");
+                         "set 'trusted_tier' to the tier that arbitrates");
   }
 }
 

@@ -20,8 +20,8 @@ void check_kind(const Cursor& at, const core::WorkloadModel& model) {
       continue;
     }
     const Cursor below = at.entry(entry);
-    below.error(fmt::format("{} does nothing for parallel jobs", in_quotes(below.path())),
-                "their sizes and run times follow from the model; leave it out");
+    below.error(fmt::format("{} has no effect on parallel jobs", in_quotes(below.path())),
+                "the model determines their sizes and run times; remove the key");
   }
 }
 
@@ -37,7 +37,7 @@ Table<SyntheticFields> synthetic_table() {
       .optional("model", inherited<SyntheticFields>(&Model::kind),
                 choice<core::WorkloadKind>({"independent", "parallel"}),
                 "independent: short jobs of one size, for validation; parallel: sizes, run times "
-                "and a daily cycle as of recorded workloads (Lublin and Feitelson)")
+                "and a daily cycle modelled on recorded workloads (Lublin and Feitelson)")
       .optional("jobs", inherited<SyntheticFields>(&Model::jobs), number({1, most_jobs}),
                 "number of jobs")
       .optional("min_run_time", inherited<SyntheticFields>(&Model::min_run_time),
@@ -47,17 +47,18 @@ Table<SyntheticFields> synthetic_table() {
                 "longest run time; run times are log-uniform between the two")
       .optional("limit", inherited<SyntheticFields>(&Model::limit_permille),
                 factor_permille({1000, largest_factor}),
-                "time limit of a job, of its run time; of parallel jobs the longest")
+                "time limit of a job as a multiple of its run time; for parallel jobs, the maximum "
+                "multiple")
       .optional("load", inherited<SyntheticFields>(&Model::load_permille),
                 factor_permille({1, 100'000}),
-                "part of the cores that is busy if every job is run once; jobs arrive as a "
+                "fraction of the cores that are busy if every job runs once; jobs arrive as a "
                 "Poisson process")
       .optional("cores", inherited<SyntheticFields>(&Model::cores),
-                number({1, PlatformLimits::cores_per_node}), "cores of each job, on one node")
+                number({1, PlatformLimits::cores_per_node}), "cores per job, all on one node")
       .optional("users", inherited<SyntheticFields>(&Model::users), number({1, 1'000'000}),
-                "number of users, who submit equally often")
+                "number of users, who submit at equal rates")
       .optional("tier", &SyntheticFields::tier, located(name()),
-                "jobs run on this tier only, and the load is that of its cores; all if left out")
+                "tier on which the jobs run and to whose cores 'load' refers; default: all tiers")
       .check([](const Cursor& at, SyntheticFields& fields) {
         if (fields.min_run_time > fields.max_run_time) {
           at.error("min_run_time is longer than max_run_time");

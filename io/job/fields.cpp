@@ -47,7 +47,7 @@ Codec<T> short_or_long(const Table<T>& table, std::string T::*member, Codec<std:
 Table<core::JobContainer> container_table() {
   Table<core::JobContainer> table("a mapping with 'image'");
   table.required("image", &core::JobContainer::image,
-                 text("docker://NAME@sha256:… or oci:FOLDER@sha256:…"),
+                 text("docker://NAME@sha256:… or oci:DIRECTORY@sha256:…"),
                  "image that the job runs in, with its digest");
   return table;
 }
@@ -55,20 +55,21 @@ Table<core::JobContainer> container_table() {
 Table<core::JobResources> resources_table() {
   using R = core::JobResources;
   const std::uint64_t most_kib = PlatformLimits::memory_kib_per_node;
-  Table<R> table("a mapping of what a replica may use");
+  Table<R> table("a mapping of resource limits");
   table
       .optional("cores", &R::cores, number({1, PlatformLimits::cores_per_node}),
-                "cores of one node")
+                "number of cores, all on one node")
       .optional("memory", &R::memory_kib, memory_kib({least_kib, most_kib}),
-                "of all processes of a replica together; more ends it")
+                "memory limit for all processes of a replica; a replica that exceeds it is killed")
       .optional("disk", &R::disk_kib, memory_kib({least_kib, most_kib}),
-                "size of the working folder, which lies in memory")
-      .optional("gpus", &R::gpus, number({0, PlatformLimits::gpus_per_node}), "GPUs of one node")
-      .optional("gpu_type", &R::gpu_type, name(), "model of those GPUs; any if left out")
+                "size of the working directory, which is held in memory")
+      .optional("gpus", &R::gpus, number({0, PlatformLimits::gpus_per_node}),
+                "number of GPUs, all on one node")
+      .optional("gpu_type", &R::gpu_type, name(), "GPU model; default: any")
       .optional("processes", &R::processes, number({1, most_processes}),
-                "processes and threads at a time")
+                "maximum number of concurrent processes and threads")
       .optional("files", &R::files, number({1, most_job_files}),
-                "files and folders in the working folder");
+                "maximum number of files and directories in the working directory");
   return table;
 }
 
@@ -76,12 +77,14 @@ Codec<core::JobInput> input_codec() {
   using I = core::JobInput;
   Table<I> table("a mapping that describes an input");
   table
-      .required("from", &I::source, text("a path or an address"),
-                "a path, relative to the job file, or https://, s3://, ipfs://, job://ID/OUTPUT")
+      .required("from", &I::source, text("a path or a URL"),
+                "source of the input: a path relative to the job file, or https://, s3://, "
+                "ipfs://, job://ID/OUTPUT")
       .optional("name", &I::name, any_text("a relative path"),
-                "path below /input in the sandbox; the last part of 'from' if left out")
-      .optional("sha256", &I::sha256, sha256(), "what the file must be; required from the network")
-      .optional("executable", &I::executable, boolean(), "the job may start it as a program");
+                "path under /input in the sandbox; default: the last component of 'from'")
+      .optional("sha256", &I::sha256, sha256(),
+                "expected digest of the file; required for network inputs")
+      .optional("executable", &I::executable, boolean(), "whether the job may execute the file");
   Codec<I> codec =
       short_or_long(table, &I::source, text("a path"), "a path, or a mapping with 'from'");
   codec.decode = [decode = codec.decode](const Cursor& at, I& out) {
@@ -101,8 +104,10 @@ Codec<core::JobOutput> output_codec() {
       .required("path", &O::path, text("a relative path"),
                 "file, directory or glob pattern, relative to the job's working directory")
       .optional("comparator", &O::comparator, text("a comparator such as absrel:rtol=1e-6"),
-                "how two of them are compared; `nexa result comparators` lists them")
-      .optional("optional", &O::optional, boolean(), "a result without it is a result")
+                "how the output is compared between replicas; `nexa result comparators` lists the "
+                "choices")
+      .optional("optional", &O::optional, boolean(),
+                "whether a result is valid without this output")
       .optional("compare", &O::compare, boolean(),
                 "false: the output is delivered, but not compared and not verified")
       .optional("unpack", &O::unpack, boolean(),
@@ -121,45 +126,53 @@ Table<core::JobRedundancy> redundancy_table() {
   const auto failures = [] { return number({1, 1000}); };
   Table<R> table("a mapping that describes how results are validated");
   table
-      .optional("policy", &R::policy, word(words_of(validator::redundancy_policy_names, 4)),
-                "how many copies the job gets, and which of them count")
-      .optional("target_nresults", &R::target_nresults, replicas(),
-                "replicas that are sent at first")
-      .optional("min_quorum", &R::min_quorum, replicas(), "agreeing replicas that make a result")
+      .optional(
+          "policy", &R::policy, word(words_of(validator::redundancy_policy_names, 4)),
+          "redundancy policy, which sets how many replicas the job gets and which of them count")
+      .optional("target_nresults", &R::target_nresults, replicas(), "initial number of replicas")
+      .optional("min_quorum", &R::min_quorum, replicas(),
+                "number of agreeing replicas that a result needs")
       .optional("max_error_results", &R::max_error_results, failures(),
-                "more failed replicas than this end the job")
+                "maximum number of failed replicas; a job with more fails")
       .optional("max_total_results", &R::max_total_results, replicas(),
-                "replicas of the job at the most")
+                "maximum number of replicas")
       .optional("max_success_results", &R::max_success_results, failures(),
-                "results of the job at the most, before it is arbitrated or given up")
+                "maximum number of results before the job is arbitrated or fails")
       .optional("delay_bound", &R::delay_bound, time_span(),
-                "a replica is late so long after its start; 0s: never")
+                "time after its start at which a replica is late; 0s: never")
       .optional("distinct", &R::distinct,
                 list_of(word(words_of(domain_words, domain_words.size())),
                         "a list of fault domains", {0, domain_words.size()}),
-                "what no two replicas may share: machine, owner, rack, site")
+                "fault domains that no two replicas may share: machine, owner, rack, site")
       .optional("hr", &R::hr, word(words_of(host_class_words, host_class_words.size())),
-                "which nodes may be compared bit by bit");
+                "homogeneous redundancy: what nodes must share for their results to be compared "
+                "bit by bit");
   return table;
 }
 
 Table<core::JobMoneyWishes> price_table() {
   using M = core::JobMoneyWishes;
-  Table<M> table("a mapping of what the job may cost");
-  table.optional("max", &M::max_price, money(), "credits; refused if its worst case costs more")
-      .optional("bounty", &M::bounty, money(), "credits for whose result becomes the canonical one")
-      .optional("sponsor", &M::sponsor, name(), "whose purse pays first; nobody's if left out");
+  Table<M> table("a mapping of price settings");
+  table
+      .optional("max", &M::max_price, money(),
+                "maximum cost in credits; the job is rejected if its worst-case cost is higher")
+      .optional("bounty", &M::bounty, money(), "extra reward in credits for the canonical result")
+      .optional("sponsor", &M::sponsor, name(), "sponsor that is charged first; default: none");
   return table;
 }
 
 Table<core::JobSlurmWishes> slurm_table() {
   using S = core::JobSlurmWishes;
-  const auto words = [] { return text("a text as sbatch takes it"); };
-  Table<S> table("a mapping of what Slurm is told with each replica");
-  table.optional("account", &S::account, words(), "whose share and limits its replicas use")
-      .optional("qos", &S::qos, words(), "quality of service of its replicas")
-      .optional("reservation", &S::reservation, words(), "where its replicas run")
-      .optional("licenses", &S::licenses, words(), "which each replica takes while it runs");
+  const auto words = [] { return text("text in sbatch's syntax"); };
+  Table<S> table("a mapping of Slurm options");
+  table
+      .optional("account", &S::account, words(),
+                "Slurm account whose share and limits the replicas use")
+      .optional("qos", &S::qos, words(), "Slurm quality of service (QOS) of the replicas")
+      .optional("reservation", &S::reservation, words(),
+                "Slurm reservation in which the replicas run")
+      .optional("licenses", &S::licenses, words(),
+                "Slurm licenses that each replica holds while it runs");
   return table;
 }
 
@@ -175,69 +188,69 @@ void add_key(Table<Fields>& table, bool required, std::string key, V Fields::*me
 }
 
 void add_work(Table<Fields>& table, bool required) {
-  table.optional("version", &Fields::version, number({1, 1}), "of this form of job files");
-  add_key(table, required, "name", inherited<Fields>(&Fields::name), name(),
-          "what people call the job");
+  table.optional("version", &Fields::version, number({1, 1}), "version of the job file format");
+  add_key(table, required, "name", inherited<Fields>(&Fields::name), name(), "name of the job");
   table
       .optional("command", inherited<Fields>(&Fields::command), arguments(),
-                "program and arguments; either this or 'script'")
+                "program and its arguments; specify either this or 'script'")
       .optional("script", inherited<Fields>(&Fields::script), text("text of a script"),
-                "lines of a script; without #! for bash -eu")
+                "script to run; without a #! line it runs under bash -eu")
       .optional("container", inherited<Fields>(&Fields::container), container_table().codec(),
-                "where the job runs; on the node's own /usr if left out")
+                "container that the job runs in; default: none, the job uses the node's /usr")
       .optional("software", inherited<Fields>(&Fields::software),
                 list_of(text("an absolute path"), "a list of directories", {0, Limits::software}),
                 "directories of the node to mount read-only, such as a conda environment")
       .optional("resources", inherited<Fields>(&Fields::resources), resources_table().codec(),
-                "what one replica may use, all of it on one node")
+                "resource limits of one replica, which runs on one node")
       .optional("tier", inherited<Fields>(&Fields::tier), name(),
-                "lowest tier of nodes that will do; any if left out")
+                "lowest acceptable node tier; default: any")
       .optional("capability", inherited<Fields>(&Fields::capability), name(),
-                "what the node must have besides")
+                "capability that the node must have")
       .optional("time_limit", inherited<Fields>(&Fields::time_limit),
-                duration({core::seconds(1), longest_span}), "a replica is ended after this time")
+                duration({core::seconds(1), longest_span}), "time after which a replica is killed")
       .optional("inputs", inherited<Fields>(&Fields::inputs),
                 list_of(input_codec(), "a list of inputs", {0, Limits::inputs}),
-                "files and folders that the job reads below /input");
+                "files and directories that the job reads under /input");
   add_key(table, required, "outputs", inherited<Fields>(&Fields::outputs),
           list_of(output_codec(), "a list of outputs", {0, Limits::outputs}),
-          "what the job leaves and what is compared; [] if only its exit status is");
+          "files that the job produces and that are compared; [] compares only the exit status");
   table.optional("network", inherited<Fields>(&Fields::network), boolean(),
-                 "the job may use the node's network");
+                 "whether the job may use the node's network");
 }
 
 void add_terms(Table<Fields>& table) {
   table
       .optional("redundancy", inherited<Fields>(&Fields::redundancy), redundancy_table().codec(),
-                "how results are validated; what is left out is as the cluster has it")
+                "validation rules; omitted keys take the cluster's values")
       .optional("price", inherited<Fields>(&Fields::money), price_table().codec(),
-                "what the job may cost, and who pays")
-      .optional("deadline", &Fields::deadline_text, deadline(),
-                "given up if not decided by then; a length of time counts from its submission")
+                "cost limit, bounty and sponsor")
+      .optional(
+          "deadline", &Fields::deadline_text, deadline(),
+          "time at which the job fails if it has no verdict; a duration counts from submission")
       .optional("after", inherited<Fields>(&Fields::after),
                 list_of(dependency(), "a list of jobs", {0, Limits::dependencies}),
-                "jobs that must have been accepted before")
+                "jobs that must be accepted before this one starts")
       .optional("array", inherited<Fields>(&Fields::array), array_range(),
-                "several jobs that differ in $NEXA_ARRAY_INDEX")
+                "index range of a job array; each job gets its index in $NEXA_ARRAY_INDEX")
       .optional("slurm", inherited<Fields>(&Fields::slurm), slurm_table().codec(),
-                "for the cluster's own Slurm; without meaning where there is none")
+                "options passed to Slurm for each replica; ignored on clusters without Slurm")
       .optional("environment", inherited<Fields>(&Fields::environment),
                 text_map("a mapping of names to values", Limits::variables),
                 "environment variables of the job")
       .optional("tags", inherited<Fields>(&Fields::tags),
                 text_map("a mapping of names to values", Limits::tags),
-                "for people; nothing depends on them");
+                "free-form labels, which have no effect on the job");
 }
 
 /// Keys that other systems have, and where they belong here.
 void add_refused(Table<Fields>& table) {
-  const std::string no_key = "is no key of a job";
+  const std::string no_key = "is not a job key";
   for (const char* key : {"cores", "cpus", "memory", "mem", "disk", "gpus", "processes"}) {
-    table.refused(key, "belongs into 'resources'", "resources: {cores: 2, memory: 1 GiB}");
+    table.refused(key, "belongs under 'resources'", "resources: {cores: 2, memory: 1 GiB}");
   }
-  table.refused("image", "belongs into 'container'", "container: {image: docker://…@sha256:…}");
+  table.refused("image", "belongs under 'container'", "container: {image: docker://…@sha256:…}");
   for (const char* key : {"max_price", "bounty", "sponsor"}) {
-    table.refused(key, "belongs into 'price'", "price: {max: 5, bounty: 1, sponsor: NAME}");
+    table.refused(key, "belongs under 'price'", "price: {max: 5, bounty: 1, sponsor: NAME}");
   }
   for (const char* key : {"time", "timeout", "walltime", "duration"}) {
     table.refused(key, no_key, "did you mean 'time_limit'?");
@@ -255,10 +268,10 @@ void add_refused(Table<Fields>& table) {
     table.refused(key, no_key, "redundancy: {target_nresults: 2, min_quorum: 2}");
   }
   for (const char* key : {"account", "qos", "reservation", "licenses"}) {
-    table.refused(key, "belongs into 'slurm'", "slurm: {account: physics, qos: normal}");
+    table.refused(key, "belongs under 'slurm'", "slurm: {account: physics, qos: normal}");
   }
   for (const char* key : {"partition", "queue", "priority"}) {
-    table.refused(key, no_key, "nothing here is called so; leave it out");
+    table.refused(key, no_key, "job files have no equivalent; remove it");
   }
   table.refused("comparator", "belongs to an output",
                 "outputs: [{path: result.txt, comparator: ulp}]");

@@ -20,7 +20,7 @@ namespace nexa::io::job {
 namespace {
 
 constexpr std::string_view flux_output = "stdout.txt";
-constexpr std::string_view addition_hint = "say it with our keys in attributes.user.nexa";
+constexpr std::string_view addition_hint = "use nexapod's keys in attributes.user.nexa";
 
 struct FluxVertex {
   Located<std::string> type;
@@ -107,12 +107,13 @@ const Table<FluxVertex>& vertex_table() {
   static const Table<FluxVertex> table = [] {
     Table<FluxVertex> made("a mapping that describes a resource");
     made.required("type", &FluxVertex::type, located(word({"node", "slot", "core", "gpu"})),
-                  "kind of resource")
-        .required("count", &FluxVertex::count, located(flux_count()), "how many")
+                  "resource type")
+        .required("count", &FluxVertex::count, located(flux_count()), "number of resources")
         .optional("label", &FluxVertex::label, text(), "name of a slot")
-        .optional("exclusive", &FluxVertex::exclusive, located(boolean()), "shared with nobody")
-        .optional("with", &FluxVertex::with, located(vertices(2)), "what it contains")
-        .refused("unit", "has no meaning for nodes, slots, cores and GPUs", "leave it out");
+        .optional("exclusive", &FluxVertex::exclusive, located(boolean()),
+                  "whether the resource is allocated exclusively")
+        .optional("with", &FluxVertex::with, located(vertices(2)), "child resources")
+        .refused("unit", "does not apply to nodes, slots, cores or GPUs", "remove it");
     return made;
   }();
   return table;
@@ -138,7 +139,7 @@ Codec<core::Duration> flux_duration() {
     if (!seconds) {
       decode(at, out);
     } else if (core::Duration{*seconds} < range.low || core::Duration{*seconds} > range.high) {
-      at.mismatch("a number of seconds from 1 to a hundred years");
+      at.mismatch("a number of seconds from 1 second to 100 years");
     } else {
       out = core::Duration{*seconds};
     }
@@ -177,7 +178,7 @@ Codec<FluxUser> flux_user() {
         out.tags.emplace_back(entry.key, entry.value->text);
       } else {
         value.error(fmt::format("{} is not supported", in_quotes(value.path())),
-                    "what users add becomes a tag, which is one text");
+                    "user attributes become tags, so each must be a single value");
       }
     }
   };
@@ -194,7 +195,7 @@ Codec<core::JobDependency> flux_job() {
     if (id && *id >= 0 && *id <= UINT32_MAX) {
       out.job = static_cast<std::uint32_t>(*id);
     } else {
-      at.mismatch(expected, "jobs are numbered here, and ids of Flux mean nothing");
+      at.mismatch(expected, "use a nexapod job ID; Flux job IDs are not supported");
     }
   };
   return codec;
@@ -204,8 +205,8 @@ Table<FluxDependency> dependency_table() {
   Table<FluxDependency> table("a mapping that describes a dependency");
   table
       .required("scheme", &FluxDependency::scheme, word({"afterok"}),
-                "what must have become of the other job; only success is known here")
-      .required("value", &FluxDependency::value, flux_job(), "number of the other job");
+                "required outcome of the other job; only afterok is supported")
+      .required("value", &FluxDependency::value, flux_job(), "ID of the other job");
   return table;
 }
 
@@ -213,9 +214,10 @@ Table<FluxConstraints> constraints_table() {
   Table<FluxConstraints> table("a mapping of constraints");
   table.optional("properties", &FluxConstraints::properties,
                  list_of(name(), "a list of one property", {1, 1}),
-                 "what nodes must have; a capability here");
+                 "required node property, which becomes a capability");
   for (const char* key : {"and", "or", "not", "hostlist", "ranks"}) {
-    table.refused(key, "is not supported", "one of 'properties' becomes a capability");
+    table.refused(key, "is not supported",
+                  "only 'properties' is supported, with one entry that becomes a capability");
   }
   return table;
 }
@@ -225,9 +227,9 @@ Table<FluxConstraints> constraints_table() {
 Table<FluxShell> shell_table() {
   Table<FluxShellOptions> options("a mapping of shell options");
   options.optional("rlimit", &FluxShellOptions::rlimit,
-                   text_map("a mapping of limits", Limits::variables), "not used here");
+                   text_map("a mapping of limits", Limits::variables), "ignored");
   for (const char* key : {"env-expand", "input", "output", "per-resource", "signal", "taskmap"}) {
-    options.refused(key, "is not supported", "leave it out");
+    options.refused(key, "is not supported", "remove it");
   }
   Table<FluxShell> table("a mapping with 'options'");
   table.optional("options", &FluxShell::options, options.codec(), "shell options");
@@ -236,21 +238,23 @@ Table<FluxShell> shell_table() {
 
 Table<FluxSystem> system_table() {
   Table<FluxSystem> table("a mapping of system attributes");
-  table.required("duration", &FluxSystem::duration, flux_duration(), "longest run time in seconds")
-      .optional("cwd", &FluxSystem::cwd, text("a path"),
-                "where the submitter was; a job here starts in an empty folder of its own")
-      .optional("shell", &FluxSystem::shell, shell_table().codec(), "what starts the tasks")
-      .optional("environment", &FluxSystem::environment, flux_environment(), "variables")
+  table.required("duration", &FluxSystem::duration, flux_duration(), "time limit in seconds")
+      .optional(
+          "cwd", &FluxSystem::cwd, text("a path"),
+          "submitter's working directory; ignored, because each job starts in an empty directory")
+      .optional("shell", &FluxSystem::shell, shell_table().codec(), "job shell settings")
+      .optional("environment", &FluxSystem::environment, flux_environment(),
+                "environment variables")
       .optional(
           "dependencies", &FluxSystem::dependencies,
           list_of(dependency_table().codec(), "a list of dependencies", {0, Limits::dependencies}),
-          "jobs that come before")
+          "jobs that this job depends on")
       .optional("constraints", &FluxSystem::constraints, constraints_table().codec(),
-                "what nodes must have")
+                "node constraints")
       .optional("job", &FluxSystem::job, text_map("a mapping of names to text", Limits::tags),
-                "what people say of the job; 'name' is its name");
+                "job metadata; 'name' is the job name");
   for (const char* key : {"queue", "bank", "project", "preemptible-after", "files"}) {
-    table.refused(key, "is not supported", std::string(addition_hint) + ", or leave it out");
+    table.refused(key, "is not supported", std::string(addition_hint) + ", or remove it");
   }
   return table;
 }
@@ -269,14 +273,15 @@ Table<FluxTask> task_table() {
     }
   };
   Table<FluxCount> count("a mapping with 'per_slot' or 'total'");
-  count.optional("per_slot", &FluxCount::per_slot, flux_count(), "tasks of each slot")
-      .optional("total", &FluxCount::total, flux_count(), "tasks of all slots");
+  count.optional("per_slot", &FluxCount::per_slot, flux_count(), "number of tasks per slot")
+      .optional("total", &FluxCount::total, flux_count(), "total number of tasks");
   Table<FluxTask> table("a mapping that describes a task");
   table.required("command", &FluxTask::command, command, "program and arguments")
-      .required("slot", &FluxTask::slot, located(text("the label of a slot")), "where it runs")
-      .required("count", &FluxTask::count, located(count.codec()), "how often");
+      .required("slot", &FluxTask::slot, located(text("the label of a slot")),
+                "slot in which the task runs")
+      .required("count", &FluxTask::count, located(count.codec()), "number of tasks");
   for (const char* key : {"attributes", "distribution"}) {
-    table.refused(key, "is not supported", "leave it out; it is no part of version 1");
+    table.refused(key, "is not supported", "remove it; it is not part of jobspec version 1");
   }
   return table;
 }
@@ -286,12 +291,13 @@ const Table<FluxJobspec>& jobspec_table() {
     Table<FluxAttributes> attributes("a mapping of attributes");
     attributes
         .required("system", &FluxAttributes::system, system_table().codec(), "system attributes")
-        .optional("user", &FluxAttributes::user, flux_user(), "what users add");
+        .optional("user", &FluxAttributes::user, flux_user(), "user attributes");
     Table<FluxJobspec> made("a mapping that describes a jobspec");
-    made.required("version", &FluxJobspec::version, number({1, 1}), "of jobspec; 1 is understood")
+    made.required("version", &FluxJobspec::version, number({1, 1}),
+                  "jobspec version; only 1 is supported")
         .required("resources", &FluxJobspec::resources, vertices(1), "a node or a slot")
         .required("tasks", &FluxJobspec::tasks,
-                  list_of(task_table().codec(), "a list of one task", {1, 1}), "the program")
+                  list_of(task_table().codec(), "a list of one task", {1, 1}), "task to run")
         .required("attributes", &FluxJobspec::attributes, attributes.codec(), "attributes");
     return made;
   }();
@@ -322,12 +328,12 @@ class FluxResources {
   void node(const FluxVertex& vertex) {
     if (vertex.count.value != 1) {
       diagnostics_.add(vertex.count.place,
-                       fmt::format("the job asks for {} nodes", vertex.count.value),
+                       fmt::format("the job requests {} nodes", vertex.count.value),
                        "a replica runs on one node");
     }
     if (vertex.exclusive && vertex.exclusive->value) {
-      diagnostics_.add(vertex.exclusive->place, "the job asks for a node of its own",
-                       "ask for as many cores as the node has");
+      diagnostics_.add(vertex.exclusive->place, "the job requests an exclusive node",
+                       "request all cores of the node instead");
     }
     if (vertex.with.value.size() != 1 || vertex.with.value.front().type.value != "slot") {
       return wrong(vertex, "a node must contain one slot", "with: [{type: slot, …}]");
@@ -336,10 +342,11 @@ class FluxResources {
   }
 
   void slot(const FluxVertex& vertex) {
-    if (vertex.label.empty()) wrong(vertex, "the slot has no label", "the task names it");
+    if (vertex.label.empty())
+      wrong(vertex, "the slot has no label", "add the label that the task refers to");
     if (vertex.exclusive && !vertex.exclusive->value) {
-      diagnostics_.add(vertex.exclusive->place, "the job offers to share its cores",
-                       "cores of a replica are its own");
+      diagnostics_.add(vertex.exclusive->place, "the job requests shared cores",
+                       "a replica's cores are always exclusive");
     }
     label_ = vertex.label;
     slots_ = vertex.count.value;
@@ -351,7 +358,7 @@ class FluxResources {
         continue;
       }
       has_core = has_core || core;
-      if (!part.with.value.empty()) wrong(part, "nothing can be inside of a core or a GPU");
+      if (!part.with.value.empty()) wrong(part, "a core or a GPU cannot contain resources");
       take(part, core ? resources_.cores : resources_.gpus);
     }
     if (!has_core) wrong(vertex, "the slot has no cores", "with: [{type: core, count: 1}]");
@@ -361,7 +368,7 @@ class FluxResources {
     constexpr std::uint64_t most = 65'536;
     const std::uint64_t all = std::uint64_t{slots_} * part.count.value;
     if (all > most) {
-      diagnostics_.add(part.count.place, fmt::format("the job asks for {} of one node", all),
+      diagnostics_.add(part.count.place, fmt::format("the job requests {} on one node", all),
                        fmt::format("a node has at most {}", most));
     } else {
       amount = static_cast<std::uint32_t>(all);
@@ -379,7 +386,7 @@ void check_task(const FluxTask& task, const FluxResources& resources, Diagnostic
   if (!task.slot.value.empty() && !resources.label().empty() &&
       task.slot.value != resources.label()) {
     diagnostics.add(task.slot.place,
-                    fmt::format("no slot is called {}", in_quotes(task.slot.value)),
+                    fmt::format("no slot has the label {}", in_quotes(task.slot.value)),
                     fmt::format("did you mean '{}'?", resources.label()));
   }
   const FluxCount& count = task.count.value;
@@ -393,8 +400,8 @@ void check_task(const FluxTask& task, const FluxResources& resources, Diagnostic
                                           : std::uint64_t{*count.per_slot} * resources.slots();
   if (tasks == 1) return;
   diagnostics.add(task.count.place, fmt::format("the job starts its command {} times", tasks),
-                  "a job here is one process: let it start the others (mpirun -n), or use array "
-                  "in attributes.user.nexa");
+                  "a nexapod job starts one process: let it launch the others (mpirun -n), or use "
+                  "'array' in attributes.user.nexa");
 }
 
 /// The command as a line of a shell script, whatever is in it.

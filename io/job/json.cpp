@@ -170,8 +170,8 @@ core::Result<core::JobDescription> parse_job_json(std::string_view json, const s
   if (json.size() > most_json_bytes) {
     return json_error(
         core::ErrorCode::limit_exceeded,
-        fmt::format("the job has {} bytes, allowed are {}", json.size(), most_json_bytes),
-        "put data into inputs", what);
+        fmt::format("the job has {} bytes; the limit is {}", json.size(), most_json_bytes),
+        "move the data into inputs", what);
   }
   const auto parsed = parse_strict_json(json, what, job_json_limits);
   if (!parsed) return parsed.error();
@@ -192,8 +192,8 @@ core::Result<core::JobDescription> parse_job_json(std::string_view json, const s
     return json_error(first.code, first.message, first.hint, what);
   }
   if (to_json(job) != json) {
-    return json_error(core::ErrorCode::corrupt, "the job is not in the form that is hashed",
-                      "keys in their order, all of them, and no white space", what);
+    return json_error(core::ErrorCode::corrupt, "the job is not in canonical form",
+                      "the canonical form has all keys, in order, and no whitespace", what);
   }
   return job;
 }

@@ -135,7 +135,7 @@ void add_pod_execution(Table<T>& table) {
       .optional("command", inherited<T>(&PodExecution::command), arguments(),
                 "program and arguments")
       .optional("timeout_seconds", inherited<T>(&PodExecution::timeout_seconds),
-                as<std::uint64_t>(integer({1, largest_count})), "longest run time")
+                as<std::uint64_t>(integer({1, largest_count})), "time limit in seconds")
       .optional("estimated_flops", inherited<T>(&PodExecution::estimated_flops), text("a number"),
                 "becomes a tag");
 }
@@ -143,27 +143,27 @@ void add_pod_execution(Table<T>& table) {
 template <class T>
 void add_pod_data(Table<T>& table) {
   const auto files = [] {
-    return list_of(text("the name of a file"), "a list of files", {0, Limits::inputs});
+    return list_of(text("a file name"), "a list of files", {0, Limits::inputs});
   };
   table
-      .optional("input_uri", inherited<T>(&PodData::input_uri), text("an address"),
-                "folder of the input files")
+      .optional("input_uri", inherited<T>(&PodData::input_uri), text("a URL"),
+                "directory of the input files")
       .optional("input_files", inherited<T>(&PodData::input_files), files(), "files to read")
       .optional("expected_outputs", inherited<T>(&PodData::expected_outputs), files(),
-                "files that the job leaves")
+                "files that the job produces")
       .refused("output_path", "is not supported",
-               "leave it out, and let the job write to its working folder");
+               "remove it, and let the job write to its working directory");
 }
 
 template <class T>
 void add_pod_validation(Table<T>& table) {
   table
       .optional("tolerance", inherited<T>(&PodValidation::tolerance), pod_number(0, 1),
-                "share by which numbers may differ")
+                "relative tolerance for numbers")
       .optional("redundancy_factor", inherited<T>(&PodValidation::redundancy_factor),
-                number({1, 48}), "replicas that must agree")
+                number({1, 48}), "number of replicas that must agree")
       .refused("result_checker", "is not supported",
-               "ship the program as an input, and name it in nexa.outputs: comparator: "
+               "add the program as an input, and refer to it in nexa.outputs: comparator: "
                "script:path=NAME");
 }
 
@@ -173,7 +173,8 @@ Table<PodRequirements> requirements_table() {
   table.optional("min_tier", &R::min_tier, pod_tier(), "lowest tier")
       .optional("min_memory_gb", &R::memory_milli_gb, pod_gigabytes(), "memory")
       .optional("ram_gb", &R::memory_milli_gb, pod_gigabytes(), "memory")
-      .optional("min_storage_gb", &R::storage_milli_gb, pod_gigabytes(), "working folder")
+      .optional("min_storage_gb", &R::storage_milli_gb, pod_gigabytes(),
+                "size of the working directory")
       .optional("gpu_required", &R::gpu, boolean(), "one GPU")
       .optional("gpu", &R::gpu, boolean(), "one GPU")
       .optional("cores", &R::cores, number({1, 65'536}), "cores")
@@ -186,7 +187,7 @@ Table<PodMetadata> metadata_table() {
   Table<PodMetadata> table("a mapping of metadata");
   table
       .optional("priority", &PodMetadata::priority, word({"normal"}),
-                "only 'normal', since policies order the queue here")
+                "only 'normal' is supported, because policies order the queue")
       .optional("deadline", &PodMetadata::deadline, as<std::uint64_t>(integer({0, latest_second})),
                 "seconds since 1970")
       .optional("tags", &PodMetadata::tags,
@@ -203,7 +204,9 @@ Codec<Section> section(void (*add)(Table<Section>&), const std::string& expected
 
 void add_about(Table<PodDescriptor>& table) {
   using D = PodDescriptor;
-  table.optional("schema_version", &D::schema_version, word({"1.0"}), "of the descriptor")
+  table
+      .optional("schema_version", &D::schema_version, word({"1.0"}),
+                "version of the descriptor format")
       .required("job_id", &D::job_id, name(), "name of the job")
       .optional("type", &D::type, text(), "becomes a tag")
       .optional("submitter", &D::submitter, text(), "becomes a tag")
@@ -211,33 +214,34 @@ void add_about(Table<PodDescriptor>& table) {
       .optional("description", &D::description, text(), "becomes a tag")
       .optional("timestamp", &D::timestamp, text(), "becomes a tag")
       .optional("tier", &D::tier, pod_tier(), "lowest tier")
-      .optional("requirements", &D::requirements, requirements_table().codec(), "what nodes need")
-      .optional("metadata", &D::metadata, metadata_table().codec(), "what people say of the job");
+      .optional("requirements", &D::requirements, requirements_table().codec(), "node requirements")
+      .optional("metadata", &D::metadata, metadata_table().codec(), "job metadata");
   for (const char* key : {"incentives", "credit_rate"}) {
-    table.refused(key, "is not supported",
-                  "nodes name their prices here; say what the job may cost with nexa: {price: "
-                  "{max: 5}}");
+    table.refused(
+        key, "is not supported",
+        "nodes set their own prices; limit the cost of the job with nexa: {price: {max: 5}}");
   }
-  table.refused("signature", "is not supported", "leave it out; who submits is known otherwise");
+  table.refused("signature", "is not supported",
+                "remove it; the submitter is authenticated separately");
 }
 
 const Table<PodDescriptor>& descriptor_table() {
   static const Table<PodDescriptor> table = [] {
     using D = PodDescriptor;
-    Table<D> made("a mapping that describes a job of NexaPod");
+    Table<D> made("a mapping that describes a NexaPod job");
     add_about(made);
     add_pod_execution(made);
     add_pod_data(made);
     add_pod_validation(made);
     made.optional("execution", &D::execution,
-                  section<PodExecution>(add_pod_execution, "a mapping of what is run"),
-                  "what is run")
+                  section<PodExecution>(add_pod_execution, "a mapping of execution settings"),
+                  "execution settings")
         .optional("data", &D::data, section<PodData>(add_pod_data, "a mapping of files"),
-                  "files that are read and left")
+                  "input and output files")
         .optional("validation", &D::validation,
-                  section<PodValidation>(add_pod_validation, "a mapping of how results are judged"),
-                  "how results are judged")
-        .optional("nexa", &D::addition, ignored(), "what only a job here has");
+                  section<PodValidation>(add_pod_validation, "a mapping of validation settings"),
+                  "validation settings")
+        .optional("nexa", &D::addition, ignored(), "additional keys of a nexapod job file");
     return made;
   }();
   return table;
@@ -259,8 +263,8 @@ Found<Section> found_section(const Cursor& root, const PodDescriptor& descriptor
     const YamlEntry* entry = find_entry(root.node(), flat);
     if (entry == nullptr) continue;
     root.diagnostics().add(root.entry(*entry).key_place(),
-                           fmt::format("'{}' belongs into '{}' here", flat, key),
-                           "the descriptor has that section");
+                           fmt::format("'{}' belongs under '{}'", flat, key),
+                           "move it into that section, which the descriptor already has");
   }
   return {nested, std::string("/") + key};
 }
@@ -356,8 +360,7 @@ void take_about(const PodDescriptor& descriptor, Imported& job) {
 void check_pins(const Cursor& root, const Found<PodData>& data, Imported& job) {
   if (scheme_of(data.values.input_uri).empty() || data.values.input_files.empty()) return;
   const std::string pointer = data.pointer + "/input_uri";
-  root.diagnostics().add(place_at_pointer(root, pointer),
-                         "inputs from the network need a sha256 each",
+  root.diagnostics().add(place_at_pointer(root, pointer), "each network input needs a sha256",
                          "list them with their digests: nexa: {inputs: [{from: …, sha256: …}]}");
   job.pointers.add("/inputs", pointer);
 }
@@ -372,8 +375,8 @@ void check_covered(const Cursor& root, const std::string& pointer,
                                      [&](const Item& item) { return item.*member == files[i]; });
     if (covered) continue;
     root.diagnostics().add(place_at_pointer(root, pointer + "/" + std::to_string(i)),
-                           fmt::format("{} is missing in 'nexa.{}'", in_quotes(files[i]), list),
-                           "that list is in place of this one");
+                           fmt::format("{} is missing from 'nexa.{}'", in_quotes(files[i]), list),
+                           "that list replaces this one");
   }
 }
 
@@ -391,7 +394,7 @@ void take_addition(const Cursor& root, const Found<PodData>& data, Imported& job
     check_covered(root, data.pointer + "/expected_outputs", data.values.expected_outputs,
                   job.fields.outputs, &core::JobOutput::path, "outputs");
   } else if (data.values.expected_outputs.empty()) {
-    root.diagnostics().add(root.place(), "the descriptor does not say what the job leaves",
+    root.diagnostics().add(root.place(), "the descriptor lists no outputs",
                            "list the files: data: {expected_outputs: [FILE]}");
   }
 }

@@ -50,14 +50,14 @@ void check_overlaps(const std::vector<std::string_view>& paths, std::string_view
     if (path == sorted[i - 1].first) {
       found.push_back({{member(list, later, key), member(list, earlier, key)},
                        fmt::format("{} is listed twice", in_quotes(paths[later])),
-                       "keep one of the two"});
+                       "remove one of them"});
     } else if (path.starts_with(above + '\1')) {
       if (may_nest && may_nest(sorted[outer].second, sorted[i].second)) continue;
       found.push_back(
           {{member(list, sorted[i].second, key), member(list, sorted[outer].second, key)},
-           fmt::format("{} lies inside of {}, which is listed too",
-                       in_quotes(paths[sorted[i].second]), in_quotes(paths[sorted[outer].second])),
-           "list the folder or what is in it, not both"});
+           fmt::format("{} is inside {}, which is also listed", in_quotes(paths[sorted[i].second]),
+                       in_quotes(paths[sorted[outer].second])),
+           "list either the directory or its contents"});
     } else {
       outer = i;
     }
@@ -69,18 +69,19 @@ std::optional<Problem> remote_problem(std::string_view source, std::string_view 
   const std::string_view host = rest.substr(0, rest.find_first_of("/?#"));
   if (scheme != "https" && scheme != "s3" && scheme != "ipfs") {
     return Problem{{},
-                   fmt::format("inputs cannot come by {}://", scheme),
+                   fmt::format("unsupported input scheme {}://", scheme),
                    scheme == "file"
-                       ? "write the path alone"
+                       ? "use a plain path"
                        : "use https://, s3://BUCKET/KEY, ipfs://CID, job://ID/OUTPUT, or a path"};
   }
   if (host.empty()) {
-    return Problem{{}, fmt::format("{} names no host", in_quotes(source)), ""};
+    return Problem{{}, fmt::format("{} has no host name", in_quotes(source)), ""};
   }
   if (host.find('@') != std::string_view::npos) {
-    return Problem{{},
-                   "the address of an input contains a user name",
-                   "everybody who can see the job would see it; use an address that needs none"};
+    return Problem{
+        {},
+        "the URL of an input contains a user name",
+        "it would be visible to everyone who can see the job; use a URL without credentials"};
   }
   return std::nullopt;
 }
@@ -99,8 +100,8 @@ void check_source(const core::JobInput& input, std::size_t index, std::vector<Pr
   } else if (!input.sha256) {
     found.push_back(
         {{from, member("inputs", index, "sha256")},
-         fmt::format("the input {} from the network has no sha256", in_quotes(input.source)),
-         "add sha256: and what `sha256sum` prints, so that every node reads the same"});
+         fmt::format("the network input {} has no sha256", in_quotes(input.source)),
+         "add 'sha256:' with the output of `sha256sum`, so that every node reads the same data"});
   }
 }
 
@@ -144,10 +145,11 @@ void check_comparator(const core::JobDescription& job, std::size_t index,
   }
   if (std::find(names.begin(), names.end(), *file) != names.end()) return;
   found.push_back({{pointer, "/inputs"},
-                   fmt::format("the comparator needs the file {}, which is no input of the job",
+                   fmt::format("the comparator needs the file {}, which is not an input of the job",
                                in_quotes(*file)),
-                   names.empty() ? "list it under 'inputs'; the comparator uses its name there"
-                                 : core::suggestion(*file, names)});
+                   names.empty()
+                       ? "list it under 'inputs'; the comparator refers to it by its input name"
+                       : core::suggestion(*file, names)});
 }
 
 /// Whether the comparator takes a directory as a whole, and not file by file.
@@ -237,18 +239,19 @@ std::optional<Problem> path_problem(std::string_view path) {
   const auto problem = [&](std::string_view what, std::string hint) {
     return Problem{{}, fmt::format("the path {} {}", in_quotes(path), what), std::move(hint)};
   };
-  if (path.starts_with('/')) return problem("is absolute", "leave out the folder before it");
+  if (path.starts_with('/')) return problem("is absolute", "use a relative path");
   if (auto line = line_problem(path, Limits::path_bytes, "a path")) return line;
-  if (path.ends_with('/')) return problem("ends with a slash", "leave it out, for a folder too");
+  if (path.ends_with('/'))
+    return problem("ends with a slash", "remove the slash, even for a directory");
   for (std::size_t begin = 0; begin <= path.size();) {
     const std::size_t end = std::min(path.find('/', begin), path.size());
     const std::string_view part = path.substr(begin, end - begin);
-    if (part == "..") return problem("leads out of its folder", "remove the '..'");
-    if (part == ".") return problem("has a part '.'", "leave it out");
-    if (part.empty()) return problem("has an empty part", "");
+    if (part == "..") return problem("escapes its directory", "remove the '..'");
+    if (part == ".") return problem("has a '.' component", "remove it");
+    if (part.empty()) return problem("has an empty component", "");
     if (part.size() > Limits::path_part_bytes) {
-      return problem(fmt::format("has a part of {} bytes", part.size()),
-                     fmt::format("a name has at most {}", Limits::path_part_bytes));
+      return problem(fmt::format("has a component of {} bytes", part.size()),
+                     fmt::format("the limit is {}", Limits::path_part_bytes));
     }
     begin = end + 1;
   }
@@ -290,7 +293,7 @@ void check_inputs(const core::JobDescription& job, std::vector<Problem>& found) 
     if (input.name.empty()) {
       if (input.source.empty()) continue;
       found.push_back({pointers, fmt::format("the input {} has no name", in_quotes(input.source)),
-                       "say with name: what the job calls it"});
+                       "set its name with 'name:'"});
     } else if (auto problem = path_problem(input.name)) {
       found.push_back({pointers, std::move(problem->message), std::move(problem->hint)});
     } else {

@@ -32,13 +32,13 @@ void check_arguments(const JobDescription& job, Problems& found) {
     }
   }
   if (!job.command.empty() && job.command.front().empty()) {
-    found.push_back({{pointer("command", 0)}, "the program's name is empty", ""});
+    found.push_back({{pointer("command", 0)}, "the program name is empty", ""});
   }
   if (bytes > Limits::command_bytes) {
     found.push_back(
         {{"/command"},
-         fmt::format("the command has {} bytes, allowed are {}", bytes, Limits::command_bytes),
-         "put the data into an input"});
+         fmt::format("the command has {} bytes; the limit is {}", bytes, Limits::command_bytes),
+         "move the data into an input"});
   }
 }
 
@@ -46,11 +46,11 @@ void check_program(const JobDescription& job, Problems& found) {
   const std::vector<std::string> both{"/script", "/command"};
   if (job.command.empty() && job.script.empty()) {
     found.push_back({both, "the job has neither 'command' nor 'script'",
-                     "command: [program, argument]; script: | and lines of a script below"});
+                     "add 'command: [program, argument]', or 'script: |' followed by the script"});
   }
   if (!job.command.empty() && !job.script.empty()) {
     found.push_back({both, "the job has both 'command' and 'script'",
-                     "keep one; a script can start the command"});
+                     "remove one of them; a script can run the command"});
   }
   check_arguments(job, found);
   if (auto problem = text_problem(job.script, Limits::script_bytes, "the script")) {
@@ -75,20 +75,21 @@ void check_container(const JobDescription& job, Problems& found) {
   const bool registry = text.starts_with("docker://");
   if (!registry && !text.starts_with("oci:")) {
     return report(fmt::format("the image {} is neither 'docker://…' nor 'oci:…'", in_quotes(text)),
-                  "docker://NAME@sha256:… is in a registry, oci:FOLDER@sha256:… on the node");
+                  "use docker://NAME@sha256:… for a registry, or oci:DIRECTORY@sha256:… for an "
+                  "image on the node");
   }
   const std::size_t at = text.rfind(mark);
   if (at == std::string_view::npos || !is_hex_digest(text.substr(at + mark.size()))) {
     return report(fmt::format("the image {} has no digest", in_quotes(text)),
-                  "end it with @sha256: and 64 digits, so that all replicas run the same; "
-                  "`skopeo inspect` and `podman image inspect` show them");
+                  "append @sha256: and 64 hex digits, so that all replicas run the same image; "
+                  "`skopeo inspect` and `podman image inspect` show the digest");
   }
   const std::string_view name = text.substr(registry ? 9 : 4, at - (registry ? 9 : 4));
   const bool plain = std::all_of(name.begin(), name.end(), [](char c) {
     return static_cast<unsigned char>(c) > ' ' && static_cast<unsigned char>(c) < 127;
   });
   if (name.empty() || name.front() == '-' || !plain || image.size() > Limits::path_bytes) {
-    report(fmt::format("the image {} has no usable name", in_quotes(text)), "");
+    report(fmt::format("the image {} has an invalid name", in_quotes(text)), "");
   }
 }
 
@@ -96,7 +97,7 @@ void check_gpus(const JobDescription& job, Problems& found) {
   if (job.resources.gpu_type.empty() || job.resources.gpus > 0) return;
   found.push_back({{"/resources/gpu_type", "/resources/gpus"},
                    "gpu_type needs gpus",
-                   "say how many GPUs each replica needs"});
+                   "specify how many GPUs each replica needs"});
 }
 
 /// The rules with what is absent chosen such that the fewest faults remain: what is wrong then is
@@ -126,7 +127,7 @@ void check_redundancy(const JobDescription& job, Problems& found) {
     if (distinct[i].empty() || std::find(distinct.begin(), here, distinct[i]) == here) continue;
     found.push_back({{pointer("redundancy/distinct", i)},
                      fmt::format("{} is listed twice", in_quotes(distinct[i])),
-                     "keep one of the two"});
+                     "remove one of them"});
   }
 }
 
@@ -140,21 +141,21 @@ void check_array(const JobDescription& job, Problems& found) {
   } else if (const std::uint64_t tasks = task_count(*job.array); tasks > Limits::array_tasks) {
     found.push_back(
         {{"/array"},
-         fmt::format("the array has {} tasks, allowed are {}", tasks, Limits::array_tasks),
+         fmt::format("the array has {} tasks; the limit is {}", tasks, Limits::array_tasks),
          "submit several arrays, or let each task do more"});
   }
 }
 
 void check_times(const JobDescription& job, Problems& found) {
   if (job.deadline && job.deadline_after) {
-    found.push_back({{"/deadline"}, "the deadline is given as a time and as a duration", ""});
+    found.push_back({{"/deadline"}, "the deadline is given as both a time and a duration", ""});
   }
   for (std::size_t i = 0; i < job.after.size(); ++i) {
     const auto here = job.after.begin() + static_cast<std::ptrdiff_t>(i);
     if (std::find(job.after.begin(), here, job.after[i]) == here) continue;
     found.push_back({{pointer("after", i)},
                      fmt::format("job {} is listed twice", job.after[i].job),
-                     "keep one of the two"});
+                     "remove one of them"});
   }
 }
 

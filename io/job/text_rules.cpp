@@ -60,8 +60,8 @@ std::string pointer_to(std::string_view map, std::string_view key) {
 std::optional<Problem> name_problem(std::string_view name) {
   if (!is_variable_name(name)) {
     return Problem{{},
-                   fmt::format("{} cannot name an environment variable", in_quotes(name)),
-                   "use letters, digits and '_', and no digit at the start"};
+                   fmt::format("{} is not a valid environment variable name", in_quotes(name)),
+                   "use letters, digits and '_', and do not start with a digit"};
   }
   if (name.starts_with(reserved_prefix)) {
     return Problem{{},
@@ -70,7 +70,7 @@ std::optional<Problem> name_problem(std::string_view name) {
   }
   if (name.size() > Limits::variable_name_bytes) {
     return Problem{{},
-                   fmt::format("the name of an environment variable has {} bytes, allowed are {}",
+                   fmt::format("the name of an environment variable has {} bytes; the limit is {}",
                                name.size(), Limits::variable_name_bytes),
                    ""};
   }
@@ -83,17 +83,18 @@ std::optional<Problem> text_problem(std::string_view text, std::size_t most_byte
                                     std::string_view what) {
   if (text.size() > most_bytes) {
     return Problem{{},
-                   fmt::format("{} has {} bytes, allowed are {}", what, text.size(), most_bytes),
-                   "put the data into an input"};
+                   fmt::format("{} has {} bytes; the limit is {}", what, text.size(), most_bytes),
+                   "move the data into an input"};
   }
   if (text.find('\0') != std::string_view::npos) {
-    return Problem{{}, fmt::format("{} contains a NUL byte", what), "no program can be told one"};
+    return Problem{
+        {}, fmt::format("{} contains a NUL byte", what), "NUL bytes cannot be passed to a program"};
   }
   const std::size_t good = well_formed_bytes(text);
   if (good != text.size()) {
     return Problem{{},
-                   fmt::format("{} is not valid UTF-8 from byte {} on", what, good + 1),
-                   "put the data into an input"};
+                   fmt::format("{} is not valid UTF-8 at byte {}", what, good + 1),
+                   "move the data into an input"};
   }
   return std::nullopt;
 }
@@ -126,7 +127,7 @@ void check_environment(const core::JobDescription& job, std::vector<Problem>& fo
 
 void check_slurm(const core::JobDescription& job, std::vector<Problem>& found) {
   for (const auto& [name, wish] : core::slurm_wishes) {
-    const std::string what = "what 'slurm' says of " + in_quotes(name);
+    const std::string what = "the Slurm option " + in_quotes(name);
     if (auto problem = line_problem(job.slurm.*wish, Limits::tag_bytes, what)) {
       found.push_back({{pointer_to("slurm", name)}, problem->message, problem->hint});
     }

@@ -72,7 +72,7 @@ std::optional<core::JobArray> parse_array(std::string_view text) {
 
 std::string array_hint(std::string_view text) {
   if (text.find('%') != std::string_view::npos) {
-    return "how many tasks run at a time is for the scheduler to decide; leave out the '%'";
+    return "the scheduler decides how many tasks run at once; remove the '%'";
   }
   if (text.find(',') != std::string_view::npos) {
     return "an array is one range; submit several arrays, or choose a step";
@@ -88,7 +88,7 @@ Codec<std::string> any_text(std::string expected) {
   Codec<std::string> codec = text(std::move(expected));
   codec.decode = [expected = codec.shape.expected](const Cursor& at, std::string& out) {
     if (at.node().kind == YamlKind::null) {
-      at.mismatch(expected, "put it into quotes if it is meant as text");
+      at.mismatch(expected, "put it in quotes if it is meant as text");
     } else if (const std::string* value = scalar_text(at, expected)) {
       out = *value;
     }
@@ -115,7 +115,7 @@ Codec<std::vector<std::string>> arguments() {
   codec.decode = [decode = codec.decode, expected = codec.shape.expected](
                      const Cursor& at, std::vector<std::string>& out) {
     if (at.node().kind == YamlKind::scalar) {
-      at.mismatch(expected, "[program, argument]; a line for a shell goes into 'script'");
+      at.mismatch(expected, "write [program, argument]; use 'script' for a shell command line");
     } else {
       decode(at, out);
     }
@@ -136,7 +136,7 @@ Codec<TextMap> text_map(const std::string& expected, std::size_t most) {
       return;
     }
     if (at.node().entries.size() > most) {
-      at.error(fmt::format("{} has {} entries, allowed are {}", in_quotes(at.path()),
+      at.error(fmt::format("{} has {} entries; the limit is {}", in_quotes(at.path()),
                            at.node().entries.size(), most));
       return;
     }
@@ -167,7 +167,7 @@ Codec<core::Digest> sha256() {
     if (const auto digest = digest_of_hex(*value)) {
       out = *digest;
     } else if (value->starts_with("sha256:")) {
-      at.mismatch(expected, "leave out 'sha256:'");
+      at.mismatch(expected, "remove the 'sha256:' prefix");
     } else {
       at.mismatch(expected, "`sha256sum FILE` prints it");
     }
@@ -221,7 +221,7 @@ Codec<core::JobArray> array_range() {
 Codec<Deadline> deadline() {
   const Codec<core::Duration> span = duration({core::seconds(1), longest_span});
   Codec<Deadline> codec;
-  codec.shape.expected = "a time such as 2027-03-01T12:00:00Z, or a length of time such as 2d";
+  codec.shape.expected = "a time such as 2027-03-01T12:00:00Z, or a duration such as 2d";
   codec.shape.pattern = R"(^\s*[0-9][0-9.:+\-TtZz dhmsinuµ]*$)";
   codec.decode = [decode = span.decode, expected = codec.shape.expected](const Cursor& at,
                                                                          Deadline& out) {
@@ -230,7 +230,8 @@ Codec<Deadline> deadline() {
     out = {};
     if (looks_like_date(*value)) {
       out.at = parse_time(*value);
-      if (!out.at) at.mismatch(expected, "a time needs all its parts, and Z or an offset");
+      if (!out.at)
+        at.mismatch(expected, "give the full date and time, followed by Z or a UTC offset");
       return;
     }
     core::Duration after{};
@@ -245,7 +246,7 @@ Codec<core::JobDependency> dependency() {
   const Codec<std::int64_t> id = integer({0, largest_job});
   Codec<core::JobDependency> codec;
   codec.shape = id.shape;
-  codec.shape.expected = "the number of a job";
+  codec.shape.expected = "a job ID";
   codec.decode = [decode = id.decode](const Cursor& at, core::JobDependency& out) {
     std::int64_t value = 0;
     decode(at, value);

@@ -181,7 +181,7 @@ EventLogEnd read_end(const ParsedJson& end) {
 /// The one member of a record that is not its time.
 std::pair<std::string, const ParsedJson*> content_of(const ParsedJson& record) {
   if (!record.is_object())
-    throw BadValue{"the line is no object", "a record looks like {\"t\":0,…}"};
+    throw BadValue{"the line is not a JSON object", "a record looks like {\"t\":0,…}"};
   for (const auto& [name, value] : record.items()) {
     if (name == "t") continue;
     if (!value.is_object()) {
@@ -223,7 +223,7 @@ Result<ParsedJson> parse_json(const std::string& line) {
     return ParsedJson::parse(line);
   } catch (const ParsedJson::parse_error& error) {
     const int column = static_cast<int>(std::min<std::size_t>(error.byte, INT32_MAX));
-    return corrupt_log("the line is no valid JSON", "a log is damaged, or not an event log",
+    return corrupt_log("the line is not valid JSON", "the file is corrupt or is not an event log",
                        {.file = {}, .line = 0, .column = column});
   }
 }
@@ -252,8 +252,8 @@ Result<void> EventLogReader::read_header() {
   try {
     if (!header || !header->is_object() ||
         header->value("schema", ParsedJson()) != event_log_schema) {
-      return corrupt_log("the first line is no header of an event log",
-                         "it says {\"schema\":\"" + std::string(event_log_schema) + "\",…}",
+      return corrupt_log("the first line is not an event log header",
+                         "expected {\"schema\":\"" + std::string(event_log_schema) + "\",…}",
                          here(1));
     }
     header_.policy = text_at(*header, "policy");
@@ -262,7 +262,7 @@ Result<void> EventLogReader::read_header() {
     if (header->contains("platform")) header_.platform = text_at(*header, "platform");
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
   } catch (const BadValue& bad) {
-    return corrupt_log("the header is wrong: " + bad.message, bad.hint, here(1));
+    return corrupt_log("invalid header: " + bad.message, bad.hint, here(1));
   }
   return {};
 }
@@ -283,8 +283,8 @@ Result<EventLogRecord> EventLogReader::parse(const std::string& line) {
     }
     const core::Time now = time(*parsed, "t");
     if (now < last_time_) {
-      throw BadValue{"time goes back to " + std::to_string(now.time_since_epoch().count()),
-                     "the line above has a later time"};
+      throw BadValue{"time goes backwards to " + std::to_string(now.time_since_epoch().count()),
+                     "the previous line has a later time"};
     }
     last_time_ = now;
     if (name == "step") {

@@ -32,27 +32,27 @@ Result<void> IdentitiesTable::create(const Handle& file, const core::Platform& p
                         Result<Handle> type) {
     if (done) done = column.create(*group, {column_name, "", text}, chunk_, std::move(type));
   };
-  make(node_, "node", "", "number of the identity");
+  make(node_, "node", "", "ID of the identity");
   make(machine_, "machine", "", "first identity of the same machine");
-  make(owner_, "owner", "", "number of its owner");
+  make(owner_, "owner", "", "ID of the owner");
   make(node_class_, "node_class", "", "row in /nodes of the machine");
-  name(behaviour_, "behaviour", "how the machine behaves", behaviours_.type());
-  name(intent_, "intent", "what that says of whoever runs it", intent_type());
-  make(joined_us_, "joined_us", "us", "when it was registered, since the first submission");
-  make(first_wrong_us_, "first_wrong_us", "us", "its first wrong answer; -1: never");
-  make(convicted_us_, "convicted_us", "us", "its first conviction; -1: never");
-  name(trust_, "trust", "what it has earned by the end",
+  name(behaviour_, "behaviour", "behaviour of the machine", behaviours_.type());
+  name(intent_, "intent", "intent of the machine's operator", intent_type());
+  make(joined_us_, "joined_us", "us", "registration time, since the first submission");
+  make(first_wrong_us_, "first_wrong_us", "us", "time of the first wrong result; -1: never");
+  make(convicted_us_, "convicted_us", "us", "time of the first confirmed fault; -1: never");
+  name(trust_, "trust", "trust bucket at the end of the run",
        enum_type_of(TrustBucket::trusted, trust_name));
   make(reputation_ppm_, "reputation_ppm", "1e-6",
-       "lower 5 % quantile of the chance that a result is right");
-  make(strikes_, "strikes", "", "strikes that count");
-  name(expelled_, "expelled", "gets no more work", flag_type());
-  make(valid_, "valid", "results", "found valid");
-  make(invalid_, "invalid", "results", "found invalid");
-  make(inconclusive_, "inconclusive", "results", "of which nothing was found");
-  make(errors_, "errors", "replicas", "that failed");
-  make(no_replies_, "no_replies", "replicas", "that were not answered in time");
-  make(aborted_, "aborted", "replicas", "that were ended by others");
+       "lower 5 % quantile of the probability that a result is correct");
+  make(strikes_, "strikes", "", "number of active strikes");
+  name(expelled_, "expelled", "whether the identity is expelled", flag_type());
+  make(valid_, "valid", "results", "valid results");
+  make(invalid_, "invalid", "results", "invalid results");
+  make(inconclusive_, "inconclusive", "results", "inconclusive results");
+  make(errors_, "errors", "replicas", "failed replicas");
+  make(no_replies_, "no_replies", "replicas", "replicas that timed out");
+  make(aborted_, "aborted", "replicas", "replicas that were aborted by others");
   return done;
 }
 

@@ -57,10 +57,10 @@ Result<void> JobsTable::create_facts(const Handle& group, std::uint64_t chunk) {
   make(start_us_, "start_us", "us", "start; -1: never started");
   make(end_us_, "end_us", "us", "end; -1: never ended");
   make(wait_us_, "wait_us", "us", "start - submission; -1: never started");
-  make(time_limit_us_, "time_limit_us", "us", "longest run that was asked for");
-  make(slots_, "slots", "", "equal parts that start together");
-  make(cores_, "cores", "cores", "cores that were asked for");
-  make(gpus_, "gpus", "GPUs", "GPUs that were asked for");
+  make(time_limit_us_, "time_limit_us", "us", "requested time limit");
+  make(slots_, "slots", "", "number of slots");
+  make(cores_, "cores", "cores", "requested cores");
+  make(gpus_, "gpus", "GPUs", "requested GPUs");
   return done;
 }
 
@@ -70,14 +70,14 @@ Result<void> JobsTable::create_results(const Handle& group, std::uint64_t chunk,
   const auto name = [&](Column<std::int8_t>& column, const ColumnText& text, const Names& names) {
     if (done) done = column.create(group, text, chunk, enum_type(names));
   };
-  name(state_, {"state", "", "how the job left the system"}, state_names());
-  name(selected_by_, {"selected_by", "", "the rule that started it"}, selector_names());
+  name(state_, {"state", "", "final state of the job"}, state_names());
+  name(selected_by_, {"selected_by", "", "rule that started the job"}, selector_names());
   name(tier_, {"tier", "", "lowest tier among its nodes"}, tier_names(tiers));
   const auto make = [&](auto& column, const char* column_name, const char* units,
                         const char* text) {
     if (done) done = column.create(group, {column_name, units, text}, chunk);
   };
-  make(cores_held_, "cores_held", "cores", "cores that the allocation kept from others");
+  make(cores_held_, "cores_held", "cores", "cores held by the allocation");
   make(node_class_, "node_class", "", "row in /nodes of its first node; -1: never started");
   make(nodes_offset_, "nodes_offset", "rows", "first of its rows in /allocations");
   make(nodes_count_, "nodes_count", "rows", "number of its rows in /allocations");

@@ -34,7 +34,7 @@ Result<Handle> reason_type() {
 Result<void> write_kinds(const Handle& group, const std::vector<std::string>& names) {
   Column<std::int8_t> column;
   Result<void> done =
-      column.create(group, {"kind", "", "whose money it is"}, rows_per_chunk(names.size()),
+      column.create(group, {"kind", "", "kind of account"}, rows_per_chunk(names.size()),
                     enum_type_of(AccountKind::arb,
                                  [](AccountKind kind) { return std::string(ledger::name(kind)); }));
   if (!done) return done;
@@ -60,16 +60,16 @@ Result<void> LedgerTable::create(const Handle& file, std::size_t jobs) {
                         Result<Handle> type) {
     if (done) done = column.create(*group, {column_name, "", text}, chunk_, std::move(type));
   };
-  make(time_us_, "time_us", "us", "when it was booked, since the first submission");
-  name(kind_, "kind", "whether it moves money, or reserves it, or what becomes of that",
+  make(time_us_, "time_us", "us", "time of the entry, since the first submission");
+  name(kind_, "kind", "kind of entry: a transfer, a hold, or the resolution of a hold",
        kind_type());
-  make(debit_, "debit", "", "account that pays, as in /accounts; 0: none, as for groups");
-  make(credit_, "credit", "", "account that is paid, likewise");
+  make(debit_, "debit", "", "debited account, as in /accounts; 0: none, as for groups");
+  make(credit_, "credit", "", "credited account, as in /accounts; 0: none");
   make(amount_, "amount_microcredits", "microcredits",
-       "moved, reserved or released: its lower 64 bits");
-  make(amount_high_, "amount_high", "2^64 microcredits", "its upper 64 bits");
-  name(reason_, "reason", "what it is for", reason_type());
-  make(job_id_, "job_id", "", "the job that it is made for, as in /jobs; -1: none");
+       "lower 64 bits of the amount moved, reserved or released");
+  make(amount_high_, "amount_high", "2^64 microcredits", "upper 64 bits of the amount");
+  name(reason_, "reason", "reason for the entry", reason_type());
+  make(job_id_, "job_id", "", "job ID, as in /jobs; -1: none");
   return done;
 }
 
@@ -101,11 +101,11 @@ Result<void> LedgerTable::finish(const Handle& file) {
   if (!group) return group.error();
   std::vector<std::uint32_t> numbers(accounts_.size());
   std::iota(numbers.begin(), numbers.end(), 1U);
-  done = write_column(*group, {"account", "", "its number, as in /ledger"},
+  done = write_column(*group, {"account", "", "account ID, as in /ledger"},
                       std::span<const std::uint32_t>(numbers));
   if (done) done = write_kinds(*group, accounts_);
   if (!done) return done;
-  return write_strings(*group, {"name", "", "its name, kind:name"}, accounts_);
+  return write_strings(*group, {"name", "", "account name, as kind:name"}, accounts_);
 }
 
 }  // namespace nexa::io::hdf5

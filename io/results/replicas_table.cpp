@@ -63,24 +63,25 @@ Result<void> ReplicasTable::create(const Handle& file, const core::Platform& pla
                         Result<Handle> type) {
     if (done) done = column.create(*group, {column_name, "", text}, chunk_, std::move(type));
   };
-  make(job_id_, "job_id", "", "the job, as in /jobs");
-  make(replica_, "replica", "", "replicas of a job count from 1");
+  make(job_id_, "job_id", "", "job ID, as in /jobs");
+  make(replica_, "replica", "", "replica number within the job, from 1");
   make(node_, "node", "", "identity that it is attributed to, as in /identities");
   make(machine_, "machine", "", "first identity of the same machine");
-  make(owner_, "owner", "", "number of the identity's owner");
-  make(nodes_, "nodes", "nodes", "nodes that it ran on");
-  make(cores_held_, "cores_held", "cores", "cores that it kept from others");
-  name(behaviour_, "behaviour", "how the machine behaves", behaviours_.type());
+  make(owner_, "owner", "", "ID of the identity's owner");
+  make(nodes_, "nodes", "nodes", "number of nodes that the replica ran on");
+  make(cores_held_, "cores_held", "cores", "cores held by the replica");
+  name(behaviour_, "behaviour", "behaviour of the machine", behaviours_.type());
   std::vector<std::pair<std::string, std::int8_t>> tiers;
   for (std::size_t i = 0; i < platform.tiers.size(); ++i) {
     tiers.emplace_back(platform.tiers[i], static_cast<std::int8_t>(i));
   }
   name(tier_, "tier", "tier of the machine", enum_type(tiers));
-  name(purpose_, "purpose", "why it was asked for", enum_type_of(Purpose::control, purpose_name));
-  name(state_, "state", "what became of it", enum_type_of(ReplicaState::not_needed, state_name));
+  name(purpose_, "purpose", "purpose of the replica", enum_type_of(Purpose::control, purpose_name));
+  name(state_, "state", "final state of the replica",
+       enum_type_of(ReplicaState::not_needed, state_name));
   make(start_us_, "start_us", "us", "start, since the first submission");
-  make(end_us_, "end_us", "us", "when it left its nodes; -1: never");
-  name(wrong_, "wrong", "handed in what no honest node could have", flag_type());
+  make(end_us_, "end_us", "us", "time at which the replica released its nodes; -1: never");
+  name(wrong_, "wrong", "returned a result that no honest node could have produced", flag_type());
   name(trusted_, "trusted", "ran on a trusted node", flag_type());
   return done;
 }

@@ -107,7 +107,7 @@ core::Result<std::string> render_report(const ReportData& data) {
   const std::size_t marker = report_template.find(data_marker);
   if (marker == std::string_view::npos) {
     return core::Error{
-        core::ErrorCode::internal, "report: the page has no place for its data", "", {}};
+        core::ErrorCode::internal, "report: the template has no data marker", "", {}};
   }
   const std::string json = report_json(data);
   std::string page;

@@ -29,8 +29,8 @@ using core::Result;
 
 Error located_at(const Error& error, const std::string& path) {
   return Error{.code = error.code,
-               .message = "writing '" + path + "' failed: " + error.message,
-               .hint = "check the free space and the permissions of its folder",
+               .message = "cannot write '" + path + "': " + error.message,
+               .hint = "check the free space and the permissions of its directory",
                .where = {.file = path, .line = 0, .column = 0}};
 }
 
@@ -150,13 +150,13 @@ Result<void> write_nodes(const Handle& file, const Platform& platform) {
   texts("gpu_type", "model of the GPUs", nodes.gpu_type);
   numbers("memory_kib", "KiB", "memory of each node", nodes.memory);
   numbers("speed_permille", "1/1000", "speed, where 1000 is the reference", nodes.speed);
-  texts("owner", "who owns the nodes; the first of several owners", nodes.owner);
-  texts("site", "where the nodes are", nodes.site);
-  numbers("price_per_core_hour_microcredits", "microcredits", "price of a core for an hour",
-          nodes.price);
-  numbers("owners", "", "owners among whom the nodes are dealt in turn", nodes.owners);
-  texts("rack", "where on the site the nodes are", nodes.rack);
-  texts("host_class", "whose results may be compared bit by bit", nodes.host_class);
+  texts("owner", "owner of the nodes; the first if there are several", nodes.owner);
+  texts("site", "site of the nodes", nodes.site);
+  numbers("price_per_core_hour_microcredits", "microcredits", "price per core hour", nodes.price);
+  numbers("owners", "", "number of owners, assigned to the nodes round-robin", nodes.owners);
+  texts("rack", "rack of the nodes", nodes.rack);
+  texts("host_class", "host class, within which results can be compared bit by bit",
+        nodes.host_class);
   return done;
 }
 
@@ -247,10 +247,11 @@ Result<RunWriter> RunWriter::create(const std::string& path, const RunMeta& meta
   Result<PartialPath> partial = PartialPath::choose(path);
   if (!partial) return std::move(partial).error();
   if (partial->is_direct()) {
-    return Error{.code = ErrorCode::unsupported,
-                 .message = "cannot write HDF5 to '" + path + "': not a regular file",
-                 .hint = "name a file; only CSV and JSON can go to a pipe or device",
-                 .where = {.file = path, .line = 0, .column = 0}};
+    return Error{
+        .code = ErrorCode::unsupported,
+        .message = "cannot write HDF5 to '" + path + "': not a regular file",
+        .hint = "specify a regular file; only CSV and JSON can be written to a pipe or device",
+        .where = {.file = path, .line = 0, .column = 0}};
   }
   auto state = std::make_unique<State>(std::move(*partial), platform, jobs.size());
   // The library opens files by name only, so this makes one that it may then fill.
@@ -339,7 +340,7 @@ Result<void> RunWriter::close(bool complete) {
   if (done) done = set_flag(state->file, "complete", complete);
   if (!done) return state->fail(done.error());
   if (H5Fflush(state->file.get(), H5F_SCOPE_GLOBAL) < 0 || !state->file.close()) {
-    return state->fail(last_error("write the rest"));
+    return state->fail(last_error("flush and close the file"));
   }
   done = sync_file(state->partial.writable());
   if (!done) return done;

@@ -36,8 +36,8 @@ Result<StudyJournal> StudyJournal::read(const std::string& path) {
   if (auto done = journal.refresh(); !done) return done.error();
   if (journal.header_.empty() && journal.read_ > 0) {
     return core::make_error(core::ErrorCode::corrupt,
-                            fmt::format("'{}' is no journal of a study", path),
-                            "name another file under 'journal'");
+                            fmt::format("'{}' is not a study journal", path),
+                            "set 'journal' to a different file");
   }
   return journal;
 }
@@ -89,7 +89,7 @@ Result<void> StudyJournal::begin(const JournalHeader& header) {
   const std::filesystem::path folder = std::filesystem::path(path_).parent_path();
   std::error_code error;
   if (!folder.empty()) std::filesystem::create_directories(folder, error);
-  if (error) return system_error("make", folder.string(), error.value());
+  if (error) return system_error("create the directory", folder.string(), error.value());
   file_.reset(::open(path_.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
   if (!file_.is_open()) return system_error("open", path_, errno);
   header_ = header;

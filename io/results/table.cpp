@@ -45,12 +45,12 @@ Result<void> checked_status(herr_t status, const std::string& action) {
 
 /// A UTF-8 string of a fixed number of bytes, filled up with zero bytes.
 Result<Handle> string_type(std::size_t bytes) {
-  Result<Handle> type = checked(H5Tcopy(H5T_C_S1), "make a string type");
+  Result<Handle> type = checked(H5Tcopy(H5T_C_S1), "create a string type");
   if (!type) return type;
   const bool set = H5Tset_size(type->get(), std::max<std::size_t>(bytes, 1)) >= 0 &&
                    H5Tset_cset(type->get(), H5T_CSET_UTF8) >= 0 &&
                    H5Tset_strpad(type->get(), H5T_STR_NULLPAD) >= 0;
-  if (!set) return last_error("make a string type");
+  if (!set) return last_error("create a string type");
   return type;
 }
 
@@ -143,11 +143,11 @@ Result<Handle> scalar_type(Scalar scalar) {
       type = H5T_IEEE_F64LE;
       break;
   }
-  return checked(H5Tcopy(type), "make a number type");
+  return checked(H5Tcopy(type), "create a numeric type");
 }
 
 Result<Handle> enum_type(const std::vector<std::pair<std::string, std::int8_t>>& values) {
-  Result<Handle> type = checked(H5Tenum_create(H5T_STD_I8LE), "make an enumeration");
+  Result<Handle> type = checked(H5Tenum_create(H5T_STD_I8LE), "create an enumeration");
   if (!type) return type;
   for (const auto& [name, value] : values) {
     if (H5Tenum_insert(type->get(), name.c_str(), &value) < 0) {
@@ -166,7 +166,7 @@ Result<Handle> create_group(const Handle& parent, const std::string& name) {
   const Handle properties(H5Pcreate(H5P_GROUP_CREATE));
   H5Pset_obj_track_times(properties.get(), false);
   return checked(H5Gcreate2(parent.get(), name.c_str(), H5P_DEFAULT, properties.get(), H5P_DEFAULT),
-                 "make the group '" + name + "'");
+                 "create the group '" + name + "'");
 }
 
 Result<void> set_attribute(const Handle& object, const std::string& name, std::string_view text) {
@@ -192,7 +192,7 @@ Result<void> set_flag(const Handle& object, const std::string& name, bool value)
 
 Result<Handle> create_column(const Handle& group, const ColumnText& text, const Handle& type,
                              std::uint64_t rows_per_chunk) {
-  const std::string action = "make the column '" + text.name + "'";
+  const std::string action = "create the column '" + text.name + "'";
   const Handle properties(H5Pcreate(H5P_DATASET_CREATE));
   const hsize_t chunk = rows_per_chunk;
   const bool set = H5Pset_chunk(properties.get(), 1, &chunk) >= 0 &&

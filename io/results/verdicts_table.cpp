@@ -40,15 +40,15 @@ Result<void> VerdictsTable::create(const Handle& file, std::size_t jobs) {
                         Result<Handle> type) {
     if (done) done = column.create(*group, {column_name, "", text}, chunk_, std::move(type));
   };
-  make(job_id_, "job_id", "", "the job, as in /jobs");
-  make(time_us_, "time_us", "us", "when it was decided, since the first submission");
-  name(outcome_, "outcome", "what was decided", words_to(Outcome::cancelled));
-  name(why_, "why", "why nothing was accepted", words_to(FailedBecause::wrong_answer));
+  make(job_id_, "job_id", "", "job ID, as in /jobs");
+  make(time_us_, "time_us", "us", "time of the verdict, since the first submission");
+  name(outcome_, "outcome", "outcome of the verdict", words_to(Outcome::cancelled));
+  name(why_, "why", "reason why no result was accepted", words_to(FailedBecause::wrong_answer));
   name(rule_, "rule", "rule that made the first verdict", words_to(Rule::known_answer));
-  name(revised_, "revised", "why an earlier verdict was looked at again", revised_type());
+  name(revised_, "revised", "reason why an earlier verdict was revised", revised_type());
   make(canonical_, "canonical", "", "replica whose result is accepted; 0: none");
-  make(copies_, "copies", "replicas", "replicas that had been started by then");
-  name(confirmed_, "confirmed", "a trusted node computed the same", flag_type());
+  make(copies_, "copies", "replicas", "number of replicas started before the verdict");
+  name(confirmed_, "confirmed", "a trusted node computed the same result", flag_type());
   name(wrong_, "wrong", "the accepted result is wrong", flag_type());
   return done;
 }

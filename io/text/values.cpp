@@ -124,7 +124,7 @@ core::Result<core::Duration> parse_with_units(std::string_view text) {
     const std::string_view name = rest.substr(0, length);
     rest = trimmed(rest.substr(length));
     if (number.empty()) {
-      return bad(fmt::format("{} is not a length of time", in_quotes(text)), duration_hint);
+      return bad(fmt::format("{} is not a duration", in_quotes(text)), duration_hint);
     }
     if (name.empty()) return bad(fmt::format("{} needs a unit", in_quotes(text)), duration_hint);
     const Unit* unit = find_duration_unit(name);
@@ -133,12 +133,12 @@ core::Result<core::Duration> parse_with_units(std::string_view text) {
                  duration_hint);
     }
     if (unit->factor >= last_factor) {
-      return bad(fmt::format("the units of {} must go from large to small", in_quotes(text)));
+      return bad(fmt::format("the units of {} must be in descending order", in_quotes(text)));
     }
     last_factor = unit->factor;
     const auto [value, error] = scale(number, unit->factor);
     if (error) {
-      return scale_error(text, *error, "a length of time", "microseconds", duration_hint);
+      return scale_error(text, *error, "a duration", "microseconds", duration_hint);
     }
     if (__builtin_add_overflow(total, value, &total)) {
       return scale_error(text, ScaleError::too_large, {}, {}, {});
@@ -161,7 +161,7 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
 /// below what the field before counts.
 core::Result<core::Duration> parse_slurm(std::string_view text) {
   const auto wrong = [&] {
-    return bad(fmt::format("{} is not a length of time", in_quotes(text)), duration_hint);
+    return bad(fmt::format("{} is not a duration", in_quotes(text)), duration_hint);
   };
   const std::size_t dash = text.find('-');
   const bool has_days = dash != std::string_view::npos;
@@ -203,7 +203,7 @@ std::int64_t memory_factor(std::string_view name) {
 
 core::Result<core::Duration> parse_duration(std::string_view text) {
   text = trimmed(text);
-  if (text.empty()) return bad("a length of time is missing", duration_hint);
+  if (text.empty()) return bad("missing duration", duration_hint);
   if (text.front() == '-')
     return bad(fmt::format("{} is negative", in_quotes(text)), duration_hint);
   const bool bare =
@@ -249,7 +249,7 @@ core::Result<std::int64_t> parse_decimal(std::string_view text, int decimals) {
   const std::string_view number = take_number(rest);
   if (!rest.empty()) return bad(fmt::format("{} is not a decimal number", in_quotes(text)));
   if (number.size() > 1 && number[0] == '0' && number[1] != '.') {
-    return bad(fmt::format("{} has a leading zero", in_quotes(text)), "leave it out");
+    return bad(fmt::format("{} has a leading zero", in_quotes(text)), "remove it");
   }
   const auto [value, error] = scale(number, factor);
   if (error == ScaleError::not_exact) {
@@ -264,11 +264,11 @@ core::Result<std::int64_t> parse_integer(std::string_view text) {
   const bool negative = digits.starts_with('-');
   if (negative) digits.remove_prefix(1);
   if (digits.empty() || !std::all_of(digits.begin(), digits.end(), is_digit)) {
-    return bad(fmt::format("{} is not a whole number", in_quotes(text)));
+    return bad(fmt::format("{} is not an integer", in_quotes(text)));
   }
   if (digits.size() > 1 && digits.front() == '0') {
     return bad(fmt::format("{} has a leading zero", in_quotes(text)),
-               "leave it out; octal numbers are not supported");
+               "remove it; octal numbers are not supported");
   }
   const auto value = digits_times(digits, negative ? -1 : 1);
   if (!value) return bad(fmt::format("{} is too large", in_quotes(text)));

@@ -116,8 +116,8 @@ class TraceReader {
     if (*more && !line_.starts_with(lanl_header)) more = lines_.next(line_);
     if (!more) return more.error();
     if (*more && line_.starts_with(lanl_header)) return read_lanl();
-    return corrupt("this is neither a list of outages nor LANL's failure data",
-                   fmt::format("the first line of a list is {}", plain_header));
+    return corrupt("the file is neither an outage list nor LANL failure data",
+                   fmt::format("an outage list starts with the header {}", plain_header));
   }
 
  private:
@@ -153,13 +153,13 @@ class TraceReader {
     const auto fields = fields_of(line_);
     const auto node = number_of<std::uint32_t>(fields[0]);
     if (fields.size() != 3 || !node || *node == UINT32_MAX) {
-      return corrupt(fmt::format("{} is not a node and two times", in_quotes(line_)));
+      return corrupt(fmt::format("{} is not a node ID followed by two times", in_quotes(line_)));
     }
     const auto down = parse_decimal(fields[1], 6);
     const auto up = parse_decimal(fields[2], 6);
     if (!down || !up || *up < *down) {
-      return corrupt(
-          fmt::format("{} is not a time down and a later time up, in seconds", in_quotes(line_)));
+      return corrupt(fmt::format("{} does not have a down time and a later up time, in seconds",
+                                 in_quotes(line_)));
     }
     return core::Outage{*node, core::Time{core::Duration{*down}}, core::Time{core::Duration{*up}}};
   }
@@ -179,7 +179,7 @@ class TraceReader {
     if (by_node.empty()) {
       return core::Error{core::ErrorCode::not_found,
                          fmt::format("{}: no failures of system {}", name_, system_),
-                         "the systems are numbered in the first column",
+                         "system IDs are in the first column",
                          {name_, 0, 0}};
     }
     return tidy(numbered(by_node), std::max(nodes, static_cast<std::uint32_t>(by_node.size())));
@@ -192,16 +192,18 @@ class TraceReader {
       return corrupt(fmt::format("the line has {} columns, not {}", fields.size(), lanl_columns));
     }
     const auto system = number_of<std::uint32_t>(fields[lanl_system]);
-    if (!system) return corrupt(fmt::format("{} is no system", in_quotes(fields[lanl_system])));
+    if (!system)
+      return corrupt(fmt::format("{} is not a valid system ID", in_quotes(fields[lanl_system])));
     if (system_ == 0) system_ = *system;
     if (*system != system_) return {};
     const auto node = number_of<std::uint32_t>(fields[lanl_node]);
     const auto start = minute_of(fields[lanl_start]);
     const auto end = minute_of(fields[lanl_end]);
-    if (!node) return corrupt(fmt::format("{} is no node", in_quotes(fields[lanl_node])));
+    if (!node)
+      return corrupt(fmt::format("{} is not a valid node ID", in_quotes(fields[lanl_node])));
     if (!start || !end || *end < *start) {
-      return corrupt(fmt::format("{} to {} is not a span of time", in_quotes(fields[lanl_start]),
-                                 in_quotes(fields[lanl_end])));
+      return corrupt(fmt::format("{} to {} is not a valid time interval",
+                                 in_quotes(fields[lanl_start]), in_quotes(fields[lanl_end])));
     }
     nodes = std::max(nodes, number_of<std::uint32_t>(fields[lanl_nodes]).value_or(0));
     by_node[*node].push_back({0, *start, *end});

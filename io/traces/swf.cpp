@@ -238,7 +238,7 @@ class SwfReader {
     const std::size_t column = line.find_first_not_of(" \t");
     return located(Error{.code = ErrorCode::invalid_argument,
                          .message = "submit time " + std::to_string(record.submit) +
-                                    " is before that of the job line above",
+                                    " is earlier than that of the previous job",
                          .hint = "sort the lines by field 2, or read without strict mode",
                          .where = {.file = {}, .line = 0, .column = static_cast<int>(column) + 1}},
                    line_);
@@ -292,7 +292,7 @@ class SwfReader {
                                   repairs.count(SwfRepair::submit_unknown) !=
                               0;
     if (!jobs_dropped || !seen_job_line_) return error;
-    error.message = "no job is left in '" + source_.name() + "'";
+    error.message = "no usable job in '" + source_.name() + "'";
     error.hint.clear();
     for (const core::Repair& repair : repairs.report()) {
       if (!error.hint.empty()) error.hint += "; ";

@@ -20,7 +20,7 @@ constexpr std::size_t average_cpu_time_field = 6;
 
 constexpr std::array<const char*, field_count> field_names = {
     "job number",       "submit time",   "wait time",  "run time",       "processors used",
-    "average CPU time", "memory used",   "processors", "time asked for", "memory asked for",
+    "average CPU time", "memory used",   "processors", "requested time", "requested memory",
     "status",           "user",          "group",      "executable",     "queue",
     "partition",        "preceding job", "think time"};
 
@@ -109,7 +109,7 @@ std::string printable(std::string_view text) {
 Error breach(std::string message, std::size_t column) {
   return Error{.code = ErrorCode::invalid_argument,
                .message = std::move(message),
-               .hint = "without strict mode such lines are mended and counted",
+               .hint = "without strict mode, such lines are repaired and counted",
                .where = {.file = {}, .line = 0, .column = static_cast<int>(column)}};
 }
 
@@ -147,7 +147,7 @@ std::string explain(const Checked& checked, const Field& field, std::size_t numb
     case SwfRepair::out_of_range:
       return what + ", out of range";
     case SwfRepair::decimals:
-      return what + ", but must be a whole number";
+      return what + ", but must be an integer";
     default:
       return what + ", not a number";
   }

@@ -102,7 +102,7 @@ bool check_list(const Cursor& at, std::string_view expected, Range<std::size_t> 
     return false;
   }
   if (count < size.low || count > size.high) {
-    at.error(fmt::format("{} has {} items, allowed are {} to {}", in_quotes(at.path()), count,
+    at.error(fmt::format("{} has {} items; expected {} to {}", in_quotes(at.path()), count,
                          size.low, size.high));
     return false;
   }
@@ -166,7 +166,7 @@ Codec<std::int64_t> integer(Range<std::int64_t> range) {
   shape.kind = ShapeKind::integer;
   shape.minimum = std::to_string(range.low);
   shape.maximum = std::to_string(range.high);
-  shape.expected = range_text("a whole number", shape.minimum, shape.maximum);
+  shape.expected = range_text("an integer", shape.minimum, shape.maximum);
   // JSON has one type of number, and many writers give 3600 as 3600.0.
   const auto parse = [](std::string_view value) {
     const std::string plain = core::plain_decimal(value);
@@ -225,7 +225,7 @@ Codec<core::Credits> credits(Range<core::Credits> range) {
 Codec<core::Duration> duration(Range<core::Duration> range) {
   Shape shape;
   shape.pattern = R"(^\s*[0-9][0-9.:\- dhmsinuµ]*$)";
-  shape.expected = range_text("a length of time", to_text(range.low), to_text(range.high)) +
+  shape.expected = range_text("a duration", to_text(range.low), to_text(range.high)) +
                    ", such as 90s, 1h 30m or 0-01:30:00";
   return parsed<core::Duration>(shape, range, parse_duration,
                                 [](core::Duration value) { return to_text(value); });

@@ -50,8 +50,8 @@ class TreeBuilder final : public YAML::EventHandler {
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     if (++documents_ > 1) {
-      stop(mark, "a second document begins here",
-           "a file holds one document; split the file or remove the '---'");
+      stop(mark, "a second document starts here",
+           "a file must contain one document; split the file or remove the '---'");
     }
   }
   void OnDocumentEnd() override {}
@@ -78,7 +78,7 @@ class TreeBuilder final : public YAML::EventHandler {
     // yaml-cpp 0.7 takes the end of the file for the end of a quoted text.
     const YamlMark begin = to_mark(mark);
     if (tag == "!" && has_open_quote(document_.source()->text_from(begin.line, begin.column))) {
-      stop(mark, "not valid YAML: the quote is not closed");
+      stop(mark, "invalid YAML: the quote is not closed");
     }
     if (expects_key()) {
       frames_.back().entry = YamlEntry{value, to_mark(mark), nullptr};
@@ -135,7 +135,7 @@ class TreeBuilder final : public YAML::EventHandler {
   void check_tag(const YAML::Mark& mark, const std::string& tag) {
     if (tag.empty() || tag == "?" || tag == "!") return;
     stop(mark, fmt::format("the tag {} is not supported", in_quotes(tag)),
-         "the field decides what a value is; remove the tag");
+         "the key determines the type of its value; remove the tag");
   }
 
   void check_depth(const YAML::Mark& mark, std::size_t depth) {
@@ -146,7 +146,7 @@ class TreeBuilder final : public YAML::EventHandler {
   void count(const YAML::Mark& mark, std::size_t nodes) {
     total_ += nodes;
     if (total_ <= limits_.nodes) return;
-    stop(mark, fmt::format("more than {} values, counting what aliases repeat", limits_.nodes));
+    stop(mark, fmt::format("more than {} values after expanding aliases", limits_.nodes));
   }
 
   YamlNode& start_node(const YAML::Mark& mark, YamlKind kind) {
@@ -225,7 +225,7 @@ void report_syntax(const SourcePtr& source, const YAML::Exception& error,
                    Diagnostics& diagnostics) {
   const YamlMark mark =
       error.mark.is_null() ? YamlMark{} : YamlMark{error.mark.line + 1, error.mark.column + 1};
-  diagnostics.add(place_of(source, mark), "not valid YAML: " + error.msg, syntax_hint(error.msg),
+  diagnostics.add(place_of(source, mark), "invalid YAML: " + error.msg, syntax_hint(error.msg),
                   core::ErrorCode::corrupt);
 }
 
@@ -257,7 +257,7 @@ void check_duplicate_keys(const Cursor& at) {
       at.diagnostics().add(below.key_place(),
                            fmt::format("duplicate key {}, first given at {}:{}",
                                        in_quotes(below.path()), first.line, first.column),
-                           "keep one of the two");
+                           "remove one of them");
     }
     check_duplicate_keys(below);
   }

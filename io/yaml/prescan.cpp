@@ -45,10 +45,9 @@ class Prescan {
     for (std::size_t i = 0; i < line.size();) {
       const std::size_t length = utf8_length(line.substr(i));
       if (length == 0) {
-        return report(i,
-                      fmt::format("byte 0x{:02x} is not valid UTF-8 here",
-                                  static_cast<unsigned char>(line[i])),
-                      "save the file as UTF-8");
+        return report(
+            i, fmt::format("invalid UTF-8 byte 0x{:02x}", static_cast<unsigned char>(line[i])),
+            "save the file as UTF-8");
       }
       if (is_control(line.substr(i, length))) {
         return report(i, fmt::format("control character 0x{:02x} in the text",
@@ -64,7 +63,7 @@ class Prescan {
     if (content == std::string_view::npos || line[content] == '#') return true;
     const std::size_t tab = line.substr(0, content).find('\t');
     if (tab == std::string_view::npos) return true;
-    return report(tab, "a tab indents the line", "YAML wants spaces");
+    return report(tab, "the line is indented with a tab", "YAML requires spaces for indentation");
   }
 
   bool count_indicators(std::string_view line) {

@@ -36,7 +36,7 @@ core::Result<FilePtr> open_file(const std::string& file) {
   std::error_code ignored;
   if (std::filesystem::is_directory(file, ignored)) {
     return core::Error{core::ErrorCode::io,
-                       fmt::format("{} is a folder, not a file", in_quotes(file)),
+                       fmt::format("{} is a directory, not a file", in_quotes(file)),
                        {},
                        {file}};
   }

@@ -145,19 +145,19 @@ TEST(Behaviours, refuse_keys_and_values_that_their_kind_does_not_know) {
                    "must be a number from 0 to 1");
   expect_one_error(errors_of("      - {kind: flaky, mtbf: 10}\n"), 8, 29, "mtbf");
   expect_one_error(errors_of("      - {kind: sdc, min_rate: 0.1, max_rate: 0.01}\n"), 8, 9,
-                   "min_rate is more than max_rate");
+                   "min_rate is greater than max_rate");
 }
 
 TEST(Behaviours, refuse_numbers_of_nodes_that_cannot_be) {
   expect_one_error(errors_of("      - {kind: sdc, share: 0.001}\n"), 8, 28,
-                   "a share of 0.001 of 300 nodes is no node", "count: 1");
+                   "a share of 0.001 of 300 nodes rounds to zero nodes", "count: 1");
   expect_one_error(errors_of("      - {kind: sdc, count: 301}\n"), 8, 28,
-                   "301 nodes of a group of 300");
+                   "the behaviour is assigned to 301 nodes, but the group has 300");
   expect_one_error(errors_of("      - {kind: sdc, count: 3, share: 0.01}\n"), 8, 28,
-                   "both 'share' and 'count'");
+                   "'share' and 'count' are mutually exclusive");
   expect_one_error(errors_of("      - {kind: saboteur, share: 0.6}\n"
                              "      - {kind: lazy, count: 121}\n"),
-                   9, 9, "301 nodes are to be hostile, but the group has 300");
+                   9, 9, "hostile behaviours are assigned to 301 nodes, but the group has 300");
   EXPECT_EQ(shares_of("      - {kind: saboteur, share: 0.6}\n"
                       "      - {kind: lazy, count: 120}\n"
                       "      - {kind: noisy}\n")

@@ -173,13 +173,13 @@ TEST(ClusterFile, ChecksHostLists) {
   expect_one_error(errors_with("cpu-[01-04]", "cpu-[04-01]"), 3, 11, "does not run upwards");
   expect_one_error(errors_with("cpu-[01-04]", "cpu-[0001-2000]"), 3, 11, "more than 1000 names");
   expect_one_error(errors_with("lab-[1-2]", "lab-[1-5]"), 5, 12,
-                   "5 owners cannot be dealt among 4 nodes", "n[1-5]");
+                   "cannot assign 5 owners to 4 nodes", "n[1-5]");
   expect_one_error(errors_with("site: annex", "site: annex-[1-2]"), 11, 11,
-                   "2 sites cannot be dealt among 1 node");
+                   "cannot assign 2 sites to 1 node");
   expect_one_error(errors_with("name: liar", "name: cpu-03"), 8, 11,
                    "the node name 'cpu-03' is used twice, first at 3:11");
   expect_one_error(errors_with("name: liar", "name: m[1-997]"), 8, 11,
-                   "with these there are 1001 nodes, at most 1000");
+                   "brings the total to 1001 nodes; the limit is 1000");
 }
 
 TEST(ClusterFile, KnowsTiersAndCapabilities) {
@@ -197,9 +197,10 @@ TEST(ClusterFile, ChecksWhatGoesWithAMisbehaviour) {
   expect_one_error(errors_with(whole, "{probability: 1}"), 20, 5,
                    "missing key 'nodes[1].misbehaves.as'");
   expect_one_error(errors_with(whole, "{as: lies, group: 1}"), 20, 35,
-                   "'nodes[1].misbehaves.group' says nothing of a node that lies", "colludes");
+                   "'nodes[1].misbehaves.group' does not apply to nodes with 'as: lies'",
+                   "colludes");
   expect_one_error(errors_with(whole, "{as: flips, delay: 1s}"), 20, 36,
-                   "'nodes[1].misbehaves.delay' says nothing of a node that flips", "slow");
+                   "'nodes[1].misbehaves.delay' does not apply to nodes with 'as: flips'", "slow");
   expect_one_error(errors_with(whole, "{as: slow}"), 20, 5,
                    "missing key 'nodes[1].misbehaves.delay'", "30s");
   expect_one_error(errors_with(whole, "{as: flips, probability: 0}"), 20, 42,
@@ -233,13 +234,13 @@ TEST(ClusterFile, RefusesRulesThatTheNodesCannotKeep) {
   // Outside of the trusted tier there are two labs and the liar.
   const Diagnostics owners =
       errors_with("min_quorum: 3, target_nresults: 3", "min_quorum: 4, target_nresults: 4");
-  expect_one_error(owners, 25, 45, "need 4 distinct owners, and there are 3 for them",
-                   "nothing but arbitrate");
+  expect_one_error(owners, 25, 45, "need 4 distinct owners, but there are only 3 available",
+                   "only arbitrate");
   EXPECT_EQ(owners.first_error().code, core::ErrorCode::unsatisfiable);
   expect_one_error(errors_with("trusted_tier: hpc", "trusted_tier: hpc, distinct: [site]"), 25, 43,
-                   "need 3 distinct sites, and there are 2 for them");
+                   "need 3 distinct sites, but there are only 2 available");
   expect_one_error(errors_with("trusted_tier: hpc", "trusted_tier: cpu, distinct: [machine]"), 25,
-                   43, "need 3 distinct nodes, and there are 2 for them", "add nodes,");
+                   43, "need 3 distinct nodes, but there are only 2 available", "add nodes,");
 }
 
 TEST(ClusterFile, PointsToTheNodesWhereNobodyWroteTheRules) {
@@ -247,20 +248,20 @@ TEST(ClusterFile, PointsToTheNodesWhereNobodyWroteTheRules) {
   EXPECT_FALSE(
       decode("name: one\nnodes:\n  - {name: n, tier: cpu, owner: o, memory: 1G}\n", diagnostics));
   EXPECT_EQ(diagnostics.count(), 2U);
-  find_error(diagnostics, 3, 3, "need 2 distinct nodes, and there is 1 for them");
-  find_error(diagnostics, 3, 3, "need 2 distinct owners, and there is 1 for them");
+  find_error(diagnostics, 3, 3, "need 2 distinct nodes, but there is only 1 available");
+  find_error(diagnostics, 3, 3, "need 2 distinct owners, but there is only 1 available");
 }
 
 TEST(ClusterFile, WantsNodesInTheTrustedTier) {
   expect_one_error(errors_of_two("validation: {trusted_tier: hpc}\n"), 4, 28,
-                   "no node has the trusted tier 'hpc'", "there are nodes of: cpu");
+                   "no node has the trusted tier 'hpc'", "tiers with nodes: cpu");
   expect_one_error(errors_of_two("validation: {policy: arbitrated}\n"), 4, 22,
                    "needs a trusted tier");
 }
 
 TEST(ClusterFile, WantsStakesThatReplicasCanLock) {
   expect_one_error(errors_of_two("credits: {stake_per_replica: 0.5}\n"), 3, 12,
-                   "node 'n1' has a stake of 0.000000 credits, and each replica locks 0.500000");
+                   "node 'n1' has a stake of 0.000000 credits, but each replica locks 0.500000");
 }
 
 TEST(ClusterFile, WantsNoStakeOfTrustedNodes) {
@@ -276,20 +277,20 @@ TEST(ClusterFile, RefusesWhatOnlySimulationsKnow) {
                           "boinc_trusted_from", "comparator"}) {
     const Diagnostics errors = errors_of_two("validation: {" + std::string(key) + ": 1}\n");
     EXPECT_EQ(errors.count(), 1U) << errors.to_text();
-    EXPECT_NE(errors.first_error().message.find("is for simulations"), std::string::npos)
+    EXPECT_NE(errors.first_error().message.find("is valid only in simulations"), std::string::npos)
         << errors.to_text();
   }
   expect_one_error(errors_of_two("validation: {policy: iexec_poco}\n"), 4, 22,
                    "'validation.policy' must be");
-  expect_one_error(errors_of_two("trusted_tier: hpc\n"), 4, 15, "'trusted_tier' is a rule of",
-                   "validation: {trusted_tier");
+  expect_one_error(errors_of_two("trusted_tier: hpc\n"), 4, 15,
+                   "'trusted_tier' belongs under 'validation'", "validation: {trusted_tier");
 }
 
 TEST(ClusterFile, RefusesTwoSponsorsOfOneName) {
   expect_one_error(
       errors_of_two(
           "sponsors: [{name: a, amount: 1}, {name: b, amount: 1}, {name: a, amount: 2}]\n"),
-      4, 63, "the sponsor 'a' is named twice");
+      4, 63, "the sponsor 'a' is defined twice");
   expect_one_error(errors_of_two("sponsors: [{name: a, amount: 0}]\n"), 4, 30,
                    "'sponsors[0].amount' must be");
 }
@@ -306,7 +307,8 @@ TEST(ClusterFile, TellsAllErrorsInOnePass) {
 
 TEST(ClusterFile, ChecksItsPolicy) {
   expect_one_error(errors_of_two("policy: fcfs+eesy\n"), 4, 14, "unknown policy 'eesy'", "'easy'");
-  expect_one_error(errors_of_two("policy: {order: easy}\n"), 4, 17, "'easy' is no order policy");
+  expect_one_error(errors_of_two("policy: {order: easy}\n"), 4, 17,
+                   "'easy' is not a valid order policy");
 }
 
 TEST(ClusterFile, NamesAPolicyFileBesideIt) {

@@ -54,7 +54,7 @@ TEST(NodeLinkFile, ErrorsArePointedAt) {
     expect_error("nexad: \"" + std::string(address) + "\"\n", 1, 8, "a host and a port");
   }
   expect_error("nexad: head:1\nspool: spool\n", 2, 8, "an absolute path");
-  expect_error("nexad: head:1\nnexad_user: no-such-user\n", 2, 13, "a user of this machine");
+  expect_error("nexad: head:1\nnexad_user: no-such-user\n", 2, 13, "a local user name or UID");
   expect_error("nexad: head:1\nspol: /a\n", 2, 1, "spol");
 }
 

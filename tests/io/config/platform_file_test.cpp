@@ -120,7 +120,8 @@ groups:
 
 TEST(PlatformFile, RefusesMoreOwnersThanNodes) {
   expect_one_error(errors_with("count: 2\n", "count: 2\n    owners: 3\n"), 11, 13,
-                   "2 nodes cannot be dealt among 3 owners", "at most as many owners as nodes");
+                   "cannot distribute 2 nodes among 3 owners",
+                   "cannot have more owners than nodes");
   expect_one_error(errors_with("count: 2\n", "count: 2\n    owners: 0\n"), 11, 13, "found '0'");
   expect_one_error(errors_with("count: 60", "count: 60\n    owners: 10001"), 5, 13,
                    "from 1 to 10000");
@@ -180,7 +181,7 @@ TEST(PlatformFile, RefusesUnknownAndMissingKeys) {
 TEST(PlatformFile, RefusesMoreNodesThanTheLimit) {
   expect_one_error(errors_with("count: 60", "count: 1000001"), 4, 12, "from 1 to 1000000");
   expect_one_error(errors_with("count: 60", "count: 999999"), 1, 1,
-                   "1000001 nodes together, at most 1000000");
+                   "1000001 nodes in total; the limit is 1000000");
 }
 
 TEST(PlatformFile, ReportsErrorsOfAllGroupsInOnePass) {
@@ -188,7 +189,7 @@ TEST(PlatformFile, ReportsErrorsOfAllGroupsInOnePass) {
   EXPECT_FALSE(decode("name: 'a/b'\ngroups:\n  - {name: a, count: x, tier: cpux}\n  - nothing\n",
                       diagnostics));
   find_error(diagnostics, 1, 7, "must be a name");
-  find_error(diagnostics, 3, 22, "'x' is not a whole number");
+  find_error(diagnostics, 3, 22, "'x' is not an integer");
   find_error(diagnostics, 3, 31, "unknown tier 'cpux'");
   find_error(diagnostics, 3, 5, "missing key 'groups[0].memory'");
   find_error(diagnostics, 4, 5, "must be a mapping that describes a group");

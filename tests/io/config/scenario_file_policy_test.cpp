@@ -71,7 +71,7 @@ TEST(PolicyText, TellsTheSlotOfEachComponentOfAMapping) {
 TEST(PolicyText, OfAMappingIsChecked) {
   expect_one_error(errors_of("{ordr: sjf, order: sjf}"), 4, 10, "unknown key 'policy.ordr'",
                    "did you mean 'order'?");
-  expect_one_error(errors_of("{}"), 4, 9, "names no order");
+  expect_one_error(errors_of("{}"), 4, 9, "specifies no order");
   expect_one_error(errors_of("[sjf, easy]"), 4, 9, "found a list");
   expect_one_error(errors_of("{order: sjf+easy}"), 4, 17, "names several policies", "list");
   expect_one_error(errors_of("{order: {name: sjf, x: 'a,b'}}"), 4, 32, "must not contain ','");

@@ -94,7 +94,7 @@ TEST(ScenarioFile, RefusesTyposInEveryPart) {
 TEST(ScenarioFile, LocatesAWrongShortPlatform) {
   Diagnostics diagnostics;
   EXPECT_FALSE(decode("name: x\nplatform: cores:many\nworkload: {file: w}\n", diagnostics));
-  expect_one_error(diagnostics, 2, 11, "'cores:many' must name a number of cores", "cores:100");
+  expect_one_error(diagnostics, 2, 11, "'cores:many' must specify a core count", "cores:100");
 }
 
 TEST(TierRules, SayWhichTiersJobsRunOn) {
@@ -140,9 +140,9 @@ TEST(TierRules, NeedExactlyOneTier) {
 
 TEST(TierRules, RefuseConditionsThatNoJobMeets) {
   expect_one_error(rule_errors("    - {tier: cpu, min_slots: 5, max_slots: 4}\n"), 6, 7,
-                   "takes no job: min_slots is 5, max_slots is 4");
+                   "matches no job: min_slots is 5, max_slots is 4");
   expect_one_error(rule_errors("    - {tier: cpu, min_time_limit: 2h, max_time_limit: 1h}\n"), 6, 7,
-                   "takes no job");
+                   "matches no job");
   expect_one_error(rule_errors("    - {tier: cpu, share: 0}\n"), 6, 26, "from 0.000001 to 1");
   expect_one_error(rule_errors("    - {tier: cpu, share: 15%}\n"), 6, 26, "not a decimal number");
   expect_one_error(rule_errors("    - {tier: cpu, gpu_type: a100}\n"), 6, 29,
@@ -172,10 +172,10 @@ TEST(TierRules, ThatNoNodeServesAreImpossible) {
   check_rules(*scenario, *platform, diagnostics);
   EXPECT_EQ(diagnostics.count(), 5U) << diagnostics.to_text();
   find_error(diagnostics, 6, 14, "no node of platform 'p' has tier 'hpc'");
-  EXPECT_EQ(diagnostics.entries()[0].hint, "its tiers: cpu, consumer_gpu");
+  EXPECT_EQ(diagnostics.entries()[0].hint, "tiers with nodes: cpu, consumer_gpu");
   find_error(diagnostics, 7, 18, "has tier 'hpc'");
-  find_error(diagnostics, 8, 14, "the 1 cores and 3 GPUs of one slot");
-  find_error(diagnostics, 9, 18, "the 4 cores and 1 GPUs of one slot");
+  find_error(diagnostics, 8, 14, "the 1 cores and 3 GPUs that one slot needs");
+  find_error(diagnostics, 9, 18, "the 4 cores and 1 GPUs that one slot needs");
   const Diagnostic* type = find_error(diagnostics, 10, 51, "GPUs of type 'rxt'");
   ASSERT_NE(type, nullptr);
   EXPECT_EQ(type->hint, "did you mean 'rtx'?");
@@ -218,7 +218,7 @@ TEST_F(ScenarioFolder, MissesNoMissingFile) {
   EXPECT_FALSE(load_scenario(file, three_tiers(), diagnostics));
   EXPECT_EQ(diagnostics.count(), 3U) << diagnostics.to_text();
   find_error(diagnostics, 2, 18, "no such file");
-  find_error(diagnostics, 3, 11, "is a folder");
+  find_error(diagnostics, 3, 11, "is a directory");
   find_error(diagnostics, 4, 9, "no such file");
 }
 

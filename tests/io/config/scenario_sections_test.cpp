@@ -110,7 +110,8 @@ TEST(RequesterFields, refuse_what_cannot_be) {
   expect_one_error(errors_of("requesters: [{name: a}, {name: a}]\n"), 4, 25, "is used twice");
   expect_one_error(errors_of("requesters: [{name: a, budget: -1}]\n"), 4, 32, "budget");
   expect_one_error(errors_of("requesters: [{name: a, budget: 3, bounty: 5}]\n"), 4, 43,
-                   "a bounty of 5.000000 from users with a budget of 3.000000", "offer less");
+                   "the bounty of 5.000000 exceeds the users' budget of 3.000000",
+                   "lower the bounty");
   expect_one_error(errors_of("requesters: [{name: a, buget: 1}]\n"), 4, 24, "unknown key",
                    "did you mean 'budget'?");
 }
@@ -194,9 +195,9 @@ TEST(DefenceFields, are_on_by_default_and_each_can_be_switched_off) {
 TEST(DefenceFields, that_would_do_nothing_are_refused) {
   for (const char* value : {"true", "false"}) {
     expect_one_error(errors_of(std::string("defences: {dedupe: ") + value + "}\n"), 4, 20,
-                     "'defences.dedupe' cannot be set", "leave it out: a result is known by");
+                     "'defences.dedupe' cannot be set", "remove it: results are identified by");
     expect_one_error(errors_of(std::string("defences: {drift_test: ") + value + "}\n"), 4, 24,
-                     "'defences.drift_test' names no defence", "within the comparator's tolerance");
+                     "'defences.drift_test' is not a defence", "within the comparator's tolerance");
   }
 }
 
@@ -215,7 +216,8 @@ TEST(CoordinatorFields, are_decoded) {
   EXPECT_EQ(spec.coordinator.favoured_group.value, "friends");
   expect_one_error(errors_of("coordinator: {bank_down: [{from: 1h, for: 2h}, {from: 3h, for: "
                              "1s}]}\n"),
-                   4, 14, "bank_down: 3h does not come after the end of the span before it, 3h");
+                   4, 14,
+                   "bank_down: the interval at 3h must start after the previous one ends at 3h");
 }
 
 TEST(Names, of_groups_and_tiers_must_be_those_of_the_platform) {
@@ -237,7 +239,8 @@ TEST(Names, of_groups_and_tiers_must_be_those_of_the_platform) {
   const auto spec = decode_workload("{synthetic: {tier: hpc}}", diagnostics);
   ASSERT_TRUE(spec);
   check_names(*spec, platform, diagnostics);
-  expect_one_error(diagnostics, 3, 30, "no node of platform 'p' has tier 'hpc'", "its tiers: cpu");
+  expect_one_error(diagnostics, 3, 30, "no node of platform 'p' has tier 'hpc'",
+                   "tiers with nodes: cpu");
 }
 
 }  // namespace

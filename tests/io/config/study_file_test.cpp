@@ -138,7 +138,7 @@ TEST(StudyFile, WantsABoundInAConstraint) {
   const Loaded loaded(std::string(scenario) + rest + "constraints: [{figure: wait_s.max}]\n");
   expect_one_error(loaded.diagnostics, 15, 15, "'at_least' or 'times_default'");
   const Loaded empty(std::string(scenario) + rest + "search: {prefix: 0}\n");
-  expect_one_error(empty.diagnostics, 15, 9, "'prefix' must be above 0");
+  expect_one_error(empty.diagnostics, 15, 9, "'prefix' must be greater than 0");
 }
 
 TEST(StudyFile, KnowsWhenAFileHasChanged) {
@@ -175,7 +175,8 @@ TEST(StudyFile, RefusesRunsThatAreTheSame) {
                "training: [{name: t, parts: {jobs: 3, count: 2}}]\n"
                "objectives: [{minimize: wait_s.mean}]\n");
   EXPECT_FALSE(drawn.study);
-  EXPECT_NE(drawn.diagnostics.to_text().find("skips drawn jobs"), std::string::npos);
+  EXPECT_NE(drawn.diagnostics.to_text().find("cannot use 'skip' with synthetic jobs"),
+            std::string::npos);
 }
 
 TEST(StudyFile, TakesRangesOfPolicies) {
@@ -202,13 +203,14 @@ TEST(StudyFile, SaysWhatABaselineLeavesOpen) {
   std::string text = std::string(scenario) + rest;
   text.replace(text.find("{policy: sjf+easy}"), 18, "{platform: cores:9}");
   const Loaded loaded(text);
-  expect_one_error(loaded.diagnostics, 11, 45, "'baselines.SJF' leaves 'policy' open");
+  expect_one_error(loaded.diagnostics, 11, 45,
+                   "'baselines.SJF' does not set the tuned key 'policy'");
 }
 
 TEST(StudyFile, WantsSomethingToBeOpen) {
   const Loaded loaded("name: study\nscenario: {workload: {synthetic: {}}, platform: cores:10}\n" +
                       std::string(rest));
-  expect_one_error(loaded.diagnostics, 2, 11, "nothing is open", "{tune: [a, b]}");
+  expect_one_error(loaded.diagnostics, 2, 11, "has no value to tune", "{tune: [a, b]}");
 }
 
 TEST(StudyFile, RefusesRangesWithoutSense) {

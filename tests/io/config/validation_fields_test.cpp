@@ -74,7 +74,7 @@ TEST(ValidationFields, SetEveryBackOffOverItsOwnDefaults) {
   EXPECT_EQ(config.late.first, core::seconds(7200));
   EXPECT_EQ(config.late.longest, core::seconds(10'800));
   expect_one_error(errors_of("{late: {first: 8d}}"), 4, 28,
-                   "'validation.late' begins with a longer time than its longest, 7d");
+                   "'validation.late' has a 'first' that exceeds its 'longest' of 7d");
   expect_one_error(errors_of("{wrong: {longest: 59m}}"), 4, 31, "'validation.wrong' begins");
   expect_one_error(errors_of("{errors: {after: 0}}"), 4, 30, "'validation.errors.after' must be");
 }
@@ -170,11 +170,11 @@ TEST(DomainsOfAPlatform, MustSufficeForAQuorum) {
   }
   const Diagnostics site =
       domain_errors("{policy: arbitrated, trusted_tier: hpc, distinct: [site]}", platform);
-  expect_one_error(site, 4, 63, "need 2 distinct sites, and on platform 'small' there is 1",
-                   "nodes of the trusted tier do nothing but arbitrate");
+  expect_one_error(site, 4, 63, "need 2 distinct sites, but on platform 'small' there is only 1",
+                   "nodes of the trusted tier only arbitrate");
   EXPECT_EQ(site.first_error().code, core::ErrorCode::unsatisfiable);
   expect_one_error(domain_errors("{trusted_tier: hpc, distinct: [rack]}", platform), 4, 43,
-                   "2 distinct racks", "take 'rack' out of 'distinct'");
+                   "2 distinct racks", "remove 'rack' from 'distinct'");
   // A fixed number of copies is sent whatever the quorum is.
   const Diagnostics copies = domain_errors("{trusted_tier: hpc, target_nresults: 3}", platform);
   EXPECT_EQ(copies.count(), 2U) << copies.to_text();

@@ -69,9 +69,9 @@ TEST(TierFile, SuggestsTheFigureThatWasMeant) {
 TEST(TierFile, ReadsFiguresInTheirUnits) {
   expect_one_error(errors_with("60 GiB", "60"), 12, 26, "'60' needs a unit");
   expect_one_error(errors_with("physical_cores: 8", "physical_cores: 8 GiB"), 12, 50,
-                   "not a whole number");
+                   "not an integer");
   expect_one_error(errors_with("min_benchmark: 500", "min_benchmark: 0.5"), 9, 20,
-                   "not a whole number");
+                   "not an integer");
 }
 
 TEST(TierFile, LocatesWhatTheCatalogueFindsWrong) {

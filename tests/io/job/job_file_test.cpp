@@ -95,7 +95,7 @@ TEST(JobFile, TakesADeadlineAsATimeOrAsATimeSpan) {
   for (const char* wrong : {"2027-03-01", "2027-02-30T00:00:00Z", "2027-03-01T12:00:00",
                             "2027-03-01T12:00:00+25:00", "0000-01-01T00:00:00+01:00"}) {
     expect_one_error(wrong_job(small_job(std::string("deadline: ") + wrong + "\n")), 4, 11,
-                     "'deadline' must be a time", "Z or an offset");
+                     "'deadline' must be a time", "Z or a UTC offset");
   }
 }
 
@@ -138,14 +138,14 @@ TEST(JobFile, ReportsManyErrorsInOnePass) {
   EXPECT_EQ(memory->pointer, "/resources/memroy");
   find_error(found, 4, 13, "needs a unit");
   find_error(found, 5, 17, "has no sha256");
-  find_error(found, 6, 11, "leads out of its folder");
-  find_error(found, 6, 17, "'a/b' lies inside of 'a'");
+  find_error(found, 6, 11, "escapes its directory");
+  find_error(found, 6, 17, "'a/b' is inside 'a'");
   const Diagnostic* network = find_error(found, 7, 10, "'network' must be true or false");
   ASSERT_NE(network, nullptr);
   EXPECT_EQ(network->hint, "write true");
   find_error(found, 8, 15, "reserved");
-  find_error(found, 8, 31, "cannot name an environment variable");
-  find_error(found, 9, 8, "has 100000 tasks, allowed are 10000");
+  find_error(found, 8, 31, "is not a valid environment variable name");
+  find_error(found, 9, 8, "has 100000 tasks; the limit is 10000");
   EXPECT_EQ(found.count(), 13U) << found.to_text();
 }
 
@@ -167,16 +167,16 @@ TEST(JobFile, WantsCommandOrScript) {
 }
 
 TEST(JobFile, SaysWhereKeysOfOtherSystemsBelong) {
-  expect_one_error(wrong_job(small_job("cores: 2\n")), 4, 8, "belongs into 'resources'");
-  expect_one_error(wrong_job(small_job("walltime: 2h\n")), 4, 11, "no key of a job",
+  expect_one_error(wrong_job(small_job("cores: 2\n")), 4, 8, "belongs under 'resources'");
+  expect_one_error(wrong_job(small_job("walltime: 2h\n")), 4, 11, "not a job key",
                    "did you mean 'time_limit'?");
-  expect_one_error(wrong_job(small_job("depends_on: [1]\n")), 4, 13, "no key of a job", "'after'");
-  expect_one_error(wrong_job(small_job("image: x\n")), 4, 8, "belongs into 'container'");
+  expect_one_error(wrong_job(small_job("depends_on: [1]\n")), 4, 13, "not a job key", "'after'");
+  expect_one_error(wrong_job(small_job("image: x\n")), 4, 8, "belongs under 'container'");
 }
 
 TEST(JobFile, MustSayWhatTheResultIs) {
   expect_one_error(wrong_job("name: a\ncommand: [x]\n"), 1, 1, "missing key 'outputs'",
-                   "[] if only its exit status is");
+                   "[] compares only the exit status");
   EXPECT_TRUE(good_job("name: a\ncommand: [x]\noutputs: []\n").outputs.empty());
 }
 
@@ -188,7 +188,7 @@ TEST(JobFile, TellsOfFilesThatCannotBeRead) {
   EXPECT_EQ(absent.error().code, core::ErrorCode::not_found);
   Diagnostics folder;
   EXPECT_FALSE(load_job(scratch.path(), folder));
-  EXPECT_NE(folder.to_text().find("is a folder"), std::string::npos);
+  EXPECT_NE(folder.to_text().find("is a directory"), std::string::npos);
 }
 
 }  // namespace

@@ -114,7 +114,7 @@ TEST(FluxJobspec, PlacesErrorsOfOurKeys) {
   const Diagnostics found =
       wrong_job(jobspec(two_cores, "per_slot: 1", "duration: 10, environment: {NEXA_X: 1}",
                         "nexa: {outputs: [../a], tierr: hpc, inputs: [\"https://h/x\"]}"));
-  const Diagnostic* output = find_error(found, 6, 27, "leads out of its folder");
+  const Diagnostic* output = find_error(found, 6, 27, "escapes its directory");
   ASSERT_NE(output, nullptr);
   EXPECT_EQ(output->pointer, "/attributes/user/nexa/outputs/0");
   find_error(found, 6, 34, "unknown key 'attributes.user.nexa.tierr'");
@@ -133,10 +133,10 @@ TEST(FluxJobspec, IsRefusedWhereAJobHereCannotFollow) {
   };
   const std::string node = "{type: node, count: ";
   const std::string slots = ", with: [{type: slot, count: 2, label: task, with: [{type: core, ";
-  only(jobspec(node + "2" + slots + "count: 1}]}]}", "total: 1", "duration: 9"), "asks for 2 nodes",
+  only(jobspec(node + "2" + slots + "count: 1}]}]}", "total: 1", "duration: 9"), "requests 2 nodes",
        "one node");
   only(jobspec(node + "1, exclusive: true" + slots + "count: 1}]}]}", "total: 1", "duration: 9"),
-       "a node of its own", "as many cores");
+       "an exclusive node", "all cores of the node");
   only(jobspec(node + "1" + slots + "count: 1}]}]}", "per_slot: 1", "duration: 9"),
        "starts its command 2 times", "mpirun");
   only(jobspec(two_cores, "total: 5", "duration: 9"), "starts its command 5 times", "array");
@@ -151,8 +151,7 @@ TEST(FluxJobspec, IsRefusedWhereAJobHereCannotFollow) {
        "capability");
   only(with_system("duration: 9, dependencies: [{scheme: afterany, value: 4}]"), "must be afterok",
        "");
-  only(with_system("duration: 9, dependencies: [{scheme: afterok, value: f58x}]"),
-       "number of a job", "");
+  only(with_system("duration: 9, dependencies: [{scheme: afterok, value: f58x}]"), "job ID", "");
   only(jobspec(two_cores, "total: 1", "duration: 9", "deep: [1]"), "deep' is not supported", "tag");
 }
 
@@ -169,18 +168,18 @@ TEST(FluxJobspec, FollowsTheGraphOfResources) {
   message("{type: slot, count: 1, label: task, with: [{type: node, count: 1}]}",
           "a slot cannot contain a node");
   message("{type: slot, count: 1000, label: task, with: [{type: core, count: 1000000}]}",
-          "asks for 1000000000 of one node");
+          "requests 1000000000 on one node");
   message("{type: slot, count: 1, label: other, with: [{type: core, count: 1}]}",
-          "no slot is called 'task'");
+          "no slot has the label 'task'");
   message("{type: slot, count: {min: 1}, label: task, with: [{type: core, count: 1}]}",
-          "must be a whole number");
+          "must be an integer");
   message("{type: memory, count: 1}", "must be node or slot or core or gpu");
   message("{type: slot, count: 1, unit: x, label: task, with: [{type: core, count: 1}]}",
-          "has no meaning for nodes");
+          "does not apply to nodes");
   message(
       "{type: slot, count: 1, label: task, with: [{type: core, count: 1, with: [{type: gpu, "
       "count: 1}]}]}",
-      "nothing can be inside of a core");
+      "a core or a GPU cannot contain resources");
 }
 
 TEST(FluxJobspec, NeedsItsFourParts) {

@@ -145,7 +145,7 @@ TEST(JobJson, IsNotReadInAnyOtherForm) {
   std::string spaced = json;
   spaced.insert(1, " ");
   EXPECT_EQ(error_of(spaced).code, core::ErrorCode::corrupt);
-  EXPECT_NE(error_of(spaced).message.find("not in the form that is hashed"), std::string::npos);
+  EXPECT_NE(error_of(spaced).message.find("not in canonical form"), std::string::npos);
   EXPECT_EQ(error_of(json + "\n").code, core::ErrorCode::corrupt);
   Json document = Json::parse(json);
   document.erase("after");
@@ -178,15 +178,16 @@ TEST(JobJson, SaysWhatIsWrongWithAMessage) {
   EXPECT_NE(with("/name", nullptr).message.find("found nothing"), std::string::npos);
   EXPECT_NE(with("/network", "true").message.find("must be true or false"), std::string::npos);
   EXPECT_NE(with("/network", 1).message.find("must be true or false"), std::string::npos);
-  EXPECT_NE(with("/resources/cores", "2").message.find("whole number"), std::string::npos);
+  EXPECT_NE(with("/resources/cores", "2").message.find("integer"), std::string::npos);
   EXPECT_NE(with("/resources/cores", 0).message.find("from 1"), std::string::npos);
-  EXPECT_NE(with("/resources/cores", 1.5).message.find("whole number"), std::string::npos);
-  EXPECT_NE(with("/price/max", 1.5).message.find("not in the form"), std::string::npos);
-  EXPECT_NE(with("/outputs/0/path", "../x").message.find("leads out"), std::string::npos);
+  EXPECT_NE(with("/resources/cores", 1.5).message.find("integer"), std::string::npos);
+  EXPECT_NE(with("/price/max", 1.5).message.find("not in canonical form"), std::string::npos);
+  EXPECT_NE(with("/outputs/0/path", "../x").message.find("escapes its directory"),
+            std::string::npos);
   EXPECT_NE(with("/command/0", std::string("a\0", 2)).message.find("NUL"), std::string::npos);
   EXPECT_NE(with("/environment/NEXA_X", "1").message.find("reserved"), std::string::npos);
   EXPECT_NE(with("/inputs/1/sha256", nullptr).message.find("64 hexadecimal"), std::string::npos);
-  EXPECT_NE(with("/array", "0-99999999").message.find("tasks, allowed"), std::string::npos);
+  EXPECT_NE(with("/array", "0-99999999").message.find("tasks; the limit"), std::string::npos);
 }
 
 TEST(JobJson, HasALimit) {

@@ -101,11 +101,11 @@ TEST(NexapodDescriptor, IsToldWhatItLacks) {
       "  \"tolerance\": 0.01,\n"
       "  \"credit_rate\": 1.0\n"
       "}\n");
-  find_error(found, 1, 1, "does not say what the job leaves");
+  find_error(found, 1, 1, "lists no outputs");
   find_error(found, 1, 1, "neither 'command' nor 'script'");
   find_error(found, 6, 19, "'docker://nexapod/folding:latest' has no digest");
   find_error(found, 8, 11, "must be CPU or CONSUMER_GPU or HPC");
-  find_error(found, 10, 16, "inputs from the network need a sha256 each");
+  find_error(found, 10, 16, "each network input needs a sha256");
   find_error(found, 12, 18, "'credit_rate' is not supported");
   EXPECT_EQ(found.count(), 6U) << found.to_text();
 }
@@ -126,7 +126,7 @@ TEST(NexapodDescriptor, IsCompletedByOurKeys) {
   EXPECT_EQ(job.money.max_price, core::Credits::whole(5));
   const Diagnostics found =
       wrong_job(nested(",\n \"nexa\": {\"inputs\": [\"params.json\"], \"outputs\": [\"x\"]}"));
-  find_error(found, 8, 27, "'a.fasta' is missing in 'nexa.inputs'");
+  find_error(found, 8, 27, "'a.fasta' is missing from 'nexa.inputs'");
   EXPECT_EQ(found.count(), 3U) << found.to_text();
 }
 
@@ -139,7 +139,7 @@ TEST(NexapodDescriptor, IsRefusedWhereAJobHereCannotFollow) {
   };
   only("\"incentives\": {\"credit_rate\": 1.0}", "'incentives' is not supported");
   only("\"signature\": \"aa\"", "'signature' is not supported");
-  only("\"docker_image\": \"x\"", "'docker_image' belongs into 'execution' here");
+  only("\"docker_image\": \"x\"", "'docker_image' belongs under 'execution'");
   only("\"quantum_requirements\": {}", "unknown key 'quantum_requirements'");
   const Diagnostics found = wrong_job(
       "job_id: a\nexecution: {command: [x]}\ndata: {output_path: /results/, expected_outputs: "

@@ -47,9 +47,9 @@ TEST(JobRules, PathsStayInTheirFolder) {
 
 TEST(JobRules, OutputsAreApart) {
   expect_one_error(wrong_job(with_outputs("[a, b, a]")), 3, 17, "'a' is listed twice");
-  expect_one_error(wrong_job(with_outputs("[a/b/c, a!, a]")), 3, 11, "'a/b/c' lies inside of 'a'");
+  expect_one_error(wrong_job(with_outputs("[a/b/c, a!, a]")), 3, 11, "'a/b/c' is inside 'a'");
   // A sibling sorts between a folder and what is in it, byte by byte.
-  expect_one_error(wrong_job(with_outputs("[a, a!b, a/c]")), 3, 19, "'a/c' lies inside of 'a'");
+  expect_one_error(wrong_job(with_outputs("[a, a!b, a/c]")), 3, 19, "'a/c' is inside 'a'");
   EXPECT_EQ(good_job(with_outputs("[a, ab, a.b, b/a]")).outputs.size(), 4U);
 }
 
@@ -57,7 +57,7 @@ TEST(JobRules, InputsAreApartByTheNamesThatTheyGet) {
   expect_one_error(wrong_job(with_inputs("[one/x, two/x]")), 4, 17, "'x' is listed twice");
   EXPECT_EQ(good_job(with_inputs("[one/x, {from: two/x, name: y}]")).inputs.at(1).name, "y");
   EXPECT_EQ(good_job(with_inputs("[../shared/, /abs/file]")).inputs.at(0).name, "shared");
-  expect_one_error(wrong_job(with_inputs("[..]")), 4, 10, "leads out of its folder");
+  expect_one_error(wrong_job(with_inputs("[..]")), 4, 10, "escapes its directory");
   expect_one_error(wrong_job(with_inputs("[{from: x, name: \"\"}]")), 4, 26, "has no name");
 }
 
@@ -69,16 +69,17 @@ TEST(JobRules, InputsFromTheNetworkArePinned) {
   expect_one_error(wrong_job(with_inputs("[\"s3://bucket/key\"]")), 4, 10, "has no sha256",
                    "sha256sum");
   expect_one_error(wrong_job(with_inputs("[{from: \"http://h/x\"" + pin)), 4, 17,
-                   "cannot come by http://", "use https://");
+                   "unsupported input scheme http://", "use https://");
   expect_one_error(wrong_job(with_inputs("[{from: \"file:///etc/passwd\"" + pin)), 4, 17,
-                   "cannot come by file://", "the path alone");
+                   "unsupported input scheme file://", "use a plain path");
   expect_one_error(wrong_job(with_inputs("[{from: \"https://me:secret@h/x\"" + pin)), 4, 17,
                    "contains a user name");
-  expect_one_error(wrong_job(with_inputs("[{from: \"https:///x\"" + pin)), 4, 17, "names no host");
+  expect_one_error(wrong_job(with_inputs("[{from: \"https:///x\"" + pin)), 4, 17,
+                   "has no host name");
   expect_one_error(wrong_job(with_inputs("[{from: \"https://h/\"" + pin)), 4, 17, "has no name",
                    "name:");
   expect_one_error(wrong_job(with_inputs("[{from: x, sha256: \"sha256:00\"}]")), 4, 28,
-                   "64 hexadecimal digits", "leave out 'sha256:'");
+                   "64 hexadecimal digits", "remove the 'sha256:' prefix");
 }
 
 TEST(JobRules, ComparatorsUseInputsByTheirNames) {
@@ -88,9 +89,9 @@ TEST(JobRules, ComparatorsUseInputsByTheirNames) {
                 .comparator,
             "script:path=judge.py,wall=5");
   expect_one_error(wrong_job(judged + "[{path: r, comparator: \"script:path=juge.py\"}]\n"), 4, 33,
-                   "'juge.py', which is no input", "did you mean 'judge.py'?");
+                   "'juge.py', which is not an input", "did you mean 'judge.py'?");
   expect_one_error(wrong_job(with_outputs("[{path: r, comparator: \"ensemble:summary=s\"}]")), 3,
-                   33, "no input of the job", "list it under 'inputs'");
+                   33, "not an input of the job", "list it under 'inputs'");
   expect_one_error(wrong_job(with_outputs("[{path: r, comparator: ulps}]")), 3, 33,
                    "unknown comparator 'ulps'", "did you mean 'ulp'?");
   expect_one_error(wrong_job(with_outputs("[{path: r, comparator: \"absrel:rtol=2\"}]")), 3, 33,
@@ -107,8 +108,8 @@ TEST(JobRules, ImagesHaveADigest) {
   expect_one_error(wrong_job(image("docker://python:3.12")), 4, 20, "has no digest", "@sha256:");
   expect_one_error(wrong_job(image("docker://python@sha256:00")), 4, 20, "has no digest");
   expect_one_error(wrong_job(image("python" + digest)), 4, 20, "is neither 'docker://");
-  expect_one_error(wrong_job(image("oci:--help" + digest)), 4, 20, "no usable name");
-  expect_one_error(wrong_job(image("docker://a b" + digest)), 4, 20, "no usable name");
+  expect_one_error(wrong_job(image("oci:--help" + digest)), 4, 20, "an invalid name");
+  expect_one_error(wrong_job(image("docker://a b" + digest)), 4, 20, "an invalid name");
 }
 
 TEST(JobRules, RedundancyThatNoClusterCanKeep) {
@@ -184,7 +185,7 @@ TEST(JobRules, OthersOfSeveralValues) {
                    "gpu_type needs gpus");
   expect_one_error(wrong_job(small_job("after: [4, 5, 4]\n")), 4, 15, "job 4 is listed twice");
   expect_one_error(wrong_job("name: a\ncommand: [\"\"]\noutputs: []\n"), 2, 11,
-                   "the program's name is empty");
+                   "the program name is empty");
   expect_one_error(wrong_job(small_job("price: {max: 0.0000001}\n")), 4, 14, "decimals");
   expect_one_error(wrong_job(small_job("price: {max: -1}\n")), 4, 14, "'price.max' must be");
 }

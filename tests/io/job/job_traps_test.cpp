@@ -21,7 +21,7 @@ using testing::wrong_job;
 
 TEST(JobTraps, DuplicateKeys) {
   expect_one_error(wrong_job(small_job("name: again\n")), 4, 1,
-                   "duplicate key 'name', first given at 1:1", "keep one");
+                   "duplicate key 'name', first given at 1:1", "remove one");
   expect_one_error(wrong_job(small_job("environment: {A: 1, B: 2, A: 3}\n")), 4, 27,
                    "duplicate key 'environment.A'");
 }
@@ -57,10 +57,10 @@ TEST(JobTraps, YesAndNoAreNoBooleans) {
 TEST(JobTraps, NumbersThatYamlReadsInAnotherBase) {
   expect_one_error(wrong_job(small_job("resources: {cores: 010}\n")), 4, 20, "leading zero",
                    "octal");
-  expect_one_error(wrong_job(small_job("resources: {cores: 0x10}\n")), 4, 20, "whole number");
-  expect_one_error(wrong_job(small_job("resources: {cores: 1:30}\n")), 4, 20, "whole number");
-  expect_one_error(wrong_job(small_job("resources: {cores: 1e-1}\n")), 4, 20, "whole number");
-  expect_one_error(wrong_job(small_job("resources: {cores: 1_000}\n")), 4, 20, "whole number");
+  expect_one_error(wrong_job(small_job("resources: {cores: 0x10}\n")), 4, 20, "integer");
+  expect_one_error(wrong_job(small_job("resources: {cores: 1:30}\n")), 4, 20, "integer");
+  expect_one_error(wrong_job(small_job("resources: {cores: 1e-1}\n")), 4, 20, "integer");
+  expect_one_error(wrong_job(small_job("resources: {cores: 1_000}\n")), 4, 20, "integer");
   expect_one_error(wrong_job(small_job("after: [007]\n")), 4, 9, "leading zero");
 }
 
@@ -69,7 +69,7 @@ TEST(JobTraps, SixtiesAreLengthsOfTimeAndNothingElse) {
   EXPECT_EQ(good_job(small_job("time_limit: 190:20:30\n")).time_limit,
             core::seconds(190 * 3600 + 20 * 60 + 30));
   expect_one_error(wrong_job(small_job("time_limit: 90\n")), 4, 13, "needs a unit");
-  expect_one_error(wrong_job(small_job("time_limit: 0s\n")), 4, 13, "must be a length of time");
+  expect_one_error(wrong_job(small_job("time_limit: 0s\n")), 4, 13, "must be a duration");
   expect_one_error(wrong_job(small_job("resources: {memory: 512}\n")), 4, 21, "needs a unit");
   expect_one_error(wrong_job(small_job("resources: {memory: 1 GB}\n")), 4, 21, "unknown unit");
 }
@@ -97,7 +97,7 @@ TEST(JobTraps, BombsOfAliases) {
   }
   const Diagnostics found = wrong_job(bomb);
   EXPECT_EQ(found.count(), 1U) << found.to_text();
-  EXPECT_NE(found.entries().at(0).message.find("counting what aliases repeat"), std::string::npos);
+  EXPECT_NE(found.entries().at(0).message.find("after expanding aliases"), std::string::npos);
 }
 
 TEST(JobTraps, AliasesThatAreMeant) {
@@ -113,7 +113,7 @@ TEST(JobTraps, MergeKeysAreNoKeys) {
 }
 
 TEST(JobTraps, SeveralDocuments) {
-  expect_one_error(wrong_job(small_job("---\nname: b\n")), 4, 1, "a second document begins here",
+  expect_one_error(wrong_job(small_job("---\nname: b\n")), 4, 1, "a second document starts here",
                    "split the file");
 }
 

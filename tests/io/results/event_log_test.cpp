@@ -325,8 +325,8 @@ struct WrongLine {
 TEST(EventLogReader, NamesThePlaceOfWhatIsWrong) {
   const Scratch folder;
   const std::vector<WrongLine> wrong{
-      {R"({"t":1,"tick":{})", "no valid JSON"},
-      {R"([1])", "no object"},
+      {R"({"t":1,"tick":{})", "not valid JSON"},
+      {R"([1])", "not a JSON object"},
       {R"({})", "the record is empty"},
       {R"({"tick":{}})", "'t' is missing"},
       {R"({"t":-1,"tick":{}})", "'t' is -1"},
@@ -362,7 +362,7 @@ TEST(EventLogReader, RefusesTimesThatGoBack) {
       folder.file("log", header_line() + "{\"t\":5,\"tick\":{}}\n{\"t\":4,\"tick\":{}}\n"));
   ASSERT_TRUE(log.error);
   EXPECT_EQ(log.error->where.line, 3);
-  EXPECT_EQ(log.error->message, "time goes back to 4");
+  EXPECT_EQ(log.error->message, "time goes backwards to 4");
 }
 
 TEST(EventLogReader, RefusesOtherFiles) {

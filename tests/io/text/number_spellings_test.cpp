@@ -43,7 +43,7 @@ TEST(NumberSpellings, WholeNumbersMayHaveAPointOrAnExponent) {
   EXPECT_EQ(good_job(testing::small_job("resources: {cores: 1e1}\n")).resources.cores, 10U);
   EXPECT_NE(wrong_job(testing::small_job("resources: {cores: 2.50}\n"))
                 .to_text()
-                .find("'2.50' is not a whole number"),
+                .find("'2.50' is not an integer"),
             std::string::npos);
   const auto ulp = validator::compare::parse_comparator("ulp:ulps=1e3");
   EXPECT_EQ(std::get<validator::compare::UlpParameters>(*ulp).ulps, 1000U);

@@ -77,16 +77,16 @@ TEST(FailureTrace, of_lanl_gives_one_system) {
 TEST(FailureTrace, that_is_none_is_an_error_with_its_line) {
   EXPECT_NE(error_of("").find("neither"), std::string::npos);
   EXPECT_NE(error_of("a\nb\n").find("neither"), std::string::npos);
-  EXPECT_NE(error_of("node,down_s,up_s\n1,5\n").find("is not a node and two times"),
+  EXPECT_NE(error_of("node,down_s,up_s\n1,5\n").find("is not a node ID followed by two times"),
             std::string::npos);
-  EXPECT_NE(error_of("node,down_s,up_s\n1,5,4\n").find("a later time up"), std::string::npos);
+  EXPECT_NE(error_of("node,down_s,up_s\n1,5,4\n").find("a later up time"), std::string::npos);
   EXPECT_NE(error_of("node,down_s,up_s\n1,x,4\n").find("in seconds"), std::string::npos);
   EXPECT_NE(error_of(lanl_header + "2,cluster\n").find("has 2 columns, not 26"), std::string::npos);
   EXPECT_NE(error_of(lanl_header + lanl_line("2", "49", "0", "13/1/2005 1:00", "1/1/2005 1:00"))
-                .find("is not a span of time"),
+                .find("is not a valid time interval"),
             std::string::npos);
   EXPECT_NE(error_of(lanl_header + lanl_line("2", "49", "x", "1/1/2005 1:00", "1/1/2005 1:00"))
-                .find("is no node"),
+                .find("is not a valid node ID"),
             std::string::npos);
   const auto broken = read("node,down_s,up_s\n1,1,2\n1,5,4\n");
   ASSERT_FALSE(broken);

@@ -306,7 +306,7 @@ TEST(Swf, RefusesWhatIsNoLog) {
 
 TEST(Swf, SaysWhyNoJobIsLeft) {
   const Error error = error_of(read_text(job(1, 0, 0, 1, 1, 9) + job(2, 0, 0, 1, 1, 9)));
-  EXPECT_EQ(error.message, "no job is left in 'log.swf'");
+  EXPECT_EQ(error.message, "no usable job in 'log.swf'");
   EXPECT_EQ(error.hint, "run time <= 0: line dropped (2 lines)");
 }
 

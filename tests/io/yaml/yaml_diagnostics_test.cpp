@@ -148,7 +148,7 @@ TEST_F(SourceFiles, ThatAreFoldersSaySo) {
   const auto source = read_source(folder_.string(), 100);
   ASSERT_FALSE(source);
   EXPECT_EQ(source.error().code, core::ErrorCode::io);
-  EXPECT_NE(source.error().message.find("is a folder"), std::string::npos);
+  EXPECT_NE(source.error().message.find("is a directory"), std::string::npos);
 }
 
 /// Root may read every file, so that a test of permissions has to be somebody else for a while.

@@ -59,7 +59,7 @@ TEST(YamlDocument, KnowsThePlaceOfKeysAndValues) {
 
 TEST(YamlDocument, ReportsADuplicateKeyWithBothPlaces) {
   expect_one_error(errors_of("a: 1\nb:\n  c: 1\n  c: 2\n"), 4, 3,
-                   "duplicate key 'b.c', first given at 3:3", "keep one");
+                   "duplicate key 'b.c', first given at 3:3", "remove one");
 }
 
 TEST(YamlDocument, ReportsEveryDuplicateInOnePass) {
@@ -78,8 +78,8 @@ TEST(YamlDocument, AllowsTheMarksOfASingleDocument) {
 }
 
 TEST(YamlDocument, RefusesTabsAsIndentation) {
-  expect_one_error(errors_of("a:\n\tb: 1\n"), 2, 1, "a tab indents the line", "spaces");
-  expect_one_error(errors_of("a:\n  \tb: 1\n"), 2, 3, "a tab indents the line", "spaces");
+  expect_one_error(errors_of("a:\n\tb: 1\n"), 2, 1, "the line is indented with a tab", "spaces");
+  expect_one_error(errors_of("a:\n  \tb: 1\n"), 2, 3, "the line is indented with a tab", "spaces");
 }
 
 TEST(YamlDocument, AllowsTabsInCommentsAndBehindValues) {
@@ -107,9 +107,9 @@ TEST(YamlDocument, RefusesEmptyFiles) {
 }
 
 TEST(YamlDocument, RefusesWhatIsNotUtf8) {
-  expect_one_error(errors_of("a: x\nb: \xc3("), 2, 4, "byte 0xc3 is not valid UTF-8", "UTF-8");
-  expect_one_error(errors_of("a: \xed\xa0\x80\n"), 1, 4, "byte 0xed is not valid UTF-8");
-  expect_one_error(errors_of("a: \xf0\x9f\x98"), 1, 4, "byte 0xf0 is not valid UTF-8");
+  expect_one_error(errors_of("a: x\nb: \xc3("), 2, 4, "invalid UTF-8 byte 0xc3", "UTF-8");
+  expect_one_error(errors_of("a: \xed\xa0\x80\n"), 1, 4, "invalid UTF-8 byte 0xed");
+  expect_one_error(errors_of("a: \xf0\x9f\x98"), 1, 4, "invalid UTF-8 byte 0xf0");
   expect_one_error(errors_of(std::string("\xff\xfe"
                                          "a\0",
                                          4)),
@@ -124,8 +124,8 @@ TEST(YamlDocument, RefusesControlCharacters) {
 }
 
 TEST(YamlDocument, LocatesSyntaxErrors) {
-  expect_one_error(errors_of("a: b: c\n"), 1, 5, "not valid YAML", "quotes");
-  expect_one_error(errors_of("a: 1\nb: [1, 2\nc: 3\n"), 3, 2, "not valid YAML", "bracket");
+  expect_one_error(errors_of("a: b: c\n"), 1, 5, "invalid YAML", "quotes");
+  expect_one_error(errors_of("a: 1\nb: [1, 2\nc: 3\n"), 3, 2, "invalid YAML", "bracket");
   expect_one_error(errors_of("a: *nowhere\n"), 1, 4, "anchor is not defined");
 }
 
@@ -166,7 +166,7 @@ TEST(YamlDocument, DefusesAnAliasBomb) {
     for (int k = 1; k < 9; ++k) bomb += "," + below;
     bomb += "]\n";
   }
-  expect_one_error(errors_of(bomb), 6, 14, "more than 200000 values, counting what aliases repeat");
+  expect_one_error(errors_of(bomb), 6, 14, "more than 200000 values after expanding aliases");
 }
 
 TEST(YamlDocument, CountsTheDepthThroughAliases) {

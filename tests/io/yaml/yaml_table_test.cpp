@@ -149,14 +149,14 @@ TEST(YamlTable, RefusesNumbersThatMeanDifferentThings) {
   expect_one_error(errors_of("name: x\nspeed: 01.5\n"), 2, 8, "'01.5' has a leading zero");
   for (const char* number : {"0x5", "0o5", "1e-1", "5.5", "1_0", "1:00", "+5", "5s", ".5"}) {
     expect_one_error(errors_of("name: x\nlimit: " + std::string(number) + "\n"), 2, 8,
-                     "is not a whole number");
+                     "is not an integer");
   }
-  expect_one_error(errors_of("name: x\nlimit: \"5\"\n"), 2, 8, "must be a whole number", "quotes");
+  expect_one_error(errors_of("name: x\nlimit: \"5\"\n"), 2, 8, "must be an integer", "quotes");
 }
 
 TEST(YamlTable, ChecksRanges) {
   expect_one_error(errors_of("name: x\nlimit: -1\n"), 2, 8,
-                   "'limit' must be a whole number from 1 to 9, found '-1'");
+                   "'limit' must be an integer from 1 to 9, found '-1'");
   expect_one_error(errors_of("name: x\nlimit: 99999999999999999999\n"), 2, 8, "too large");
   expect_one_error(errors_of("name: x\nprice: -0.01\n"), 2, 8, "from 0 to 5");
   expect_one_error(errors_of("name: x\ntime: 2d\n"), 2, 7, "from 1s to 1d");
