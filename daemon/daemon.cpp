@@ -39,7 +39,7 @@ class Signals {
     ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
     ::signal(SIGPIPE, SIG_IGN);
     io::FileDescriptor descriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
-    if (!descriptor.is_open()) return io::system_error("make", "a signal descriptor", errno);
+    if (!descriptor.is_open()) return io::system_error("create", "a signal descriptor", errno);
     return Signals(std::move(descriptor));
   }
   [[nodiscard]] int descriptor() const { return descriptor_.get(); }
@@ -121,8 +121,9 @@ class Daemon {
  private:
   void greet() {
     if (host_->clock_was_behind() > core::Duration{}) {
-      spdlog::warn("the clock is {} s behind what was recorded; time goes on from there",
-                   host_->clock_was_behind() / core::seconds(1));
+      spdlog::warn(
+          "the clock is {} s behind the last recorded event; continuing from that event's time",
+          host_->clock_was_behind() / core::seconds(1));
     }
     spdlog::info("cluster {}: {} nodes, {} jobs, state {}, socket {}",
                  host_->cluster().setup().name, host_->cluster().nodes().size(),
@@ -147,7 +148,7 @@ class Daemon {
     const bool is_sound =
         setup && io::decode_cluster(*setup, options_.cluster, tier::default_catalog(), diagnostics);
     if (!is_sound) {
-      spdlog::error("the cluster stays as it was\n{}", diagnostics.to_text());
+      spdlog::error("reload failed; keeping the current configuration\n{}", diagnostics.to_text());
       return;
     }
     if (const auto fits = host_->cluster().accepts(*setup); !fits) {
@@ -158,8 +159,8 @@ class Daemon {
       log_error(done.error());
       return;
     }
-    spdlog::info("the cluster's file was read again: {} nodes, policy {}",
-                 host_->cluster().nodes().size(), host_->cluster().setup().policy.text);
+    spdlog::info("reloaded the cluster file: {} nodes, policy {}", host_->cluster().nodes().size(),
+                 host_->cluster().setup().policy.text);
   }
 
   /// After an error the control jobs stay as they were.

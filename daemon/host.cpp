@@ -25,7 +25,7 @@ Result<core::Digest> random_secret() {
   core::Digest secret;
   const auto wanted = static_cast<ssize_t>(secret.bytes.size());
   if (::getrandom(secret.bytes.data(), secret.bytes.size(), 0) == wanted) return secret;
-  return io::system_error("read", "the system's random numbers", errno);
+  return io::system_error("read", "random bytes", errno);
 }
 
 }  // namespace
@@ -154,7 +154,7 @@ Result<void> Host::make_node_keys() {
 Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
   const auto key = node_keys_.find(node);
   if (key != node_keys_.end()) return key->second;
-  return core::make_error(core::ErrorCode::not_found, "no node is called '" + node + '\'');
+  return core::make_error(core::ErrorCode::not_found, "unknown node '" + node + '\'');
 }
 
 Result<void> Host::resume_replicas() {

@@ -270,7 +270,7 @@ void Host::examined(const core::ReplicaAttempt& key, const Result<Examined>& res
   fact.replica = key.replica;
   if (!result) {
     // A fault of this machine, such as a full disk: nobody is blamed for it, and it may pass.
-    spdlog::warn("the result of replica {} of job {} cannot be looked at: {}", key.replica.value,
+    spdlog::warn("cannot verify the result of replica {} of job {}: {}", key.replica.value,
                  key.job.value, result.error().message);
     const bool may_pass = result.error().code == core::ErrorCode::io;
     if (may_pass && ++examinations_failed_[key.job] < most_examinations) {

@@ -75,30 +75,30 @@ int run(int argc, char** argv) {
     return nexa::worker::run_node_delivery(argv[2], argv[3]);
   }
   CLI::App app(
-      "Runs a cluster of virtual nodes on this machine: jobs as replicas, compared,\n"
-      "decided, paid for. 'nexa' speaks to it.");
+      "Runs a cluster of virtual nodes on this machine. It runs each job as replicas, compares\n"
+      "their results, issues a verdict and settles credits. 'nexa' is its client.");
   app.set_version_flag("--version", version_text());
   DaemonOptions options;
   options.state = "/var/lib/nexad";
   options.socket = "/run/nexad/socket";
   options.cluster = "/etc/nexapod/cluster.yaml";
-  app.add_option("--state", options.state, "folder of journals, keys and results")
+  app.add_option("--state", options.state, "directory for the event log, ledger, keys and results")
       ->type_name("DIR")
       ->capture_default_str();
-  app.add_option("--socket", options.socket, "where clients connect")
+  app.add_option("--socket", options.socket, "Unix socket for client connections")
       ->type_name("PATH")
       ->capture_default_str();
-  app.add_option("--cluster", options.cluster, "the nodes, and the rules of validation and money")
+  app.add_option("--cluster", options.cluster, "cluster file: nodes, validation and credit rules")
       ->type_name("FILE")
       ->capture_default_str();
   app.add_flag("--private", options.for_one,
-               "serve the own user alone, and end with the process that started this one");
+               "serve only the current user, and exit with the parent process");
   bool check = false;
   app.add_flag("--check", check, "verify the state directory without changing it, and exit");
   app.add_flag("--replace-lost-keys", options.replace_lost_keys,
-               "create new keys for those that are missing, instead of refusing to start");
+               "replace missing keys instead of refusing to start");
   app.footer(
-      "SIGHUP reads the cluster's file again; SIGTERM ends the daemon, and what runs goes on.\n\n"
+      "SIGHUP reloads the cluster file. SIGTERM stops the daemon; running replicas continue.\n\n"
       "Examples:\n"
       "  nexad --cluster configs/local.yaml --state ~/nexad --socket ~/nexad/socket\n"
       "  nexad --check --state ~/nexad\n"

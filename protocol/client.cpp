@@ -32,8 +32,8 @@ bool is_trusted(std::uint32_t user) {
 }
 
 core::Error connection_lost() {
-  return make_error(ErrorCode::unreachable, "nexad ended the connection before it answered",
-                    "see its log; what was asked may have been done");
+  return make_error(ErrorCode::unreachable, "nexad closed the connection before responding",
+                    "see nexad's log; the request may have been executed");
 }
 
 }  // namespace
@@ -49,8 +49,8 @@ Result<Client> Client::connect(const std::string& path) {
   if (!is_trusted(peer->user)) {
     return make_error(
         ErrorCode::refused,
-        "the program that listens at '" + path + "' runs as user " + std::to_string(peer->user),
-        "only one of root, of the account 'nexa' or of your own is trusted");
+        "the process listening on '" + path + "' runs as UID " + std::to_string(peer->user),
+        "only root, the account 'nexa' and your own account are trusted");
   }
   return Client(*std::move(socket));
 }
@@ -70,7 +70,7 @@ Result<Client> Client::connect_remotely(const io::NodeLinkFile& nexad) {
 Result<void> Client::wait_for(short events) {
   while (true) {
     if (tick_ && !tick_()) {
-      return make_error(ErrorCode::conflict, "interrupted while nexad was asked");
+      return make_error(ErrorCode::conflict, "interrupted while waiting for nexad");
     }
     pollfd watched{.fd = channel_.descriptor(), .events = events, .revents = 0};
     const int ready = ::poll(&watched, 1, tick_ ? tick_ms : -1);
@@ -120,9 +120,9 @@ Result<Answer> Client::stream(std::string_view name, Json with,
     if (!reply) return std::move(reply).error();
     if (reply->id != request.id) {
       return make_error(ErrorCode::corrupt,
-                        "the answer is one to request " + std::to_string(reply->id) +
-                            " instead of " + std::to_string(request.id),
-                        "the program at the other end speaks another protocol");
+                        "invalid response from nexad: it is for request " +
+                            std::to_string(reply->id) + " instead of " + std::to_string(request.id),
+                        "the peer uses a different protocol");
     }
     if (reply->kind == Reply::Kind::error) {
       pointer_ = std::move(reply->error.pointer);

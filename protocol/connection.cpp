@@ -32,11 +32,11 @@ Error connection_error(const char* action, int error_number) {
   return make_error(ErrorCode::io,
                     std::string("cannot ") + action +
                         " the connection: " + std::generic_category().message(error_number),
-                    "the other side has most likely ended");
+                    "the peer has probably exited");
 }
 
 Error too_many_descriptors() {
-  return make_error(ErrorCode::corrupt, "more than one file came with a line",
+  return make_error(ErrorCode::corrupt, "received more than one file descriptor with a line",
                     "send at most one descriptor, with the first byte of its line");
 }
 
@@ -131,8 +131,8 @@ Result<void> LineChannel::take(std::string_view bytes, io::FileDescriptor descri
     const std::size_t length = end == std::string_view::npos ? bytes.size() : end + 1;
     if (unfinished_.text.size() + length > limits_.line_bytes) {
       return make_error(ErrorCode::limit_exceeded,
-                        "a line has more than " + std::to_string(limits_.line_bytes) + " bytes",
-                        "longer things are sent as files");
+                        "a line is longer than " + std::to_string(limits_.line_bytes) + " bytes",
+                        "send larger data as a file");
     }
     unfinished_.text.append(bytes.substr(0, length));
     bytes.remove_prefix(length);
@@ -172,13 +172,14 @@ Result<void> LineChannel::send(std::string line, io::FileDescriptor descriptor) 
   if (line.size() > limits_.line_bytes) {
     return make_error(
         ErrorCode::limit_exceeded,
-        "an answer of " + std::to_string(line.size()) + " bytes does not fit",
-        "ask for less; a line has at most " + std::to_string(limits_.line_bytes) + " bytes");
+        "a response of " + std::to_string(line.size()) + " bytes is too large",
+        "request less data; a line has at most " + std::to_string(limits_.line_bytes) + " bytes");
   }
   if (queue_.size() >= limits_.queue_lines || queued_bytes_ + line.size() > limits_.queue_bytes) {
-    return make_error(ErrorCode::limit_exceeded,
-                      std::to_string(queue_.size()) + " lines wait for a reader that does not read",
-                      "read what was asked for");
+    return make_error(
+        ErrorCode::limit_exceeded,
+        std::to_string(queue_.size()) + " lines are queued for a peer that is not reading",
+        "read the pending responses");
   }
   queued_bytes_ += line.size();
   if (descriptor.is_open()) ++queued_descriptors_;

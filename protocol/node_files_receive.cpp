@@ -37,12 +37,14 @@ constexpr std::uint64_t most_unwritten = std::uint64_t{64} << 20;
 core::Error refused_file(const std::string& name, const std::string& why) {
   std::string shown;
   for (const char c : std::string_view(name).substr(0, 120)) shown += c >= ' ' && c < 127 ? c : '?';
-  return make_error(ErrorCode::corrupt, "'" + shown + "' " + why, "no node sends such a file");
+  return make_error(ErrorCode::corrupt, "'" + shown + "' " + why,
+                    "a correctly working node does not send such a file");
 }
 
 core::Error no_room() {
-  return make_error(ErrorCode::limit_exceeded, "the disk of nexad has no room for the result",
-                    "the node keeps it until there is some");
+  return make_error(ErrorCode::limit_exceeded,
+                    "not enough disk space on nexad's machine for the result",
+                    "the node keeps the result until space is available");
 }
 
 /// A file that grows by what the stream brings.
@@ -114,7 +116,7 @@ class ReplicaReceiver {
     if (++entries_ > 2 * std::uint64_t{limits_.files} + 16) {
       return make_error(
           ErrorCode::limit_exceeded,
-          "the result has more than " + std::to_string(limits_.files) + " files and folders");
+          "the result has more than " + std::to_string(limits_.files) + " files and directories");
     }
     if (fields.has("file")) {
       const auto executable = entry.find("executable");
@@ -154,8 +156,8 @@ class ReplicaReceiver {
     if (!most) return most.error();
     if (size_ > *most) {
       return make_error(ErrorCode::limit_exceeded,
-                        "the result's file '" + name + "' has " + std::to_string(size_) +
-                            " bytes, and there is room for " + std::to_string(*most));
+                        "the result file '" + name + "' has " + std::to_string(size_) +
+                            " bytes, but there is space for only " + std::to_string(*most));
     }
     const auto place = name.find('/') == std::string::npos ? Result<Place>(Place{root_.get(), name})
                                                            : place_of(name);
@@ -171,8 +173,9 @@ class ReplicaReceiver {
   /// One more part of a file with holes.
   Result<void> take_part(JsonFields& fields) {
     const std::uint64_t at = fields.number("at");
-    if (!file_ || at < at_ || at >= size_) fields.fail("at", "behind what came of the file");
-    if (fields.number("bytes") == 0) fields.fail("bytes", "a number from 1 on");
+    if (!file_ || at < at_ || at >= size_)
+      fields.fail("at", "an offset after the data already received");
+    if (fields.number("bytes") == 0) fields.fail("bytes", "a positive integer");
     at_ = at;
     if (fields.error()) return *fields.error();
     return take_bytes(fields);
@@ -201,7 +204,8 @@ class ReplicaReceiver {
     if (name == "commit.json" || name == "reveal.json" || name == "failed.json") {
       return most_record_bytes;
     }
-    if (name.find('/') == std::string::npos) return refused_file(name, "has no place in a result");
+    if (name.find('/') == std::string::npos)
+      return refused_file(name, "is not allowed in a result");
     const std::uint64_t left = limits_.disk_bytes - output_bytes_;
     output_bytes_ += std::min(size_, left);
     return left;
@@ -215,7 +219,7 @@ class ReplicaReceiver {
     std::string leaf = name.substr(above.size() + (above.empty() ? 0 : 1));
     if (!is_plain_part(leaf) || name.size() >= PATH_MAX ||
         (above != outputs_folder && !above.starts_with("outputs/"))) {
-      return refused_file(name, "is no path below the outputs");
+      return refused_file(name, "is not a path in the outputs directory");
     }
     if (above != parent_name_ || !parent_.is_open()) {
       auto opened = open_folder(above);
@@ -232,11 +236,12 @@ class ReplicaReceiver {
     while (true) {
       const std::size_t slash = rest.find('/');
       const std::string part(rest.substr(0, slash));
-      if (!is_plain_part(part)) return refused_file(name, "is no path below the outputs");
+      if (!is_plain_part(part)) return refused_file(name, "is not a path in the outputs directory");
       const int above = folder.is_open() ? folder.get() : root_.get();
       folder = io::FileDescriptor(
           ::openat(above, part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-      if (!folder.is_open()) return refused_file(name, "lies in no folder that was sent before");
+      if (!folder.is_open())
+        return refused_file(name, "is not in a directory that was sent earlier");
       if (slash == std::string_view::npos) return folder;
       rest.remove_prefix(slash + 1);
     }
@@ -248,11 +253,11 @@ class ReplicaReceiver {
 
   [[nodiscard]] Result<void> check_whole() const {
     if (has_failure_ != (has_commit_ && has_reveal_)) return {};
-    return make_error(ErrorCode::corrupt, "the result is neither one nor a failure",
+    return make_error(ErrorCode::corrupt, "the upload is neither a result nor a failure report",
                       "a node sends commit.json and reveal.json, or failed.json");
   }
 
-  const std::string what_ = "the result's file";
+  const std::string what_ = "the result file";
   NodeStream& stream_;
   io::FileDescriptor root_;
   const TaskLimits& limits_;
@@ -290,7 +295,7 @@ Result<void> receive_replica_files(NodeStream& stream, const std::string& folder
 Result<void> receive_input(NodeStream& stream, const TaskInput& input) {
   const auto message = read_message(stream);
   if (!message) return message.error();
-  const std::string what = "the input's line";
+  const std::string what = "the input header";
   JsonFields fields(*message, what, "");
   const std::uint64_t count = fields.number("bytes");
   if (fields.error()) return *fields.error();
@@ -308,8 +313,8 @@ Result<void> receive_input(NodeStream& stream, const TaskInput& input) {
   if (!received) return received;
   if (digest.finish() == input.sha256) return {};
   return make_error(ErrorCode::corrupt,
-                    "the input '" + input.name + "' came with another digest than the task says",
-                    "nexad's copy of it was changed, or the connection was");
+                    "the input '" + input.name + "' does not match the digest in the task",
+                    "the input was modified in nexad's storage or in transit");
 }
 
 }  // namespace nexa::protocol

@@ -38,7 +38,7 @@ Result<OpenFile> open_to_send(const std::string& path) {
     return io::system_error("open", path, errno);
   }
   if (S_ISREG(opened.status.st_mode)) return opened;
-  return core::make_error(core::ErrorCode::io, "'" + path + "' is no file");
+  return core::make_error(core::ErrorCode::io, "'" + path + "' is not a regular file");
 }
 
 bool has_holes(const struct stat& status) {
@@ -78,7 +78,7 @@ class FolderSender {
     for (; !error && at != fs::directory_iterator(); at.increment(error)) {
       if (auto sent = send(name + '/' + at->path().filename().string()); !sent) return sent;
     }
-    if (error) return io::system_error("read the folder", path, error.value());
+    if (error) return io::system_error("read the directory", path, error.value());
     return {};
   }
 

@@ -53,7 +53,8 @@ core::Error error_of(const Json& message) {
     const auto found = error->find(name);
     return found != error->end() && found->is_string() ? found->get<std::string>() : std::string();
   };
-  if (!error->is_object()) return make_error(ErrorCode::corrupt, "the other side gave up");
+  if (!error->is_object())
+    return make_error(ErrorCode::corrupt, "the peer reported an unspecified error");
   return make_error(core::error_code_of(text("code")).value_or(ErrorCode::internal),
                     text("message"), text("hint"));
 }
@@ -67,9 +68,9 @@ std::string text_of_node(const std::string& address, const std::string& challeng
 /// Root may speak for both sides, and this user for this one.
 Result<void> check_user(std::uint32_t found, std::uint32_t user) {
   if (found == 0 || found == user) return {};
-  return make_error(
-      ErrorCode::refused, "a credential is of user " + std::to_string(found),
-      user == 0 ? "nodes speak to nexad as root" : "'nexad_user' says which user nexad runs as");
+  return make_error(ErrorCode::refused, "the credential belongs to UID " + std::to_string(found),
+                    user == 0 ? "nodes must connect to nexad as root"
+                              : "set 'nexad_user' to the user that runs nexad");
 }
 
 }  // namespace
@@ -77,15 +78,16 @@ Result<void> check_user(std::uint32_t found, std::uint32_t user) {
 Result<void> check_link_version(std::uint64_t version) {
   if (version == link_version) return {};
   return make_error(ErrorCode::unsupported,
-                    "the other side speaks version " + std::to_string(version) +
-                        " of the link, and this one version " + std::to_string(link_version),
+                    "the peer uses version " + std::to_string(version) +
+                        " of the node protocol, but this program uses version " +
+                        std::to_string(link_version),
                     "install the same version of nexapod on both machines");
 }
 
 Result<std::string> new_challenge() {
   std::array<std::uint8_t, challenge_bytes> bytes{};
   if (::getrandom(bytes.data(), bytes.size(), 0) != std::ssize(bytes)) {
-    return io::system_error("read", "the system's random numbers", errno);
+    return io::system_error("read", "random bytes", errno);
   }
   return core::to_hex(bytes);
 }
@@ -112,7 +114,8 @@ Result<Json> read_message(NodeStream& stream, std::size_t most_bytes) {
   if (!line) return line.error();
   auto message = io::parse_strict_json(*line, "the message");
   if (!message) return message;
-  if (!message->is_object()) return make_error(ErrorCode::corrupt, "the message is no object");
+  if (!message->is_object())
+    return make_error(ErrorCode::corrupt, "the message is not a JSON object");
   if (message->contains("error")) return error_of(*message);
   return message;
 }
@@ -130,11 +133,11 @@ Result<Introduction> hear_caller(NodeStream& stream) {
 Result<std::string> hear_nexad(NodeStream& stream) {
   const auto message = read_message(stream);
   if (!message) return message.error();
-  const std::string what = "nexad's greeting";
+  const std::string what = "nexad's handshake";
   JsonFields greeting(*message, what, "");
   const std::uint64_t version = greeting.number("nexad");
   const std::string challenge = greeting.text("challenge");
-  if (!is_challenge(challenge)) greeting.fail("challenge", "32 bytes in hexadecimal digits");
+  if (!is_challenge(challenge)) greeting.fail("challenge", "32 bytes in hexadecimal");
   if (greeting.error()) return *greeting.error();
   if (auto same = check_link_version(version); !same) return same.error();
   return challenge;
@@ -146,15 +149,15 @@ Result<std::uint32_t> user_of_credential(io::CredentialService& credentials,
   const auto read = credentials.decode(credential);
   if (!read) return read.error();
   if (read->payload == payload) return read->user;
-  return make_error(ErrorCode::refused, "a credential was made for another connection",
-                    "nexad must be called at an address of its own machine, and by no proxy");
+  return make_error(ErrorCode::refused, "the credential was issued for another connection",
+                    "connect to an address of nexad's own machine, without a proxy");
 }
 
 Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialService& credentials,
                                          const std::string& payload) {
   const auto message = read_message(stream);
   if (!message) return message.error();
-  const std::string what = "nexad's answer";
+  const std::string what = "nexad's response";
   JsonFields answer(*message, what, "");
   const std::string credential = answer.text("credential");
   if (answer.error()) return *answer.error();
@@ -163,14 +166,14 @@ Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialServi
 
 Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
                                  io::CredentialService& credentials, const KeyOfNode& key_of) {
-  const std::string what = "the node's greeting";
+  const std::string what = "the node's handshake";
   JsonFields fields(said.message, what, "");
   const std::string name = fields.text("node");
   const std::string nodes = fields.text("challenge");
   const auto signature = signature_of(fields.text("signature"));
   const std::string credential = fields.text("credential");
-  if (!is_challenge(nodes)) fields.fail("challenge", "32 bytes in hexadecimal digits");
-  if (!signature) fields.fail("signature", "64 bytes in hexadecimal digits");
+  if (!is_challenge(nodes)) fields.fail("challenge", "32 bytes in hexadecimal");
+  if (!signature) fields.fail("signature", "64 bytes in hexadecimal");
   if (fields.error()) return *fields.error();
   const std::string payload = text_of_node(address_of_nexad(stream, ::getsockname), said.challenge);
   const auto user = user_of_credential(credentials, credential, payload);
@@ -180,9 +183,10 @@ Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
   if (!key) return key.error();
   const std::string text = signed_text(said.challenge, nodes, name);
   if (!io::verify(*key, core::bytes_of(text), *signature)) {
-    return make_error(ErrorCode::refused,
-                      "who speaks for node '" + name + "' has not signed with its key",
-                      "the key file of a node must be the one that nexad knows it by");
+    return make_error(
+        ErrorCode::refused,
+        "authentication of node '" + name + "' failed: the handshake is not signed with its key",
+        "the node's key file must match the key that nexad has for it");
   }
   const auto own = credentials.encode(std::string(nexad_greeting) + nodes);
   if (!own) return own.error();

@@ -29,7 +29,7 @@ constexpr std::uint64_t bytes_per_patience = std::uint64_t{1} << 20;
 
 core::Error lost_connection(const std::string& why) {
   return make_error(ErrorCode::unreachable, "the connection was lost: " + why,
-                    "what was not confirmed is sent again");
+                    "unacknowledged data is sent again");
 }
 
 core::Error lost_connection(int error_number) {
@@ -41,7 +41,7 @@ using Addresses = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
 Result<Addresses> addresses_of(const std::string& address, int flags) {
   const std::size_t colon = address.rfind(':');
   if (colon == std::string::npos || colon == 0 || colon + 1 == address.size()) {
-    return make_error(ErrorCode::invalid_argument, "'" + address + "' is no host and port",
+    return make_error(ErrorCode::invalid_argument, "'" + address + "' is not of the form HOST:PORT",
                       "write it as head.example.org:7310");
   }
   std::string host = address.substr(0, colon);
@@ -54,7 +54,7 @@ Result<Addresses> addresses_of(const std::string& address, int flags) {
       ::getaddrinfo(host.c_str(), address.substr(colon + 1).c_str(), &wanted, &found);
   if (status == 0) return Addresses(found, ::freeaddrinfo);
   return make_error(ErrorCode::not_found,
-                    "the host of '" + address + "' is not known: " + ::gai_strerror(status));
+                    "cannot resolve the host of '" + address + "': " + ::gai_strerror(status));
 }
 
 io::FileDescriptor socket_for(const addrinfo& address) {
@@ -90,7 +90,7 @@ NodeStream::NodeStream(io::FileDescriptor socket, core::Duration patience)
 Result<void> NodeStream::wait_for(short events, Clock::time_point until) const {
   while (true) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now()).count();
-    if (left <= 0) return lost_connection("the other side is too slow");
+    if (left <= 0) return lost_connection("timed out waiting for the peer");
     pollfd polled{socket_.get(), events, 0};
     constexpr long long longest = 60'000;
     const int count = ::poll(&polled, 1, static_cast<int>(std::min<long long>(left, longest)));
@@ -110,7 +110,7 @@ Result<void> NodeStream::fill(Clock::time_point until) {
       end_ = static_cast<std::size_t>(count);
       return {};
     }
-    if (count == 0) return lost_connection("the other side has ended it");
+    if (count == 0) return lost_connection("closed by the peer");
     if (errno == EINTR) continue;
     if (errno != EAGAIN) return lost_connection(errno);
     if (auto ready = wait_for(POLLIN, until); !ready) return ready;
@@ -132,7 +132,7 @@ Result<std::string> NodeStream::read_line(std::size_t most) {
     const std::string_view piece = there.substr(0, end);
     if (line.size() + piece.size() > most) {
       return make_error(ErrorCode::limit_exceeded,
-                        "a line has more than " + std::to_string(most) + " bytes");
+                        "a line is longer than " + std::to_string(most) + " bytes");
     }
     line += piece;
     begin_ += piece.size();
@@ -204,13 +204,13 @@ Result<io::FileDescriptor> listen_for_nodes(const std::string& address) {
   const auto addresses = addresses_of(address, AI_PASSIVE);
   if (!addresses) return addresses.error();
   io::FileDescriptor socket = socket_for(**addresses);
-  if (!socket.is_open()) return io::system_error("make a socket for", address, errno);
+  if (!socket.is_open()) return io::system_error("create a socket for", address, errno);
   // The port of a daemon that has just ended can be had at once.
   set_option(socket.get(), SOL_SOCKET, SO_REUSEADDR, 1);
   if (::bind(socket.get(), (*addresses)->ai_addr, (*addresses)->ai_addrlen) != 0 ||
       ::listen(socket.get(), SOMAXCONN) != 0) {
-    if (errno != EADDRINUSE) return io::system_error("listen at", address, errno);
-    return make_error(ErrorCode::conflict, "another program listens at '" + address + "'",
+    if (errno != EADDRINUSE) return io::system_error("listen on", address, errno);
+    return make_error(ErrorCode::conflict, "another process is listening on '" + address + "'",
                       "stop it, or choose another port");
   }
   return socket;
@@ -259,8 +259,9 @@ Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Du
     if (status == 0) return socket;
     reason = std::generic_category().message(status);
   }
-  return make_error(ErrorCode::unreachable, "no nexad answers at '" + address + "': " + reason,
-                    "nexad must run there, and listen for nodes");
+  return make_error(ErrorCode::unreachable,
+                    "cannot connect to nexad at '" + address + "': " + reason,
+                    "check that nexad is running there and listening for nodes");
 }
 
 }  // namespace nexa::protocol

@@ -29,13 +29,13 @@ Result<Json> parse_object(std::string_view line, const char* what) {
   if (line.size() >= most_line_bytes) {
     return make_error(ErrorCode::limit_exceeded,
                       std::string(what) + " has " + std::to_string(line.size()) + " bytes",
-                      "a line has less than " + std::to_string(most_line_bytes));
+                      "a line must be shorter than " + std::to_string(most_line_bytes) + " bytes");
   }
   auto document = io::parse_strict_json(line, what, line_limits);
   if (!document) return std::move(document).error();
   if (!document->is_object()) {
-    return make_error(ErrorCode::corrupt, std::string(what) + " is no JSON object",
-                      "it begins with '{'");
+    return make_error(ErrorCode::corrupt, std::string(what) + " is not a JSON object",
+                      "it must begin with '{'");
   }
   return document;
 }
@@ -43,8 +43,8 @@ Result<Json> parse_object(std::string_view line, const char* what) {
 Result<std::uint64_t> id_of(const Json& document, const char* what) {
   const auto id = document.find("id");
   if (id == document.end() || !id->is_number_unsigned()) {
-    return make_error(ErrorCode::corrupt, std::string(what) + " has no number 'id'",
-                      "it is a whole number from 0 on");
+    return make_error(ErrorCode::corrupt, std::string(what) + " has no valid 'id'",
+                      "'id' must be a non-negative integer");
   }
   return id->get<std::uint64_t>();
 }
@@ -86,22 +86,22 @@ Result<Request> parse_request(std::string_view line) {
                         "the request's member '" + name + "' is " +
                             (known ? std::string("a ") + value.type_name() +
                                          (value.is_string() ? " that names no call" : "")
-                                   : std::string("not known")),
+                                   : std::string("unknown")),
                         "a request is {\"id\":NUMBER,\"call\":\"NAME\",\"with\":{…}}");
     }
   }
   if (request.call.empty()) {
-    return make_error(ErrorCode::invalid_argument, "the request names no 'call'",
+    return make_error(ErrorCode::invalid_argument, "the request has no 'call'",
                       "a request is {\"id\":NUMBER,\"call\":\"NAME\",\"with\":{…}}");
   }
   return request;
 }
 
 Result<Reply> parse_reply(std::string_view line) {
-  auto document = parse_object(line, "the answer");
+  auto document = parse_object(line, "the response");
   if (!document) return std::move(document).error();
   Reply reply;
-  const auto id = id_of(*document, "the answer");
+  const auto id = id_of(*document, "the response");
   if (!id) return id.error();
   reply.id = *id;
   const std::pair<const char*, Reply::Kind> kinds[] = {{"result", Reply::Kind::result},
@@ -118,8 +118,8 @@ Result<Reply> parse_reply(std::string_view line) {
     }
     return reply;
   }
-  return make_error(ErrorCode::corrupt, "the answer has neither a result nor an event or an error",
-                    "the program at the other end speaks another protocol");
+  return make_error(ErrorCode::corrupt, "the response has no result, event or error",
+                    "the peer uses a different protocol");
 }
 
 std::string to_line(const Request& request) {

@@ -56,7 +56,7 @@ Result<std::unique_ptr<RemoteClient>> RemoteClient::connect(const std::string& a
   remote.set_patience(patience_with_relay);
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("make", "a socket", errno);
+    return io::system_error("create", "a socket", errno);
   }
   return std::unique_ptr<RemoteClient>(new RemoteClient(
       std::move(remote), io::FileDescriptor(ends[0]), io::FileDescriptor(ends[1])));

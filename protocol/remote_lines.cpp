@@ -55,7 +55,7 @@ class ReceivedFile {
     std::string path = folder_ + "/nexa-XXXXXX";
     file_.reset(::mkostemp(path.data(), O_CLOEXEC));
     if (!file_.is_open()) {
-      fault_ = io::system_error("make a file in", folder_, errno);
+      fault_ = io::system_error("create a file in", folder_, errno);
       return;
     }
     ::unlink(path.c_str());
@@ -79,9 +79,9 @@ class ReceivedFile {
   void keep(std::string_view piece) {
     if (!has_room(file_.get(), left_, false)) {
       fault_ = make_error(ErrorCode::limit_exceeded,
-                          "there is no room in '" + folder_ + "' for a file of " +
-                              std::to_string(left_ >> 20U) + " MiB on its way between machines",
-                          "make room there, or name a larger place by $TMPDIR");
+                          "not enough space in '" + folder_ + "' to transfer a file of " +
+                              std::to_string(left_ >> 20U) + " MiB between machines",
+                          "free space there, or set $TMPDIR to a directory with more space");
     }
     if (!fault_ && !io::write_all(file_.get(), piece)) {
       fault_ = io::system_error("write to", folder_, errno);
@@ -169,7 +169,8 @@ class LineRelay {
     const char* const end = line->data() + line->size();
     const auto read = std::from_chars(line->data() + file_line_begin.size(), end, bytes);
     if (read.ec != std::errc{} || std::string_view(read.ptr, end) != "}") {
-      return make_error(ErrorCode::corrupt, "'" + line->substr(0, 40) + "' announces no file");
+      return make_error(ErrorCode::corrupt,
+                        "'" + line->substr(0, 40) + "' is not a valid file header");
     }
     line = remote_.read_line(most_line_bytes);
     if (!line) return line.error();

@@ -35,12 +35,12 @@ bool is_of_user(const Introduction& said) {
 
 Result<std::uint32_t> receive_user(NodeStream& stream, const Introduction& said,
                                    io::CredentialService& credentials) {
-  const std::string what = "the user's greeting";
+  const std::string what = "the user's handshake";
   JsonFields fields(said.message, what, "");
   const std::uint64_t version = fields.number("user");
   const std::string challenge = fields.text("challenge");
   const std::string credential = fields.text("credential");
-  if (!is_challenge(challenge)) fields.fail("challenge", "32 bytes in hexadecimal digits");
+  if (!is_challenge(challenge)) fields.fail("challenge", "32 bytes in hexadecimal");
   if (fields.error()) return *fields.error();
   if (auto same = check_link_version(version); !same) return same.error();
   const std::string address = address_of_nexad(stream, ::getsockname);
@@ -69,8 +69,8 @@ Result<void> introduce_user(NodeStream& stream, io::CredentialService& credentia
   if (!user) return user.error();
   if (identity.may_be_nexad(*user)) return {};
   return make_error(ErrorCode::refused,
-                    "the program that listens there runs as user " + std::to_string(*user),
-                    "only root, the account 'nexa', your own, and the 'nexad_user' of "
+                    "the process listening on that address runs as UID " + std::to_string(*user),
+                    "only root, the account 'nexa', your own account and the 'nexad_user' in "
                     "/etc/nexapod/client.yaml are trusted");
 }
 

@@ -79,7 +79,7 @@ void fields(JsonRecord& json, ReplicaTask& task) {
   json.field("command", task.command);
   json.field("script", task.script);
   json.require(task.command.empty() != task.script.empty(), "command",
-               "empty exactly if there is a script");
+               "empty if and only if there is a script");
   json.field("container", task.container);
   json.field("images", task.images);
   json.list("environment", task.environment, variable_fields);

@@ -33,11 +33,11 @@ Result<SocketAddress> address_of(const std::string& path) {
   const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
   found.name = slash == std::string::npos ? path : path.substr(slash + 1);
   found.folder = io::FileDescriptor(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!found.folder.is_open()) return io::system_error("open the folder", folder, errno);
+  if (!found.folder.is_open()) return io::system_error("open the directory", folder, errno);
   const std::string text = "/proc/self/fd/" + std::to_string(found.folder.get()) + '/' + found.name;
   if (found.name.empty() || text.size() >= sizeof(found.address.sun_path)) {
-    return make_error(ErrorCode::invalid_argument, "'" + path + "' cannot be a socket's name",
-                      "its last part has 1 to 80 bytes");
+    return make_error(ErrorCode::invalid_argument, "'" + path + "' is not a valid socket path",
+                      "its last component must have 1 to 80 bytes");
   }
   found.address.sun_family = AF_UNIX;
   std::memcpy(found.address.sun_path, text.c_str(), text.size() + 1);
@@ -54,14 +54,14 @@ Result<void> clear_stale_socket(const SocketAddress& at, const std::string& path
   struct stat status {};
   if (::fstatat(at.folder.get(), at.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
     if (errno == ENOENT) return {};
-    return io::system_error("look at", path, errno);
+    return io::system_error("stat", path, errno);
   }
   if (!S_ISSOCK(status.st_mode)) {
-    return make_error(ErrorCode::conflict, "'" + path + "' is there and is no socket",
+    return make_error(ErrorCode::conflict, "'" + path + "' exists and is not a socket",
                       "choose another path with --socket");
   }
   if (connect_to(path)) {
-    return make_error(ErrorCode::conflict, "another program listens at '" + path + "'",
+    return make_error(ErrorCode::conflict, "another process is listening on '" + path + "'",
                       "stop it, or choose another path with --socket");
   }
   if (::unlinkat(at.folder.get(), at.name.c_str(), 0) != 0 && errno != ENOENT) {
@@ -76,7 +76,7 @@ Result<PeerCredentials> peer_of(int socket) {
   ucred found{};
   socklen_t size = sizeof(found);
   if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &found, &size) != 0) {
-    return make_error(ErrorCode::io, "cannot ask who is at the other end: " +
+    return make_error(ErrorCode::io, "cannot get the peer's credentials: " +
                                          std::generic_category().message(errno));
   }
   return PeerCredentials{.user = found.uid, .group = found.gid, .process = found.pid};
@@ -87,7 +87,7 @@ Result<io::FileDescriptor> listen_at(const std::string& path, unsigned mode) {
   if (!at) return at.error();
   if (auto cleared = clear_stale_socket(*at, path); !cleared) return cleared.error();
   io::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.is_open()) return io::system_error("make a socket for", path, errno);
+  if (!socket.is_open()) return io::system_error("create a socket for", path, errno);
   // Nobody can connect before it listens, so the mode is set in time.
   if (::bind(socket.get(), as_generic(at->address), sizeof(at->address)) != 0) {
     return io::system_error("bind a socket to", path, errno);
@@ -95,16 +95,16 @@ Result<io::FileDescriptor> listen_at(const std::string& path, unsigned mode) {
   if (::fchmodat(at->folder.get(), at->name.c_str(), static_cast<mode_t>(mode), 0) != 0) {
     return io::system_error("set the mode of", path, errno);
   }
-  if (::listen(socket.get(), SOMAXCONN) != 0) return io::system_error("listen at", path, errno);
+  if (::listen(socket.get(), SOMAXCONN) != 0) return io::system_error("listen on", path, errno);
   return socket;
 }
 
 Result<io::FileDescriptor> connect_to(const std::string& path) {
   const auto unreachable = [&path](int error_number) {
-    return make_error(
-        ErrorCode::unreachable,
-        "no nexad answers at '" + path + "': " + std::generic_category().message(error_number),
-        "start nexad, or name its socket with --socket or $NEXA_SOCKET");
+    return make_error(ErrorCode::unreachable,
+                      "cannot connect to nexad at '" + path +
+                          "': " + std::generic_category().message(error_number),
+                      "start nexad, or specify its socket with --socket or $NEXA_SOCKET");
   };
   const auto at = address_of(path);
   if (!at) {
@@ -112,7 +112,7 @@ Result<io::FileDescriptor> connect_to(const std::string& path) {
     return unreachable(ENOENT);
   }
   io::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!socket.is_open()) return io::system_error("make a socket for", path, errno);
+  if (!socket.is_open()) return io::system_error("create a socket for", path, errno);
   if (::connect(socket.get(), as_generic(at->address), sizeof(at->address)) != 0) {
     return unreachable(errno);
   }

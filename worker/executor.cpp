@@ -338,7 +338,7 @@ class Executor {
     protocol::ReplicaReveal reveal;
     reveal.result = tree.digest;
     if (::getrandom(reveal.salt.data(), reveal.salt.size(), 0) != std::ssize(reveal.salt)) {
-      return failure_of_node(io::system_error("read", "the system's random numbers", errno));
+      return failure_of_node(io::system_error("read", "random bytes", errno));
     }
     auto envelope = sign_result(std::move(attestation), key);
     if (!envelope) return failure_of_outputs(envelope.error(), folder_.file("outputs"));

@@ -123,7 +123,7 @@ void ForkServer::close() {
 Result<void> ForkServer::open() {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("make", "a socket", errno);
+    return io::system_error("create", "a socket", errno);
   }
   socket_.reset(ends[0]);
   const io::FileDescriptor theirs(ends[1]);
@@ -139,7 +139,8 @@ Result<void> ForkServer::open() {
 Result<io::Subprocess> ForkServer::start(std::string_view mode, const std::string& folder,
                                          const std::string& output) {
   const std::string request = to_request(mode, folder, output);
-  if (request.size() > longest_request) return io::system_error("start for", folder, ENAMETOOLONG);
+  if (request.size() > longest_request)
+    return io::system_error("start a process for", folder, ENAMETOOLONG);
   // A server that somebody has killed is noticed only when it is asked.
   constexpr int most_servers = 2;
   int reason = 0;
@@ -152,13 +153,13 @@ Result<io::Subprocess> ForkServer::start(std::string_view mode, const std::strin
         ::send(socket_.get(), request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
     const ssize_t got = asked ? ::recv(socket_.get(), &number, sizeof number, 0) : -1;
     if (got == sizeof number) {
-      if (number < 0) return io::system_error("start for", folder, -number);
+      if (number < 0) return io::system_error("start a process for", folder, -number);
       return io::Subprocess::adopt(number);
     }
     reason = got == 0 ? ECONNRESET : errno;
     close();
   }
-  return io::system_error("ask the fork server for", folder, reason);
+  return io::system_error("reach the fork server for", folder, reason);
 }
 
 int serve_forks(int count, char** arguments, ChildMain run_child) {

@@ -48,7 +48,7 @@ Result<protocol::ReplicaTask> NodeClient::fetch_task(const core::ReplicaAttempt&
   const std::string what = "the task";
   io::JsonFields fields(*message, what, "");
   const std::uint64_t size = fields.number("bytes");
-  if (size > most_task_text) fields.fail("bytes", "a number up to 64 MiB");
+  if (size > most_task_text) fields.fail("bytes", "a size of at most 64 MiB");
   if (fields.error()) return *fields.error();
   std::string text;
   auto received = stream_.read_bytes(size, [&text](std::string_view bytes) {
@@ -74,7 +74,7 @@ Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {
   if (!sent) return reason_of(sent.error());
   auto answer = protocol::read_message(stream_);
   if (!answer) return answer.error();
-  const std::string what = "nexad's answer";
+  const std::string what = "nexad's response";
   io::JsonFields fields(*answer, what, "");
   const Json& wanted = fields.array("send");
   if (fields.error()) return *fields.error();
@@ -83,7 +83,9 @@ Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {
       return key == to_text(one.replica);
     });
     if (result == results.end()) {
-      return core::make_error(ErrorCode::corrupt, "nexad wants what nobody has offered");
+      return core::make_error(
+          ErrorCode::corrupt,
+          "invalid response from nexad: it requests a result that was not offered");
     }
     sent = protocol::send_replica_files(stream_, result->folder);
     if (!sent) return reason_of(sent.error());
@@ -93,7 +95,8 @@ Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {
   answer = protocol::read_message(stream_);
   if (!answer) return answer.error();
   if (answer->contains("taken")) return {};
-  return core::make_error(ErrorCode::corrupt, "nexad does not say that it has the results");
+  return core::make_error(ErrorCode::corrupt,
+                          "invalid response from nexad: missing upload acknowledgement");
 }
 
 }  // namespace nexa::worker

@@ -135,7 +135,7 @@ Result<SpoolEntry> take_entry(const std::string& spool, const core::ReplicaAttem
     if (*entry) return std::move(**entry);
     if (Clock::now() > end) {
       return core::make_error(ErrorCode::conflict,
-                              "another process runs replica " + to_text(replica) + " here");
+                              "replica " + to_text(replica) + " is already running on this node");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
@@ -203,7 +203,7 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
     }
   }
   if (*status < 0) {
-    std::fprintf(stderr, "nexad: signal %d has killed the executor\n", -*status);
+    std::fprintf(stderr, "nexad: the executor was killed by signal %d\n", -*status);
   }
   return *status == 0;
 }
@@ -271,7 +271,7 @@ int deliver(const Node& node, const SpoolEntry& entry) {
     entry.remove();
   } else {
     say(done.error());
-    std::fprintf(stderr, "nexad: the result stays in '%s' until it is handed in\n",
+    std::fprintf(stderr, "nexad: the result stays in '%s' until it is uploaded\n",
                  node.link.spool.c_str());
     // These say that there is nothing in the spool.
     if (status == exit_try_again || status == exit_killed) return exit_no_success;
@@ -363,7 +363,8 @@ int run_node_replica(const std::string& config, const std::string& replica,
                      const std::string& name) {
   const auto key = core::parse_replica_attempt(replica);
   if (!key) {
-    std::fprintf(stderr, "nexad: '%s' names no replica, as 12.1.0 does\n", replica.c_str());
+    std::fprintf(stderr, "nexad: invalid replica ID '%s'; expected one such as 12.1.0\n",
+                 replica.c_str());
     return exit_wrong_call;
   }
   const auto node = Node::open(config, name);

@@ -88,7 +88,7 @@ Result<std::vector<core::ReplicaAttempt>> replicas_in(const std::string& spool) 
     if (const auto key = core::parse_replica_attempt(at->path().filename().string()))
       keys.push_back(*key);
   }
-  if (error) return io::system_error("read the folder", spool, error.value());
+  if (error) return io::system_error("read the directory", spool, error.value());
   std::sort(keys.begin(), keys.end());
   return keys;
 }

@@ -70,35 +70,36 @@ protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
       failure.message =
           with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome) +
           likely_cause(outcome, limits);
-      failure.hint = outcome.status == 126 || outcome.status == 127
-                         ? "a command must be a program of this machine's /usr, or an input that "
-                           "is declared as executable"
-                         : "all that it printed is in its stdout and stderr";
+      failure.hint =
+          outcome.status == 126 || outcome.status == 127
+              ? "a command must be a program under this machine's /usr, or an input that "
+                "is declared as executable"
+              : "see the job's stdout and stderr for its full output";
       break;
     case io::JobEnd::signalled:
       failure.how = protocol::FailedHow::signal;
       failure.message =
           with_last_words("the job was killed by " + signal_text(outcome.status), outcome) +
           likely_cause(outcome, limits);
-      failure.hint = "all that it printed is in its stdout and stderr";
+      failure.hint = "see the job's stdout and stderr for its full output";
       break;
     case io::JobEnd::wall_limit:
       failure.how = protocol::FailedHow::wall_limit;
       failure.message =
           fmt::format("the job was killed after its time limit of {}", io::to_text(limits.wall));
-      failure.hint = "give it more time, or less to do";
+      failure.hint = "raise the time limit, or reduce the job's work";
       break;
     case io::JobEnd::memory_limit:
       failure.how = protocol::FailedHow::memory_limit;
       failure.message =
           fmt::format("the job exceeded its memory limit of {} (raise resources.memory)",
                       io::memory_text(limits.memory_bytes >> 10U));
-      failure.hint = "give it more memory, or let it use less";
+      failure.hint = "raise the memory limit, or reduce the job's memory use";
       break;
     case io::JobEnd::disk_limit:
       failure.how = protocol::FailedHow::disk_limit;
       failure.message = with_last_words(disk_limit_text(outcome.disk, limits), outcome);
-      failure.hint = "give it more disk or files, or let it write less to /work and /tmp";
+      failure.hint = "raise the disk or file limit, or write less to /work and /tmp";
       break;
     case io::JobEnd::cancelled:
       failure = failure_by_cancellation();
@@ -152,8 +153,8 @@ protocol::ReplicaFailure failure_of_missing_output(const std::string& path) {
           .exit_status = 0,
           .message = "the job exited with status 0, but left no '" + path + "'",
           .hint =
-              "outputs are paths below its working folder /work; one that is not always there "
-              "can be declared as optional",
+              "output paths are relative to the working directory /work; declare an output as "
+              "optional if the job does not always create it",
           .usage = {}};
 }
 

@@ -16,7 +16,7 @@ using core::Result;
 
 core::Error held_folder(const std::string& path, const std::string& why) {
   return core::make_error(core::ErrorCode::conflict, "the replica in '" + path + "' " + why,
-                          "a replica is executed once; another attempt gets another folder");
+                          "a replica is executed once; each attempt has its own directory");
 }
 
 }  // namespace
@@ -33,7 +33,8 @@ Result<ReplicaFolder> ReplicaFolder::take(const std::string& path) {
     return io::system_error("lock", name, errno);
   }
   for (const char* const end : {"/commit.json", "/failed.json"}) {
-    if (::access((folder + end).c_str(), F_OK) == 0) return held_folder(folder, "has ended before");
+    if (::access((folder + end).c_str(), F_OK) == 0)
+      return held_folder(folder, "has already ended");
   }
   const bool is_written = ::ftruncate(lock.get(), 0) == 0 &&
                           io::write_all(lock.get(), std::to_string(::getpid()) + '\n');

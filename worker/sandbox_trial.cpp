@@ -31,8 +31,10 @@ core::Error unable(const std::string& report) {
   const std::size_t end = std::min(report.find('\n'), report.size());
   std::string hint = report.substr(std::min(end + 1, report.size()));
   while (hint.ends_with('\n')) hint.pop_back();
-  const std::string why = end == 0 ? "the trial ended without a word" : report.substr(0, end);
-  return core::make_error(core::ErrorCode::unsupported, "jobs cannot be run here: " + why, hint);
+  const std::string why =
+      end == 0 ? "the sandbox test exited without a message" : report.substr(0, end);
+  return core::make_error(core::ErrorCode::unsupported, "cannot run jobs on this machine: " + why,
+                          hint);
 }
 
 }  // namespace
@@ -66,7 +68,7 @@ Result<void> SandboxTrial::run(ForkServer& fork_server) {
   if (!process) return process.error();
   if (!ends_in_time(*process)) {
     process->kill();
-    return unable("it did not end within 30 seconds");
+    return unable("the sandbox test timed out after 30 seconds");
   }
   if (process->reap() == 0) {
     has_worked_ = true;

@@ -71,7 +71,7 @@ void serve_call(std::string_view name, Call&& call) {
   std::array<std::string_view, all_calls.size()> names{};
   std::transform(all_calls.begin(), all_calls.end(), names.begin(),
                  [](const NamedCall& one) { return one.name; });
-  refuse(call, core::ErrorCode::not_found, "no call is named '" + std::string(name) + '\'',
+  refuse(call, core::ErrorCode::not_found, "unknown call '" + std::string(name) + '\'',
          core::suggestion(name, names));
 }
 
@@ -94,21 +94,21 @@ std::optional<std::string> optional_text_of(const Call& call, const char* name) 
   const Json* member = member_of(call, name);
   if (member == nullptr) return std::string();
   if (member->is_string()) return member->get<std::string>();
-  refuse_member(call, name, "a text");
+  refuse_member(call, name, "a string");
   return std::nullopt;
 }
 
 std::optional<std::string> text_of(const Call& call, const char* name) {
   auto text = optional_text_of(call, name);
   if (!text || !text->empty()) return text;
-  refuse_member(call, name, "a text that is not empty");
+  refuse_member(call, name, "a non-empty string");
   return std::nullopt;
 }
 
 std::optional<std::uint64_t> number_of(const Call& call, const char* name) {
   const Json* member = member_of(call, name);
   if (member != nullptr && member->is_number_unsigned()) return member->get<std::uint64_t>();
-  refuse_member(call, name, "a whole number from 0");
+  refuse_member(call, name, "a non-negative integer");
   return std::nullopt;
 }
 
@@ -132,8 +132,8 @@ const JobRecord* job_of(const Call& call) {
           ? call.host.cluster().find(core::JobId{static_cast<std::uint32_t>(*number)})
           : nullptr;
   if (job != nullptr && may_see(call.caller, *job)) return job;
-  refuse(call, core::ErrorCode::not_found, "there is no job " + std::to_string(*number),
-         "'nexa queue --all' shows yours", "/job");
+  refuse(call, core::ErrorCode::not_found, "job " + std::to_string(*number) + " not found",
+         "'nexa queue --all' shows your jobs", "/job");
   return nullptr;
 }
 
@@ -141,17 +141,17 @@ const JobRecord* decided_job_of(const Call& call) {
   const JobRecord* job = job_of(call);
   if (job == nullptr || job->decided) return job;
   refuse(call, core::ErrorCode::conflict,
-         "job " + std::to_string(job->id.value) + " is not decided yet",
-         "nothing of a result is shown before its verdict; 'nexa job show " +
-             std::to_string(job->id.value) + "' tells how far it is");
+         "job " + std::to_string(job->id.value) + " has no verdict yet",
+         "results are not available before the verdict; 'nexa job show " +
+             std::to_string(job->id.value) + "' shows the job's progress");
   return nullptr;
 }
 
 bool demand_admin(const Call& call) {
   if (call.caller.is_admin) return true;
-  refuse(call, core::ErrorCode::refused, "only administrators may do this",
-         "they are root, the user of the daemon, and those whom 'administrators' of the cluster's "
-         "file names");
+  refuse(call, core::ErrorCode::refused, "this operation requires administrator privileges",
+         "administrators are root, the user that runs nexad, and the users listed under "
+         "'administrators' in the cluster file");
   return false;
 }
 

@@ -39,13 +39,13 @@ bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
   batch_job = parse_batch_job(*found);
   if (!batch_job) {
     refuse(call, core::ErrorCode::invalid_argument,
-           "'batch_job' is not the number of a job of Slurm, a submission in hexadecimal digits, "
-           "and perhaps the number of a step",
+           "'batch_job' must consist of a Slurm job ID, a hexadecimal submission ID and an "
+           "optional step ID",
            {}, "/batch_job");
   } else if (!call.host.cluster().setup().slurm) {
     refuse(call, core::ErrorCode::unsupported,
-           "this nexad runs no replicas in Slurm, so that a job there would wait for ever",
-           "submit the job by 'nexa submit'", "/batch_job");
+           "this nexad does not run replicas in Slurm, so the Slurm job would wait forever",
+           "submit the job with 'nexa submit'", "/batch_job");
   } else {
     return true;
   }
@@ -67,7 +67,8 @@ void call_job_find(Call&& call) {
   if (!take_batch_job(call, batch_job)) return;
   const JobRecord* job = batch_job ? job_asked_by(call, *batch_job) : nullptr;
   if (job == nullptr) {
-    refuse(call, core::ErrorCode::not_found, "no job was asked for by this one", {}, "/batch_job");
+    refuse(call, core::ErrorCode::not_found, "this Slurm job has not submitted a job", {},
+           "/batch_job");
     return;
   }
   CallAnswer answer;

@@ -26,7 +26,7 @@ std::optional<std::string> account_of(const Call& call) {
   if (name->find(':') == std::string::npos) *name = "user:" + *name;
   if (*name == own || call.caller.is_admin) return name;
   refuse(call, core::ErrorCode::refused, "the account '" + *name + "' is not yours",
-         "without an account it is your own", "/account");
+         "omit the account to use your own", "/account");
   return std::nullopt;
 }
 
@@ -86,7 +86,8 @@ std::optional<core::Credits> amount_of(const Call& call) {
     return std::nullopt;
   }
   if (amount->micro() > 0) return *amount;
-  refuse(call, core::ErrorCode::invalid_argument, "the amount must be above zero", {}, "/amount");
+  refuse(call, core::ErrorCode::invalid_argument, "the amount must be greater than zero", {},
+         "/amount");
   return std::nullopt;
 }
 
@@ -169,7 +170,8 @@ void call_credit_transfer(Call&& call) {
   const auto amount = amount_of(call);
   if (!amount) return;
   if (*to == call.caller.user) {
-    refuse(call, core::ErrorCode::invalid_argument, "that is your own account", {}, "/to");
+    refuse(call, core::ErrorCode::invalid_argument, "cannot transfer credits to your own account",
+           {}, "/to");
     return;
   }
   if (!tell(call, CreditTransferred{.from = call.caller.user, .to = *to, .amount = *amount})) {

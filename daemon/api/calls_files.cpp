@@ -46,7 +46,7 @@ const JobRecord* accepted_job_of(const Call& call) {
   if (job == nullptr || !has_outputs(call, *job)) return nullptr;
   if (job->canonical().value != 0) return job;
   const std::string id = std::to_string(job->id.value);
-  std::string hint = "'nexa job verdict " + id + "' tells why";
+  std::string hint = "'nexa job verdict " + id + "' shows the reason";
   if (const std::string replicas = replicas_with_outputs(*job); !replicas.empty()) {
     hint += "; '--replica N' fetches the unverified outputs of replica " + replicas;
   }
@@ -106,7 +106,7 @@ io::FileDescriptor open_below(const std::string& folder, const std::string& name
 void answer_file(const Call& call, io::FileDescriptor file, const std::string& name) {
   struct stat found {};
   if (!file.is_open() || ::fstat(file.get(), &found) != 0 || !S_ISREG(found.st_mode)) {
-    refuse(call, core::ErrorCode::not_found, "there is no file '" + name + '\'', {}, "/name");
+    refuse(call, core::ErrorCode::not_found, "file '" + name + "' not found", {}, "/name");
     return;
   }
   CallAnswer answer;
@@ -162,9 +162,9 @@ Json result_json(const IntactResult& result, const std::vector<core::JobOutput>&
 void call_input_put(Call&& call) {
   if (!call.body.is_open()) {
     refuse(call, core::ErrorCode::invalid_argument,
-           "no file came with the call, or one that only its user may look at",
-           "an input is sent as an open descriptor (SCM_RIGHTS); what lies in a FUSE mount of your "
-           "own is copied elsewhere first");
+           "the request has no file attached, or only the file's owner can access it",
+           "send an input as an open file descriptor (SCM_RIGHTS); copy files out of a private "
+           "FUSE mount first");
     return;
   }
   io::FileDescriptor file = std::move(call.body);
@@ -234,7 +234,7 @@ void call_job_log(Call&& call) {
   const auto stream = text_of(call, "stream");
   if (!stream) return;
   if (*stream != "stdout" && *stream != "stderr") {
-    refuse(call, core::ErrorCode::invalid_argument, "no stream is called '" + *stream + '\'',
+    refuse(call, core::ErrorCode::invalid_argument, "unknown stream '" + *stream + '\'',
            "known: stdout, stderr", "/stream");
     return;
   }

@@ -38,8 +38,8 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
                          call.api.input_owners().may_use(call.caller.user, *input.sha256) &&
                          call.host.cache().find(*input.sha256);
     if (is_here || (dry_run && input.sha256)) continue;
-    refuse(call, core::ErrorCode::not_found, "the input '" + input.name + "' has not been put here",
-           "inputs are sent before the job", "/description/inputs/" + std::to_string(i));
+    refuse(call, core::ErrorCode::not_found, "the input '" + input.name + "' has not been uploaded",
+           "upload inputs before submitting the job", "/description/inputs/" + std::to_string(i));
     return std::nullopt;
   }
   return std::move(*job);
@@ -67,14 +67,14 @@ core::Result<void> check_rights(const Call& call, const core::JobDescription& jo
     const JobRecord* earlier = call.host.cluster().find(core::JobId{dependency.job});
     if (earlier != nullptr && !earlier->control && may_see(call.caller, *earlier)) continue;
     return fault_at("/after", core::ErrorCode::not_found,
-                    "there is no job " + std::to_string(dependency.job),
-                    "'nexa queue --all' shows yours");
+                    "job " + std::to_string(dependency.job) + " not found",
+                    "'nexa queue --all' shows your jobs");
   }
   const bool is_of_folder = job.container && job.container->image.starts_with("oci:");
   if (!is_of_folder || call.caller.is_admin) return {};
   return fault_at("/container/image", core::ErrorCode::refused,
-                  "a folder of this machine is read with nexad's rights and not with yours",
-                  "name the image by docker://, or run the job by 'nexa run'");
+                  "a local image directory would be read with nexad's privileges instead of yours",
+                  "use a docker:// image, or run the job with 'nexa run'");
 }
 
 /// Each task is kept, and recorded, with the whole description.
@@ -83,8 +83,8 @@ core::Result<void> check_size(const core::JobDescription& job, std::uint32_t tas
   const std::uint64_t bytes = io::to_json(job).size() * tasks;
   if (tasks == 1 || bytes <= most_bytes) return {};
   return fault_at("/array", core::ErrorCode::limit_exceeded,
-                  std::to_string(tasks) + " jobs of this description are more than 64 MiB of text",
-                  "put the script into a file among the inputs, which is kept once");
+                  std::to_string(tasks) + " jobs with this description exceed 64 MiB of text",
+                  "move the script into an input file, which is stored only once");
 }
 
 /// What would become of so many jobs of a description, asked for now.
@@ -95,7 +95,7 @@ core::Result<JobPlan> plan_of(const Call& call, const core::JobDescription& job,
   if (auto fits = check_size(job, tasks); !fits) return fits.error();
   if (job.deadline && *job.deadline <= call.host.now()) {
     return fault_at("/deadline", core::ErrorCode::invalid_argument,
-                    "the deadline has passed already", "leave it out, or name a later time");
+                    "the deadline has already passed", "omit it, or specify a later time");
   }
   return call.host.cluster().plan(job, call.caller.user, tasks);
 }
@@ -167,7 +167,7 @@ void call_job_submit(Call&& call) {
     return;
   }
   if (batch_job && job->array) {
-    refuse(call, core::ErrorCode::unsupported, "one job of Slurm cannot wait for an array", {},
+    refuse(call, core::ErrorCode::unsupported, "a single Slurm job cannot wait for an array", {},
            "/description/array");
     return;
   }
@@ -266,7 +266,7 @@ void call_job_cancel(Call&& call) {
 void call_job_wait(Call&& call) {
   const auto list = call.params.find("job");
   if (list == call.params.end() || !list->is_array() || list->empty()) {
-    refuse(call, core::ErrorCode::invalid_argument, "'job' is not a list of jobs", {}, "/job");
+    refuse(call, core::ErrorCode::invalid_argument, "'job' is not a list of job IDs", {}, "/job");
     return;
   }
   std::vector<core::JobId> jobs;
@@ -275,8 +275,8 @@ void call_job_wait(Call&& call) {
     const core::JobId id{static_cast<std::uint32_t>(std::min<std::uint64_t>(number, UINT32_MAX))};
     const JobRecord* job = call.host.cluster().find(id);
     if (job == nullptr || !may_see(call.caller, *job)) {
-      refuse(call, core::ErrorCode::not_found, "there is no job " + item.dump(),
-             "'nexa queue --all' shows yours", "/job");
+      refuse(call, core::ErrorCode::not_found, "job " + item.dump() + " not found",
+             "'nexa queue --all' shows your jobs", "/job");
       return;
     }
     jobs.push_back(id);
@@ -290,7 +290,7 @@ namespace {
 std::string queue_text(const Host& host, const JobRecord& job, const QueuedReplica& replica) {
   std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
                      host.backend().pending_reason({job.id, replica.replica, replica.attempt});
-  if (!replica.refused.empty()) text += "\n  before: " + replica.refused;
+  if (!replica.refused.empty()) text += "\n  last refusal: " + replica.refused;
   return text + '\n';
 }
 

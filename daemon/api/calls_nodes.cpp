@@ -29,8 +29,8 @@ Json assessed_row(const Call& call, const NodeRecord& node) {
 const NodeRecord* node_called(const Call& call, const std::string& name, const char* pointer) {
   const NodeRecord* node = call.host.cluster().find_node(name);
   if (node != nullptr) return node;
-  refuse(call, core::ErrorCode::not_found, "no node is called '" + name + '\'',
-         "'nexa node list' shows all", pointer);
+  refuse(call, core::ErrorCode::not_found, "unknown node '" + name + '\'',
+         "'nexa node list' shows all nodes", pointer);
   return nullptr;
 }
 

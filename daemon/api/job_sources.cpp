@@ -93,7 +93,7 @@ Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const st
     return make_error(
         ErrorCode::limit_exceeded,
         fmt::format("the job takes more than {} files from earlier jobs", io::job::Limits::inputs),
-        "let the earlier job pack them into an archive");
+        "have the earlier job pack them into an archive");
   }
   if (inputs.size() > before) return {};
   if (files->size() == 1 && files->front().name == "outputs.tree") {
@@ -101,7 +101,7 @@ Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, const st
         ErrorCode::not_found,
         fmt::format("the attestation of job {} lists no files: it has none, or too many",
                     earlier.id.value),
-        "let a job with more than 10,000 files pack them into an archive");
+        "a job with more than 10,000 files must pack them into an archive");
   }
   return make_error(ErrorCode::not_found,
                     fmt::format("job {} has no verified output{}", earlier.id.value,

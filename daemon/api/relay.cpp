@@ -50,7 +50,7 @@ Relays::~Relays() {
 
 void Relays::start(io::FileDescriptor connection, std::uint32_t user) {
   if (const auto started = try_start(std::move(connection), user); !started) {
-    spdlog::warn("user {} of another machine is not served: {}", user, started.error().message);
+    spdlog::warn("cannot serve remote user {}: {}", user, started.error().message);
   }
 }
 
@@ -61,7 +61,7 @@ Result<void> Relays::try_start(io::FileDescriptor connection, std::uint32_t user
   if (user != 0 && static_cast<std::size_t>(of_user) >= most_of_user_) return {};
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("make", "a socket", errno);
+    return io::system_error("create", "a socket", errno);
   }
   io::FileDescriptor ours(ends[0]);
   const io::FileDescriptor theirs(ends[1]);
@@ -91,8 +91,8 @@ int run_relay(const std::string& user) {
   const auto read = std::from_chars(user.data(), end, number);
   if (read.ec != std::errc{} || read.ptr != end || !become(number)) {
     std::fprintf(stderr,
-                 "nexad: cannot become user '%s' to serve him: root needs the capabilities "
-                 "CAP_SETUID and CAP_SETGID for that\n",
+                 "nexad: cannot switch to UID '%s' to serve a remote user: root needs the "
+                 "capabilities CAP_SETUID and CAP_SETGID\n",
                  user.c_str());
     return 1;
   }

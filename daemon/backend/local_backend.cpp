@@ -56,7 +56,7 @@ bool LocalBackend::retry(const core::ReplicaAttempt& attempt, const ReplicaLost&
   const std::uint32_t most = is_temporary ? most_retries : was_killed ? most_attempts : 0;
   if (record_of(attempt).stopped || attempt.attempt + 1 >= most) return false;
   if (is_temporary) {
-    spdlog::warn("replica {} of job {} could not be run here: {}", attempt.replica.value,
+    spdlog::warn("cannot run replica {} of job {} on this machine: {}", attempt.replica.value,
                  attempt.job.value, lost.message);
     retry_at_[attempt] = host_.now() + retry_after;
   } else {

@@ -36,7 +36,7 @@ constexpr std::uint64_t most_ignored = std::uint64_t{64} << 20;
 constexpr core::Duration patience_at_the_end = core::seconds(2);
 
 core::Error ending() {
-  return make_error(ErrorCode::unreachable, "nexad is about to end", "try again later");
+  return make_error(ErrorCode::unreachable, "nexad is shutting down", "try again later");
 }
 
 /// Folders that are removed unless they were moved elsewhere by then.
@@ -159,7 +159,7 @@ void NodeServer::begin(io::FileDescriptor socket) {
   try {
     threads_.emplace_back([this] { serve_sessions(); });
   } catch (const std::system_error& error) {
-    spdlog::warn("a node has to wait for others, since no thread is to be had: {}", error.what());
+    spdlog::warn("cannot create a thread, so a node connection has to wait: {}", error.what());
   }
 }
 
@@ -179,8 +179,8 @@ Result<void> NodeServer::admit(Session& session, const std::string& node) {
                                      [&](const auto& each) { return each.second->node == node; });
   if (static_cast<std::size_t>(of_node) >= options_.most_connections_of_node) {
     return make_error(ErrorCode::unreachable,
-                      "node '" + node + "' has " + std::to_string(of_node) + " connections",
-                      "it has to wait for one of them");
+                      "node '" + node + "' already has " + std::to_string(of_node) + " connections",
+                      "the node must wait until one of them closes");
   }
   session.node = node;
   return {};
@@ -215,7 +215,7 @@ void NodeServer::serve(Session& session) {
       static_cast<void>(stream.read_bytes(most_ignored, ignore).has_value());
     }
   } catch (const std::exception& error) {
-    spdlog::error("a connection of a node ended: {}", error.what());
+    spdlog::error("node connection failed: {}", error.what());
   }
   ::shutdown(stream.descriptor(), SHUT_RDWR);
   main_->tell([this, number = session.number] { sessions_.erase(number); });
@@ -239,8 +239,8 @@ Result<void> NodeServer::answer_requests(Session& session) {
   while (!stream.is_at_end()) {
     const auto request = protocol::read_message(stream);
     if (!request) return request.error();
-    Result<void> answered = make_error(ErrorCode::unsupported, "the request is not known",
-                                       "a node asks for a 'task', or wants to 'hand_in'");
+    Result<void> answered = make_error(ErrorCode::unsupported, "unknown request",
+                                       "a node can request 'task' or 'hand_in'");
     const auto task = request->find("task");
     if (task != request->end() && task->is_string()) {
       answered = send_task(stream, *node, task->get<std::string>());
@@ -251,7 +251,7 @@ Result<void> NodeServer::answer_requests(Session& session) {
     if (answered.error().code != ErrorCode::unreachable) {
       // It may hold names that the node has chosen, which must not look like lines of the log.
       const Json told = answered.error().message;
-      spdlog::warn("node {} was told: {}", *node,
+      spdlog::warn("sent an error to node {}: {}", *node,
                    told.dump(-1, ' ', true, Json::error_handler_t::replace));
     }
     return answered;
@@ -261,7 +261,8 @@ Result<void> NodeServer::answer_requests(Session& session) {
 
 Result<void> NodeServer::hand_over_user(Session& session, const protocol::Introduction& said) {
   if (!handlers_.serve_user) {
-    return make_error(ErrorCode::unsupported, "nexad serves no users here");
+    return make_error(ErrorCode::unsupported,
+                      "nexad does not accept user connections on this port");
   }
   const auto user = protocol::receive_user(session.stream, said, *options_.credentials);
   if (!user) return user.error();
@@ -276,7 +277,7 @@ Result<void> NodeServer::hand_over_user(Session& session, const protocol::Introd
 Result<void> NodeServer::send_task(protocol::NodeStream& stream, const std::string& node,
                                    const std::string& replica) {
   const auto key = core::parse_replica_attempt(replica);
-  if (!key) return make_error(ErrorCode::invalid_argument, "'" + replica + "' names no replica");
+  if (!key) return make_error(ErrorCode::invalid_argument, "invalid replica ID '" + replica + '\'');
   // A replica begins some milliseconds before Slurm has said where. For the node to come again
   // would take longer.
   auto task = main_->ask([&] { return handlers_.task_of(*key, node); });

@@ -99,7 +99,7 @@ void SlurmGateway::start(core::Time now) {
   start_at_ = now + start_again_after;
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    spdlog::error("{}", io::system_error("make", "a socket", errno).message);
+    spdlog::error("{}", io::system_error("create", "a socket", errno).message);
     return;
   }
   io::FileDescriptor own(ends[0]);
@@ -110,7 +110,7 @@ void SlurmGateway::start(core::Time now) {
       {"/bin/sh", "-c", R"(exec "$0" "$1" <&3 >&3 3>&-)", program_, fmt::format("{:08x}", nexad_)},
       theirs.get());
   if (!process) {
-    spdlog::error("the Slurm gateway does not start: {}", process.error().message);
+    spdlog::error("cannot start the Slurm gateway: {}", process.error().message);
     return;
   }
   const auto watched = poller_.add(own.get(), [this](const io::Poller::Happened& happened) {
@@ -198,7 +198,7 @@ void SlurmGateway::read_some() {
   if (count < 0 && (errno == EINTR || errno == EAGAIN)) return;
   const bool is_too_long = received_.size() > longest_answer_line;
   if (count <= 0 || is_too_long) {
-    spdlog::warn("the Slurm gateway has ended; it is started anew");
+    spdlog::warn("the Slurm gateway exited; restarting it");
     poller_.remove(socket_.get());
     socket_.reset(-1);
     return;
@@ -216,7 +216,7 @@ void SlurmGateway::read_some() {
 void SlurmGateway::take(const std::string& line) {
   const auto said = io::parse_strict_json(line, "nexa-slurm", {.values = 100'000'000});
   if (!said || !said->is_object() || said->size() != 1) {
-    spdlog::warn("the Slurm gateway says what is no answer: {}", line.substr(0, 200));
+    spdlog::warn("invalid response from the Slurm gateway: {}", line.substr(0, 200));
     return;
   }
   const std::string& what = said->begin().key();

@@ -315,7 +315,7 @@ void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& 
   refusals_.erase(key);
   const bool is_wanted = find_queued(key) != nullptr;  // it may have been cancelled
   if (may_pass) {
-    spdlog::info("Slurm does not take replica {} now: {}", to_text(key), message);
+    spdlog::info("Slurm temporarily rejected replica {}: {}", to_text(key), message);
     if (is_wanted) refusals_.emplace(key, message);
     return offer_later(key);
   }
@@ -327,7 +327,7 @@ void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& 
 
 std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const {
   if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
-    return "waits until Slurm takes it: " + refusal->second;
+    return "waits until Slurm accepts it: " + refusal->second;
   }
   std::string text = "waits in Slurm";
   const SlurmJob* job = find(key);

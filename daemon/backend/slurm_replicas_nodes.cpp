@@ -42,11 +42,11 @@ Result<void> SlurmReplicas::check_given_to(const core::ReplicaAttempt& key,
   if (runs && job->node == node) return {};
   if (runs || (job != nullptr && job->state == SlurmState::ended)) {
     return core::make_error(core::ErrorCode::refused,
-                            "Slurm has not given replica " + to_text(key) + " to node " + node);
+                            "Slurm has not allocated replica " + to_text(key) + " to node " + node);
   }
   gateway_.look_now();
   return core::make_error(core::ErrorCode::unreachable,
-                          "Slurm does not say yet where replica " + to_text(key) + " runs");
+                          "Slurm has not yet reported where replica " + to_text(key) + " runs");
 }
 
 Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt& key,
@@ -61,7 +61,7 @@ Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt
   }
   if (replica == nullptr || replica->stopped) {
     return core::make_error(core::ErrorCode::refused,
-                            "replica " + to_text(key) + " is not wanted on node " + node);
+                            "replica " + to_text(key) + " is not expected on node " + node);
   }
   return host_.task_of(*host_.cluster().find(key.job), *replica);
 }

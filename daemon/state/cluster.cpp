@@ -96,7 +96,7 @@ Result<void> Cluster::create_parts_from_text() {
 
 Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
   if (coordinator_) {
-    return core::make_error(core::ErrorCode::conflict, "the cluster was founded already");
+    return core::make_error(core::ErrorCode::conflict, "the cluster is already initialized");
   }
   if (auto created = create_parts_from_text(); !created) return created;
   if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
@@ -246,9 +246,9 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
   const auto differs = [](const char* what) {
     return core::make_error(
         core::ErrorCode::unsupported,
-        std::string("the cluster was founded with another '") + what + '\'',
-        "that is fixed when a cluster is founded; nodes, policy, validation, credits and "
-        "welcome may change: use the old file, or another state folder");
+        std::string("the cluster was initialized with a different '") + what + '\'',
+        "this setting is fixed at initialization; nodes, policy, validation, credits and welcome "
+        "may change: use the old file, or another state directory");
   };
   const io::ClusterFile& own = setup_;
   if (other->name != own.name) return differs("name");
@@ -263,8 +263,8 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
       if (node == known.node) continue;
       return core::make_error(
           core::ErrorCode::unsupported,
-          "node '" + node.name + "' is described otherwise than before",
-          "a node that is another one needs another name: its record belongs to what it was");
+          "node '" + node.name + "' differs from its earlier definition",
+          "give a changed node a new name: its history applies to the earlier definition");
     }
   }
   return {};

@@ -143,7 +143,7 @@ std::vector<core::JobId> Cluster::asked_with(const std::string& user,
 Result<void> Cluster::on(const JobPurged& fact, core::Time now) {
   const std::string name = "job " + std::to_string(fact.job.value);
   const JobRecord* const job = find(fact.job);
-  if (job == nullptr) return core::make_error(core::ErrorCode::not_found, "there is no " + name);
+  if (job == nullptr) return core::make_error(core::ErrorCode::not_found, name + " not found");
   if (!job->decided || job->has_open_replica()) {
     return core::make_error(core::ErrorCode::conflict, name + " has not finished",
                             "wait until all its replicas have ended, or cancel it");

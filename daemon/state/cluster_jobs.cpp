@@ -53,8 +53,8 @@ Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
   const auto to = welcome(fact.to, now);
   if (!to) return to.error();
   if (bank_.available(*from) < static_cast<ledger::Amount>(fact.amount.micro())) {
-    return core::make_error(core::ErrorCode::refused, fact.from + " has less than that to spend",
-                            "'nexa credit balance' shows how much");
+    return core::make_error(core::ErrorCode::refused, fact.from + " has insufficient credits",
+                            "'nexa credit balance' shows the available credits");
   }
   return move(*from, *to, fact.amount, ledger::Reason::grant, now);
 }
@@ -63,16 +63,16 @@ Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
   const JobRecord* job = find(fact.job);
   if (job == nullptr) {
     return core::make_error(core::ErrorCode::not_found,
-                            "there is no job " + std::to_string(fact.job.value));
+                            "job " + std::to_string(fact.job.value) + " not found");
   }
   if (!job->decided || job->decided->outcome != validator::Outcome::accepted) {
     return core::make_error(core::ErrorCode::conflict, "there is no verdict to dispute",
-                            "a verdict that accepted a result can be disputed");
+                            "only a verdict that accepted a result can be disputed");
   }
   if (!jobs_.contains(fact.job) && !vesting_.contains(fact.job)) {
     return core::make_error(core::ErrorCode::conflict,
-                            "job " + std::to_string(fact.job.value) + " cannot be disputed now",
-                            "its dispute window is over");
+                            "job " + std::to_string(fact.job.value) + " can no longer be disputed",
+                            "its dispute window has closed");
   }
   const auto account = welcome(fact.by, now);
   if (!account) return account.error();
@@ -207,12 +207,12 @@ Result<void> Cluster::on(const JobWithdrawn& fact, core::Time now) {
   const JobRecord* const found = find(fact.job);
   if (found == nullptr) {
     return core::make_error(core::ErrorCode::not_found,
-                            "there is no job " + std::to_string(fact.job.value));
+                            "job " + std::to_string(fact.job.value) + " not found");
   }
   if (found->decided) {
-    return core::make_error(core::ErrorCode::conflict,
-                            "job " + std::to_string(fact.job.value) + " is " +
-                                std::string(to_text(found->phase())) + " already");
+    return core::make_error(core::ErrorCode::conflict, "job " + std::to_string(fact.job.value) +
+                                                           " is already " +
+                                                           std::string(to_text(found->phase())));
   }
   JobRecord& job = jobs_.at(fact.job);
   job.withdrawn = "cancelled by " + fact.by;

@@ -87,8 +87,8 @@ Result<void> Cluster::on(const NodeDrained& fact, core::Time now) {
   const auto node = std::find_if(nodes_.begin(), nodes_.end(),
                                  [&](const NodeRecord& one) { return one.node.name == fact.node; });
   if (node == nodes_.end()) {
-    return core::make_error(core::ErrorCode::not_found, "no node is called '" + fact.node + '\'',
-                            "'nexa node list' shows all");
+    return core::make_error(core::ErrorCode::not_found, "unknown node '" + fact.node + '\'',
+                            "'nexa node list' shows all nodes");
   }
   node->drained = !fact.undo;
   tell_availability(*node, now);

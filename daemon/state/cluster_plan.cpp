@@ -83,8 +83,8 @@ Result<core::TierMask> Cluster::tiers_for(const JobDescription& job) const {
   const core::TierMask open = *mask & ~tiers_.numbers_of(setup_.trusted_tier);
   if (open == 0) {
     return blame(core::ErrorCode::unsatisfiable, "/tier",
-                 "the nodes of tier '" + setup_.trusted_tier + "' arbitrate, and run no other jobs",
-                 "ask for a lower tier");
+                 "the nodes of tier '" + setup_.trusted_tier + "' are reserved for arbitration",
+                 "request a lower tier");
   }
   return open;
 }
@@ -112,10 +112,10 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
                  : too_many_gpus ? "/resources/gpus"
                                  : "/resources/memory",
                  "no node is large enough",
-                 "the largest that the job may run on have " + std::to_string(largest.cores) +
-                     " cores, " + std::to_string(largest.gpus) + " GPUs and " +
+                 "the largest eligible nodes have " + std::to_string(largest.cores) + " cores, " +
+                     std::to_string(largest.gpus) + " GPUs and " +
                      io::memory_text(largest.memory_kib) +
-                     " of memory, which the working folder is part of");
+                     " of memory; the working directory counts as memory");
   }
   const std::size_t needed =
       std::max<std::size_t>(validator::domains_needed(plan.rules), plan.rules.target_nresults);
@@ -124,8 +124,7 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
                  "the job needs " + std::to_string(needed) + " replicas on different " + lacking +
                      ", and there are too few",
                  std::to_string(suitable) +
-                     " nodes can run it; ask for fewer replicas, or for a "
-                     "lower tier" +
+                     " nodes can run it; request fewer replicas or a lower tier" +
                      (job.capability.empty() ? "" : " or no capability"));
   }
   return {};
@@ -153,14 +152,14 @@ Result<void> Cluster::check_dependencies(const JobDescription& job) const {
     const std::string pointer = "/after/" + std::to_string(i);
     const std::string name = "job " + std::to_string(job.after[i].job);
     if (earlier == nullptr) {
-      return blame(core::ErrorCode::not_found, pointer, "there is no " + name,
+      return blame(core::ErrorCode::not_found, pointer, name + " not found",
                    "'nexa queue --all' shows the jobs that were submitted");
     }
     const JobPhase phase = earlier->phase();
     if (phase == JobPhase::failed || phase == JobPhase::cancelled) {
       return blame(core::ErrorCode::conflict, pointer,
                    name + " has " + (phase == JobPhase::failed ? "failed" : "been cancelled"),
-                   "what comes after it would never start");
+                   "a job that depends on it would never start");
     }
   }
   return {};
@@ -174,9 +173,9 @@ Result<void> Cluster::check_price(const JobDescription& job, const JobPlan& plan
   return blame(core::ErrorCode::refused, "/price/max",
                "the job may cost " + credits_text(cost) + ", more than its cap of " +
                    io::to_text(*job.money.max_price),
-               "that is " + std::to_string(plan.rules.max_total_results) +
-                   " replicas that run to their limit, and a reserve for arbitration: a lower "
-                   "time limit or max_total_results makes it less");
+               "the price covers " + std::to_string(plan.rules.max_total_results) +
+                   " replicas that run to their time limit, and a reserve for arbitration: lower "
+                   "the time limit or max_total_results to reduce it");
 }
 
 Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan,
@@ -187,8 +186,8 @@ Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan
     const auto sponsor = ledger_.names().find("sponsor:" + job.money.sponsor);
     if (!sponsor) {
       return blame(core::ErrorCode::not_found, "/price/sponsor",
-                   "no sponsor is called '" + job.money.sponsor + '\'',
-                   "sponsors are in the cluster's file");
+                   "unknown sponsor '" + job.money.sponsor + '\'',
+                   "sponsors are defined in the cluster file");
     }
     available += bank_.available(*sponsor);
   }
@@ -201,12 +200,12 @@ Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan
   if (cost <= available) return {};
   const std::string what =
       tasks == 1 ? "the job" : "the " + std::to_string(tasks) + " jobs of the array together";
-  return blame(core::ErrorCode::refused, "/price",
-               what + " may cost " + credits_text(cost) + ", and " + user + " has " +
-                   credits_text(own) + " to spend",
-               "what it does not cost is given back; an administrator can grant credits: nexa "
-               "credit grant " +
-                   user + " AMOUNT");
+  return blame(
+      core::ErrorCode::refused, "/price",
+      what + " may cost " + credits_text(cost) + ", and " + user + " has " + credits_text(own) +
+          " available",
+      "unused credits are refunded; an administrator can grant credits: nexa credit grant " + user +
+          " AMOUNT");
 }
 
 Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user,

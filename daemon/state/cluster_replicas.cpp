@@ -273,7 +273,7 @@ Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
   QueuedReplica* queued = job == jobs_.end() ? nullptr : job->second.find_queued(fact.replica);
   if (queued == nullptr || queued->attempt != fact.attempt) {
     return core::make_error(core::ErrorCode::not_found,
-                            "the replica is not wanted, or not any more");
+                            "the replica is unknown or no longer needed");
   }
   queued->launch = fact.launch;
   const NodeRecord* node = find_node(fact.node);

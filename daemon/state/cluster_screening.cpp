@@ -16,8 +16,8 @@ namespace {
 using core::Result;
 
 core::Error unknown_node(const std::string& name) {
-  return core::make_error(core::ErrorCode::not_found, "no node is called '" + name + '\'',
-                          "'nexa node list' shows all");
+  return core::make_error(core::ErrorCode::not_found, "unknown node '" + name + '\'',
+                          "'nexa node list' shows all nodes");
 }
 
 JobPlan control_plan(const ControlAsked& fact, const NodeRecord& node, const std::string& cluster) {
@@ -75,7 +75,7 @@ Result<void> Cluster::on(const ControlAsked& fact, core::Time now) {
   const auto wanted = std::find(controls_.wanted.begin(), controls_.wanted.end(), node->id);
   if (wanted == controls_.wanted.end() || fact.job != next_job()) {
     return core::make_error(core::ErrorCode::conflict,
-                            "no such control job is wanted for node '" + fact.node + '\'');
+                            "no such control job was requested for node '" + fact.node + '\'');
   }
   controls_.wanted.erase(wanted);
   last_job_ = fact.job.value;

@@ -77,7 +77,7 @@ Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& default
   if (wish.policy) {
     const auto policy = position(validator::redundancy_policy_names, *wish.policy);
     if (!policy) {
-      return wrong("no redundancy policy is called '" + *wish.policy + '\'',
+      return wrong("unknown redundancy policy '" + *wish.policy + '\'',
                    "known: fixed, adaptive, credibility, arbitrated", "/redundancy/policy");
     }
     rules.policy = static_cast<validator::RedundancyPolicy>(*policy);
@@ -93,8 +93,8 @@ Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& default
     for (const std::string& word : *wish.distinct) {
       const auto bit = position(distinct_words, word);
       if (!bit) {
-        return wrong("'" + word + "' is no kind of fault domain",
-                     "known: machine, owner, rack, site", "/redundancy/distinct");
+        return wrong("unknown fault domain '" + word + '\'', "known: machine, owner, rack, site",
+                     "/redundancy/distinct");
       }
       rules.distinct = static_cast<std::uint8_t>(rules.distinct | 1U << *bit);
     }
@@ -102,8 +102,8 @@ Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& default
   if (wish.hr) {
     const auto rule = position(host_class_words, *wish.hr);
     if (!rule) {
-      return wrong("'" + *wish.hr + "' is no rule for host classes",
-                   "known: none, isa, uarch, image", "/redundancy/hr");
+      return wrong("unknown host class rule '" + *wish.hr + '\'', "known: none, isa, uarch, image",
+                   "/redundancy/hr");
     }
     rules.host_class = static_cast<validator::HostClassRule>(*rule);
   }

@@ -23,8 +23,7 @@ Result<std::size_t> TierTable::position_of(std::string_view tier) const {
   const auto found = std::find(tiers_.begin(), tiers_.end(), tier);
   if (found != tiers_.end()) return static_cast<std::size_t>(found - tiers_.begin());
   const std::vector<std::string_view> known(tiers_.begin(), tiers_.end());
-  return core::make_error(core::ErrorCode::not_found,
-                          "no tier is called '" + std::string(tier) + '\'',
+  return core::make_error(core::ErrorCode::not_found, "unknown tier '" + std::string(tier) + '\'',
                           core::suggestion(tier, known));
 }
 
@@ -40,7 +39,7 @@ Result<TierId> TierTable::number_of(std::string_view tier,
       return core::make_error(core::ErrorCode::limit_exceeded,
                               "nodes of tier '" + std::string(tier) + "' have more than " +
                                   std::to_string(sets_per_tier_) + " sets of capabilities",
-                              "give nodes that are alike the same capabilities");
+                              "give similar nodes the same capabilities");
     }
     found = sets.insert(sets.end(), wanted);
   }
@@ -69,9 +68,9 @@ Result<TierMask> TierTable::numbers_for(std::string_view lowest,
   }
   if (mask != 0 || capability.empty()) return mask;
   const std::vector<std::string_view> list(known.begin(), known.end());
-  return core::make_error(core::ErrorCode::not_found,
-                          "no node has the capability '" + std::string(capability) + '\'',
-                          list.empty() ? "no node has any" : core::suggestion(capability, list));
+  return core::make_error(
+      core::ErrorCode::not_found, "no node has the capability '" + std::string(capability) + '\'',
+      list.empty() ? "no node has any capabilities" : core::suggestion(capability, list));
 }
 
 TierMask TierTable::numbers_of(std::string_view tier) const {

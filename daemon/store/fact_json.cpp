@@ -231,7 +231,7 @@ std::optional<ClusterFact> make_fact(std::string_view word) {
 core::Error corrupt_line(std::string message, const std::string& file, int line) {
   return {.code = core::ErrorCode::corrupt,
           .message = std::move(message),
-          .hint = "the journal of facts was changed by somebody else, or is of another version",
+          .hint = "the event log was modified outside nexad, or was written by another version",
           .where = {.file = file, .line = line, .column = 0}};
 }
 
@@ -260,12 +260,12 @@ core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::str
   const auto json = io::parse_strict_json(line, file);
   if (!json) return corrupt_line(json.error().message, file, line_number);
   if (!json->is_object() || json->size() != 4) {
-    return corrupt_line("a line must have a time, a fact, decisions and entries", file,
+    return corrupt_line("a line must have a time, an event, decisions and entries", file,
                         line_number);
   }
   const auto member = std::next(json->begin());
   auto fact = make_fact(member.key());
-  if (!fact) return corrupt_line("no fact is called '" + member.key() + "'", file, line_number);
+  if (!fact) return corrupt_line("unknown event '" + member.key() + "'", file, line_number);
   RecordedFact recorded;
   recorded.fact = std::move(*fact);
   const auto read = io::read_json(*json, file, [&](JsonRecord& from) { fields(from, recorded); });

@@ -138,7 +138,7 @@ Result<void> FactLog::migrate() {
   for (std::uint64_t offset = header_bytes_; offset < size_;) {
     const auto count = file_->read(offset, piece);
     if (!count) return count.error();
-    if (*count == 0) return core::make_error(core::ErrorCode::corrupt, path_ + " has shrunk");
+    if (*count == 0) return core::make_error(core::ErrorCode::corrupt, path_ + " was truncated");
     if (auto done = io::write_all(**next, written, {piece.data(), *count}); !done) return done;
     offset += *count;
     written += *count;

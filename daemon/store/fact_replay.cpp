@@ -16,8 +16,8 @@ Result<void> decide_again(FactReplay& replay, const RecordedFact& recorded, int 
     const auto* founded = std::get_if<Founded>(&recorded.fact);
     if (founded == nullptr) {
       return core::make_error(core::ErrorCode::corrupt,
-                              "the journal does not begin with the founding of a cluster", {},
-                              {.file = "facts.jsonl", .line = line, .column = 0});
+                              "the event log does not begin with the initialization of a cluster",
+                              {}, {.file = "facts.jsonl", .line = line, .column = 0});
     }
     auto made = Cluster::found(*founded, recorded.time, journal, history);
     if (!made) return made.error();
@@ -45,7 +45,7 @@ Result<FactReplay> replay_facts(const std::string& path) {
   });
   if (!done) return done.error();
   if (replay.cluster) return replay;
-  return core::make_error(core::ErrorCode::corrupt, "'" + path + "' holds no facts");
+  return core::make_error(core::ErrorCode::corrupt, "'" + path + "' contains no events");
 }
 
 bool is_fact_log(const std::string& path) {

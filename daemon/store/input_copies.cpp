@@ -28,15 +28,16 @@ constexpr std::chrono::seconds longest_wait_at_end{2};
 Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
   struct statvfs found {};
   if (::statvfs(folder.c_str(), &found) != 0) {
-    return io::system_error("ask how much is free at", folder, errno);
+    return io::system_error("get the free space of", folder, errno);
   }
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
   const std::uint64_t kept = io::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
   if (free >= kept && free - kept >= bytes) return {};
-  return make_error(ErrorCode::limit_exceeded,
-                    "the disk of nexad has no room for this input: " + std::to_string(free >> 20) +
-                        " MiB are free, of which " + std::to_string(kept >> 20) + " MiB stay so",
-                    "use a smaller input, or have an administrator make room");
+  return make_error(
+      ErrorCode::limit_exceeded,
+      "not enough disk space on nexad's machine for this input: " + std::to_string(free >> 20) +
+          " MiB are free, of which " + std::to_string(kept >> 20) + " MiB are reserved",
+      "use a smaller input, or ask an administrator to free disk space");
 }
 
 }  // namespace
@@ -84,7 +85,7 @@ void InputCopies::start_next(const std::string& user) {
   const auto work = [running, cache = cache_, progress = progress_] {
     ++progress->running;
     const auto may_go_on = [&](std::uint64_t bytes) -> Result<void> {
-      if (progress->stopping) return make_error(ErrorCode::unreachable, "nexad is ending");
+      if (progress->stopping) return make_error(ErrorCode::unreachable, "nexad is shutting down");
       return check_disk(cache.folder(), bytes);
     };
     running->digest = cache.add(running->copy.from, largest_input, {}, may_go_on);

@@ -59,12 +59,10 @@ void ReplayedLedger::compare(const ledger::Entry& entry) {
   } else if (!*more || found_ != made_) {
     failure_ = core::Error{
         .code = core::ErrorCode::corrupt,
-        .message =
-            "this entry of the ledger is not what the journal of facts "
-            "makes of it",
+        .message = "this ledger entry does not match the event log",
         .hint =
-            "the two files must be of one cluster and one version; 'nexa "
-            "ledger verify' tells whether the ledger was changed",
+            "both files must come from the same cluster and version; 'nexa ledger verify' shows "
+            "whether the ledger was modified",
         .where = {.file = path_, .line = static_cast<int>(chain_.size() + 1), .column = 0}};
     return;
   }

@@ -17,13 +17,14 @@ using core::Result;
 
 Result<void> check_privacy(const std::string& path) {
   struct stat found {};
-  if (::lstat(path.c_str(), &found) != 0) return io::system_error("look at", path, errno);
+  if (::lstat(path.c_str(), &found) != 0) return io::system_error("stat", path, errno);
   const bool is_ours = S_ISDIR(found.st_mode) && found.st_uid == ::geteuid();
   if (is_ours && (found.st_mode & 077) == 0) return {};
-  return core::make_error(core::ErrorCode::refused,
-                          "the state folder '" + path + "' is open to others, or not ours",
-                          "it holds private keys: 'chmod 700' it, and give it to the user who runs "
-                          "the daemon");
+  return core::make_error(
+      core::ErrorCode::refused,
+      "the state directory '" + path + "' is accessible to other users, or has the wrong owner",
+      "it contains private keys: run 'chmod 700' on it, and make the user that runs nexad its "
+      "owner");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ core::Error fault_in(ErrorCode code, const std::string& file, std::string messag
 core::Error with_advice(core::Error error, const std::string& snapshot) {
   if (error.where.file.empty()) error.where.file = snapshot;
   if (error.code == ErrorCode::unsupported && error.hint.empty()) {
-    error.hint = "a later release has written it: run that one, or restore an earlier backup";
+    error.hint = "a later release wrote this file: run that release, or restore an earlier backup";
   }
   return error;
 }
@@ -112,7 +112,7 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
     if (replay.divergence) {
       return fault_in(ErrorCode::corrupt, state_.facts(),
                       "after this event the recorded " + replay.divergence->what +
-                          " differ from what is decided now",
+                          " differ from those of the replay",
                       "the event log was changed: restore it from a backup", line);
     }
     purges_.insert(replay.cluster->purges().begin(), replay.cluster->purges().end());

@@ -42,14 +42,14 @@ Result<io::ResultAttestation> read_own_statement(const JobEvidence& evidence,
   if (!statement) return std::move(statement).error();
   auto* const attestation = std::get_if<io::ResultAttestation>(&*statement);
   if (attestation == nullptr) {
-    return make_error(ErrorCode::conflict, what + " is none of a result");
+    return make_error(ErrorCode::conflict, what + " is not a result attestation");
   }
   if (attestation->invocation != replica.invocation) {
     return make_error(ErrorCode::conflict,
-                      what + " is one of replica " + to_text(attestation->invocation));
+                      what + " belongs to replica " + to_text(attestation->invocation));
   }
   if (!attestation->binding || attestation->binding->contract != evidence.contract_digest) {
-    return make_error(ErrorCode::conflict, what + " was made for another contract");
+    return make_error(ErrorCode::conflict, what + " was signed for another contract");
   }
   return std::move(*attestation);
 }

@@ -51,7 +51,7 @@ bool is_taken(const std::string& name, const std::string& job) {
 Result<void> make_folders(const std::string& path) {
   std::error_code failure;
   fs::create_directories(path, failure);
-  if (failure) return io::system_error("make the folder", path, failure.value());
+  if (failure) return io::system_error("create the directory", path, failure.value());
   return {};
 }
 
@@ -107,10 +107,10 @@ class ArchiveMaker {
   Result<void> put_outputs() {
     for (const io::TreeEntry& entry : plan_.tree.entries) {
       if (is_taken(entry.name, evidence_.job)) {
-        return make_error(ErrorCode::unsupported,
-                          "the output '" + entry.name + "' has a name that the archive uses itself",
-                          "fetch the outputs without an archive, and give it another name in the "
-                          "job");
+        return make_error(
+            ErrorCode::unsupported,
+            "the output '" + entry.name + "' has a name that is reserved in archives",
+            "fetch the outputs without an archive, and rename this output in the job");
       }
       if (auto put = put_entry(entry); !put) return put;
     }
@@ -128,10 +128,9 @@ class ArchiveMaker {
     if (*digest != entry.sha256) {
       return make_error(ErrorCode::conflict,
                         "the output '" + entry.name +
-                            "' is no longer what was verified: its "
-                            "SHA-256 is " +
+                            "' has changed since it was verified: its SHA-256 is " +
                             to_hex(*digest) + " instead of " + to_hex(entry.sha256),
-                        "somebody has changed the daemon's state folder");
+                        "the state directory was modified outside nexad");
     }
     return {};
   }

@@ -143,7 +143,7 @@ Result<MadeArchive> EvidenceSource::make() const {
   auto coordinator = io::read_key_file(coordinator_key_file_);
   if (!coordinator) return coordinator.error();
   const TemporaryFolder work(work_ + "/making.XXXXXX");
-  if (work.path().empty()) return io::system_error("make a folder in", work_, errno);
+  if (work.path().empty()) return io::system_error("create a directory in", work_, errno);
   auto archive = write_evidence_archive(
       evidence, {.outputs = result->directory, .tree = result->tree, .work = work.path()},
       *coordinator);

@@ -45,7 +45,7 @@ Result<void> make_readable(const std::string& folder) {
        !error && it != fs::recursive_directory_iterator(); it.increment(error)) {
     open_up(it->path(), it->symlink_status().type());
   }
-  if (error) return io::system_error("open to comparators", folder, error.value());
+  if (error) return io::system_error("give comparators access to", folder, error.value());
   return {};
 }
 

@@ -22,7 +22,7 @@ constexpr core::Duration pause_after_failed_control = core::seconds(10);
 Result<io::NamedControl> prepare_builtin() {
   core::Digest seed;
   if (::getrandom(seed.bytes.data(), seed.bytes.size(), 0) != std::ssize(seed.bytes)) {
-    return io::system_error("read", "the system's random numbers", errno);
+    return io::system_error("read", "random bytes", errno);
   }
   // Twice, so that a transient fault of this machine cannot convict a node.
   const core::Digest answer = protocol::builtin_control_answer(seed);

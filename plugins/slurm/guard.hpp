@@ -37,7 +37,7 @@ class Guard {
     std::chrono::nanoseconds begin{};
     if (log_time_ != nullptr) begin = processor_time();
     try {
-      if (fail_in_ == function) throw std::runtime_error("NEXAPOD_FAIL_IN names it");
+      if (fail_in_ == function) throw std::runtime_error("failure injected by NEXAPOD_FAIL_IN");
       work();
       if (log_time_ != nullptr) log_time_(function, processor_time() - begin);
     } catch (const std::exception& error) {

@@ -32,8 +32,8 @@ Result<void> check_replicas(std::string_view value) {
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), count);
   const bool is_whole = error == std::errc{} && end == value.data() + value.size();
   if (is_whole && count >= 1 && count <= most) return {};
-  return bad_value(quoted(value) + " is no number of replicas",
-                   "write a whole number from 1 to " + std::to_string(most));
+  return bad_value(quoted(value) + " is not a valid number of replicas",
+                   "specify an integer from 1 to " + std::to_string(most));
 }
 
 Result<void> check_tier(std::string_view value) {
@@ -44,8 +44,8 @@ Result<void> check_tier(std::string_view value) {
                                 (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
                        });
   if (is_name) return {};
-  return bad_value(quoted(value) + " is no name of a tier",
-                   "write one such as cpu, consumer_gpu or hpc");
+  return bad_value(quoted(value) + " is not a valid tier name",
+                   "specify a tier such as cpu, consumer_gpu or hpc");
 }
 
 /// Calls `check` for each part of a list until one is wrong.
@@ -60,13 +60,14 @@ Result<void> check_list(std::string_view list, const Check& check) {
 }
 
 Result<void> check_output(std::string_view path) {
-  const std::string hint = "write a path in the working folder, such as results/sum.txt";
+  const std::string hint = "specify a path in the working directory, such as results/sum.txt";
   if (path.starts_with('/')) return bad_value("the output " + quoted(path) + " is absolute", hint);
   for (std::string_view rest = path;;) {
     const std::size_t slash = rest.find('/');
     const std::string_view part = rest.substr(0, slash);
     if (part.empty() || part == "." || part == "..") {
-      return bad_value("the output " + quoted(path) + " has a part " + quoted(part), hint);
+      return bad_value("the output " + quoted(path) + " has the path component " + quoted(part),
+                       hint);
     }
     if (slash == std::string_view::npos) return {};
     rest.remove_prefix(slash + 1);
@@ -74,10 +75,10 @@ Result<void> check_output(std::string_view path) {
 }
 
 Result<void> check_input(std::string_view path) {
-  if (path.empty()) return bad_value("an input is empty", "write PATH or PATH,PATH");
+  if (path.empty()) return bad_value("an input is empty", "specify PATH or PATH,PATH");
   if (path.find("://") == std::string_view::npos) return {};
-  return bad_value("the input " + quoted(path) + " comes from the network",
-                   "it needs its sha256, which only a job file can say: see `nexa submit`");
+  return bad_value("the input " + quoted(path) + " is a URL",
+                   "a URL needs a sha256, which only a job file can specify: see `nexa submit`");
 }
 
 Result<void> check_outputs(std::string_view value) {
@@ -97,7 +98,7 @@ Result<void> check_comparator(std::string_view value) {
 /// Its syntax is checked by `nexa slurm-check`, before the job is submitted.
 Result<void> check_pattern(std::string_view value) {
   if (!value.empty()) return {};
-  return bad_value("the pattern is empty", "write a regular expression such as '^Elapsed|^Date'");
+  return bad_value("the pattern is empty", "specify a regular expression such as '^Elapsed|^Date'");
 }
 
 Result<void> check_price(std::string_view value) {
@@ -108,21 +109,21 @@ Result<void> check_price(std::string_view value) {
   const bool is_amount = !whole.empty() && whole.size() <= 12 && has_only_digits(whole) &&
                          !decimals.empty() && decimals.size() <= 6 && has_only_digits(decimals);
   if (is_amount) return {};
-  return bad_value(quoted(value) + " is no amount of credits",
-                   "write a number with at most 6 decimals, such as 2.5");
+  return bad_value(quoted(value) + " is not a valid amount of credits",
+                   "specify a number with at most 6 decimals, such as 2.5");
 }
 
 constexpr std::array<SubmitOption, 10> option_table{{
     {"nexa-redundancy", "N", "run N replicas of the job on different machines", check_replicas},
     {"nexa-quorum", "M", "accept the result that M replicas agree on", check_replicas},
-    {"nexa-tier", "NAME", "lowest tier of nodes that will do", check_tier},
-    {"nexa-output", "PATH[,PATH]",
-     "what the job leaves and what is compared, in its working folder", check_outputs},
-    {"nexa-input", "PATH[,PATH]", "files and folders that the job reads", check_inputs},
+    {"nexa-tier", "NAME", "lowest acceptable node tier", check_tier},
+    {"nexa-output", "PATH[,PATH]", "outputs to compare, relative to the job's working directory",
+     check_outputs},
+    {"nexa-input", "PATH[,PATH]", "files and directories that the job reads", check_inputs},
     {"nexa-comparator", "TEXT", "how two outputs are compared, such as absrel:rtol=1e-6",
      check_comparator},
     {"nexa-price-cap", "CREDITS", "refuse the job if it may cost more", check_price},
-    {"nexa-ignore-lines", "REGEX", "do not compare the lines of outputs that match", check_pattern},
+    {"nexa-ignore-lines", "REGEX", "ignore matching lines when comparing outputs", check_pattern},
     {"nexa-unpack", "PATH[,PATH]", "archives that are compared by their content", check_outputs},
     {"nexa-no-compare", "PATH[,PATH]", "outputs that are delivered but not compared",
      check_outputs},

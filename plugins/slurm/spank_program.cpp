@@ -28,11 +28,11 @@ using core::Result;
 
 /// What somebody other than root could do to a file or folder; empty if nothing.
 std::string foreign_power(const std::string& path, const struct stat& about) {
-  if (about.st_uid != 0) return path + " belongs to user " + std::to_string(about.st_uid);
+  if (about.st_uid != 0) return path + " is owned by UID " + std::to_string(about.st_uid);
   // In a folder such as /tmp nobody can take away what belongs to root.
   const bool is_shared = S_ISDIR(about.st_mode) && (about.st_mode & S_ISVTX) != 0;
   if ((about.st_mode & (S_IWGRP | S_IWOTH)) == 0 || is_shared) return {};
-  return "others than root can write to " + path;
+  return "users other than root can write to " + path;
 }
 
 [[noreturn]] void end_unrun(const char* what, const char* program) {
@@ -62,9 +62,10 @@ Result<SpankSettings> parse_spank_settings(std::span<const char* const> words) {
     } else if (word == "options=on" || word == "options=off") {
       settings.has_options = word == "options=on";
     } else {
-      return make_error(ErrorCode::invalid_argument,
-                        "plugstack.conf says '" + std::string(word) + "' to spank_nexapod.so",
-                        "known are program=/PATH, config=/PATH and options=on");
+      return make_error(
+          ErrorCode::invalid_argument,
+          "invalid argument '" + std::string(word) + "' for spank_nexapod.so in plugstack.conf",
+          "valid arguments are program=/PATH, config=/PATH and options=on");
     }
   }
   return settings;
@@ -86,7 +87,7 @@ Result<std::string> place_of_root(const std::string& path) {
     }
     if (std::string power = foreign_power(above, about); !power.empty()) {
       return make_error(ErrorCode::refused, std::move(power),
-                        "root uses " + path + ", so that only root may change it");
+                        "root uses " + path + ", so it must be writable only by root");
     }
   }
   return place;

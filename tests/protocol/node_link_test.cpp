@@ -140,7 +140,7 @@ TEST(NodeLink, AResultLeavesRoomForOthersOnTheDisk) {
   ASSERT_TRUE(node.flush());
   const auto received = receive_replica_files(nexad, scratch.file("to"), limits);
   ASSERT_FALSE(received);
-  EXPECT_EQ(received.error().message, "the disk of nexad has no room for the result");
+  EXPECT_EQ(received.error().message, "not enough disk space on nexad's machine for the result");
 }
 
 TEST(NodeLink, WhatAReplicaLeftArrivesAsItIs) {

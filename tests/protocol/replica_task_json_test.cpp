@@ -123,15 +123,15 @@ TEST(ReplicaTaskJson, WhatIsWrongIsNamed) {
             "inputs[0].executable is not true or false");
   EXPECT_EQ(message_of(replaced(good, R"("network":true,)", "")), "network is missing");
   EXPECT_EQ(message_of(replaced(good, "colludes", "smiles")),
-            "misbehaviour.fault is not a kind that is known");
+            "misbehaviour.fault is not a value supported by this release");
   EXPECT_EQ(message_of(replaced(good, R"("cores":2)", R"("cores":4294967296)")),
-            "limits.cores is not a number up to 4294967295");
+            "limits.cores is not an integer from 0 to 4294967295");
   EXPECT_EQ(message_of(replaced(good, R"("wall_us":1500000)", R"("wall_us":-1)")),
-            "limits.wall_us is not a whole number from 0");
+            "limits.wall_us is not an integer from 0 to 9223372036854775807");
   EXPECT_EQ(message_of(replaced(good, R"("name":"A")", R"("name":"A=B")")),
-            "environment[0].name is not a name of a variable");
+            "environment[0].name is not a variable name");
   EXPECT_EQ(message_of(replaced(good, R"("script":"")", R"("script":"true")")),
-            "command is not empty where there is a script, and otherwise not");
+            "command is not empty if and only if there is a script");
   EXPECT_NE(message_of(good + "{}"), "");
   EXPECT_NE(message_of(good.substr(0, good.size() / 2)), "");
   EXPECT_NE(message_of(replaced(good, R"("job":"a.b")", R"("job":"a","job":"b")")), "");

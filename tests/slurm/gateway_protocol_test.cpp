@@ -42,26 +42,26 @@ TEST(GatewayProtocol, SaysWhatIsWrongWithACommand) {
   EXPECT_EQ(problem_of(R"({"submit":{"key":"1.1.0","cores":0,)" + fields + "}}"),
             "submit: 'cores' is not an integer from 1 to 65519");
   EXPECT_EQ(problem_of(R"({"submit":{"key":"1.1","cores":1,)" + fields + "}}"),
-            "submit: '1.1' is not a replica's key, such as 12.1.0");
+            "submit: '1.1' is not a replica ID such as 12.1.0");
   EXPECT_EQ(problem_of(submit_text("1.1.0", R"(,"nice":5)")), "submit: unknown member 'nice'");
   EXPECT_EQ(problem_of(submit_text("1.1.0", R"(,"exclude":["n1",2])")),
-            "submit: 'exclude' holds something that is not a name");
+            "submit: 'exclude' contains an invalid name");
   EXPECT_EQ(problem_of(submit_text("1.1.0", R"(,"failed":[-1])")),
-            "submit: 'failed' holds something that is no number of a replica");
+            "submit: 'failed' contains an invalid replica number");
   EXPECT_EQ(problem_of(submit_text("1.1.0", R"(,"partition":"a\nb")")),
-            "submit: 'partition' is not a text without control characters");
+            "submit: 'partition' is not a string without control characters");
   EXPECT_EQ(problem_of(R"({"cancel":{"key":"1.1.0"},"submit":{}})"),
-            "not an object with the one member 'submit', 'cancel', 'prefer', 'recall', 'watch' or "
-            "'release'");
-  EXPECT_EQ(problem_of(R"({"cancel":7})"), "cancel: no object");
+            "not an object with exactly one of the members 'submit', 'cancel', 'prefer', 'recall', "
+            "'watch' or 'release'");
+  EXPECT_EQ(problem_of(R"({"cancel":7})"), "cancel: not an object");
   EXPECT_EQ(problem_of(R"({"release":{"job":0,"user":"alice"}})"),
             "release: 'job' is not an integer from 1 to 4294967295");
   EXPECT_EQ(problem_of(R"({"prefer":{"key":"1.1.0","site_factor":-5}})"),
             "prefer: 'site_factor' is not an integer from 0 to 1000000000");
   EXPECT_EQ(problem_of(R"({"cancel":{"key":"1.1.0","key":"2.1.0"}})"),
-            "not a JSON document with each name once");
-  EXPECT_EQ(problem_of("{} {}"), "not a JSON document with each name once");
-  EXPECT_EQ(problem_of(""), "not a JSON document with each name once");
+            "not a JSON document with unique keys");
+  EXPECT_EQ(problem_of("{} {}"), "not a JSON document with unique keys");
+  EXPECT_EQ(problem_of(""), "not a JSON document with unique keys");
 }
 
 }  // namespace

@@ -81,8 +81,9 @@ TEST_F(GatewayTest, KeepsCommandsWhileTheControllerIsDown) {
   EXPECT_EQ(pass(seconds(100)), Lines{});
   slurm_.answers = true;
   EXPECT_EQ(pass(seconds(3)), Lines{R"({"submitted":{"key":"2.1.0","id":2}})"});
-  const std::string down = "slurmctld does not answer: down; commands wait until it does\n";
-  const std::string up = "slurmctld answers again\n";
+  const std::string down =
+      "slurmctld is not responding: down; commands are queued until it responds\n";
+  const std::string up = "slurmctld is responding again\n";
   EXPECT_EQ(gateway_.take_notes(), down + up + down + up);
 }
 
@@ -217,7 +218,7 @@ TEST_F(GatewayTest, LetsNoJobRunAgainWhoseEndWasTold) {
   EXPECT_EQ(pass(seconds(5)), Lines{});
   EXPECT_EQ(slurm_.jobs.count(1), 0U);
   EXPECT_EQ(gateway_.take_notes(),
-            "cancelled jobs whose replicas had run before or had another job: 1\n");
+            "cancelled duplicate jobs, whose replicas had already run or had another job: 1\n");
 }
 
 TEST_F(GatewayTest, EndsAJobWhoseRunTheControllerHasForgotten) {
@@ -277,7 +278,7 @@ TEST_F(GatewayTest, LetsNobodyReleaseTheJobOfAnother) {
   gateway_.take(R"({"release":{"job":7,"user":"mallory"}})");
   pass(seconds(5));
   EXPECT_EQ(slurm_.batch_jobs.at(7), BatchState::deferred);
-  EXPECT_EQ(gateway_.take_notes(), "job 7 is not released: Access/permission denied\n");
+  EXPECT_EQ(gateway_.take_notes(), "cannot release job 7: Access/permission denied\n");
   gateway_.take(R"({"release":{"job":7,"user":"alice"}})");
   pass(seconds(5));
   EXPECT_EQ(slurm_.batch_jobs.at(7), BatchState::waiting);

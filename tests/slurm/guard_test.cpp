@@ -49,7 +49,7 @@ TEST(Guard, FailsWhereATestWantsIt) {
   guard.run("first", [&runs] { ++runs; });
   guard.run("second", [&runs] { ++runs; });
   EXPECT_EQ(runs, 1);
-  EXPECT_EQ(messages(), (std::vector<std::string>{"second: NEXAPOD_FAIL_IN names it"}));
+  EXPECT_EQ(messages(), (std::vector<std::string>{"second: failure injected by NEXAPOD_FAIL_IN"}));
 }
 
 TEST(Guard, TimesCallsWhereABenchmarkWantsIt) {

@@ -34,21 +34,22 @@ TEST(SpankOptions, GoodValuesArePassedOn) {
 TEST(SpankOptions, NumbersOfReplicasAreWholeAndNotTooMany) {
   for (const char* value : {"0", "49", "-1", "3x", "1.5", "", " 3", "99999999999"}) {
     EXPECT_EQ(problem("nexa-redundancy", value),
-              "'" + std::string(value) + "' is no number of replicas");
+              "'" + std::string(value) + "' is not a valid number of replicas");
     EXPECT_FALSE(check("nexa-quorum", value)) << value;
   }
 }
 
 TEST(SpankOptions, EachOutputLiesInTheWorkingFolder) {
   EXPECT_EQ(problem("nexa-output", "a,/etc/passwd"), "the output '/etc/passwd' is absolute");
-  EXPECT_EQ(problem("nexa-output", "a/../../b"), "the output 'a/../../b' has a part '..'");
-  EXPECT_EQ(problem("nexa-output", "a,,b"), "the output '' has a part ''");
-  EXPECT_EQ(problem("nexa-output", "a/"), "the output 'a/' has a part ''");
+  EXPECT_EQ(problem("nexa-output", "a/../../b"),
+            "the output 'a/../../b' has the path component '..'");
+  EXPECT_EQ(problem("nexa-output", "a,,b"), "the output '' has the path component ''");
+  EXPECT_EQ(problem("nexa-output", "a/"), "the output 'a/' has the path component ''");
 }
 
 TEST(SpankOptions, InputsFromTheNetworkNeedAJobFile) {
   EXPECT_EQ(problem("nexa-input", "a,https://example.org/b"),
-            "the input 'https://example.org/b' comes from the network");
+            "the input 'https://example.org/b' is a URL");
   EXPECT_FALSE(check("nexa-input", "a,"));
 }
 

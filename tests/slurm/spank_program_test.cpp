@@ -81,10 +81,10 @@ TEST_F(SpankPlace, OfAFileThatOnlyRootCanChangeIsFoundThroughLinks) {
 
 TEST_F(SpankPlace, IsRefusedIfAnotherUserHasTheFileOrItsFolder) {
   ASSERT_EQ(::chown(file().c_str(), 65534, 0), 0);
-  EXPECT_EQ(place_of_root(file()).error().message, file() + " belongs to user 65534");
+  EXPECT_EQ(place_of_root(file()).error().message, file() + " is owned by UID 65534");
   ASSERT_EQ(::chown(file().c_str(), 0, 0), 0);
   ASSERT_EQ(::chown(folder_.c_str(), 65534, 0), 0);
-  EXPECT_EQ(place_of_root(file()).error().message, folder_.string() + " belongs to user 65534");
+  EXPECT_EQ(place_of_root(file()).error().message, folder_.string() + " is owned by UID 65534");
 }
 
 TEST_F(SpankPlace, IsRefusedIfOthersCanWriteToTheFileOrItsFolder) {
@@ -93,7 +93,7 @@ TEST_F(SpankPlace, IsRefusedIfOthersCanWriteToTheFileOrItsFolder) {
       fs::permissions(place, fs::perms{mode});
       const auto found = place_of_root(file());
       ASSERT_FALSE(found);
-      EXPECT_EQ(found.error().message, "others than root can write to " + place.string());
+      EXPECT_EQ(found.error().message, "users other than root can write to " + place.string());
     }
     fs::permissions(place, fs::perms{0755});
   }

@@ -242,7 +242,7 @@ TEST_P(Executor, AReplicaIsExecutedOnce) {
   EXPECT_EQ(executed.failure().how, protocol::FailedHow::cancelled);
   const Executed third = ReplicaRunner::finish(runner_.start(folder), folder);
   EXPECT_FALSE(third.returned);
-  EXPECT_NE(third.error.find("has ended before"), std::string::npos) << third.error;
+  EXPECT_NE(third.error.find("has already ended"), std::string::npos) << third.error;
 }
 
 TEST_P(Executor, MayBeCancelledAtAnyMomentOfItsBeginning) {
@@ -299,7 +299,7 @@ TEST_P(Executor, ABubblewrapThatFailsIsTheNodesFaultAndAJobThatLooksLikeItIsNot)
   const Executed executed = runner_.execute("true");
   ::setenv("PATH", path.c_str(), 1);
   EXPECT_EQ(executed.failure().how, protocol::FailedHow::sandbox);
-  EXPECT_EQ(executed.failure().message, "the sandbox cannot be set up: bwrap: no namespaces");
+  EXPECT_EQ(executed.failure().message, "cannot set up the sandbox: bwrap: no namespaces");
   const protocol::ReplicaFailure alike =
       runner_.execute("echo 'bwrap: no namespaces' >&2; exit 1").failure();
   EXPECT_EQ(alike.how, protocol::FailedHow::exit_status);

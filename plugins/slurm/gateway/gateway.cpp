@@ -66,7 +66,7 @@ std::vector<ReplicaJob> Gateway::recorded_ends(const std::set<ReplicaAttempt>& k
   if (jobs.error().code == core::ErrorCode::unreachable) {
     note_silence(jobs.error().message);
   } else {
-    note("how jobs have ended that Slurm has forgotten is not known: " + jobs.error().message);
+    note("cannot read the final states of jobs that Slurm has purged: " + jobs.error().message);
   }
   return {};
 }
@@ -132,7 +132,7 @@ void Gateway::look(Instant now) {
     next_look_ = next_bearable_look_ = now + slow;
     return;
   }
-  if (std::exchange(is_silent_, false)) note("slurmctld answers again");
+  if (std::exchange(is_silent_, false)) note("slurmctld is responding again");
   if (needs_all) next_complete_look_ = now + complete_every;
   const auto* seen = std::get_if<Look>(&answer);
   const bool has_moved = seen != nullptr && tell(*seen, now);
@@ -183,7 +183,8 @@ bool Gateway::settle(Submission& submission, Instant now) {
   if (now - *submission.answers_since < settled) return false;
   if (submission.losses >= most_losses) {
     output_ += refused_line(
-        key, "slurmctld has left it without an answer " + std::to_string(most_losses) + " times",
+        key,
+        "slurmctld failed to respond to the submission " + std::to_string(most_losses) + " times",
         true);
     return true;
   }
@@ -200,7 +201,7 @@ void Gateway::release_batch_jobs() {
     to_release_.pop_front();
     batch_jobs_.forget(name);
     if (const auto* refused = std::get_if<Refused>(&answer)) {
-      note("job " + std::to_string(name.id) + " is not released: " + refused->message);
+      note("cannot release job " + std::to_string(name.id) + ": " + refused->message);
     }
   }
 }
@@ -213,14 +214,14 @@ void Gateway::end_unwanted(Instant now) {
     if (const auto* none = std::get_if<NoAnswer>(&answer)) return note_silence(none->message);
     unwanted_.pop_front();
     if (const auto* refused = std::get_if<Refused>(&answer)) {
-      note("job " + std::to_string(job.id) + " of replica " + to_text(job.key) +
-           " cannot be cancelled: " + refused->message);
+      note("cannot cancel job " + std::to_string(job.id) + " of replica " + to_text(job.key) +
+           ": " + refused->message);
     } else if (job.is_surplus) {
       ++surplus_;
     }
   }
   if (unwanted_.empty() && surplus_ != 0) {
-    note("cancelled jobs whose replicas had run before or had another job: " +
+    note("cancelled duplicate jobs, whose replicas had already run or had another job: " +
          std::to_string(std::exchange(surplus_, 0)));
   }
   expect_changes(now);
@@ -315,7 +316,7 @@ void Gateway::expect_changes(Instant now) {
 /// Nothing more is asked for before a look has succeeded.
 void Gateway::note_silence(const std::string& message) {
   if (!std::exchange(is_silent_, true)) {
-    note("slurmctld does not answer: " + message + "; commands wait until it does");
+    note("slurmctld is not responding: " + message + "; commands are queued until it responds");
   }
   look_soon();
 }

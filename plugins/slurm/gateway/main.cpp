@@ -34,7 +34,8 @@ int main(int count, char** words) {
   using nexa::io::write_all;
   const auto nexad = count == 2 ? parse_nexad(words[1]) : std::nullopt;
   if (!nexad) {
-    write_all(STDERR_FILENO, "usage: nexa-slurm 1a2b3c4d; nexad starts it, with its own name\n");
+    write_all(STDERR_FILENO,
+              "usage: nexa-slurm 1a2b3c4d; nexad starts this program and passes its own ID\n");
     return 2;
   }
   std::signal(SIGPIPE, SIG_IGN);

@@ -41,7 +41,7 @@ std::optional<Json> parse_line(std::string_view line) {
 class MemberReader {
  public:
   explicit MemberReader(const Json& object) : object_(object) {
-    if (!object.is_object()) fail("no object");
+    if (!object.is_object()) fail("not an object");
   }
 
   [[nodiscard]] const std::string& problem() const { return problem_; }
@@ -54,7 +54,7 @@ class MemberReader {
     const Json* value = find(name, is_needed);
     if (value == nullptr) return {};
     if (!value->is_string() || !is_plain(value->get<std::string>())) {
-      fail("'" + std::string(name) + "' is not a text without control characters");
+      fail("'" + std::string(name) + "' is not a string without control characters");
       return {};
     }
     return value->get<std::string>();
@@ -79,7 +79,7 @@ class MemberReader {
     if (!value->is_array()) fail("'" + std::string(name) + "' is not a list");
     for (const Json& one : *value) {
       if (!one.is_string() || !is_plain(one.get<std::string>())) {
-        fail("'" + std::string(name) + "' holds something that is not a name");
+        fail("'" + std::string(name) + "' contains an invalid name");
         return {};
       }
       found.push_back(one.get<std::string>());
@@ -94,7 +94,7 @@ class MemberReader {
     if (!value->is_array()) fail("'" + std::string(name) + "' is not a list");
     for (const Json& one : *value) {
       if (!one.is_number_unsigned() || one.get<std::uint64_t>() > UINT32_MAX) {
-        fail("'" + std::string(name) + "' holds something that is no number of a replica");
+        fail("'" + std::string(name) + "' contains an invalid replica number");
         return {};
       }
       found.push_back(one.get<std::uint32_t>());
@@ -106,7 +106,7 @@ class MemberReader {
 
   ReplicaAttempt key_of(const std::string& found) {
     const std::optional<ReplicaAttempt> parsed = core::parse_replica_attempt(found);
-    if (!parsed) fail("'" + found + "' is not a replica's key, such as 12.1.0");
+    if (!parsed) fail("'" + found + "' is not a replica ID such as 12.1.0");
     return parsed.value_or(ReplicaAttempt{});
   }
 
@@ -233,7 +233,7 @@ std::string report_line(const char* what, Json members) {
 
 Command parse_command(std::string_view line) {
   const std::optional<Json> document = parse_line(line);
-  if (!document) return BadCommand{"not a JSON document with each name once"};
+  if (!document) return BadCommand{"not a JSON document with unique keys"};
   if (document->is_object() && document->size() == 1) {
     if (document->contains("submit")) return read_submit(document->front());
     if (document->contains("cancel")) return read_cancel(document->front());
@@ -243,8 +243,8 @@ Command parse_command(std::string_view line) {
     if (document->contains("release")) return read_batch("release", document->front(), true);
   }
   return BadCommand{
-      "not an object with the one member 'submit', 'cancel', 'prefer', 'recall', 'watch' or "
-      "'release'"};
+      "not an object with exactly one of the members 'submit', 'cancel', 'prefer', 'recall', "
+      "'watch' or 'release'"};
 }
 
 std::string known_line(std::span<const ReplicaJob> jobs, std::span<const std::uint32_t> open) {

@@ -187,7 +187,7 @@ SlurmController::Completions SlurmController::read_spool(const std::string& fold
     reading_ = std::async(std::launch::async, find_completions, folder, nexad_, keys);
     if (ends_within(patience_s)) return reading_.get();
   }
-  return core::make_error(core::ErrorCode::io, folder + " takes too long to read");
+  return core::make_error(core::ErrorCode::io, "timed out reading " + folder);
 }
 
 /// Counted in jobs that slurmctld writes into an answer, 4 µs each. To be asked costs it as much

@@ -129,7 +129,7 @@ Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad) {
 
   submit_response_msg_t* response = nullptr;
   if (slurm_submit_batch_job(&job, &response) != SLURM_SUCCESS) return failure_answer(errno);
-  if (response == nullptr) return NoAnswer{"an answer without a job", true};
+  if (response == nullptr) return NoAnswer{"invalid response from slurmctld: missing job ID", true};
   const Accepted accepted{job_number(*response), identity.user};
   slurm_free_submit_response_response_msg(response);
   return accepted;

@@ -24,8 +24,8 @@ namespace {
 
 Guard guard(
     [](const char* function, const char* reason) {
-      error("%s: %s failed: %s; replicas are not guarded until slurmctld is started again",
-            plugin_type, function, reason);
+      error("%s: %s failed: %s; replicas are not guarded until slurmctld is restarted", plugin_type,
+            function, reason);
     },
     log_time);
 
@@ -85,10 +85,11 @@ Answer check_is_new(const ReplicaMark& mark) {
   });
   const std::string replica = "replica " + to_text(mark.key) + " is ";
   if (job_id != 0) {
-    return {ESLURM_DUPLICATE_JOB_ID, replica + "job " + std::to_string(job_id) + " already"};
+    return {ESLURM_DUPLICATE_JOB_ID,
+            replica + "already submitted as job " + std::to_string(job_id)};
   }
   if (!has_appeared) {
-    return {ESLURM_DUPLICATE_JOB_ID, replica + "being submitted already; try again later"};
+    return {ESLURM_DUPLICATE_JOB_ID, replica + "already being submitted; try again later"};
   }
   entry->second = now;
   return {};
@@ -121,8 +122,7 @@ Answer check_tier(const job_desc_msg_t& job) {
     if (tiers.contains(variable)) return {};
     std::string list;
     for (const std::string& tier : tiers) list += (list.empty() ? "" : ", ") + tier;
-    return {ESLURM_INVALID_FEATURE,
-            "there is no tier '" + std::string(variable) + "'; known are " + list};
+    return {ESLURM_INVALID_FEATURE, "unknown tier '" + std::string(variable) + "'; known: " + list};
   }
   return {};
 }
@@ -138,14 +138,14 @@ Answer check_submission(const job_desc_msg_t& job, uint32_t user) {
   }
   if (!is_marked(job.admin_comment)) {
     return {ESLURM_ACCESS_DENIED,
-            "NEXA_REPLICA is set, but AdminComment names no replica; does another one of "
-            "JobSubmitPlugins change it?"};
+            "NEXA_REPLICA is set, but AdminComment has no replica ID; check whether another plugin "
+            "in JobSubmitPlugins changes it"};
   }
   const auto mark = parse_replica_mark(job.admin_comment);
   if (!mark) {
     return {EINVAL, "AdminComment '" + std::string(job.admin_comment) +
-                        "' names no replica, as "
-                        "nexapod:replica=12.1.0;apart=machine,owner;of=1a2b3c4d does"};
+                        "' does not identify a replica; expected a value such as "
+                        "nexapod:replica=12.1.0;apart=machine,owner;of=1a2b3c4d"};
   }
   if (job.array_inx != nullptr) {
     return {ESLURM_INVALID_ARRAY, "replica " + to_text(mark->key) + " cannot be a job array"};
@@ -158,7 +158,7 @@ Answer check_submission(const job_desc_msg_t& job, uint32_t user) {
 Answer check_change(const job_record_t& job, uint32_t user) {
   if (!is_marked(job.admin_comment) || validate_operator(user)) return {};
   return {ESLURM_ACCESS_DENIED, "job " + std::to_string(job.job_id) +
-                                    " is a replica, which only nexapod changes; `nexa cancel` "
+                                    " is a replica, which only nexapod may modify; `nexa cancel` "
                                     "cancels the job that it belongs to"};
 }
 

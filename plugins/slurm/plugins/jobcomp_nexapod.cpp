@@ -15,14 +15,14 @@
 #include "plugins/slurm/replica_mark.hpp"
 #include "plugins/slurm/slurm_api.hpp"
 
-NEXA_SLURM_PLUGIN("keeps how nexapod's replicas have ended", "jobcomp/nexapod")
+NEXA_SLURM_PLUGIN("records the completion of nexapod's replicas", "jobcomp/nexapod")
 
 namespace nexa::slurm {
 namespace {
 
 Guard guard(
     [](const char* function, const char* reason) {
-      error("%s: %s failed: %s; nothing is recorded until slurmctld is started again", plugin_type,
+      error("%s: %s failed: %s; nothing is recorded until slurmctld is restarted", plugin_type,
             function, reason);
     },
     log_time);
@@ -35,13 +35,13 @@ bool is_overflowing = false;
 void start_writer() {
   constexpr std::size_t capacity = 65'536;  // six times Slurm's default MaxJobCount; 5 MiB
   const std::string folder = slurm_conf.job_comp_loc == nullptr ? "" : slurm_conf.job_comp_loc;
-  if (!folder.starts_with('/')) throw std::runtime_error("JobCompLoc is no absolute path");
+  if (!folder.starts_with('/')) throw std::runtime_error("JobCompLoc is not an absolute path");
   const auto store = [folder](std::span<const Completion> completions) {
     const auto today = std::chrono::floor<std::chrono::days>(std::chrono::system_clock::now());
     return append_completions(folder, today, completions);
   };
   writer = new CompletionWriter(capacity, store, [](const char* reason) {
-    error("%s: %s; completions wait in memory until that is mended", plugin_type, reason);
+    error("%s: %s; completion records are kept in memory until this is fixed", plugin_type, reason);
   });
 }
 
@@ -61,7 +61,8 @@ void record(const job_record_t& job) {
                      .launch = has_run ? static_cast<std::uint64_t>(job.start_time) : 0,
                      .node = has_run ? job.nodes : ""});
   if (!std::exchange(is_overflowing, is_lost) && is_lost) {
-    error("%s: too many completions wait for the disk, and further ones are lost", plugin_type);
+    error("%s: too many completion records are waiting to be written; dropping new ones",
+          plugin_type);
   }
 }
 
@@ -76,7 +77,7 @@ int record_guarded(const job_record_t& job) {
 NEXA_SLURM_EXPORT int fini() {
   using nexa::slurm::writer;
   if (writer != nullptr && !writer->flush(std::chrono::seconds(2))) {
-    error("%s: not all completions have reached the disk", plugin_type);
+    error("%s: some completion records were not written to disk", plugin_type);
   }
   return SLURM_SUCCESS;
 }

@@ -6,7 +6,7 @@
 #include "plugins/slurm/scheduling/controller_thread.hpp"
 #include "plugins/slurm/slurm_api.hpp"
 
-NEXA_SLURM_PLUGIN("starts jobs as nexapod's policies say", "sched/nexapod")
+NEXA_SLURM_PLUGIN("schedules jobs with nexapod's policies", "sched/nexapod")
 
 /// Slurm calls this whenever slurmctld becomes the one that is in charge, and `fini` when it ends
 /// to be that.

@@ -172,7 +172,7 @@ State& state() {
 
 Guard guard(
     [](const char* function, const char* reason) {
-      error("nexapod: %s failed: %s; replicas are not kept apart until slurmctld is started again",
+      error("nexapod: %s failed: %s; replicas are not kept apart until slurmctld is restarted",
             function, reason);
     },
     log_time);
@@ -279,9 +279,11 @@ bool begin(job_record_t& job) {
   const auto shared =
       std::find_first_of(taken.begin(), taken.end(), domains.begin(), domains.end());
   if (shared != taken.end()) {
-    info("nexapod: JobId=%u, replica %s, %s begin where another replica has been: %s", job.job_id,
-         to_text(mark->key).c_str(), is_shadow() ? "should not" : "must not",
-         std::string(*shared).c_str());
+    info(
+        "nexapod: JobId=%u, replica %s, %s start in a fault domain that another replica has used: "
+        "%s",
+        job.job_id, to_text(mark->key).c_str(), is_shadow() ? "should not" : "must not",
+        std::string(*shared).c_str());
     state().node_sets.expire();
     if (!is_shadow()) return false;
   }

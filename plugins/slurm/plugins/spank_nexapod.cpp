@@ -106,7 +106,7 @@ Result<SpankSettings> settings_of_root(int count, char** words) {
 }
 
 void log_failure(const char* function, const char* reason) {
-  slurm_error("nexapod: %s has failed, and jobs go on without it: %s", function, reason);
+  slurm_error("nexapod: %s failed, and jobs continue without the plugin: %s", function, reason);
 }
 
 nexa::slurm::Guard guard(log_failure);
@@ -124,7 +124,7 @@ Result<void> check_mark(std::uint32_t job, const ReplicaAttempt& key) {
   if ((slurm_load_job)(&answer, JobName{job}, SHOW_ALL | SHOW_LOCAL) != SLURM_SUCCESS) {
     return make_error(
         ErrorCode::unreachable,
-        std::string("slurmctld does not say what the job is for: ") + slurm_strerror(errno));
+        std::string("cannot load the job record from slurmctld: ") + slurm_strerror(errno));
   }
   bool is_marked = false;
   bool is_first_run = false;
@@ -138,30 +138,31 @@ Result<void> check_mark(std::uint32_t job, const ReplicaAttempt& key) {
   }
   slurm_free_job_info_msg(answer);
   if (!is_marked) {
-    return make_error(ErrorCode::refused, "nexapod has not made this job for " + to_text(key),
-                      "unset NEXA_REPLICA, which is nexapod's own");
+    return make_error(ErrorCode::refused, "nexapod did not submit this job for " + to_text(key),
+                      "unset NEXA_REPLICA, which is reserved for nexapod");
   }
   if (is_first_run) return {};
   return make_error(ErrorCode::refused, "the job of " + to_text(key) + " was requeued",
-                    "an attempt runs once; nexapod makes another job for the next");
+                    "an attempt runs once; nexapod submits a new job for the next attempt");
 }
 
 /// Everything that is to be known before the task is there.
 Result<void> prepare(spank_t spank, const char* key_text, Replica& task) {
   const auto key = nexa::core::parse_replica_attempt(key_text);
   if (!key) {
-    return make_error(ErrorCode::refused, "NEXA_REPLICA names no replica",
-                      "unset it, it is nexapod's own");
+    return make_error(ErrorCode::refused, "NEXA_REPLICA is not a valid replica ID",
+                      "unset it; it is reserved for nexapod");
   }
   task.key = to_text(*key);
   std::uint32_t job = 0;
   if (spank_get_item(spank, S_JOB_ID, &job) != ESPANK_SUCCESS) {
-    return make_error(ErrorCode::internal, "Slurm does not say which job this is");
+    return make_error(ErrorCode::internal, "cannot get the job ID from Slurm");
   }
   if (Result<void> marked = check_mark(job, *key); !marked) return marked;
   // slurmstepd sets this in its own environment, where nothing is the user's.
   const char* const node = std::getenv("SLURMD_NODENAME");
-  if (node == nullptr) return make_error(ErrorCode::internal, "slurmstepd does not know its node");
+  if (node == nullptr)
+    return make_error(ErrorCode::internal, "SLURMD_NODENAME is not set in slurmstepd");
   task.node = node;
   task.output = ::memfd_create("nexapod", MFD_CLOEXEC);
   if (task.output >= 0) return {};
@@ -247,7 +248,7 @@ bool is_refused_by_nexad(int count, char** words) {
 void pass_on_wishes(spank_t spank) {
   std::array<std::uint8_t, 16> random{};
   if (::getrandom(random.data(), random.size(), 0) != static_cast<ssize_t>(random.size())) {
-    throw std::runtime_error("the system gives no random numbers");
+    throw std::runtime_error("cannot read random bytes");
   }
   wishes.insert_or_assign(nexa::slurm::submission_variable, nexa::core::to_hex(random));
   for (const auto& [variable, value] : wishes) {
@@ -256,7 +257,7 @@ void pass_on_wishes(spank_t spank) {
         spank_job_control_setenv(spank, variable.c_str(), value.c_str(), 1) == ESPANK_SUCCESS &&
         (spank_context() != S_CTX_LOCAL ||
          ::setenv(("SLURM_SPANK_" + variable).c_str(), value.c_str(), 1) == 0);
-    if (!is_set) throw std::runtime_error("Slurm does not pass on " + variable);
+    if (!is_set) throw std::runtime_error("cannot set the job variable " + variable);
   }
 }
 
@@ -287,7 +288,7 @@ void find_replica(spank_t spank) {
   // Other steps are programs that the user starts beside it, as the user.
   if (!is_step(spank, SLURM_BATCH_SCRIPT)) return;
   std::array<int, 2> go{};
-  if (::pipe2(go.data(), O_CLOEXEC) != 0) throw std::runtime_error("there can be no pipe");
+  if (::pipe2(go.data(), O_CLOEXEC) != 0) throw std::runtime_error("cannot create a pipe");
   replica.emplace();
   replica->go = go;
   const Result<void> prepared = prepare(spank, key.data(), *replica);
@@ -304,7 +305,8 @@ int slurm_spank_init(spank_t spank, int count, char** words) {
     if (context == S_CTX_SLURMD) {
       const auto settings = settings_of_root(count, words);
       if (settings) return;
-      slurm_error("nexapod: no replicas run here: %s", line_of(settings.error()).c_str());
+      slurm_error("nexapod: cannot run replicas on this node: %s",
+                  line_of(settings.error()).c_str());
     }
     const bool has_options =
         context == S_CTX_LOCAL || context == S_CTX_ALLOCATOR || context == S_CTX_REMOTE;
@@ -323,11 +325,11 @@ int slurm_spank_init_post_opt(spank_t spank, int count, char** words) {
     pass_on_wishes(spank);
     is_passed_on = true;
     if (std::string_view(program_invocation_short_name) != "salloc") return;
-    slurm_info("nexapod: what srun and sbatch start from this shell is verified, and nothing else");
+    slurm_info("nexapod: only jobs that srun and sbatch start from this shell are verified");
   });
   if (is_passed_on) return 0;
   // Slurm would submit the job all the same if the plugin is optional, and run it once.
-  slurm_error("nexapod: the job is not submitted");
+  slurm_error("nexapod: the job was not submitted");
   std::exit(1);
 }
 
@@ -345,7 +347,7 @@ int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
           replica->output, environment);
     }
     const Error& why = replica->may_run ? settings.error() : replica->refusal;
-    slurm_error("nexapod: no replica is run: %s", line_of(why).c_str());
+    slurm_error("nexapod: cannot run the replica: %s", line_of(why).c_str());
   });
   ::_exit(nexa::slurm::not_run_status);
 }
@@ -354,7 +356,7 @@ int slurm_spank_task_post_fork(spank_t /*spank*/, int /*count*/, char** /*words*
   if (!replica) return 0;
   // slurmstepd blocks SIGPIPE, and a task that has been killed needs no word.
   const char byte = 0;
-  if (::write(replica->go[1], &byte, 1) != 1) slurm_debug("nexapod: the task has ended already");
+  if (::write(replica->go[1], &byte, 1) != 1) slurm_debug("nexapod: the task has already exited");
   ::close(replica->go[0]);
   ::close(replica->go[1]);
   return 0;
@@ -373,13 +375,13 @@ int slurm_spank_task_init(spank_t spank, int count, char** words) {
     char** environment = nullptr;
     if (spank_get_item(spank, S_JOB_ARGV, &size, &script) != ESPANK_SUCCESS ||
         spank_get_item(spank, S_JOB_ENV, &environment) != ESPANK_SUCCESS) {
-      throw std::runtime_error("Slurm does not say what the script is");
+      throw std::runtime_error("cannot get the job script from Slurm");
     }
     auto command = nexa_command(count, words, is_script ? "slurm-job" : "slurm-step");
     command.insert(command.end(), script, script + size);
     nexa::slurm::replace_task(std::move(command), environment);
   });
-  slurm_error("nexapod: the task is not run, since it cannot be verified");
+  slurm_error("nexapod: not running the task, because it cannot be verified");
   ::_exit(nexa::slurm::not_run_status);
 }
 

@@ -53,7 +53,7 @@ std::atomic<bool> settings_are_new = true;
 /// Must not throw.
 void give_back(const char* function, const char* reason) {
   if (is_given_back.exchange(true)) return;
-  error("nexapod: %s failed: %s; Slurm starts jobs by itself until slurmctld starts again",
+  error("nexapod: %s failed: %s; Slurm's own scheduler takes over until slurmctld is restarted",
         function, reason);
   slurmctld_config.scheduling_disabled = false;
   schedule(true);
@@ -66,8 +66,8 @@ Guard guard(give_back);
 void leave_to_federation() {
   if (is_given_back.exchange(true)) return;
   error(
-      "nexapod: schedule failed: this cluster is in a federation; Slurm decides until slurmctld "
-      "starts again");
+      "nexapod: schedule failed: this cluster is in a federation; Slurm's own scheduler takes over "
+      "until slurmctld is restarted");
 }
 
 /// A slurmctld that is about to end does not save its state while anybody holds a lock.
@@ -84,7 +84,7 @@ class DefaultScheduler {
     const char* name = "sched_p_reconfig";
     void* function = nullptr;
     plugin_ = plugin_load_and_link("sched/backfill", 1, &name, &function);
-    if (plugin_ == PLUGIN_INVALID_HANDLE) throw std::runtime_error("there is no sched/backfill");
+    if (plugin_ == PLUGIN_INVALID_HANDLE) throw std::runtime_error("cannot load sched/backfill");
     reconfigure_ = reinterpret_cast<int (*)()>(function);
   }
   DefaultScheduler(const DefaultScheduler&) = delete;
@@ -105,7 +105,7 @@ class SchedulingThread {
       : only_watches_(only_watches),
         watchdog_(longest_decision,
                   [this] {
-                    if (!ends_) give_back("decide", "it takes too long");
+                    if (!ends_) give_back("decide", "timed out");
                   }),
         thread_([this] { run(); }) {}
 
@@ -233,7 +233,7 @@ class SchedulingThread {
     const PoliciesInUse read = read_policies(settings);
     if (!read.problem.empty()) {
       if (!host_) throw std::runtime_error(read.problem);
-      error("nexapod: %s; %s goes on", read.problem.c_str(), policies_.c_str());
+      error("nexapod: %s; continuing with %s", read.problem.c_str(), policies_.c_str());
       return;
     }
     if (host_ && read.text == policies_) return;
@@ -244,7 +244,7 @@ class SchedulingThread {
     scheduler::PolicySet policies = *scheduler::parse_policy_set(policies_);
     if (!settings.log.empty()) {
       const auto complain = [](const std::string& problem) {
-        error("nexapod: no log is written: %s", problem.c_str());
+        error("nexapod: cannot write the event log: %s", problem.c_str());
       };
       log_ = std::make_unique<EventLogFile>(settings.log + "." + std::to_string(look_second_),
                                             policies.text, complain);
@@ -306,7 +306,7 @@ void end() {
   if (thread->end()) {
     delete thread;
   } else {
-    error("nexapod: the scheduling thread does not end, and is left behind");
+    error("nexapod: the scheduling thread did not exit; abandoning it");
   }
   slurmctld_config.scheduling_disabled = false;
 }

@@ -241,7 +241,7 @@ TEST_F(RelayTest, EventsComeWhileAUserWaits) {
   EXPECT_GE(events, 1);
   ASSERT_FALSE(answer);
   EXPECT_EQ(answer.error().code, ErrorCode::unreachable);
-  EXPECT_EQ(answer.error().message, "nexad ended the connection before it answered");
+  EXPECT_EQ(answer.error().message, "nexad closed the connection before responding");
 }
 
 TEST_F(RelayTest, OnlyWhoMayBeNexadIsBelieved) {
@@ -270,7 +270,7 @@ TEST_F(RelayTest, WithoutACredentialForThisConnectionNobodyIsServed) {
                  {"credential", "0:nexapod user at 127.0.0.1 " + std::to_string(nodes_->port()) +
                                     ' ' + challenge}};
   EXPECT_EQ(serve([&] { return answer_to(address(), old); }),
-            "a credential was made for another connection");
+            "the credential was issued for another connection");
   EXPECT_EQ(server_->connections(), 0U);
 }
 
@@ -301,7 +301,7 @@ TEST_F(RelayTest, NobodyStandsBetweenAUserAndNexad) {
       serve([&] { return connect("127.0.0.1:" + std::to_string(protocol::port_of(listener))); });
   other.join();
   ASSERT_FALSE(there);
-  EXPECT_EQ(there.error().message, "a credential was made for another connection");
+  EXPECT_EQ(there.error().message, "the credential was issued for another connection");
   EXPECT_EQ(server_->connections(), 0U);
 }
 

@@ -275,7 +275,7 @@ TEST_F(NodeServerTest, NobodyStandsBetweenANodeAndNexad) {
                                        root);
   });
   ASSERT_FALSE(client);
-  EXPECT_EQ(client.error().message, "a credential was made for another connection");
+  EXPECT_EQ(client.error().message, "the credential was issued for another connection");
 }
 
 TEST_F(NodeServerTest, AConnectionThatIsTornAnywhereLeavesNothingHalfTaken) {

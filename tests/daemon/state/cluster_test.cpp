@@ -194,7 +194,7 @@ TEST(Cluster, SaysWhyAJobCannotBe) {
   job.tier = "hpc";
   plan = cluster->plan(job, "alice");
   ASSERT_FALSE(plan);
-  EXPECT_EQ(plan.error().message, "the nodes of tier 'hpc' arbitrate, and run no other jobs");
+  EXPECT_EQ(plan.error().message, "the nodes of tier 'hpc' are reserved for arbitration");
 
   job = small_job();
   job.redundancy.target_nresults = 5;
@@ -214,7 +214,7 @@ TEST(Cluster, SaysWhyAJobCannotBe) {
   plan = cluster->plan(job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().code, core::ErrorCode::refused);
-  EXPECT_NE(plan.error().message.find("alice has 1000.000000 to spend"), std::string::npos);
+  EXPECT_NE(plan.error().message.find("alice has 1000.000000 available"), std::string::npos);
 }
 
 TEST(Cluster, MovesCreditsThatAreThere) {
@@ -261,7 +261,7 @@ TEST(Cluster, TakesAFileWithOtherNodes) {
   larger.replace(larger.find("cores: 1"), 8, "cores: 9");
   const auto refused = cluster->accepts({larger});
   ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().message, "node 'cpu-1' is described otherwise than before");
+  EXPECT_EQ(refused.error().message, "node 'cpu-1' differs from its earlier definition");
 }
 
 TEST(Cluster, GoesOnByThePolicyOfAnotherFile) {

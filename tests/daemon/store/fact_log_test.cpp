@@ -90,7 +90,7 @@ TEST_F(FactLogTest, RefusesALineThatSomebodyHasChanged) {
   ASSERT_FALSE(log);
   EXPECT_EQ(log.error().code, core::ErrorCode::corrupt);
   EXPECT_EQ(log.error().where.line, 2);
-  EXPECT_EQ(log.error().message, "no fact is called 'job_forgotten'");
+  EXPECT_EQ(log.error().message, "unknown event 'job_forgotten'");
   EXPECT_EQ(bytes_of_file(path_), text);
 }
 

@@ -146,9 +146,9 @@ TEST(Compaction, KeepsAFinalJobForItsCreditsAndForDependents) {
   EXPECT_EQ(cluster->totals_of(first)->pending, 0U);
   EXPECT_EQ(cluster->entries_of(first).size(), entries + 2);
   EXPECT_EQ(cluster.tell(DisputeOpened{.job = first, .by = "bob"}).error().message,
-            "job 1 cannot be disputed now");
+            "job 1 can no longer be disputed");
   EXPECT_EQ(cluster.tell(JobWithdrawn{.job = first, .by = "bob"}).error().message,
-            "job 1 is accepted already");
+            "job 1 is already accepted");
 
   const core::JobId second = cluster.ask(small_job());
   core::JobDescription later = small_job();
