@@ -39,7 +39,7 @@ class Collector {
     name_ = name;
     text_ = nullptr;
     if (!names_.insert(name).second) {
-      return file_error(ErrorCode::conflict, "'" + name + "' is in the archive twice", "",
+      return file_error(ErrorCode::conflict, "duplicate file '" + name + "' in the archive", "",
                         archive_.path);
     }
     if (name == manifest_name) {
@@ -104,12 +104,11 @@ Result<std::vector<std::string>> names_in(const std::string& folder) {
     if (fs::is_directory(status)) continue;
     const std::string name = at->path().lexically_relative(folder).generic_string();
     if (!fs::is_regular_file(status)) {
-      return file_error(ErrorCode::unsupported, "'" + name + "' is neither a file nor a folder",
-                        "links and devices have no place in an archive", folder);
+      return file_error(ErrorCode::unsupported, "'" + name + "' is neither a file nor a directory",
+                        "links and devices cannot be archived", folder);
     }
     if (!is_relative_path(name)) {
-      return file_error(ErrorCode::unsupported, "a file's name is too long or not a name", "",
-                        folder);
+      return file_error(ErrorCode::unsupported, "a file name is too long or invalid", "", folder);
     }
     names.push_back(name);
   }
@@ -159,7 +158,7 @@ class ArchiveCheck {
   }
 
   void check_manifest() {
-    if (!archive_.manifest) return fail("it has no list " + std::string(manifest_name), "");
+    if (!archive_.manifest) return fail("missing manifest " + std::string(manifest_name), "");
     const auto listed = parse_manifest(*archive_.manifest, archive_.path);
     if (!listed) {
       return fail(std::string(manifest_name) + ", line " +
@@ -174,23 +173,24 @@ class ArchiveCheck {
     for (const OutputFile& file : archive_.files) {
       if (names.count(file.name) == 0) {
         fail("'" + file.name + "' is not listed in " + std::string(manifest_name),
-             "it was added after the list was made");
+             "it was added after the manifest was written");
       }
     }
   }
 
   void check_bundle_is(const core::Digest& bundle) {
-    if (archive_.bundle_name.empty()) return fail("it has no bundle", "");
+    if (archive_.bundle_name.empty()) return fail("missing bundle", "");
     const core::Digest& found = present_.at(archive_.bundle_name);
     if (found == bundle) return;
-    fail("its bundle '" + archive_.bundle_name + "' is not the one that is checked",
-         "its SHA-256 is " + to_hex(found));
+    fail(
+        "the archived bundle '" + archive_.bundle_name + "' differs from the bundle being verified",
+        "its SHA-256 is " + to_hex(found));
   }
 
   void check_outputs() {
     const std::vector<OutputFile>* outputs = report_.outputs();
     if (outputs == nullptr) return;
-    for (const OutputFile& output : *outputs) compare(output, "attested");
+    for (const OutputFile& output : *outputs) compare(output, "in the attestation");
   }
 
  private:
@@ -205,8 +205,9 @@ class ArchiveCheck {
     const auto found = present_.find(expected.name);
     if (found == present_.end()) return fail("'" + expected.name + "' is missing", "it is " + how);
     if (found->second == expected.sha256) return;
-    fail("'" + expected.name + "' is not the file that is " + how,
-         "its SHA-256 is " + to_hex(found->second) + ", " + how + " is " + to_hex(expected.sha256));
+    fail("'" + expected.name + "' does not match the digest " + how,
+         "its SHA-256 is " + to_hex(found->second) + ", but the digest " + how + " is " +
+             to_hex(expected.sha256));
   }
 
   const Archive& archive_;
@@ -231,8 +232,8 @@ Result<void> put_text(TarWriter& tar, const std::string& name, const std::string
 Result<void> put_file(TarWriter& tar, const std::string& folder, const OutputFile& file) {
   const std::string path = folder + '/' + file.name;
   const core::Error changed =
-      file_error(ErrorCode::conflict, "the file changed while it was archived",
-                 "archive a result when its job has ended", path);
+      file_error(ErrorCode::conflict, "the file changed while it was being archived",
+                 "archive the result after the job has finished", path);
   std::error_code failure;
   std::uint64_t left = fs::file_size(path, failure);
   if (failure) return system_error("read", path, failure.value());
@@ -266,15 +267,15 @@ void check_archive(const Archive& archive, const core::Digest& bundle, BundleRep
 Result<void> write_archive(const std::string& folder, const std::string& path) {
   if (is_inside(path, folder)) {
     return file_error(ErrorCode::invalid_argument,
-                      "the archive '" + path + "' would be inside of the folder that it holds",
-                      "write it to another folder", path);
+                      "the archive '" + path + "' would be inside the directory being archived",
+                      "write it to another directory", path);
   }
   Result<Archive> archive = read_folder(folder);
   if (!archive) return archive.error();
   if (archive->bundle_name.empty()) {
     return file_error(ErrorCode::invalid_argument,
                       "'" + folder + "' has no file JOB" + std::string(bundle_suffix),
-                      "put the bundle of attestations into the folder", folder);
+                      "put the attestation bundle in the directory", folder);
   }
   std::erase_if(archive->files, [](const OutputFile& file) { return file.name == manifest_name; });
   auto out = AtomicFile::create(path);

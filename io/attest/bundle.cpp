@@ -31,7 +31,8 @@ Result<std::vector<BundleLine>> parse_bundle(std::string_view text, const std::s
   while (!text.empty()) {
     if (lines.size() == most_bundle_lines) {
       return error(ErrorCode::limit_exceeded,
-                   "a bundle of more than " + std::to_string(most_bundle_lines) + " lines", file);
+                   "the bundle has more than " + std::to_string(most_bundle_lines) + " lines",
+                   file);
     }
     const std::size_t end = text.find('\n');
     const std::string_view line = text.substr(0, end);

@@ -50,10 +50,9 @@ Result<void> may_speak(const BundleTrust& trust, std::span<const NoteKey> named,
   return core::Error{.code = core::ErrorCode::refused,
                      .message = "",
                      .hint = same != named.end()
-                                 ? "the key that signed is that of '" + same->name() + "'"
-                                 : "the key with id " + envelope_key_id(key) +
-                                       " has signed, which is given for another "
-                                       "purpose",
+                                 ? "the signing key belongs to '" + same->name() + "'"
+                                 : "the signing key (ID " + envelope_key_id(key) +
+                                       ") is trusted only for another role",
                      .where = {}};
 }
 
@@ -69,8 +68,8 @@ Result<PublicKey> speaker(const BundleTrust& trust, bool as_verifier,
     if (may) return key;
     why = may.error();
   }
-  why.message = "it is not signed by " + std::string(as_verifier ? "the verifier" : "the node") +
-                " that it names, '" + identity + "'" +
+  why.message = "the statement is not signed by its " +
+                std::string(as_verifier ? "verifier" : "node") + " '" + identity + "'" +
                 (why.message.empty() ? "" : ": " + why.message);
   return why;
 }
@@ -93,7 +92,7 @@ class ClaimReader {
       take(line, *payload, std::move(*verdict));
     } else {
       report_.notes.push_back("line " + std::to_string(line.number) +
-                              " is passed over: a statement of the kind " +
+                              " was skipped: unknown statement type " +
                               std::get<OtherStatement>(*statement).predicate_type);
     }
   }
@@ -127,20 +126,20 @@ class ClaimReader {
     CheckedVerdict& chosen = *report_.verdict;
     if (other.verdict == chosen.verdict) return;
     if (other.verdict.time == chosen.verdict.time) {
-      report_.failures.push_back({.check = "verdict",
-                                  .line = other.line,
-                                  .message = "it is another verdict of the same time as that of "
-                                             "line " +
-                                             std::to_string(chosen.line),
-                                  .hint = "ask the verifier which one counts"});
+      report_.failures.push_back(
+          {.check = "verdict",
+           .line = other.line,
+           .message =
+               "conflicting verdict with the same timestamp as line " + std::to_string(chosen.line),
+           .hint = "ask the verifier which verdict applies"});
       return;
     }
     const int older = std::min(std::pair(other.verdict.time, other.line),
                                std::pair(chosen.verdict.time, chosen.line))
                           .second;
     if (other.verdict.time > chosen.verdict.time) chosen = std::move(other);
-    report_.notes.push_back("the verdict of line " + std::to_string(older) +
-                            " was replaced by that of line " + std::to_string(chosen.line));
+    report_.notes.push_back("the verdict on line " + std::to_string(older) +
+                            " is superseded by the verdict on line " + std::to_string(chosen.line));
   }
 
   const BundleTrust& trust_;

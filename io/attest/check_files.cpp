@@ -29,9 +29,9 @@ class FileCheck {
     if (output == nullptr) return;
     seen_.insert(output->name);
     if (output->sha256 == file.sha256) return;
-    fail("'" + file.path + "' is not the file that was attested",
-         "its SHA-256 is " + to_hex(file.sha256) + ", that of '" + output->name + "' is " +
-             to_hex(output->sha256));
+    fail("'" + file.path + "' does not match the attested digest",
+         "its SHA-256 is " + to_hex(file.sha256) + ", but the digest of '" + output->name +
+             "' is " + to_hex(output->sha256));
   }
 
   void note_what_was_not_given() {
@@ -69,11 +69,11 @@ class FileCheck {
     }
     if (found.size() == 1) return found.front();
     if (found.empty()) {
-      fail("no attested file is called '" + (file.name.empty() ? file.path : file.name) + "'",
+      fail("no attested file is named '" + (file.name.empty() ? file.path : file.name) + "'",
            "attested: " + names());
     } else {
-      fail("'" + file.path + "' could be several of the attested files",
-           "say which, as NAME=" + file.path + "; attested: " + names());
+      fail("'" + file.path + "' matches several attested files",
+           "specify one as NAME=" + file.path + "; attested: " + names());
     }
     return nullptr;
   }

@@ -24,8 +24,8 @@ class JobCheck {
     compare_contract(report_.verdict->line, verdict.contract);
     for (const CheckedAttestation& each : report_.attestations) {
       if (each.attestation.binding) continue;
-      fail(each.line, "it does not say for which contract and nonce it was made",
-           "without these an old result could be shown again");
+      fail(each.line, "the attestation is not bound to a contract and nonce",
+           "without them, an old result could be replayed");
     }
   }
 
@@ -40,8 +40,8 @@ class JobCheck {
       first_line_ = line;
       job_ = job;
     } else if (job != job_) {
-      fail(line, "it is about job '" + job + "'",
-           "line " + std::to_string(first_line_) + " is about job '" + job_ + "'");
+      fail(line, "the statement is for job '" + job + "'",
+           "line " + std::to_string(first_line_) + " is for job '" + job_ + "'");
     }
   }
 
@@ -50,8 +50,8 @@ class JobCheck {
       binding_line_ = line;
       contract_ = contract;
     } else if (contract != contract_) {
-      fail(line, "it was made for the contract with digest " + to_hex(contract),
-           "that of line " + std::to_string(binding_line_) + " has digest " + to_hex(contract_));
+      fail(line, "the statement has contract digest " + to_hex(contract),
+           "line " + std::to_string(binding_line_) + " has contract digest " + to_hex(contract_));
     }
   }
 
@@ -61,8 +61,8 @@ class JobCheck {
     if (is_first) {
       comparator_ = binding.comparator;
     } else if (binding.comparator != comparator_) {
-      fail(line, "its results are compared by '" + binding.comparator + "'",
-           "those of line " + std::to_string(binding_line_) + " by '" + comparator_ + "'");
+      fail(line, "the attestation uses comparator '" + binding.comparator + "'",
+           "line " + std::to_string(binding_line_) + " uses '" + comparator_ + "'");
     }
   }
 
@@ -73,16 +73,16 @@ class JobCheck {
     const CheckedAttestation& before = *known->second;
     if (before.attestation.node != each.attestation.node) {
       fail(each.line, to_text(invocation) + " is attested by '" + each.attestation.node + "'",
-           "line " + std::to_string(before.line) + " has it from '" + before.attestation.node +
-               "', and a replica runs on one node");
+           "line " + std::to_string(before.line) + " attributes it to '" + before.attestation.node +
+               "', but a replica runs on one node");
     } else if (before.attestation != each.attestation) {
       fail(each.line,
-           "the node says something else about " + to_text(invocation) + " than in line " +
+           "the node's attestation of " + to_text(invocation) + " conflicts with line " +
                std::to_string(before.line),
            "");
     } else {
-      report_.notes.push_back("line " + std::to_string(each.line) + " says what line " +
-                              std::to_string(before.line) + " says");
+      report_.notes.push_back("line " + std::to_string(each.line) + " duplicates line " +
+                              std::to_string(before.line));
     }
   }
 

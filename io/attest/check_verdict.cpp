@@ -22,8 +22,8 @@ class VerdictCheck {
       fail("verdict", missing(verdict_.canonical, "canonical"), "");
     } else if (!have_equal_outputs(canonical->attestation.outputs, verdict_.outputs)) {
       fail("verdict",
-           "its files are not those of the canonical result, " + to_text(verdict_.canonical),
-           "that is attested in line " + std::to_string(canonical->line));
+           "the verdict's files do not match the canonical result " + to_text(verdict_.canonical),
+           "the replica is attested on line " + std::to_string(canonical->line));
     }
     for (const Invocation& each : verdict_.valid) check_valid(each);
     for (const Invocation& each : verdict_.invalid) check_invalid(each);
@@ -46,8 +46,8 @@ class VerdictCheck {
   }
 
   static std::string missing(const Invocation& invocation, const char* as) {
-    return "it calls " + to_text(invocation) + " " + as +
-           ", of which the bundle has no valid attestation";
+    return to_text(invocation) + " is marked " + as +
+           ", but has no valid attestation in the bundle";
   }
 
   static bool is_exact(const CheckedAttestation& each) {
@@ -67,8 +67,9 @@ class VerdictCheck {
     }
     const bool equal = have_equal_outputs(each->attestation.outputs, verdict_.outputs);
     if (is_exact(*each) && !equal) {
-      fail("verdict", "it calls " + to_text(invocation) + " valid, whose files differ from its own",
-           "that is attested in line " + std::to_string(each->line) +
+      fail("verdict",
+           to_text(invocation) + " is marked valid, but its files differ from the verdict's",
+           "the replica is attested on line " + std::to_string(each->line) +
                ", and the comparator is 'exact'");
       return;
     }
@@ -77,23 +78,19 @@ class VerdictCheck {
     const bool is_new_node = agreeing_nodes_.insert(each->attestation.node).second;
     if (!is_new_key || !is_new_node) {
       fail("quorum",
-           "a node counts twice: '" + each->attestation.node + "' for " + to_text(invocation),
-           "results of one node confirm nothing");
+           "a node is counted twice: '" + each->attestation.node + "' for " + to_text(invocation),
+           "results from the same node cannot confirm each other");
     }
   }
 
   void check_invalid(const Invocation& invocation) {
     const CheckedAttestation* each = find(invocation);
     if (each == nullptr) {
-      report_.notes.push_back(to_text(invocation) +
-                              ", which the verdict calls invalid, is not in "
-                              "the bundle");
+      report_.notes.push_back(to_text(invocation) + " is marked invalid and is not in the bundle");
     } else if (is_exact(*each) && have_equal_outputs(each->attestation.outputs, verdict_.outputs)) {
       fail("verdict",
-           "it calls " + to_text(invocation) +
-               " invalid, whose files are those of the canonical "
-               "result",
-           "that is attested in line " + std::to_string(each->line));
+           to_text(invocation) + " is marked invalid, but its files match the canonical result",
+           "the replica is attested on line " + std::to_string(each->line));
     }
   }
 
@@ -102,48 +99,51 @@ class VerdictCheck {
     for (const std::string& property : verdict_.properties) {
       const std::optional<Quorum> quorum = parse_quorum_property(property);
       if (!quorum) continue;
-      if (claimed) return fail("quorum", "it names two quorums", "");
+      if (claimed) return fail("quorum", "the verdict specifies two quorums", "");
       claimed = quorum;
     }
     if (!claimed) {
-      return fail("quorum", "it does not say of which quorum it is",
-                  "a property like NEXA_QUORUM_2OF3 is missing");
+      return fail("quorum", "the verdict does not specify a quorum",
+                  "expected a property such as NEXA_QUORUM_2OF3");
     }
     const std::string behind = std::to_string(report_.quorum) +
-                               (report_.quorum == 1 ? " node stands" : " nodes stand") +
-                               " behind its result";
+                               (report_.quorum == 1 ? " node confirms" : " nodes confirm") +
+                               " the result";
     if (claimed->agreeing == 0 || claimed->agreeing > claimed->of ||
         claimed->of < verdict_.valid.size() + verdict_.invalid.size()) {
       fail("quorum",
-           "its quorum of " + std::to_string(claimed->agreeing) + " of " +
-               std::to_string(claimed->of) + " is not one of " +
+           "a quorum of " + std::to_string(claimed->agreeing) + " of " +
+               std::to_string(claimed->of) + " is inconsistent with " +
                std::to_string(verdict_.valid.size()) + " valid and " +
                std::to_string(verdict_.invalid.size()) + " invalid results",
            "");
     } else if (report_.quorum < claimed->agreeing) {
-      fail("quorum",
-           "it claims a quorum of " + std::to_string(claimed->agreeing) + ", but " + behind, "");
+      fail(
+          "quorum",
+          "the verdict claims a quorum of " + std::to_string(claimed->agreeing) + ", but " + behind,
+          "");
     }
     if (report_.quorum < demands_.least_quorum) {
-      fail("quorum", behind + ", " + std::to_string(demands_.least_quorum) + " are demanded", "");
+      fail("quorum",
+           behind + ", but the required quorum is " + std::to_string(demands_.least_quorum), "");
     }
   }
 
   void note_what_is_not_checked() {
     for (const std::string& property : verdict_.properties) {
       if (parse_quorum_property(property)) continue;
-      report_.notes.push_back("that " + property + " holds is the verifier's word");
+      report_.notes.push_back(property + " is asserted by the verifier and was not checked");
     }
     for (const CheckedAttestation& each : report_.attestations) {
       const Invocation& invocation = each.attestation.invocation;
       if (is_in(verdict_.valid, invocation) || is_in(verdict_.invalid, invocation)) continue;
-      report_.notes.push_back("the verdict says nothing of " + to_text(invocation) + " in line " +
+      report_.notes.push_back("the verdict does not cover " + to_text(invocation) + " on line " +
                               std::to_string(each.line));
     }
     for (const std::string& invocation : differing_) {
-      report_.notes.push_back("that the files of " + invocation +
-                              ", which differ from the canonical ones, agree with them is the "
-                              "verifier's word");
+      report_.notes.push_back("the files of " + invocation +
+                              " differ from the canonical result; their agreement is asserted by "
+                              "the verifier and was not checked");
     }
   }
 
@@ -170,8 +170,8 @@ void check_verdict(const BundleDemands& demands, BundleReport& report) {
   } else if (demands.verdict) {
     report.failures.push_back({.check = "verdict",
                                .line = 0,
-                               .message = "there is no verdict that a known verifier has signed",
-                               .hint = "nobody vouches for the results yet"});
+                               .message = "no verdict is signed by a known verifier",
+                               .hint = "the results are not verified yet"});
   }
 }
 

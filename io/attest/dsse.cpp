@@ -93,7 +93,7 @@ Result<Envelope> parse_envelope(std::string_view json, const std::string& what) 
   if (json.size() > most_envelope_bytes) {
     return Error{
         .code = ErrorCode::limit_exceeded,
-        .message = "an envelope of more than " + std::to_string(most_envelope_bytes) + " bytes",
+        .message = "the envelope is larger than " + std::to_string(most_envelope_bytes) + " bytes",
         .hint = "",
         .where = {.file = what, .line = 0, .column = 0}};
   }
@@ -150,15 +150,15 @@ Result<VerifiedPayload> verify_envelope(const Envelope& envelope, std::span<cons
   verified.signers_.erase(std::unique(verified.signers_.begin(), verified.signers_.end()),
                           verified.signers_.end());
   if (verified.signers_.empty()) {
-    return Error{.code = ErrorCode::refused,
-                 .message = envelope.signatures.empty()
-                                ? "it has no signature"
-                                : "none of its signatures is by a known key",
-                 .hint = envelope.signatures.empty() || envelope.signatures[0].key_id.empty()
-                             ? ""
-                             : "it says that it is signed by the key with id " +
-                                   envelope.signatures[0].key_id,
-                 .where = {}};
+    return Error{
+        .code = ErrorCode::refused,
+        .message = envelope.signatures.empty()
+                       ? "the envelope has no signature"
+                       : "the envelope has no valid signature by a known key",
+        .hint = envelope.signatures.empty() || envelope.signatures[0].key_id.empty()
+                    ? ""
+                    : "the envelope claims to be signed by key ID " + envelope.signatures[0].key_id,
+        .where = {}};
   }
   verified.type_ = envelope.payload_type;
   verified.bytes_ = envelope.payload;

@@ -46,7 +46,7 @@ std::optional<OutputFile> parse_line(std::string_view line) {
 core::Error corrupt_manifest(std::string message, const std::string& file, int line) {
   return {.code = core::ErrorCode::corrupt,
           .message = std::move(message),
-          .hint = "a line has a SHA-256, two blanks and a relative path",
+          .hint = "each line must have a SHA-256 digest, two spaces and a relative path",
           .where = {.file = file, .line = line, .column = 0}};
 }
 
@@ -70,9 +70,9 @@ core::Result<std::vector<OutputFile>> parse_manifest(std::string_view text,
     const std::string_view line = text.substr(0, end);
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     std::optional<OutputFile> entry = parse_line(line);
-    if (!entry) return corrupt_manifest("no entry of a list of digests", file, number);
+    if (!entry) return corrupt_manifest("malformed manifest entry", file, number);
     if (!names.insert(entry->name).second) {
-      return corrupt_manifest("'" + entry->name + "' stands twice in the list", file, number);
+      return corrupt_manifest("duplicate manifest entry '" + entry->name + "'", file, number);
     }
     if (files.size() == most_listed_files) {
       return corrupt_manifest("more than a million files", file, number);

@@ -34,7 +34,7 @@ std::string checked_text(JsonFields& fields, std::string_view name,
 
 std::string short_text(JsonFields& fields, std::string_view name) {
   return checked_text(fields, name, is_short_text,
-                      "a text of 1 to 1024 bytes without control characters");
+                      "a string of 1 to 1024 bytes without control characters");
 }
 
 /// The member `sha256` of a set of digests; those of other algorithms are passed over.
@@ -64,7 +64,7 @@ std::vector<Invocation> invocations_of(JsonFields& fields, std::string_view name
   for (const Json& item : fields.array(name)) {
     auto invocation = item.is_string() ? parse_invocation(item.get<std::string>()) : std::nullopt;
     if (!invocation) {
-      fields.fail(name, "a list of texts of the form JOB.REPLICA.ATTEMPT");
+      fields.fail(name, "a list of strings of the form JOB.REPLICA.ATTEMPT");
       break;
     }
     list.push_back(*std::move(invocation));
@@ -81,7 +81,7 @@ std::vector<OutputFile> outputs_of(JsonFields& fields) {
     OutputFile output;
     output.name = checked_text(entry, "name", is_relative_path, "a relative path");
     output.sha256 = sha256_of(entry, "digest");
-    if (!names.insert(output.name).second) entry.fail("name", "different from those before");
+    if (!names.insert(output.name).second) entry.fail("name", "unique");
     fields.adopt(entry);
     outputs.push_back(std::move(output));
   }
@@ -109,7 +109,7 @@ std::vector<Material> materials_of(JsonFields& fields) {
 JobBinding binding_of(JsonFields& parameters, const Invocation& invocation) {
   JobBinding binding;
   if (parameters.text("attempt") != std::to_string(invocation.attempt)) {
-    parameters.fail("attempt", "that of the invocation, " + to_text(invocation));
+    parameters.fail("attempt", "consistent with the invocation ID " + to_text(invocation));
   }
   binding.contract = sha256_of(parameters, "contract");
   binding.nonce = short_text(parameters, "nonce");
@@ -122,10 +122,11 @@ void read_build_definition(JsonFields fields, ResultAttestation& attestation, Js
   attestation.build_type = short_text(fields, "buildType");
   JsonFields parameters = fields.object("externalParameters");
   if (parameters.text("job") != attestation.invocation.job) {
-    parameters.fail("job", "that of the invocation, " + to_text(attestation.invocation));
+    parameters.fail("job", "consistent with the invocation ID " + to_text(attestation.invocation));
   }
   if (parameters.text("replica") != std::to_string(attestation.invocation.replica)) {
-    parameters.fail("replica", "that of the invocation, " + to_text(attestation.invocation));
+    parameters.fail("replica",
+                    "consistent with the invocation ID " + to_text(attestation.invocation));
   }
   if (parameters.has("attempt") || parameters.has("contract") || parameters.has("nonce") ||
       parameters.has("comparator")) {
@@ -174,7 +175,7 @@ void read_byproducts(JsonFields& fields, ResultAttestation& attestation) {
     } else if (name == usage_name && !attestation.usage) {
       read_usage(entry, attestation);
     } else if (name == log_name || name == usage_name) {
-      entry.fail("name", "different from those before");
+      entry.fail("name", "unique");
     }
     fields.adopt(entry);
   }
@@ -218,7 +219,7 @@ std::vector<std::string> properties_of(JsonFields& fields) {
   std::vector<std::string> properties;
   for (const Json& item : fields.array("properties")) {
     if (!item.is_string() || !is_short_text(item.get_ref<const std::string&>())) {
-      fields.fail("properties", "a list of short texts");
+      fields.fail("properties", "a list of short strings");
       break;
     }
     properties.push_back(item.get<std::string>());
@@ -245,7 +246,7 @@ void check_sides(JsonFields& fields, const JobVerdict& verdict) {
     for (const Invocation& each : *side) {
       if (each.job != verdict.job) fields.fail(name, "a list of replicas of this job");
       if (!seen.emplace(each.job, each.replica).second) {
-        fields.fail(name, "a list in which each replica stands once");
+        fields.fail(name, "a list of distinct replicas");
       }
     }
   }
@@ -266,7 +267,7 @@ JobVerdict read_verdict(JsonFields& statement) {
   verdict.time = time_of(predicate, "timeCreated");
   verdict.properties = properties_of(predicate);
   JsonFields job = predicate.object(job_extension);
-  verdict.job = checked_text(job, "id", is_job_id, "the id of a job");
+  verdict.job = checked_text(job, "id", is_job_id, "a valid job ID");
   verdict.contract = sha256_of(job, "contract");
   verdict.canonical = invocation_of(job, "canonical");
   verdict.valid = invocations_of(job, "valid");
@@ -305,7 +306,7 @@ Result<Statement> parse_unverified_statement(std::string_view json, const std::s
 Result<Statement> parse_statement(const VerifiedPayload& payload, const std::string& what) {
   if (payload.type() != statement_payload_type) {
     return core::Error{.code = core::ErrorCode::unsupported,
-                       .message = "a payload of type '" + payload.type() + "'",
+                       .message = "unsupported payload type '" + payload.type() + "'",
                        .hint = "expected " + std::string(statement_payload_type),
                        .where = {.file = what, .line = 0, .column = 0}};
   }

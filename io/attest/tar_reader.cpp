@@ -78,7 +78,7 @@ class TarReader {
     while (!buffer.empty()) {
       const Result<std::size_t> count = source_.read(buffer);
       if (!count) return count.error();
-      if (*count == 0) return corrupt("the archive was cut off");
+      if (*count == 0) return corrupt("the archive is truncated");
       buffer = buffer.subspan(*count);
       at_ += *count;
     }
@@ -101,7 +101,7 @@ class TarReader {
   }
 
   Result<std::string> small_content(std::uint64_t size) {
-    if (size > most_extended_bytes) return corrupt("an extended header of more than 1 MiB");
+    if (size > most_extended_bytes) return corrupt("an extended header is larger than 1 MiB");
     std::string text;
     const auto append = [&text](std::string_view bytes) {
       text += bytes;
@@ -118,11 +118,11 @@ class TarReader {
       const std::size_t digits = static_cast<std::size_t>(end - text.data());
       if (failure != std::errc{} || length > text.size() || length < digits + 2 ||
           text[digits] != ' ' || text[length - 1] != '\n') {
-        return corrupt("a malformed extended header");
+        return corrupt("malformed extended header");
       }
       const std::string_view record = text.substr(digits + 1, length - digits - 2);
       const std::size_t equals = record.find('=');
-      if (equals == std::string_view::npos) return corrupt("a malformed extended header");
+      if (equals == std::string_view::npos) return corrupt("malformed extended header");
       const std::string_view key = record.substr(0, equals);
       const std::string_view value = record.substr(equals + 1);
       if (key == "path") extended_.name = std::string(value);
@@ -130,7 +130,7 @@ class TarReader {
         std::uint64_t size = 0;
         const auto parsed = std::from_chars(value.data(), value.data() + value.size(), size);
         if (parsed.ec != std::errc{} || parsed.ptr != value.data() + value.size()) {
-          return corrupt("a malformed size in an extended header");
+          return corrupt("malformed size in an extended header");
         }
         extended_.size = size;
       }
@@ -161,7 +161,7 @@ class TarReader {
     extended_ = {};
     if (name.starts_with("./")) name.erase(0, 2);
     if (!is_relative_path(name)) {
-      return corrupt("the name '" + name + "' leads out of the archive or is no path");
+      return corrupt("the name '" + name + "' points outside the archive or is not a valid path");
     }
     if (++files_ > most_files) return corrupt("more than a million files");
     if (auto begun = visitor_.begin(name, size); !begun) return begun.error();
@@ -189,7 +189,8 @@ class TarReader {
       const Result<std::size_t> count = source_.read(buffer);
       if (!count) return count.error();
       if (*count == 0) return false;
-      if (!is_empty({buffer.data(), *count})) return corrupt("data behind the archive's end");
+      if (!is_empty({buffer.data(), *count}))
+        return corrupt("trailing data after the end of the archive");
       at_ += *count;
     }
   }
@@ -201,10 +202,10 @@ class TarReader {
     if (is_empty({block.data(), block.size()})) return expect_nothing_more();
     const auto sum = number_of(block, tar_sum);
     if (!sum || *sum != tar_checksum(block)) {
-      return corrupt("not an archive of tar, or a damaged one");
+      return corrupt("not a tar archive, or the archive is corrupt");
     }
     const auto size = number_of(block, tar_size);
-    if (!size) return corrupt("a malformed size");
+    if (!size) return corrupt("malformed size");
     const char type = block.at(tar_type.at);
     switch (type) {
       case '0':
@@ -220,7 +221,7 @@ class TarReader {
         return take_extended(type, *size);
       default:
         return error(ErrorCode::unsupported,
-                     "'" + text_of(block, tar_name) + "' is neither a file nor a folder");
+                     "'" + text_of(block, tar_name) + "' is neither a file nor a directory");
     }
   }
 

@@ -75,7 +75,8 @@ Result<void> extract_members(const std::string& path, const Extractions& wanted,
   };
   if (auto read = read_archive_members(path, {on_member, on_data}); !read) return read;
   if (position > wanted.rbegin()->first) return {};
-  return core::make_error(core::ErrorCode::conflict, "'" + path + "' changed while it was read");
+  return core::make_error(core::ErrorCode::conflict,
+                          "'" + path + "' changed while it was being read");
 }
 
 }  // namespace

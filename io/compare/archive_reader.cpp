@@ -37,7 +37,7 @@ struct ArchiveLibrary {
 };
 
 Result<ArchiveLibrary> load_archive_library() {
-  const std::string hint = "install Debian's package 'libarchive13'";
+  const std::string hint = "install the Debian package 'libarchive13'";
   const auto shared = SharedLibrary::load("libarchive.so.13", hint);
   if (!shared) return shared.error();
   ArchiveLibrary library;
@@ -126,7 +126,7 @@ class ArchivePass {
   [[nodiscard]] core::Error damaged() const {
     const char* const reason = library_.error(reader_.get());
     return core::make_error(core::ErrorCode::corrupt,
-                            std::string("damaged archive: ") + (reason ? reason : "unreadable"));
+                            std::string("corrupt archive: ") + (reason ? reason : "unreadable"));
   }
 
   [[nodiscard]] std::string kind_of_member(archive_entry* entry) const {

@@ -58,7 +58,7 @@ Result<std::vector<double>> numbers_of(std::string_view line, const std::string&
   for (const std::string_view cell : cells_of(line)) {
     const auto value = validator::compare::number_in(cell);
     if (!value) {
-      return invalid(path, number, "'" + std::string(cell) + "' is no number",
+      return invalid(path, number, "'" + std::string(cell) + "' is not a number",
                      "each line after the first is a run with one number per variable");
     }
     values.push_back(std::visit([](auto x) { return static_cast<double>(x); }, *value));
@@ -70,7 +70,7 @@ std::string verdict_text(const EnsembleVerdict& verdict, std::size_t runs) {
   std::string text;
   for (const std::string& name : verdict.changed_constants) {
     text +=
-        (text.empty() ? "'" : ", '") + name + "' is the same in all trusted runs and another here";
+        (text.empty() ? "'" : ", '") + name + "' is constant in all trusted runs but differs here";
   }
   if (verdict.failing.empty()) return text;
   text += fmt::format("{}{} components fail:", text.empty() ? "" : "; ", verdict.failing.size());
@@ -111,7 +111,8 @@ void add_side(const Judged& side, Side which, const std::string& name, Compariso
   if (!side.verdict) {
     comparison.cannot_read(which, where, side.problem);
   } else if (!side.verdict->passes) {
-    comparison.differ(where, "unlike the trusted runs: " + verdict_text(*side.verdict, side.runs));
+    comparison.differ(
+        where, "inconsistent with the trusted runs: " + verdict_text(*side.verdict, side.runs));
   }
 }
 
@@ -143,7 +144,7 @@ Result<RunTable> read_runs(const std::string& path) {
       for (const std::string_view cell : cells_of(line)) {
         if (std::find(table.variables.begin(), table.variables.end(), cell) !=
             table.variables.end()) {
-          return invalid(path, number, "the variable '" + std::string(cell) + "' comes twice",
+          return invalid(path, number, "duplicate variable '" + std::string(cell) + "'",
                          "each variable has one column");
         }
         table.variables.emplace_back(cell);
@@ -160,7 +161,8 @@ Result<RunTable> read_runs(const std::string& path) {
     }
     table.runs.push_back(std::move(*values));
   }
-  if (table.variables.empty()) return invalid(path, 1, "the table is empty", "name the variables");
+  if (table.variables.empty())
+    return invalid(path, 1, "the table is empty", "list the variable names on the first line");
   return table;
 }
 
@@ -199,9 +201,9 @@ Result<EnsembleSummary> parse_summary(std::string_view json, const std::string& 
     document.at("constants").get_to(summary.constants);
     document.at("constant_values").get_to(summary.constant_values);
   } catch (const Json::exception& error) {
-    return corrupt(std::string("no summary of trusted runs: ") + error.what());
+    return corrupt(std::string("invalid summary of trusted runs: ") + error.what());
   }
-  if (!has_shape(summary)) return corrupt("the parts of the summary do not fit each other");
+  if (!has_shape(summary)) return corrupt("the parts of the summary are inconsistent");
   return summary;
 }
 

@@ -87,14 +87,14 @@ class FilePair {
     const Handle root_a(H5Oopen(a.get(), "/", H5P_DEFAULT));
     const Handle root_b(H5Oopen(b.get(), "/", H5P_DEFAULT));
     if (!root_a.is_valid() || !root_b.is_valid()) {
-      report_unreadable(root_a, root_b, "/", "the root cannot be opened");
+      report_unreadable(root_a, root_b, "/", "cannot open the root group");
       return comparison_;
     }
     compare_objects({root_a, root_b}, "/", 0);
     for (std::size_t rule = 0; rule < rule_used_.size(); ++rule) {
       if (rule_used_[rule]) continue;
       comparison_.cannot_compare(
-          name_, "no object is called as the rule '" + parameters_.rules[rule].pattern + "' says");
+          name_, "no object matches the rule '" + parameters_.rules[rule].pattern + "'");
     }
     return std::move(comparison_);
   }
@@ -167,13 +167,13 @@ class FilePair {
     for (const std::string& name : in_a) {
       const std::string where = place(path) + '@' + name;
       if (!in_b.contains(name)) {
-        comparison_.differ(where, "only A has it");
+        comparison_.differ(where, "only in A");
         continue;
       }
       const Handle a(H5Aopen(objects.a.get(), name.c_str(), H5P_DEFAULT));
       const Handle b(H5Aopen(objects.b.get(), name.c_str(), H5P_DEFAULT));
       if (!a.is_valid() || !b.is_valid()) {
-        report_unreadable(a, b, path + '@' + name, "the attribute cannot be opened");
+        report_unreadable(a, b, path + '@' + name, "cannot open the attribute");
         continue;
       }
       compare_attributes({a, b}, where,
@@ -181,7 +181,7 @@ class FilePair {
                          comparison_);
     }
     for (const std::string& name : in_b) {
-      if (!in_a.contains(name)) comparison_.differ(place(path) + '@' + name, "only B has it");
+      if (!in_a.contains(name)) comparison_.differ(place(path) + '@' + name, "only in B");
     }
   }
 
@@ -202,7 +202,7 @@ class FilePair {
       const auto a = in_a.find(name);
       const auto b = in_b.find(name);
       if (a == in_a.end() || b == in_b.end()) {
-        comparison_.differ(place(below), a == in_a.end() ? "only B has it" : "only A has it");
+        comparison_.differ(place(below), a == in_a.end() ? "only in B" : "only in A");
       } else if (a->second != b->second) {
         comparison_.differ(place(below),
                            std::string(link_text(a->second)) + " and " + link_text(b->second));
@@ -219,7 +219,7 @@ class FilePair {
     const Handle a(H5Oopen(groups.a.get(), name.c_str(), H5P_DEFAULT));
     const Handle b(H5Oopen(groups.b.get(), name.c_str(), H5P_DEFAULT));
     if (!a.is_valid() || !b.is_valid()) {
-      report_unreadable(a, b, path, "the object cannot be opened");
+      report_unreadable(a, b, path, "cannot open the object");
       return;
     }
     compare_objects({a, b}, path, level + 1);
@@ -258,8 +258,10 @@ Result<Comparison> compare_hdf5(const ResultFile& a, const ResultFile& b, const 
   const std::string problem_b = file_b.is_valid() ? "" : hdf5::last_error("open it").message;
   if (file_a.is_valid() && file_b.is_valid()) return FilePair(name, parameters).run(file_a, file_b);
   Comparison comparison;
-  if (!file_a.is_valid()) comparison.cannot_read(Side::a, name, "A is no HDF5 file: " + problem_a);
-  if (!file_b.is_valid()) comparison.cannot_read(Side::b, name, "B is no HDF5 file: " + problem_b);
+  if (!file_a.is_valid())
+    comparison.cannot_read(Side::a, name, "A is not an HDF5 file: " + problem_a);
+  if (!file_b.is_valid())
+    comparison.cannot_read(Side::b, name, "B is not an HDF5 file: " + problem_b);
   return comparison;
 }
 

@@ -68,7 +68,7 @@ std::string string_text(Id type) {
   const char* const set = H5Tget_cset(type) == H5T_CSET_UTF8 ? "UTF-8" : "ASCII";
   if (H5Tis_variable_str(type) > 0) return fmt::format("string ({})", set);
   return fmt::format("string of {} bytes ({}, {})", H5Tget_size(type), set,
-                     padding < paddings.size() ? paddings[padding] : "odd padding");
+                     padding < paddings.size() ? paddings[padding] : "unknown padding");
 }
 
 std::string compound_text(Id type) {

@@ -98,21 +98,21 @@ Storage storage_of(Id dataset, const Extent& size, std::size_t value_bytes) {
   // more values than could be looked at in a life.
   constexpr std::uint64_t most_inflation = 4096;
   if (bytes_of(size, value_bytes) / most_inflation > file_bytes(dataset)) {
-    storage.problem = "it has more values than its file can hold";
+    storage.problem = "the dataset has more values than its file can hold";
   }
   const Handle properties(H5Dget_create_plist(dataset));
   const H5D_layout_t layout = H5Pget_layout(properties.get());
   // A result that named other files would make the validator read them.
   if (layout == H5D_VIRTUAL || H5Pget_external_count(properties.get()) > 0) {
-    storage.problem = "its values lie in other files, which are not looked at";
+    storage.problem = "the values are stored in external files, which are not read";
   }
   if (layout != H5D_CHUNKED) return storage;
   std::vector<hsize_t> sizes(H5S_MAX_RANK);
   const int rank = H5Pget_chunk(properties.get(), H5S_MAX_RANK, sizes.data());
   storage.chunk.assign(sizes.begin(), sizes.begin() + std::max(rank, 0));
   if (bytes_of(storage.chunk, value_bytes) > most_chunk_bytes) {
-    storage.problem = fmt::format("its chunks have more than {} MiB, the most that is read",
-                                  most_chunk_bytes >> 20);
+    storage.problem =
+        fmt::format("the chunk size exceeds the limit of {} MiB", most_chunk_bytes >> 20);
   }
   return storage;
 }
@@ -266,7 +266,7 @@ void compare_datasets(HandlePair datasets, const std::string& path, const Datase
   if (report_problems({storage_a.problem, storage_b.problem}, path, comparison)) return;
   if (layout->size > compared_block_bytes) {
     cannot_read(Side::both, path,
-                fmt::format("one value has more than {} MiB", compared_block_bytes >> 20),
+                fmt::format("a single value is larger than {} MiB", compared_block_bytes >> 20),
                 comparison);
     return;
   }
@@ -296,7 +296,7 @@ void compare_attributes(HandlePair attributes, const std::string& place, const T
                                     : 0;
   if (count > most_attribute_bytes / layout->size || pointed > most_pointed_bytes) {
     cannot_read(Side::both, place,
-                fmt::format("it may have more than {} MiB", most_attribute_bytes >> 20),
+                fmt::format("the attribute may be larger than {} MiB", most_attribute_bytes >> 20),
                 comparison);
     return;
   }

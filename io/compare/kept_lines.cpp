@@ -49,7 +49,7 @@ core::Result<std::string_view> KeptLines::next() {
     is_whole_ = !continues && !in_long_line_;
     if (!budget_->spend(piece->size())) {
       return core::make_error(core::ErrorCode::limit_exceeded,
-                              "matching its lines takes too long; simplify 'ignore_lines'");
+                              "line matching takes too long; simplify 'ignore_lines'");
     }
     if (piece->empty() || !is_whole_ || !filter_->matches(*piece)) return piece;
   }

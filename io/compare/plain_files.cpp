@@ -99,7 +99,8 @@ Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::string&
   }
   if (a.size % size != 0) {
     comparison.cannot_read(Side::both, name,
-                           std::to_string(a.size) + " bytes are no whole number of values of " +
+                           std::to_string(a.size) +
+                               " bytes is not a multiple of the value size of " +
                                std::to_string(size) + " bytes");
     return comparison;
   }
@@ -111,7 +112,7 @@ Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::string&
     if (!pair) return pair.error();
     const auto& [x, y] = *pair;
     if (x.size() != y.size() || x.size() % size != 0) {
-      comparison.differ(name, "one file was changed while it was read");
+      comparison.differ(name, "a file changed while it was being read");
       break;
     }
     if (x.empty()) break;

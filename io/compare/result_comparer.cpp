@@ -98,8 +98,7 @@ Result<Comparison> ResultComparer::State::compare_entries(const std::string& a,
       break;
     }
     case EntryKind::other:
-      comparison.cannot_read(validator::compare::Side::both, name,
-                             "neither a file, a folder nor a link");
+      comparison.cannot_read(validator::compare::Side::both, name, "not a file, directory or link");
   }
   return comparison;
 }
@@ -117,7 +116,7 @@ Result<Comparison> ResultComparer::State::compare_trees(const std::string& a,
     const auto at_a = in_a->find(name);
     const auto at_b = in_b->find(name);
     if (at_a == in_a->end() || at_b == in_b->end()) {
-      whole.differ(name, at_a == in_a->end() ? "only B has it" : "only A has it");
+      whole.differ(name, at_a == in_a->end() ? "only in B" : "only in A");
     } else if (at_a->second != at_b->second) {
       whole.differ(name, std::string(to_string(at_a->second)) + " and " + to_string(at_b->second));
     } else {

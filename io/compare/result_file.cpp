@@ -19,7 +19,7 @@ core::Result<ResultFile> open_result_file(const std::string& path, Links links) 
   if (!S_ISREG(status.st_mode)) {
     return core::Error{.code = core::ErrorCode::unsupported,
                        .message = "'" + path + "' is not a regular file",
-                       .hint = "results are files, or folders of files",
+                       .hint = "a result must be a file or a directory of files",
                        .where = {.file = path, .line = 0, .column = 0}};
   }
   file.size = static_cast<std::uint64_t>(status.st_size);

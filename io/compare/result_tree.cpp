@@ -28,7 +28,7 @@ EntryKind kind_of_type(fs::file_type type) {
 core::Error too_many(const std::string& folder, std::size_t most) {
   return {.code = core::ErrorCode::limit_exceeded,
           .message = "'" + folder + "' has more than " + std::to_string(most) + " entries",
-          .hint = "results of so many files are packed first",
+          .hint = "pack the files into an archive first",
           .where = {.file = folder, .line = 0, .column = 0}};
 }
 
@@ -39,13 +39,13 @@ const char* to_string(EntryKind kind) {
     case EntryKind::file:
       return "a file";
     case EntryKind::folder:
-      return "a folder";
+      return "a directory";
     case EntryKind::link:
       return "a symbolic link";
     case EntryKind::other:
       break;
   }
-  return "something that is no file";
+  return "a special file";
 }
 
 core::Result<EntryKind> kind_of(const std::string& path) {

@@ -60,9 +60,9 @@ SandboxRun run_of(const std::string& a, const std::string& b, core::Bytes progra
 }
 
 std::string exit_text(const SandboxOutcome& outcome) {
-  std::string text = fmt::format("the program ended with {}", outcome.exit_code);
+  std::string text = fmt::format("the program exited with status {}", outcome.exit_code);
   if (outcome.exit_code > 128 && outcome.exit_code < 128 + 65) {
-    text += fmt::format(", as after signal {}", outcome.exit_code - 128);
+    text += fmt::format(", which indicates signal {}", outcome.exit_code - 128);
   }
   const std::string_view said = first_line(outcome.errors);
   if (!said.empty()) text += ": " + shown(said);
@@ -74,23 +74,24 @@ Comparison comparison_of(const SandboxOutcome& outcome, const ScriptParameters& 
   if (outcome.end == SandboxEnd::wall_limit) {
     comparison.cannot_compare(
         "",
-        fmt::format("the program was killed, since it did not end within {} s", parameters.wall));
+        fmt::format("the program was killed: it exceeded the time limit of {} s", parameters.wall));
   } else if (outcome.end == SandboxEnd::output_limit) {
     comparison.cannot_compare(
-        "", fmt::format("the program was killed, since it printed more than {} KiB",
-                        parameters.output));
+        "", fmt::format("the program was killed: it printed more than {} KiB", parameters.output));
   } else if (outcome.end == SandboxEnd::memory_limit) {
-    comparison.cannot_compare("", fmt::format("the program was killed, since its processes held "
-                                              "more than {} MiB together",
-                                              parameters.memory));
+    comparison.cannot_compare(
+        "", fmt::format(
+                "the program was killed: its processes used more than {} MiB of memory in total",
+                parameters.memory));
   } else if (outcome.exit_code == 1) {
     const std::string_view said = first_line(outcome.output);
-    comparison.differ("", said.empty() ? "the program says so" : "the program says " + shown(said));
+    comparison.differ("", said.empty() ? "the program reported a difference"
+                                       : "the program reported " + shown(said));
   } else if (outcome.exit_code != 0) {
     comparison.cannot_compare("", exit_text(outcome));
   } else if (const auto distance = distance_in(outcome.output)) {
     if (std::isnan(*distance)) {
-      comparison.cannot_compare("", "the program prints no number behind 'distance'");
+      comparison.cannot_compare("", "the program printed no number after 'distance'");
     } else {
       comparison.distance = *distance;
     }

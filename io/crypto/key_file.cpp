@@ -56,7 +56,7 @@ Error refusal(const std::string& path, std::string message, std::string hint) {
 Error corrupt_key(const std::string& path, std::string message) {
   return {.code = ErrorCode::corrupt,
           .message = std::move(message),
-          .hint = "'nexa key new' makes a key file",
+          .hint = "'nexa key new' creates a key file",
           .where = {.file = path, .line = 0, .column = 0}};
 }
 
@@ -64,19 +64,19 @@ Result<FileDescriptor> open_private(const std::string& path) {
   // Without O_NONBLOCK a pipe of that name would stop the program.
   FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
   if (!file.is_open() && errno == ELOOP) {
-    return refusal(path, "it is a symbolic link", "name the file itself");
+    return refusal(path, "it is a symbolic link", "specify the target of the link");
   }
   if (!file.is_open()) return system_error("open", path, errno);
   struct stat status {};
   if (::fstat(file.get(), &status) != 0) return system_error("read", path, errno);
   if (!S_ISREG(status.st_mode)) return refusal(path, "it is not a regular file", "");
   if (status.st_uid != ::geteuid()) {
-    return refusal(path, "it belongs to another user",
-                   "run as the user who owns it (number " + std::to_string(status.st_uid) + ")");
+    return refusal(path, "it is owned by another user",
+                   "run as its owner (UID " + std::to_string(status.st_uid) + ")");
   }
   if ((status.st_mode & rights_of_others) != 0) {
-    return refusal(path, "others may read or write it",
-                   "make a new key if others could have read it; chmod 600 closes it");
+    return refusal(path, "it is accessible by other users",
+                   "restrict it with 'chmod 600'; create a new key if others may have read it");
   }
   return file;
 }
@@ -92,7 +92,7 @@ Result<void> read_all(const FileDescriptor& file, const std::string& path, Secre
       return system_error("read", path, errno);
     }
   }
-  return corrupt_key(path, "too large for a key file");
+  return corrupt_key(path, "the file is too large to be a key file");
 }
 
 void put_private_text(const NoteSigner& key, SecretText& text) {
@@ -159,7 +159,7 @@ Result<void> write_key_file(const std::string& path, const NoteSigner& key) {
   Result<void> written = write_synced(file, partial, text.view());
   if (written && ::link(partial.c_str(), path.c_str()) != 0) {
     written = errno == EEXIST ? Error{.code = ErrorCode::conflict,
-                                      .message = "'" + path + "' exists already",
+                                      .message = "'" + path + "' already exists",
                                       .hint = "keys are never overwritten; choose another name",
                                       .where = {.file = path, .line = 0, .column = 0}}
                               : system_error("create", path, errno);

@@ -133,14 +133,14 @@ Result<MinisignKey> parse_minisign_key(std::string_view text) {
   constexpr std::size_t whole = key_algorithm.size() + minisign_id_bytes + sizeof(key.key.bytes);
   if (!bytes || !text.empty() || bytes->size() != whole ||
       !std::equal(key_algorithm.begin(), key_algorithm.end(), bytes->begin())) {
-    return file_error(ErrorCode::invalid_argument, "not a public key of minisign",
-                      "it is a line that begins with RW", "");
+    return file_error(ErrorCode::invalid_argument, "not a minisign public key",
+                      "expected a line that begins with RW", "");
   }
   std::copy_n(bytes->begin() + 2, minisign_id_bytes, key.id.begin());
   std::copy_n(bytes->begin() + 2 + minisign_id_bytes, key.key.bytes.size(), key.key.bytes.begin());
   if (!is_valid_public_key(key.key)) {
     return file_error(ErrorCode::invalid_argument,
-                      "no honest key pair has this public key of minisign", "", "");
+                      "the minisign public key is not a valid Ed25519 key", "", "");
   }
   return key;
 }
@@ -149,7 +149,8 @@ Result<std::string> minisign_sign(const std::string& path, const SigningKey& key
                                   const MinisignId& id, std::string_view untrusted_comment,
                                   std::string_view trusted_comment) {
   if (!is_one_line(untrusted_comment) || !is_one_line(trusted_comment)) {
-    return file_error(ErrorCode::invalid_argument, "a comment of a signature is one line", "", "");
+    return file_error(ErrorCode::invalid_argument, "a signature comment must be a single line", "",
+                      "");
   }
   const Result<FileHash> hash = hash_file(path);
   if (!hash) return hash.error();
@@ -164,13 +165,14 @@ Result<MinisignSeal> minisign_verify(const std::string& path, std::string_view s
                                      std::span<const PublicKey> keys) {
   const std::optional<SignatureText> parts = split_signature(signature);
   if (!parts) {
-    return file_error(ErrorCode::corrupt, "the signature of '" + path + "' is not one of minisign",
-                      "it has four lines: a comment, base64, 'trusted comment:', base64", path);
+    return file_error(ErrorCode::corrupt,
+                      "the signature of '" + path + "' is not in minisign format",
+                      "expected four lines: a comment, base64, 'trusted comment:', base64", path);
   }
   if (parts->algorithm != prehashed) {
     return file_error(ErrorCode::unsupported,
-                      "the signature of '" + path + "' is of the older kind, without a prehash",
-                      "sign anew with 'minisign -S -H'", path);
+                      "the signature of '" + path + "' uses the legacy format without prehashing",
+                      "sign again with 'minisign -S -H'", path);
   }
   const Result<FileHash> hash = hash_file(path);
   if (!hash) return hash.error();
@@ -179,14 +181,14 @@ Result<MinisignSeal> minisign_verify(const std::string& path, std::string_view s
     if (!verify(keys[i], sealed(parts->file, parts->trusted_comment), parts->seal)) {
       return file_error(
           ErrorCode::refused,
-          "the trusted comment of the signature of '" + path + "' is not the one that was signed",
-          "the comment was changed", path);
+          "the trusted comment in the signature of '" + path + "' failed verification",
+          "the comment was modified after signing", path);
     }
     return MinisignSeal{.key = i, .trusted_comment = parts->trusted_comment};
   }
-  return file_error(
-      ErrorCode::refused, "no key that was given has made the signature of '" + path + "'",
-      "the file was changed after it was signed, or the signer's key is not given", path);
+  return file_error(ErrorCode::refused,
+                    "the signature of '" + path + "' does not match any given key",
+                    "the file was modified after signing, or the signer's key was not given", path);
 }
 
 }  // namespace nexa::io

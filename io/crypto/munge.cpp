@@ -24,7 +24,7 @@ struct MungeLibrary {
 };
 
 Result<MungeLibrary> load_munge() {
-  const std::string hint = "install Debian's package 'libmunge2'";
+  const std::string hint = "install the Debian package 'libmunge2'";
   const auto library = SharedLibrary::load("libmunge.so.2", hint);
   if (!library) return library.error();
   MungeLibrary munge;
@@ -36,7 +36,7 @@ Result<MungeLibrary> load_munge() {
                         library->find("munge_ctx_set", munge.set) &&
                         library->find("munge_ctx_strerror", munge.text_in);
   if (complete) return munge;
-  return core::make_error(ErrorCode::unsupported, "libmunge.so.2 cannot be used", hint);
+  return core::make_error(ErrorCode::unsupported, "cannot use libmunge.so.2", hint);
 }
 
 /// One conversation with munged. Contexts must not be shared by threads.
@@ -49,7 +49,10 @@ class MungeCall {
     const bool is_ready = call.context_ != nullptr &&
                           (socket.empty() || library->set(call.context_.get(), MUNGE_OPT_SOCKET,
                                                           socket.c_str()) == EMUNGE_SUCCESS);
-    if (!is_ready) return core::make_error(ErrorCode::unsupported, "MUNGE has no memory");
+    if (!is_ready) {
+      return core::make_error(ErrorCode::unsupported,
+                              "cannot create a MUNGE context: out of memory");
+    }
     return call;
   }
 
@@ -62,13 +65,14 @@ class MungeCall {
     const std::string message =
         "cannot " + action + ": " + (details != nullptr ? details : library_->text_of(number));
     if (number == EMUNGE_SOCKET || number == EMUNGE_TIMEOUT) {
-      return core::make_error(ErrorCode::unreachable, message,
-                              "munged must run on this machine, and listen where it is looked for");
+      return core::make_error(
+          ErrorCode::unreachable, message,
+          "check that munged is running on this machine and listening on the expected socket");
     }
     if (number < EMUNGE_BAD_CRED) return core::make_error(ErrorCode::unsupported, message);
     return core::make_error(
         ErrorCode::refused, message,
-        "all machines of a cluster need the same key of MUNGE, and clocks that agree");
+        "all machines of a cluster need the same MUNGE key and synchronized clocks");
   }
 
  private:
@@ -88,7 +92,7 @@ Result<std::string> Munge::encode(std::string_view payload) {
   const munge_err_t number = call->library().encode(&made, call->context(), payload.data(),
                                                     static_cast<int>(payload.size()));
   const std::unique_ptr<char, void (*)(void*)> text(made, std::free);
-  if (number != EMUNGE_SUCCESS) return call->error("get a credential of MUNGE", number);
+  if (number != EMUNGE_SUCCESS) return call->error("create a MUNGE credential", number);
   return std::string(text.get());
 }
 
@@ -102,7 +106,7 @@ Result<Credential> Munge::decode(const std::string& credential) {
   const munge_err_t number =
       call->library().decode(credential.c_str(), call->context(), &bytes, &size, &user, &group);
   const std::unique_ptr<void, void (*)(void*)> payload(bytes, std::free);
-  if (number != EMUNGE_SUCCESS) return call->error("read a credential of MUNGE", number);
+  if (number != EMUNGE_SUCCESS) return call->error("decode a MUNGE credential", number);
   Credential read{.user = user, .payload = {}};
   if (size > 0)
     read.payload.assign(static_cast<const char*>(bytes), static_cast<std::size_t>(size));

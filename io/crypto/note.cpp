@@ -35,10 +35,10 @@ std::size_t line_of(std::string_view bytes, std::size_t at) {
 Result<void> check_characters(std::string_view bytes, const std::string& file) {
   for (std::size_t at = 0; at < bytes.size();) {
     const std::size_t length = utf8_length(bytes.substr(at));
-    if (length == 0) return wrong(file, line_of(bytes, at), "the note is not UTF-8");
+    if (length == 0) return wrong(file, line_of(bytes, at), "the note is not valid UTF-8");
     if (static_cast<unsigned char>(bytes[at]) < 0x20 && bytes[at] != '\n') {
-      return wrong(file, line_of(bytes, at), "the note has a control character",
-                   "lines end with a line feed alone; was the file converted?");
+      return wrong(file, line_of(bytes, at), "the note contains a control character",
+                   "lines must end with LF only; check whether the line endings were converted");
     }
     at += length;
   }
@@ -112,8 +112,9 @@ bool claims_to_be_of(const NoteSignature& signature, const NoteKey& key) {
 
 Result<Note> parse_note(std::string_view bytes, const std::string& file) {
   if (bytes.size() > most_note_bytes) {
-    Error error = wrong(file, 0, "a note of " + std::to_string(bytes.size()) + " bytes",
-                        "at most " + std::to_string(most_note_bytes) + " are read");
+    Error error =
+        wrong(file, 0, "the note is too large (" + std::to_string(bytes.size()) + " bytes)",
+              "the limit is " + std::to_string(most_note_bytes) + " bytes");
     error.code = ErrorCode::limit_exceeded;
     return error;
   }
@@ -121,7 +122,7 @@ Result<Note> parse_note(std::string_view bytes, const std::string& file) {
   const std::size_t gap = bytes.rfind("\n\n");
   if (gap == std::string_view::npos) {
     return wrong(file, 1, "not a signed note: no empty line before signatures",
-                 "a checkpoint is three lines, an empty one, and signatures");
+                 "a checkpoint consists of three lines, an empty line and signatures");
   }
   Note note;
   note.text = bytes.substr(0, gap + 1);
@@ -133,16 +134,16 @@ Result<Note> parse_note(std::string_view bytes, const std::string& file) {
     const std::size_t end = bytes.find('\n', at);
     if (end == std::string_view::npos) {
       return wrong(file, line_of(bytes, at), "the last line has no line break",
-                   "was the file cut off?");
+                   "the file may be truncated");
     }
     auto signature = parse_signature(bytes.substr(at, end - at));
     if (!signature) {
-      return wrong(file, line_of(bytes, at), "not a line with a signature",
-                   "expected an em dash, a key's name, and a signature in base64");
+      return wrong(file, line_of(bytes, at), "malformed signature line",
+                   "expected an em dash, a key name and a base64 signature");
     }
     if (note.signatures.size() == most_note_signatures) {
       return wrong(file, line_of(bytes, at), "the note has too many signatures",
-                   "at most " + std::to_string(most_note_signatures) + " are read");
+                   "the limit is " + std::to_string(most_note_signatures));
     }
     note.signatures.push_back(std::move(*signature));
     at = end + 1;
@@ -189,12 +190,13 @@ Result<std::vector<TrustedSignature>> verify_note(const Note& note, std::span<co
       if (!claims_to_be_of(signature, keys[i])) continue;
       const auto time = verified_time(keys[i], signature, note.text);
       if (!time) {
-        return refused("the signature of " + in_quotes(keys[i].name()) + " does not hold",
-                       "the text or the signature was changed, or the key is another one");
+        return refused("the signature of " + in_quotes(keys[i].name()) + " is invalid",
+                       "the text or the signature was modified, or a different key was used");
       }
       if (*time > seconds_of(now)) {
-        return refused("the cosignature of " + in_quotes(keys[i].name()) + " is from the future",
-                       "compare the clocks of this machine and of the witness");
+        return refused(
+            "the cosignature of " + in_quotes(keys[i].name()) + " has a timestamp in the future",
+            "compare the clocks of this machine and of the witness");
       }
       const auto earlier = std::find_if(trusted.begin(), trusted.end(),
                                         [i](const TrustedSignature& t) { return t.key == i; });
@@ -206,9 +208,9 @@ Result<std::vector<TrustedSignature>> verify_note(const Note& note, std::span<co
     }
   }
   if (trusted.empty()) {
-    return refused("no signature by a known key",
-                   keys.empty() ? "no key was given"
-                                : "the note is signed by others, or not by the key given");
+    return refused(
+        "no signature by a known key",
+        keys.empty() ? "no key was given" : "the note is signed only by keys that were not given");
   }
   return trusted;
 }

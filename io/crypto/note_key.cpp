@@ -62,19 +62,20 @@ Result<KeyText> split_key(std::string_view text) {
   const std::size_t first = text.find('+');
   const std::size_t second = first == std::string_view::npos ? first : text.find('+', first + 1);
   if (second == std::string_view::npos) {
-    return wrong("not a key of signed notes", "expected NAME+ID+BASE64, as 'nexa key' prints it");
+    return wrong("not a signed-note key", "expected NAME+ID+BASE64, as printed by 'nexa key'");
   }
   KeyText parts;
   parts.name = text.substr(0, first);
   parts.id = text.substr(first + 1, second - first - 1);
   if (!is_note_key_name(parts.name)) {
-    return wrong("the key's name is empty or contains a space",
-                 "a name is like 'example.org/ledger'");
+    return wrong("the key name is empty or contains a space",
+                 "use a name such as 'example.org/ledger'");
   }
   auto material = from_base64(text.substr(second + 1));
   if (!material || material->size() != 1 + key_bytes) {
-    return wrong("the key's last part is not 33 bytes in base64",
-                 "it is an algorithm's number and 32 bytes of key; was it copied whole?");
+    return wrong(
+        "the last part of the key is not 33 bytes in base64",
+        "expected an algorithm byte and a 32-byte key; check that the key was copied completely");
   }
   const std::uint8_t number = material->front();
   parts.algorithm = static_cast<NoteAlgorithm>(number);
@@ -91,8 +92,8 @@ Result<KeyText> split_key(std::string_view text) {
 Result<void> check_id(const KeyText& parts, std::uint32_t id) {
   if (parts.id == id_text(id)) return {};
   return wrong(
-      "the key's id is " + in_quotes(parts.id) + ", but its name and bytes have " + id_text(id),
-      "was the name or a part of the key changed?");
+      "the key ID is " + in_quotes(parts.id) + ", but the name and key data hash to " + id_text(id),
+      "the name or the key data may have been modified");
 }
 
 }  // namespace
@@ -120,7 +121,7 @@ NoteKey::NoteKey(std::string name, NoteAlgorithm algorithm, const PublicKey& key
 
 Result<NoteKey> NoteKey::parse(std::string_view text) {
   if (text.starts_with(private_prefix)) {
-    return wrong("a private key stands where a public one is expected",
+    return wrong("expected a public key, found a private key",
                  "keep it secret; the public key does not begin with PRIVATE+KEY");
   }
   const Result<KeyText> parts = split_key(text);
@@ -134,8 +135,8 @@ Result<NoteKey> NoteKey::parse(std::string_view text) {
   NoteKey key(std::string(parts->name), parts->algorithm, bytes);
   if (const auto checked = check_id(*parts, key.id()); !checked) return checked.error();
   if (!is_valid_public_key(bytes)) {
-    return wrong("no honest key pair has the public key " + in_quotes(text),
-                 "ask for the key again, by a way that can be trusted");
+    return wrong("the public key " + in_quotes(text) + " is not a valid Ed25519 key",
+                 "request the key again over a trusted channel");
   }
   return key;
 }
@@ -151,7 +152,7 @@ NoteSigner::NoteSigner(std::string name, NoteAlgorithm algorithm, SigningKey key
 
 Result<NoteSigner> NoteSigner::parse(std::string_view text) {
   if (!text.starts_with(private_prefix)) {
-    return wrong("not a private key of signed notes", "it begins with PRIVATE+KEY+");
+    return wrong("not a signed-note private key", "a private key begins with PRIVATE+KEY+");
   }
   Result<KeyText> parts = split_key(text.substr(private_prefix.size()));
   if (!parts) return std::move(parts).error();

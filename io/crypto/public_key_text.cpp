@@ -27,13 +27,13 @@ Result<NoteKey> parse_key(std::string_view text, NoteAlgorithm algorithm) {
   if (!key || key->algorithm() == algorithm) return key;
   if (algorithm == NoteAlgorithm::cosignature_v1) {
     return Error{.code = ErrorCode::invalid_argument,
-                 .message = "the key of '" + key->name() + "' is not one of a witness",
-                 .hint = "a witness's key is made by 'nexa key new --witness'",
+                 .message = "the key of '" + key->name() + "' is not a witness key",
+                 .hint = "create a witness key with 'nexa key new --witness'",
                  .where = {}};
   }
   return Error{.code = ErrorCode::invalid_argument,
                .message = "the key of '" + key->name() + "' signs checkpoints only",
-               .hint = "a witness's key cannot sign attestations",
+               .hint = "a witness key cannot sign attestations",
                .where = {}};
 }
 
@@ -76,8 +76,8 @@ Result<std::vector<NoteKey>> read_public_keys(const std::string& text_or_path,
   }
   if (keys.empty()) {
     return Error{.code = ErrorCode::invalid_argument,
-                 .message = "there is no key in the file",
-                 .hint = "a key is a line NAME+ID+BASE64, as 'nexa key show' prints it",
+                 .message = "the file contains no key",
+                 .hint = "a key is a line NAME+ID+BASE64, as printed by 'nexa key show'",
                  .where = {.file = text_or_path, .line = 0, .column = 0}};
   }
   return keys;

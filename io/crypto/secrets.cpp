@@ -20,11 +20,11 @@ std::vector<std::string> protect_secrets() {
   std::vector<std::string> warnings;
   const rlimit no_core{0, 0};
   if (::setrlimit(RLIMIT_CORE, &no_core) != 0) {
-    warnings.push_back("core dumps cannot be switched off: " + reason() +
+    warnings.push_back("cannot disable core dumps: " + reason() +
                        "; a crash could write the key to disk");
   }
   if (::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0) {
-    warnings.push_back("the memory cannot be closed to other processes: " + reason() +
+    warnings.push_back("cannot protect memory from other processes: " + reason() +
                        "; they could read the key");
   }
   return warnings;

@@ -35,8 +35,8 @@ Result<Digest> sha256_file(const std::string& path) {
   if (S_ISDIR(status.st_mode)) return system_error("read", path, EISDIR);
   if (!S_ISREG(status.st_mode)) {
     return core::Error{.code = core::ErrorCode::unsupported,
-                       .message = "no digest of '" + path + "': not a regular file",
-                       .hint = "store the data in a file to have their digest recorded",
+                       .message = "cannot compute the digest of '" + path + "': not a regular file",
+                       .hint = "store the data in a file to record its digest",
                        .where = {.file = path, .line = 0, .column = 0}};
   }
   SHA256_CTX state;

@@ -173,17 +173,17 @@ core::Error trial_error(Trial trial, const std::string& path) {
       ErrorCode::corrupt, {}, "check it with 'lstopo -i FILE', or export it again", {path, 0, 0}};
   switch (trial) {
     case Trial::crashed:
-      error.message = "the topology is damaged: hwloc crashes while it reads this file";
+      error.message = "the topology is corrupt: hwloc crashed while reading this file";
       break;
     case Trial::timed_out:
-      error.message = "the topology is damaged: hwloc does not come to an end with this file";
+      error.message = "the topology is corrupt: hwloc timed out while reading this file";
       break;
     case Trial::impossible:
-      error = {ErrorCode::io, "no process can be started to try the topology", {}, {path, 0, 0}};
+      error = {ErrorCode::io, "cannot start a process to check the topology", {}, {path, 0, 0}};
       break;
     case Trial::passed:
     case Trial::failed:
-      error.message = "hwloc cannot make a machine of this topology";
+      error.message = "hwloc cannot load this topology";
       break;
   }
   return error;

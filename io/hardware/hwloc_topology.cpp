@@ -37,11 +37,11 @@ core::Result<Topology> new_topology() {
   quiet_hwloc();
   hwloc_topology_t raw = nullptr;
   if (hwloc_topology_init(&raw) != 0) {
-    return Error{ErrorCode::internal, "hwloc could not start: " + system_text(errno), {}, {}};
+    return Error{ErrorCode::internal, "cannot initialize hwloc: " + system_text(errno), {}, {}};
   }
   Topology topology(raw);
   if (hwloc_topology_set_io_types_filter(raw, HWLOC_TYPE_FILTER_KEEP_IMPORTANT) != 0) {
-    return Error{ErrorCode::internal, "hwloc refused to list I/O devices", {}, {}};
+    return Error{ErrorCode::internal, "cannot enable I/O device discovery in hwloc", {}, {}};
   }
   return topology;
 }
@@ -59,8 +59,9 @@ core::Result<std::string> read_xml(const std::string& path) {
   while (file.read(block.data(), static_cast<std::streamsize>(block.size())), file.gcount() > 0) {
     text.append(block, 0, static_cast<std::size_t>(file.gcount()));
     if (text.size() > max_xml_bytes) {
-      return topology_error(ErrorCode::limit_exceeded, path, "the topology is larger than 64 MiB",
-                            "an export of one machine is far smaller; is this the right file?");
+      return topology_error(
+          ErrorCode::limit_exceeded, path, "the topology is larger than 64 MiB",
+          "an export of one machine is far smaller; check that this is the right file");
     }
   }
   if (file.bad()) {
@@ -128,7 +129,7 @@ core::Result<void> check_shape(const std::string& path, const std::string& xml) 
   }
   if (!ends_with_root(xml)) {
     return topology_error(ErrorCode::corrupt, path,
-                          "the topology is cut off: it does not end with '</topology>'",
+                          "the topology is truncated: it does not end with '</topology>'",
                           "copy or export it again");
   }
   return {};

@@ -64,20 +64,21 @@ Result<Checkpoint> parse_checkpoint(std::string_view text, const std::string& fi
   Checkpoint checkpoint;
   const auto origin = next_line(text);
   if (!origin || origin->empty()) {
-    return wrong(file, 1, "the checkpoint has no origin", "its first line names the log");
+    return wrong(file, 1, "the checkpoint has no origin",
+                 "the first line must be the name of the log");
   }
   checkpoint.origin = *origin;
   const auto size = next_line(text);
   const auto number = size ? parse_tree_size(*size) : std::nullopt;
   if (!number) {
-    return wrong(file, 2, "the size of the tree is " + in_quotes(size.value_or("")),
+    return wrong(file, 2, "invalid tree size " + in_quotes(size.value_or("")),
                  "expected a decimal number without leading zeros");
   }
   checkpoint.tree.size = *number;
   const auto root = next_line(text);
   const auto digest = root ? parse_digest_base64(*root) : std::nullopt;
   if (!digest) {
-    return wrong(file, 3, "the root of the tree is " + in_quotes(root.value_or("")),
+    return wrong(file, 3, "invalid root hash " + in_quotes(root.value_or("")),
                  "expected 32 bytes in base64");
   }
   checkpoint.tree.root = *digest;

@@ -16,8 +16,8 @@ Result<CheckpointMemory> CheckpointMemory::open(Storage& storage, const std::str
   if (!lock) {
     Error error = std::move(lock).error();
     if (error.code == core::ErrorCode::not_found) {
-      error.message = "no folder " + in_quotes(folder);
-      error.hint = "make it first, on a disk that is not part of the journal's backup";
+      error.message = "directory " + in_quotes(folder) + " does not exist";
+      error.hint = "create it first, on a disk that is not part of the journal's backup";
     }
     return error;
   }
@@ -41,8 +41,8 @@ Result<std::optional<SignedCheckpoint>> CheckpointMemory::last(const std::string
   if (!parsed) return std::move(parsed).error();
   if (parsed->checkpoint.origin != origin) {
     return Error{.code = core::ErrorCode::corrupt,
-                 .message = "the checkpoint is one of " + in_quotes(parsed->checkpoint.origin),
-                 .hint = "expected one of " + in_quotes(origin),
+                 .message = "the checkpoint has origin " + in_quotes(parsed->checkpoint.origin),
+                 .hint = "expected origin " + in_quotes(origin),
                  .where = {.file = path, .line = 1, .column = 0}};
   }
   return std::optional<SignedCheckpoint>(std::move(*parsed));
@@ -57,8 +57,8 @@ Result<SignedCheckpoint> publish_checkpoint(Storage& storage, CheckpointMemory& 
                                             const NoteSigner& signer, core::Time now) {
   if (signer.key().algorithm() != NoteAlgorithm::ed25519) {
     return Error{.code = core::ErrorCode::invalid_argument,
-                 .message = "the key of " + in_quotes(signer.key().name()) + " is one of a witness",
-                 .hint = "a log signs with a key of its own",
+                 .message = "the key of " + in_quotes(signer.key().name()) + " is a witness key",
+                 .hint = "sign with the log's own key",
                  .where = {}};
   }
   SignedCheckpoint made{checkpoint, {to_text(checkpoint), {}}};

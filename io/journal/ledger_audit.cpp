@@ -197,10 +197,9 @@ class Audit {
       finding.entry = around.entry - 1;
       finding.where = {.file = "", .line = static_cast<int>(around.entry), .column = 0};
       finding.message =
-          "the entry was changed: the one behind it names another hash, and so does "
-          "the checkpoint";
+          "the entry was modified: its hash matches neither the next entry nor the checkpoint";
     } else {
-      finding.message = "the entry was changed: it does not name the hash of the one before it";
+      finding.message = "the entry was modified: its 'prev' hash does not match the previous entry";
     }
     return {};
   }
@@ -236,8 +235,8 @@ class Audit {
     for (; next_receipt_ < receipts_.size(); ++next_receipt_) {
       const ReceiptEvidence& evidence = evidence_.receipts[receipts_[next_receipt_]];
       add(Tampering::truncated, entries,
-          "the journal ends before entry " + std::to_string(evidence.receipt.index) + ", which " +
-              in_quotes(evidence.file) + " is a receipt for",
+          "the journal ends before entry " + std::to_string(evidence.receipt.index) +
+              ", which is covered by the receipt " + in_quotes(evidence.file),
           std::to_string(evidence.receipt.index + 1), std::to_string(entries));
     }
   }
@@ -248,7 +247,7 @@ class Audit {
       const ledger::TreeHead& tree = evidence.receipt.checkpoint.checkpoint.tree;
       const bool is_vouched = std::find(vouched_.begin(), vouched_.end(), tree) != vouched_.end();
       add(is_vouched ? Tampering::unproven : Tampering::changed, evidence.receipt.index,
-          "the entry is not the one that " + in_quotes(evidence.file) + " is a receipt for", "",
+          "the entry does not match the receipt " + in_quotes(evidence.file), "",
           to_hex(contradiction.here));
     }
   }
@@ -271,15 +270,15 @@ class Audit {
     }
     // No line behind the last one names its hash, so it alone can be changed without a trace.
     const bool is_end = size == walk_.chain().size() && size > 0;
-    const std::string from = "from entry " + std::to_string(intact) + " or a later one on";
-    std::string message = "the first " + std::to_string(size) + " entries are not those of " +
+    const std::string from = "starting at entry " + std::to_string(intact) + " or later";
+    std::string message = "the first " + std::to_string(size) + " entries do not match " +
                           in_quotes(evidence.file) + ": ";
     if (is_end && intact + 1 == size) {
-      message += "the last one was changed";
+      message += "the last entry was modified";
     } else if (is_end) {
-      message += "the last one was changed, or the journal was written anew " + from;
+      message += "the last entry was modified, or the journal was rewritten " + from;
     } else {
-      message += "the journal was written anew " + from;
+      message += "the journal was rewritten " + from;
     }
     add(is_end ? Tampering::changed : Tampering::rewritten, is_end ? size - 1 : intact,
         std::move(message), to_hex(evidence.tree.root), to_hex(here));

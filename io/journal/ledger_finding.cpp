@@ -85,7 +85,7 @@ class Diagnosis {
 
   [[nodiscard]] LedgerFinding inserted() const {
     return finding(Tampering::inserted, entry_,
-                   "an entry was put in: the one behind it follows the one before it",
+                   "an entry was inserted: the next entry links to the previous one",
                    std::to_string(entry_), std::to_string(wrong_.seq));
   }
 
@@ -102,12 +102,11 @@ class Diagnosis {
       const bool is_copy = second_ && second_->seq == line_->seq;
       if (!follows_next || is_copy) return inserted();
       return finding(Tampering::moved, entry_,
-                     entry_text(entry_) + " and entry " + found + " changed places", expected,
-                     found);
+                     entry_text(entry_) + " and entry " + found + " were swapped", expected, found);
     }
     if (line_->prev == head_) {
-      return finding(Tampering::changed, entry_, "the number of the entry was changed", expected,
-                     found);
+      return finding(Tampering::changed, entry_, "the sequence number of the entry was modified",
+                     expected, found);
     }
     if (before_ && line_->seq + 1 == entry_ && line_->prev == before_->prev) {
       // Two lines claim to follow the same one; the line behind knows which of them is real.
@@ -117,7 +116,8 @@ class Diagnosis {
       LedgerFinding put_in = inserted();
       put_in.entry = entry_ - 1;
       put_in.where = {.file = "", .line = static_cast<int>(entry_), .column = 0};
-      put_in.message = "an entry was put in: the one behind it has its number and its place";
+      put_in.message =
+          "an entry was inserted: the next entry has the same sequence number and predecessor";
       put_in.expected = line_->leaf;
       put_in.found = before_->leaf;
       return put_in;
@@ -132,37 +132,36 @@ class Diagnosis {
                      expected, found);
     }
     return finding(Tampering::moved, entry_,
-                   entry_text(line_->seq) + " stands in the place of entry " + expected, expected,
+                   entry_text(line_->seq) + " is at the position of entry " + expected, expected,
                    found);
   }
 
   [[nodiscard]] LedgerFinding of_prev() const {
     if (entry_ == 0) {
-      return finding(Tampering::changed, 0, "the first entry names one before it",
+      return finding(Tampering::changed, 0, "the first entry has a nonzero 'prev' hash",
                      std::string(head_.size(), '0'), line_->prev);
     }
     const bool is_here = lines_.before_is_certain || (next_ && !next_confirms_line());
     if (is_here) {
       return finding(Tampering::changed, entry_,
-                     "the entry was changed: it does not name the hash of the one before it", head_,
-                     line_->prev);
+                     "the entry was modified: its 'prev' hash does not match the previous entry",
+                     head_, line_->prev);
     }
     if (next_) {
       return finding(Tampering::changed, entry_ - 1,
-                     "the entry was changed: the one behind it names another hash", line_->prev,
+                     "the entry was modified: its hash does not match the next entry", line_->prev,
                      head_);
     }
     return finding(Tampering::changed, entry_,
-                   "the entry or the one before it was changed: it names another hash than that "
-                   "one has",
+                   "this entry or the previous one was modified: the 'prev' hash does not match",
                    head_, line_->prev);
   }
 
   [[nodiscard]] LedgerFinding of_replay() const {
     if (next_ && !next_confirms_line()) {
       return finding(Tampering::changed, entry_,
-                     "the entry was changed: the one behind it names another hash, and the books "
-                     "forbid it: " +
+                     "the entry was modified: its hash does not match the next entry, and it "
+                     "violates the ledger's rules: " +
                          wrong_.error.message,
                      next_->prev, line_ ? line_->leaf : "");
     }

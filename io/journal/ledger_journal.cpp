@@ -130,7 +130,7 @@ Result<void> LedgerJournal::read_lines(ledger::Ledger* ledger) {
       Error error = std::move(wrong->error);
       error.where.file = files_.journal;
       error.hint += (error.hint.empty() ? "" : "; ") +
-                    std::string("'nexa ledger verify' says more about a damaged journal");
+                    std::string("run 'nexa ledger verify' for details on a corrupt journal");
       return error;
     }
     if (walk.chain().size() == 1) origin_ = walk.origin();
@@ -153,11 +153,12 @@ Result<void> LedgerJournal::read_lines(ledger::Ledger* ledger) {
   committed_ = entries_;
   recovery_.entries = committed_;
   if (remembered_ && remembered_->size > committed_) {
-    return refused(files_.journal,
-                   "the journal ends after " + std::to_string(committed_) + " entries, but " +
-                       std::to_string(remembered_->size) + " were signed",
-                   "it is an old copy; continuing it would contradict the checkpoint in " +
-                       in_quotes(memory_->path_of(origin_)));
+    return refused(
+        files_.journal,
+        "the journal ends after " + std::to_string(committed_) + " entries, but " +
+            std::to_string(remembered_->size) + " were signed",
+        "the journal is an outdated copy; appending to it would contradict the checkpoint in " +
+            in_quotes(memory_->path_of(origin_)));
   }
   return {};
 }
@@ -175,8 +176,8 @@ Result<void> LedgerJournal::check_memory(const ledger::Chain& chain, bool is_sta
   if (chain.tree_head() != *remembered_) {
     return refused(
         files_.journal,
-        "the first " + std::to_string(chain.size()) + " entries are not those that were signed",
-        "continuing the journal would contradict the checkpoint in " +
+        "the first " + std::to_string(chain.size()) + " entries do not match the signed checkpoint",
+        "appending to the journal would contradict the checkpoint in " +
             in_quotes(memory_->path_of(origin_)));
   }
   continues_remembered_ = true;
@@ -259,11 +260,13 @@ Result<SignedCheckpoint> LedgerJournal::sign_checkpoint(const NoteSigner& signer
                  .where = {}};
   }
   if (!memory_ || files_.checkpoint.empty()) {
-    return invalid("the journal was opened without a place for checkpoints",
-                   "name a file for them, and a folder that remembers what was signed");
+    return invalid(
+        "the journal was opened without a checkpoint location",
+        "specify a checkpoint file, and a directory for the record of signed checkpoints");
   }
   if (origin_.empty()) {
-    return invalid("the journal does not begin with a genesis", "found the ledger first");
+    return invalid("the journal does not begin with a genesis entry",
+                   "initialize the ledger first");
   }
   if (!remembered_) {
     const auto last = memory_->last(origin_);
@@ -272,7 +275,7 @@ Result<SignedCheckpoint> LedgerJournal::sign_checkpoint(const NoteSigner& signer
   }
   if (!continues_remembered_) {
     return refused(files_.journal,
-                   "another journal of " + in_quotes(origin_) + " was signed before",
+                   "a different journal was already signed for " + in_quotes(origin_),
                    "its last checkpoint is " + in_quotes(memory_->path_of(origin_)));
   }
   auto made = publish_checkpoint(*storage_, *memory_, files_.checkpoint,

@@ -119,8 +119,8 @@ class LineCursor {
     const bool is_even = digits.size() % 2 == 0;
     if (!value || !is_even || (digits.size() > 2 && digits.starts_with("00"))) {
       fail_at(begin,
-              "expected an id: an even number of digits 0 to f, without more leading zeros "
-              "than that takes");
+              "expected an ID: an even number of lowercase hexadecimal digits, without extra "
+              "leading zeros");
     }
     return value.value_or(0);
   }
@@ -137,7 +137,7 @@ class LineCursor {
   std::string_view known_as() {
     const char* const begin = at_;
     const std::string_view found = text();
-    if (!failed_ && found.empty()) fail_at(begin, "expected the name of an account");
+    if (!failed_ && found.empty()) fail_at(begin, "expected an account name");
     return found;
   }
   std::string_view account() {
@@ -161,7 +161,7 @@ class LineCursor {
   [[nodiscard]] Error error() const {
     const std::string_view found = rest().substr(0, most_quoted);
     return {.code = ErrorCode::corrupt,
-            .message = what_ + ", found " + (found.empty() ? "the end" : in_quotes(found)),
+            .message = what_ + ", found " + (found.empty() ? "end of line" : in_quotes(found)),
             .hint = "",
             .where = {.file = "", .line = 0, .column = static_cast<int>(at_ - begin_) + 1}};
   }
@@ -186,7 +186,7 @@ void read_timeout(LineCursor& line, Transfer& transfer) {
   const bool is_whole = transfer.timeout.count() % core::seconds(1).count() == 0;
   if (transfer.timeout.count() == 0 || is_whole != (factor != 1)) {
     line.fail_at(before.data(),
-                 "a timeout is whole seconds in timeout_s, others are in timeout_us");
+                 "expected timeout_s for whole seconds and timeout_us for other timeouts");
   }
 }
 
@@ -216,12 +216,12 @@ void read_transfer(LineCursor& line, TransferKind kind, LedgerLine& parsed) {
     line.expect(R"(,"group":")");
     transfer.group.value = line.id();
     if (!is_of_group && transfer.group.value == 0) {
-      line.fail_at(at_group, "a group of zero is left out");
+      line.fail_at(at_group, "a group of zero must be omitted");
     }
   }
   if (kind == TransferKind::pending) read_timeout(line, transfer);
   line.expect(R"(,"code":")");
-  transfer.reason = line.word(ledger::reason_of, "reason of a transfer");
+  transfer.reason = line.word(ledger::reason_of, "transfer reason");
   transfer.linked = line.take(R"(,"linked":true)");
   line.expect("}");
 }
@@ -233,7 +233,7 @@ void read_genesis(LineCursor& line, LedgerLine& parsed) {
   genesis.ledger = line.text();
   if (!line.failed() &&
       (!is_note_key_name(genesis.ledger) || genesis.ledger.find('\\') != std::string::npos)) {
-    line.fail_at(begin, "expected the ledger's name, such as example.org/ledger");
+    line.fail_at(begin, "expected a ledger name, such as example.org/ledger");
   }
   line.expect(R"(,"unit":"ucr"})");
 }
@@ -242,7 +242,7 @@ void read_note(LineCursor& line, std::string_view type, const char* at_type, Led
   auto& note = parsed.entry.body.emplace<ledger::Note>();
   if (line.failed()) return;
   if (!is_note_type(type)) {
-    line.fail_at(at_type, "expected the type of an entry: letters a to z, digits and . _ -");
+    line.fail_at(at_type, "expected an entry type: letters a to z, digits and . _ -");
     return;
   }
   note.type = type;
@@ -279,7 +279,7 @@ void read_other(LineCursor& line, std::string_view type, const char* at_type, Le
     line.expect(R"(,"id":")");
     failed.id.value = line.id();
     line.expect(R"(,"status":")");
-    failed.status = line.word(ledger::status_of, "status of a transfer");
+    failed.status = line.word(ledger::status_of, "transfer status");
   } else if (type == words::pending_expired) {
     auto& expired = body.emplace<ledger::PendingExpired>();
     line.expect(R"(,"pending":")");
@@ -330,10 +330,11 @@ Result<void> replay_ledger_line(ledger::Ledger& ledger, LedgerLine& parsed) {
   ledger::AccountId credit;
   if (std::holds_alternative<ledger::AccountClosed>(parsed.entry.body) &&
       !ledger.names().find(parsed.debit)) {
-    return Error{.code = ErrorCode::corrupt,
-                 .message = "account " + in_quotes(parsed.debit) + " is closed, but never opened",
-                 .hint = "the journal was changed, or is the continuation of other books",
-                 .where = {}};
+    return Error{
+        .code = ErrorCode::corrupt,
+        .message = "account " + in_quotes(parsed.debit) + " is closed but was never opened",
+        .hint = "the journal was modified, or continues a different ledger",
+        .where = {}};
   }
   if (!parsed.debit.empty()) {
     const auto account = ledger.replay_account(parsed.debit, time);

@@ -127,8 +127,8 @@ Error cannot_write(std::string message, std::string hint,
 
 std::optional<Error> check_number(std::string_view what, std::int64_t value) {
   if (value >= 0 && value <= largest_json_integer) return std::nullopt;
-  return cannot_write(std::string(what) + " of " + std::to_string(value) + " us",
-                      "a journal holds 0 to 2^53 - 1");
+  return cannot_write(std::string(what) + " of " + std::to_string(value) + " us is out of range",
+                      "the valid range is 0 to 2^53 - 1");
 }
 
 std::optional<Error> check(const Transfer& transfer) {
@@ -139,22 +139,24 @@ std::optional<Error> check(const ledger::Genesis& genesis) {
   if (!is_note_key_name(genesis.ledger) || !is_plain ||
       genesis.ledger.size() > longest_ledger_name) {
     return cannot_write(
-        "the ledger's name is " + in_quotes(genesis.ledger),
-        "it is like 'example.org/ledger': at most 200 bytes, no spaces, '+' or quotes");
+        "invalid ledger name " + in_quotes(genesis.ledger),
+        "use a name such as 'example.org/ledger': at most 200 bytes, no spaces, '+' or quotes");
   }
   if (genesis.unit == "ucr") return std::nullopt;
-  return cannot_write("the ledger's unit is " + in_quotes(genesis.unit), "the only unit is 'ucr'");
+  return cannot_write("unsupported ledger unit " + in_quotes(genesis.unit),
+                      "the only unit is 'ucr'");
 }
 std::optional<Error> check(const ledger::Note& note) {
   if (!is_note_type(note.type)) {
-    return cannot_write("a note has the type " + in_quotes(note.type),
-                        "letters a to z, digits and . _ -, and no word of the ledger");
+    return cannot_write(
+        "invalid note type " + in_quotes(note.type),
+        "use letters a to z, digits and . _ -; the ledger's own entry types are reserved");
   }
   const auto fault = check_json_members(note.body, ledger_words::common_members);
   if (!fault) return std::nullopt;
-  return cannot_write("a note of the type " + in_quotes(note.type) + ", byte " +
+  return cannot_write("invalid note of type " + in_quotes(note.type) + ", byte " +
                           std::to_string(fault->at + 1) + ": " + fault->message,
-                      "write members of JSON without white space");
+                      "write JSON object members without whitespace");
 }
 template <class Body>
 std::optional<Error> check(const Body& /*unused*/) {
@@ -253,9 +255,9 @@ std::optional<Error> LedgerLineWriter::append(std::string& out, std::uint64_t se
   const std::size_t length = out.size() - begin - 1;
   if (length <= longest_ledger_line) return std::nullopt;
   out.resize(begin);
-  return cannot_write("a line of " + std::to_string(length) + " bytes",
-                      "at most " + std::to_string(longest_ledger_line) + " fit; put a digest of " +
-                          "the text into the note instead",
+  return cannot_write("the line is too long (" + std::to_string(length) + " bytes)",
+                      "the limit is " + std::to_string(longest_ledger_line) +
+                          " bytes; store a digest of the text in the note instead",
                       ErrorCode::limit_exceeded);
 }
 

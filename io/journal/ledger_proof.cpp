@@ -33,11 +33,11 @@ Result<Proof> prove(const std::string& journal, const ledger::TreeHead& tree,
     const Result<bool> more = lines.next(line);
     if (!more) return more.error();
     if (!*more || !lines.line_was_ended()) {
-      return core::make_error(ErrorCode::conflict,
-                              in_quotes(journal) + " ends after " +
-                                  std::to_string(frontier.size()) +
-                                  " entries, the checkpoint covers " + std::to_string(tree.size),
-                              "'nexa ledger verify' says more");
+      return core::make_error(
+          ErrorCode::conflict,
+          in_quotes(journal) + " ends after " + std::to_string(frontier.size()) +
+              " entries, but the checkpoint covers " + std::to_string(tree.size),
+          "run 'nexa ledger verify' for details");
     }
     if (frontier.size() == line_of_interest) proof.line = line;
     const core::Digest leaf = ledger::leaf_hash(sha256_of_parts, line);
@@ -47,8 +47,8 @@ Result<Proof> prove(const std::string& journal, const ledger::TreeHead& tree,
   if (frontier.root() != tree.root) {
     return core::make_error(ErrorCode::conflict,
                             "the first " + std::to_string(tree.size) + " entries of " +
-                                in_quotes(journal) + " are not those of the checkpoint",
-                            "'nexa ledger verify' says more");
+                                in_quotes(journal) + " do not match the checkpoint",
+                            "run 'nexa ledger verify' for details");
   }
   proof.roots = roots.roots();
   return proof;
@@ -60,9 +60,10 @@ Result<ProvenEntry> prove_entry(const std::string& journal, std::uint64_t index,
                                 SignedCheckpoint checkpoint) {
   const ledger::TreeHead& tree = checkpoint.checkpoint.tree;
   if (index >= tree.size) {
-    return core::make_error(ErrorCode::invalid_argument,
-                            "entry " + std::to_string(index) + " is not under the checkpoint",
-                            "it covers " + std::to_string(tree.size) + " entries, counted from 0");
+    return core::make_error(
+        ErrorCode::invalid_argument,
+        "entry " + std::to_string(index) + " is not covered by the checkpoint",
+        "the checkpoint covers " + std::to_string(tree.size) + " entries, numbered from 0");
   }
   auto proof = prove(journal, tree, ledger::inclusion_ranges(index, tree.size), index);
   if (!proof) return std::move(proof).error();
@@ -76,8 +77,8 @@ Result<WitnessRequest> prove_continuation(const std::string& journal, std::uint6
   if (old_size > tree.size) {
     return core::make_error(
         ErrorCode::invalid_argument,
-        "the old size " + std::to_string(old_size) + " is above that of the checkpoint",
-        "it covers " + std::to_string(tree.size) + " entries");
+        "the old size " + std::to_string(old_size) + " exceeds the checkpoint size",
+        "the checkpoint covers " + std::to_string(tree.size) + " entries");
   }
   auto proof = prove(journal, tree, ledger::consistency_ranges(old_size, tree.size), UINT64_MAX);
   if (!proof) return std::move(proof).error();

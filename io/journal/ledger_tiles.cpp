@@ -63,11 +63,11 @@ class TileWriter {
     std::error_code failed;
     std::filesystem::create_directories(std::filesystem::path(path).parent_path(), failed);
     if (failed) {
-      return Error{
-          .code = ErrorCode::io,
-          .message = "cannot make the folder of " + in_quotes(path) + ": " + failed.message(),
-          .hint = "",
-          .where = {.file = path, .line = 0, .column = 0}};
+      return Error{.code = ErrorCode::io,
+                   .message = "cannot create the parent directory of " + in_quotes(path) + ": " +
+                              failed.message(),
+                   .hint = "",
+                   .where = {.file = path, .line = 0, .column = 0}};
     }
     // Whole for whoever reads the folder. That all of them are on disk is seen to once, behind
     // them.
@@ -128,10 +128,10 @@ Error other_root(const std::string& journal, const ledger::TreeHead& tree, std::
   return {.code = ErrorCode::conflict,
           .message = entries < tree.size
                          ? in_quotes(journal) + " ends after " + std::to_string(entries) +
-                               " entries, the checkpoint covers " + std::to_string(tree.size)
+                               " entries, but the checkpoint covers " + std::to_string(tree.size)
                          : "the first " + std::to_string(tree.size) + " entries of " +
-                               in_quotes(journal) + " are not those of the checkpoint",
-          .hint = "'nexa ledger verify' says more",
+                               in_quotes(journal) + " do not match the checkpoint",
+          .hint = "run 'nexa ledger verify' for details",
           .where = {}};
 }
 

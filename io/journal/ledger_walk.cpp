@@ -40,19 +40,20 @@ WrongLine LedgerWalk::wrong(LineFault fault, Error error) const {
 
 Error LedgerWalk::wrong_seq() const {
   return {.code = ErrorCode::corrupt,
-          .message = "the entry has the number " + std::to_string(line_.seq) + ", expected " +
+          .message = "the entry has sequence number " + std::to_string(line_.seq) + ", expected " +
                      std::to_string(chain_.size()),
-          .hint = "entries were left out, put in or moved",
+          .hint = "entries were removed, inserted or moved",
           .where = {.file = "", .line = 0, .column = seq_column}};
 }
 
 Error LedgerWalk::wrong_prev() const {
   const auto expected = hex_digits(chain_.head());
   return {.code = ErrorCode::corrupt,
-          .message = "the entry follows one with the hash " +
+          .message = "the entry has 'prev' hash " +
                      (digest_of_hex(line_.prev) ? std::string(line_.prev) : in_quotes(line_.prev)) +
-                     ", but the one before it has " + std::string(expected.data(), expected.size()),
-          .hint = "this entry or the one before it was changed",
+                     ", but the previous entry has hash " +
+                     std::string(expected.data(), expected.size()),
+          .hint = "this entry or the previous one was modified",
           .where = {.file = "",
                     .line = 0,
                     .column = seq_column + static_cast<int>(std::to_string(line_.seq).size()) + 9}};
@@ -62,8 +63,8 @@ std::optional<WrongLine> LedgerWalk::add(std::string_view line) {
   if (line.size() > longest_ledger_line) {
     return wrong(LineFault::form,
                  {.code = ErrorCode::corrupt,
-                  .message = "a line of " + std::to_string(line.size()) + " bytes",
-                  .hint = "lines of a journal have at most " + std::to_string(longest_ledger_line),
+                  .message = "the line is too long (" + std::to_string(line.size()) + " bytes)",
+                  .hint = "the limit is " + std::to_string(longest_ledger_line) + " bytes",
                   .where = {}});
   }
   if (const auto parsed = parse_ledger_line(line, line_); !parsed) {

@@ -52,21 +52,21 @@ class Lines {
 Result<void> read_head(Lines& lines, Receipt& receipt) {
   auto line = lines.next();
   if (line != receipt_version) {
-    return lines.wrong("not a receipt", "its first line is " + std::string(receipt_version));
+    return lines.wrong("not a receipt", "the first line must be " + std::string(receipt_version));
   }
   line = lines.next();
   if (line && line->starts_with(extra_word)) {
     receipt.extra = from_base64(line->substr(extra_word.size()));
-    if (!receipt.extra) return lines.wrong("the extra data are not in base64");
+    if (!receipt.extra) return lines.wrong("the extra data is not valid base64");
     line = lines.next();
   }
   if (!line || !line->starts_with(index_word)) {
-    return lines.wrong("no index of an entry", "expected a line like 'index 3'");
+    return lines.wrong("missing entry index", "expected a line like 'index 3'");
   }
   const std::string_view digits = line->substr(index_word.size());
   const auto index = parse_tree_size(digits);
   if (!index) {
-    return lines.wrong("the index of the entry is " + in_quotes(digits),
+    return lines.wrong("invalid entry index " + in_quotes(digits),
                        "expected a decimal number without leading zeros");
   }
   receipt.index = *index;
@@ -76,15 +76,16 @@ Result<void> read_head(Lines& lines, Receipt& receipt) {
 Result<void> read_path(Lines& lines, Receipt& receipt) {
   while (true) {
     const auto line = lines.next();
-    if (!line) return lines.wrong("the receipt ends before its checkpoint", "was it cut off?");
+    if (!line)
+      return lines.wrong("the receipt ends before its checkpoint", "the file may be truncated");
     if (line->empty()) return {};
     const auto digest = parse_digest_base64(*line);
     if (!digest) {
-      return lines.wrong("a step of the path is " + in_quotes(*line),
+      return lines.wrong("invalid inclusion proof hash " + in_quotes(*line),
                          "expected 32 bytes in base64");
     }
     if (receipt.path.size() == longest_path) {
-      return lines.wrong("the path is longer than that of any tree");
+      return lines.wrong("the inclusion proof is too long");
     }
     receipt.path.push_back(*digest);
   }

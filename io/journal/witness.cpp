@@ -26,14 +26,15 @@ Error wrong_line(const std::string& file, int line, std::string message, std::st
 }
 
 std::string sizes(const TreeHead& newer, const TreeHead& older) {
-  return std::to_string(newer.size) + " entries, the last one that was cosigned " +
+  return std::to_string(newer.size) + " entries, and the last cosigned checkpoint covers " +
          std::to_string(older.size);
 }
 
 Result<void> check_continues(const TreeHead& last, const WitnessRequest& request) {
   using ledger::Continuation;
   const TreeHead& next = request.checkpoint.checkpoint.tree;
-  const std::string keep = "the log shows different histories; keep both checkpoints as evidence";
+  const std::string keep =
+      "the log presented inconsistent histories; keep both checkpoints as evidence";
   switch (ledger::continuation_of(sha256_of_parts, last, next, request.old_size, request.proof)) {
     case Continuation::same:
     case Continuation::continues:
@@ -42,26 +43,27 @@ Result<void> check_continues(const TreeHead& last, const WitnessRequest& request
       return core::make_error(
           ErrorCode::conflict,
           "the checkpoint is smaller than the last one: it covers " + sizes(next, last),
-          "it may be a repeat; whether the two belong to one history was not shown, and a witness "
-          "never goes back: send a checkpoint of " +
+          "it may be a repeated request; consistency was not proven, and a witness never rolls "
+          "back: send a checkpoint of " +
               std::to_string(last.size) + " entries or more");
     case Continuation::other_root:
-      return core::make_error(ErrorCode::refused,
-                              "the checkpoint has another root than the last one of " +
-                                  std::to_string(last.size) + " entries",
-                              keep);
+      return core::make_error(
+          ErrorCode::refused,
+          "the checkpoint has a different root hash than the last checkpoint of " +
+              std::to_string(last.size) + " entries",
+          keep);
     case Continuation::unproven:
-      return core::make_error(ErrorCode::conflict, "the checkpoint covers " + sizes(next, last),
-                              "ask the log for 'nexa ledger prove --old-size " +
-                                  std::to_string(last.size) +
-                                  "', which proves that it continues that one");
+      return core::make_error(
+          ErrorCode::conflict, "the checkpoint covers " + sizes(next, last),
+          "request a consistency proof from the log: 'nexa ledger prove --old-size " +
+              std::to_string(last.size) + "'");
     case Continuation::false_proof:
       return core::make_error(
           ErrorCode::refused,
-          "the proof does not show that the checkpoint continues the last one of " +
+          "the proof does not show that the checkpoint extends the last checkpoint of " +
               std::to_string(last.size) + " entries",
-          "either the proof is wrong or the log shows different histories; keep both checkpoints "
-          "as evidence, and ask the log for the proof again");
+          "either the proof is wrong or the log presented inconsistent histories; keep both "
+          "checkpoints as evidence, and request the proof again");
   }
   return {};
 }
@@ -69,8 +71,8 @@ Result<void> check_continues(const TreeHead& last, const WitnessRequest& request
 Result<void> check_first(const WitnessRequest& request) {
   if (request.old_size.value_or(0) == 0 && request.proof.empty()) return {};
   return core::make_error(ErrorCode::conflict,
-                          "this witness has cosigned no checkpoint of the log before",
-                          "send the checkpoint alone; is the folder of the witness the right one?");
+                          "this witness has not yet cosigned a checkpoint of this log",
+                          "send the checkpoint without a proof, or check the witness directory");
 }
 
 }  // namespace
@@ -97,7 +99,7 @@ Result<WitnessRequest> parse_witness_request(std::string_view bytes, const std::
     const std::string_view digits = next_line().value_or(bytes).substr(old_word.size());
     request.old_size = parse_tree_size(digits);
     if (!request.old_size) {
-      return wrong_line(file, line, "the old size is " + in_quotes(digits),
+      return wrong_line(file, line, "invalid old size " + in_quotes(digits),
                         "expected a decimal number without leading zeros");
     }
     while (true) {
@@ -105,8 +107,9 @@ Result<WitnessRequest> parse_witness_request(std::string_view bytes, const std::
       if (step && step->empty()) break;
       const auto digest = step ? parse_digest_base64(*step) : std::nullopt;
       if (!digest || request.proof.size() == longest_proof) {
-        return wrong_line(file, line, "a line of the proof is " + in_quotes(step.value_or("")),
-                          "expected at most 63 of 32 bytes in base64, and an empty one");
+        return wrong_line(
+            file, line, "invalid proof line " + in_quotes(step.value_or("")),
+            "expected at most 63 lines of 32 bytes in base64, followed by an empty line");
       }
       request.proof.push_back(*digest);
     }
@@ -127,8 +130,8 @@ Result<NoteSignature> cosign(CheckpointMemory& memory, const WitnessRequest& req
   if (witness.key().algorithm() != NoteAlgorithm::cosignature_v1) {
     return core::make_error(
         ErrorCode::invalid_argument,
-        "the key of " + in_quotes(witness.key().name()) + " is not one of a witness",
-        "a witness signs with a key of the algorithm cosignature/v1");
+        "the key of " + in_quotes(witness.key().name()) + " is not a witness key",
+        "a witness key uses the algorithm cosignature/v1");
   }
   SignedCheckpoint accepted = request.checkpoint;
   if (const auto trusted = verify_note(accepted.note, log_keys, now); !trusted) {

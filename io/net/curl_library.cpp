@@ -12,7 +12,7 @@ using core::Result;
 
 // CURLOPT_PROTOCOLS_STR, which says which protocols are spoken, came with 7.85.
 constexpr unsigned least_version = 0x075500;
-constexpr const char* hint_to_install = "install Debian's package 'libcurl4'";
+constexpr const char* hint_to_install = "install the Debian package 'libcurl4'";
 
 Result<CurlLibrary> load_library() {
   // It stays loaded: OpenSSL cannot be unloaded.
@@ -32,13 +32,13 @@ Result<CurlLibrary> load_library() {
                         library->find("curl_slist_append", curl.append) &&
                         library->find("curl_slist_free_all", curl.free_list);
   if (!complete || global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
-    return core::make_error(ErrorCode::unsupported, "libcurl.so.4 cannot be used", hint_to_install);
+    return core::make_error(ErrorCode::unsupported, "cannot use libcurl.so.4", hint_to_install);
   }
   const curl_version_info_data& version = *version_info(CURLVERSION_NOW);
   if (version.version_num < least_version || (version.features & CURL_VERSION_SSL) == 0) {
     return core::make_error(
         ErrorCode::unsupported,
-        std::string("libcurl ") + version.version + " is too old or cannot speak TLS",
+        std::string("libcurl ") + version.version + " is too old or lacks TLS support",
         "install libcurl 7.85 or newer");
   }
   return curl;

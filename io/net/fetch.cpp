@@ -37,31 +37,33 @@ bool is_region_name(const std::string& name) {
 }
 
 Error error_of_status(long status, const std::string& source) {
-  const std::string said = "the server answers " + std::to_string(status) + " for ";
+  const std::string said = "the server returned HTTP " + std::to_string(status) + " for ";
   switch (status) {
     case 404:
     case 410:
-      return core::make_error(ErrorCode::not_found, said + in_quotes(source) + ": not there",
-                              "check the address; the file may have been moved or removed");
+      return core::make_error(ErrorCode::not_found, said + in_quotes(source) + ": not found",
+                              "check the URL; the file may have been moved or removed");
     case 401:
     case 403:
-      return core::make_error(ErrorCode::io, said + in_quotes(source) + ": not for everybody",
-                              "fetch it yourself and name it by its path, or make it public; for "
-                              "s3:// set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
+      return core::make_error(
+          ErrorCode::io, said + in_quotes(source) + ": access denied",
+          "download it yourself and specify its local path, or make it public; for "
+          "s3:// set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
     case 429:
     case 503:
-      return core::make_error(ErrorCode::io, said + in_quotes(source) + ": too busy",
+      return core::make_error(ErrorCode::io, said + in_quotes(source) + ": server busy",
                               "try again later");
     default:
       return core::make_error(ErrorCode::io, said + in_quotes(source),
-                              "check the address, or try again later");
+                              "check the URL, or try again later");
   }
 }
 
 Error bad_redirect(const std::string& source, const Error& why) {
-  return core::make_error(ErrorCode::refused,
-                          in_quotes(source) + " redirects to what is refused: " + why.message,
-                          "name the file by the address where it is");
+  return core::make_error(
+      ErrorCode::refused,
+      in_quotes(source) + " redirects to a URL that is not allowed: " + why.message,
+      "specify the final URL of the file");
 }
 
 /// One file on its way into the cache, over as many attempts as it takes.
@@ -98,8 +100,8 @@ class Download {
       if (++failures >= limits_.attempts || pause > limits_.longest_pause || pause >= time_left()) {
         if (attempts > 1) error.message += fmt::format(" ({} attempts)", attempts);
         if (retry_after_ > Duration::zero()) {
-          error.hint =
-              fmt::format("try again in {} s, as the server asks", retry_after_ / core::seconds(1));
+          error.hint = fmt::format("try again in {} s, as requested by the server",
+                                   retry_after_ / core::seconds(1));
         }
         return error;
       }
@@ -153,8 +155,9 @@ class Download {
     for (unsigned redirects = 0;; ++redirects) {
       const Duration left = time_left();
       if (left <= Duration::zero()) {
-        return core::make_error(ErrorCode::limit_exceeded, in_quotes(source_) + " took too long",
-                                "try again later, or fetch from a server that is nearer");
+        return core::make_error(ErrorCode::limit_exceeded,
+                                "timed out fetching " + in_quotes(source_),
+                                "try again later, or use a closer server");
       }
       // A signature is for the host that the source names, and for no other.
       const bool sign = url_.is_s3 && authority_of(at) == authority_of(url_.url);
@@ -173,7 +176,7 @@ class Download {
         return core::make_error(ErrorCode::limit_exceeded,
                                 in_quotes(source_) + " redirects more than " +
                                     std::to_string(limits_.redirects) + " times",
-                                "name the file by the address where it is");
+                                "specify the final URL of the file");
       }
       if (const Result<void> checked = check_url(answer->redirect); !moved && !checked) {
         return bad_redirect(source_, checked.error());

@@ -101,12 +101,12 @@ Result<std::unique_ptr<FetchSession>> FetchSession::make(const FetchLimits& limi
   if (!curl) return curl.error();
   CURL* const handle = (*curl)->init();
   if (handle == nullptr) {
-    return core::make_error(ErrorCode::io, "cannot begin a transfer: out of memory");
+    return core::make_error(ErrorCode::io, "cannot start a transfer: out of memory");
   }
   std::unique_ptr<FetchSession> session(new FetchSession(**curl, handle, limits, progress));
   if (!session->set_up()) {
-    return core::make_error(ErrorCode::unsupported, "libcurl lacks an option that is needed",
-                            "install Debian's package 'libcurl4'");
+    return core::make_error(ErrorCode::unsupported, "libcurl lacks a required option",
+                            "install the Debian package 'libcurl4'");
   }
   return session;
 }
@@ -199,7 +199,7 @@ Result<void> FetchSession::choose_route(const std::string& url) {
       option(CURLOPT_PROTOCOLS_STR, is_plain ? "http" : "https")) {
     return {};
   }
-  return core::make_error(ErrorCode::io, "cannot ask for '" + url + "'");
+  return core::make_error(ErrorCode::io, "cannot set up the request for '" + url + "'");
 }
 
 Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration time,
@@ -221,7 +221,7 @@ Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration tim
       option(CURLOPT_RANGE, writer.bytes() > 0 ? rest.c_str() : nullptr) && sign_requests(sign) &&
       option(CURLOPT_TIMEOUT_MS, whole_milliseconds(time)) &&
       option(CURLOPT_CONNECTTIMEOUT_MS, whole_milliseconds(std::min(time, limits_.stall)));
-  if (!ready) return core::make_error(ErrorCode::io, "cannot ask for '" + url + "'");
+  if (!ready) return core::make_error(ErrorCode::io, "cannot set up the request for '" + url + "'");
   const NoPipeSignal guard;
   return answer_of(curl_.perform(handle_), url);
 }
@@ -279,8 +279,7 @@ bool FetchSession::begin_body() {
     curl_.get(handle_, CURLINFO_CONTENT_LENGTH_DOWNLOAD_T, &length);
     file_size_ = static_cast<std::uint64_t>(std::max<curl_off_t>(length, 0));
   } else if (is_rest) {
-    failure_ =
-        core::make_error(ErrorCode::io, "the server sends the wrong part of the file", "try again");
+    failure_ = core::make_error(ErrorCode::io, "the server sent the wrong byte range", "try again");
     is_temporary_ = true;
   } else {
     return false;
@@ -319,8 +318,8 @@ std::size_t FetchSession::on_header(char* bytes, std::size_t size, std::size_t c
   if (session.header_bytes_ <= most_header_bytes) return size * count;
   session.failure_ = core::make_error(
       ErrorCode::limit_exceeded,
-      "the server sends more than " + std::to_string(most_header_bytes) + " bytes of headers",
-      "something is wrong with it; fetch from another one");
+      "the server sent more than " + std::to_string(most_header_bytes) + " bytes of headers",
+      "the server is faulty; use another server");
   return size * count + 1;
 }
 

@@ -23,15 +23,17 @@ Error FetchSession::tls_error_of(CURLcode code, const std::string& host) const {
     case CURLE_PEER_FAILED_VERIFICATION:
       return core::make_error(
           ErrorCode::refused, "the certificate of '" + host + "' is not trusted: " + detail(),
-          "check the address and this machine's clock; a site's own authority is trusted when its "
-          "certificate is among the system's, or in the file that $SSL_CERT_FILE names");
+          "check the URL and this machine's clock; to trust a private CA, add its certificate to "
+          "the system trust store or to the file named by $SSL_CERT_FILE");
     case CURLE_SSL_CACERT_BADFILE:
       return core::make_error(ErrorCode::io, "cannot read the trusted certificates: " + detail(),
-                              limits_.ca_file.empty() ? "install Debian's package 'ca-certificates'"
-                                                      : "check $CURL_CA_BUNDLE and $SSL_CERT_FILE");
+                              limits_.ca_file.empty()
+                                  ? "install the Debian package 'ca-certificates'"
+                                  : "check $CURL_CA_BUNDLE and $SSL_CERT_FILE");
     default:
-      return core::make_error(ErrorCode::io, "no secure connection to '" + host + "': " + detail(),
-                              "TLS 1.2 or newer is spoken");
+      return core::make_error(ErrorCode::io,
+                              "cannot establish a TLS connection to '" + host + "': " + detail(),
+                              "TLS 1.2 or newer is required");
   }
 }
 
@@ -41,33 +43,33 @@ Error FetchSession::error_of(CURLcode code, const std::string& url) const {
   const std::string reason = said.empty() ? curl_.text_of(code) : said;
   switch (code) {
     case CURLE_COULDNT_RESOLVE_HOST:
-      return core::make_error(ErrorCode::io, "the host '" + host + "' is not known",
-                              "check its name, and that this machine has a network");
+      return core::make_error(ErrorCode::io, "cannot resolve host '" + host + "'",
+                              "check the hostname and this machine's network connection");
     case CURLE_COULDNT_CONNECT:
       if (!forbidden_.empty()) {
         return core::make_error(
             ErrorCode::refused,
-            "'" + host + "' has the address " + forbidden_ +
-                ", which is of this machine or of a network that is not public",
-            "copy the file to the machine you submit from, and name it by its path");
+            "'" + host + "' resolves to " + forbidden_ + ", which is a local or non-public address",
+            "copy the file to the machine you submit from, and specify its local path");
       }
       return core::make_error(ErrorCode::io, "cannot connect to '" + host + "': " + reason,
-                              "check that it is up, and that this machine may reach it");
+                              "check that the host is up and reachable from this machine");
     case CURLE_OPERATION_TIMEDOUT:
-      return core::make_error(ErrorCode::limit_exceeded, "'" + host + "' took too long: " + reason,
-                              "try again later, or fetch from a server that is nearer");
+      return core::make_error(ErrorCode::limit_exceeded,
+                              "timed out fetching from '" + host + "': " + reason,
+                              "try again later, or use a closer server");
     case CURLE_ABORTED_BY_CALLBACK:
       return core::make_error(ErrorCode::conflict,
                               "interrupted while fetching from '" + host + "'");
     case CURLE_FILESIZE_EXCEEDED:
       return core::make_error(
           ErrorCode::limit_exceeded,
-          "the source has more than " + std::to_string(limits_.bytes) + " bytes",
-          "use a smaller input, or have the limit raised");
+          "the source is larger than " + std::to_string(limits_.bytes) + " bytes",
+          "use a smaller input, or ask for a higher limit");
     case CURLE_PARTIAL_FILE:
-      return core::make_error(ErrorCode::io,
-                              "'" + host + "' stopped before the end of the file: " + reason,
-                              "try again");
+      return core::make_error(
+          ErrorCode::io, "'" + host + "' ended the transfer before the end of the file: " + reason,
+          "try again");
     case CURLE_SSL_CONNECT_ERROR:
     case CURLE_PEER_FAILED_VERIFICATION:
     case CURLE_SSL_CACERT_BADFILE:
@@ -90,7 +92,7 @@ std::optional<Error> FetchSession::proxy_error_of(CURLcode code, const std::stri
   if (status >= first_failure) {
     is_temporary_ = status >= first_server_error;
     return core::make_error(
-        ErrorCode::io, proxy + " answers " + std::to_string(status) + " for '" + host + "'",
+        ErrorCode::io, proxy + " returned HTTP " + std::to_string(status) + " for '" + host + "'",
         status == authentication_required ? "set https_proxy=http://USER:PASSWORD@HOST:PORT"
                                           : hint);
   }

@@ -68,7 +68,7 @@ Result<SourceUrl> s3_url(std::string_view source, const FetchLimits& limits) {
   const std::size_t slash = rest.find('/');
   const std::string hint = "write it as s3://bucket/key";
   if (slash == std::string_view::npos || slash + 1 == rest.size()) {
-    return unreadable(source, "names no key", hint);
+    return unreadable(source, "has no object key", hint);
   }
   const std::string bucket(rest.substr(0, slash));
   const std::string_view key = rest.substr(slash + 1);
@@ -77,9 +77,9 @@ Result<SourceUrl> s3_url(std::string_view source, const FetchLimits& limits) {
       is_letter_or_digit(bucket.back()) && bucket.find("..") == std::string::npos &&
       std::all_of(bucket.begin(), bucket.end(),
                   [](char c) { return is_letter_or_digit(c) || c == '-' || c == '.'; });
-  if (!good_bucket) return unreadable(source, "names no bucket that there could be", hint);
+  if (!good_bucket) return unreadable(source, "has an invalid bucket name", hint);
   // A client of HTTP takes such parts out, and so would ask for another key.
-  if (has_dot_parts(key)) return unreadable(source, "has a key with the part '.' or '..'", hint);
+  if (has_dot_parts(key)) return unreadable(source, "has a key with a '.' or '..' component", hint);
   SourceUrl url{.url = {}, .is_s3 = true, .is_configured = false};
   if (!limits.s3_endpoint.empty()) {
     url.url = without_end_slash(limits.s3_endpoint) + "/" + bucket + "/" + escaped_path(key);
@@ -102,8 +102,8 @@ Result<SourceUrl> s3_url(std::string_view source, const FetchLimits& limits) {
 Result<SourceUrl> ipfs_url(std::string_view source, const FetchLimits& limits) {
   if (limits.ipfs_gateway.empty()) {
     return core::make_error(ErrorCode::unsupported,
-                            "source " + in_quotes(source) + " needs a gateway to IPFS",
-                            "configure one, or name the file by its https address");
+                            "source " + in_quotes(source) + " requires an IPFS gateway",
+                            "configure one, or specify the file's https URL");
   }
   const std::string_view rest = source.substr(ipfs_scheme.size());
   const std::size_t slash = std::min(rest.find('/'), rest.size());
@@ -113,7 +113,8 @@ Result<SourceUrl> ipfs_url(std::string_view source, const FetchLimits& limits) {
   constexpr std::size_t most_cid = 128;
   if (cid.size() < least_cid || cid.size() > most_cid ||
       !std::all_of(cid.begin(), cid.end(), is_letter_or_digit) || has_dot_parts(path)) {
-    return unreadable(source, "names no content", "write it as ipfs://CID or ipfs://CID/path");
+    return unreadable(source, "has an invalid CID or path",
+                      "write it as ipfs://CID or ipfs://CID/path");
   }
   return SourceUrl{.url = without_end_slash(limits.ipfs_gateway) + "/ipfs/" + std::string(cid) +
                           escaped_path(path),
@@ -140,27 +141,26 @@ bool is_remote(const std::string& source) {
 Result<void> check_url(std::string_view url) {
   for (const char c : url) {
     if (static_cast<unsigned char>(c) <= ' ' || c == '\x7f' || c == '\\') {
-      return unreadable(url, "has a blank, a control character or a backslash",
-                        "write it with %-escapes");
+      return unreadable(url, "contains a space, a control character or a backslash",
+                        "percent-encode these characters");
     }
   }
   if (!has_scheme(url, https_scheme)) {
-    return core::make_error(ErrorCode::refused,
-                            "source " + in_quotes(url) + " is not fetched by https",
-                            "only https://, s3:// and ipfs:// are fetched");
+    return core::make_error(ErrorCode::refused, "source " + in_quotes(url) + " does not use https",
+                            "only https://, s3:// and ipfs:// are supported");
   }
   const std::string_view authority = raw_authority_of(url);
   if (authority.find('@') != std::string_view::npos) {
     // The credentials are not repeated: what is said here may end up in a log.
-    return core::make_error(ErrorCode::refused, "the source has a user or password in its address",
-                            "take them out; a job's description is no place for secrets");
+    return core::make_error(ErrorCode::refused, "the source URL contains a user name or password",
+                            "remove them; a job description must not contain secrets");
   }
   const bool good = !authority.empty() && authority.front() != ':' &&
                     std::all_of(authority.begin(), authority.end(), [](char c) {
                       return is_letter_or_digit(c) ||
                              std::string_view("-._:[]").find(c) != std::string_view::npos;
                     });
-  if (!good) return unreadable(url, "names no host", "write it as https://host/path");
+  if (!good) return unreadable(url, "has no valid host", "write it as https://host/path");
   return {};
 }
 

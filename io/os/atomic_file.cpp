@@ -59,7 +59,7 @@ bool leads_to(const std::string& path, const FileDescriptor& file) noexcept {
 Error being_written(const std::string& path) {
   return {.code = ErrorCode::conflict,
           .message = "another process is writing '" + path + "'",
-          .hint = "wait for it, or choose another name",
+          .hint = "wait for it to finish, or choose another name",
           .where = {.file = path, .line = 0, .column = 0}};
 }
 
@@ -140,7 +140,7 @@ Result<bool> PartialPath::make(FileDescriptor& file) {
 Result<bool> PartialPath::clear_away() {
   const Error in_the_way{.code = ErrorCode::io,
                          .message = "cannot write '" + path_ + "': '" + partial_ +
-                                    "' is in the way, and is no ordinary file",
+                                    "' exists and is not a regular file",
                          .hint = "remove it, or choose another name",
                          .where = {.file = path_, .line = 0, .column = 0}};
   struct stat status {};

@@ -104,7 +104,7 @@ class GzipSource final : public ByteSource {
   }
 
   Result<std::size_t> read(std::span<char> buffer) override {
-    if (!initialised_) return damaged("zlib could not be started");
+    if (!initialised_) return damaged("cannot initialize zlib");
     if (buffer.empty()) return std::size_t{0};
     // zlib counts in unsigned int.
     buffer = buffer.first(std::min<std::size_t>(buffer.size(), 1U << 30));
@@ -135,7 +135,7 @@ class GzipSource final : public ByteSource {
     if (stream_.avail_in == 0) {
       const Result<bool> filled = refill();
       if (!filled) return filled.error();
-      if (!*filled) return damaged("the gzip data end too early");
+      if (!*filled) return damaged("unexpected end of gzip data");
     }
     const uInt before = stream_.avail_in;
     const int status = inflate(&stream_, Z_NO_FLUSH);
@@ -145,8 +145,8 @@ class GzipSource final : public ByteSource {
       return {};
     }
     if (status == Z_OK || status == Z_BUF_ERROR) return {};
-    return damaged(std::string("the gzip data are damaged (") +
-                   (stream_.msg != nullptr ? stream_.msg : "no reason given") + ")");
+    return damaged(std::string("corrupt gzip data (") +
+                   (stream_.msg != nullptr ? stream_.msg : "unknown error") + ")");
   }
 
   /// False at the end of the data. Zero bytes after a member are padding, as tapes and tar
@@ -162,8 +162,8 @@ class GzipSource final : public ByteSource {
       --stream_.avail_in;
       ++offset_;
     }
-    if (*stream_.next_in != gzip_magic[0]) return damaged("other data follow the gzip data");
-    if (inflateReset(&stream_) != Z_OK) return damaged("zlib could not be started again");
+    if (*stream_.next_in != gzip_magic[0]) return damaged("trailing data after the gzip stream");
+    if (inflateReset(&stream_) != Z_OK) return damaged("cannot reset zlib");
     member_ended_ = false;
     return true;
   }
@@ -179,7 +179,7 @@ class GzipSource final : public ByteSource {
   Error damaged(const std::string& what) const {
     return Error{.code = ErrorCode::corrupt,
                  .message = what + " at byte " + std::to_string(offset_) + " of '" + name() + "'",
-                 .hint = "check it with 'gzip -t', and fetch it again",
+                 .hint = "check it with 'gzip -t', and download it again",
                  .where = {.file = name(), .line = 0, .column = 0}};
   }
 

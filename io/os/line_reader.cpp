@@ -40,7 +40,7 @@ Result<bool> LineReader::next(std::string& line) {
       return core::Error{
           .code = core::ErrorCode::limit_exceeded,
           .message = "a line is longer than " + std::to_string(most_bytes_) + " bytes",
-          .hint = "is this the right file?",
+          .hint = "check that this is the right file",
           .where = {.file = source_->name(), .line = static_cast<int>(number_ + 1), .column = 0}};
     }
     line.append(rest.substr(0, length));

@@ -20,7 +20,7 @@ struct MainThread::Errand {
 
 Result<std::unique_ptr<MainThread>> MainThread::open(Poller& poller, Settle settle) {
   FileDescriptor signal(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!signal.is_open()) return system_error("make", "an event descriptor", errno);
+  if (!signal.is_open()) return system_error("create", "an event descriptor", errno);
   std::unique_ptr<MainThread> made(new MainThread(poller, std::move(signal), std::move(settle)));
   const auto added = poller.add(made->signal_.get(),
                                 [self = made.get()](const Poller::Happened&) { self->serve(); });

@@ -13,7 +13,7 @@ using core::Result;
 
 Result<Poller> Poller::create() {
   FileDescriptor epoll(::epoll_create1(EPOLL_CLOEXEC));
-  if (!epoll.is_open()) return system_error("make", "an epoll descriptor", errno);
+  if (!epoll.is_open()) return system_error("create", "an epoll descriptor", errno);
   return Poller(std::move(epoll));
 }
 

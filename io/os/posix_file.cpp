@@ -15,14 +15,14 @@ const char* hint_for(int error_number) {
     case ENOSPC:
     case EDQUOT:
     case EFBIG:
-      return "free some space or write to another place";
+      return "free some space or write to another location";
     case EACCES:
     case EPERM:
-      return "check the permissions of the file and of its folder";
+      return "check the permissions of the file and of its directory";
     case EROFS:
-      return "the file system is mounted read-only; write to another place";
+      return "the file system is mounted read-only; write to another location";
     case ENOENT:
-      return "check the path; folders are not created";
+      return "check the path; missing directories are not created";
     default:
       return "";
   }
@@ -58,7 +58,7 @@ core::Error system_error(const std::string& action, const std::string& path, int
 
 core::Result<void> make_folder(const std::string& path) {
   if (::mkdir(path.c_str(), S_IRWXU) == 0 || errno == EEXIST) return {};
-  return system_error("make the folder", path, errno);
+  return system_error("create directory", path, errno);
 }
 
 std::uint64_t bytes_kept_free(std::uint64_t total_bytes) {

@@ -41,7 +41,7 @@ core::Result<std::string> read_file(const std::string& path, std::size_t most_by
   return core::Error{
       .code = core::ErrorCode::limit_exceeded,
       .message = "'" + path + "' is larger than " + std::to_string(most_bytes) + " bytes",
-      .hint = "is this the right file?",
+      .hint = "check that this is the right file",
       .where = {.file = path, .line = 0, .column = 0}};
 }
 

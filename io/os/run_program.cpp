@@ -52,7 +52,7 @@ bool read_some(int fd, std::string& text) {
 
 std::string last_line(std::string_view text) {
   const std::size_t end = text.find_last_not_of("\n\r ");
-  if (end == std::string_view::npos) return "it said nothing";
+  if (end == std::string_view::npos) return "no error output";
   text = text.substr(0, end + 1);
   const std::size_t start = text.rfind('\n');
   return std::string(start == std::string_view::npos ? text : text.substr(start + 1));
@@ -71,13 +71,14 @@ class Running {
     while (polled[0].fd >= 0 || polled[1].fd >= 0) {
       const auto left =
           std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()).count();
-      if (left <= 0) return error(ErrorCode::limit_exceeded, "takes too long");
+      if (left <= 0) return error(ErrorCode::limit_exceeded, "timed out");
       constexpr long long longest = 60'000;
       ::poll(polled.data(), polled.size(), static_cast<int>(std::min<long long>(left, longest)));
       if (polled[2].revents != 0) return error(ErrorCode::io, "was stopped");
       if (polled[0].revents != 0 && !read_some(output, output_)) polled[0].fd = -1;
       if (polled[1].revents != 0 && !read_some(errors, errors_)) polled[1].fd = -1;
-      if (output_.size() > most_output) return error(ErrorCode::limit_exceeded, "says too much");
+      if (output_.size() > most_output)
+        return error(ErrorCode::limit_exceeded, "exceeded the output limit");
       if (errors_.size() > most_output) errors_.erase(0, most_output / 2);
     }
     return std::nullopt;
@@ -87,7 +88,7 @@ class Running {
 
   Result<std::string> result() {
     if (const int status = process_.wait(); status != 0 && status != Subprocess::status_lost) {
-      return error(ErrorCode::io, "has failed: " + last_line(errors_));
+      return error(ErrorCode::io, "failed: " + last_line(errors_));
     }
     output_.erase(output_.find_last_not_of('\n') + 1);
     return std::move(output_);
@@ -110,7 +111,7 @@ Result<std::string> run_program(const ProgramRun& run) {
   Pipe output;
   Pipe errors;
   if (!output.open() || !errors.open()) {
-    return system_error("open the pipes of", run.words.front(), errno);
+    return system_error("create pipes for", run.words.front(), errno);
   }
   const auto process = Subprocess::spawn({.arguments = run.words,
                                           .output = output.theirs.get(),

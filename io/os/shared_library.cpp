@@ -8,10 +8,10 @@ core::Result<SharedLibrary> SharedLibrary::load(const char* file, const std::str
   void* const handle = ::dlopen(file, RTLD_NOW | RTLD_LOCAL);
   if (handle != nullptr) return SharedLibrary(handle);
   const char* const reason = ::dlerror();  // NOLINT(concurrency-mt-unsafe): of this thread
-  return core::make_error(core::ErrorCode::unsupported,
-                          std::string("cannot load ") + file + ": " +
-                              (reason != nullptr ? reason : "no reason is given"),
-                          hint);
+  return core::make_error(
+      core::ErrorCode::unsupported,
+      std::string("cannot load ") + file + ": " + (reason != nullptr ? reason : "unknown error"),
+      hint);
 }
 
 void* SharedLibrary::address_of(const char* name) const {

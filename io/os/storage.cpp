@@ -68,7 +68,7 @@ class PosixStorageFile final : public StorageFile {
     if (errno != EAGAIN && errno != EACCES) return system_error("lock", path_, errno);
     return Error{.code = core::ErrorCode::conflict,
                  .message = "another process has '" + path_ + "' open for writing",
-                 .hint = "stop it, or wait for it",
+                 .hint = "stop that process, or wait for it to exit",
                  .where = {.file = path_, .line = 0, .column = 0}};
   }
 
@@ -157,7 +157,7 @@ Result<std::string> read_all(Storage& storage, const std::string& path, std::siz
   }
   return Error{.code = core::ErrorCode::limit_exceeded,
                .message = "'" + path + "' is larger than " + std::to_string(most_bytes) + " bytes",
-               .hint = "is this the right file?",
+               .hint = "check that this is the right file",
                .where = {.file = path, .line = 0, .column = 0}};
 }
 

@@ -24,8 +24,9 @@ constexpr std::size_t longest_message = std::size_t{128} << 10;
 /// Waits for a process that has closed its socket, and says how it ended.
 std::string end_of(const Subprocess& process) {
   const int status = process.wait();
-  if (status < 0) return fmt::format("its process died of {}", ::strsignal(-status));
-  return fmt::format("its process ended with status {}", status);
+  if (status < 0)
+    return fmt::format("the worker process was killed by a signal: {}", ::strsignal(-status));
+  return fmt::format("the worker process exited with status {}", status);
 }
 
 }  // namespace
@@ -58,7 +59,7 @@ Result<void> WorkerProcesses::start_all() {
 Result<void> WorkerProcesses::start(Worker& worker) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return system_error("make", "a socket", errno);
+    return system_error("create", "a socket", errno);
   }
   FileDescriptor ours(ends[0]);
   const FileDescriptor theirs(ends[1]);

@@ -15,7 +15,7 @@ Workers::Workers(Poller& poller, FileDescriptor signal)
 
 Result<std::unique_ptr<Workers>> Workers::create(Poller& poller, unsigned threads) {
   FileDescriptor signal(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!signal.is_open()) return system_error("make", "an event descriptor", errno);
+  if (!signal.is_open()) return system_error("create", "an event descriptor", errno);
   std::unique_ptr<Workers> workers(new Workers(poller, std::move(signal)));
   Workers* const self = workers.get();
   const int descriptor = self->signal_.get();

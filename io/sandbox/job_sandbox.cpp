@@ -113,16 +113,17 @@ Result<void> check_words(const JobRun& run) {
     if (input.name.empty() || parts.find("//") != std::string::npos ||
         parts.find("/../") != std::string::npos || parts.find("/./") != std::string::npos) {
       return core::make_error(core::ErrorCode::invalid_argument,
-                              "the input's name '" + input.name + "' is no relative path",
-                              "it is where the job finds it below /input");
+                              "the input name '" + input.name + "' is not a relative path",
+                              "the name is the input's path under /input");
     }
   }
   for (const std::string& word : words) {
     if (word.find('\0') == std::string::npos) continue;
     return core::make_error(
         core::ErrorCode::invalid_argument,
-        "a word of the job holds a zero byte: '" + word.substr(0, word.find('\0')) + "…'",
-        "no program could be given it");
+        "a job argument, environment variable or input path contains a NUL byte: '" +
+            word.substr(0, word.find('\0')) + "…'",
+        "NUL bytes cannot be passed to a program");
   }
   return {};
 }
@@ -195,8 +196,8 @@ class JobWatch {
     }
     if (!is_killed_ && !code) {
       return sandbox_.not_started(errors_.tail(), "an input of the job",
-                                  "root's jobs run as nobody: make the inputs readable for all, "
-                                  "or run nexad as an ordinary user");
+                                  "root's jobs run as 'nobody': make the inputs world-readable, or "
+                                  "run nexad as an unprivileged user");
     }
     if (code && !is_killed_) judge(*code);
     return std::move(outcome_);
@@ -376,7 +377,7 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const std::string words = joined(job_arguments(run, *stage));
   const FileDescriptor arguments = memory_file(core::bytes_of(words));
-  if (!arguments.is_open()) return system_error("open the pipes of", "bwrap", errno);
+  if (!arguments.is_open()) return system_error("create pipes for", "bwrap", errno);
   const auto filter = job_call_filter();
   if (!filter) return filter.error();
   SandboxLaunch launch{.arguments = {"--args", std::to_string(arguments_fd), "--"},

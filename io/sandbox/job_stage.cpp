@@ -34,7 +34,7 @@ constexpr std::uint64_t page_bytes = 4096;
 
 core::Error stage_forbidden(const std::string& what, int error_number) {
   return sandbox_unsupported(
-      "the sandbox cannot be set up: " + system_error(what, "its files", error_number).message,
+      "cannot set up the sandbox: " + system_error(what, "its files", error_number).message,
       "the kernel must allow user and mount namespaces (user.max_user_namespaces, "
       "user.max_mnt_namespaces, kernel.unprivileged_userns_clone); containers often forbid them");
 }
@@ -119,7 +119,7 @@ bool make_open_folder(const std::string& path, mode_t mode) {
 
 Result<void> copy_program(int from, std::uint64_t bytes, const std::string& path) {
   const FileDescriptor to(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (!to.is_open()) return system_error("make", path, errno);
+  if (!to.is_open()) return system_error("create", path, errno);
   while (bytes > 0) {
     const ssize_t count = ::sendfile(to.get(), from, nullptr, bytes);
     if (count < 0 && errno == EINTR) continue;
@@ -127,7 +127,7 @@ Result<void> copy_program(int from, std::uint64_t bytes, const std::string& path
     if (count == 0) break;
     bytes -= static_cast<std::uint64_t>(count);
   }
-  if (::fchmod(to.get(), 0555) != 0) return system_error("make", path, errno);
+  if (::fchmod(to.get(), 0555) != 0) return system_error("create", path, errno);
   return {};
 }
 
@@ -152,7 +152,7 @@ Result<InputTrees> take_inputs(const std::vector<StageInput>& inputs) {
     if (tree < 0 || ::fstat(tree, &status) != 0) return system_error("read", input.path, errno);
     if (!S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode)) {
       return core::make_error(core::ErrorCode::io,
-                              "the input '" + input.path + "' is neither a file nor a folder");
+                              "the input '" + input.path + "' is neither a file nor a directory");
     }
     if (needs_copy(input, status)) trees.copied_bytes += static_cast<std::uint64_t>(status.st_size);
     trees.numbers.push_back(tree);
@@ -201,9 +201,9 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   if (!plan.root.empty() && !root.is_open()) return system_error("read", plan.root, errno);
   JobStage stage(place_of_stage(plan.used));
   if (stage.folder_.empty()) {
-    return sandbox_unsupported("there is no place for the sandbox's files",
-                               "one of the folders /mnt, /media, /srv, /opt and /tmp must be there "
-                               "and hold nothing of nexapod");
+    return sandbox_unsupported("no mount point is available for the sandbox's files",
+                               "one of the directories /mnt, /media, /srv, /opt and /tmp must "
+                               "exist and contain no nexapod files");
   }
   constexpr std::uint64_t own_pages = 64;
   const std::uint64_t inputs = plan.inputs.size();
@@ -228,7 +228,7 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
 Result<void> JobStage::build(const StagePlan& plan, const std::vector<int>& inputs) {
   if (auto done = make_system_files(plan); !done) return done;
   if (auto done = make_disk(plan); !done) return done;
-  if (::mkdir((folder_ + "/input").c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (::mkdir((folder_ + "/input").c_str(), 0755) != 0) return stage_forbidden("create", errno);
   for (std::size_t i = 0; i < inputs.size(); ++i) {
     const std::string target = folder_ + "/input/" + std::to_string(i);
     if (auto done = place_input(plan.inputs[i], inputs[i], target); !done) return done;
@@ -245,7 +245,7 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
   const std::string disk = folder_ + "/disk";
   const std::string shared = folder_ + "/shm";
   if (::mkdir(disk.c_str(), 0755) != 0 || ::mkdir(shared.c_str(), 0755) != 0) {
-    return stage_forbidden("make", errno);
+    return stage_forbidden("create", errno);
   }
   constexpr std::uint64_t own_folders = 3;
   // With one spare page, a full disk means that the job wrote more than its limit.
@@ -255,7 +255,7 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
   if (auto done = mount_memory(shared, plan.shared_bytes, most_shared_files); !done) return done;
   if (!make_open_folder(disk + "/work", 0700) || !make_open_folder(disk + "/tmp", 01777) ||
       !make_open_folder(shared + "/all", 01777)) {
-    return stage_forbidden("make", errno);
+    return stage_forbidden("create", errno);
   }
   bindings_.push_back({.source = work(), .inside = "/work", .read_only = false});
   bindings_.push_back({.source = disk + "/tmp", .inside = "/tmp", .read_only = false});
@@ -266,7 +266,7 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
 // Libraries ask for the user's name and for the own host's number, and MPI needs both.
 Result<void> JobStage::make_system_files(const StagePlan& plan) {
   const std::string etc = folder_ + "/etc";
-  if (::mkdir(etc.c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (::mkdir(etc.c_str(), 0755) != 0) return stage_forbidden("create", errno);
   if (plan.software_config) {
     if (auto done = make_software_config(); !done) return done;
   }
@@ -322,7 +322,7 @@ Result<void> JobStage::make_software_config() {
 
 Result<void> JobStage::place_software(const std::string& path, const OpenSoftware& tree) {
   const std::string source = folder_ + "/software-" + std::to_string(software_.size());
-  if (::mkdir(source.c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (::mkdir(source.c_str(), 0755) != 0) return stage_forbidden("create", errno);
   if (::move_mount(tree.directory.get(), "", AT_FDCWD, source.c_str(), MOVE_MOUNT_F_EMPTY_PATH) !=
       0) {
     return stage_forbidden("mount", errno);
@@ -342,7 +342,7 @@ Result<void> JobStage::place_software(const std::string& path, const OpenSoftwar
 
 Result<void> JobStage::place_root(int tree) {
   root_ = folder_ + "/root";
-  if (::mkdir(root_.c_str(), 0755) != 0) return stage_forbidden("make", errno);
+  if (::mkdir(root_.c_str(), 0755) != 0) return stage_forbidden("create", errno);
   if (::move_mount(tree, "", AT_FDCWD, root_.c_str(), MOVE_MOUNT_F_EMPTY_PATH) != 0) {
     return stage_forbidden("mount", errno);
   }
@@ -360,7 +360,7 @@ Result<void> JobStage::place_input(const StageInput& input, int tree, const std:
   }
   const bool is_made =
       S_ISDIR(status.st_mode) ? ::mkdir(target.c_str(), 0755) == 0 : write_short(target, "");
-  if (!is_made) return stage_forbidden("make", errno);
+  if (!is_made) return stage_forbidden("create", errno);
   if (::move_mount(tree, "", AT_FDCWD, target.c_str(), MOVE_MOUNT_F_EMPTY_PATH) != 0) {
     return stage_forbidden("mount", errno);
   }

@@ -48,7 +48,7 @@ class Preparation {
     std::error_code error;
     fs::remove_all(partial_, error);
     fs::create_directories(partial_ + "/root", error);
-    if (error) return system_error("make", partial_, error.value());
+    if (error) return system_error("create", partial_, error.value());
     auto image = pull();
     if (!image) return image.error();
     auto environment = podman({"image", "inspect", "--format", "{{json .Config.Env}}", *image});
@@ -70,8 +70,7 @@ class Preparation {
       return core::make_error(
           ErrorCode::unsupported,
           "this node cannot run the container image '" + name_ + "': podman was not found",
-          "install Debian's package 'podman'; the job is never run outside of "
-          "the image that it asks for");
+          "install the Debian package 'podman'; the job is never run outside the requested image");
     }
     return said;
   }
@@ -144,7 +143,7 @@ class Preparation {
         fs::remove(root / name, error);
       }
       fs::create_directory(root / name, error);
-      if (error) return system_error("make", root / name, error.value());
+      if (error) return system_error("create", root / name, error.value());
     }
     for (const char* const name : own_files) {
       if (fs::is_regular_file(fs::symlink_status(root / name, error))) continue;
@@ -179,7 +178,7 @@ Result<FileDescriptor> take_lock(const std::string& path, int cancel_fd) {
     if (errno != EWOULDBLOCK && errno != EINTR) return system_error("lock", path, errno);
     pollfd polled{cancel_fd, POLLIN, 0};
     if (::poll(&polled, 1, pause_ms) > 0) {
-      return core::make_error(ErrorCode::io, "the wait for an image was stopped");
+      return core::make_error(ErrorCode::io, "interrupted while waiting for an image");
     }
   }
   return lock;
@@ -211,7 +210,7 @@ Result<OciImage> provide_image(const std::string& store, const std::string& name
                           : digest_of_hex(std::string_view(name).substr(mark + digest_mark.size()));
   if (!digest) {
     return core::make_error(ErrorCode::invalid_argument,
-                            "the image '" + name + "' has no SHA-256 digest behind its name");
+                            "the image '" + name + "' has no SHA-256 digest after its name");
   }
   const std::string folder = store + '/' + core::to_hex(*digest);
   if (!fs::exists(folder)) {

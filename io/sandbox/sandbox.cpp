@@ -22,9 +22,10 @@ using core::Result;
 using Clock = std::chrono::steady_clock;
 
 Error not_executable(const std::string& reason) {
-  return sandbox_unsupported("the program cannot be executed" + reason,
-                             "it must be a program for this machine, or a script that starts with "
-                             "#! and the path of an interpreter below /usr");
+  return sandbox_unsupported(
+      "cannot execute the program" + reason,
+      "it must be a binary for this architecture, or a script that starts with "
+      "#! and the path of an interpreter under /usr");
 }
 
 /// What is neither a script nor a program would be taken for a script of the shell.
@@ -70,8 +71,8 @@ class Watch {
     const auto code = sandbox_.exit_code();
     if (!sandbox_.is_started() || !code || outcome_.errors.starts_with("bwrap: ")) {
       return sandbox_.not_started(outcome_.errors, "the results",
-                                  "root's checkers run as nobody: make the results readable for "
-                                  "all, or compare them as an ordinary user");
+                                  "root's checkers run as 'nobody': make the results "
+                                  "world-readable, or compare them as an unprivileged user");
     }
     if ((*code == 126 || *code == 127) && outcome_.errors.starts_with(sandbox_launcher)) {
       return not_executable(": " + outcome_.errors.substr(0, outcome_.errors.find('\n')));
@@ -127,7 +128,7 @@ class Watch {
 Result<SandboxOutcome> run_sandboxed(const SandboxRun& run) {
   if (!looks_executable(run.program)) return not_executable({});
   const FileDescriptor program = memory_file(run.program);
-  if (!program.is_open()) return system_error("open the pipes of", "bwrap", errno);
+  if (!program.is_open()) return system_error("create pipes for", "bwrap", errno);
   SandboxLaunch launch{.arguments = sandbox_arguments(run),
                        .readable = {},
                        .passed = {program.get()},

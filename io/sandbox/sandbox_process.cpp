@@ -146,7 +146,7 @@ Result<void> SandboxProcess::prepare(const SandboxLaunch& launch) {
   nothing_ = high(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   const bool is_open = output_.open_pipe() && errors_.open_pipe() && status_.open_pipe() &&
                        block_.open_sockets() && nothing_.is_open();
-  if (!is_open) return system_error("open the pipes of", "bwrap", errno);
+  if (!is_open) return system_error("create pipes for", "bwrap", errno);
   return {};
 }
 
@@ -183,9 +183,9 @@ void SandboxProcess::become(const SandboxLaunch& launch, const std::string& comm
 Result<SandboxProcess> SandboxProcess::start(const SandboxLaunch& launch) {
   const std::string command = find_in_path("bwrap", PathFolders::absolute);
   if (command.empty()) {
-    return sandbox_unsupported("bubblewrap (bwrap) was not found",
-                               "install Debian's package 'bubblewrap'; programs of others are "
-                               "never run without it");
+    return sandbox_unsupported(
+        "bubblewrap (bwrap) was not found",
+        "install the Debian package 'bubblewrap'; untrusted programs are never run without it");
   }
   std::vector<std::string> words{"bwrap"};
   words.insert(words.end(), launch.arguments.begin(), launch.arguments.end());
@@ -268,17 +268,16 @@ std::optional<int> SandboxProcess::exit_code() const {
 Error SandboxProcess::not_started(const std::string& said, const std::string& what,
                                   const std::string& hint) const {
   if (is_started_ && !limits_are_set_ && !is_killed_) {
-    return sandbox_unsupported(
-        "the limits of the sandbox cannot be set",
-        "the kernel must allow a user to limit the processes of the same user");
+    return sandbox_unsupported("cannot set the resource limits of the sandbox",
+                               "the kernel must allow a user to set limits on their own processes");
   }
   if (WIFEXITED(wait_status_) && WEXITSTATUS(wait_status_) == exit_unreadable_input) {
     return sandbox_unsupported(
-        drop_root_ ? "the user 'nobody' cannot read " + what : what + " cannot be read", hint);
+        drop_root_ ? "the user 'nobody' cannot read " + what : "cannot read " + what, hint);
   }
   std::string line = said.substr(0, said.find('\n'));
-  if (line.empty()) line = "bubblewrap ended without a word";
-  return sandbox_unsupported("the sandbox cannot be set up: " + line,
+  if (line.empty()) line = "bubblewrap exited without an error message";
+  return sandbox_unsupported("cannot set up the sandbox: " + line,
                              "the kernel must allow user namespaces (user.max_user_namespaces, "
                              "kernel.unprivileged_userns_clone); containers often forbid them");
 }

@@ -43,12 +43,12 @@ core::Result<OpenSoftware> open_software(const SoftwareDirectory& software,
   if (error || !job::is_within(real.native(), allowed.native()) ||
       job::software_path_problem(real.native())) {
     return software_refused(software.path, "links to a directory that is not allowed",
-                            "name the target of the link, if the cluster allows it");
+                            "specify the target of the link, if the cluster allows it");
   }
   for (const std::string& secret : secrets) {
     if (!job::is_within(fs::weakly_canonical(secret, error).native(), real.native())) continue;
     return software_refused(software.path, "contains the state or the keys of nexad",
-                            "name the subdirectory that holds the software");
+                            "specify the subdirectory that contains the software");
   }
   // O_NOFOLLOW: a user may have replaced a directory by a link since the check above.
   constexpr int flags = O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
@@ -78,7 +78,7 @@ core::Result<core::Digest> software_listing_digest(const std::string& directory,
     if (::lstat(at->path().c_str(), &status) != 0 || S_ISDIR(status.st_mode)) continue;
     if (lines.size() == most_software_files) {
       return software_refused(name, fmt::format("has more than {} files", most_software_files),
-                              "name the subdirectories that the job needs");
+                              "specify the subdirectories that the job needs");
     }
     lines.push_back(fmt::format("{} {} {}", at->path().native().substr(directory.size() + 1),
                                 status.st_size, status.st_mtim.tv_sec));

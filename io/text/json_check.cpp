@@ -25,7 +25,7 @@ class Check {
 
   std::optional<JsonFault> run(std::span<const std::string_view> forbidden) {
     if (!text_.empty() && members(0, forbidden) && at_ < text_.size()) {
-      fail("expected ',' or the end");
+      fail("expected ',' or end of input");
     }
     return std::move(fault_);
   }
@@ -59,7 +59,7 @@ class Check {
       if (!name(found)) return false;
       if (std::find(forbidden.begin(), forbidden.end(), found) != forbidden.end()) {
         at_ = begin;
-        return fail("the name " + in_quotes(found) + " has a meaning of its own");
+        return fail("the key " + in_quotes(found) + " is reserved");
       }
       names.push_back(found);
       if (!expect(':') || !value(depth)) return false;
@@ -67,7 +67,7 @@ class Check {
     std::sort(names.begin(), names.end());
     const auto twice = std::adjacent_find(names.begin(), names.end());
     if (twice == names.end()) return true;
-    return fail("the name " + in_quotes(*twice) + " stands twice in an object");
+    return fail("duplicate key " + in_quotes(*twice) + " in an object");
   }
 
   bool name(std::string_view& found) {
@@ -75,7 +75,7 @@ class Check {
     const std::size_t begin = at_;
     while (at_ < text_.size() && is_name_character(text_[at_])) ++at_;
     found = text_.substr(begin, at_ - begin);
-    if (found.empty()) return fail("expected a name of letters, digits and _ . -");
+    if (found.empty()) return fail("expected a key of letters, digits and _ . -");
     return expect('"');
   }
 
@@ -125,9 +125,9 @@ class Check {
         continue;
       }
       const std::size_t length = utf8_length(text_.substr(at_));
-      if (length == 0) return fail("the text is not UTF-8");
+      if (length == 0) return fail("the text is not valid UTF-8");
       if (static_cast<unsigned char>(text_[at_]) < 0x20) {
-        return fail("a string has a control character");
+        return fail("a string contains a control character");
       }
       at_ += length;
     }
@@ -149,7 +149,7 @@ class Check {
         return true;
       }
     }
-    return fail("a string has an unknown escape");
+    return fail("a string contains an unknown escape sequence");
   }
 
   std::string_view text_;

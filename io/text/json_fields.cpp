@@ -53,14 +53,14 @@ void JsonFields::adopt(const JsonFields& part) {
 std::string JsonFields::text(std::string_view name) {
   const Json& member = find(name);
   if (member.is_string()) return member.get<std::string>();
-  fail(name, "a text");
+  fail(name, "a string");
   return {};
 }
 
 std::uint64_t JsonFields::number(std::string_view name) {
   const Json& member = find(name);
   if (member.is_number_unsigned()) return member.get<std::uint64_t>();
-  fail(name, "a whole number from 0");
+  fail(name, "a non-negative integer");
   return 0;
 }
 

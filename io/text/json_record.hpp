@@ -71,7 +71,7 @@ class JsonRecord {
     std::string word(names[static_cast<std::size_t>(value)]);
     field(name, word);
     const auto found = std::find(names.begin(), names.end(), word);
-    require(found != names.end(), name, "a value that this release knows");
+    require(found != names.end(), name, "a value supported by this release");
     if (is_reading() && found != names.end()) value = static_cast<Enum>(found - names.begin());
   }
 

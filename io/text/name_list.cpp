@@ -23,14 +23,14 @@ using Choices = std::vector<std::string>;
 core::Error not_names(std::string_view list, std::string message) {
   return {.code = core::ErrorCode::invalid_argument,
           .message = fmt::format("{} {}", in_quotes(list), message),
-          .hint = "names are written as n1, as n[1-4], or as n[01-16,20]",
+          .hint = "write names as n1, n[1-4] or n[01-16,20]",
           .where = {}};
 }
 
 core::Error too_many(std::string_view list, std::size_t most) {
   return {.code = core::ErrorCode::invalid_argument,
-          .message = fmt::format("{} stands for more than {} names", in_quotes(list), most),
-          .hint = "name fewer of them at once",
+          .message = fmt::format("{} expands to more than {} names", in_quotes(list), most),
+          .hint = "specify fewer names at a time",
           .where = {}};
 }
 
@@ -64,15 +64,16 @@ core::Result<Choices> numbers_of(std::string_view list, std::string_view inside,
     const std::string_view low = part.substr(0, dash);
     const std::string_view high = dash == std::string_view::npos ? low : part.substr(dash + 1);
     if (!is_number(low) || !is_number(high)) {
-      return not_names(list, fmt::format("has {} where a number or a range such as 1-4 must be",
+      return not_names(list, fmt::format("has {} where a number or a range such as 1-4 is expected",
                                          in_quotes(part)));
     }
     const bool padded = low.size() > 1 && low.front() == '0';
     if (high.size() < low.size() || (padded && high.size() != low.size()) ||
         value_of(high) < value_of(low)) {
-      return not_names(list, fmt::format("has the range {}, which does not run upwards in equal "
-                                         "width",
-                                         in_quotes(part)));
+      return not_names(
+          list,
+          fmt::format("has the range {}, which is descending or has inconsistent zero padding",
+                      in_quotes(part)));
     }
     if (value_of(high) - value_of(low) >= most - std::min(most, numbers.size())) {
       return too_many(list, most);
@@ -118,7 +119,7 @@ core::Result<Choices> expand_part(std::string_view list, std::string_view part, 
     if (part.empty()) break;
     const std::size_t close = part.find(']');
     if (part.front() == ']' || close == std::string_view::npos) {
-      return not_names(list, "has a bracket without its partner");
+      return not_names(list, "has an unmatched bracket");
     }
     auto numbers = numbers_of(list, part.substr(1, close - 1), most);
     if (!numbers) return numbers.error();
@@ -163,7 +164,8 @@ core::Result<std::vector<std::string>> expand_names(std::string_view list, std::
     if (names.size() + part->size() > most) return too_many(list, most);
     for (std::string& name : *part) {
       if (!is_name(name)) {
-        return not_names(list, fmt::format("stands for {}, which is no name", in_quotes(name)));
+        return not_names(list,
+                         fmt::format("expands to {}, which is not a valid name", in_quotes(name)));
       }
       names.push_back(std::move(name));
     }

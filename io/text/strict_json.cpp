@@ -30,7 +30,7 @@ class Builder : public nlohmann::json_sax<Json> {
   }
   bool string(string_t& value) override { return put(std::move(value)); }
   bool binary(binary_t& /*value*/) override {
-    return fail(core::ErrorCode::corrupt, "binary data", "");
+    return fail(core::ErrorCode::corrupt, "unexpected binary data", "");
   }
 
   bool start_object(std::size_t /*size*/) override { return open(Json::object()); }
@@ -41,8 +41,8 @@ class Builder : public nlohmann::json_sax<Json> {
   bool key(string_t& name) override {
     if (!count()) return false;
     if (!open_.back().names.insert(name).second) {
-      return fail(core::ErrorCode::corrupt, "the name '" + name + "' stands twice in one object",
-                  "readers would differ in which of the two they take");
+      return fail(core::ErrorCode::corrupt, "duplicate key '" + name + "' in an object",
+                  "JSON parsers disagree on which value to use");
     }
     name_ = std::move(name);
     return true;
@@ -55,7 +55,7 @@ class Builder : public nlohmann::json_sax<Json> {
     // The library's text starts with its own name, number and place: `[json.…] … at …: reason`.
     const std::size_t start = message.find(": ");
     if (start != std::string::npos) message = message.substr(start + 2);
-    fail(core::ErrorCode::corrupt, "no valid JSON: " + message, "");
+    fail(core::ErrorCode::corrupt, "invalid JSON: " + message, "");
     place(position == 0 ? 0 : position - 1);
     return false;
   }
@@ -151,7 +151,7 @@ core::Result<Json> parse_strict_json(std::string_view text, const std::string& w
   Builder builder(text, what, limits);
   const bool done = Json::sax_parse(text.begin(), text.end(), &builder);
   if (builder.error()) return std::move(*builder.error());
-  if (!done) return corrupt_json("no valid JSON", what);
+  if (!done) return corrupt_json("invalid JSON", what);
   return std::move(builder.document());
 }
 

@@ -34,7 +34,7 @@ constexpr const char* growing_folder = "/partial";
 /// Makes a folder, which only its owner may write to, where it is missing.
 Result<void> make_cache_folder(const std::string& path) {
   if (::mkdir(path.c_str(), 0755) == 0 || errno == EEXIST) return {};
-  return system_error("make the folder", path, errno);
+  return system_error("create directory", path, errno);
 }
 
 /// Puts what a folder lists on disk, as far as its file system can do that.
@@ -91,15 +91,15 @@ Error wrong_digest(const Digest& found, const Digest& expected) {
   return core::make_error(
       ErrorCode::refused,
       "the SHA-256 is " + core::to_hex(found) + ", not " + core::to_hex(expected),
-      "the source is not what was pinned: check where it comes from, and "
-      "correct the pin only if the new content is meant");
+      "the source does not match the pinned digest: check its origin, and update the pin only if "
+      "the change is intended");
 }
 
 }  // namespace
 
 Result<ContentCache> ContentCache::open(std::string folder) {
   while (folder.size() > 1 && folder.ends_with('/')) folder.pop_back();
-  if (folder.empty()) return system_error("make the folder", folder, ENOENT);
+  if (folder.empty()) return system_error("create directory", folder, ENOENT);
   for (std::size_t slash = folder.find('/', 1); slash != std::string::npos;
        slash = folder.find('/', slash + 1)) {
     // What is there already may be anybody's; what is really wrong shows at the end.
@@ -134,7 +134,7 @@ Result<bool> ContentCache::verify(const Digest& digest) const {
     if (*found == digest) return true;
   }
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) {
-    return system_error("remove the spoilt", path, errno);
+    return system_error("remove the corrupt file", path, errno);
   }
   return false;
 }
@@ -145,9 +145,8 @@ Result<Digest> ContentCache::add(const FileDescriptor& from, std::uint64_t most_
   struct stat status {};
   if (::fstat(from.get(), &status) != 0) return system_error("read", "the source", errno);
   if (!S_ISREG(status.st_mode)) {
-    return core::make_error(ErrorCode::unsupported, "the source is no regular file",
-                            "write what comes through a pipe to a file first; a folder is added "
-                            "file by file");
+    return core::make_error(ErrorCode::unsupported, "the source is not a regular file",
+                            "save piped data to a file first; add a directory file by file");
   }
   const auto may_write = [&](std::uint64_t bytes) {
     return permission ? permission(bytes) : Result<void>();
@@ -173,7 +172,7 @@ Result<Digest> ContentCache::add(const FileDescriptor& from, std::uint64_t most_
 Result<CacheWriter> ContentCache::begin(std::uint64_t most_bytes) const {
   std::string pattern = folder_ + growing_folder + "/XXXXXX";
   FileDescriptor file(::mkostemp(pattern.data(), O_CLOEXEC));
-  if (!file.is_open()) return system_error("make a file in", folder_, errno);
+  if (!file.is_open()) return system_error("create a file in", folder_, errno);
   // Held as long as the file grows, so that another process can tell what a killed one left.
   ::flock(file.get(), LOCK_EX | LOCK_NB);
   return CacheWriter(folder_, std::move(pattern), std::move(file), most_bytes);
@@ -201,8 +200,8 @@ CacheWriter::~CacheWriter() {
 Result<void> CacheWriter::write(std::string_view bytes) {
   if (bytes.size() > most_bytes_ - bytes_) {
     return core::make_error(ErrorCode::limit_exceeded,
-                            "the source has more than " + std::to_string(most_bytes_) + " bytes",
-                            "use a smaller input, or have the limit raised");
+                            "the source is larger than " + std::to_string(most_bytes_) + " bytes",
+                            "use a smaller input, or ask for a higher limit");
   }
   bytes_ += bytes.size();
   stream_.add(bytes);

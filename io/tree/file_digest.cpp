@@ -93,8 +93,8 @@ struct FileHasher::Reading {
 };
 
 Error changed_meanwhile(const std::string& path) {
-  return file_error(core::ErrorCode::conflict, in_quotes(path) + " changed while it was read",
-                    "wait until nothing writes to it any more", path);
+  return file_error(core::ErrorCode::conflict, in_quotes(path) + " changed while it was being read",
+                    "wait until no process is writing to it", path);
 }
 
 FileState state_of(const struct stat& status) {

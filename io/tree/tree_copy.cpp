@@ -36,7 +36,7 @@ std::string printable_name(std::string_view name) {
 Error refused_entry(const std::string& name, const std::string& why) {
   return core::make_error(ErrorCode::unsupported,
                           "the output '" + printable_name(name) + "' " + why,
-                          "outputs are plain files, folders and links within them");
+                          "outputs must be regular files, directories, or links within them");
 }
 
 const char* kind_text(mode_t mode) {
@@ -75,12 +75,12 @@ class TreeCopy {
     const bool is_copied = ::fstatat(to, name.c_str(), &copied, AT_SYMLINK_NOFOLLOW) == 0;
     if (is_copied && !S_ISDIR(status.st_mode)) return {};
     if (!is_copied && ++entries_ > limits_.entries) {
-      return core::make_error(
-          ErrorCode::limit_exceeded,
-          "the outputs hold more than " + std::to_string(limits_.entries) + " files and folders");
+      return core::make_error(ErrorCode::limit_exceeded, "the outputs contain more than " +
+                                                             std::to_string(limits_.entries) +
+                                                             " files and directories");
     }
     if (depth > most_depth || path.size() >= PATH_MAX / 2) {
-      return refused_entry(path, "lies too deep");
+      return refused_entry(path, "is nested too deeply");
     }
     if (S_ISLNK(status.st_mode)) return copy_link(from, to, name, path);
     if (S_ISREG(status.st_mode)) return copy_file(from, to, name, path, status);
@@ -104,9 +104,9 @@ class TreeCopy {
                          const struct stat& status) {
     bytes_ += static_cast<std::uint64_t>(status.st_size);
     if (bytes_ > limits_.bytes) {
-      return core::make_error(ErrorCode::limit_exceeded, "the outputs are longer than " +
-                                                             std::to_string(limits_.bytes) +
-                                                             " bytes, with the holes in them");
+      return core::make_error(ErrorCode::limit_exceeded,
+                              "the outputs are larger than " + std::to_string(limits_.bytes) +
+                                  " bytes, including holes in sparse files");
     }
     const FileDescriptor source(
         ::openat(from, name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
@@ -182,7 +182,7 @@ Result<std::pair<FileDescriptor, FileDescriptor>> open_parents(
     FileDescriptor next(::openat(source.get(), parts[i].c_str(), flags));
     if (!next.is_open() && errno == ENOENT) return std::pair(FileDescriptor(), FileDescriptor());
     if (!next.is_open() && (errno == ELOOP || errno == ENOTDIR)) {
-      return refused_entry(path, "lies behind something that is no folder");
+      return refused_entry(path, "has a path component that is not a directory");
     }
     if (!next.is_open()) return system_error("read", printable_name(path), errno);
     source = std::move(next);
@@ -200,12 +200,12 @@ Result<std::pair<FileDescriptor, FileDescriptor>> open_parents(
 Result<std::vector<std::string>> copy_tree(const std::string& from, const std::string& to,
                                            const std::vector<std::string>& paths,
                                            const TreeCopyLimits& limits) {
-  if (::mkdir(to.c_str(), 0700) != 0) return system_error("make", to, errno);
+  if (::mkdir(to.c_str(), 0700) != 0) return system_error("create", to, errno);
   TreeCopy copy(limits);
   std::vector<std::string> found;
   for (const std::string& path : paths) {
     const std::vector<std::string> parts = parts_of(path);
-    if (parts.empty()) return refused_entry(path, "is no path below the working folder");
+    if (parts.empty()) return refused_entry(path, "is not a path inside the working directory");
     auto parents = open_parents(from, to, path, parts);
     if (!parents) return std::move(parents).error();
     const int source = parents->first.get();

@@ -40,12 +40,12 @@ Result<TreePaths> normal_tree_paths(const std::vector<std::string>& paths) {
     if (path.empty()) problem = "is empty";
     if (path.starts_with('/')) problem = "is absolute";
     for (const std::string_view part : parts) {
-      if (part == "..") problem = "goes up";
+      if (part == "..") problem = "contains '..'";
     }
     if (!problem.empty()) {
       return core::make_error(
           core::ErrorCode::invalid_argument, "output " + in_quotes(path) + " " + problem,
-          "name a file or folder below the working folder, such as 'out/a.csv'");
+          "specify a file or directory inside the working directory, such as 'out/a.csv'");
     }
     normal.insert(joined(parts));
   }
@@ -63,8 +63,9 @@ bool is_at_or_below(const TreePaths& paths, std::string_view name) {
 std::string name_problem(std::string_view name) {
   while (!name.empty()) {
     const std::size_t length = utf8_length(name);
-    if (length == 0) return "is not UTF-8";
-    if (name[0] == '\t' || is_control(name.substr(0, length))) return "has a control character";
+    if (length == 0) return "is not valid UTF-8";
+    if (name[0] == '\t' || is_control(name.substr(0, length)))
+      return "contains a control character";
     name.remove_prefix(length);
   }
   return {};
@@ -82,11 +83,11 @@ std::string link_problem(const TreePaths& paths, std::string_view name, std::str
       place.push_back(part);
       continue;
     }
-    if (went_down) return "goes up again after it went down";
-    if (place.empty()) return "leads out of the folder";
+    if (went_down) return "has '..' after a named component";
+    if (place.empty()) return "points outside the directory";
     place.pop_back();
   }
-  if (!is_at_or_below(paths, joined(place))) return "leads to what is no output";
+  if (!is_at_or_below(paths, joined(place))) return "points to a path that is not an output";
   return {};
 }
 

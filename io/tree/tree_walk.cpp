@@ -37,12 +37,12 @@ const char* kind_of_mode(mode_t mode) {
 
 Error bad_entry(const std::string& path, const std::string& what) {
   return file_error(ErrorCode::unsupported, "output " + in_quotes(path) + " " + what,
-                    "leave files, folders, and relative links between them only", path);
+                    "outputs must be files, directories, or relative links between them", path);
 }
 
 Error too_large(const std::string& path, const std::string& what) {
   return file_error(ErrorCode::limit_exceeded, what + ", at " + in_quotes(path),
-                    "pack the outputs into fewer files, or declare less", path);
+                    "pack the outputs into fewer files, or declare fewer outputs", path);
 }
 
 /// What went away while it was looked at is a change, not a file that never was there.
@@ -103,9 +103,9 @@ Result<void> TreeWalk::visit_path(const std::string& path) {
     if (!again.is_open()) return system_error("open", folder_, errno);
     return visit_folder(std::move(again), path, 0);
   }
-  const Error missing = file_error(ErrorCode::not_found,
-                                   "there is no " + in_quotes(path) + " in " + in_quotes(folder_),
-                                   "check the path, and that no part of it is a link", path);
+  const Error missing =
+      file_error(ErrorCode::not_found, in_quotes(path) + " does not exist in " + in_quotes(folder_),
+                 "check the path, and that none of its components is a link", path);
   const std::size_t slash = path.rfind('/');
   const Result<FileDescriptor> folder = open_folder_of(path);
   if (!folder) {
@@ -130,7 +130,7 @@ Result<void> TreeWalk::note(WalkedEntry walked) {
   }
   if (walked.entry.bytes > limits_.bytes - bytes_) {
     return too_large(path_of(name),
-                     "the outputs have more than " + std::to_string(limits_.bytes) + " bytes");
+                     "the outputs are larger than " + std::to_string(limits_.bytes) + " bytes");
   }
   bytes_ += walked.entry.bytes;
   found_.push_back(std::move(walked));
@@ -144,7 +144,7 @@ Result<void> TreeWalk::visit(int folder, const std::string& leaf, const std::str
     return bad_entry(path, "has a name that " + problem);
   }
   if (name.size() > most_name_bytes || level >= deepest_tree) {
-    return too_large(path, "an output lies too deep");
+    return too_large(path, "an output is nested too deeply");
   }
   struct stat status {};
   if (::fstatat(folder, leaf.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {

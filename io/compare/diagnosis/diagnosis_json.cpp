@@ -34,7 +34,8 @@ Json finding_json(const Finding& finding, const DifferingFile& file) {
             {"remedy", remedy_of(finding.cause)},
             {"count", finding.count}};
   if (finding.cause < Cause::last_digits && file.found.remedy.exclude) {
-    json["remedy"] = "it is mixed with the results: write it to another file, or exclude this one";
+    json["remedy"] =
+        "this output is mixed with the results: write it to another file, or exclude this one";
   }
   if (!finding.member.empty()) json["member"] = finding.member.substr(0, longest_text);
   if (finding.line != 0) json["line"] = finding.line;

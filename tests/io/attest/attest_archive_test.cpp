@@ -97,24 +97,25 @@ TEST(Archive, MayBeAFolderOrPacked) {
 
 TEST(Archive, EveryDifferenceIsTold) {
   const Folder folder;
-  EXPECT_EQ(problems(folder.path()), "it has no list SHA256SUMS\n");
+  EXPECT_EQ(problems(folder.path()), "missing manifest SHA256SUMS\n");
   folder.put("SHA256SUMS", *read_archive(folder.packed())->manifest);
   folder.put("extra", "x");
   EXPECT_EQ(problems(folder.path()), "'extra' is not listed in SHA256SUMS\n");
   std::filesystem::remove(folder.path() + "/extra");
   folder.put("out/result.bin", "a forged result\n");
   EXPECT_EQ(problems(folder.path()),
-            "'out/result.bin' is not the file that is listed in SHA256SUMS\n"
-            "'out/result.bin' is not the file that is attested\n");
+            "'out/result.bin' does not match the digest listed in SHA256SUMS\n"
+            "'out/result.bin' does not match the digest in the attestation\n");
   std::filesystem::remove(folder.path() + "/out/result.bin");
   EXPECT_EQ(problems(folder.path()), "'out/result.bin' is missing\n'out/result.bin' is missing\n");
   // Who changes the list as well is found out by the attestations.
   folder.put("out/result.bin", "a forged result\n");
-  EXPECT_EQ(problems(folder.packed()), "'out/result.bin' is not the file that is attested\n");
+  EXPECT_EQ(problems(folder.packed()),
+            "'out/result.bin' does not match the digest in the attestation\n");
   folder.put("out/result.bin", "the result\n");
   folder.put("42.intoto.jsonl", "another bundle\n");
   EXPECT_EQ(problems(folder.packed()),
-            "its bundle '42.intoto.jsonl' is not the one that is checked\n");
+            "the archived bundle '42.intoto.jsonl' differs from the bundle being verified\n");
   folder.put("43.intoto.jsonl", "");
   EXPECT_EQ(read_archive(folder.path()).error().code, ErrorCode::conflict);
 }

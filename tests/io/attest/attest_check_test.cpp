@@ -64,9 +64,9 @@ TEST(CheckBundle, HoldsForAnHonestBundle) {
   EXPECT_EQ(report.verdict->verdict, sample_verdict({1, 2}, {3}));
   ASSERT_NE(report.outputs(), nullptr);
   EXPECT_EQ(report.outputs()->size(), 2U);
-  EXPECT_EQ(report.notes,
-            (std::vector<std::string>{"that NEXA_DISTINCT_OWNER holds is the verifier's word",
-                                      "2 of 2 attested files were not given for comparison"}));
+  EXPECT_EQ(report.notes, (std::vector<std::string>{
+                              "NEXA_DISTINCT_OWNER is asserted by the verifier and was not checked",
+                              "2 of 2 attested files were not given for comparison"}));
 }
 
 TEST(CheckBundle, NoticesAnyChangedByteOfTheBundle) {
@@ -87,13 +87,13 @@ TEST(CheckBundle, EveryLineMustBeSignedByAKnownKeyOfTheOneWhomItNames) {
   BundleTrust fewer = trust();
   fewer.nodes.pop_back();
   EXPECT_EQ(failures(checked(sample_bundle(), fewer)),
-            "signature 3: none of its signatures is by a known key\n");
+            "signature 3: the envelope has no valid signature by a known key\n");
   // Node 2 signs what node 1 is said to have done.
   Draft draft;
   draft.attestations[1].node = draft.attestations[0].node;
   const std::string found = failures(checked(draft.text()));
   EXPECT_TRUE(
-      found.starts_with("identity 2: it is not signed by the node that it names, "
+      found.starts_with("identity 2: the statement is not signed by its node "
                         "'https://nexapod.example/node/1'\n"))
       << found;
 }
@@ -108,21 +108,21 @@ TEST(CheckBundle, ANodeIsNoJudge) {
   own.verifier = "https://nexapod.example/node/1";
   text = draft.text() + to_json(sample_envelope(own, numbered_key(1)));
   EXPECT_EQ(failures(checked(text)),
-            "identity 4: it is not signed by the verifier that it names, "
+            "identity 4: the statement is not signed by its verifier "
             "'https://nexapod.example/node/1'\n"
-            "verdict 0: there is no verdict that a known verifier has signed\n");
+            "verdict 0: no verdict is signed by a known verifier\n");
   text = draft.text() + to_json(sample_envelope(verdict, numbered_key(1)));
   EXPECT_EQ(failures(checked(text)),
-            "identity 4: it is not signed by the verifier that it names, "
+            "identity 4: the statement is not signed by its verifier "
             "'https://nexapod.example/coordinator'\n"
-            "verdict 0: there is no verdict that a known verifier has signed\n");
+            "verdict 0: no verdict is signed by a known verifier\n");
 }
 
 TEST(CheckBundle, AVerdictIsDemandedUnlessItIsNot) {
   Draft draft;
   draft.verdict.reset();
   EXPECT_EQ(failures(checked(draft.text())),
-            "verdict 0: there is no verdict that a known verifier has signed\n");
+            "verdict 0: no verdict is signed by a known verifier\n");
   const BundleReport report = checked(draft.text(), trust(), {.verdict = false});
   EXPECT_TRUE(report.holds());
   EXPECT_EQ(report.outputs(), nullptr) << "the results differ, so none is the result";
@@ -131,24 +131,24 @@ TEST(CheckBundle, AVerdictIsDemandedUnlessItIsNot) {
 TEST(CheckBundle, AllLinesAreAboutOneJob) {
   Draft draft;
   draft.attestations[1].invocation.job = "43";
-  EXPECT_NE(failures(checked(draft.text())).find("job 2: it is about job '43'\n"),
+  EXPECT_NE(failures(checked(draft.text())).find("job 2: the statement is for job '43'\n"),
             std::string::npos);
   draft = {};
   draft.attestations[2].binding->contract = sha256("job 42 spec, changed");
-  EXPECT_NE(failures(checked(draft.text())).find("job 3: it was made for the contract with digest"),
+  EXPECT_NE(failures(checked(draft.text())).find("job 3: the statement has contract digest"),
             std::string::npos);
   draft = {};
   draft.verdict->contract = sha256("another");
-  EXPECT_NE(failures(checked(draft.text())).find("job 4: it was made for the contract with digest"),
+  EXPECT_NE(failures(checked(draft.text())).find("job 4: the statement has contract digest"),
             std::string::npos);
   draft = {};
   draft.attestations[1].binding->comparator = "absrel:rtol=1";
-  EXPECT_NE(failures(checked(draft.text())).find("job 2: its results are compared by"),
+  EXPECT_NE(failures(checked(draft.text())).find("job 2: the attestation uses comparator"),
             std::string::npos);
   draft = {};
   draft.attestations[1].binding.reset();
   EXPECT_EQ(failures(checked(draft.text())),
-            "job 2: it does not say for which contract and nonce it was made\n");
+            "job 2: the attestation is not bound to a contract and nonce\n");
   draft = {};
   draft.attestations[0].finished = core::at_seconds(1);
   EXPECT_EQ(failures(checked(draft.text())), "job 1: the replica finished before it started\n");
@@ -159,10 +159,10 @@ TEST(CheckBundle, AReplicaIsOneNodeThatSaysOneThing) {
   const std::string again = to_json(sample_envelope(draft.attestations[0], numbered_key(1)));
   BundleReport report = checked(draft.text() + again);
   EXPECT_TRUE(report.holds()) << failures(report);
-  EXPECT_EQ(report.notes.front(), "line 5 says what line 1 says");
+  EXPECT_EQ(report.notes.front(), "line 5 duplicates line 1");
   ResultAttestation other = sample_attestation(1, "something else\n");
   report = checked(draft.text() + to_json(sample_envelope(other, numbered_key(1))));
-  EXPECT_EQ(failures(report), "job 5: the node says something else about 42.1.0 than in line 1\n");
+  EXPECT_EQ(failures(report), "job 5: the node's attestation of 42.1.0 conflicts with line 1\n");
   other = sample_attestation(1);
   other.node = "https://nexapod.example/node/3";
   report = checked(draft.text() + to_json(sample_envelope(other, numbered_key(3))));
@@ -173,27 +173,27 @@ TEST(CheckBundle, TheVerdictFollowsFromTheAttestations) {
   Draft draft;
   draft.verdict->outputs[0].sha256 = sha256("what nobody made");
   EXPECT_EQ(failures(checked(draft.text())),
-            "verdict 4: its files are not those of the canonical result, 42.1.0\n"
-            "verdict 4: it calls 42.1.0 valid, whose files differ from its own\n"
-            "verdict 4: it calls 42.2.0 valid, whose files differ from its own\n"
-            "quorum 4: it claims a quorum of 2, but 0 nodes stand behind its result\n"
-            "quorum 4: 0 nodes stand behind its result, 1 are demanded\n");
+            "verdict 4: the verdict's files do not match the canonical result 42.1.0\n"
+            "verdict 4: 42.1.0 is marked valid, but its files differ from the verdict's\n"
+            "verdict 4: 42.2.0 is marked valid, but its files differ from the verdict's\n"
+            "quorum 4: the verdict claims a quorum of 2, but 0 nodes confirm the result\n"
+            "quorum 4: 0 nodes confirm the result, but the required quorum is 1\n");
   // The wrong result is called valid, and the right ones are not.
   draft = {};
   draft.verdict = sample_verdict({3, 2}, {1});
   EXPECT_EQ(failures(checked(draft.text())),
-            "verdict 4: its files are not those of the canonical result, 42.3.0\n"
-            "verdict 4: it calls 42.3.0 valid, whose files differ from its own\n"
-            "verdict 4: it calls 42.1.0 invalid, whose files are those of the canonical result\n"
-            "quorum 4: it claims a quorum of 2, but 1 node stands behind its result\n");
+            "verdict 4: the verdict's files do not match the canonical result 42.3.0\n"
+            "verdict 4: 42.3.0 is marked valid, but its files differ from the verdict's\n"
+            "verdict 4: 42.1.0 is marked invalid, but its files match the canonical result\n"
+            "quorum 4: the verdict claims a quorum of 2, but 1 node confirms the result\n");
   // An attestation was taken out.
   draft = {};
   draft.attestations.erase(draft.attestations.begin() + 2);
   EXPECT_TRUE(checked(draft.text()).holds());
   draft.attestations.pop_back();
   EXPECT_EQ(failures(checked(draft.text())),
-            "verdict 2: it calls 42.2.0 valid, of which the bundle has no valid attestation\n"
-            "quorum 2: it claims a quorum of 2, but 1 node stands behind its result\n");
+            "verdict 2: 42.2.0 is marked valid, but has no valid attestation in the bundle\n"
+            "quorum 2: the verdict claims a quorum of 2, but 1 node confirms the result\n");
 }
 
 TEST(CheckBundle, CountsNodesAndNotSignatures) {
@@ -204,8 +204,8 @@ TEST(CheckBundle, CountsNodesAndNotSignatures) {
                      to_json(sample_envelope(draft.attestations[1], numbered_key(1))) + '\n' +
                      to_json(sample_envelope(*draft.verdict, coordinator_key())) + '\n';
   EXPECT_EQ(failures(checked(text)),
-            "quorum 3: a node counts twice: 'https://nexapod.example/node/1' for 42.2.0\n"
-            "quorum 3: it claims a quorum of 2, but 1 node stands behind its result\n");
+            "quorum 3: a node is counted twice: 'https://nexapod.example/node/1' for 42.2.0\n"
+            "quorum 3: the verdict claims a quorum of 2, but 1 node confirms the result\n");
   // … and signs with a second key of its own for the second one.
   BundleTrust two_keys = trust();
   two_keys.nodes.emplace_back(testing::node_name(1), NoteAlgorithm::ed25519,
@@ -214,26 +214,26 @@ TEST(CheckBundle, CountsNodesAndNotSignatures) {
          to_json(sample_envelope(draft.attestations[1], numbered_key(9))) + '\n' +
          to_json(sample_envelope(*draft.verdict, coordinator_key())) + '\n';
   EXPECT_EQ(failures(checked(text, two_keys)),
-            "quorum 3: a node counts twice: 'https://nexapod.example/node/1' for 42.2.0\n");
+            "quorum 3: a node is counted twice: 'https://nexapod.example/node/1' for 42.2.0\n");
 }
 
 TEST(CheckBundle, TheQuorumIsWhatItIsSaidAndDemandedToBe) {
   EXPECT_TRUE(checked(sample_bundle(), trust(), {.verdict = true, .least_quorum = 2}).holds());
   EXPECT_EQ(failures(checked(sample_bundle(), trust(), {.verdict = true, .least_quorum = 3})),
-            "quorum 4: 2 nodes stand behind its result, 3 are demanded\n");
+            "quorum 4: 2 nodes confirm the result, but the required quorum is 3\n");
   Draft draft;
   draft.verdict->properties = {"NEXA_QUORUM_3OF3"};
   EXPECT_EQ(failures(checked(draft.text())),
-            "quorum 4: it claims a quorum of 3, but 2 nodes stand behind its result\n");
+            "quorum 4: the verdict claims a quorum of 3, but 2 nodes confirm the result\n");
   draft.verdict->properties = {"NEXA_QUORUM_2OF2"};
   EXPECT_EQ(failures(checked(draft.text())),
-            "quorum 4: its quorum of 2 of 2 is not one of 2 valid and 1 invalid results\n");
+            "quorum 4: a quorum of 2 of 2 is inconsistent with 2 valid and 1 invalid results\n");
   draft.verdict->properties = {"NEXA_QUORUM_0OF3"};
   EXPECT_FALSE(checked(draft.text()).holds());
   draft.verdict->properties = {};
-  EXPECT_EQ(failures(checked(draft.text())), "quorum 4: it does not say of which quorum it is\n");
+  EXPECT_EQ(failures(checked(draft.text())), "quorum 4: the verdict does not specify a quorum\n");
   draft.verdict->properties = {"NEXA_QUORUM_2OF3", "NEXA_QUORUM_1OF3"};
-  EXPECT_EQ(failures(checked(draft.text())), "quorum 4: it names two quorums\n");
+  EXPECT_EQ(failures(checked(draft.text())), "quorum 4: the verdict specifies two quorums\n");
 }
 
 TEST(CheckBundle, WithATolerantComparatorResultsMayDiffer) {
@@ -244,8 +244,8 @@ TEST(CheckBundle, WithATolerantComparatorResultsMayDiffer) {
   EXPECT_EQ(failures(report), "");
   EXPECT_EQ(report.quorum, 2U);
   EXPECT_NE(std::find(report.notes.begin(), report.notes.end(),
-                      "that the files of 42.2.0, which differ from the canonical ones, agree with "
-                      "them is the verifier's word"),
+                      "the files of 42.2.0 differ from the canonical result; their agreement is "
+                      "asserted by the verifier and was not checked"),
             report.notes.end());
 }
 
@@ -263,7 +263,7 @@ TEST(CheckBundle, TheLatestVerdictCounts) {
   JobVerdict contrary = *draft.verdict;
   contrary.policy = sha256("other");
   EXPECT_EQ(failures(checked(draft.text() + to_json(sample_envelope(contrary, coordinator_key())))),
-            "verdict 5: it is another verdict of the same time as that of line 4\n");
+            "verdict 5: conflicting verdict with the same timestamp as line 4\n");
 }
 
 TEST(CheckBundle, ComparesFilesWithTheCanonicalResult) {
@@ -275,14 +275,14 @@ TEST(CheckBundle, ComparesFilesWithTheCanonicalResult) {
   EXPECT_EQ(found("result.bin", "", "the result\n"), "");
   EXPECT_EQ(found("x", "out/result.bin", "the result\n"), "");
   EXPECT_EQ(found("out/result.bin", "", "another result\n"),
-            "file 0: 'out/result.bin' is not the file that was attested\n");
+            "file 0: 'out/result.bin' does not match the attested digest\n");
   EXPECT_EQ(found("out/summary.txt", "", "the result\n"),
-            "file 0: 'out/summary.txt' is not the file that was attested\n");
-  EXPECT_EQ(found("x", "", "the result\n"), "file 0: no attested file is called 'x'\n");
+            "file 0: 'out/summary.txt' does not match the attested digest\n");
+  EXPECT_EQ(found("x", "", "the result\n"), "file 0: no attested file is named 'x'\n");
   EXPECT_EQ(found("out/result.bin", "out/other", "the result\n"),
-            "file 0: no attested file is called 'out/other'\n");
+            "file 0: no attested file is named 'out/other'\n");
   EXPECT_EQ(found("about/result.bin.old", "", "the result\n"),
-            "file 0: no attested file is called 'about/result.bin.old'\n");
+            "file 0: no attested file is named 'about/result.bin.old'\n");
 }
 
 TEST(CheckBundle, KeysCountAtTheResultsPlaceInTheLog) {
@@ -327,10 +327,9 @@ TEST(CheckBundle, OfTheVectorsEnvelope) {
 }
 
 TEST(Bundle, TellsTheLineThatIsNoEnvelope) {
-  EXPECT_EQ(
-      failures(checked("\n" + sample_bundle())),
-      "envelope 1: no valid JSON: syntax error while parsing value - unexpected end of input; "
-      "expected '[', '{', or a literal\n");
+  EXPECT_EQ(failures(checked("\n" + sample_bundle())),
+            "envelope 1: invalid JSON: syntax error while parsing value - unexpected end of input; "
+            "expected '[', '{', or a literal\n");
   EXPECT_FALSE(parse_bundle("", "b").has_value());
   std::string many;
   for (int i = 0; i < 1025; ++i) many += "{}\n";

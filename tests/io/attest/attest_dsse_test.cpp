@@ -175,7 +175,7 @@ TEST(Dsse, RefusesWhatReadersWouldDifferOn) {
   std::string twice = vector_bytes("env.json");
   twice.insert(1, R"("payload":"e30=",)");
   const auto error = parse_envelope(twice, "b.jsonl").error();
-  EXPECT_EQ(error.message, "the name 'payload' stands twice in one object");
+  EXPECT_EQ(error.message, "duplicate key 'payload' in an object");
   EXPECT_EQ(error.where.file, "b.jsonl");
   for (const std::string& bad :
        {with("payload", nullptr), with("payload", 1), with("payloadType", Json::array()),
@@ -203,7 +203,7 @@ TEST(Dsse, HasLimits) {
 TEST(Dsse, AnUnsignedEnvelopeIsRefused) {
   const auto envelope = parse_envelope(with("signatures", Json::array()), "e");
   ASSERT_TRUE(envelope.has_value());
-  EXPECT_EQ(verify_envelope(*envelope, keys()).error().message, "it has no signature");
+  EXPECT_EQ(verify_envelope(*envelope, keys()).error().message, "the envelope has no signature");
 }
 
 TEST(Dsse, IsVerifiedByOpenssl) {

@@ -91,14 +91,14 @@ TEST(ResultAttestation, IsRefusedWhereItIsIncompleteOrContradictsItself) {
   EXPECT_EQ(problem(with(good, "Statement/v1", "Statement/v0.1")),
             "_type is not 'https://in-toto.io/Statement/v1'");
   EXPECT_EQ(problem(with(good, R"("job":"42")", R"("job":"43")")),
-            "predicate.buildDefinition.externalParameters.job is not that of the invocation, "
-            "42.1.0");
+            "predicate.buildDefinition.externalParameters.job is not consistent with the "
+            "invocation ID 42.1.0");
   EXPECT_EQ(problem(with(good, R"("replica":"1")", R"("replica":"2")")),
-            "predicate.buildDefinition.externalParameters.replica is not that of the invocation, "
-            "42.1.0");
+            "predicate.buildDefinition.externalParameters.replica is not consistent with the "
+            "invocation ID 42.1.0");
   EXPECT_EQ(problem(with(good, R"("attempt":"0")", R"("attempt":"7")")),
-            "predicate.buildDefinition.externalParameters.attempt is not that of the invocation, "
-            "42.1.0");
+            "predicate.buildDefinition.externalParameters.attempt is not consistent with the "
+            "invocation ID 42.1.0");
   EXPECT_EQ(problem(with(good, R"("nonce":)", R"("other":)")),
             "predicate.buildDefinition.externalParameters.nonce is missing");
   EXPECT_EQ(problem(with(good, "42.1.0", "42.01.0")),
@@ -110,7 +110,7 @@ TEST(ResultAttestation, IsRefusedWhereItIsIncompleteOrContradictsItself) {
   EXPECT_EQ(problem(with(good, R"("startedOn":"2023)", R"("startedOn":"23)")),
             "predicate.runDetails.metadata.startedOn is not a time like 2023-11-14T22:13:20Z");
   EXPECT_EQ(problem(with(good, "out/summary.txt", "out/result.bin")),
-            "subject[1].name is not different from those before");
+            "subject[1].name is not unique");
   for (const char* name : {"/etc/passwd", "../a", "a/../b", "a//b", "./a", "a/", ""}) {
     EXPECT_EQ(problem(with(good, R"("out/result.bin")", '"' + std::string(name) + '"')),
               "subject[0].name is not a relative path");
@@ -123,7 +123,7 @@ TEST(ResultAttestation, IsRefusedWhereItIsIncompleteOrContradictsItself) {
   EXPECT_EQ(problem(with(good, "hmacSha256", "sha256")),
             "predicate.runDetails.byproducts[0].digest.hmacSha256 is missing");
   EXPECT_EQ(problem(with(good, R"("name":"usage")", R"("name":"job.log")")),
-            "predicate.runDetails.byproducts[1].name is not different from those before");
+            "predicate.runDetails.byproducts[1].name is not unique");
 }
 
 TEST(JobVerdict, IsRefusedWhereItIsIncompleteOrContradictsItself) {
@@ -131,16 +131,16 @@ TEST(JobVerdict, IsRefusedWhereItIsIncompleteOrContradictsItself) {
   EXPECT_EQ(problem(with(good, R"("canonical":"42.1.0")", R"("canonical":"42.3.0")")),
             "predicate.nexapod_job.canonical is not one of the valid replicas");
   EXPECT_EQ(problem(with(good, R"("invalid":["42.3.0"])", R"("invalid":["42.2.1"])")),
-            "predicate.nexapod_job.invalid is not a list in which each replica stands once");
+            "predicate.nexapod_job.invalid is not a list of distinct replicas");
   EXPECT_EQ(problem(with(good, R"("invalid":["42.3.0"])", R"("invalid":["43.3.0"])")),
             "predicate.nexapod_job.invalid is not a list of replicas of this job");
   EXPECT_EQ(problem(with(good, R"("valid":[)", R"("valid":[1,)")),
-            "predicate.nexapod_job.valid is not a list of texts of the form JOB.REPLICA.ATTEMPT");
+            "predicate.nexapod_job.valid is not a list of strings of the form JOB.REPLICA.ATTEMPT");
   EXPECT_EQ(problem(with(good, R"("policies":[)", R"("policies":[{},)")),
             "predicate.verifier.policies is not a list of one policy, the validator's "
             "configuration");
   EXPECT_EQ(problem(with(good, R"("properties":[)", R"("properties":[3,)")),
-            "predicate.properties is not a list of short texts");
+            "predicate.properties is not a list of short strings");
   EXPECT_EQ(problem(with(good, R"("timeCreated")", R"("time")")),
             "predicate.timeCreated is missing");
 }

@@ -142,7 +142,7 @@ TEST(CompareHdf5, NamesAndKindsMustMatch) {
     file.doubles("g/u", {2}, {1, 2});
     file.doubles("g/v", {2}, {1, 2});
   };
-  EXPECT_EQ(compared(one, two).reason(), "/g/v: only B has it");
+  EXPECT_EQ(compared(one, two).reason(), "/g/v: only in B");
   const auto kind = [](Hdf5Maker& file) { file.group("g/u"); };
   EXPECT_EQ(compared(one, kind).reason(), "/g/u: a dataset and a group");
 }
@@ -165,7 +165,7 @@ TEST(CompareHdf5, RulesHoldForWhatTheyName) {
   const Comparison typo =
       compared(a, b, "hdf5:rtol=1+/lgo/**:check=presence+/log/*:check=presence");
   EXPECT_EQ(typo.agreement, Agreement::incomparable);
-  EXPECT_EQ(typo.reason(), "no object is called as the rule '/lgo/**' says");
+  EXPECT_EQ(typo.reason(), "no object matches the rule '/lgo/**'");
 }
 
 TEST(CompareHdf5, AttributesAreComparedAsAsked) {
@@ -183,7 +183,7 @@ TEST(CompareHdf5, AttributesAreComparedAsAsked) {
             Agreement::equal);
   EXPECT_EQ(compared(with(1), with(2), "hdf5:attributes=ignore").agreement, Agreement::equal);
   EXPECT_EQ(compared(with(NAN), with(NAN)).agreement, Agreement::equal);
-  EXPECT_EQ(compared(with(1), holding({1}, {1})).reason(), "/u@dt: only A has it");
+  EXPECT_EQ(compared(with(1), holding({1}, {1})).reason(), "/u@dt: only in A");
 }
 
 TEST(CompareHdf5, StringsAreComparedByTheirText) {
@@ -303,7 +303,7 @@ TEST(CompareHdf5, ValuesInOtherFilesAreNotRead) {
   const Comparison found = compared(outside, inside);
   EXPECT_EQ(found.agreement, Agreement::incomparable);
   EXPECT_EQ(found.unreadable, Side::a);
-  EXPECT_EQ(found.reason(), "/u: A: its values lie in other files, which are not looked at");
+  EXPECT_EQ(found.reason(), "/u: A: the values are stored in external files, which are not read");
 }
 
 TEST(CompareHdf5, ChunksThatWouldFillTheMemoryAreNotRead) {
@@ -313,7 +313,7 @@ TEST(CompareHdf5, ChunksThatWouldFillTheMemoryAreNotRead) {
   const Comparison found = compared(bomb, bomb);
   EXPECT_EQ(found.agreement, Agreement::incomparable);
   EXPECT_EQ(found.unreadable, Side::both);
-  EXPECT_EQ(found.reason(), "/u: its chunks have more than 48 MiB, the most that is read");
+  EXPECT_EQ(found.reason(), "/u: the chunk size exceeds the limit of 48 MiB");
 }
 
 TEST(CompareHdf5, MoreValuesThanTheFileCanHoldAreNotLookedAt) {
@@ -321,7 +321,8 @@ TEST(CompareHdf5, MoreValuesThanTheFileCanHoldAreNotLookedAt) {
     const Sizes size{1'000'000'000, 1'000'000'000};
     file.dataset("u", H5T_IEEE_F64LE, H5T_NATIVE_DOUBLE, size, nullptr, {1000, 1000});
   };
-  EXPECT_EQ(compared(endless, endless).reason(), "/u: it has more values than its file can hold");
+  EXPECT_EQ(compared(endless, endless).reason(),
+            "/u: the dataset has more values than its file can hold");
 }
 
 TEST(CompareHdf5, OneLongStringAgainAndAgainDoesNotFillTheMemory) {
@@ -389,7 +390,7 @@ TEST(CompareHdf5, FilesThatAreNoneAreUnreadable) {
   ASSERT_TRUE(found);
   EXPECT_EQ(found->agreement, Agreement::incomparable);
   EXPECT_EQ(found->unreadable, Side::b);
-  EXPECT_NE(found->reason().find("x.h5: B is no HDF5 file"), std::string::npos);
+  EXPECT_NE(found->reason().find("x.h5: B is not an HDF5 file"), std::string::npos);
   EXPECT_EQ(compare_hdf5(*b, *b, "", {})->unreadable, Side::both);
 }
 

@@ -151,7 +151,7 @@ TEST_F(Files, ArraysOfOtherSizesDiffer) {
   const Comparison odd = arrays(ten.substr(1), ten.substr(1), NumberType::f64, {});
   EXPECT_EQ(odd.agreement, Agreement::incomparable);
   EXPECT_EQ(odd.unreadable, Side::both);
-  EXPECT_EQ(odd.reason(), "79 bytes are no whole number of values of 8 bytes");
+  EXPECT_EQ(odd.reason(), "79 bytes is not a multiple of the value size of 8 bytes");
 }
 
 constexpr Tolerance one_percent{.rtol = 0.01, .atol = 0, .ulps = 0};

@@ -62,12 +62,12 @@ TEST_F(Folders, AreComparedFileByFile) {
 
 TEST_F(Folders, MustHoldTheSameNames) {
   put("b", "extra", "");
-  EXPECT_EQ(folders("exact").reason(), "extra: only B has it");
+  EXPECT_EQ(folders("exact").reason(), "extra: only in B");
   put("a", "extra", "");
   std::filesystem::create_directory(path("a") + "/more");
-  EXPECT_EQ(folders("exact").reason(), "more: only A has it");
+  EXPECT_EQ(folders("exact").reason(), "more: only in A");
   put("b", "more", "");
-  EXPECT_EQ(folders("exact").reason(), "more: a folder and a file");
+  EXPECT_EQ(folders("exact").reason(), "more: a directory and a file");
 }
 
 TEST_F(Folders, LinksAreComparedAndNotFollowed) {
@@ -90,7 +90,8 @@ TEST_F(Folders, PipesAreNotWaitedFor) {
 }
 
 TEST_F(Folders, AFileIsNoFolder) {
-  EXPECT_EQ(compared(path("a"), path("b") + "/log.txt", "exact")->reason(), "a folder and a file");
+  EXPECT_EQ(compared(path("a"), path("b") + "/log.txt", "exact")->reason(),
+            "a directory and a file");
   const auto absent = compared(path("a"), path("nowhere"), "exact");
   ASSERT_FALSE(absent);
   EXPECT_EQ(absent.error().code, core::ErrorCode::not_found);
@@ -137,9 +138,9 @@ TEST(RunTables, AreReadWithTheirLines) {
     int line;
     const char* message;
   } cases[] = {{"", 1, "the table is empty"},
-               {"u,u\n", 1, "'u' comes twice"},
+               {"u,u\n", 1, "duplicate variable 'u'"},
                {"u,v\n1,2\n1\n", 3, "1 values for 2 variables"},
-               {"u,v\n1,x\n", 2, "'x' is no number"}};
+               {"u,v\n1,x\n", 2, "'x' is not a number"}};
   for (const auto& [text, line, message] : cases) {
     const auto bad = read_runs(scratch.file("t.csv", text));
     ASSERT_FALSE(bad) << text;
@@ -178,7 +179,7 @@ TEST(EnsembleFiles, ResultsAreEqualWhereBothAreLikeTheTrustedRuns) {
   EXPECT_GT(compared(good, other, comparator)->distance, 0);
   const auto found = compared(good, bad, comparator);
   EXPECT_EQ(found->agreement, Agreement::different);
-  EXPECT_EQ(found->reason().find("B: unlike the trusted runs:"), 0) << found->reason();
+  EXPECT_EQ(found->reason().find("B: inconsistent with the trusted runs:"), 0) << found->reason();
   const std::string broken = scratch.file("broken.csv", "u\n1\n");
   EXPECT_EQ(compared(broken, good, comparator)->unreadable, validator::compare::Side::a);
 }

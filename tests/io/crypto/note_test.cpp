@@ -49,13 +49,13 @@ TEST(NoteKey, IsWrittenAndReadAsInTheVectors) {
 TEST(NoteKey, IsRefusedWhereAnythingIsWrongWithIt) {
   const std::string good = vector_bytes("vkey");
   const auto says = [](const std::string& text) { return NoteKey::parse(text).error().message; };
-  EXPECT_NE(says("").find("not a key of signed notes"), std::string::npos);
-  EXPECT_NE(says("name+12345678").find("not a key"), std::string::npos);
+  EXPECT_NE(says("").find("not a signed-note key"), std::string::npos);
+  EXPECT_NE(says("name+12345678").find("not a signed-note key"), std::string::npos);
   EXPECT_NE(says("+875443ae+AT1A").find("name is empty"), std::string::npos);
   EXPECT_NE(says("a b+875443ae+AT1A").find("contains a space"), std::string::npos);
   EXPECT_NE(says("a\u00a0b+875443ae+AT1A").find("contains a space"), std::string::npos);
   EXPECT_NE(says(good.substr(0, good.size() - 4)).find("33 bytes"), std::string::npos);
-  EXPECT_NE(says("x" + good).find("the key's id is '875443ae'"), std::string::npos);
+  EXPECT_NE(says("x" + good).find("the key ID is '875443ae'"), std::string::npos);
   EXPECT_NE(says("PRIVATE+KEY+" + good).find("private key"), std::string::npos);
   std::string other_algorithm = good;
   other_algorithm.replace(good.rfind('+') + 1, 2, "Bz");  // 0x07 in front
@@ -156,7 +156,7 @@ TEST(Note, IsRefusedAsAWholeForOneFalseSignatureOfAKnownKey) {
   note.signatures.push_back(sign_note(vector_witness_signer(), "another text\n", vector_time));
   const auto refused = verify_note(note, vector_keys(), vector_time);
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().message.find("does not hold"), std::string::npos);
+  EXPECT_NE(refused.error().message.find("is invalid"), std::string::npos);
 }
 
 TEST(Note, CountsAKeyOnce) {
@@ -201,15 +201,15 @@ TEST(Note, MalformedOnesAreErrorsWithTheirLine) {
   fails("", 1, "no empty line");
   fails("text\n", 1, "no empty line");
   fails("text\n\n", 2, "no signature");
-  fails("text\n\n" + mark + "name\n", 3, "not a line with a signature");
-  fails("text\n\n" + mark + "name AAAAAAA\n", 3, "not a line with a signature");
-  fails("text\n\n" + mark + "name AAAA\n", 3, "not a line with a signature");
-  fails("text\n\n" + mark + "na+me AAAAAAA=\n", 3, "not a line with a signature");
-  fails("text\n\n" + mark + " AAAAAAA=\n", 3, "not a line with a signature");
-  fails("text\n\n- name AAAAAAA=\n", 3, "not a line with a signature");
+  fails("text\n\n" + mark + "name\n", 3, "malformed signature line");
+  fails("text\n\n" + mark + "name AAAAAAA\n", 3, "malformed signature line");
+  fails("text\n\n" + mark + "name AAAA\n", 3, "malformed signature line");
+  fails("text\n\n" + mark + "na+me AAAAAAA=\n", 3, "malformed signature line");
+  fails("text\n\n" + mark + " AAAAAAA=\n", 3, "malformed signature line");
+  fails("text\n\n- name AAAAAAA=\n", 3, "malformed signature line");
   fails("text\n\n" + mark + "name AAAAAAA=\n" + mark + "name AAAAAAA=", 4, "no line break");
   fails("text\r\n\n" + mark + "name AAAAAAA=\n", 1, "control character");
-  fails("text\n\xff\n\n" + mark + "name AAAAAAA=\n", 2, "not UTF-8");
+  fails("text\n\xff\n\n" + mark + "name AAAAAAA=\n", 2, "not valid UTF-8");
   std::string many = "text\n\n";
   for (std::size_t i = 0; i <= most_note_signatures; ++i) many += mark + "name AAAAAAA=\n";
   fails(many, 103, "too many");

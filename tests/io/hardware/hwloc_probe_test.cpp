@@ -183,11 +183,10 @@ INSTANTIATE_TEST_SUITE_P(
         BadFile{"bad_wrong_root.xml", core::ErrorCode::corrupt,
                 "this is not an hwloc topology: its root element is 'machine', not 'topology'"},
         BadFile{"bad_truncated.xml", core::ErrorCode::corrupt,
-                "the topology is cut off: it does not end with '</topology>'"},
-        BadFile{"bad_no_machine.xml", core::ErrorCode::corrupt,
-                "hwloc cannot make a machine of this topology"},
+                "the topology is truncated: it does not end with '</topology>'"},
+        BadFile{"bad_no_machine.xml", core::ErrorCode::corrupt, "hwloc cannot load this topology"},
         BadFile{"bad_future_version.xml", core::ErrorCode::corrupt,
-                "hwloc cannot make a machine of this topology"}));
+                "hwloc cannot load this topology"}));
 
 TEST(HwlocProbe, ATopologyCutAnywhereIsAnErrorAndNeverACrash) {
   const std::string whole = text_of(data_file("edge_tesla.xml"));

@@ -219,8 +219,8 @@ TEST(LedgerAudit, FindsAJournalThatWasWrittenAnew) {
     const LedgerFinding& finding = found.findings[0];
     if (finding.tampering == Tampering::malformed) continue;  // a time with a zero in front
     EXPECT_EQ(finding.entry, lines.size() - 1) << finding.message;
-    const std::string says = i + 1 == lines.size() ? "the last one was changed"
-                                                   : "entry " + std::to_string(i) + " or a later";
+    const std::string says = i + 1 == lines.size() ? "the last entry was modified"
+                                                   : "entry " + std::to_string(i) + " or later";
     EXPECT_NE(finding.message.find(says), std::string::npos) << finding.message;
     EXPECT_EQ(finding.expected, to_hex(head_of(lines, lines.size()).root));
     EXPECT_EQ(finding.found, to_hex(head_of(changed, lines.size()).root));

@@ -333,7 +333,7 @@ TEST(LedgerJournal, RefusesToContinueAnOldBackup) {
     Host host(storage);
     ASSERT_FALSE(host.journal);
     EXPECT_EQ(host.error.code, ErrorCode::refused);
-    EXPECT_NE(host.error.message.find("are not those that were signed"), std::string::npos);
+    EXPECT_NE(host.error.message.find("do not match the signed checkpoint"), std::string::npos);
   }
   // And one that was begun anew under the same name.
   storage.put(files.journal, "");
@@ -373,7 +373,7 @@ TEST(LedgerJournal, OnADiskIsLockedReplayedAndSigned) {
   {
     Host host(posix_storage(), paths);
     EXPECT_EQ(host.error.code, ErrorCode::not_found) << "the folder of the memory";
-    EXPECT_NE(host.error.message.find("no folder"), std::string::npos);
+    EXPECT_NE(host.error.message.find("does not exist"), std::string::npos);
   }
   std::filesystem::create_directory(paths.memory);
   std::uint64_t hash = 0;

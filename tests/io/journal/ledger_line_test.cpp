@@ -194,9 +194,9 @@ TEST(LedgerLine, WrongOnesAreErrorsWithTheirColumn) {
     line.replace(line.find(from), from.size(), to);
     return line;
   };
-  expect_wrong("", "", "expected '{\"v\":1,\"seq\":', found the end");
+  expect_wrong("", "", "expected '{\"v\":1,\"seq\":', found end of line");
   expect_wrong(" " + good, " ", "expected");
-  expect_wrong(good.substr(0, good.size() - 1), "", "expected '}', found the end");
+  expect_wrong(good.substr(0, good.size() - 1), "", "expected '}', found end of line");
   expect_wrong(good + '!', "!", "expected the end of the line");
   expect_wrong(replaced("\"v\":1", "\"v\":2"), "{", "expected");
   expect_wrong(replaced(":3,", ":03,"), "03,", "without leading zeros");
@@ -208,19 +208,19 @@ TEST(LedgerLine, WrongOnesAreErrorsWithTheirColumn) {
   expect_wrong(replaced("\"5\"", "\"\""), "\",\"code", "expected an amount");
   expect_wrong(replaced("\"5\"", "5"), ",\"amt", "expected");
   expect_wrong(replaced("\"5\"", "\"" + std::string(40, '9') + "\""), "999", "expected an amount");
-  expect_wrong(replaced("\"01\"", "\"1\""), "1\",\"dr", "expected an id");
-  expect_wrong(replaced("\"01\"", "\"0001\""), "0001", "expected an id");
-  expect_wrong(replaced("\"01\"", "\"0A\""), "0A", "expected an id");
-  expect_wrong(replaced("\"fee\"", "\"fees\""), "fees", "unknown reason");
-  expect_wrong(replaced("\"a:b\"", "\"\""), "\",\"cr", "expected the name of an account");
+  expect_wrong(replaced("\"01\"", "\"1\""), "1\",\"dr", "expected an ID");
+  expect_wrong(replaced("\"01\"", "\"0001\""), "0001", "expected an ID");
+  expect_wrong(replaced("\"01\"", "\"0A\""), "0A", "expected an ID");
+  expect_wrong(replaced("\"fee\"", "\"fees\""), "fees", "unknown transfer reason");
+  expect_wrong(replaced("\"a:b\"", "\"\""), "\",\"cr", "expected an account name");
   expect_wrong(replaced(",\"dr\"", ", \"dr\""), ", \"dr", "expected");
-  expect_wrong(replaced("\"transfer\"", "\"Transfer\""), "Transfer", "expected the type");
+  expect_wrong(replaced("\"transfer\"", "\"Transfer\""), "Transfer", "expected an entry type");
   expect_wrong(replaced("}", ",\"linked\":false}"), ",\"linked", "expected '}'");
   const std::string pending = R"(pending","id":"01","dr":"a:b","cr":"c:d","amt":"5",)";
   expect_wrong(front(pending + R"("timeout_s":0,"code":"fee"})"), ",\"timeout", "whole seconds");
   expect_wrong(front(pending + R"("timeout_us":2000000,"code":"fee"})"), ",\"timeout", "whole");
   expect_wrong(front(pending + R"("timeout_s":9007199255,"code":"fee"})"), ",\"timeout", "whole");
-  expect_wrong(front(pending + R"("group":"00","code":"fee"})"), ",\"group", "left out");
+  expect_wrong(front(pending + R"("group":"00","code":"fee"})"), ",\"group", "must be omitted");
   expect_wrong(front(R"(account.open","account":"usr:a"})"), "usr:a", "unknown kind");
   expect_wrong(front(R"(transfer.failed","id":"01","status":"sad"})"), "sad", "unknown status");
   expect_wrong(front(R"(genesis","ledger":"a b","unit":"ucr"})"), "a b", "the ledger's name");
@@ -286,7 +286,7 @@ TEST(LedgerLineWriter, SaysWhatItCannotWrite) {
   EXPECT_NE(says({now, ledger::Note{"Verdict", ""}}).find("'Verdict'"), std::string::npos);
   EXPECT_NE(says({now, ledger::Note{"verdict", "\"a\":1.5"}}).find("byte 6"), std::string::npos);
   EXPECT_NE(says({now, ledger::Note{"n", "\"a\":\"" + std::string(65'600, 'x') + '"'}})
-                .find("a line of 65"),
+                .find("the line is too long (65"),
             std::string::npos);
   EXPECT_NE(says({now, ledger::Genesis{"two words", "ucr"}}).find("two words"), std::string::npos);
   EXPECT_NE(says({now, ledger::Genesis{"example.org/log", "usd"}}).find("usd"), std::string::npos);
@@ -300,7 +300,7 @@ TEST(LedgerWalk, RefusesLinesThatDoNotFollowEachOther) {
     const auto wrong = walk.add(lines[2]);
     ASSERT_TRUE(wrong);
     EXPECT_EQ(wrong->fault, LineFault::seq);
-    EXPECT_EQ(wrong->error.message, "the entry has the number 2, expected 1");
+    EXPECT_EQ(wrong->error.message, "the entry has sequence number 2, expected 1");
     EXPECT_EQ(wrong->error.where.line, 2);
     EXPECT_EQ(wrong->error.where.column, static_cast<int>(lines[2].find("2,\"prev")) + 1);
   }

@@ -84,13 +84,13 @@ TEST(Checkpoint, MalformedOnesAreErrorsWithTheirLine) {
   };
   fails("", 1, "no origin");
   fails("\n7\n" + root + '\n', 1, "no origin");
-  fails("o\n", 2, "size of the tree is ''");
+  fails("o\n", 2, "invalid tree size ''");
   fails("o\n07\n" + root + '\n', 2, "'07'");
   fails("o\n+7\n" + root + '\n', 2, "'+7'");
   fails("o\n7 \n" + root + '\n', 2, "'7 '");
   fails("o\n9223372036854775808\n" + root + '\n', 2, "'9223372036854775808'");
-  fails("o\n7\n", 3, "root of the tree is ''");
-  fails("o\n7\n" + root.substr(4) + '\n', 3, "root of the tree");
+  fails("o\n7\n", 3, "invalid root hash ''");
+  fails("o\n7\n" + root.substr(4) + '\n', 3, "invalid root hash");
   fails("o\n7\n" + root + "\n\n", 4, "extension line");
   EXPECT_TRUE(parse_checkpoint("o\n0\n" + root + '\n', "f"));
 }
@@ -148,7 +148,7 @@ TEST(Receipt, MalformedOnesAreErrorsWithTheirLine) {
   };
   fails("", 0, "not a receipt");
   fails("c2sp.org/tlog-proof@v2\n", 1, "not a receipt");
-  fails(first, 1, "no index");
+  fails(first, 1, "missing entry index");
   fails(first + "index x\n", 2, "'x'");
   fails(first + "index 03\n", 2, "'03'");
   fails(first + "extra !\nindex 3\n", 2, "extra data");
@@ -157,7 +157,7 @@ TEST(Receipt, MalformedOnesAreErrorsWithTheirLine) {
   fails(first + "index 3\n" + step + "\no\n07\n" + step + "\n\u2014 name AAAAAAA=\n", 6, "'07'");
   std::string long_path = first + "index 3\n";
   for (int i = 0; i < 64; ++i) long_path += step;
-  fails(long_path + '\n' + checkpoint, 66, "longer than that of any tree");
+  fails(long_path + '\n' + checkpoint, 66, "inclusion proof is too long");
   EXPECT_TRUE(parse_receipt(first + "index 0\n\n" + checkpoint, "f"));
 }
 

@@ -78,8 +78,8 @@ TEST(Witness, AccusesNobodyOfASmallerCheckpoint) {
     ASSERT_FALSE(answer);
     EXPECT_EQ(answer.error().code, ErrorCode::conflict);
     EXPECT_NE(answer.error().message.find("is smaller than the last one"), std::string::npos);
-    EXPECT_NE(answer.error().hint.find("was not shown"), std::string::npos);
-    EXPECT_EQ(answer.error().hint.find("different histories"), std::string::npos);
+    EXPECT_NE(answer.error().hint.find("was not proven"), std::string::npos);
+    EXPECT_EQ(answer.error().hint.find("inconsistent histories"), std::string::npos);
   }
   EXPECT_TRUE(ask(storage, log.request(9, 12))) << "it goes on from the newest";
 }

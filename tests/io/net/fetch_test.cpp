@@ -366,7 +366,8 @@ TEST_F(Fetch, PausesAsLongAsTheServerAsksAndCanBeInterruptedMeanwhile) {
   ASSERT_FALSE(stopped);
   EXPECT_EQ(stopped.error().code, ErrorCode::conflict);
   EXPECT_TRUE(note.ends_with("; retrying in 120 s")) << note;
-  EXPECT_EQ(failure(url("/unreliable/after-9000")).hint, "try again in 9000 s, as the server asks");
+  EXPECT_EQ(failure(url("/unreliable/after-9000")).hint,
+            "try again in 9000 s, as requested by the server");
   EXPECT_EQ(requests().size(), 2U);
 }
 
@@ -412,7 +413,7 @@ TEST_F(Fetch, GoesThroughTheProxyUnlessTheHostIsExempt) {
   // No resolver is asked for a label of that length; the proxy is.
   const std::string unknown = std::string(64, 'x') + ".invalid";
   EXPECT_EQ(failure("https://" + unknown + "/file").message,
-            "the proxy '" + host_of(servers_->proxy) + "' answers 403 for '" + unknown + "'");
+            "the proxy '" + host_of(servers_->proxy) + "' returned HTTP 403 for '" + unknown + "'");
   for (const std::string scheme : {"http", "nonsense"}) {
     limits_.proxy = scheme + "://me:hushhush@" + host_of(servers_->proxy);
     const core::Error error = failure(url("/file"));

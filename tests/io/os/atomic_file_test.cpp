@@ -92,8 +92,8 @@ TEST(AtomicFile, FollowsNoLinkInThePlaceOfThePartialFile) {
   const Result<AtomicFile> file = AtomicFile::create(path);
   ASSERT_FALSE(file.has_value());
   EXPECT_EQ(file.error().code, ErrorCode::io);
-  EXPECT_EQ(file.error().message, "cannot write '" + path + "': '" + path +
-                                      ".partial' is in the way, and is no ordinary file");
+  EXPECT_EQ(file.error().message,
+            "cannot write '" + path + "': '" + path + ".partial' exists and is not a regular file");
   EXPECT_EQ(bytes_of(precious), "do not touch");
   EXPECT_TRUE(std::filesystem::is_symlink(path + ".partial"));
   EXPECT_FALSE(std::filesystem::exists(path));
@@ -179,7 +179,7 @@ TEST(AtomicFile, SaysThatTheDeviceIsFullAndGoesOnSayingSo) {
   ASSERT_FALSE(first.has_value());
   EXPECT_EQ(first.error().code, ErrorCode::io);
   EXPECT_EQ(first.error().message, "cannot write '/dev/full': No space left on device");
-  EXPECT_EQ(first.error().hint, "free some space or write to another place");
+  EXPECT_EQ(first.error().hint, "free some space or write to another location");
   EXPECT_EQ(full->write("more").error().message, first.error().message);
   EXPECT_EQ(full->commit().error().message, first.error().message);
 }

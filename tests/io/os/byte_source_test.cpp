@@ -85,9 +85,9 @@ TEST(ByteSource, RefusesOtherDataAfterGzipData) {
   const std::string whole = gzipped("text");
   const Error error = error_of(scratch.file("tail.gz", whole + "oops"));
   EXPECT_EQ(error.code, ErrorCode::corrupt);
-  EXPECT_NE(
-      error.message.find("other data follow the gzip data at byte " + std::to_string(whole.size())),
-      std::string::npos)
+  EXPECT_NE(error.message.find("trailing data after the gzip stream at byte " +
+                               std::to_string(whole.size())),
+            std::string::npos)
       << error.message;
 }
 
@@ -99,7 +99,7 @@ TEST(ByteSource, SaysWhereTruncatedGzipDataEnd) {
     const Error error = error_of(path);
     EXPECT_EQ(error.code, ErrorCode::corrupt);
     EXPECT_EQ(error.message,
-              "the gzip data end too early at byte " + std::to_string(kept) + " of '" + path + "'");
+              "unexpected end of gzip data at byte " + std::to_string(kept) + " of '" + path + "'");
     EXPECT_EQ(error.where.file, path);
   }
 }

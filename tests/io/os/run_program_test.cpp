@@ -30,7 +30,7 @@ TEST(RunProgram, SaysTheLastLineOfWhatFailed) {
   const auto said = run_program(shell("echo first >&2; echo at last >&2; exit 3"));
   ASSERT_FALSE(said);
   EXPECT_EQ(said.error().code, ErrorCode::io);
-  EXPECT_EQ(said.error().message, "'sh' has failed: at last");
+  EXPECT_EQ(said.error().message, "'sh' failed: at last");
 }
 
 TEST(RunProgram, SaysThatThereIsNone) {

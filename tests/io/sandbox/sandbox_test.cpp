@@ -89,7 +89,7 @@ TEST_F(Sandbox, AProgramThatCannotRunIsNoVerdict) {
                                       .limits = {.wall = std::chrono::seconds(30)}});
     ASSERT_FALSE(found);
     EXPECT_EQ(found.error().code, core::ErrorCode::unsupported);
-    EXPECT_NE(found.error().message.find("cannot be executed"), std::string::npos)
+    EXPECT_NE(found.error().message.find("cannot execute the program"), std::string::npos)
         << found.error().message;
   }
 }
@@ -239,7 +239,7 @@ TEST_F(Sandbox, ABubblewrapThatFailsIsNoVerdict) {
   ::setenv("PATH", path.c_str(), 1);
   ASSERT_FALSE(found);
   EXPECT_EQ(found.error().code, core::ErrorCode::unsupported);
-  EXPECT_EQ(found.error().message, "the sandbox cannot be set up: bwrap: no namespaces");
+  EXPECT_EQ(found.error().message, "cannot set up the sandbox: bwrap: no namespaces");
 }
 
 TEST_F(Sandbox, ResultsThatCannotBeReadAreAnError) {
@@ -256,14 +256,16 @@ TEST_F(Sandbox, TheExitCodeOfAScriptIsTheVerdict) {
   EXPECT_EQ(asked("exit 0").distance, 0);
   EXPECT_EQ(asked("echo distance 0.25; exit 0").distance, 0.25);
   EXPECT_EQ(asked("echo distance x; exit 0").agreement, Agreement::incomparable);
-  EXPECT_EQ(asked("exit 1").reason(), "the program says so");
-  EXPECT_EQ(asked("echo the mass is lost; exit 1").reason(), "the program says 'the mass is lost'");
-  EXPECT_EQ(asked("echo oops >&2; exit 2").reason(), "the program ended with 2: 'oops'");
-  EXPECT_EQ(asked("kill -9 $$").reason(), "the program ended with 137, as after signal 9");
+  EXPECT_EQ(asked("exit 1").reason(), "the program reported a difference");
+  EXPECT_EQ(asked("echo the mass is lost; exit 1").reason(),
+            "the program reported 'the mass is lost'");
+  EXPECT_EQ(asked("echo oops >&2; exit 2").reason(), "the program exited with status 2: 'oops'");
+  EXPECT_EQ(asked("kill -9 $$").reason(),
+            "the program exited with status 137, which indicates signal 9");
   ScriptParameters short_time;
   short_time.wall = 1;
   EXPECT_EQ(asked("sleep 100", short_time).reason(),
-            "the program was killed, since it did not end within 1 s");
+            "the program was killed: it exceeded the time limit of 1 s");
 }
 
 TEST_F(Sandbox, AScriptGetsItsInputsInTheOrderOfTheirContent) {
@@ -271,7 +273,7 @@ TEST_F(Sandbox, AScriptGetsItsInputsInTheOrderOfTheirContent) {
   const Comparison there = asked(tells);
   std::swap(a_, b_);
   const Comparison back = asked(tells);
-  EXPECT_EQ(there.reason(), "the program says 'beta'");  // the shorter one
+  EXPECT_EQ(there.reason(), "the program reported 'beta'");  // the shorter one
   EXPECT_EQ(there.reason(), back.reason());
 }
 

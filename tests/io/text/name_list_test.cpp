@@ -39,14 +39,14 @@ TEST(NameList, CountsAsSlurmDoes) {
 }
 
 TEST(NameList, RefusesWhatIsNoHostList) {
-  expect_refused("", "no name");
-  expect_refused("a,", "no name");
-  expect_refused("a,,b", "no name");
-  expect_refused("-a", "no name");
-  expect_refused("a b", "no name");
-  expect_refused("n[1-2", "bracket without");
-  expect_refused("n1-2]", "bracket without");
-  expect_refused("n]1[", "bracket without");
+  expect_refused("", "not a valid name");
+  expect_refused("a,", "not a valid name");
+  expect_refused("a,,b", "not a valid name");
+  expect_refused("-a", "not a valid name");
+  expect_refused("a b", "not a valid name");
+  expect_refused("n[1-2", "unmatched bracket");
+  expect_refused("n1-2]", "unmatched bracket");
+  expect_refused("n]1[", "unmatched bracket");
   expect_refused("n[]", "a number or a range");
   expect_refused("n[a]", "a number or a range");
   expect_refused("n[1-]", "a number or a range");
@@ -55,11 +55,11 @@ TEST(NameList, RefusesWhatIsNoHostList) {
   expect_refused("n[1,,2]", "a number or a range");
   expect_refused("n[[1-2]]", "a number or a range");
   expect_refused("n[1234567890]", "a number or a range");
-  expect_refused("n[3-1]", "does not run upwards");
-  expect_refused("n[01-100]", "does not run upwards");
-  expect_refused("n[10-9]", "does not run upwards");
+  expect_refused("n[3-1]", "descending or has inconsistent zero padding");
+  expect_refused("n[01-100]", "descending or has inconsistent zero padding");
+  expect_refused("n[10-9]", "descending or has inconsistent zero padding");
   expect_refused(std::string(60, 'a') + "[1-10000]", "more than");
-  expect_refused(std::string(64, 'a') + "[1-2]", "no name");
+  expect_refused(std::string(64, 'a') + "[1-2]", "not a valid name");
 }
 
 TEST(NameList, NeverMakesMoreNamesThanAllowed) {

@@ -65,7 +65,7 @@ TEST(StrictJson, RefusesWhatReadersWouldDifferOn) {
 
 TEST(StrictJson, NamesTheTwiceGivenNameAndThePlaceOfAnError) {
   const auto twice = parse_strict_json(R"({"payload":1,"payload":2})", "a.json").error();
-  EXPECT_EQ(twice.message, "the name 'payload' stands twice in one object");
+  EXPECT_EQ(twice.message, "duplicate key 'payload' in an object");
   EXPECT_EQ(twice.where.file, "a.json");
   const auto broken = parse_strict_json("{\n  \"a\": x}", "a.json").error();
   EXPECT_EQ(broken.where.line, 2);
