@@ -44,7 +44,7 @@ Result<std::vector<ParameterText>> policy_parameters_of(std::string_view compone
     const std::size_t equals = part.find('=');
     if (equals == std::string_view::npos) {
       return Error{.code = ErrorCode::invalid_argument,
-                   .message = "policy '" + std::string(name) + "' is followed by '" +
+                   .message = "policy '" + std::string(name) + "' has a malformed parameter '" +
                               std::string(part) + "'",
                    .hint = "write parameters as name=value, separated by commas",
                    .where = {}};

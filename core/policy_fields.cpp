@@ -10,7 +10,7 @@
 namespace nexa::core {
 Error bad_value(const FieldInfo& info, std::string_view text, std::string expected) {
   return {.code = ErrorCode::invalid_argument,
-          .message = "parameter '" + std::string(info.name) + "' has the value '" +
+          .message = "parameter '" + std::string(info.name) + "' has the invalid value '" +
                      std::string(text) + "'",
           .hint = "expected " + std::move(expected),
           .where = {}};

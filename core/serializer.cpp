@@ -18,7 +18,7 @@ Serializer::Serializer(std::string_view bytes) : is_reading_(true), rest_(bytes)
     names_.push_back(take_value());
   }
   const std::string_view root = take_value();
-  if (!rest_.empty()) fail("there are bytes after the end");
+  if (!rest_.empty()) fail("unexpected trailing bytes");
   rest_ = root;
 }
 
@@ -164,7 +164,7 @@ void Serializer::value(Digest& it) {
   } else if (rest_.size() == it.bytes.size()) {
     std::copy_n(std::exchange(rest_, {}).begin(), it.bytes.size(), it.bytes.begin());
   } else {
-    fail("a digest has another length");
+    fail("a digest has the wrong length");
   }
 }
 

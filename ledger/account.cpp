@@ -56,7 +56,7 @@ core::Result<AccountName> parse_account_name(std::string_view text) {
     return refuse(text, "has the unknown kind '" + std::string(word) + "'",
                   core::suggestion(word, account_kind_names));
   }
-  if (rest.empty()) return refuse(text, "has no name", "write it behind the colon");
+  if (rest.empty()) return refuse(text, "has no name", "add a name after the colon");
   if (rest.size() > longest_account_name) {
     return refuse(text, "has a name of " + std::to_string(rest.size()) + " bytes",
                   "at most " + std::to_string(longest_account_name) + " are allowed");
@@ -64,9 +64,8 @@ core::Result<AccountName> parse_account_name(std::string_view text) {
   if (const auto* const bad = std::find_if_not(rest.begin(), rest.end(), is_allowed);
       bad != rest.end()) {
     return refuse(text,
-                  "has a character that is not allowed, the " +
-                      std::to_string(bad - text.begin() + 1) + ". byte",
-                  "a name has letters, digits and . _ - + / @");
+                  "has an invalid character at byte " + std::to_string(bad - text.begin() + 1),
+                  "a name may contain letters, digits and . _ - + / @");
   }
   const auto found = static_cast<AccountKind>(kind - account_kind_names.begin());
   if (found == AccountKind::op &&

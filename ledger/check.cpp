@@ -24,7 +24,7 @@ struct Sum {
 };
 
 core::Error broken(std::string what) {
-  return {core::ErrorCode::internal, std::move(what), "the ledger must not be used any more", {}};
+  return {core::ErrorCode::internal, std::move(what), "the ledger must no longer be used", {}};
 }
 
 std::string sum_text(const Sum& sum) {
@@ -72,17 +72,17 @@ class Recount {
   Check count(std::uint32_t place) {
     const Record& record = books_[place];
     if (books_.find(record.id) != place) {
-      return broken("L6: the id of " + name_of(place) + " leads to another transfer");
+      return broken("L6: the ID of " + name_of(place) + " maps to another transfer");
     }
     if (record.time > ledger_.time() || (place > 0 && record.time < books_[place - 1].time)) {
-      return broken(name_of(place) + " has a time out of order");
+      return broken(name_of(place) + " has an out-of-order timestamp");
     }
     if (record.status != Status::booked) return {};
     if (record.kind == TransferKind::transfer) {
       post(record, record.amount);
     } else if (record.kind == TransferKind::pending) {
       if (pendings_[record.link].record != place) {
-        return broken(name_of(place) + " has the pending part of another");
+        return broken(name_of(place) + " has the pending record of another transfer");
       }
     } else if (record.kind == TransferKind::post || record.kind == TransferKind::void_) {
       const Pending& pending = pendings_[record.link];
@@ -136,7 +136,7 @@ class Recount {
   [[nodiscard]] Check check_resolver(const Pending& pending, bool right) const {
     if (right) return {};
     return broken("L4: " + name_of(pending.record) + " is " + std::string(name(pending.state)) +
-                  " by something else");
+                  " by an unrelated transfer");
   }
 
   [[nodiscard]] Check compare_accounts() const {
@@ -144,7 +144,8 @@ class Recount {
       const AccountId id = ledger_.names().at_place(i);
       const Account& kept = books_.account(id);
       const std::string name = "account '" + std::string(ledger_.names()[id]) + "'";
-      if (kept != accounts_[i]) return broken("the sums of " + name + " are not its transfers'");
+      if (kept != accounts_[i])
+        return broken("the sums of " + name + " do not match its transfers");
       Amount debits = 0;
       if (__builtin_add_overflow(kept.debits_posted, kept.debits_pending, &debits)) {
         return broken("L12: the debits of " + name + " overflow");
@@ -154,7 +155,7 @@ class Recount {
       }
       if (books_.is_closed(id) &&
           (kept.balance() != Balance{} || kept.debits_pending != 0 || kept.credits_pending != 0)) {
-        return broken(name + " is closed, and not empty");
+        return broken(name + " is closed but not empty");
       }
     }
     return {};
@@ -163,7 +164,7 @@ class Recount {
   [[nodiscard]] Check check_lists() const {
     if (pendings_.queued() != queued_) {
       return broken("L10: " + std::to_string(pendings_.queued()) + " of " +
-                    std::to_string(queued_) + " open timeouts are watched");
+                    std::to_string(queued_) + " open timeouts are tracked");
     }
     std::size_t listed = 0;
     for (std::uint32_t group = 0; group < pendings_.group_count(); ++group) {
@@ -173,13 +174,13 @@ class Recount {
         const Pending& pending = pendings_[at];
         if (pending.group != group || pending.state != PendingState::open ||
             pending.previous != previous || (previous != no_place && previous >= at)) {
-          return broken("L8: a group lists " + name_of(pending.record) + " wrongly");
+          return broken("L8: a group lists " + name_of(pending.record) + " incorrectly");
         }
         previous = at;
         ++listed;
       }
     }
-    if (listed != in_groups_) return broken("L8: a group misses an open pending transfer");
+    if (listed != in_groups_) return broken("L8: a group is missing an open pending transfer");
     return {};
   }
 
@@ -208,7 +209,7 @@ class Recount {
                     sum_text(credits_pending) + " are pending");
     }
     if (made != held_or_gone) {
-      return broken("L11: " + sum_text(made) + " were made, and " + sum_text(held_or_gone) +
+      return broken("L11: " + sum_text(made) + " were minted, but " + sum_text(held_or_gone) +
                     " are held or burned");
     }
     return {};

@@ -13,8 +13,8 @@ constexpr int decimal_places = 6;
 
 core::Error no_fixed(std::string_view text) {
   return {.code = core::ErrorCode::invalid_argument,
-          .message = "'" + std::string(text) + "' is no amount",
-          .hint = "write a number without a sign and with at most six decimals",
+          .message = "'" + std::string(text) + "' is not a valid amount",
+          .hint = "use an unsigned number with at most six decimals",
           .where = {}};
 }
 
@@ -57,8 +57,8 @@ core::Result<std::int64_t> fixed_from_double(double value) {
   // 2^63 millionths are 9.2e12; the comparison is false for what is not a number.
   if (!(value >= 0 && value < 9.2e12)) {
     return core::Error{.code = core::ErrorCode::invalid_argument,
-                       .message = "a usage of " + core::to_text(value),
-                       .hint = "usage is a number from 0 to 9.2e12",
+                       .message = "invalid usage " + core::to_text(value),
+                       .hint = "usage must be a number from 0 to 9.2e12",
                        .where = {}};
   }
   int exponent = 0;

@@ -60,14 +60,14 @@ core::Result<void> check_reports(const JobRecord& job, std::span<const ReplicaRe
   bool canonical_is_valid = !canonical.has_value();
   for (const ReplicaReport& report : reports) {
     if (!job.replicas.contains(report.replica)) {
-      return bad_report(job, report, "is about no replica that was assigned",
+      return bad_report(job, report, "refers to an unassigned replica",
                         "assign it before it starts");
     }
     if (reports.size() > 1 && std::exchange(seen[report.replica], true)) {
-      return bad_report(job, report, "comes twice", "report each replica once");
+      return bad_report(job, report, "is a duplicate", "report each replica once");
     }
     if (is_negative(report.usage)) {
-      return bad_report(job, report, "has a negative usage", "usage is zero or more");
+      return bad_report(job, report, "has a negative usage", "usage must be zero or more");
     }
     const bool valid = report.outcome == ReplicaOutcome::valid;
     canonical_is_valid = canonical_is_valid || (report.replica == canonical && valid);
@@ -75,8 +75,8 @@ core::Result<void> check_reports(const JobRecord& job, std::span<const ReplicaRe
   if (canonical_is_valid) return {};
   return core::make_error(ErrorCode::invalid_argument,
                           "the canonical replica " + text_of(*canonical) + " of job " +
-                              text_of(job.id()) + " is not among the valid ones",
-                          "name a valid replica, or none");
+                              text_of(job.id()) + " is not a valid replica",
+                          "specify a valid replica, or none");
 }
 
 void Charger::weigh_rewards(const JobRecord& job, bool explain) {

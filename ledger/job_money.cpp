@@ -36,7 +36,7 @@ core::Result<NodeMoney*> JobMoney::node(core::NodeId id, core::Time now) {
 
 core::Result<JobRecord*> JobMoney::job(core::JobId id) {
   if (JobRecord* const known = jobs_.find(id); known != nullptr) return known;
-  return core::make_error(core::ErrorCode::not_found, "no money is known of job " + text_of(id),
+  return core::make_error(core::ErrorCode::not_found, "no credit record for job " + text_of(id),
                           "submit the job first");
 }
 

@@ -20,8 +20,8 @@ core::Result<void> JobMoney::dispute(core::JobId id, AccountId by, core::Time no
     return core::make_error(
         ErrorCode::conflict,
         "job " + text_of(id) +
-            (current.dispute.has_value() ? " is in dispute" : " cannot be disputed now"),
-        "a verdict can be disputed once at a time, within its dispute window");
+            (current.dispute.has_value() ? " is already in dispute" : " cannot be disputed now"),
+        "a verdict can have one dispute at a time, within its dispute window");
   }
   Step step(*this, current);
   Dispute& dispute = current.dispute.emplace();
@@ -49,7 +49,7 @@ core::Result<void> JobMoney::resolve_dispute(core::JobId id, bool upheld, const 
   if (!current.dispute.has_value() || now >= current.dispute->deadline) {
     return core::make_error(
         ErrorCode::conflict, "job " + text_of(id) + " is not in dispute",
-        "a dispute that nobody decides in time is over, and the verdict stands");
+        "a dispute that is not resolved in time expires, and the verdict stands");
   }
   AccountId arbiter{};
   if (cost.arbiter.has_value()) {

@@ -9,10 +9,9 @@ core::Result<void> JobMoney::forfeit(core::JobId id, core::ReplicaId replica, co
   JobRecord& current = **found;
   const auto known = current.replicas.find(replica);
   if (known == current.replicas.end()) {
-    return core::make_error(
-        core::ErrorCode::not_found,
-        "no replica " + text_of(replica) + " of job " + text_of(id) + " is known",
-        "assign it before it starts");
+    return core::make_error(core::ErrorCode::not_found,
+                            "unknown replica " + text_of(replica) + " of job " + text_of(id),
+                            "assign it before it starts");
   }
   Step step(*this, current);
   ReplicaMoney& money = known->second;

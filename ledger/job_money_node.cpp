@@ -53,9 +53,10 @@ void JobMoney::void_reward(RewardHandle handle) {
 core::Result<void> JobMoney::convict(core::NodeId id, core::JobId job, core::ReplicaId replica,
                                      std::uint32_t share, core::Time now) {
   if (share > basis_points) {
-    return core::make_error(ErrorCode::invalid_argument,
-                            "a slash of " + std::to_string(share) + " basis points of the stake",
-                            "it is a part of the stake, from 0 to 10000 basis points");
+    return core::make_error(
+        ErrorCode::invalid_argument,
+        "invalid slash of " + std::to_string(share) + " basis points of the stake",
+        "a slash must be from 0 to 10000 basis points of the stake");
   }
   if (const auto opened = house(now); !opened) return opened.error();
   const auto found = node(id, now);
@@ -99,10 +100,9 @@ core::Result<void> JobMoney::vest(core::JobId id, core::ReplicaId replica, core:
   JobRecord& record = **found;
   const auto money = record.replicas.find(replica);
   if (money == record.replicas.end()) {
-    return core::make_error(
-        ErrorCode::not_found,
-        "no replica " + text_of(replica) + " of job " + text_of(id) + " is known",
-        "assign it before it starts");
+    return core::make_error(ErrorCode::not_found,
+                            "unknown replica " + text_of(replica) + " of job " + text_of(id),
+                            "assign it before it starts");
   }
   // The word stands, whatever order it and the booking of the reward come in.
   money->second.vouched = true;

@@ -68,9 +68,9 @@ core::Result<void> JobMoney::check_revision(const JobRecord& job, const Verdict&
     if (money.report.has_value() == reported) continue;
     return core::make_error(ErrorCode::invalid_argument,
                             "the revised verdict on job " + text_of(job.id()) +
-                                (reported ? " reports the open replica " : " leaves out replica ") +
+                                (reported ? " reports the open replica " : " omits replica ") +
                                 text_of(replica),
-                            "report those replicas that have ended, each of them");
+                            "report all replicas that have ended, and no others");
   }
   return {};
 }

@@ -158,13 +158,13 @@ core::Result<void> JobMoney::settle(core::JobId id, const Verdict& verdict, core
   JobRecord& current = **found;
   if (current.verdict.has_value()) {
     if (current.has_verdict(verdict)) return {};
-    return core::make_error(ErrorCode::conflict, "job " + text_of(id) + " has a verdict",
-                            "revise it, if it was wrong");
+    return core::make_error(ErrorCode::conflict, "job " + text_of(id) + " already has a verdict",
+                            "revise the verdict if it was wrong");
   }
   if (verdict.reports.empty() && current.replicas.empty()) return cancel(id, now);
   if (current.state == State::dropped) {
     return core::make_error(ErrorCode::conflict, "job " + text_of(id) + " was dropped",
-                            "its money went back; there is nothing to settle");
+                            "its credits were refunded; there is nothing to settle");
   }
   if (auto status = check_reports(current, verdict.reports, verdict.canonical); !status) {
     return status;
@@ -196,8 +196,8 @@ core::Result<void> JobMoney::finish(core::JobId id, const ReplicaReport& report,
     if (*known == report) return {};
     return core::make_error(ErrorCode::conflict,
                             "replica " + text_of(report.replica) + " of job " + text_of(id) +
-                                " was reported as " + std::string(name(known->outcome)),
-                            "revise the verdict, if it was wrong");
+                                " was already reported as " + std::string(name(known->outcome)),
+                            "revise the verdict if it was wrong");
   }
   Step step(*this, current);
   known = report;

@@ -29,7 +29,7 @@ core::Result<void> JobMoney::open_stream(core::JobId id, core::ReplicaId replica
     return core::make_error(
         ErrorCode::conflict,
         "replica " + text_of(replica) + " of job " + text_of(id) + " cannot stream",
-        "streams are agreed on at submission, for replicas that were assigned");
+        "a stream must be requested at submission, and requires an assigned replica");
   }
   if (money->second.stream.has_value()) return {};
   Step step(*this, current);

@@ -18,11 +18,11 @@ core::Result<void> JobMoney::pledge(const JobTerms& terms, JobRecord& record) {
     const Amount left = bank_.available(pledge.account);
     if (sum > left) {
       return core::make_error(ErrorCode::refused,
-                              "a bounty of " + to_decimal(pledge.amount) +
+                              "the bounty of " + to_decimal(pledge.amount) +
                                   " micro-credits for job " + text_of(record.id()) +
-                                  " from an account that has " +
+                                  " exceeds the account's available balance of " +
                                   to_decimal(left - std::min(left, sum - pledge.amount)),
-                              "pay into the account first, or offer less");
+                              "add credits to the account, or lower the bounty");
     }
     const TransferId id = record.key(MoneyKind::pledge, i);
     draft_.reserve(id, pledge.account, record.escrow, pledge.amount, Reason::bounty, {},
@@ -71,8 +71,8 @@ core::Result<void> JobMoney::submit(const JobTerms& terms, core::Time now) {
   if (const JobRecord* const known = find(id); known != nullptr) {
     if (known->is_of(terms)) return {};
     return core::make_error(ErrorCode::conflict,
-                            "job " + text_of(id) + " was submitted before, with other terms",
-                            "give the job a number of its own");
+                            "job " + text_of(id) + " was already submitted with different terms",
+                            "use a unique job ID");
   }
   const auto quoted = quote(terms);
   if (!quoted) return quoted.error();
@@ -129,8 +129,8 @@ core::Result<void> JobMoney::lock_stake(const JobRecord& job, core::ReplicaId re
   if (free < amount) {
     return core::make_error(ErrorCode::refused,
                             "node " + text_of(node.id()) + " has a free stake of " +
-                                to_decimal(free) + " micro-credits, job " + text_of(job.id()) +
-                                " wants " + to_decimal(amount),
+                                to_decimal(free) + " micro-credits, but job " + text_of(job.id()) +
+                                " requires " + to_decimal(amount),
                             "raise the stake, or wait until other jobs of the node are decided");
   }
   const TransferId lock = job.key(MoneyKind::lock, replica.value);
@@ -144,9 +144,10 @@ core::Result<void> JobMoney::lock_stake(const JobRecord& job, core::ReplicaId re
 core::Result<void> JobMoney::assign(core::JobId id, core::ReplicaId replica, core::NodeId node_id,
                                     core::Time now) {
   if (replica.value >= bounty_bit) {
-    return core::make_error(ErrorCode::invalid_argument,
-                            "replica " + text_of(replica) + " of job " + text_of(id),
-                            "number replicas below " + std::to_string(bounty_bit));
+    return core::make_error(
+        ErrorCode::invalid_argument,
+        "replica ID " + text_of(replica) + " of job " + text_of(id) + " is out of range",
+        "use replica IDs below " + std::to_string(bounty_bit));
   }
   if (const auto opened = house(now); !opened) return opened.error();
   const auto found = job(id);
@@ -157,23 +158,23 @@ core::Result<void> JobMoney::assign(core::JobId id, core::ReplicaId replica, cor
     if (known->second.node == node_id) return {};
     return core::make_error(ErrorCode::conflict,
                             "replica " + text_of(replica) + " of job " + text_of(id) +
-                                " was assigned to node " + text_of(known->second.node),
-                            "give each replica a number of its own");
+                                " is already assigned to node " + text_of(known->second.node),
+                            "use a unique ID for each replica");
   }
   if (current.state != State::held && current.state != State::running) {
     return core::make_error(ErrorCode::conflict,
                             "job " + text_of(id) + " is decided or was dropped",
-                            "start no more replicas of it");
+                            "do not start more replicas of this job");
   }
   if (now >= current.hold_end) {
     return core::make_error(ErrorCode::refused, "the hold of job " + text_of(id) + " has expired",
-                            "submit the job anew");
+                            "submit the job again");
   }
   if (current.replicas.size() >= current.terms->max_replicas) {
     return core::make_error(ErrorCode::refused,
-                            "job " + text_of(id) + " has had its " +
+                            "job " + text_of(id) + " has reached its limit of " +
                                 std::to_string(current.replicas.size()) + " replicas",
-                            "the hold covers no more; allow more at submission");
+                            "the hold covers no more replicas; raise the limit at submission");
   }
   const auto found_node = node(node_id, now);
   if (!found_node) return found_node.error();
@@ -197,7 +198,7 @@ core::Result<void> JobMoney::cancel(core::JobId id, core::Time now) {
   if (current.state == State::dropped) return {};
   if (current.state != State::held) {
     return core::make_error(ErrorCode::conflict, "job " + text_of(id) + " has started",
-                            "settle it, with replicas that were cancelled");
+                            "settle it and report its replicas as cancelled");
   }
   Step step(*this, current);
   const bool expired = now >= current.hold_end;  // then the ledger has given all back by itself

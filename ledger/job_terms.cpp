@@ -20,39 +20,40 @@ core::Result<void> check_times(const JobTerms& terms) {
                    terms.vesting.dispute_window, terms.vesting.longest});
   if (low >= core::Duration{} && high <= longest) return {};
   const core::Duration bad = low < core::Duration{} ? low : high;
-  return wrong("the job's contract has a time of " + std::to_string(bad.count()) + " us",
-               "times are not negative and at most a century");
+  return wrong(
+      "the job's contract has an invalid duration of " + std::to_string(bad.count()) + " us",
+      "durations must be from zero to 100 years");
 }
 
 core::Result<void> check_stream(const JobTerms& terms) {
   if (terms.stream == StreamMode::none) return {};
   const auto rate = terms.price->stream_rate();
   if (rate.has_value()) return check(*rate);
-  return wrong("price policy '" + std::string(terms.price->name()) + "' posts no price per second",
-               "stream under posted_stream, or do not stream");
+  return wrong("price policy '" + std::string(terms.price->name()) + "' has no price per second",
+               "use posted_stream, or disable streaming");
 }
 
 core::Result<void> check_terms(const JobTerms& terms) {
   if (terms.price == nullptr || terms.reward == nullptr) {
-    return wrong("a job without a price or a reward policy", "name one of each");
+    return wrong("the job has no price policy or no reward policy", "specify one of each");
   }
-  if (terms.max_replicas == 0) return wrong("a job of no replicas", "allow at least one");
+  if (terms.max_replicas == 0) return wrong("the job allows no replicas", "allow at least one");
   if (terms.limits.empty()) {
-    return wrong("a job without limits", "say what a replica may use at most on each tier");
+    return wrong("the job has no limits", "specify the maximum usage of a replica on each tier");
   }
   if (terms.fee > basis_points) {
-    return wrong("a fee of " + std::to_string(terms.fee) + " basis points",
-                 "a fee is a part of the charge, from 0 to 10000 basis points");
+    return wrong("invalid fee of " + std::to_string(terms.fee) + " basis points",
+                 "a fee must be from 0 to 10000 basis points of the charge");
   }
   for (const PriceView& view : terms.limits) {
     if (is_negative(view.usage) || view.work < 0) {
-      return wrong("a limit of the job is negative", "usage and work are zero or more");
+      return wrong("a limit of the job is negative", "usage and work must be zero or more");
     }
   }
   if (terms.vesting.by_word && terms.vesting.vest_jobs != 0) {
-    return wrong("rewards that vest by the validator's word and after " +
+    return wrong("rewards cannot vest both on the validator's confirmation and after " +
                      std::to_string(terms.vesting.vest_jobs) + " further results",
-                 "wait for one of the two: with by_word, vest_jobs is 0");
+                 "choose one: with by_word, vest_jobs must be 0");
   }
   if (auto status = check(terms.refunds); !status) return status;
   if (auto status = check_times(terms); !status) return status;
@@ -76,9 +77,9 @@ core::Result<Quote> quote(const JobTerms& terms) {
   }
   if (!in_range) {
     return core::Error{.code = core::ErrorCode::limit_exceeded,
-                       .message = "a price of " + to_decimal(quote.most) +
-                                  " micro-credits for a replica, or a reserve or bounty",
-                       .hint = "amounts of a job stay below " + to_decimal(price_limit),
+                       .message = "the amount of " + to_decimal(quote.most) +
+                                  " micro-credits for a replica, reserve or bounty is too large",
+                       .hint = "the amounts of a job must be below " + to_decimal(price_limit),
                        .where = {}};
   }
   quote.job = quote.most * terms.max_replicas + terms.arbitration_reserve;

@@ -71,7 +71,7 @@ Result<void> KeyRegistry::check_place(std::uint64_t index) const {
   return core::make_error(
       ErrorCode::conflict,
       "record " + std::to_string(index) + " comes after record " + std::to_string(next_index_ - 1),
-      "records are taken in the order of the log");
+      "records must be applied in log order");
 }
 
 Result<void> KeyRegistry::check_voucher(std::uint64_t index, const KeyAdd& record) const {
@@ -87,36 +87,37 @@ Result<void> KeyRegistry::add(std::uint64_t index, const KeyAdd& record) {
   if (auto in_order = check_place(index); !in_order) return in_order;
   if (!is_valid_identity(record.identity)) {
     return core::make_error(ErrorCode::invalid_argument,
-                            "the identity of a key is empty or not a name",
+                            "the identity of a key is empty or invalid",
                             "use a URI of at most 1024 bytes");
   }
   if (const auto known = keys_.find(record.key); known != keys_.end()) {
     return core::make_error(
         ErrorCode::conflict,
-        short_name(record.key) + " belongs to '" + known->second.identity + "' already",
-        "a key is enrolled once; make a new one");
+        short_name(record.key) + " already belongs to '" + known->second.identity + "'",
+        "a key can be enrolled only once; generate a new key");
   }
   if (record.key == registrar_) {
-    return core::make_error(ErrorCode::refused, short_name(record.key) + " is the registrar's",
-                            "every identity has keys of its own");
+    return core::make_error(ErrorCode::refused,
+                            short_name(record.key) + " belongs to the registrar",
+                            "each identity must have its own keys");
   }
   if (!scheme_.may_enroll(record.key)) {
     return core::make_error(ErrorCode::refused,
-                            short_name(record.key) + " is not a sound public key",
-                            "make a new key");
+                            short_name(record.key) + " is not a valid public key",
+                            "generate a new key");
   }
   if (auto vouched = check_voucher(index, record); !vouched) return vouched;
   const std::vector<std::uint8_t> message = key_add_message(origin_, record);
   if (!scheme_.verify(record.key, message, record.by_key)) {
     return core::make_error(ErrorCode::refused,
-                            "the signature of the new " + short_name(record.key) + " is wrong",
-                            "the new key signs its own enrolment");
+                            "the signature of the new " + short_name(record.key) + " is invalid",
+                            "the new key must sign its own enrolment");
   }
   if (!scheme_.verify(record.voucher, message, record.by_voucher)) {
     return core::make_error(
         ErrorCode::refused,
-        "the signature of the voucher, " + short_name(record.voucher) + ", is wrong",
-        "an earlier key of the identity, or the registrar's, signs as well");
+        "the signature of the voucher, " + short_name(record.voucher) + ", is invalid",
+        "an earlier key of the identity, or the registrar's key, must also sign");
   }
   keys_.emplace(record.key, Period{.identity = record.identity,
                                    .from = index,
@@ -130,9 +131,9 @@ Result<void> KeyRegistry::check_signer(std::uint64_t index, const KeyRevoke& rec
   if (record.signer == registrar_) return {};
   if (record.from < index) {
     return core::make_error(ErrorCode::refused,
-                            "a revocation from entry " + std::to_string(record.from) +
-                                " on is recorded only at entry " + std::to_string(index),
-                            "only the registrar may revoke a key for the past");
+                            "a revocation effective from entry " + std::to_string(record.from) +
+                                " is recorded later, at entry " + std::to_string(index),
+                            "only the registrar may revoke a key retroactively");
   }
   return check(record.identity, record.signer, index);
 }
@@ -148,7 +149,7 @@ Result<void> KeyRegistry::revoke(std::uint64_t index, const KeyRevoke& record) {
   if (!scheme_.verify(record.signer, key_revoke_message(origin_, record), record.by_signer)) {
     return core::make_error(
         ErrorCode::refused,
-        "the signature of the revocation by " + short_name(record.signer) + " is wrong", "");
+        "the signature of the revocation by " + short_name(record.signer) + " is invalid", "");
   }
   std::optional<std::uint64_t>& until = found->second.until;
   until = until ? std::min(*until, record.from) : record.from;
@@ -165,7 +166,8 @@ Result<void> KeyRegistry::check(std::string_view identity, const KeyBytes& key,
     const auto found = keys_.find(at);
     if (found == keys_.end() || found->second.identity != identity) {
       return core::make_error(
-          ErrorCode::refused, short_name(at) + " is not one of '" + std::string(identity) + "'",
+          ErrorCode::refused,
+          short_name(at) + " does not belong to '" + std::string(identity) + "'",
           found == keys_.end() ? "it was never enrolled"
                                : "it belongs to '" + found->second.identity + "'");
     }
@@ -175,12 +177,12 @@ Result<void> KeyRegistry::check(std::string_view identity, const KeyBytes& key,
     if (when < period.from) {
       return core::make_error(ErrorCode::refused,
                               subject + " was not yet enrolled at entry " + std::to_string(when),
-                              "it counts from entry " + std::to_string(period.from) + " on");
+                              "it is valid from entry " + std::to_string(period.from));
     }
     if (period.until && when >= *period.until) {
       return core::make_error(ErrorCode::refused,
                               subject + " was revoked from entry " + std::to_string(*period.until) +
-                                  " on, and is used at entry " + std::to_string(when),
+                                  ", but is used at entry " + std::to_string(when),
                               "");
     }
     at = period.voucher;

@@ -59,7 +59,7 @@ std::size_t Ledger::expire(core::Time now) {
 }
 
 core::Result<void> Ledger::found(const Genesis& genesis, core::Time now) {
-  if (!empty_) return conflict("the ledger has entries already", "found a new one");
+  if (!empty_) return conflict("the ledger already has entries", "initialize a new ledger");
   append(advance(now), genesis);
   return {};
 }
@@ -67,7 +67,8 @@ core::Result<void> Ledger::found(const Genesis& genesis, core::Time now) {
 core::Result<AccountId> Ledger::open(std::string_view name, core::Time now) {
   if (const auto known = names().find(name)) {
     if (!books_.is_closed(*known)) return *known;
-    return conflict(quoted(name) + " is closed", "a closed account stays so; take another name");
+    return conflict(quoted(name) + " is closed",
+                    "a closed account cannot be reopened; use another name");
   }
   const auto parts = parse_account_name(name);
   if (!parts) return parts.error();
@@ -80,7 +81,7 @@ core::Result<AccountId> Ledger::open(std::string_view name, core::Time now) {
 core::Result<void> Ledger::close(AccountId account, core::Time now) {
   if (!names().contains(account)) {
     return core::Error{core::ErrorCode::not_found,
-                       "account number " + std::to_string(account.value) + " does not exist",
+                       "account ID " + std::to_string(account.value) + " does not exist",
                        "open it first",
                        {}};
   }
@@ -92,7 +93,7 @@ core::Result<void> Ledger::close(AccountId account, core::Time now) {
                     "post or void them first");
   }
   if (sums.balance() != Balance{}) {
-    return conflict(quoted(names()[account]) + " has " + to_decimal(sums.balance()),
+    return conflict(quoted(names()[account]) + " has a balance of " + to_decimal(sums.balance()),
                     "transfer its balance first");
   }
   books_.close_account(account);

@@ -8,9 +8,10 @@ namespace nexa::ledger {
 
 core::Result<void> LedgerBank::book(std::span<const Transfer> chain, core::Time now) {
   if (chain.size() > largest_batch) {
-    return core::make_error(core::ErrorCode::limit_exceeded,
-                            "a group of " + std::to_string(chain.size()) + " transfers",
-                            "a batch has at most " + std::to_string(largest_batch));
+    return core::make_error(
+        core::ErrorCode::limit_exceeded,
+        "a group of " + std::to_string(chain.size()) + " transfers is too large",
+        "the maximum batch size is " + std::to_string(largest_batch));
   }
   const std::span<const Status> statuses = ledger_.book(chain, now);
   if (std::all_of(statuses.begin(), statuses.end(), is_done)) return {};

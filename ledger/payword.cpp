@@ -66,27 +66,27 @@ core::Result<std::uint64_t> PayWordMeter::accept(std::uint64_t n, const Digest& 
     return core::make_error(
         ErrorCode::conflict,
         "tick " + std::to_string(n) + " comes after tick " + std::to_string(known_),
-        "the later word pays for all ticks before it");
+        "a later payword covers all earlier ticks");
   }
   if (n > ticks_) {
     return core::make_error(ErrorCode::limit_exceeded,
-                            "tick " + std::to_string(n) + " is beyond the chain",
+                            "tick " + std::to_string(n) + " is beyond the end of the chain",
                             "the stream was opened for " + std::to_string(ticks_) + " ticks");
   }
   const std::uint64_t gap = n - known_;
   if (gap > max_gap_) {
     return core::make_error(ErrorCode::limit_exceeded,
                             "tick " + std::to_string(n) + " is " + std::to_string(gap) +
-                                " ticks after the last one known",
+                                " ticks after the last known tick",
                             "at most " + std::to_string(max_gap_) + " are accepted at once");
   }
   Digest at = word;
   for (std::uint64_t i = 0; i < gap; ++i) at = payword_before(sha256_, at);
   if (at != word_) {
     return core::make_error(ErrorCode::refused,
-                            "the word of tick " + std::to_string(n) +
-                                " does not lead to the word of tick " + std::to_string(known_),
-                            "it is of another stream, or was made up");
+                            "the payword of tick " + std::to_string(n) +
+                                " does not hash to the payword of tick " + std::to_string(known_),
+                            "it belongs to another stream, or is forged");
   }
   known_ = n;
   word_ = word;

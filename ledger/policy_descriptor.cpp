@@ -20,7 +20,7 @@ core::Result<const PolicyDescriptor*> find(std::string_view component, Kind kind
   }
   const bool other = policy != nullptr;
   return core::Error{.code = core::ErrorCode::invalid_argument,
-                     .message = other ? "'" + std::string(name) + "' is no " + word + " policy"
+                     .message = other ? "'" + std::string(name) + "' is not a " + word + " policy"
                                       : "unknown " + word + " policy '" + std::string(name) + "'",
                      .hint = core::suggestion(name, known),
                      .where = {}};

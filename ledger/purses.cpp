@@ -54,8 +54,8 @@ core::Result<Purses> plan_purses(std::span<const AccountId> accounts, Amount nee
                   accounts[i]) != accounts.begin() + static_cast<std::ptrdiff_t>(i)) {
       return core::Error{.code = core::ErrorCode::invalid_argument,
                          .message = "account " + std::to_string(accounts[i].value) +
-                                    " is named twice among the purses",
-                         .hint = "name each purse once, in the order in which they pay",
+                                    " is listed twice among the paying accounts",
+                         .hint = "list each account once, in payment order",
                          .where = {}};
     }
     const Amount share = std::min(missing, available[i]);
@@ -64,8 +64,9 @@ core::Result<Purses> plan_purses(std::span<const AccountId> accounts, Amount nee
   }
   if (missing == 0) return purses;
   return core::Error{.code = core::ErrorCode::refused,
-                     .message = "the purses have " + to_decimal(need - missing) + " of " +
-                                to_decimal(need) + " micro-credits",
+                     .message = "insufficient credits: the paying accounts have " +
+                                to_decimal(need - missing) + " of " + to_decimal(need) +
+                                " micro-credits",
                      .hint = "add credits or a sponsor, or lower the limits of the job",
                      .where = {}};
 }

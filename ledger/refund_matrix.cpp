@@ -28,8 +28,8 @@ core::Result<void> check(const RefundRules& rules) {
   const std::uint32_t most = std::max({rules.late, rules.not_needed, rules.inconclusive});
   if (most <= basis_points) return {};
   return core::Error{.code = core::ErrorCode::invalid_argument,
-                     .message = "a charge of " + std::to_string(most) + " basis points",
-                     .hint = "charges are parts of the price, from 0 to 10000 basis points",
+                     .message = "invalid charge of " + std::to_string(most) + " basis points",
+                     .hint = "a charge must be from 0 to 10000 basis points of the price",
                      .where = {}};
 }
 

@@ -21,23 +21,24 @@ std::string at(core::Time time) {
 }
 
 constexpr std::string_view other_books =
-    "the journal was changed, or is the continuation of other books";
+    "the journal was modified, or continues a different ledger";
 
 }  // namespace
 
 core::Result<void> Ledger::check_time(const Entry& entry) const {
   if (entry.time < time_) {
-    return corrupt("an entry of " + at(entry.time) + " follows one of " + at(time_),
-                   "time never goes back in a journal");
+    return corrupt("an entry at " + at(entry.time) + " follows an entry at " + at(time_),
+                   "timestamps in a journal must not decrease");
   }
   if (entry.time > core::never) {
-    return corrupt("an entry has the time " + at(entry.time), "the latest is " + at(core::never));
+    return corrupt("an entry has the invalid time " + at(entry.time),
+                   "the maximum is " + at(core::never));
   }
   if (next_expiry() <= entry.time && next_expiry() != core::never &&
       !std::holds_alternative<PendingExpired>(entry.body)) {
-    return corrupt("a pending transfer was due at " + at(next_expiry()) + ", before an entry of " +
+    return corrupt("a pending transfer was due at " + at(next_expiry()) + ", before an entry at " +
                        at(entry.time),
-                   "an entry of its expiry is missing");
+                   "its expiry entry is missing");
   }
   return {};
 }
@@ -47,8 +48,8 @@ core::Result<void> Ledger::replay(const Entry& entry) {
   if (const auto checked = check_time(entry); !checked) return checked.error();
   if (!chain_.empty()) {
     if (!std::holds_alternative<Transfer>(entry.body) || entry.time != chain_time_) {
-      return corrupt("a chain of " + std::to_string(chain_.size()) + " transfers has no end",
-                     "the entries of a chain follow each other");
+      return corrupt("a chain of " + std::to_string(chain_.size()) + " transfers is incomplete",
+                     "the entries of a chain must be consecutive");
     }
   }
   return std::visit([&](const auto& body) { return replay_body(body, entry.time); }, entry.body);
@@ -84,7 +85,7 @@ core::Result<void> Ledger::replay_body(const Transfer& transfer, core::Time time
 
 core::Result<void> Ledger::replay_body(const AccountOpened& opened, core::Time time) {
   if (names().find(opened.name)) {
-    return corrupt("account '" + opened.name + "' was opened before", std::string(other_books));
+    return corrupt("account '" + opened.name + "' was already opened", std::string(other_books));
   }
   const auto account = replay_account(opened.name, time);
   if (!account) return account.error();
@@ -93,7 +94,7 @@ core::Result<void> Ledger::replay_body(const AccountOpened& opened, core::Time t
 
 core::Result<void> Ledger::replay_body(const AccountClosed& closed, core::Time time) {
   if (names().contains(closed.account) && books_.is_closed(closed.account)) {
-    return corrupt("account '" + std::string(names()[closed.account]) + "' was closed before",
+    return corrupt("account '" + std::string(names()[closed.account]) + "' was already closed",
                    std::string(other_books));
   }
   if (const auto done = close(closed.account, time); !done) {
@@ -106,8 +107,8 @@ core::Result<void> Ledger::replay_body(const TransferFailed& failure, core::Time
   if (books_.find(failure.id) != no_place || !is_sticky(failure.status) ||
       failure.id == TransferId{}) {
     return corrupt(quoted(failure.id) + " cannot have failed: " +
-                       (is_sticky(failure.status) ? "its id is in the books"
-                                                  : "such a failure is not remembered"),
+                       (is_sticky(failure.status) ? "its ID is already in the ledger"
+                                                  : "failures of this kind are not recorded"),
                    std::string(other_books));
   }
   books_.reserve(1);
@@ -119,21 +120,21 @@ core::Result<void> Ledger::replay_body(const PendingExpired& expired, core::Time
   const std::uint32_t place = books_.find(expired.pending);
   if (next_expiry() != time || place == no_place) {
     return corrupt(quoted(expired.pending) + " was not due at " + at(time),
-                   "a pending transfer expires at its time of booking and its timeout");
+                   "a pending transfer expires at its booking time plus its timeout");
   }
   const std::uint32_t pending = books_.expire_next();
   books_.tidy();
   append(time, expired);
   if (books_.pendings()[pending].record != place) {
-    return corrupt(quoted(expired.pending) + " was not the first that was due at " + at(time),
-                   "pending transfers expire in the order of their time, then of booking");
+    return corrupt(quoted(expired.pending) + " was not the first transfer due at " + at(time),
+                   "pending transfers expire in order of expiry time, then of booking");
   }
   return {};
 }
 
 core::Result<void> Ledger::replay_body(const Genesis& genesis, core::Time time) {
   const auto done = found(genesis, time);
-  if (!done) return corrupt(done.error().message, "the genesis is the first entry and no other");
+  if (!done) return corrupt(done.error().message, "only the first entry may be a genesis entry");
   return {};
 }
 

@@ -16,11 +16,12 @@ Amount unsigned_of(std::int64_t value) {
 
 core::Result<void> check(const StreamRate& rate) {
   if (rate.micro_credits >= 0 && rate.seconds >= 1) return {};
-  return core::Error{.code = core::ErrorCode::invalid_argument,
-                     .message = "a stream of " + std::to_string(rate.micro_credits) +
-                                " micro-credits in " + std::to_string(rate.seconds) + " seconds",
-                     .hint = "a rate is not negative and its time at least one second",
-                     .where = {}};
+  return core::Error{
+      .code = core::ErrorCode::invalid_argument,
+      .message = "invalid stream rate of " + std::to_string(rate.micro_credits) +
+                 " micro-credits in " + std::to_string(rate.seconds) + " seconds",
+      .hint = "the rate must not be negative, and its period must be at least one second",
+      .where = {}};
 }
 
 Amount due(Amount most, const StreamRate& rate, core::Duration elapsed) {

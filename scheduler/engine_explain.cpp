@@ -129,9 +129,9 @@ std::string to_text(const Explanation& explanation, core::Time now) {
     return std::to_string(d.count() / 1'000'000) + " s";
   };
   std::string text = "job " + std::to_string(explanation.job.value);
-  if (explanation.state == ExplainedState::unknown) return text + " is not known\n";
+  if (explanation.state == ExplainedState::unknown) return text + " is unknown\n";
   if (explanation.state == ExplainedState::running) return text + " is running\n";
-  text += " is waiting since " + seconds(now - explanation.since) + " - position " +
+  text += " has been waiting for " + seconds(now - explanation.since) + " - position " +
           std::to_string(explanation.position) + " of " + std::to_string(explanation.queue_length) +
           "\n  " + std::string(info(explanation.decisive).sentence) + "\n  needs " +
           std::to_string(explanation.slots_needed) + " slots; " +

@@ -66,7 +66,7 @@ class ExpressionParser {
     steps_.clear();
     read_sum();
     skip_spaces();
-    if (at_ != text_.size()) fail("an operator or the end");
+    if (at_ != text_.size()) fail("an operator or the end of the formula");
     if (error_) return *error_;
     Expression expression;
     expression.text_ = text_;
@@ -187,7 +187,7 @@ class ExpressionParser {
 
   bool is_too_deep() {
     if (depth_ < deepest_stack && on_stack_ <= deepest_stack) return error_.has_value();
-    fail("fewer parentheses and signs within each other");
+    fail("fewer levels of nested parentheses and signs");
     return true;
   }
 
@@ -205,8 +205,8 @@ class ExpressionParser {
   void fail(const std::string& expected) {
     skip_spaces();
     const std::string found =
-        at_ < text_.size() ? "'" + std::string(text_.substr(at_, 1)) + "'" : "its end";
-    keep(at_, "has " + found, "expected " + expected);
+        at_ < text_.size() ? "'" + std::string(text_.substr(at_, 1)) + "'" : "end";
+    keep(at_, "has an unexpected " + found, "expected " + expected);
   }
 
   void fail_at(std::size_t at, std::string_view what, std::string_view word,

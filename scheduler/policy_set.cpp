@@ -55,7 +55,7 @@ core::Result<void> set_once(std::shared_ptr<const Policy>& role,
                             std::string_view name) {
   if (role != nullptr) {
     return invalid("'" + std::string(name) + "' is a second " + std::string(what) + " policy",
-                   "name at most one " + std::string(what) + " policy");
+                   "specify at most one " + std::string(what) + " policy");
   }
   role = std::move(policy);
   return {};

@@ -11,9 +11,9 @@ constexpr Wakes anything = release | Wakes::queue_change | Wakes::time;
 
 // In the order of the enumeration.
 constexpr std::array<RejectInfo, reject_code_count> table{{
-    {"none", "nothing stands in the way", false, Wakes::nothing},
-    {"wrong_tier", "the tier is not among those that the job may run on", true, Wakes::node_change},
-    {"wrong_gpu_type", "the GPUs are of another type", true, Wakes::node_change},
+    {"none", "nothing blocks the job", false, Wakes::nothing},
+    {"wrong_tier", "the job does not allow this tier", true, Wakes::node_change},
+    {"wrong_gpu_type", "the GPU type does not match", true, Wakes::node_change},
     {"too_few_cores_per_node", "a node has fewer cores than one slot needs", true,
      Wakes::node_change},
     {"too_few_gpus_per_node", "a node has fewer GPUs than one slot needs", true,
@@ -25,25 +25,26 @@ constexpr std::array<RejectInfo, reject_code_count> table{{
      Wakes::node_change},
     {"cores_busy", "too few cores are free", false, release},
     {"gpus_busy", "too few GPUs are free", false, release},
-    {"memory_busy", "too little memory is free next to the free cores", false, release},
+    {"memory_busy", "too little memory is free on nodes with free cores", false, release},
     {"no_idle_node", "no node is completely idle", false, release},
     {"node_offline", "nodes are draining or down", false, Wakes::node_change},
     {"behind_earlier_job", "an earlier job in the queue has to start first", false, anything},
     {"would_delay_head", "starting it now would delay the first job in the queue", false, anything},
-    {"reserved_for_later", "the plan holds a later start for it", false, anything},
+    {"reserved_for_later", "the job has a reservation for a later start", false, anything},
     {"refused_by_host", "the host refused the last attempt to start it", false, anything},
-    {"wrong_host_class", "results of these nodes cannot be compared bit by bit with those wanted",
-     true, Wakes::node_change},
-    {"too_little_trust", "the nodes are trusted less than the job demands", true,
+    {"wrong_host_class",
+     "results of these nodes are not bitwise comparable with the required host class", true,
      Wakes::node_change},
-    {"kept_apart", "the job has to keep away from their owner, site or rack, or from the node",
-     true, Wakes::node_change},
-    {"too_few_domains", "too few nodes are outside of the fault domains that the job has to avoid",
-     true, Wakes::node_change,
-     "ask for fewer replicas, for distinct machines instead of owners, racks or sites, or for more "
+    {"too_little_trust", "the nodes are below the trust level that the job requires", true,
+     Wakes::node_change},
+    {"kept_apart", "the job must avoid these nodes or their owner, site or rack", true,
+     Wakes::node_change},
+    {"too_few_domains", "too few nodes are outside the fault domains that the job must avoid", true,
+     Wakes::node_change,
+     "request fewer replicas, distinct machines instead of owners, racks or sites, or more "
      "tiers"},
-    {"separation", "what is free belongs to fault domains that the job has to avoid", false,
-     release, "it starts as soon as other owners, sites, racks or nodes have room"},
+    {"separation", "the free resources are in fault domains that the job must avoid", false,
+     release, "the job starts when other owners, sites, racks or nodes have free resources"},
 }};
 
 }  // namespace

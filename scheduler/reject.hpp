@@ -61,7 +61,7 @@ struct WakesInfo {
 };
 inline constexpr std::array<WakesInfo, 4> wakes_kinds{{
     {Wakes::replica_end, "replica_end", "a running job ends"},
-    {Wakes::node_change, "node_change", "nodes come or change"},
+    {Wakes::node_change, "node_change", "nodes join or change"},
     {Wakes::queue_change, "queue_change", "the queue changes"},
     {Wakes::time, "time", "time passes"},
 }};

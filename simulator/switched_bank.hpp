@@ -27,8 +27,8 @@ class SwitchedBank final : public ledger::Bank {
  private:
   static core::Error away() {
     return {.code = core::ErrorCode::io,
-            .message = "the ledger does not answer",
-            .hint = "try again when it is back",
+            .message = "the ledger is not responding",
+            .hint = "try again when it is available",
             .where = {}};
   }
   ledger::LedgerBank bank_;

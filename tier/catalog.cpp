@@ -18,20 +18,20 @@ constexpr std::array<FigureInfo, figure_count> figure_table{{
     {Figure::packages, "packages", "packages", FigureUnit::count,
      "physical processor packages (sockets)"},
     {Figure::physical_cores, "physical_cores", "physical cores", FigureUnit::count,
-     "processor cores, hyper-threads not counted"},
+     "processor cores, excluding hyper-threads"},
     {Figure::hardware_threads, "hardware_threads", "hardware threads", FigureUnit::count,
      "hardware threads of all cores"},
     {Figure::numa_nodes, "numa_nodes", "NUMA nodes", FigureUnit::count,
-     "nodes of main memory with their own distance to the cores"},
+     "NUMA nodes of main memory"},
     {Figure::memory, "memory", "memory", FigureUnit::kib, "main memory that the system reports"},
     {Figure::gpus, "gpus", "GPUs", FigureUnit::count,
-     "GPUs of any make, screen-only chips left out"},
+     "GPUs of any vendor, excluding display-only chips"},
     {Figure::datacenter_gpus, "datacenter_gpus", "data-centre GPUs", FigureUnit::count,
      "GPUs whose model is listed under gpu_models.datacenter"},
     {Figure::consumer_gpus, "consumer_gpus", "consumer GPUs", FigureUnit::count,
      "GPUs whose model is listed under gpu_models.consumer"},
     {Figure::gpu_memory, "gpu_memory", "GPU memory", FigureUnit::kib,
-     "memory of the GPU that has most"},
+     "largest memory of a single GPU"},
     {Figure::rdma_networks, "rdma_networks", "RDMA network links", FigureUnit::count,
      "InfiniBand, Omni-Path, Slingshot, RoCE and other network functions with remote direct memory "
      "access"},
@@ -104,7 +104,7 @@ core::Result<Figure> figure_from_key(std::string_view key) {
     keys.push_back(entry.key);
   }
   return Error{ErrorCode::not_found,
-               "unknown figure '" + std::string(key) + "'",
+               "unknown metric '" + std::string(key) + "'",
                core::suggestion(key, keys),
                {}};
 }

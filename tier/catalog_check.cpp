@@ -43,7 +43,7 @@ class Checker {
     if (tiers.empty()) report("/tiers", "the catalogue has no tier", "list at least one");
     if (tiers.size() > core::max_tiers) {
       report("/tiers", "the catalogue has " + std::to_string(tiers.size()) + " tiers",
-             "at most " + std::to_string(core::max_tiers) + " are possible");
+             "at most " + std::to_string(core::max_tiers) + " are supported");
     }
     check_names("tier", "/tiers", tiers);
     for (std::size_t i = 0; i < tiers.size(); ++i) {
@@ -60,17 +60,17 @@ class Checker {
   /// A node that no tier takes could not be used, so the lowest tier has to take what is left.
   void check_lowest(const Tier& lowest) {
     if (lowest.min_benchmark) {
-      report(
-          "/tiers/0/min_benchmark",
-          "the lowest tier '" + lowest.name + "' has a min_benchmark, but must take every machine",
-          "remove min_benchmark");
+      report("/tiers/0/min_benchmark",
+             "the lowest tier '" + lowest.name +
+                 "' has a min_benchmark, but must accept every machine",
+             "remove min_benchmark");
     }
     const Figures smallest = smallest_machine();
     const auto holds = [&smallest](const Rule& rule) { return smallest.meets(rule); };
     if (lowest.any_of.empty()) return;
     if (std::any_of(lowest.any_of.begin(), lowest.any_of.end(), holds)) return;
-    report("/tiers/0/any_of", "the lowest tier '" + lowest.name + "' does not take every machine",
-           "give it a rule that always holds, such as {physical_cores: 1}");
+    report("/tiers/0/any_of", "the lowest tier '" + lowest.name + "' does not accept every machine",
+           "add a rule that always matches, such as {physical_cores: 1}");
   }
 
   template <class Named>
@@ -80,13 +80,13 @@ class Checker {
       const std::string& name = entries[i].name;
       const std::string where = child(pointer, i) + "/name";
       if (!is_name(name)) {
-        report(where, "'" + name + "' is not a " + kind + " name",
-               "use small letters, digits and '_', and begin with a letter");
+        report(where, "'" + name + "' is not a valid " + kind + " name",
+               "use lower-case letters, digits and '_', and start with a letter");
       }
       const auto same = [&name](const Named& entry) { return entry.name == name; };
       const auto end = entries.begin() + static_cast<std::ptrdiff_t>(i);
       if (std::any_of(entries.begin(), end, same)) {
-        report(where, kind + " '" + name + "' is listed twice", "names must differ");
+        report(where, kind + " '" + name + "' is listed twice", "names must be unique");
       }
     }
   }
@@ -95,7 +95,7 @@ class Checker {
   void check_rules(const std::string& pointer, const std::string& kind, const RuleHolder& holder) {
     if (holder.any_of.empty()) {
       report(pointer + "/any_of", kind + " '" + holder.name + "' has no rule",
-             "without a rule no node can have it");
+             "add a rule; without one, no node can match");
     }
     for (std::size_t i = 0; i < holder.any_of.size(); ++i) {
       check_rule(child(pointer + "/any_of", i), holder.any_of[i]);
@@ -104,10 +104,11 @@ class Checker {
 
   void check_rule(const std::string& pointer, const Rule& rule) {
     if (rule.name.empty())
-      report(pointer + "/name", "a rule has no name", "say in a few words what it finds");
+      report(pointer + "/name", "a rule has no name",
+             "add a short name that describes what the rule matches");
     if (rule.all_of.empty()) {
       report(pointer + "/all_of", "rule '" + rule.name + "' has no condition",
-             "name at least one figure, such as {physical_cores: 1}");
+             "specify at least one metric, such as {physical_cores: 1}");
     }
     for (std::size_t i = 0; i < rule.all_of.size(); ++i) {
       const Condition& condition = rule.all_of[i];
@@ -119,7 +120,7 @@ class Checker {
       const auto same = [&condition](const Condition& c) { return c.figure == condition.figure; };
       const auto end = rule.all_of.begin() + static_cast<std::ptrdiff_t>(i);
       if (std::any_of(rule.all_of.begin(), end, same)) {
-        report(pointer + "/all_of/" + key, key + " is asked for twice");
+        report(pointer + "/all_of/" + key, key + " is specified twice");
       }
     }
   }
@@ -129,7 +130,7 @@ class Checker {
       const auto meaningful = [](char c) { return c != ' ' && c != '*'; };
       if (std::any_of(patterns[i].begin(), patterns[i].end(), meaningful)) continue;
       report(child(pointer, i), "'" + patterns[i] + "' is not a GPU model pattern",
-             "write a word of the model's name, such as A100*");
+             "use a word from the model name, such as A100*");
     }
   }
 

@@ -47,9 +47,9 @@ core::Result<void> check_length(const JobLogSummary& found, const JobLogSummary&
                    "entries were added after the result was attested");
   }
   if (found.mac != attested.mac) {
-    return corrupt(
-        "the job log ends with mac " + to_hex(found.mac) + ", attested was " + to_hex(attested.mac),
-        "it is the log of another job or attempt");
+    return corrupt("the job log ends with mac " + to_hex(found.mac) + ", but the attested mac is " +
+                       to_hex(attested.mac),
+                   "the log belongs to another job or attempt");
   }
   return {};
 }
@@ -91,7 +91,7 @@ core::Result<JobLogSummary> verify_job_log(Sha256 sha256, const LogKey& first_ke
     if (summary.mac != entry.mac) {
       failure = corrupt("entry " + std::to_string(summary.count) + " of the job log has mac " +
                             to_hex(entry.mac) + ", expected " + to_hex(summary.mac),
-                        "it was changed, or entries before it were removed or added");
+                        "the entry was modified, or earlier entries were removed or added");
       break;
     }
     ++summary.count;

@@ -29,7 +29,7 @@ std::optional<RedundancyFault> fault_of(const Redundancy& rules) {
                            .knobs = {"min_quorum"}};
   }
   if (rules.min_quorum == 1 && !may_trust_one_result(rules.policy)) {
-    return RedundancyFault{.message = "min_quorum 1 accepts results that nothing has checked",
+    return RedundancyFault{.message = "min_quorum 1 accepts unverified results",
                            .hint = "use policy adaptive, or min_quorum 2",
                            .knobs = {"min_quorum", "policy"}};
   }
@@ -50,7 +50,7 @@ std::optional<RedundancyFault> fault_of(const Redundancy& rules) {
     return RedundancyFault{.message = "target_nresults " + std::to_string(rules.target_nresults) +
                                       " is not between 1 and max_total_results " +
                                       std::to_string(rules.max_total_results),
-                           .hint = "replicas that are sent at first count as results",
+                           .hint = "the initial replicas count towards max_total_results",
                            .knobs = {"target_nresults", "max_total_results"}};
   }
   return std::nullopt;

@@ -77,8 +77,8 @@ core::Result<NodeStanding> Validator::standing(core::NodeId node) const {
   const NodeSlot slot = state_->nodes.find(node);
   if (slot == no_slot) {
     return core::Error{.code = core::ErrorCode::not_found,
-                       .message = "no node " + std::to_string(node.value),
-                       .hint = "the validator knows the nodes that have joined",
+                       .message = "unknown node " + std::to_string(node.value),
+                       .hint = "the node must join before the validator can use it",
                        .where = {}};
   }
   return state_->nodes.standing(slot);

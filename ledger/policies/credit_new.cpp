@@ -32,15 +32,15 @@ class CreditNewReward {
     bool from_runtime = false;
     static constexpr auto fields() {
       return std::tuple{
-          field("rate", &Params::rate, Range{0, 1e12, "micro-credits"}, "for a Cobblestone"),
+          field("rate", &Params::rate, Range{0, 1e12, "micro-credits"}, "price per Cobblestone"),
           field("rescale_every", &Params::rescale_every, Range{1, 1e9, "jobs"},
-                "after so many the scales of versions are computed anew"),
+                "interval at which version scales are recomputed"),
           field("max_granted", &Params::max_granted, Range{0, 1e9, "Cobblestones"},
-                "claims above are ignored; 0: none"),
+                "larger claims are ignored; 0 means no limit"),
           field("host_scale_check", &Params::host_scale_check,
-                "hosts are scaled only after ten valid results in a row"),
+                "scale a host only after ten consecutive valid results"),
           field("from_runtime", &Params::from_runtime,
-                "low average of the claims in place of the pegged one")};
+                "use the low average of the claims instead of the pegged average")};
     }
   } params;
 
@@ -104,4 +104,4 @@ class CreditNewReward {
 }  // namespace nexa::ledger
 
 NEXA_REWARD_POLICY(credit_new, nexa::ledger::CreditNewReward,
-                   "BOINC's CreditNew, as BOINC codes it; for comparison.")
+                   "BOINC's CreditNew as implemented in BOINC, for comparison.")

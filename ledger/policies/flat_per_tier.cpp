@@ -18,9 +18,9 @@ struct FlatPerTier {
     static constexpr auto fields() {
       return std::tuple{
           field("rates", &Params::rates, Range{0, 1e12, "micro-credits per core-hour"},
-                "one for each tier from the lowest, the last for all above"),
+                "one rate per tier, lowest first; the last also applies to higher tiers"),
           field("fixed", &Params::fixed, Range{0, 1e15, "micro-credits"},
-                "for each replica, however short")};
+                "fixed amount per replica, regardless of run time")};
     }
   } params;
 

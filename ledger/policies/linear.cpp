@@ -20,15 +20,14 @@ struct Linear {
     Decimal per_gib_second;
     std::int64_t fixed = 0;
     static constexpr auto fields() {
-      return std::tuple{field("per_second", &Params::per_second, coefficient, "for each second"),
-                        field("per_core_second", &Params::per_core_second, coefficient,
-                              "for each second of each core"),
-                        field("per_gpu_second", &Params::per_gpu_second, coefficient,
-                              "for each second of each GPU"),
-                        field("per_gib_second", &Params::per_gib_second, coefficient,
-                              "for each second of each GiB of memory"),
-                        field("fixed", &Params::fixed, Range{0, 1e15, "micro-credits"},
-                              "for each replica, however short")};
+      return std::tuple{
+          field("per_second", &Params::per_second, coefficient, "price per second"),
+          field("per_core_second", &Params::per_core_second, coefficient, "price per core-second"),
+          field("per_gpu_second", &Params::per_gpu_second, coefficient, "price per GPU-second"),
+          field("per_gib_second", &Params::per_gib_second, coefficient,
+                "price per GiB-second of memory"),
+          field("fixed", &Params::fixed, Range{0, 1e15, "micro-credits"},
+                "fixed amount per replica, regardless of run time")};
     }
   } params;
 

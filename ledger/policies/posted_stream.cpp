@@ -14,10 +14,10 @@ struct PostedStream {
     std::int64_t rate = 280;
     std::int64_t seconds = 1;
     static constexpr auto fields() {
-      return std::tuple{
-          field("rate", &Params::rate, Range{0, 1e12, "micro-credits"}, "in so many seconds"),
-          field("seconds", &Params::seconds, Range{1, 1e6, "s"},
-                "time in which the rate is earned, for rates below one a second")};
+      return std::tuple{field("rate", &Params::rate, Range{0, 1e12, "micro-credits"},
+                              "price per period of 'seconds'"),
+                        field("seconds", &Params::seconds, Range{1, 1e6, "s"},
+                              "period of the rate, for prices below one micro-credit per second")};
     }
   } params;
 

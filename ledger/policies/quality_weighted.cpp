@@ -19,9 +19,9 @@ struct QualityWeighted {
     static constexpr auto fields() {
       return std::tuple{
           field("floor", &Params::floor, Range{0, 1e6, "basis points"},
-                "part of the price for a node of no quality"),
+                "share of the price for a node of the lowest quality"),
           field("cap", &Params::cap, Range{0, 1e6, "basis points"},
-                "part of the price for a node of the best quality; less than floor: floor")};
+                "share of the price for a node of the highest quality; raised to floor if lower")};
     }
   } params;
 
@@ -51,4 +51,4 @@ struct QualityWeighted {
 }  // namespace nexa::ledger
 
 NEXA_REWARD_POLICY(quality_weighted, nexa::ledger::QualityWeighted,
-                   "The price times a weight by the quality of the node, within a floor and a cap.")
+                   "The price weighted by node quality, between a floor and a cap.")

@@ -14,7 +14,7 @@ struct WorkUnit {
     std::int64_t rate = 300;
     static constexpr auto fields() {
       return std::tuple{field("rate", &Params::rate, Range{0, 1e12, "micro-credits per unit"},
-                              "for the work of one core of reference speed in a second")};
+                              "price per core-second at reference speed")};
     }
   } params;
 

@@ -8,8 +8,8 @@ struct CheapestFirst {
   struct Params {
     double weight = 1;
     static constexpr auto fields() {
-      return std::tuple{
-          field("weight", &Params::weight, Range{0, 1000}, "strength beside other scores")};
+      return std::tuple{field("weight", &Params::weight, Range{0, 1000},
+                              "weight relative to other score policies")};
     }
   } params;
 

@@ -13,8 +13,8 @@ struct Conservative {
   struct Params {
     bool compress = true;
     static constexpr auto fields() {
-      return std::tuple{field("compress", &Params::compress,
-                              "move jobs to earlier holes when another ends early")};
+      return std::tuple{
+          field("compress", &Params::compress, "move reservations earlier when a job ends early")};
     }
   } params;
 

@@ -16,9 +16,9 @@ struct Easy {
     static constexpr auto fields() {
       return std::tuple{
           field("order", &Params::order,
-                "order of the backfill pass: an order policy, or 'queue' for that of the queue"),
+                "order of the backfill pass: an order policy, or 'queue' for the queue order"),
           field("depth", &Params::depth, Range{0, 1e9, "jobs"},
-                "jobs behind the head that a pass looks at; 0 means all")};
+                "number of jobs behind the head job that a pass considers; 0 means all")};
     }
   } params;
 

@@ -29,10 +29,10 @@ struct FormulaOrder {
     double f = 1;
     static constexpr auto fields() {
       constexpr Range number{-1e12, 1e12};
-      constexpr std::string_view doc = "number in the formula";
+      constexpr std::string_view doc = "constant for use in the formula";
       return std::tuple{
           field("key", &Params::key,
-                "the queue is sorted by it, ascending; in parentheses, of submit, limit, wait (in "
+                "sort key, ascending: a formula in parentheses over submit, limit, wait (in "
                 "seconds), cores, slots, and a to f"),
           field("a", &Params::a, number, doc),
           field("b", &Params::b, number, doc),
@@ -66,4 +66,4 @@ struct FormulaOrder {
 }  // namespace
 }  // namespace nexa::scheduler
 
-NEXA_POLICY(formula, nexa::scheduler::FormulaOrder, "Order by a formula over features of the jobs.")
+NEXA_POLICY(formula, nexa::scheduler::FormulaOrder, "Order by a formula over job attributes.")

@@ -11,7 +11,7 @@ struct KeepGpuNodes {
     std::int64_t gpus = 1;
     static constexpr auto fields() {
       return std::tuple{field("gpus", &Params::gpus, Range{1, 1024, "GPUs"},
-                              "nodes with as many GPUs or more are kept")};
+                              "nodes with at least this many GPUs are reserved")};
     }
   } params;
 
@@ -27,4 +27,4 @@ struct KeepGpuNodes {
 }  // namespace nexa::scheduler
 
 NEXA_POLICY(keep_gpu_nodes, nexa::scheduler::KeepGpuNodes,
-            "Keep nodes with GPUs for jobs that ask for GPUs; what fits nowhere else is rejected.")
+            "Reserve GPU nodes for GPU jobs; other jobs that fit nowhere else are rejected.")

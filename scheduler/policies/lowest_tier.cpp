@@ -8,8 +8,8 @@ struct LowestTier {
   struct Params {
     double weight = 1;
     static constexpr auto fields() {
-      return std::tuple{
-          field("weight", &Params::weight, Range{0, 1000}, "strength beside other scores")};
+      return std::tuple{field("weight", &Params::weight, Range{0, 1000},
+                              "weight relative to other score policies")};
     }
   } params;
 
@@ -24,4 +24,4 @@ struct LowestTier {
 }  // namespace nexa::scheduler
 
 NEXA_POLICY(lowest_tier, nexa::scheduler::LowestTier,
-            "Fill the lowest tier that will do, so that small jobs stay off expensive nodes.")
+            "Fill the lowest suitable tier first, to keep small jobs off expensive nodes.")

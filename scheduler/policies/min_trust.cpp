@@ -10,7 +10,7 @@ struct MinTrust {
     std::int64_t bucket = 1;
     static constexpr auto fields() {
       return std::tuple{field("bucket", &Params::bucket, Range{1, 255},
-                              "nodes in lower buckets of trust get no work")};
+                              "nodes in lower trust buckets receive no jobs")};
     }
   } params;
 
@@ -25,4 +25,4 @@ struct MinTrust {
 }  // namespace nexa::scheduler
 
 NEXA_POLICY(min_trust, nexa::scheduler::MinTrust,
-            "Use only nodes that are trusted enough; what fits nowhere else is rejected.")
+            "Use only sufficiently trusted nodes; jobs that fit nowhere else are rejected.")

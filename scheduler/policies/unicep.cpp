@@ -22,4 +22,5 @@ struct Unicep {
 }  // namespace
 }  // namespace nexa::scheduler
 
-NEXA_POLICY(unicep, nexa::scheduler::Unicep, "Wait per limit and logarithm of cores (UNICEP).")
+NEXA_POLICY(unicep, nexa::scheduler::Unicep,
+            "Wait time divided by time limit and logarithm of cores (UNICEP).")

@@ -35,7 +35,7 @@ TEST(Check, FindsChangedSums) {
                          &Account::credits_pending, &Account::credits_posted}) {
     BrokenDesk desk;
     desk.account(desk.alice).*sum += 1;
-    EXPECT_EQ(desk.found(), "the sums of account 'user:alice' are not its transfers'");
+    EXPECT_EQ(desk.found(), "the sums of account 'user:alice' do not match its transfers");
   }
 }
 
@@ -72,20 +72,20 @@ TEST(Check, FindsATimeOutOfOrder) {
   BrokenDesk desk;
   desk.books().reserve(1);
   desk.books().add_transfer(Desk::move(9, desk.mint, desk.alice, 1), desk.now - seconds(1));
-  EXPECT_EQ(desk.found(), "transfer '09' has a time out of order");
+  EXPECT_EQ(desk.found(), "transfer '09' has an out-of-order timestamp");
 }
 
 TEST(Check, FindsAnIdThatIsTwiceInTheBooksL6) {
   BrokenDesk desk;
   desk.books().reserve(1);
   desk.books().add_failure(TransferId{1}, Status::exceeds_credits, desk.now);
-  EXPECT_EQ(desk.found(), "L6: the id of transfer '01' leads to another transfer");
+  EXPECT_EQ(desk.found(), "L6: the ID of transfer '01' maps to another transfer");
 }
 
 TEST(Check, FindsMoneyOnAClosedAccount) {
   BrokenDesk desk;
   desk.books().close_account(desk.alice);
-  EXPECT_EQ(desk.found(), "account 'user:alice' is closed, and not empty");
+  EXPECT_EQ(desk.found(), "account 'user:alice' is closed but not empty");
 }
 
 TEST(Check, FindsATimeoutThatIsNotWatchedL10) {
@@ -93,7 +93,7 @@ TEST(Check, FindsATimeoutThatIsNotWatchedL10) {
   desk.books().reserve(1);
   desk.books().add_pending(Desk::pending(9, desk.alice, desk.node, 1, seconds(1)), desk.now,
                            desk.now + seconds(1));
-  EXPECT_EQ(desk.found(), "L10: 1 of 2 open timeouts are watched");
+  EXPECT_EQ(desk.found(), "L10: 1 of 2 open timeouts are tracked");
 }
 
 }  // namespace

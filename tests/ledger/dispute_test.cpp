@@ -45,7 +45,7 @@ TEST(Dispute, A23_who_loses_it_pays_the_arbitration) {
   MoneyDesk::ok(desk.dispute());
   EXPECT_EQ(desk.can_spend("user:alice"), before - 400);
   desk.refused(desk.money.dispute(JobId(1), desk.account("user:bob"), desk.now),
-               ErrorCode::conflict, "is in dispute");
+               ErrorCode::conflict, "is already in dispute");
   MoneyDesk::ok(desk.resolve(false, 150));
   EXPECT_EQ(desk.can_spend("user:alice"), before - 150) << "a griefer pays what it causes";
   EXPECT_EQ(desk.has("node:99"), 150U);
@@ -200,7 +200,7 @@ TEST(Revision, refuses_verdicts_on_other_replicas) {
   DisputeDesk desk;
   desk.refused(desk.money.revise(
                    JobId(1), MoneyDesk::verdict({MoneyDesk::report(1, Outcome::late)}), desk.now),
-               ErrorCode::invalid_argument, "leaves out replica 2");
+               ErrorCode::invalid_argument, "omits replica 2");
   JobTerms terms = desk.terms(2);
   desk.submit(terms);
   desk.refused(desk.money.revise(JobId(2), {}, desk.now), ErrorCode::conflict, "has no verdict");

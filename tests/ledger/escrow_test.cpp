@@ -23,7 +23,7 @@ TEST(Escrow, holds_the_worst_case_and_nothing_more) {
   desk.submit(terms);
   EXPECT_EQ(desk.can_spend("user:alice"), 1'000'000U - 6500U) << "the same job again is the same";
   terms.fee = 1;
-  desk.refused(desk.money.submit(terms, desk.now), ErrorCode::conflict, "other terms");
+  desk.refused(desk.money.submit(terms, desk.now), ErrorCode::conflict, "different terms");
   desk.expect_sound();
 }
 
@@ -48,21 +48,22 @@ TEST(Escrow, refuses_terms_that_contradict_themselves) {
     change(terms);
     desk.refused(desk.money.submit(terms, desk.now), ErrorCode::invalid_argument, says);
   };
-  refuses([](JobTerms& t) { t.price = nullptr; }, "without a price");
+  refuses([](JobTerms& t) { t.price = nullptr; }, "no price policy");
   refuses([](JobTerms& t) { t.max_replicas = 0; }, "no replicas");
-  refuses([](JobTerms& t) { t.limits.clear(); }, "without limits");
+  refuses([](JobTerms& t) { t.limits.clear(); }, "has no limits");
   refuses([](JobTerms& t) { t.fee = 10'001; }, "10001 basis points");
   refuses([](JobTerms& t) { t.refunds.late = 20'000; }, "20000 basis points");
   refuses([](JobTerms& t) { t.limits[0].usage.elapsed = seconds(-1); }, "negative");
   refuses([](JobTerms& t) { t.hold_timeout = seconds(-5); }, "-5000000 us");
-  refuses([](JobTerms& t) { t.vesting.longest = core::Duration::max(); }, "has a time of");
+  refuses([](JobTerms& t) { t.vesting.longest = core::Duration::max(); },
+          "has an invalid duration of");
   refuses(
       [](JobTerms& t) {
         t.price = make_price_policy("linear").value();
         t.stream = StreamMode::vested;
       },
-      "'linear' posts no price per second");
-  refuses([&](JobTerms& t) { t.purses = {desk.alice, desk.alice}; }, "named twice");
+      "'linear' has no price per second");
+  refuses([&](JobTerms& t) { t.purses = {desk.alice, desk.alice}; }, "listed twice");
   EXPECT_EQ(desk.bank.booked, 0U) << "nothing was booked";
 }
 
@@ -159,11 +160,12 @@ TEST(Escrow, refuses_a_bounty_from_an_empty_account) {
   const AccountId bounty = desk.account("bounty:42");
   JobTerms terms = desk.terms(42);
   terms.bounties = {{bounty, 300}};
-  desk.refused(desk.money.submit(terms, desk.now), ErrorCode::refused,
-               "a bounty of 300 micro-credits for job 42 from an account that has 0");
+  desk.refused(
+      desk.money.submit(terms, desk.now), ErrorCode::refused,
+      "the bounty of 300 micro-credits for job 42 exceeds the account's available balance of 0");
   desk.grant(bounty, 500);
   terms.bounties = {{bounty, 300}, {bounty, 300}};
-  desk.refused(desk.money.submit(terms, desk.now), ErrorCode::refused, "that has 200");
+  desk.refused(desk.money.submit(terms, desk.now), ErrorCode::refused, "available balance of 200");
   EXPECT_EQ(desk.bank.booked, 0U);
   terms.bounties = {{bounty, 300}, {bounty, 200}};
   terms.purses = {bounty, desk.alice};
@@ -234,12 +236,12 @@ TEST(Escrow, pays_for_no_more_replicas_than_it_holds_for) {
   desk.assign(1, 2, 8);
   desk.assign(1, 2, 8);
   desk.refused(desk.money.assign(JobId(1), ReplicaId(3), NodeId(9), desk.now), ErrorCode::refused,
-               "has had its 2 replicas");
+               "has reached its limit of 2 replicas");
   desk.refused(desk.money.assign(JobId(1), ReplicaId(2), NodeId(9), desk.now), ErrorCode::conflict,
-               "was assigned to node 8");
+               "is already assigned to node 8");
   desk.refused(desk.money.cancel(JobId(1), desk.now), ErrorCode::conflict, "has started");
   desk.refused(desk.money.assign(JobId(1), ReplicaId(bounty_bit), NodeId(9), desk.now),
-               ErrorCode::invalid_argument, "replica 2147483648");
+               ErrorCode::invalid_argument, "replica ID 2147483648");
 }
 
 TEST(Escrow, tries_a_refused_submission_again_under_new_ids) {

@@ -64,7 +64,7 @@ TEST(Forfeit, wants_a_replica_that_is_known) {
   MoneyDesk desk;
   desk.submit(terms_by_word(desk));
   MoneyDesk::refused(desk.money.forfeit(JobId(1), ReplicaId(3), desk.now),
-                     core::ErrorCode::not_found, "no replica 3");
+                     core::ErrorCode::not_found, "unknown replica 3");
   MoneyDesk::refused(desk.money.forfeit(JobId(2), ReplicaId(1), desk.now),
                      core::ErrorCode::not_found, "job 2");
 }

@@ -221,10 +221,10 @@ TEST(JobStore, hears_again_what_was_said_before_a_job_was_packed) {
   EXPECT_EQ(desk.bank.booked, booked);
   JobTerms other = desk.terms_;
   other.limits[0].usage.elapsed += seconds(1);
-  desk.refused(desk.money.submit(other, desk.now), ErrorCode::conflict, "other terms");
+  desk.refused(desk.money.submit(other, desk.now), ErrorCode::conflict, "different terms");
   other = desk.terms_;
   other.fee = 1;
-  desk.refused(desk.money.submit(other, desk.now), ErrorCode::conflict, "other terms");
+  desk.refused(desk.money.submit(other, desk.now), ErrorCode::conflict, "different terms");
   desk.refused(desk.money.settle(JobId(9), {}, desk.now), ErrorCode::conflict, "has a verdict");
   Verdict longer = PackedDesk::decided();
   longer.reports.push_back(MoneyDesk::report(3, Outcome::late, 70));

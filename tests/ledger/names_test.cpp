@@ -60,11 +60,11 @@ TEST(AccountName, SaysWhatIsWrongWithIt) {
   expect("alice", "account 'alice' has no kind", "write kind:name, for example user:alice");
   expect("", "account '' has no kind", "write kind:name, for example user:alice");
   expect("usr:alice", "account 'usr:alice' has the unknown kind 'usr'", "did you mean 'user'?");
-  expect("user:", "account 'user:' has no name", "write it behind the colon");
-  expect("user:a b", "account 'user:a b' has a character that is not allowed, the 7. byte",
-         "a name has letters, digits and . _ - + / @");
-  expect("user:a:b", "account 'user:a:b' has a character that is not allowed, the 7. byte",
-         "a name has letters, digits and . _ - + / @");
+  expect("user:", "account 'user:' has no name", "add a name after the colon");
+  expect("user:a b", "account 'user:a b' has an invalid character at byte 7",
+         "a name may contain letters, digits and . _ - + / @");
+  expect("user:a:b", "account 'user:a:b' has an invalid character at byte 7",
+         "a name may contain letters, digits and . _ - + / @");
   expect("op:mnt", "account 'op:mnt' does not exist", "did you mean 'mint'?");
   const std::string longer = "user:" + std::string(97, 'a');
   expect(longer, ("account '" + longer + "' has a name of 97 bytes").c_str(),

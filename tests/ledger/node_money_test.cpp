@@ -117,7 +117,7 @@ TEST(Stake, is_locked_from_assignment_to_verdict) {
     return desk.money.assign(JobId(1), ReplicaId(replica), NodeId(7), desk.now);
   };
   desk.refused(assign(1), ErrorCode::refused,
-               "node 7 has a free stake of 0 micro-credits, job 1 wants 600");
+               "node 7 has a free stake of 0 micro-credits, but job 1 requires 600");
   MoneyDesk::ok(desk.money.stake(NodeId(7), desk.alice, 1000, 1, desk.now));
   MoneyDesk::ok(desk.money.stake(NodeId(7), desk.alice, 1000, 1, desk.now));
   EXPECT_EQ(desk.has("stake:7"), 1000U) << "the same request";

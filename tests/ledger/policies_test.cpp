@@ -181,7 +181,7 @@ TEST(Price, explains_itself_by_its_factors) {
 
 TEST(Price, refuses_what_is_no_price_policy) {
   EXPECT_EQ(make_price_policy("linaer").error().hint, "did you mean 'linear'?");
-  EXPECT_EQ(make_price_policy("credit_new").error().message, "'credit_new' is no price policy");
+  EXPECT_EQ(make_price_policy("credit_new").error().message, "'credit_new' is not a price policy");
   EXPECT_FALSE(make_reward_policy("linear"));
   EXPECT_FALSE(make_price_policy("linear:per_second"));
 }

@@ -66,9 +66,9 @@ TEST(Account, OpensOnceAndClosesWhenItIsEmpty) {
   };
   expect(desk.escrow, "account 'escrow:42' has open pending transfers");
   ASSERT_EQ(desk.book(Desk::post(2, 1)), Status::booked);
-  expect(desk.escrow, "account 'escrow:42' has 10");
-  expect(desk.mint, "account 'op:mint' has -10");
-  expect(AccountId{}, "account number 0 does not exist");
+  expect(desk.escrow, "account 'escrow:42' has a balance of 10");
+  expect(desk.mint, "account 'op:mint' has a balance of -10");
+  expect(AccountId{}, "account ID 0 does not exist");
   ASSERT_EQ(desk.book(Desk::move(3, desk.escrow, desk.node, 10)), Status::booked);
   EXPECT_TRUE(desk.ledger.close(desk.escrow, desk.now));
   const std::size_t entries = desk.journal.entries.size();
@@ -168,41 +168,41 @@ TEST(Replay, RefusesWhatTheLedgerWouldNotHaveWritten) {
   EXPECT_EQ(without(4),
             "transfer '01' cannot have been booked: the paying account has less than "
             "the amount");
-  EXPECT_EQ(without(expired), "transfer '02' was not the first that was due at 10000000 us");
+  EXPECT_EQ(without(expired), "transfer '02' was not the first transfer due at 10000000 us");
   EXPECT_EQ(without(expired + 1),
-            "a pending transfer was due at 10000000 us, before an entry of 11000000 us");
-  EXPECT_EQ(without(chain + 2), "a chain of 2 transfers has no end");
+            "a pending transfer was due at 10000000 us, before an entry at 11000000 us");
+  EXPECT_EQ(without(chain + 2), "a chain of 2 transfers is incomplete");
   EXPECT_EQ(without(pending), "transfer '01' was not due at 10000000 us");
   EXPECT_EQ(damaged([&](auto& e) { std::swap(e[expired], e[expired + 1]); }),
-            "transfer '02' was not the first that was due at 10000000 us");
+            "transfer '02' was not the first transfer due at 10000000 us");
   EXPECT_EQ(damaged([&](auto& e) { e[expired].time += core::Duration{1}; }),
             "transfer '01' was not due at 10000001 us");
   EXPECT_EQ(damaged([&](auto& e) { e[pending].time = at_seconds(0); }),
-            "an entry of 0 us follows one of 1000000 us");
+            "an entry at 0 us follows an entry at 1000000 us");
   EXPECT_EQ(damaged([&](auto& e) { e.back().time = core::never + core::Duration{1}; }),
-            "an entry has the time 4611686018427387904 us");
+            "an entry has the invalid time 4611686018427387904 us");
   EXPECT_EQ(damaged([&](auto& e) { e.insert(e.begin() + pending, e[pending]); }),
             "transfer '01' cannot have been booked: the same transfer was booked before; nothing "
             "moved again");
   EXPECT_EQ(damaged([&](auto& e) { e.insert(e.begin() + failed, e[failed]); }),
-            "transfer '03' cannot have failed: its id is in the books");
+            "transfer '03' cannot have failed: its ID is already in the ledger");
   EXPECT_EQ(
       damaged([&](auto& e) { std::get<TransferFailed>(e[failed].body).status = Status::exists; }),
-      "transfer '03' cannot have failed: such a failure is not remembered");
+      "transfer '03' cannot have failed: failures of this kind are not recorded");
   EXPECT_EQ(damaged([&](auto& e) { e.insert(e.begin() + 1, e[0]); }),
-            "account 'op:mint' was opened before");
+            "account 'op:mint' was already opened");
   EXPECT_EQ(damaged([&](auto& e) {
               e.push_back({e.back().time, AccountClosed{AccountId{3}}});
             }),
-            "account 'escrow:42' was closed before");
+            "account 'escrow:42' was already closed");
   EXPECT_EQ(damaged([&](auto& e) {
               e.push_back({e.back().time, AccountClosed{AccountId{2}}});
             }),
-            "account 'user:alice' has 100");
+            "account 'user:alice' has a balance of 100");
   EXPECT_EQ(damaged([&](auto& e) {
               e.push_back({e.back().time, Genesis{"a", "ucr"}});
             }),
-            "the ledger has entries already");
+            "the ledger already has entries");
 }
 
 }  // namespace

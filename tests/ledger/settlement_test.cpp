@@ -186,12 +186,11 @@ TEST(Settlement, refuses_reports_that_do_not_fit_the_job) {
     desk.refused(desk.money.settle(JobId(1), verdict, desk.now), ErrorCode::invalid_argument, says);
   };
   const ReplicaReport good = MoneyDesk::report(1, Outcome::valid);
-  refuses(MoneyDesk::verdict({MoneyDesk::report(2, Outcome::valid)}),
-          "no replica that was assigned");
-  refuses(MoneyDesk::verdict({good, good}), "comes twice");
+  refuses(MoneyDesk::verdict({MoneyDesk::report(2, Outcome::valid)}), "an unassigned replica");
+  refuses(MoneyDesk::verdict({good, good}), "is a duplicate");
   refuses(MoneyDesk::verdict({MoneyDesk::report(1, Outcome::valid, -1)}), "negative usage");
-  refuses(MoneyDesk::verdict({MoneyDesk::report(1, Outcome::late)}, 1), "not among the valid");
-  refuses(MoneyDesk::verdict({good}, 2), "not among the valid");
+  refuses(MoneyDesk::verdict({MoneyDesk::report(1, Outcome::late)}, 1), "is not a valid replica");
+  refuses(MoneyDesk::verdict({good}, 2), "is not a valid replica");
   desk.refused(desk.money.settle(JobId(9), {}, desk.now), ErrorCode::not_found, "job 9");
   EXPECT_FALSE(desk.money.find(JobId(1))->verdict.has_value());
 }
@@ -212,7 +211,7 @@ TEST(Settlement, keeps_back_what_open_replicas_may_cost) {
   MoneyDesk::ok(desk.money.finish(JobId(1), MoneyDesk::report(3, Outcome::late, 90), desk.now));
   EXPECT_EQ(desk.can_spend("user:alice"), 1'000'000U - 1200U);
   desk.refused(desk.money.finish(JobId(1), MoneyDesk::report(3, Outcome::valid), desk.now),
-               ErrorCode::conflict, "was reported as late");
+               ErrorCode::conflict, "was already reported as late");
   desk.expect_closed(1);
   desk.wait(seconds(3600));
   EXPECT_TRUE(desk.totals(1).resolved);

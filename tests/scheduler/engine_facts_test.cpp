@@ -247,7 +247,7 @@ TEST_P(Facts, explain_running_and_waiting_jobs) {
   EXPECT_EQ(head.decisive, RejectCode::cores_busy);
   EXPECT_EQ(head.start_estimate, core::at_seconds(100));
   EXPECT_EQ(to_text(head, desk.now),
-            "job 2 is waiting since 30 s - position 1 of 2\n  too few cores are free\n"
+            "job 2 has been waiting for 30 s - position 1 of 2\n  too few cores are free\n"
             "  needs 4 slots; 0 could start now on 4 suitable nodes\n"
             "  4 nodes: too few cores are free\n  starts in 70 s at the latest\n");
 }

@@ -57,30 +57,33 @@ TEST(Expression, KnowsWhatItUses) {
 
 TEST(ExpressionErrors, SayWhereAndWhatIsAllowed) {
   EXPECT_EQ(error_of("1 +"),
-            "the formula '1 +' has its end in column 4 (expected a number, a name, a function or "
+            "the formula '1 +' has an unexpected end in column 4 (expected a number, a name, a "
+            "function or "
             "'(')");
   EXPECT_EQ(error_of("2 x"),
-            "the formula '2 x' has 'x' in column 3 (expected an operator or the end)");
-  EXPECT_EQ(error_of("(x"), "the formula '(x' has its end in column 3 (expected ')')");
+            "the formula '2 x' has an unexpected 'x' in column 3 (expected an operator or the end "
+            "of the formula)");
+  EXPECT_EQ(error_of("(x"), "the formula '(x' has an unexpected end in column 3 (expected ')')");
   EXPECT_EQ(error_of("x + long_nam"),
             "the formula 'x + long_nam' has the unknown name 'long_nam' in column 5 (did you mean "
             "'long_name'?)");
   EXPECT_EQ(error_of("log1(x)"),
             "the formula 'log1(x)' has the unknown function 'log1' in column 1 (did you mean "
             "'log10'?)");
-  EXPECT_EQ(error_of("max(x)"),
-            "the formula 'max(x)' has ')' in column 6 (expected ',' and another argument)");
+  EXPECT_EQ(
+      error_of("max(x)"),
+      "the formula 'max(x)' has an unexpected ')' in column 6 (expected ',' and another argument)");
   EXPECT_NE(error_of(""), "none");
   EXPECT_NE(error_of("1e999"), "none");
 }
 
 TEST(ExpressionErrors, RefuseWhatIsTooDeep) {
   const std::string deep = std::string(1000, '(') + "x" + std::string(1000, ')');
-  EXPECT_NE(error_of(deep).find("fewer parentheses"), std::string::npos);
-  EXPECT_NE(error_of(std::string(1000, '-') + "x").find("fewer parentheses"), std::string::npos);
+  EXPECT_NE(error_of(deep).find("nested parentheses"), std::string::npos);
+  EXPECT_NE(error_of(std::string(1000, '-') + "x").find("nested parentheses"), std::string::npos);
   std::string powers = "2";
   for (int i = 0; i < 1000; ++i) powers += "^2";
-  EXPECT_NE(error_of(powers).find("fewer parentheses"), std::string::npos);
+  EXPECT_NE(error_of(powers).find("nested parentheses"), std::string::npos);
 }
 
 /// The formula is the same order as the code that it stands for, to the last bit.

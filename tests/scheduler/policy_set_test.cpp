@@ -63,9 +63,10 @@ TEST(PolicySetErrors, list_all_policies_where_none_is_near) {
 }
 
 TEST(PolicySetErrors, name_a_second_policy_of_one_role) {
-  EXPECT_EQ(error_of("fcfs+sjf"), "'sjf' is a second order policy (name at most one order policy)");
+  EXPECT_EQ(error_of("fcfs+sjf"),
+            "'sjf' is a second order policy (specify at most one order policy)");
   EXPECT_EQ(error_of("easy+none"),
-            "'none' is a second backfill policy (name at most one backfill policy)");
+            "'none' is a second backfill policy (specify at most one backfill policy)");
 }
 
 TEST(PolicySetErrors, name_an_unknown_parameter) {
@@ -76,25 +77,27 @@ TEST(PolicySetErrors, name_an_unknown_parameter) {
 }
 
 TEST(PolicySetErrors, name_a_value_and_its_range) {
-  EXPECT_EQ(error_of("easy:depth=-1"),
-            "parameter 'depth' has the value '-1' (expected an integer from 0 to 1e+09 (jobs))");
+  EXPECT_EQ(
+      error_of("easy:depth=-1"),
+      "parameter 'depth' has the invalid value '-1' (expected an integer from 0 to 1e+09 (jobs))");
   for (const char* text :
        {"easy:depth=1000000001", "easy:depth=2.5", "easy:depth=", "easy:depth=3x",
         "easy:depth=99999999999999999999", "lowest_tier:weight=nan", "lowest_tier:weight=inf",
         "lowest_tier:weight=1001", "conservative:compress=yes"}) {
-    EXPECT_NE(error_of(text).find("has the value"), std::string::npos) << text;
+    EXPECT_NE(error_of(text).find("has the invalid value"), std::string::npos) << text;
   }
 }
 
 TEST(PolicySetErrors, name_a_backfill_order_that_does_not_order) {
   EXPECT_EQ(error_of("easy:order=sfj"), "unknown backfill order 'sfj' (did you mean 'sjf'?)");
   EXPECT_NE(error_of("easy:order=none").find("unknown backfill order 'none'"), std::string::npos);
-  EXPECT_NE(error_of("easy:order=").find("has the value"), std::string::npos);
+  EXPECT_NE(error_of("easy:order=").find("has the invalid value"), std::string::npos);
 }
 
 TEST(PolicySetErrors, show_how_parameters_are_written) {
   EXPECT_EQ(error_of("easy:depth"),
-            "policy 'easy' is followed by 'depth' (write parameters as name=value, separated by "
+            "policy 'easy' has a malformed parameter 'depth' (write parameters as name=value, "
+            "separated by "
             "commas)");
 }
 

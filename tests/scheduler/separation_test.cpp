@@ -89,7 +89,7 @@ TEST_P(Separation, of_a_waiting_job_is_given_as_its_reason) {
   EXPECT_EQ(why.nodes[0].code, RejectCode::cores_busy);
   EXPECT_EQ(why.nodes[1].code, RejectCode::kept_apart);
   const std::string text = to_text(why, desk.now);
-  EXPECT_NE(text.find("belongs to fault domains that the job has to avoid"), std::string::npos);
+  EXPECT_NE(text.find("are in fault domains that the job must avoid"), std::string::npos);
   EXPECT_NE(text.find("hint: "), std::string::npos) << text;
   desk.at(10);
   desk.end(1);

@@ -76,28 +76,30 @@ TEST(ParseComparator, MistakesAreNamedWithWhatIsAllowed) {
       {"", "unknown comparator ''", "known: exact, ulp"},
       {"absrell", "unknown comparator 'absrell'", "did you mean 'absrel'?"},
       {"absrel:rtl=1", "comparator 'absrel' has no parameter 'rtl'", "did you mean 'rtol'?"},
-      {"absrel:rtol=2", "parameter 'rtol' has the value '2'", "expected a number from 0 to 1"},
-      {"absrel:rtol=-1e-9", "has the value '-1e-9'", "expected a number from 0 to 1"},
-      {"absrel:rtol=nan", "has the value 'nan'", "from 0 to 1"},
-      {"absrel:atol=inf", "has the value 'inf'", "from 0 to 1.79"},
-      {"absrel:rtol=", "has the value ''", "from 0 to 1"},
-      {"absrel:rtol", "comparator 'absrel' is followed by 'rtol'", "name=value"},
-      {"absrel:rtol=1,", "is followed by ''", "name=value"},
+      {"absrel:rtol=2", "parameter 'rtol' has the invalid value '2'",
+       "expected a number from 0 to 1"},
+      {"absrel:rtol=-1e-9", "has the invalid value '-1e-9'", "expected a number from 0 to 1"},
+      {"absrel:rtol=nan", "has the invalid value 'nan'", "from 0 to 1"},
+      {"absrel:atol=inf", "has the invalid value 'inf'", "from 0 to 1.79"},
+      {"absrel:rtol=", "has the invalid value ''", "from 0 to 1"},
+      {"absrel:rtol", "comparator 'absrel' has a malformed parameter 'rtol'", "name=value"},
+      {"absrel:rtol=1,", "has a malformed parameter ''", "name=value"},
       {"absrel:rtol=1,rtol=0", "parameter 'rtol' of comparator 'absrel' is given twice", "keep"},
-      {"ulp:ulps=1.5", "has the value '1.5'", "an integer from 0 to 4503599627370496 (numbers)"},
-      {"ulp:ulps=-1", "has the value '-1'", "an integer from 0"},
-      {"ulp:nan=rejct", "has the value 'rejct'", "did you mean 'reject'?"},
-      {"ulp:format=f16", "has the value 'f16'", "did you mean 'i16'"},
-      {"ulp:nan=x", "has the value 'x'", "one of reject, equal, bitwise"},
+      {"ulp:ulps=1.5", "has the invalid value '1.5'",
+       "an integer from 0 to 4503599627370496 (numbers)"},
+      {"ulp:ulps=-1", "has the invalid value '-1'", "an integer from 0"},
+      {"ulp:nan=rejct", "has the invalid value 'rejct'", "did you mean 'reject'?"},
+      {"ulp:format=f16", "has the invalid value 'f16'", "did you mean 'i16'"},
+      {"ulp:nan=x", "has the invalid value 'x'", "one of reject, equal, bitwise"},
       {"exact:a=1", "comparator 'exact' has no parameter 'a'", "it has no parameters"},
-      {"exact+/u:atol=1", "comparator 'exact' takes no rules", "'hdf5' does"},
+      {"exact+/u:atol=1", "comparator 'exact' does not support rules", "'hdf5' supports"},
       {"hdf5+/u", "the rule '/u' changes no parameter", "+/PATTERN:name=value"},
       {"hdf5+/u:atl=1", "the rule '/u' has no parameter 'atl'", "did you mean 'atol'?"},
-      {"hdf5+/%4:atol=1", "has a '%' without two digits", "%25"},
-      {"script", "does not say which program", "path=FILE"},
-      {"script:path=", "has the value ''", "the name of a file"},
-      {"script:path=a,wall=0", "parameter 'wall' has the value '0'", "from 1 to 86400 (s)"},
-      {"ensemble", "has no summary", "summary=FILE"},
+      {"hdf5+/%4:atol=1", "has a '%' that is not followed by two hexadecimal digits", "%25"},
+      {"script", "requires a program", "path=FILE"},
+      {"script:path=", "has the invalid value ''", "a file name"},
+      {"script:path=a,wall=0", "parameter 'wall' has the invalid value '0'", "from 1 to 86400 (s)"},
+      {"ensemble", "requires a summary", "summary=FILE"},
       {"ensemble:summary=a,pcs=2", "'fail_pcs' is 3, more than 'pcs', 2", "at most"},
   };
   for (const auto& [text, message, hint] : cases) {
@@ -211,7 +213,7 @@ TEST(Comparison, PartsAddUp) {
   EXPECT_EQ(comparison.mismatches, 40);
   EXPECT_EQ(comparison.largest->where, "/v[0]");
   EXPECT_EQ(comparison.reason(),
-            "/v[0]: 2 and 0 are 2 apart, 2 of what is allowed; 40 of 40 values differ");
+            "/v[0]: 2 and 0 are 2 apart, 2 of the tolerance; 40 of 40 values differ");
   EXPECT_EQ(comparison.bias_count, 1);
 }
 

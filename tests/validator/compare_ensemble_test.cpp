@@ -82,7 +82,7 @@ TEST(Summarize, RefusesWhatShowsNoSpread) {
     EXPECT_FALSE(summary);
     return summary ? std::string{} : summary.error().message;
   };
-  EXPECT_EQ(message({{"a"}, {{1}, {2}}}), "2 trusted runs show no spread");
+  EXPECT_EQ(message({{"a"}, {{1}, {2}}}), "2 trusted runs are too few to estimate the spread");
   EXPECT_EQ(message({{"a"}, {{1}, {1}, {1}}}), "no variable varies among the trusted runs");
   EXPECT_EQ(message({{"a", "b"}, {{1, 2}, {1}, {1, 2}}}), "run 2 has 1 values for 2 variables");
   EXPECT_EQ(message({{"a"}, {{1}, {NAN}, {1}}}), "'a' of run 2 is not finite");

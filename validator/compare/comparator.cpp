@@ -73,7 +73,8 @@ Result<std::string> unescaped(std::string_view text) {
     const char* const end = begin + std::min<std::size_t>(2, text.size() - i - 1);
     const auto [stop, status] = std::from_chars(begin, end, code, 16);
     if (status != std::errc{} || stop != begin + 2) {
-      return invalid("the pattern '" + std::string(text) + "' has a '%' without two digits",
+      return invalid("the pattern '" + std::string(text) +
+                         "' has a '%' that is not followed by two hexadecimal digits",
                      "write %25 for a percent sign");
     }
     pattern += static_cast<char>(code);
@@ -94,7 +95,7 @@ Result<std::vector<core::ParameterText>> split_fields(std::string_view text,
     if (more) text.remove_prefix(comma + 1);
     const std::size_t equals = part.find('=');
     if (equals == std::string_view::npos) {
-      return invalid(std::string(owner) + " is followed by '" + std::string(part) + "'",
+      return invalid(std::string(owner) + " has a malformed parameter '" + std::string(part) + "'",
                      "write parameters as name=value, separated by commas");
     }
     const std::string name(part.substr(0, equals));
@@ -139,19 +140,19 @@ Result<void> parse_rules(std::string_view text, Hdf5Parameters& parameters) {
 
 Result<void> check(const ScriptParameters& script) {
   if (!script.path.empty()) return {};
-  return invalid("comparator 'script' does not say which program",
+  return invalid("comparator 'script' requires a program",
                  "add path=FILE, such as script:path=checker.sh");
 }
 
 Result<void> check(const EnsembleParameters& ensemble) {
   if (ensemble.summary.empty()) {
-    return invalid("comparator 'ensemble' has no summary of trusted runs",
+    return invalid("comparator 'ensemble' requires a summary of trusted runs",
                    "add summary=FILE, which 'nexa result ensemble' writes");
   }
   if (ensemble.fail_pcs > ensemble.pcs) {
     return invalid("'fail_pcs' is " + std::to_string(ensemble.fail_pcs) + ", more than 'pcs', " +
-                       std::to_string(ensemble.pcs) + ", so that nothing could fail",
-                   "at most as many components can fail as are looked at");
+                       std::to_string(ensemble.pcs) + ", so the test could never fail",
+                   "set 'fail_pcs' to at most 'pcs'");
   }
   return {};
 }
@@ -169,7 +170,8 @@ Result<Comparator> parse_kind(std::string_view name, std::string_view rest) {
   if constexpr (std::is_same_v<Kind, Hdf5Parameters>) {
     end = rest.find(rule_mark);
   } else if (rest.starts_with(rule_mark)) {
-    return invalid(owner + " takes no rules for parts of a result", "comparator 'hdf5' does");
+    return invalid(owner + " does not support rules for parts of a result",
+                   "only comparator 'hdf5' supports rules");
   }
   std::string_view head = rest.substr(0, end);
   const std::string_view rules = end == std::string_view::npos ? "" : rest.substr(end);
@@ -237,18 +239,19 @@ const DatasetParameters& Hdf5Parameters::at(std::string_view path, std::size_t* 
 }
 
 std::vector<ComparatorInfo> all_comparators() {
-  return {
-      info_of<ExactParameters>("exact", "byte for byte", "exact"),
-      info_of<UlpParameters>("ulp", "numbers a few representable numbers apart",
-                             "ulp:ulps=8,format=f64"),
-      info_of<AbsRelParameters>("absrel", "numbers an amount or a share apart",
-                                "absrel:rtol=1e-6,atol=1e-12"),
-      info_of<Hdf5Parameters>("hdf5", "HDF5 files: names, types and shapes exactly, numbers apart",
-                              "hdf5:rtol=1e-6+/log/**:check=presence"),
-      info_of<ScriptParameters>("script", "a program of yours, run in a sandbox",
-                                "script:path=checker.sh,wall=10"),
-      info_of<EnsembleParameters>("ensemble", "runs as alike as trusted runs are to each other",
-                                  "ensemble:summary=trusted.json")};
+  return {info_of<ExactParameters>("exact", "byte for byte", "exact"),
+          info_of<UlpParameters>("ulp", "numbers within a given number of units in the last place",
+                                 "ulp:ulps=8,format=f64"),
+          info_of<AbsRelParameters>("absrel", "numbers within an absolute or relative tolerance",
+                                    "absrel:rtol=1e-6,atol=1e-12"),
+          info_of<Hdf5Parameters>(
+              "hdf5", "HDF5 files: exact names, types and shapes; numbers within a tolerance",
+              "hdf5:rtol=1e-6+/log/**:check=presence"),
+          info_of<ScriptParameters>("script", "a user-supplied program, run in a sandbox",
+                                    "script:path=checker.sh,wall=10"),
+          info_of<EnsembleParameters>("ensemble",
+                                      "statistical consistency with an ensemble of trusted runs",
+                                      "ensemble:summary=trusted.json")};
 }
 
 Result<Comparator> parse_comparator(std::string_view text) {

@@ -18,7 +18,7 @@ std::string mismatch_text(const ComparisonProgress& progress) {
   const double apart = pair.absolute_difference();
   if (std::isfinite(apart)) text += " are " + to_text(NumberValue(apart)) + " apart";
   const double ratio = std::abs(pair.residual);
-  if (std::isfinite(ratio)) text += ", " + short_text(ratio) + " of what is allowed";
+  if (std::isfinite(ratio)) text += ", " + short_text(ratio) + " of the tolerance";
   if (progress.mismatches > 1) {
     text += "; " + std::to_string(progress.mismatches) + " of " + std::to_string(progress.count) +
             " values differ";

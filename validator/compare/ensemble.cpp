@@ -20,13 +20,13 @@ core::Result<void> check(const RunTable& table) {
     if (values.size() != table.variables.size()) {
       return invalid("run " + std::to_string(run + 1) + " has " + std::to_string(values.size()) +
                          " values for " + std::to_string(table.variables.size()) + " variables",
-                     "each run has one value per variable");
+                     "each run must have one value per variable");
     }
     for (std::size_t i = 0; i < values.size(); ++i) {
       if (std::isfinite(values[i])) continue;
       return invalid(
           "'" + table.variables[i] + "' of run " + std::to_string(run + 1) + " is not finite",
-          "leave runs out that have failed");
+          "omit failed runs");
     }
   }
   return {};
@@ -91,7 +91,7 @@ core::Result<std::vector<std::size_t>> columns_of(const std::vector<std::string>
     const auto found = std::find(table.variables.begin(), table.variables.end(), name);
     if (found == table.variables.end()) {
       return invalid("the variable '" + name + "' of the trusted runs is missing",
-                     "tested runs have the variables of the trusted ones");
+                     "tested runs must have the same variables as the trusted runs");
     }
     columns.push_back(static_cast<std::size_t>(found - table.variables.begin()));
   }
@@ -123,12 +123,12 @@ core::Result<void> check_tested(const EnsembleSummary& trusted, const RunTable& 
     return invalid(std::to_string(tested.variables.size()) +
                        " variables, but the trusted runs have " +
                        std::to_string(trusted.variables.size() + trusted.constants.size()),
-                   "tested runs have the variables of the trusted ones");
+                   "tested runs must have the same variables as the trusted runs");
   }
   if (tested.runs.size() >= parameters.fail_runs) return {};
-  return invalid(std::to_string(tested.runs.size()) + " runs, but a component only fails in " +
+  return invalid(std::to_string(tested.runs.size()) + " runs tested, but fail_runs is " +
                      std::to_string(parameters.fail_runs),
-                 "test three runs, or set fail_runs lower");
+                 "test three runs, or lower fail_runs");
 }
 
 }  // namespace
@@ -136,15 +136,16 @@ core::Result<void> check_tested(const EnsembleSummary& trusted, const RunTable& 
 core::Result<EnsembleSummary> summarize(const RunTable& trusted) {
   if (auto status = check(trusted); !status) return status.error();
   if (trusted.runs.size() < 3) {
-    return invalid(std::to_string(trusted.runs.size()) + " trusted runs show no spread",
-                   "at least three are needed, and more than variables are better");
+    return invalid(
+        std::to_string(trusted.runs.size()) + " trusted runs are too few to estimate the spread",
+        "provide at least three runs, and preferably more runs than variables");
   }
   EnsembleSummary summary;
   summary.runs = trusted.runs.size();
   const std::vector<std::size_t> varying = describe_variables(trusted, summary);
   if (varying.empty()) {
     return invalid("no variable varies among the trusted runs",
-                   "vary the initial conditions of the runs a little");
+                   "perturb the initial conditions of the runs slightly");
   }
   MatrixXd standard(static_cast<Index>(trusted.runs.size()), static_cast<Index>(varying.size()));
   for (std::size_t run = 0; run < trusted.runs.size(); ++run) {

@@ -67,11 +67,12 @@ namespace detail {
 inline constexpr double any_size = std::numeric_limits<double>::max();
 inline constexpr double most_ulps = 0x1p52;
 inline constexpr std::string_view rtol_doc =
-    "numbers may differ by this share of the larger magnitude";
-inline constexpr std::string_view atol_doc = "numbers may differ by this much, whatever they are";
-inline constexpr std::string_view nan_doc = "what a NaN is equal to: nothing, any NaN, its bits";
+    "relative tolerance, as a fraction of the larger magnitude";
+inline constexpr std::string_view atol_doc = "absolute tolerance";
+inline constexpr std::string_view nan_doc =
+    "what a NaN equals: nothing, any NaN, or a NaN with the same bits";
 inline constexpr std::string_view format_doc =
-    "what the files hold: text, an array of numbers, or text with decimal commas";
+    "file format: text, an array of numbers, or text with decimal commas";
 
 }  // namespace detail
 
@@ -88,11 +89,11 @@ struct UlpParameters {
 
   static constexpr auto fields() {
     using P = UlpParameters;
-    return std::make_tuple(
-        field("ulps", &P::ulps, {0, detail::most_ulps, "numbers"},
-              "steps from one representable number to the next that may lie between"),
-        field("atol", &P::atol, {0, detail::any_size}, detail::atol_doc),
-        field("nan", &P::nan, detail::nan_doc), field("format", &P::format, detail::format_doc));
+    return std::make_tuple(field("ulps", &P::ulps, {0, detail::most_ulps, "numbers"},
+                                 "maximum distance in units in the last place (ULPs)"),
+                           field("atol", &P::atol, {0, detail::any_size}, detail::atol_doc),
+                           field("nan", &P::nan, detail::nan_doc),
+                           field("format", &P::format, detail::format_doc));
   }
   [[nodiscard]] Tolerance tolerance() const {
     return {.rtol = 0, .atol = atol, .ulps = ulps, .nan = nan};
@@ -134,9 +135,9 @@ struct DatasetParameters {
         field("rtol", &P::rtol, {0, 1}, detail::rtol_doc),
         field("atol", &P::atol, {0, detail::any_size}, detail::atol_doc),
         field("ulps", &P::ulps, {0, detail::most_ulps, "numbers"},
-              "numbers this many steps apart are equal whatever rtol and atol say"),
+              "numbers within this many ULPs are equal regardless of rtol and atol"),
         field("nan", &P::nan, detail::nan_doc),
-        field("check", &P::check, "what is compared of a dataset besides its name and type"),
+        field("check", &P::check, "what to compare in a dataset besides its name and type"),
         field("attributes", &P::attributes, "how attributes are compared"));
   }
   [[nodiscard]] Tolerance tolerance() const {
@@ -176,14 +177,16 @@ struct ScriptParameters {
     using P = ScriptParameters;
     constexpr double day = 86'400;
     return std::make_tuple(
-        field("path", &P::path, "the program: exit code 0 means equal, 1 different"),
-        field("wall", &P::wall, {1, day, "s"}, "it is killed after this time"),
-        field("cpu", &P::cpu, {1, day, "s"}, "processor time of each of its processes"),
-        field("memory", &P::memory, {16, 1 << 20, "MiB"}, "of each process, and of all together"),
-        field("processes", &P::processes, {1, 4096}, "processes and threads at a time"),
-        field("files", &P::files, {8, 4096}, "open files of each process"),
-        field("disk", &P::disk, {1, 1 << 20, "MiB"}, "its /tmp, which lies in memory"),
-        field("output", &P::output, {1, 1024, "KiB"}, "what it may print"));
+        field("path", &P::path, "program to run: exit code 0 means equal, 1 different"),
+        field("wall", &P::wall, {1, day, "s"},
+              "wall-clock time limit, after which the program is killed"),
+        field("cpu", &P::cpu, {1, day, "s"}, "CPU time limit per process"),
+        field("memory", &P::memory, {16, 1 << 20, "MiB"}, "memory limit, per process and in total"),
+        field("processes", &P::processes, {1, 4096},
+              "maximum number of concurrent processes and threads"),
+        field("files", &P::files, {8, 4096}, "maximum number of open files per process"),
+        field("disk", &P::disk, {1, 1 << 20, "MiB"}, "size of the in-memory /tmp"),
+        field("output", &P::output, {1, 1024, "KiB"}, "maximum size of the program's output"));
   }
   friend bool operator==(const ScriptParameters&, const ScriptParameters&) = default;
 };
@@ -198,12 +201,15 @@ struct EnsembleParameters {
   static constexpr auto fields() {
     using P = EnsembleParameters;
     return std::make_tuple(
-        field("summary", &P::summary, "what 'nexa result ensemble' wrote of the trusted runs"),
-        field("pcs", &P::pcs, {1, 10'000}, "principal components that are looked at"),
-        field("sigmas", &P::sigmas, {0.1, 100}, "a score further off than this is outside"),
-        field("fail_pcs", &P::fail_pcs, {1, 10'000}, "so many failing components are a failure"),
+        field("summary", &P::summary,
+              "summary of the trusted runs, written by 'nexa result ensemble'"),
+        field("pcs", &P::pcs, {1, 10'000}, "number of principal components to test"),
+        field("sigmas", &P::sigmas, {0.1, 100},
+              "scores beyond this many standard deviations are outliers"),
+        field("fail_pcs", &P::fail_pcs, {1, 10'000},
+              "number of failing components at which the test fails"),
         field("fail_runs", &P::fail_runs, {1, 1000},
-              "a component fails that is outside in so many runs"));
+              "a component fails if it is an outlier in this many runs"));
   }
   friend bool operator==(const EnsembleParameters&, const EnsembleParameters&) = default;
 };
