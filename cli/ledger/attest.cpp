@@ -89,46 +89,56 @@ int archive_result(const ArchiveArguments& arguments, const GlobalOptions& optio
 }
 
 void add_registry_options(CLI::App& command, AttestVerifyArguments& arguments) {
-  command.add_option("--registry", arguments.registry, "Log with the records of keys of all nodes")
+  command
+      .add_option("--registry", arguments.registry,
+                  "Key registry: the log of key records for all nodes")
       ->type_name("FILE.jsonl");
-  command.add_option("--log", arguments.log, "… its name (origin)")->type_name("NAME");
-  command.add_option("--registrar", arguments.registrar, "… the key that enrols others")
+  command.add_option("--log", arguments.log, "With --registry: log name (origin)")
+      ->type_name("NAME");
+  command.add_option("--registrar", arguments.registrar, "With --registry: the registrar's key")
       ->type_name("KEY");
-  command.add_option("--index", arguments.log_index, "… the result's place, where keys must count")
+  command
+      .add_option("--index", arguments.log_index,
+                  "With --registry: log index of the result, where keys must be valid")
       ->type_name("N");
 }
 
 void add_attest_verify(CLI::App& attest, CommandContext& context) {
   CLI::App* verify = add_command(
-      attest, "verify", "Check a result's attestations, verdict and files, offline",
-      "Exit code 0: all of it holds; 1: something does not, and is named. KEY is a public key\n"
-      "NAME+ID+BASE64, or a file with one on each line.\n\n"
+      attest, "verify", "Verify a result's attestations, verdict and files offline",
+      "Exit code 0: verified; 1: a check failed, and is reported. KEY is a public key\n"
+      "NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"
       "  nexa attest verify 42.intoto.jsonl --key nodes.vkeys --verifier coord.vkey\n"
       "  nexa attest verify --archive 42.tar --key nodes.vkeys --verifier coord.vkey --json");
   const auto given = std::make_shared<AttestVerifyArguments>();
-  verify->add_option("bundle", given->bundle, "Envelopes, one per line (default: the archive's)")
+  verify
+      ->add_option("bundle", given->bundle,
+                   "Envelopes, one per line (default: the bundle in the archive)")
       ->type_name("BUNDLE");
-  verify->add_option("--key", given->keys, "Keys of nodes")
+  verify->add_option("--key", given->keys, "Public keys of the nodes")
       ->type_name("KEY")
       ->allow_extra_args(false);
-  verify->add_option("--verifier", given->verifiers, "Keys of those who may give a verdict")
+  verify->add_option("--verifier", given->verifiers, "Public keys that may sign a verdict")
       ->type_name("KEY")
       ->allow_extra_args(false);
-  verify->add_option("--artifact", given->artifacts, "A file that must be the attested one")
+  verify->add_option("--artifact", given->artifacts, "File that must match the attested digest")
       ->type_name("[NAME=]FILE")
       ->allow_extra_args(false);
-  verify->add_option("--archive", given->archive, "Folder or tar that must hold all of it")
+  verify
+      ->add_option("--archive", given->archive,
+                   "Directory or tar file that must contain the complete result")
       ->type_name("DIR|TAR");
   verify
       ->add_option("--archive-key", given->archive_keys,
-                   "Key of minisign that must have signed the archive")
+                   "minisign key that must have signed the archive")
       ->type_name("KEY")
       ->allow_extra_args(false);
-  CLI::Option* quorum =
-      verify->add_option("--quorum", given->least_quorum, "Nodes that must stand behind the result")
-          ->type_name("N");
-  verify->add_flag("--without-verdict", given->without_verdict, "No verdict is needed")
+  CLI::Option* quorum = verify
+                            ->add_option("--quorum", given->least_quorum,
+                                         "Minimum number of nodes that must attest the result")
+                            ->type_name("N");
+  verify->add_flag("--without-verdict", given->without_verdict, "Do not require a verdict")
       ->excludes(quorum);
   add_registry_options(*verify, *given);
   verify->callback(
@@ -136,34 +146,34 @@ void add_attest_verify(CLI::App& attest, CommandContext& context) {
 }
 
 void add_sign_and_archive(CLI::App& attest, CommandContext& context) {
-  CLI::App* sign = add_command(attest, "sign", "Sign a statement, and print its line of a bundle",
+  CLI::App* sign = add_command(attest, "sign", "Sign a statement and print it as a bundle line",
                                "Examples:\n"
                                "  nexa attest sign result.json --key n01.key >> 42.intoto.jsonl\n"
                                "  nexa attest sign verdict.json --key coordinator.key >> "
                                "42.intoto.jsonl");
   const auto signed_with = std::make_shared<SignArguments>();
-  sign->add_option("statement", signed_with->statement, "Statement of in-toto, as JSON")
+  sign->add_option("statement", signed_with->statement, "in-toto statement (JSON)")
       ->type_name("FILE.json")
       ->required();
-  sign->add_option("--key", signed_with->key, "File of the private key")
-      ->type_name("FILE")
-      ->required();
+  sign->add_option("--key", signed_with->key, "Private key file")->type_name("FILE")->required();
   sign->callback([signed_with, &context] {
     context.exit_code = sign_statement(*signed_with, context.options);
   });
 
-  CLI::App* archive =
-      add_command(attest, "archive", "Pack a result's folder, its bundle and SHA256SUMS into a tar",
-                  "The same files give the same bytes.\n\n"
-                  "Examples:\n"
-                  "  nexa attest archive 42 --out 42.tar\n"
-                  "  nexa attest archive 42 --out 42.tar --key coordinator.key");
+  CLI::App* archive = add_command(
+      attest, "archive", "Pack a result directory, its bundle and SHA256SUMS into a tar file",
+      "The archive is reproducible: identical files produce identical bytes.\n\n"
+      "Examples:\n"
+      "  nexa attest archive 42 --out 42.tar\n"
+      "  nexa attest archive 42 --out 42.tar --key coordinator.key");
   const auto packed = std::make_shared<ArchiveArguments>();
-  archive->add_option("folder", packed->folder, "Folder with the files and JOB.intoto.jsonl")
+  archive
+      ->add_option("folder", packed->folder, "Directory with the result files and JOB.intoto.jsonl")
       ->type_name("DIR")
       ->required();
   archive->add_option("--out", packed->file, "Archive")->type_name("FILE.tar")->required();
-  archive->add_option("--key", packed->key, "Private key; signs as minisign: FILE.tar.minisig")
+  archive
+      ->add_option("--key", packed->key, "Private key for a minisign signature, FILE.tar.minisig")
       ->type_name("FILE");
   archive->callback(
       [packed, &context] { context.exit_code = archive_result(*packed, context.options); });
@@ -172,7 +182,7 @@ void add_sign_and_archive(CLI::App& attest, CommandContext& context) {
 }  // namespace
 
 void add_attest_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* attest = root.add_subcommand("attest", "Signed results and verdicts");
+  CLI::App* attest = root.add_subcommand("attest", "Sign and verify results and verdicts");
   attest->require_subcommand(1);
   attest->fallthrough();
   attest->footer(

@@ -22,15 +22,14 @@ const std::string* job_of(const io::BundleReport& found) {
 std::string conclusion(const io::BundleReport& found) {
   if (!found.holds()) {
     const std::size_t count = found.failures.size();
-    return fmt::format("NOT VERIFIED: {} {} not hold\n", io::counted(count, "thing"),
-                       count == 1 ? "does" : "do");
+    return fmt::format("NOT VERIFIED: {} failed\n", io::counted(count, "check"));
   }
   if (!found.verdict) {
     return fmt::format("verified: {}, no verdict\n",
                        io::counted(found.attestations.size(), "attestation"));
   }
   const io::JobVerdict& verdict = found.verdict->verdict;
-  std::string text = fmt::format("verified{}: {} behind the canonical result {}\n",
+  std::string text = fmt::format("verified{}: {} for the canonical result {}\n",
                                  verdict.unverified.empty() ? "" : " in part",
                                  io::counted(found.quorum, "node"), to_text(verdict.canonical));
   for (const io::UnverifiedPart& each : verdict.unverified) {
@@ -109,7 +108,7 @@ std::string to_text(const AttestReport& report) {
   const io::BundleReport& found = report.found;
   const std::string* job = job_of(found);
   std::string text =
-      fmt::format("{}: {}\n", report.bundle, job != nullptr ? "job " + *job : "of no known job");
+      fmt::format("{}: {}\n", report.bundle, job != nullptr ? "job " + *job : "unknown job");
   for (const io::CheckedAttestation& each : found.attestations) {
     text +=
         fmt::format("  line {}  {}  {}, {}\n", each.line, to_text(each.attestation.invocation),
@@ -117,7 +116,7 @@ std::string to_text(const AttestReport& report) {
   }
   if (found.verdict) {
     const io::JobVerdict& verdict = found.verdict->verdict;
-    text += fmt::format("  line {}  verdict of {}, {}\n", found.verdict->line, verdict.verifier,
+    text += fmt::format("  line {}  verdict by {}, {}\n", found.verdict->line, verdict.verifier,
                         io::utc_text(verdict.time));
     for (const io::OutputFile& output : verdict.outputs) {
       text += fmt::format("  sha256 {}  {}\n", to_hex(output.sha256), output.name);

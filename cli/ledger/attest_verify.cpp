@@ -44,17 +44,16 @@ Result<std::vector<io::NoteKey>> all_keys(const std::vector<std::string>& argume
 Result<void> read_registry(const AttestVerifyArguments& arguments, io::BundleTrust& trust) {
   if (arguments.registry.empty()) {
     if (arguments.log.empty() && arguments.registrar.empty() && !arguments.log_index) return {};
-    return usage("--log, --registrar and --index go with --registry",
-                 "name the file with the records about keys");
+    return usage("--log, --registrar and --index require --registry",
+                 "specify the file of key records with --registry");
   }
   if (arguments.log.empty() || arguments.registrar.empty() || !arguments.log_index) {
-    return usage("--registry needs --log, --registrar and --index",
-                 "they name the log, the key that enrols others, and the result's place in the "
-                 "log");
+    return usage("--registry requires --log, --registrar and --index",
+                 "they specify the log name, the registrar's key and the result's log index");
   }
   const auto registrar = io::read_public_keys(arguments.registrar);
   if (!registrar) return registrar.error();
-  if (registrar->size() != 1) return usage("--registrar names more than one key", "");
+  if (registrar->size() != 1) return usage("--registrar specifies more than one key", "");
   const auto text = io::read_file(arguments.registry, most_registry_bytes);
   if (!text) return text.error();
   auto registry =
@@ -75,12 +74,12 @@ Result<io::BundleTrust> read_trust(const AttestVerifyArguments& arguments) {
   trust.verifiers = *std::move(verifiers);
   if (auto read = read_registry(arguments, trust); !read) return read.error();
   if (trust.nodes.empty() && !trust.registry) {
-    return usage("no key of a node is given",
-                 "give those of the nodes with --key, or all of them with --registry");
+    return usage("no node key specified",
+                 "specify node keys with --key, or a key registry with --registry");
   }
   if (trust.verifiers.empty() && !arguments.without_verdict) {
-    return usage("no key of a verifier is given",
-                 "give the coordinator's with --verifier, or ask for less with --without-verdict");
+    return usage("no verifier key specified",
+                 "specify the coordinator's key with --verifier, or use --without-verdict");
   }
   return trust;
 }
@@ -137,19 +136,18 @@ Result<void> check_signature(const AttestVerifyArguments& arguments, const io::B
   if (!text && text.error().code != ErrorCode::not_found) return text.error();
   if (!text) {
     if (arguments.archive_keys.empty()) {
-      report.found.notes.emplace_back("the archive as a whole is not signed");
+      report.found.notes.emplace_back("the archive itself is not signed");
     } else {
       report.found.failures.push_back({.check = "archive",
                                        .line = 0,
-                                       .message = "there is no signature '" + path + "'",
+                                       .message = "signature file '" + path + "' does not exist",
                                        .hint = ""});
     }
     return {};
   }
   const auto seal = io::minisign_verify(arguments.archive, *text, *keys);
   if (seal) {
-    report.archive_comment =
-        seal->trusted_comment.empty() ? "without a comment" : seal->trusted_comment;
+    report.archive_comment = seal->trusted_comment.empty() ? "no comment" : seal->trusted_comment;
     return {};
   }
   if (seal.error().code == ErrorCode::io || seal.error().code == ErrorCode::not_found) {
@@ -173,11 +171,11 @@ Result<BundleText> read_bundle_text(const AttestVerifyArguments& arguments,
     if (!text) return text.error();
     return BundleText{arguments.bundle, *std::move(text)};
   }
-  if (!archive) return usage("no bundle is given", "name a file JOB.intoto.jsonl, or an --archive");
+  if (!archive) return usage("no bundle specified", "specify a JOB.intoto.jsonl file or --archive");
   if (archive->bundle_name.empty()) {
     return Error{.code = ErrorCode::not_found,
-                 .message = "the archive holds no bundle",
-                 .hint = "name one: nexa attest verify JOB.intoto.jsonl --archive …",
+                 .message = "the archive contains no bundle",
+                 .hint = "specify one: nexa attest verify JOB.intoto.jsonl --archive …",
                  .where = {.file = arguments.archive, .line = 0, .column = 0}};
   }
   return BundleText{arguments.archive + ':' + archive->bundle_name, archive->bundle};

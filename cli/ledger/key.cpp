@@ -58,8 +58,8 @@ struct NewKey {
 int make_key(const NewKey& wanted, const GlobalOptions& options) {
   if (!io::is_note_key_name(wanted.name)) {
     return report_error({.code = core::ErrorCode::invalid_argument,
-                         .message = "'" + wanted.name + "' cannot be the name of a key",
-                         .hint = "use a name without blanks and '+', like 'example.org/node/n01'",
+                         .message = "'" + wanted.name + "' is not a valid key name",
+                         .hint = "use a name without spaces or '+', such as 'example.org/node/n01'",
                          .where = {}},
                         options);
   }
@@ -130,23 +130,23 @@ int print_revocation(const RecordArguments& arguments, const GlobalOptions& opti
 
 void add_new_and_show(CLI::App& key, CommandContext& context) {
   CLI::App* made =
-      add_command(key, "new", "Make a key: a private file, and the public text",
-                  "The file has mode 0600 and is never replaced. Give the printed line "
-                  "to whoever verifies.\n\n"
+      add_command(key, "new", "Generate a private key file and print the public key",
+                  "The file has mode 0600 and is never overwritten. Give the public key "
+                  "to verifiers.\n\n"
                   "Examples:\n"
                   "  nexa key new example.org/node/n01 --out n01.key\n"
                   "  nexa key new example.org/coordinator --out coordinator.key");
   const auto wanted = std::make_shared<NewKey>();
-  made->add_option("name", wanted->name, "Whom the key speaks for: its identity without https://")
+  made->add_option("name", wanted->name, "Key name: the owner's identity without https://")
       ->type_name("NAME")
       ->required();
-  made->add_option("--out", wanted->file, "File for the private key")
+  made->add_option("--out", wanted->file, "Output file for the private key")
       ->type_name("FILE")
       ->required();
-  made->add_flag("--witness", wanted->is_witness, "For 'nexa ledger witness' and nothing else");
+  made->add_flag("--witness", wanted->is_witness, "Generate a key for 'nexa ledger witness' only");
   made->callback([wanted, &context] { context.exit_code = make_key(*wanted, context.options); });
 
-  CLI::App* show = add_command(key, "show", "Print the public half of a key",
+  CLI::App* show = add_command(key, "show", "Print a public key",
                                "Examples:\n"
                                "  nexa key show n01.key\n"
                                "  nexa key show n01.key --as pem");
@@ -154,7 +154,8 @@ void add_new_and_show(CLI::App& key, CommandContext& context) {
   show->add_option("key", shown->key, "Private key file, or a public key (text or file)")
       ->type_name("KEY")
       ->required();
-  show->add_option("--as", shown->form, "vkey, minisign, pem (for openssl) or id (of envelopes)")
+  show->add_option("--as", shown->form,
+                   "Format: vkey, minisign, pem (for openssl) or id (in envelopes)")
       ->check(CLI::IsMember({"vkey", "minisign", "pem", "id"}))
       ->type_name("FORM");
   show->callback([shown, &context] { context.exit_code = show_key(*shown, context.options); });
@@ -163,13 +164,14 @@ void add_new_and_show(CLI::App& key, CommandContext& context) {
 CLI::App* add_record_command(CLI::App& key, RecordArguments& arguments, const char* name,
                              const char* doc, const char* footer) {
   CLI::App* command = add_command(key, name, doc, footer);
-  command->add_option("--log", arguments.log, "Name (origin) of the log that the record is for")
+  command
+      ->add_option("--log", arguments.log, "Name (origin) of the log that will contain the record")
       ->type_name("NAME")
       ->required();
-  command->add_option("--index", arguments.index, "The record's place in the log")
+  command->add_option("--index", arguments.index, "Index of the record in the log")
       ->type_name("N")
       ->required();
-  command->add_option("--identity", arguments.identity, "Whom the key speaks for")
+  command->add_option("--identity", arguments.identity, "Identity that owns the key")
       ->type_name("URI")
       ->required();
   return command;
@@ -178,31 +180,30 @@ CLI::App* add_record_command(CLI::App& key, RecordArguments& arguments, const ch
 void add_records(CLI::App& key, CommandContext& context) {
   const auto added = std::make_shared<RecordArguments>();
   CLI::App* add = add_record_command(
-      key, *added, "add", "Print the record that enrols a key, signed by two",
+      key, *added, "add", "Print a key enrolment record, signed by the key and its voucher",
       "Examples:\n"
       "  nexa key add --log L --index 7 --identity URI --key n01.key --voucher registrar.key\n"
       "  nexa key add --log L --index 90 --identity URI --key new.key --voucher n01.key");
-  add->add_option("--key", added->key, "File of the new private key")
-      ->type_name("FILE")
-      ->required();
-  add->add_option("--voucher", added->signer, "An earlier key of the identity, or the registrar's")
+  add->add_option("--key", added->key, "New private key file")->type_name("FILE")->required();
+  add->add_option("--voucher", added->signer, "Earlier key of the identity, or the registrar's key")
       ->type_name("FILE")
       ->required();
   add->callback([added, &context] { context.exit_code = print_addition(*added, context.options); });
 
   const auto revoked = std::make_shared<RecordArguments>();
   CLI::App* revoke = add_record_command(
-      key, *revoked, "revoke", "Print the record that revokes a key",
+      key, *revoked, "revoke", "Print a key revocation record",
       "Examples:\n"
       "  nexa key revoke --log L --index 91 --identity URI --key VKEY --from 91 --signer new.key\n"
       "  nexa key revoke --log L --index 91 --identity URI --key VKEY --from 40 --signer r.key");
-  revoke->add_option("--key", revoked->key, "The key: public text, or a file")
+  revoke->add_option("--key", revoked->key, "Public key to revoke (text or file)")
       ->type_name("KEY")
       ->required();
-  revoke->add_option("--from", revoked->from, "The first place at which it no longer counts")
+  revoke->add_option("--from", revoked->from, "First log index at which the key is invalid")
       ->type_name("N")
       ->required();
-  revoke->add_option("--signer", revoked->signer, "A valid key of the identity, or the registrar's")
+  revoke
+      ->add_option("--signer", revoked->signer, "Valid key of the identity, or the registrar's key")
       ->type_name("FILE")
       ->required();
   revoke->callback(
@@ -212,7 +213,7 @@ void add_records(CLI::App& key, CommandContext& context) {
 }  // namespace
 
 void add_key_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* key = root.add_subcommand("key", "Keys of nodes and coordinators");
+  CLI::App* key = root.add_subcommand("key", "Manage the keys of nodes and coordinators");
   key->require_subcommand(1);
   key->fallthrough();
   key->footer(

@@ -12,81 +12,90 @@ namespace nexa::cli {
 namespace {
 
 CLI::Option* add_journal(CLI::App& command, std::string& journal) {
-  return command.add_option("journal", journal, "Journal of a ledger")
+  return command.add_option("journal", journal, "Ledger journal file")
       ->type_name("JOURNAL.jsonl")
       ->required();
 }
 
 void add_ledger_verify(CLI::App& ledger, CommandContext& context) {
   CLI::App* verify = add_command(
-      ledger, "verify", "Check a journal, and hold it against what was signed about it",
-      "Exit code 0: all of it holds; 1: something does not, and is named, with the entry that was\n"
-      "tampered with. KEY is a public key NAME+ID+BASE64, or a file with one on each line.\n\n"
+      ledger, "verify", "Verify a journal against its checkpoints and receipts",
+      "Exit code 0: verified; 1: a check failed, and is reported with the entry that was\n"
+      "tampered with. KEY is a public key NAME+ID+BASE64, or a file with one key per line.\n\n"
       "Examples:\n"
       "  nexa ledger verify ledger.jsonl\n"
       "  nexa ledger verify ledger.jsonl --checkpoint checkpoint --key log.vkey\n"
       "  nexa ledger verify ledger.jsonl --receipt entry3.tlog-proof --key log.vkey --json");
   const auto given = std::make_shared<LedgerVerifyArguments>();
   add_journal(*verify, given->journal);
-  verify->add_option("--checkpoint", given->checkpoint, "The journal must have its entries")
+  verify
+      ->add_option("--checkpoint", given->checkpoint,
+                   "Checkpoint whose entries the journal must contain")
       ->type_name("FILE");
-  verify->add_option("--key", given->keys, "Keys of the log, one of which must have signed")
+  verify->add_option("--key", given->keys, "Log keys; at least one must have signed")
       ->type_name("KEY")
       ->allow_extra_args(false);
-  verify->add_option("--witness", given->witnesses, "Keys of witnesses, who must all have cosigned")
+  verify->add_option("--witness", given->witnesses, "Witness keys; all must have cosigned")
       ->type_name("KEY")
       ->allow_extra_args(false);
-  verify->add_option("--receipt", given->receipts, "The journal must have the entry that it proves")
+  verify->add_option("--receipt", given->receipts, "Receipt whose entry the journal must contain")
       ->type_name("FILE")
       ->allow_extra_args(false);
-  verify->add_option("--consistent-with", given->older, "An older checkpoint that it must continue")
+  verify
+      ->add_option("--consistent-with", given->older,
+                   "Older checkpoint that the journal must extend")
       ->type_name("FILE")
       ->allow_extra_args(false);
   verify->add_flag("--no-replay", given->without_replay,
-                   "Do not book the transfers again; needs little memory");
+                   "Do not replay the transfers; uses less memory");
   verify->callback(
       [given, &context] { context.exit_code = verify_ledger(*given, context.options); });
 }
 
 void add_prove(CLI::App& ledger, CommandContext& context) {
   CLI::App* prove = add_command(
-      ledger, "prove", "Write the receipt for an entry, or the proof for a witness",
-      "A receipt (.tlog-proof) shows without the journal that an entry is in it.\n\n"
+      ledger, "prove", "Write a receipt for an entry, or a consistency proof for a witness",
+      "A receipt (.tlog-proof) proves the inclusion of an entry without the journal.\n\n"
       "Examples:\n"
       "  nexa ledger prove ledger.jsonl --index 3 --checkpoint checkpoint > entry3.tlog-proof\n"
       "  nexa ledger prove ledger.jsonl --old-size 4 --checkpoint checkpoint > request");
   const auto given = std::make_shared<LedgerProveArguments>();
   add_journal(*prove, given->journal);
-  prove->add_option("--checkpoint", given->checkpoint, "Checkpoint to prove it under")
+  prove->add_option("--checkpoint", given->checkpoint, "Checkpoint that the proof refers to")
       ->type_name("FILE")
       ->required();
-  prove->add_option("--index", given->index, "Entry, counted from 0 ('seq' in its line)")
+  prove->add_option("--index", given->index, "Entry index, starting at 0 (its 'seq' field)")
       ->type_name("N");
-  prove->add_option("--old-size", given->old_size, "Entries of the witness's last checkpoint")
+  prove
+      ->add_option("--old-size", given->old_size,
+                   "Number of entries in the witness's last checkpoint")
       ->type_name("N");
-  prove->add_option("-o,--output", given->output, "File instead of standard output")
+  prove->add_option("-o,--output", given->output, "Output file (default: standard output)")
       ->type_name("FILE");
   prove->callback([given, &context] { context.exit_code = prove_ledger(*given, context.options); });
 }
 
 void add_checkpoint(CLI::App& ledger, CommandContext& context) {
   CLI::App* checkpoint = add_command(
-      ledger, "checkpoint", "Verify a journal that nobody writes, and sign how it stands",
-      "Refuses (exit code 4) to contradict a checkpoint that was signed before. Those are\n"
-      "remembered in a folder that must not be part of the journal's backup.\n\n"
+      ledger, "checkpoint", "Verify a journal that is not in use and sign a checkpoint",
+      "Refuses (exit code 4) to contradict a previously signed checkpoint. Signed checkpoints are\n"
+      "stored in a state directory, which must not be part of the journal's backup.\n\n"
       "Examples:\n"
       "  nexa key new example.org/ledger --out log.key > log.vkey\n"
       "  nexa ledger checkpoint ledger.jsonl --key-file log.key");
   const auto given = std::make_shared<LedgerCheckpointArguments>();
   add_journal(*checkpoint, given->journal);
-  checkpoint->add_option("--key-file", given->key_file, "File of the log's private key")
+  checkpoint->add_option("--key-file", given->key_file, "Private key file of the log")
       ->type_name("FILE")
       ->required();
-  checkpoint->add_option("--origin", given->origin, "Name of the log (default: in the journal)")
+  checkpoint->add_option("--origin", given->origin, "Log name (default: read from the journal)")
       ->type_name("NAME");
-  checkpoint->add_option("-o,--output", given->output, "Default: 'checkpoint' beside the journal")
+  checkpoint
+      ->add_option("-o,--output", given->output,
+                   "Output file (default: 'checkpoint' next to the journal)")
       ->type_name("FILE");
-  checkpoint->add_option("--state", given->state, "Default: ~/.local/state/nexapod/log")
+  checkpoint
+      ->add_option("--state", given->state, "State directory (default: ~/.local/state/nexapod/log)")
       ->type_name("DIR");
   checkpoint->callback(
       [given, &context] { context.exit_code = sign_ledger(*given, context.options); });
@@ -94,28 +103,33 @@ void add_checkpoint(CLI::App& ledger, CommandContext& context) {
 
 void add_witness(CLI::App& ledger, CommandContext& context) {
   CLI::App* witness = add_command(
-      ledger, "witness", "Cosign a checkpoint that continues the last one cosigned",
-      "CHECKPOINT is the first one of a log, or what 'nexa ledger prove --old-size' wrote.\n"
-      "Refuses (exit code 4) what contradicts the last one, and keeps that in a folder.\n\n"
+      ledger, "witness", "Cosign a checkpoint that extends the last cosigned one",
+      "CHECKPOINT is the first checkpoint of a log, or the output of 'nexa ledger prove "
+      "--old-size'.\n"
+      "Refuses (exit code 4) to contradict the last checkpoint, which is kept in a state "
+      "directory.\n\n"
       "Examples:\n"
       "  nexa key new example.org/w1 --witness --out w1.key > w1.vkey\n"
       "  nexa ledger witness request --key-file w1.key --key log.vkey --state w1 > cosigned");
   const auto given = std::make_shared<LedgerWitnessArguments>();
-  witness->add_option("checkpoint", given->checkpoint, "Checkpoint, with a proof")
+  witness->add_option("checkpoint", given->checkpoint, "Checkpoint with a consistency proof")
       ->type_name("CHECKPOINT")
       ->required();
-  witness->add_option("--key-file", given->key_file, "File of the witness's private key")
+  witness->add_option("--key-file", given->key_file, "Private key file of the witness")
       ->type_name("FILE")
       ->required();
-  witness->add_option("--key", given->log_keys, "Keys of the log, one of which must have signed")
+  witness->add_option("--key", given->log_keys, "Log keys; at least one must have signed")
       ->type_name("KEY")
       ->allow_extra_args(false)
       ->required();
-  witness->add_option("--state", given->state, "Default: ~/.local/state/nexapod/witness")
+  witness
+      ->add_option("--state", given->state,
+                   "State directory (default: ~/.local/state/nexapod/witness)")
       ->type_name("DIR");
-  witness->add_option("-o,--output", given->output, "File instead of standard output")
+  witness->add_option("-o,--output", given->output, "Output file (default: standard output)")
       ->type_name("FILE");
-  witness->add_option("--time", given->time, "Seconds since 1970 to state (default: the clock's)")
+  witness
+      ->add_option("--time", given->time, "Timestamp in seconds since 1970 (default: current time)")
       ->check(CLI::NonNegativeNumber)
       ->type_name("SECONDS");
   witness->callback(
@@ -124,9 +138,9 @@ void add_witness(CLI::App& ledger, CommandContext& context) {
 
 void add_export(CLI::App& ledger, CommandContext& context) {
   CLI::App* command = add_command(
-      ledger, "export", "Write a journal as static files for clients of transparency logs",
-      "Writes checkpoint, tile/ and tile/entries/ as c2sp.org/tlog-tiles says; any web server\n"
-      "can hand them out.\n\n"
+      ledger, "export", "Export a journal as static files for transparency log clients",
+      "Writes checkpoint, tile/ and tile/entries/ as specified by c2sp.org/tlog-tiles. Any web\n"
+      "server can serve them.\n\n"
       "Examples:\n"
       "  nexa ledger export ledger.jsonl --checkpoint checkpoint --out public\n"
       "  nexa ledger export ledger.jsonl --checkpoint checkpoint --out public --json");
@@ -135,7 +149,7 @@ void add_export(CLI::App& ledger, CommandContext& context) {
   command->add_option("--checkpoint", given->checkpoint, "Checkpoint to export up to")
       ->type_name("FILE")
       ->required();
-  command->add_option("--out", given->folder, "Folder, which is made")
+  command->add_option("--out", given->folder, "Output directory; created if missing")
       ->type_name("DIR")
       ->required();
   command->callback(
@@ -144,8 +158,8 @@ void add_export(CLI::App& ledger, CommandContext& context) {
 
 void add_balance(CLI::App& ledger, CommandContext& context) {
   CLI::App* balance =
-      add_command(ledger, "balance", "Replay a journal and print what accounts have",
-                  "Credits with six decimals. AVAILABLE is what nothing reserves.\n\n"
+      add_command(ledger, "balance", "Replay a journal and print account balances",
+                  "Amounts are credits with six decimals. AVAILABLE excludes reserved credits.\n\n"
                   "Examples:\n"
                   "  nexa ledger balance ledger.jsonl\n"
                   "  nexa ledger balance ledger.jsonl user:alice --json");
@@ -159,8 +173,7 @@ void add_balance(CLI::App& ledger, CommandContext& context) {
 }  // namespace
 
 void add_ledger_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* ledger =
-      root.add_subcommand("ledger", "Journals of ledgers, and what is signed of them");
+  CLI::App* ledger = root.add_subcommand("ledger", "Verify, sign and inspect ledger journals");
   ledger->require_subcommand(1);
   ledger->fallthrough();
   ledger->footer(

@@ -45,8 +45,8 @@ Result<std::string> state_folder(const std::string& wanted, const std::string& n
       folder = std::filesystem::path(home) / ".local/state/nexapod" / name;
     } else {
       return Error{.code = core::ErrorCode::invalid_argument,
-                   .message = "no folder to remember checkpoints in: HOME is not set",
-                   .hint = "name one with --state",
+                   .message = "no state directory for checkpoints: HOME is not set",
+                   .hint = "specify a directory with --state",
                    .where = {}};
     }
   }
@@ -54,8 +54,8 @@ Result<std::string> state_folder(const std::string& wanted, const std::string& n
   std::filesystem::create_directories(folder, failed);
   if (!failed) return folder.string();
   return Error{.code = core::ErrorCode::io,
-               .message = "cannot make the folder '" + folder.string() + "': " + failed.message(),
-               .hint = "name another one with --state",
+               .message = "cannot create directory '" + folder.string() + "': " + failed.message(),
+               .hint = "specify another directory with --state",
                .where = {}};
 }
 

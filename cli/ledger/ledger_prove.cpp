@@ -53,11 +53,12 @@ Result<Proof> make_proof(const LedgerProveArguments& arguments) {
 
 int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& options) {
   if (arguments.index.has_value() == arguments.old_size.has_value()) {
-    return report_error({.code = ErrorCode::invalid_argument,
-                         .message = "expected one of --index and --old-size",
-                         .hint = "--index N proves an entry, --old-size N that the log went on",
-                         .where = {}},
-                        options);
+    return report_error(
+        {.code = ErrorCode::invalid_argument,
+         .message = "expected one of --index and --old-size",
+         .hint = "--index N proves an entry; --old-size N proves consistency with size N",
+         .where = {}},
+        options);
   }
   Result<Proof> proof = make_proof(arguments);
   if (!proof) return report_error(proof.error(), options);
@@ -114,7 +115,7 @@ Error unknown_account(const std::string& name, const ledger::AccountNames& names
   const std::string_view near = core::nearest(name, known);
   return {.code = ErrorCode::not_found,
           .message = "the journal has no account '" + name + "'",
-          .hint = near.empty() ? "'nexa ledger balance JOURNAL' lists all of them"
+          .hint = near.empty() ? "'nexa ledger balance JOURNAL' lists all accounts"
                                : "did you mean '" + std::string(near) + "'?",
           .where = {}};
 }
@@ -127,7 +128,7 @@ Result<std::vector<AccountRow>> balances(const LedgerBalanceArguments& arguments
     const io::LedgerFinding& finding = audit->findings.front();
     return Error{.code = ErrorCode::corrupt,
                  .message = finding.message,
-                 .hint = "'nexa ledger verify' says more",
+                 .hint = "run 'nexa ledger verify' for details",
                  .where = finding.where};
   }
   const ledger::Ledger& books = *audit->books;

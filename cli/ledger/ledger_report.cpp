@@ -18,7 +18,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t decimals = 6;
 
 std::string things(std::size_t count) {
-  return count == 1 ? "1 thing does not hold" : fmt::format("{} things do not hold", count);
+  return count == 1 ? "1 check failed" : fmt::format("{} checks failed", count);
 }
 
 std::string place(const core::SourcePos& where) {
@@ -111,7 +111,7 @@ std::string to_text(const LedgerReport& report) {
   if (report.books) {
     const ledger::Totals& totals = report.books->totals;
     text += fmt::format(
-        "  books: {} accounts, credits minted {}, burned {}, held {}, reserved {}\n",
+        "  ledger: {} accounts, credits minted {}, burned {}, held {}, reserved {}\n",
         report.books->accounts, credits_text(totals.minted), credits_text(totals.burned),
         credits_text({totals.held, false}), credits_text({totals.reserved, false}));
   }

@@ -44,7 +44,7 @@ Result<std::unique_ptr<io::StorageFile>> hold(const std::string& journal) {
   if (const auto locked = (*file)->lock(); !locked) {
     Error error = locked.error();
     if (error.code == ErrorCode::conflict) {
-      error.hint = "the process that writes the journal signs it; stop it to sign by hand";
+      error.hint = "the process that writes the journal also signs it; stop it to sign manually";
     }
     return error;
   }
@@ -66,8 +66,8 @@ Result<io::LedgerEvidence> earlier_checkpoints(io::CheckpointMemory& memory,
   if (!there) return there.error();
   if (there->checkpoint.origin != origin) {
     return wrong(ErrorCode::refused, published,
-                 "the file has a checkpoint of '" + there->checkpoint.origin + "'",
-                 "name another file with --output");
+                 "the file contains a checkpoint of '" + there->checkpoint.origin + "'",
+                 "specify another file with --output");
   }
   evidence.trees.push_back({published, there->checkpoint.tree});
   return evidence;
@@ -87,22 +87,24 @@ Result<void> check(const io::LedgerAudit& audit, const io::LedgerEvidence& evide
                  "signing the journal would contradict this checkpoint of " +
                      std::to_string(signed_before.tree.size) + " entries" +
                      (finding == audit.findings.end() ? "" : ": " + finding->message),
-                 "is the journal an old copy? Restore the newest one");
+                 "the journal may be an old copy; restore the latest one");
   }
   if (!audit.holds()) {
     Error error = wrong(ErrorCode::conflict, "", audit.findings.front().message,
-                        "a damaged journal is not signed; 'nexa ledger verify' says more");
+                        "cannot sign a damaged journal; run 'nexa ledger verify' for details");
     error.where = audit.findings.front().where;
     return error;
   }
   if (!audit.origin.empty() && audit.origin != origin) {
-    return wrong(ErrorCode::invalid_argument, "",
-                 "the origin is '" + origin + "', but the journal is of '" + audit.origin + "'",
-                 "leave --origin out to take the journal's");
+    return wrong(
+        ErrorCode::invalid_argument, "",
+        "the origin is '" + origin + "', but the journal's origin is '" + audit.origin + "'",
+        "omit --origin to use the journal's origin");
   }
   if (audit.torn_bytes > 0 || audit.books->unfinished_chain() > 0) {
-    return wrong(ErrorCode::conflict, "", "the journal ends in the middle of a write",
-                 "start and stop the process that writes it, which cuts off what is torn");
+    return wrong(
+        ErrorCode::conflict, "", "the journal ends with an incomplete write",
+        "start and stop the process that writes it; recovery truncates the incomplete write");
   }
   return {};
 }
@@ -118,7 +120,8 @@ Result<std::string> origin_of(const LedgerCheckpointArguments& arguments) {
   if (more && *more) static_cast<void>(walk.add(line));
   if (!walk.origin().empty()) return walk.origin();
   return wrong(ErrorCode::invalid_argument, arguments.journal,
-               "the journal does not begin with a genesis that names it", "name it with --origin");
+               "the journal does not start with a genesis entry that names it",
+               "specify the name with --origin");
 }
 
 Result<io::SignedCheckpoint> sign(const LedgerCheckpointArguments& arguments,

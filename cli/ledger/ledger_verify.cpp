@@ -40,7 +40,8 @@ class Evidence {
       evidence_.receipts.push_back({file, std::move(*receipt)});
     }
     const bool unchecked = log_keys_.empty() && !report_.checkpoints.empty();
-    if (unchecked) report_.notes.emplace_back("no signature was checked; give the log's --key");
+    if (unchecked)
+      report_.notes.emplace_back("no signature was verified; specify the log's key with --key");
     return {};
   }
 
@@ -53,7 +54,7 @@ class Evidence {
       if (report_.audit.origin.empty() || origin == report_.audit.origin) continue;
       LedgerProblem problem = problem_of("origin", checked.file);
       problem.where.line = 1;
-      problem.message = "it is of another log than the journal";
+      problem.message = "it belongs to a different log than the journal";
       problem.expected = report_.audit.origin;
       problem.found = origin;
       report_.problems.push_back(std::move(problem));
@@ -144,11 +145,11 @@ Result<LedgerReport> verify(const LedgerVerifyArguments& arguments) {
     const ledger::Ledger& books = *report.audit.books;
     report.books = {books.names().size(), totals(books), books.unfinished_chain()};
     if (books.unfinished_chain() > 0) {
-      report.notes.emplace_back("the last chain of linked transfers has no end yet");
+      report.notes.emplace_back("the last chain of linked transfers is incomplete");
     }
   }
   if (report.audit.torn_bytes > 0) {
-    report.notes.emplace_back("the last line breaks off after " +
+    report.notes.emplace_back("the last line is truncated after " +
                               std::to_string(report.audit.torn_bytes) + " bytes");
   }
   return report;

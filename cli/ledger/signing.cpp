@@ -21,7 +21,7 @@ void protect_private_keys(const GlobalOptions& options) {
 
 void warn_if_not_locked(const io::NoteSigner& signer, const GlobalOptions& options) {
   if (signer.signing_key().is_locked()) return;
-  warn("the key cannot be kept out of swap; raise the limit of locked memory (ulimit -l)", options);
+  warn("cannot keep the key out of swap; raise the locked memory limit (ulimit -l)", options);
 }
 
 core::Result<io::NoteSigner> load_signer(const std::string& path, const GlobalOptions& options) {
@@ -36,10 +36,10 @@ core::Result<io::NoteSigner> load_document_signer(const std::string& path,
   core::Result<io::NoteSigner> signer = load_signer(path, options);
   if (!signer || signer->key().algorithm() == io::NoteAlgorithm::ed25519) return signer;
   return core::Error{.code = core::ErrorCode::invalid_argument,
-                     .message = "the key of '" + signer->key().name() + "' is one of a witness",
+                     .message = "the key of '" + signer->key().name() + "' is a witness key",
                      .hint =
-                         "it signs checkpoints only; 'nexa key new' without --witness makes "
-                         "one for all else",
+                         "witness keys sign only checkpoints; generate a general-purpose key with "
+                         "'nexa key new' without --witness",
                      .where = {.file = path, .line = 0, .column = 0}};
 }
 

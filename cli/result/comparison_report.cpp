@@ -40,7 +40,7 @@ std::string largest_text(const LargestDeviation& largest) {
   const double apart = pair.absolute_difference();
   if (std::isfinite(apart)) text += fmt::format(", {:.6g} apart", apart);
   const double ratio = std::abs(pair.residual);
-  if (std::isfinite(ratio)) text += fmt::format(", {:.3g} of what is allowed", ratio);
+  if (std::isfinite(ratio)) text += fmt::format(", {:.3g} of the tolerance", ratio);
   return text + '\n';
 }
 
@@ -49,8 +49,8 @@ std::string bias_text(const Bias& bias) {
   const std::string where = bias.where.empty() ? "" : io::plain_line(bias.where) + ": ";
   const std::string errors = std::isfinite(residuals.score)
                                  ? fmt::format("{:.1f} standard errors", residuals.score)
-                                 : "the same for all";
-  return fmt::format("  biased: {}A - B is {:.3g} of what is allowed on average of {}, {}\n", where,
+                                 : "identical for all";
+  return fmt::format("  biased: {}A - B averages {:.3g} of the tolerance over {}, {}\n", where,
                      residuals.mean, io::counted(residuals.count, "number"), errors);
 }
 
@@ -96,7 +96,7 @@ std::string comparison_text(const Comparison& comparison, const ComparatorIdenti
                         comparison.difference_count - comparison.differences.size());
   }
   if (comparison.values > 0 && !comparison.differences.empty()) {
-    text += fmt::format("  {} compared, {} outside of the tolerance\n",
+    text += fmt::format("  {} compared, {} outside the tolerance\n",
                         io::counted(comparison.values, "number"), comparison.mismatches);
   }
   if (comparison.largest) text += largest_text(*comparison.largest);

@@ -133,9 +133,9 @@ std::string doc_text(const ComparatorInfo& info, const GlobalOptions& options) {
   }
   if (info.has_rules) {
     text +=
-        "\nRules change parameters for some objects: +/PATTERN:name=value,... behind the rest. In "
-        "a\n"
-        "pattern * is any part of one name and ** any path; the last rule that matches holds.\n";
+        "\nRules override parameters for selected objects: append +/PATTERN:name=value,... In a\n"
+        "pattern, * matches any part of one name and ** any path. The last matching rule "
+        "applies.\n";
   }
   return text + fmt::format("\nUse: --comparator {}\n", info.example);
 }
@@ -191,7 +191,7 @@ int run_ensemble(const EnsembleArguments& arguments, const GlobalOptions& option
               '\n');
   } else {
     io::print(
-        fmt::format("wrote {}: {} runs, {} variables that vary, {} that do not, {} components\n",
+        fmt::format("wrote {}: {} runs, {} varying and {} constant variables, {} components\n",
                     arguments.output, summary->runs, summary->variables.size(),
                     summary->constants.size(), summary->components.size()));
   }
@@ -200,31 +200,30 @@ int run_ensemble(const EnsembleArguments& arguments, const GlobalOptions& option
 
 void add_compare(CLI::App& result, CommandContext& context) {
   CLI::App* command = add_command(
-      result, "compare", "Say whether two results are equal, and what differs first",
-      "Exit code 0: equal; 1: different; 2: wrong usage, or nothing can be said.\n"
-      "'nexa result comparators' lists the ways to compare.\n\n"
+      result, "compare", "Compare two results and report the first difference",
+      "Exit code 0: equal; 1: different; 2: usage error, or the results cannot be compared.\n"
+      "'nexa result comparators' lists the available comparators.\n\n"
       "Examples:\n"
       "  nexa result compare a.txt b.txt --comparator absrel:rtol=1e-6\n"
       "  nexa result compare run1/ run2/ --comparator hdf5:rtol=1e-6+/log/**:check=presence");
   const auto arguments = std::make_shared<CompareArguments>();
-  command->add_option("a", arguments->a, "One result: a file, or a folder of files")
+  command->add_option("a", arguments->a, "First result: a file or a directory")
       ->type_name("A")
       ->required();
-  command->add_option("b", arguments->b, "The other one")->type_name("B")->required();
-  command->add_option("--comparator", arguments->comparator, "How to compare (default: exact)")
+  command->add_option("b", arguments->b, "Second result")->type_name("B")->required();
+  command->add_option("--comparator", arguments->comparator, "Comparator (default: exact)")
       ->type_name("NAME[:PARAMETER=VALUE,...]");
   command->callback(
       [arguments, &context] { context.exit_code = run_compare(*arguments, context.options); });
 }
 
 void add_comparators(CLI::App& result, CommandContext& context) {
-  CLI::App* command =
-      add_command(result, "comparators", "List the ways to compare, or describe one",
-                  "Examples:\n"
-                  "  nexa result comparators\n"
-                  "  nexa result comparators hdf5");
+  CLI::App* command = add_command(result, "comparators", "List the comparators, or describe one",
+                                  "Examples:\n"
+                                  "  nexa result comparators\n"
+                                  "  nexa result comparators hdf5");
   const auto name = std::make_shared<std::string>();
-  command->add_option("name", *name, "Name of a comparator")->type_name("NAME");
+  command->add_option("name", *name, "Comparator name")->type_name("NAME");
   command->callback([name, &context] {
     context.exit_code = name->empty() ? list_comparators(context.options)
                                       : describe_comparator(*name, context.options);
@@ -232,17 +231,17 @@ void add_comparators(CLI::App& result, CommandContext& context) {
 }
 
 void add_ensemble(CLI::App& result, CommandContext& context) {
-  CLI::App* command =
-      add_command(result, "ensemble", "Summarise trusted runs for the comparator 'ensemble'",
-                  "The table names the variables in its first line; each further line is a run.\n\n"
-                  "Examples:\n"
-                  "  nexa result ensemble trusted.csv --output trusted.json\n"
-                  "  nexa result ensemble means.csv -o means.json --json");
+  CLI::App* command = add_command(
+      result, "ensemble", "Summarise trusted runs for the 'ensemble' comparator",
+      "The first line of the table names the variables; each following line is one run.\n\n"
+      "Examples:\n"
+      "  nexa result ensemble trusted.csv --output trusted.json\n"
+      "  nexa result ensemble means.csv -o means.json --json");
   const auto arguments = std::make_shared<EnsembleArguments>();
   command->add_option("runs", arguments->runs, "Table of the trusted runs")
       ->type_name("RUNS.csv")
       ->required();
-  command->add_option("-o,--output", arguments->output, "The summary to write")
+  command->add_option("-o,--output", arguments->output, "Output file for the summary")
       ->type_name("FILE.json")
       ->required();
   command->callback(

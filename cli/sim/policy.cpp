@@ -220,29 +220,29 @@ int start_policy(const NewPolicy& policy, const GlobalOptions& options) {
 }
 
 void add_check_and_new(CLI::App& policy, CommandContext& context) {
-  CLI::App* check = add_command(policy, "check", "Check a policy text or file",
+  CLI::App* check = add_command(policy, "check", "Validate a policy string or file",
                                 "Examples:\n"
                                 "  nexa policy check sjf+easy:order=saf\n"
                                 "  nexa policy check tuned.yaml");
   const auto text = std::make_shared<std::string>();
-  check->add_option("policy", *text, "Text as for --policy, or a file")
+  check->add_option("policy", *text, "Policy string as for --policy, or a policy file")
       ->type_name("TEXT|FILE.yaml")
       ->required();
   check->callback(
       [text, &context] { context.exit_code = check_one_policy(*text, context.options); });
 
-  CLI::App* start = add_command(policy, "new", "Start a policy of your own: write its one file",
+  CLI::App* start = add_command(policy, "new", "Create the source file of a new policy",
                                 "Examples:\n"
                                 "  nexa policy new shortest_first\n"
                                 "  nexa policy new no_slow_nodes --kind filter");
   const auto created = std::make_shared<NewPolicy>();
-  start->add_option("name", created->name, "Name of the policy and of its file")
+  start->add_option("name", created->name, "Name of the policy and its source file")
       ->type_name("NAME")
       ->required();
   start->add_option("--kind", created->kind, "order, filter, score or backfill")
       ->check(CLI::IsMember({"order", "filter", "score", "backfill"}))
       ->type_name("KIND");
-  start->add_option("--dir", created->folder, "Folder (default: scheduler/policies)")
+  start->add_option("--dir", created->folder, "Output directory (default: scheduler/policies)")
       ->type_name("DIR");
   start->callback(
       [created, &context] { context.exit_code = start_policy(*created, context.options); });
@@ -252,7 +252,7 @@ void add_check_and_new(CLI::App& policy, CommandContext& context) {
 
 void add_policy_commands(CLI::App& root, CommandContext& context) {
   CLI::App* policy =
-      root.add_subcommand("policy", "Policies of scheduling and money, and their parameters");
+      root.add_subcommand("policy", "List, check and create scheduling and credit policies");
   policy->require_subcommand(1);
   policy->fallthrough();
   policy->footer(
@@ -269,7 +269,7 @@ void add_policy_commands(CLI::App& root, CommandContext& context) {
                               "  nexa policy doc easy\n"
                               "  nexa policy doc lowest_tier --json");
   const auto name = std::make_shared<std::string>();
-  doc->add_option("name", *name, "Name of the policy")->type_name("NAME")->required();
+  doc->add_option("name", *name, "Policy name")->type_name("NAME")->required();
   doc->callback([name, &context] { context.exit_code = document_policy(*name, context.options); });
   add_check_and_new(*policy, context);
 }

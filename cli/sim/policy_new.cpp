@@ -54,7 +54,7 @@ constexpr PolicyKind order{.name = "order",
           field("weight", &Params::weight, Range{0, 1000}, "weight of cores against time")};
     })",
                            .members = R"(
-  // If key() looks at `now`, uncomment this: the queue is then sorted anew in every pass.
+  // If key() looks at `now`, uncomment this: the queue is then sorted again in every pass.
   // static constexpr bool key_depends_on_time = true;
 
   /// The queue is sorted by key, ascending; ties keep the order of submission.
@@ -89,7 +89,7 @@ constexpr PolicyKind score{.name = "score",
                            .params = R"(    double weight = 1;
     static constexpr auto fields() {
       return std::tuple{
-          field("weight", &Params::weight, Range{0, 1000}, "strength beside other scores")};
+          field("weight", &Params::weight, Range{0, 1000}, "weight relative to other scores")};
     })",
                            .members = R"(
   /// Adds to the entries; the class with the highest sum is filled first. Equal requests get equal
@@ -110,10 +110,10 @@ constexpr PolicyKind backfill{.name = "backfill",
                               .params = R"(    std::int64_t depth = 100;
     static constexpr auto fields() {
       return std::tuple{field("depth", &Params::depth, Range{1, 1e9, "jobs"},
-                              "jobs behind the head that a pass looks at")};
+                              "number of jobs behind the head job that a pass considers")};
     })",
                               .members = R"(
-  /// One look at the queue at one instant, after all facts of the instant. What a pass offers is
+  /// Scans the queue once, after all events of an instant. The operations of a pass are
   /// in scheduler/pass.hpp: it starts jobs only where they fit.
   void run(Pass& pass) const {
     pass.start_in_order();
@@ -164,13 +164,14 @@ core::Result<void> check_policy_name(std::string_view name) {
     good = good && ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_');
   }
   if (!good) {
-    return refuse("'" + std::string(name) + "' cannot be the name of a policy",
-                  "take up to 40 lower-case letters, digits and single underscores, a letter first",
-                  core::ErrorCode::invalid_argument);
+    return refuse(
+        "'" + std::string(name) + "' is not a valid policy name",
+        "use up to 40 lower-case letters, digits and single underscores; start with a letter",
+        core::ErrorCode::invalid_argument);
   }
   if (scheduler::find_policy(name) != nullptr) {
-    return refuse("a policy '" + std::string(name) + "' exists",
-                  "take another name; 'nexa policy list' shows those taken",
+    return refuse("policy '" + std::string(name) + "' already exists",
+                  "choose another name; 'nexa policy list' shows the names in use",
                   core::ErrorCode::invalid_argument);
   }
   return {};
@@ -192,16 +193,16 @@ core::Result<std::string> write_new_policy(const NewPolicy& policy) {
   if (auto status = check_policy_name(policy.name); !status) return status.error();
   struct stat status {};
   if (::stat(policy.folder.c_str(), &status) != 0 || !S_ISDIR(status.st_mode)) {
-    return refuse("there is no folder '" + policy.folder + "'",
-                  "run this in the root of the sources, or name the folder with --dir",
+    return refuse("directory '" + policy.folder + "' does not exist",
+                  "run this command in the root of the source tree, or specify --dir",
                   core::ErrorCode::not_found);
   }
   const std::string path = (std::filesystem::path(policy.folder) / (policy.name + ".cpp")).string();
   const int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;
   const io::FileDescriptor file(::open(path.c_str(), flags, 0666));
   if (!file.is_open() && errno == EEXIST) {
-    return refuse("'" + path + "' exists and is not replaced", "take another name",
-                  core::ErrorCode::invalid_argument);
+    return refuse("'" + path + "' already exists and will not be overwritten",
+                  "choose another name", core::ErrorCode::invalid_argument);
   }
   if (!file.is_open()) return io::system_error("write", path, errno);
   const std::string source = policy_source(policy.name, policy.kind);

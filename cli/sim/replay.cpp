@@ -65,7 +65,7 @@ std::string command_list(const char* label, const std::vector<std::string>& comm
 }
 
 std::string to_text(const experiment::Divergence& divergence, const std::string& path) {
-  std::string text = fmt::format("{}:{}: the engine decides differently at {} us\n", path,
+  std::string text = fmt::format("{}:{}: the replay diverges from the log at {} us\n", path,
                                  divergence.line, divergence.time.time_since_epoch().count());
   std::size_t same = 0;
   while (same < divergence.logged.size() && same < divergence.replayed.size() &&
@@ -73,8 +73,9 @@ std::string to_text(const experiment::Divergence& divergence, const std::string&
     ++same;
   }
   if (same > 0 && same == divergence.logged.size() && same == divergence.replayed.size()) {
-    return text + fmt::format("  the commands agree, their hash does not: logged {}, replayed {}\n",
-                              divergence.logged_hash, divergence.replayed_hash);
+    return text +
+           fmt::format("  the commands match but their hashes differ: logged {}, replayed {}\n",
+                       divergence.logged_hash, divergence.replayed_hash);
   }
   text += command_list("logged", divergence.logged, same);
   text += command_list("replayed", divergence.replayed, same);
@@ -90,12 +91,12 @@ std::string to_text(const experiment::ReplayResult& result, const std::string& p
 void print_notes(const experiment::ReplayResult& result, const GlobalOptions& options) {
   if (options.quiet || result.divergence) return;
   if (result.last_line_is_torn) {
-    std::fputs("note: the last line of the log breaks off and was left out\n", stderr);
+    std::fputs("note: ignored the truncated last line of the log\n", stderr);
   }
   if (!result.has_end) {
-    std::fputs("note: the log has no last record, so its run was killed\n", stderr);
+    std::fputs("note: the log has no end record; the run was killed\n", stderr);
   } else if (!result.was_complete) {
-    std::fputs("note: the run that was logged was stopped before its end\n", stderr);
+    std::fputs("note: the logged run was stopped before completion\n", stderr);
   }
 }
 
@@ -152,11 +153,11 @@ int run_fact_replay(const std::string& path, const GlobalOptions& options) {
     }
     io::print(document.dump(2) + '\n');
   } else if (replayed->divergence) {
-    io::print(fmt::format("{}:{}: the recorded {} differ from what is decided now\n", path,
+    io::print(fmt::format("{}:{}: the recorded {} differ from the replayed ones\n", path,
                           replayed->divergence->line, replayed->divergence->what));
   } else {
     io::print(fmt::format("identical: {}, {}, {}, decisions {}\n",
-                          io::counted(replayed->facts, "fact"), io::counted(jobs, "job"),
+                          io::counted(replayed->facts, "event"), io::counted(jobs, "job"),
                           io::counted(cluster.entries(), "ledger line"),
                           core::to_hex(cluster.decisions())));
   }
@@ -176,24 +177,24 @@ int run_replay(const std::string& path, const GlobalOptions& options) {
 }  // namespace
 
 void add_replay_command(CLI::App& root, CommandContext& context) {
-  CLI::App* command = root.add_subcommand(
-      "replay", "Feed a recorded event log to the engine and compare its commands");
+  CLI::App* command =
+      root.add_subcommand("replay", "Replay an event log and compare the engine's commands");
   command->fallthrough();
   const auto arguments = std::make_shared<ReplayArguments>();
   command
       ->add_option("log", arguments->path,
-                   "Event log of 'nexa sim run --event-log', or facts.jsonl of nexad")
+                   "Event log from 'nexa sim run --event-log', or nexad's facts.jsonl")
       ->type_name("LOG.jsonl")
       ->required();
   CLI::Option* explain =
-      command->add_option("--explain", arguments->job, "Say what became of this job, and why")
+      command->add_option("--explain", arguments->job, "Explain the scheduling history of this job")
           ->type_name("JOB");
-  command->add_option("--at", arguments->at, "Explain the job as it stood at this time of the run")
+  command->add_option("--at", arguments->at, "Explain the state of the job at this time of the run")
       ->type_name("TIME")
       ->needs(explain);
   command->footer(
-      "Exit code 0: the commands are identical; 1: they are not. With --explain the log is\n"
-      "replayed for what it says of one job, by its number in the log.\n\n"
+      "Exit code 0: the commands are identical; 1: they differ. With --explain, the replay\n"
+      "reports on one job, selected by its job ID in the log.\n\n"
       "Examples:\n"
       "  nexa replay /var/lib/nexad/facts.jsonl\n"
       "  nexa replay run.jsonl --explain 17 --at '1d 3h' --json");

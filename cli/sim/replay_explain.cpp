@@ -23,7 +23,7 @@ std::string request_text(const core::Job& job) {
       io::counted(request.slots, "slot") + " of " + io::counted(request.per_slot.cores, "core");
   if (request.per_slot.gpus > 0) text += ", " + io::counted(request.per_slot.gpus, "GPU");
   if (request.per_slot.memory_kib > 0) text += ", " + io::memory_text(request.per_slot.memory_kib);
-  if (request.sharing == core::Sharing::whole_nodes) text += " on nodes of its own";
+  if (request.sharing == core::Sharing::whole_nodes) text += " on exclusive nodes";
   return text + ", time limit " + io::to_text(job.time_limit);
 }
 
@@ -49,7 +49,7 @@ std::string happened(const experiment::JobMoment& moment) {
     case Kind::submitted:
       return "submitted";
     case Kind::changed:
-      return "changed by a person: " + request_text(moment.job);
+      return "modified by a user: " + request_text(moment.job);
     case Kind::waits:
       return "waits: " + reason_text(moment.reason);
     case Kind::started:
@@ -57,13 +57,13 @@ std::string happened(const experiment::JobMoment& moment) {
                          moment.detail, scheduler::to_text(moment.selected_by),
                          moment.replica.value, io::time_text(moment.until));
     case Kind::cancelled:
-      return "withdrawn by a person";
+      return "cancelled by a user";
     case Kind::kill:
-      return "the host is told to end it: " + moment.detail;
+      return "termination requested: " + moment.detail;
     case Kind::ended:
       return "ends: " + moment.detail;
     case Kind::refused:
-      return "the host refuses the start";
+      return "start refused by the host";
     case Kind::rejected:
       return "rejected: " + reason_text(moment.reason);
   }
@@ -89,7 +89,7 @@ std::string place_text(const Explanation& why) {
 }
 
 std::string need_text(const Explanation& why) {
-  return fmt::format("{}needs {}; {} would find room now on {}\n", indent,
+  return fmt::format("{}needs {}; {} available now on {}\n", indent,
                      io::counted(why.slots_needed, "slot"), why.slots_available,
                      io::counted(why.nodes_suitable, "suitable node"));
 }
@@ -108,7 +108,7 @@ std::string wait_text(const experiment::JobMoment& wait) {
   const Explanation& why = *wait.explanation;
   std::string text = fmt::format("{}position {} of {}", indent, why.position, why.queue_length);
   if (wait.steps > 1) {
-    text += fmt::format("; the same for {} until {}, then at position {}",
+    text += fmt::format("; unchanged for {} until {}, then at position {}",
                         io::counted(wait.steps, "step"), io::time_text(wait.last_time),
                         wait.last_position);
   }

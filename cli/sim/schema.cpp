@@ -38,7 +38,7 @@ std::string schema_of(std::string_view kind) {
 int print_schema(const std::string& kind, const GlobalOptions& options) {
   if (std::find(kinds.begin(), kinds.end(), kind) == kinds.end()) {
     return report_error({.code = core::ErrorCode::not_found,
-                         .message = "no schema of '" + kind + "'",
+                         .message = "no schema for '" + kind + "'",
                          .hint = core::suggestion(kind, kinds),
                          .where = {}},
                         options);
@@ -52,14 +52,14 @@ int print_schema(const std::string& kind, const GlobalOptions& options) {
 }  // namespace
 
 void add_schema_command(CLI::App& root, CommandContext& context) {
-  CLI::App* command = root.add_subcommand("schema", "Print the JSON Schema of a kind of file");
+  CLI::App* command = root.add_subcommand("schema", "Print the JSON Schema of a file type");
   command->fallthrough();
   const auto kind = std::make_shared<std::string>();
   command->add_option("kind", *kind, "job, scenario, platform, policy, tiers, cluster or study")
       ->type_name("KIND")
       ->required();
   command->footer(
-      "Editors with a YAML language server check a file that starts with\n"
+      "Editors with a YAML language server validate a file that starts with\n"
       "  # yaml-language-server: $schema=job.schema.json\n\n"
       "Examples:\n"
       "  nexa schema job > job.schema.json\n"

@@ -14,21 +14,23 @@ namespace nexa::cli {
 namespace {
 
 void add_inputs(CLI::App& run, std::vector<std::string>& scenarios, experiment::SimFlags& flags) {
-  run.add_option("scenario", scenarios, "Scenarios to run in turn; the options below override them")
+  run.add_option("scenario", scenarios,
+                 "Scenarios to run in order; the options below override them")
       ->type_name("SCENARIO.yaml");
   add_scenario_overrides(run, flags);
 }
 
 void add_outputs(CLI::App& run, experiment::SimFlags& flags) {
-  run.add_option("--out", flags.out, "Write all jobs and series, HDF5")->type_name("FILE.h5");
-  run.add_option("--csv", flags.csv, "Write DIR/jobs.csv in Batsim's form")->type_name("DIR");
-  run.add_option("--report", flags.report, "Write a report page")->type_name("FILE.html");
-  run.add_option("--ledger", flags.ledger, "Write the journal that 'nexa ledger verify' reads")
+  run.add_option("--out", flags.out, "Write all jobs and time series as HDF5")
+      ->type_name("FILE.h5");
+  run.add_option("--csv", flags.csv, "Write DIR/jobs.csv in Batsim format")->type_name("DIR");
+  run.add_option("--report", flags.report, "Write an HTML report")->type_name("FILE.html");
+  run.add_option("--ledger", flags.ledger, "Write the ledger journal, for 'nexa ledger verify'")
       ->type_name("FILE");
-  run.add_option("--event-log", flags.event_log, "Write what 'nexa replay' reads")
+  run.add_option("--event-log", flags.event_log, "Write the event log, for 'nexa replay'")
       ->type_name("FILE.jsonl");
-  run.add_flag("--check", flags.check, "Check all inputs, run nothing, write nothing");
-  run.add_option("--progress", flags.progress, "What to show while it runs")
+  run.add_flag("--check", flags.check, "Validate the inputs only; do not run or write anything");
+  run.add_option("--progress", flags.progress, "Progress display")
       ->check(CLI::IsMember({"auto", "json", "none"}))
       ->type_name("HOW");
 }
@@ -43,7 +45,7 @@ void add_sim_commands(CLI::App& root, CommandContext& context, std::string comma
       "Examples:\n"
       "  nexa sim run configs/scenarios/demo.yaml\n"
       "  nexa sim run --workload trace.swf --platform cores:100");
-  CLI::App* run = sim->add_subcommand("run", "Run simulations and print their figures");
+  CLI::App* run = sim->add_subcommand("run", "Run simulations and print their metrics");
   run->fallthrough();
   const auto flags = std::make_shared<experiment::SimFlags>();
   flags->command_line = std::move(command_line);

@@ -124,8 +124,8 @@ class SimRun {
     const int number = StopSignals::signal_received();
     fmt::print(stderr, "nexa: interrupted after {} of {} jobs; {}\n", summary.result.jobs_submitted,
                summary.workload.jobs.size(),
-               summary.files.empty() ? "the figures are those of the part that ran"
-                                     : "the files hold the part that ran");
+               summary.files.empty() ? "the results cover only the completed part"
+                                     : "the output files cover only the completed part");
     return number == SIGTERM ? exit_terminated : exit_interrupted;
   }
 

@@ -33,8 +33,8 @@ core::Result<void> check_outputs(const experiment::SimFlags& flags) {
       {"--event-log", flags.event_log}};
   for (const auto& [option, value] : outputs) {
     if (value.empty()) continue;
-    return wrong_use(fmt::format("{} cannot be given with several scenarios", option),
-                     "run them one by one, or say under 'outputs' of each what to write");
+    return wrong_use(fmt::format("{} cannot be used with multiple scenarios", option),
+                     "run them separately, or set 'outputs' in each scenario");
   }
   return {};
 }
@@ -53,7 +53,7 @@ core::Result<void> check_files(const std::string& scenario, const io::OutputFile
     const auto [known, is_new] = written_by.try_emplace(name, scenario);
     if (is_new) continue;
     return wrong_use(fmt::format("'{}' and '{}' both write '{}'", known->second, scenario, file),
-                     "give each scenario 'outputs' of its own");
+                     "set different 'outputs' in each scenario");
   }
   return {};
 }
@@ -99,7 +99,7 @@ class RunTable {
 
   void print_head() const {
     fmt::print("{:<{}}{:>10}{:>10}{:>7}{:>9}{:>9}{:>8}{:>10}{:>14}{:>8}\n", "scenario", width_,
-               "jobs", "wait", "util", "copies", "steady", "wrong", "at first", "honest conv.",
+               "jobs", "wait", "util", "replicas", "steady", "wrong", "at first", "honest conv.",
                "missed");
   }
 

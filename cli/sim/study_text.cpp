@@ -16,7 +16,7 @@ namespace {
 
 std::string judgement(const io::Study& study, const experiment::HoldoutRow& row) {
   const tuner::Comparison& comparison = row.to_default;
-  if (row.violation > 0) return "breaks the constraints";
+  if (row.violation > 0) return "violates the constraints";
   if (!comparison.is_distinguishable()) return "not distinguishable from the default";
   const bool is_less = comparison.difference < 0;
   return is_less != study.options().objectives.front().maximize ? "better than the default"
@@ -26,7 +26,7 @@ std::string judgement(const io::Study& study, const experiment::HoldoutRow& row)
 std::string holdout_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
   std::vector<std::string> header{"HOLD-OUT"};
   header.insert(header.end(), outcome.instances.begin(), outcome.instances.end());
-  header.insert(header.end(), {"TO DEFAULT", "95 % OF IT", "JUDGEMENT"});
+  header.insert(header.end(), {"VS DEFAULT", "95 % INTERVAL", "ASSESSMENT"});
   Table table(header);
   for (const experiment::HoldoutRow& row : outcome.holdout) {
     std::vector<std::string> cells{row.name};
@@ -53,7 +53,7 @@ std::string point_text(const io::Study& study, const tuner::SearchResult& result
       fmt::format("{} in training, {}", experiment::difference_text(candidate.scores.front()),
                   io::counted(candidate.blocks, "block")));
   if (candidate.violation > 0) {
-    text += io::labelled_line("", "breaks the constraints, as all others do");
+    text += io::labelled_line("", "violates the constraints, as do all other points");
   }
   for (const auto& [name, value] : study.values_at(candidate.point)) {
     text += io::labelled_line("", fmt::format("{}: {}", name, value));
@@ -93,8 +93,8 @@ void show_progress(StatusLine& status, const tuner::SearchState& state, std::uin
 std::string to_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
   const tuner::SearchResult& result = outcome.search;
   std::string text = io::labelled_line(
-      "study", fmt::format("{}, {}, {} of training and {} of hold-out", study.options().name,
-                           io::counted(study.open_values().size(), "open value"),
+      "study", fmt::format("{}, {}, {} for training and {} for hold-out", study.options().name,
+                           io::counted(study.open_values().size(), "tuned parameter"),
                            io::counted(study.training().size(), "block"), study.holdout().size()));
   text +=
       io::labelled_line("search", fmt::format("{}, {}, {} more saved by racing",

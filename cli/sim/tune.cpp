@@ -82,7 +82,7 @@ std::string changes_between(const io::JournalHeader& before, const io::JournalHe
   for (const auto& [place, value] : before) {
     const auto found = now.find(place);
     if (found == now.end()) {
-      text += fmt::format("  {}: {}, now gone\n", place, value);
+      text += fmt::format("  {}: {}, now removed\n", place, value);
     } else if (found->second != value) {
       text += fmt::format("  {}: {}, now {}\n", place, value, found->second);
     }
@@ -99,16 +99,17 @@ Result<void> check_journal(const io::StudyJournal& journal, const io::JournalHea
   if (journal.header().empty()) return {};
   if (!flags.resume) {
     return core::make_error(core::ErrorCode::conflict,
-                            fmt::format("'{}' has {} of this study", journal.path(),
+                            fmt::format("'{}' already contains {} of this study", journal.path(),
                                         io::counted(journal.size(), "run")),
-                            "--resume goes on with them; another 'journal' begins anew");
+                            "use --resume to continue, or set another 'journal' to start again");
   }
   const std::string changes = changes_between(journal.header(), header);
   if (changes.empty() || flags.accept_changes) return {};
-  return core::make_error(core::ErrorCode::conflict,
-                          fmt::format("the study has changed since '{}' was written:\n{}",
-                                      journal.path(), changes.substr(0, changes.size() - 1)),
-                          "--accept-changes goes on; runs that the changes do not touch are kept");
+  return core::make_error(
+      core::ErrorCode::conflict,
+      fmt::format("the study has changed since '{}' was written:\n{}", journal.path(),
+                  changes.substr(0, changes.size() - 1)),
+      "use --accept-changes to continue; runs unaffected by the changes are kept");
 }
 
 std::size_t worker_count(const TuneFlags& flags) {
@@ -116,8 +117,8 @@ std::size_t worker_count(const TuneFlags& flags) {
 }
 
 std::string check_text(const io::Study& study) {
-  return fmt::format("ok: {}, {}, {} of training and {} of hold-out\n", study.options().name,
-                     io::counted(study.open_values().size(), "open value"),
+  return fmt::format("ok: {}, {}, {} for training and {} for hold-out\n", study.options().name,
+                     io::counted(study.open_values().size(), "tuned parameter"),
                      io::counted(study.training().size(), "block"), study.holdout().size());
 }
 
@@ -130,7 +131,7 @@ std::string next_step(const TuneFlags& flags, const experiment::StudyOutcome& ou
 int report_end(const experiment::StudyRuns& runs, const TuneFlags& flags,
                const GlobalOptions& options) {
   if (runs.error()) return report_error(*runs.error(), options);
-  fmt::print(stderr, "nexa: interrupted; 'nexa tune {} --resume' goes on from here\n", flags.study);
+  fmt::print(stderr, "nexa: interrupted; continue with 'nexa tune {} --resume'\n", flags.study);
   return StopSignals::signal_received() == SIGTERM ? exit_terminated : exit_interrupted;
 }
 
@@ -263,43 +264,47 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
     if (!written) return report_error(written.error(), options);
   }
   if (!policy->sections.empty() && !options.quiet) {
-    fmt::print(stderr, "note: a policy file has no place for these; they go into cluster.yaml:\n{}",
+    fmt::print(stderr, "note: these settings belong in cluster.yaml, not in a policy file:\n{}",
                policy->sections);
   }
   return exit_done;
 }
 
 void add_apply(CLI::App& tune, CommandContext& context) {
-  CLI::App* apply = add_command(tune, "apply", "Write a policy file from what a study has found",
+  CLI::App* apply = add_command(tune, "apply", "Write a policy file from the results of a study",
                                 "Examples:\n"
                                 "  nexa tune apply study.yaml --out policy.yaml\n"
                                 "  nexa tune apply study.yaml --point 17");
   const auto flags = std::make_shared<ApplyFlags>();
-  apply->add_option("study", flags->study, "The study, whose journal is read")
+  apply->add_option("study", flags->study, "Study file; results are read from its journal")
       ->type_name("STUDY.yaml")
       ->required();
-  apply->add_option("--point", flags->point, "Its number; the best point if left out")
+  apply->add_option("--point", flags->point, "Point number (default: the best point)")
       ->type_name("K");
-  apply->add_option("--out", flags->out, "The file to write; standard output if left out")
+  apply->add_option("--out", flags->out, "Output file (default: standard output)")
       ->type_name("FILE.yaml");
   apply
       ->add_option("--scenario", flags->scenario,
-                   "Write a run of the study as well, as a scenario for 'nexa sim run'")
+                   "Also write one run of the study as a scenario for 'nexa sim run'")
       ->type_name("FILE.yaml");
   apply->callback([flags, &context] { context.exit_code = apply_point(*flags, context.options); });
 }
 
 void add_evaluate(CLI::App& tune, CommandContext& context) {
   CLI::App* command =
-      add_command(tune, "evaluate", "Run points that another program proposes, as lines of JSON",
+      add_command(tune, "evaluate", "Evaluate points from an external optimizer, as JSON lines",
                   "Examples:\n"
                   "  nexa tune evaluate study.yaml < points.jsonl\n"
                   "  nexa tune evaluate study.yaml --workers 4");
   const auto flags = std::make_shared<TuneFlags>();
-  command->add_option("study", flags->study, "What is open, and what to simulate")
+  command
+      ->add_option("study", flags->study,
+                   "Study file: parameters to tune and scenarios to simulate")
       ->type_name("STUDY.yaml")
       ->required();
-  command->add_option("--workers", flags->workers, "Runs at the same time; one per processor")
+  command
+      ->add_option("--workers", flags->workers,
+                   "Number of parallel runs (default: one per processor)")
       ->type_name("N");
   command->callback([flags, &context] { context.exit_code = evaluate(*flags, context.options); });
 }
@@ -307,29 +312,30 @@ void add_evaluate(CLI::App& tune, CommandContext& context) {
 }  // namespace
 
 void add_tune_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* tune = add_command(root, "tune", "Find the best policy by simulations",
+  CLI::App* tune = add_command(root, "tune", "Tune policy parameters by simulation",
                                "Examples:\n"
                                "  nexa tune configs/studies/order-f1f4.yaml\n"
                                "  nexa tune study.yaml --resume");
   const auto flags = std::make_shared<TuneFlags>();
-  tune->add_option("study", flags->study, "What is open, what to simulate, what is better")
+  tune->add_option("study", flags->study,
+                   "Study file: parameters to tune, scenarios and objectives")
       ->type_name("STUDY.yaml");
-  tune->add_flag("--resume", flags->resume, "Go on with the runs of the study's journal");
-  tune->add_flag("--accept-changes", flags->accept_changes, "Go on though the study has changed");
-  tune->add_flag("--check", flags->check, "Check all inputs, run nothing, write nothing");
+  tune->add_flag("--resume", flags->resume, "Resume from the runs in the study's journal");
+  tune->add_flag("--accept-changes", flags->accept_changes, "Resume even if the study has changed");
+  tune->add_flag("--check", flags->check, "Validate the inputs only; do not run or write anything");
   tune->add_option("--workers", flags->workers,
-                   "Runs at the same time; one per processor if left out")
+                   "Number of parallel runs (default: one per processor)")
       ->type_name("N");
   CLI::Option* report =
-      tune->add_option("--report", flags->report, "Write a page with all that was found")
+      tune->add_option("--report", flags->report, "Write an HTML report of the results")
           ->type_name("FILE.html");
   tune->add_option("--gantt", flags->gantt,
-                   "Points whose jobs the page shows; the best one if left out")
+                   "Points whose schedules the report shows (default: the best)")
       ->delimiter(',')
       ->allow_extra_args(false)  // the study may stand behind it
       ->needs(report)
       ->type_name("K,K");
-  tune->add_option("--progress", flags->progress, "What to show while it runs")
+  tune->add_option("--progress", flags->progress, "Progress display")
       ->check(CLI::IsMember({"auto", "json", "none"}))
       ->type_name("HOW");
   add_apply(*tune, context);

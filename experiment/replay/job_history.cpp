@@ -166,18 +166,18 @@ Result<void> check(const Historian& historian, const std::string& path, core::Jo
     return refuse(core::ErrorCode::invalid_argument,
                   name + " is submitted at " + io::time_text(historian.later()) +
                       ", which is after " + io::time_text(*at),
-                  "leave --at out, or name a later time", std::move(where));
+                  "omit --at, or specify a later time", std::move(where));
   }
   const core::SourcePos where{.file = path, .line = 0, .column = 0};
   if (!historian.is_known()) {
     return refuse(core::ErrorCode::not_found, name + " is not in the log",
-                  "the log's numbers are those of 'workload_index' in jobs.csv", where);
+                  "job IDs in the log are the 'workload_index' values in jobs.csv", where);
   }
   if (at && !historian.reached() && *at > historian.last_time() && historian.history.now) {
     return refuse(core::ErrorCode::invalid_argument,
                   "the log ends at " + io::time_text(historian.last_time()) + ", before " +
                       io::time_text(*at) + ", and " + name + " has not ended",
-                  "leave --at out, or name an earlier time", where);
+                  "omit --at, or specify an earlier time", where);
   }
   return {};
 }

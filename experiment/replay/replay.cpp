@@ -48,13 +48,13 @@ class Replayer {
     using Want = ReplayWatcher::Want;
     const Want want = watcher_ != nullptr ? watcher_->look(record) : Want::feed;
     if (want != Want::feed) return want == Want::skip;
-    if (result_.has_end) return corrupt("there are records behind the last one", {});
+    if (result_.has_end) return corrupt("unexpected records after the end record", {});
     const ThrowingAsserts guard;
     try {
       return std::visit([this](const auto& value) { return on(value); }, record.value);
     } catch (const BrokenInvariant& broken) {
-      return corrupt(std::string("the record contradicts those before it: ") + broken.why,
-                     "the log is damaged, or was not written by one run");
+      return corrupt(std::string("the record contradicts earlier records: ") + broken.why,
+                     "the log is damaged, or was not written by a single run");
     }
   }
 
@@ -111,8 +111,8 @@ class Replayer {
     result_.has_end = true;
     result_.was_complete = end.complete;
     if (end.events == result_.events && end.steps == result_.steps) return true;
-    return corrupt("the log says it has " + std::to_string(end.events) + " facts and " +
-                       std::to_string(end.steps) + " steps, it has " +
+    return corrupt("the log declares " + std::to_string(end.events) + " events and " +
+                       std::to_string(end.steps) + " steps, but contains " +
                        std::to_string(result_.events) + " and " + std::to_string(result_.steps),
                    "lines are missing or were added");
   }

@@ -19,8 +19,8 @@ Json seconds_of(const Noticed& noticed) {
 }
 
 std::string when(const Noticed& noticed) {
-  if (!noticed) return "never noticed";
-  return "noticed after " + rough_duration(core::to_seconds(noticed->time_since_epoch()));
+  if (!noticed) return "never detected";
+  return "detected after " + rough_duration(core::to_seconds(noticed->time_since_epoch()));
 }
 
 }  // namespace
@@ -46,16 +46,16 @@ Json coordinator_json(const CoordinatorFigures& figures) {
 
 std::string coordinator_text(const CoordinatorFigures& figures) {
   std::string text =
-      fmt::format("{:<14}{} of {} demanded left out, {} wrong results shielded; {}\n", "audits",
-                  figures.audits_skipped, figures.audits_demanded, figures.wrong_shielded,
-                  figures.audits_skipped > 0 ? when(figures.draws_noticed) : "nothing to notice");
+      fmt::format("{:<14}{} of {} required audits skipped, {} wrong results shielded; {}\n",
+                  "audits", figures.audits_skipped, figures.audits_demanded, figures.wrong_shielded,
+                  figures.audits_skipped > 0 ? when(figures.draws_noticed) : "nothing to detect");
   text += fmt::format("{:<14}", "ledger");
   if (figures.entries_forked + figures.entries_backdated == 0) {
-    return text + "shown to everybody as it is\n";
+    return text + "consistent for all readers\n";
   }
   std::string separator;
   if (figures.entries_forked > 0) {
-    text += fmt::format("{} entries shown otherwise to one reader, {}", figures.entries_forked,
+    text += fmt::format("{} entries forked for one reader, {}", figures.entries_forked,
                         when(figures.fork_noticed));
     separator = "; ";
   }

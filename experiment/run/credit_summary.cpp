@@ -57,15 +57,15 @@ std::string behaviours_text(const std::vector<BehaviourMoney>& behaviours) {
 
 std::string providers_text(const CreditFigures& figures) {
   if (figures.joined + figures.left + figures.whitewashed == 0) return {};
-  return fmt::format("{:<14}{} joined, {} left, {} came back under a new name\n", "providers",
+  return fmt::format("{:<14}{} joined, {} left, {} rejoined under a new identity\n", "providers",
                      figures.joined, figures.left, figures.whitewashed);
 }
 
 std::string disputes_text(const CreditFigures& figures) {
   std::string text;
   if (figures.jobs_refused > 0) {
-    text += fmt::format("{:<14}{} jobs, whose worst case nobody could pay\n", "refused",
-                        figures.jobs_refused);
+    text += fmt::format("{:<14}{} jobs with insufficient credits for their worst-case cost\n",
+                        "refused", figures.jobs_refused);
   }
   if (figures.disputes > 0) {
     text += fmt::format("{:<14}{}, of which {} were upheld\n", "disputes", figures.disputes,
@@ -104,10 +104,10 @@ Json credits_json(const CreditFigures& figures) {
 
 std::string credits_text(const CreditFigures& figures) {
   std::string text;
-  text += fmt::format("{:<14}{} earned by nodes, {} fees, {} arbitration; {} per right result\n",
+  text += fmt::format("{:<14}{} earned by nodes, {} fees, {} arbitration; {} per correct result\n",
                       "paid", rough(figures.paid), rough(figures.fees), rough(figures.arbitration),
                       rough(figures.cost_per_valid_result));
-  text += fmt::format("{:<14}{} of what nodes earned, until it vests; {} reserved for nobody\n",
+  text += fmt::format("{:<14}{} of node earnings not yet vested; {} not reserved for a node\n",
                       "in escrow", rough(figures.unvested), rough(figures.held));
   text += fmt::format("{:<14}{} of stakes; Gini of earnings {:.2f}\n", "slashed",
                       rough(figures.slashed), figures.gini);

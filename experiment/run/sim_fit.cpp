@@ -76,17 +76,17 @@ MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& pl
 std::string misfit_message(const MisfitJobs& misfits, const core::Workload& workload,
                            const core::Platform& platform) {
   const core::WorkloadJob& job = workload.jobs[misfits.first];
-  return fmt::format("job {} needs {} slots at once, platform '{}' has room for {}", job.number,
-                     job.slots, platform.name, misfits.slots_at_most);
+  return fmt::format("job {} needs {} slots at once, but platform '{}' has capacity for {}",
+                     job.number, job.slots, platform.name, misfits.slots_at_most);
 }
 
 core::Error misfit_error(const MisfitJobs& misfits, const core::Workload& workload,
                          const core::Platform& platform, const std::string& trace) {
   const bool all = misfits.count == workload.jobs.size();
-  std::string hint = all ? "none of the jobs can ever run there; take a larger platform"
+  std::string hint = all ? "none of the jobs can ever run there; use a larger platform"
                          : fmt::format(
-                               "{} of the jobs can never run there; take a larger platform, "
-                               "or leave strict mode to have them rejected and counted",
+                               "{} of the jobs can never run there; use a larger platform, "
+                               "or disable strict mode to have them rejected and counted",
                                misfits.count);
   return {.code = core::ErrorCode::unsatisfiable,
           .message = misfit_message(misfits, workload, platform),

@@ -100,8 +100,8 @@ class Loader {
       // The flags say nothing.
     } else if (flags_.scenario.empty()) {
       if (flags_.workload.empty()) {
-        diagnostics_.add(missing("nothing to simulate: neither a scenario nor a workload is named",
-                                 "name a scenario file, or use --workload and --platform"));
+        diagnostics_.add(missing("nothing to simulate: no scenario or workload specified",
+                                 "specify a scenario file, or use --workload and --platform"));
         return false;
       }
       inputs_.spec.name = "run";
@@ -183,12 +183,12 @@ class Loader {
       std::from_chars(value.data(), value.data() + value.size(), processors);
       if (processors == 0) break;
       inputs_.spec.platform = {"cores:" + std::to_string(processors), {}};
-      inputs_.notes.push_back("no platform is named: taking " + inputs_.spec.platform.value +
-                              " from the header of the trace");
+      inputs_.notes.push_back("no platform specified: using " + inputs_.spec.platform.value +
+                              " from the trace header");
       read_platform();
       return diagnostics_.ok();
     }
-    diagnostics_.add(missing("no platform is named, and the trace's header has no MaxProcs",
+    diagnostics_.add(missing("no platform specified, and the trace header has no MaxProcs",
                              "use --platform with a file or with cores:N"));
     return false;
   }
@@ -249,9 +249,9 @@ class Loader {
     }
     if (workload->jobs.empty()) {
       diagnostics_.add(
-          missing(fmt::format("'{}' has no more than {} jobs, all of which are skipped",
+          missing(fmt::format("'{}' has at most {} jobs, all of which are skipped",
                               inputs_.spec.workload.file.value, inputs_.spec.workload.skip),
-                  "skip fewer"));
+                  "skip fewer jobs"));
       return false;
     }
     inputs_.workload = std::move(*workload);
@@ -285,7 +285,7 @@ class Loader {
     for (std::size_t group = 0; group < has_users.size(); ++group) {
       if (has_users[group]) continue;
       inputs_.notes.push_back(
-          fmt::format("group '{}' of requesters has no users: none was drawn from those of the "
+          fmt::format("requester group '{}' is empty: no user was assigned to it from the "
                       "workload",
                       inputs_.spec.requesters[group].name));
     }

@@ -46,10 +46,11 @@ Result<SimLedgerFile> SimLedgerFile::create(const std::string& path) {
   Result<io::PartialPath> partial = io::PartialPath::choose(path);
   if (!partial) return std::move(partial).error();
   if (partial->is_direct()) {
-    return core::Error{.code = core::ErrorCode::unsupported,
-                       .message = "cannot write a journal to '" + path + "': not a regular file",
-                       .hint = "name a file; only CSV and JSON can go to a pipe or device",
-                       .where = {.file = path, .line = 0, .column = 0}};
+    return core::Error{
+        .code = core::ErrorCode::unsupported,
+        .message = "cannot write a journal to '" + path + "': not a regular file",
+        .hint = "specify a regular file; only CSV and JSON can be written to a pipe or device",
+        .where = {.file = path, .line = 0, .column = 0}};
   }
   SimLedgerFile file(std::make_unique<Storage>(std::move(*partial)));
   ledger::Ledger nothing;

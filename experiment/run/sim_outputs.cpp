@@ -16,7 +16,7 @@ Result<void> make_folder(const std::filesystem::path& folder) {
   if (folder.empty()) return {};
   std::error_code reason;
   std::filesystem::create_directories(folder, reason);
-  if (reason) return io::system_error("make the folder", folder.string(), reason.value());
+  if (reason) return io::system_error("create directory", folder.string(), reason.value());
   return {};
 }
 

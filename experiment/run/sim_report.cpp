@@ -46,11 +46,12 @@ std::vector<io::ReportFact> provenance(const RunSummary& run) {
       {"seed", std::to_string(meta.seed)},
       {"command hash", core::to_hex(run.result.command_hash)}};
   for (const core::Repair& repair : run.workload.repairs) {
-    facts.push_back({"repair of the trace", fmt::format("{} x {}", repair.count, repair.what)});
+    facts.push_back({"trace repair", fmt::format("{} x {}", repair.count, repair.what)});
   }
   for (const io::InputFile& input : meta.inputs) {
-    facts.push_back({input.path, input.sha256.empty() ? "no digest: it could be read once only"
-                                                      : "sha256:" + input.sha256});
+    facts.push_back({input.path, input.sha256.empty()
+                                     ? "no digest: the input could be read only once"
+                                     : "sha256:" + input.sha256});
   }
   facts.push_back({"version", "nexapod " + meta.version});
   facts.push_back({"commit", meta.commit});
@@ -182,8 +183,9 @@ io::ReportData ReportCollector::data(const RunSummary& summary, std::string snip
   data.title =
       summary.meta.workload_name + " on " + summary.meta.platform_name + ", " + summary.meta.policy;
   if (!summary.complete) {
-    data.notice = fmt::format("This run was stopped before its end: {} of {} jobs had arrived.",
-                              summary.result.jobs_submitted, summary.workload.jobs.size());
+    data.notice =
+        fmt::format("This run was stopped before completion: {} of {} jobs had been submitted.",
+                    summary.result.jobs_submitted, summary.workload.jobs.size());
   }
   data.snippet = std::move(snippet);
   data.provenance = provenance(summary);

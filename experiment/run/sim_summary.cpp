@@ -93,7 +93,8 @@ std::string next_step(const RunSummary& summary) {
   for (const std::string& file : summary.files) {
     if (file.ends_with(".html")) return io::labelled_line("next", "open " + file + " in a browser");
   }
-  return io::labelled_line("next", "add --report FILE.html for charts, --json for programs");
+  return io::labelled_line(
+      "next", "add --report FILE.html for charts, or --json for machine-readable output");
 }
 
 }  // namespace
@@ -149,7 +150,7 @@ std::string to_text(const RunSummary& summary) {
       "commands",
       fmt::format("hash {}, seed {}", core::to_hex(result.command_hash), summary.meta.seed));
   if (!summary.complete)
-    text += io::labelled_line("incomplete", "the run was stopped before its end");
+    text += io::labelled_line("incomplete", "the run was stopped before completion");
   text += file_rows(summary.files);
   return text + next_step(summary);
 }

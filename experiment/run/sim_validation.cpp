@@ -27,7 +27,7 @@ void refuse_without(const char* section, const char* hint, std::initializer_list
                     const io::ScenarioSpec& spec, io::Diagnostics& diagnostics) {
   for (const Part& part : parts) {
     if (!part.is_there) continue;
-    const std::string message = std::string(part.name) + " needs '" + section + '\'';
+    const std::string message = std::string(part.name) + " requires '" + section + '\'';
     const auto key = spec.keys.find(std::string_view(part.key));
     if (key == spec.keys.end()) {
       diagnostics.add(core::make_error(core::ErrorCode::unsupported, message, hint));
@@ -58,7 +58,7 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
                     io::Diagnostics& diagnostics) {
   if (!spec.validation) {
     refuse_without("validation",
-                   "without it every job runs once on nodes that are always up, and is believed",
+                   "without it, every job runs once, unverified, on nodes that are always up",
                    {{!spec.requesters.empty(), "'requesters'", "requesters"},
                     {!spec.availability.empty(), "'availability'", "availability"},
                     {spec.defences != core::Defences{}, "'defences'", "defences"},
@@ -67,7 +67,7 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
   }
   if (spec.credits) return;
   refuse_without(
-      "credits", "without it nobody pays, and no books are kept",
+      "credits", "without it, jobs are not charged and no ledger is kept",
       {{std::any_of(spec.requesters.begin(), spec.requesters.end(), pays),
         "a budget, bounty, dispute or rating of 'requesters'", "requesters"},
        {!flags.ledger.empty(), "--ledger", ""},

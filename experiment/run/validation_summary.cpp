@@ -61,7 +61,7 @@ std::string leaning_text(const std::vector<BehaviourFigures>& behaviours) {
     (behaviour.intent == core::Intent::honest ? honest : others) += behaviour.leaning;
   }
   if (honest + others == 0) return "";
-  return fmt::format("{:<14}{} honest nodes and {} others, inside the tolerance\n", "leaning",
+  return fmt::format("{:<14}{} honest nodes and {} others, within the tolerance\n", "biased",
                      honest, others);
 }
 
@@ -84,7 +84,8 @@ Json attribution_json(const simulator::AttributionFigures& figures) {
 std::string attribution_text(const simulator::AttributionFigures& figures) {
   if (figures.control_jobs + figures.suspicions + figures.families_labelled == 0) return "";
   return fmt::format(
-             "{:<14}{}, {} of them of honest nodes; {} control jobs; {} spared by the breaker\n",
+             "{:<14}{}, {} of them of honest nodes; {} control jobs; {} spared by the circuit "
+             "breaker\n",
              "suspicions", figures.suspicions, figures.honest_suspicions, figures.control_jobs,
              figures.spared) +
          fmt::format("{:<14}{} wrong of {} accepted; {:.3f} replicas per job with control jobs\n",
@@ -125,12 +126,13 @@ std::string validation_text(const ValidationFigures& figures) {
                       figures.wrong_accepted, figures.jobs_accepted, figures.wrong_share(),
                       figures.wrong_at_first);
   text += fmt::format("{:<14}{:.3f} per job, {:.3f} in the second half; {} on trusted nodes\n",
-                      "copies", figures.copies_per_job, figures.copies_per_job_steady,
+                      "replicas", figures.copies_per_job, figures.copies_per_job_steady,
                       figures.trusted_replicas);
-  text += fmt::format("{:<14}{} of {} honest nodes; {} that were wrong never were\n", "convicted",
-                      figures.honest_convicted, figures.honest_identities, figures.undetected);
+  text +=
+      fmt::format("{:<14}{} of {} honest nodes; {} with wrong results undetected\n", "convicted",
+                  figures.honest_convicted, figures.honest_identities, figures.undetected);
   if (figures.detection_s.max > 0) {
-    text += fmt::format("{:<14}{} in the mean after the first wrong answer\n", "detection",
+    text += fmt::format("{:<14}{} on average after the first wrong result\n", "detection",
                         rough_duration(figures.detection_s.mean));
   }
   return text + attribution_text(figures.attribution) + leaning_text(figures.behaviours) +

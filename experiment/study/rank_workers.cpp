@@ -46,10 +46,10 @@ Result<const NexaRanks*> load_module() {
     const auto functions = reinterpret_cast<decltype(&nexa_ranks)>(::dlsym(module, "nexa_ranks"));
     if (functions != nullptr) return functions();
   }
-  return core::make_error(core::ErrorCode::unsupported,
-                          "mpirun has started this, but it cannot use MPI" + reason,
-                          "build nexapod where MPI's headers are (libopenmpi-dev), or start it "
-                          "without mpirun");
+  return core::make_error(
+      core::ErrorCode::unsupported, "started by mpirun, but MPI support is unavailable" + reason,
+      "build nexapod with the MPI headers installed (libopenmpi-dev), or start it "
+      "without mpirun");
 }
 
 }  // namespace
@@ -70,7 +70,7 @@ Result<std::unique_ptr<RankWorkers>> RankWorkers::join(
   const auto module = load_module();
   if (!module) return module.error();
   if (!(*module)->start()) {
-    return core::make_error(core::ErrorCode::io, "MPI does not start", {});
+    return core::make_error(core::ErrorCode::io, "cannot initialize MPI", {});
   }
   return std::unique_ptr<RankWorkers>(new RankWorkers(**module, std::move(own)));
 }
@@ -158,7 +158,7 @@ Result<void> RankWorkers::ask(std::uint64_t id, const std::string& request) {
     remote.is_lost = true;
   }
   if (own_->idle() > 0) return own_->ask(id, request);
-  undelivered_.push_back({id, {}, "its rank is gone"});
+  undelivered_.push_back({id, {}, "its MPI rank was lost"});
   return {};
 }
 
@@ -190,7 +190,7 @@ void RankWorkers::give_up_lost(std::vector<Answer>& answers) {
   for (std::size_t rank = 1; rank < remotes_.size(); ++rank) {
     Remote& remote = remotes_[rank];
     if (!remote.busy_with || Clock::now() - remote.since < patience) continue;
-    answers.push_back({*remote.busy_with, {}, fmt::format("rank {} does not answer", rank)});
+    answers.push_back({*remote.busy_with, {}, fmt::format("rank {} is not responding", rank)});
     remote.busy_with.reset();
     remote.is_lost = true;
   }

@@ -48,7 +48,7 @@ Result<std::vector<double>> places_of(const io::Study& study, const Json& values
     const bool is_known =
         std::any_of(study.open_values().begin(), study.open_values().end(),
                     [&name = name](const io::OpenValue& open) { return open.name == name; });
-    if (!is_known) return wrong(fmt::format("nothing that is open is called '{}'", name));
+    if (!is_known) return wrong(fmt::format("'{}' is not a tuned parameter of the study", name));
   }
   return places;
 }
@@ -109,7 +109,7 @@ std::string StudyEvaluator::answer(const std::string& line) {
     answer["error"] = message;
     return line_of(answer);
   };
-  if (!request.is_object()) return fail("a line is to hold one JSON object");
+  if (!request.is_object()) return fail("each line must contain one JSON object");
   if (request.contains("id")) answer["id"] = request["id"];
   const auto values = request.find("values");
   if (values == request.end() || !values->is_object()) return fail("'values' is missing");

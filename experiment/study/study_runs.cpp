@@ -199,7 +199,7 @@ Result<void> StudyRuns::take(const StudyRun& run, const std::string& key,
     figures = entry.figures;
   } else {
     entry.problem = parsed.contains("error") ? parsed["error"].get<std::string>() : answer.problem;
-    if (entry.problem.empty()) entry.problem = "it gave no answer";
+    if (entry.problem.empty()) entry.problem = "the run returned no result";
     if (problems_.size() < most_problems) {
       problems_.push_back(fmt::format("{}: {}", run.block->name, entry.problem));
     }

@@ -147,10 +147,10 @@ core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point) {
   const bool has_runs = !outcome.search.best.empty();
   if (has_runs && point >= 1 && point <= count) return {};
   return core::make_error(core::ErrorCode::not_found,
-                          has_runs ? fmt::format("the study has no point {}, but {}", point,
+                          has_runs ? fmt::format("the study has no point {}; it has {}", point,
                                                  io::counted(count, "point"))
                                    : "the study has no runs yet",
-                          "'nexa tune' runs a study, and names the best points");
+                          "'nexa tune' runs a study and lists the best points");
 }
 
 StudyOutcome conclude(const io::Study& study, StudyRuns& runs) {

@@ -50,11 +50,12 @@ core::Error no_such_figure(const io::Located<std::string>& figure, const Json& d
   const Json* const found = find_figure(document, figure.value);
   core::Error error =
       core::make_error(core::ErrorCode::invalid_argument,
-                       fmt::format("a run has no figure {}", io::in_quotes(figure.value)), {});
+                       fmt::format("unknown metric {}", io::in_quotes(figure.value)), {});
   error.where = figure.place.position();
   if (found != nullptr && found->is_null()) {
-    error.message = fmt::format("{} is unknown for some run", io::in_quotes(figure.value));
-    error.hint = "such figures need 'validation' or 'credits' in the scenario";
+    error.message =
+        fmt::format("metric {} is unavailable for at least one run", io::in_quotes(figure.value));
+    error.hint = "this metric requires 'validation' or 'credits' in the scenario";
     return error;
   }
   std::vector<std::string> names;

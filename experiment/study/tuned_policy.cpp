@@ -62,11 +62,11 @@ std::string policy_yaml(const io::PolicyText& policy) {
 std::string result_text(const StudyOutcome& outcome, std::size_t index) {
   for (const HoldoutRow& row : outcome.holdout) {
     if (row.name != point_name(index)) continue;
-    return fmt::format("{} on the hold-out, {} to {} with a confidence of 95 %",
+    return fmt::format("{} on the hold-out, 95 % confidence interval {} to {}",
                        difference_text(row.to_default.difference),
                        difference_text(row.to_default.low), difference_text(row.to_default.high));
   }
-  return "not tried on the hold-out";
+  return "not evaluated on the hold-out";
 }
 
 std::string provenance_yaml(const io::Study& study, const StudyOutcome& outcome,

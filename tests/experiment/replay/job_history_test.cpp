@@ -98,7 +98,7 @@ TEST(JobHistory, HasEveryReturnToTheQueue) {
   EXPECT_EQ(history.moments[5].explanation->slots_available, 3U);
   EXPECT_EQ(history.moments[7].detail, "time_limit");
   EXPECT_EQ(history.moments[7].time, core::at_seconds(120));
-  EXPECT_NE(cli::history_text(history, false).find("2m  the host is told to end it: time_limit\n"),
+  EXPECT_NE(cli::history_text(history, false).find("2m  termination requested: time_limit\n"),
             std::string::npos);
 }
 
@@ -136,7 +136,7 @@ TEST(JobHistory, KnowsWhatPeopleChanged) {
             (Kinds{Kind::submitted, Kind::waits, Kind::changed, Kind::waits, Kind::started}));
   EXPECT_EQ(history.moments[3].explanation->start_estimate, core::at_seconds(100));
   EXPECT_NE(cli::history_text(history, false)
-                .find("changed by a person: 1 slot of 1 core, time limit "
+                .find("modified by a user: 1 slot of 1 core, time limit "
                       "30s\n"),
             std::string::npos);
 }

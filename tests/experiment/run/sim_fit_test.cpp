@@ -89,7 +89,8 @@ TEST(MisfitError, NamesJobPlatformAndPlace) {
   EXPECT_EQ(misfits.count, 1U);
   const core::Error error = misfit_error(misfits, workload, platform(), trace);
   EXPECT_EQ(error.code, core::ErrorCode::unsatisfiable);
-  EXPECT_EQ(error.message, "job 7 needs 50 slots at once, platform 'small' has room for 32");
+  EXPECT_EQ(error.message,
+            "job 7 needs 50 slots at once, but platform 'small' has capacity for 32");
   EXPECT_EQ(error.where.line, 1);
   EXPECT_EQ(error.where.column, 20);
 }
