@@ -279,7 +279,7 @@ void Host::examined(const core::ReplicaAttempt& key, const Result<Examined>& res
     }
     fact.proven = false;
     fact.blameless = true;
-    fact.problem = "it could not be looked at: " + result.error().message;
+    fact.problem = "it could not be verified: " + result.error().message;
     static_cast<void>(tell(fact).has_value());
     return;
   }

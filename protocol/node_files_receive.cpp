@@ -54,7 +54,7 @@ class GrowingFile {
   static Result<GrowingFile> make(int folder, const std::string& leaf, mode_t mode) {
     io::FileDescriptor file(
         ::openat(folder, leaf.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
-    if (!file.is_open()) return io::system_error("make", leaf, errno);
+    if (!file.is_open()) return io::system_error("create", leaf, errno);
     return GrowingFile(std::move(file), leaf);
   }
 
@@ -132,19 +132,19 @@ class ReplicaReceiver {
   Result<void> take_folder(const std::string& name) {
     if (name == outputs_folder) {
       if (::mkdirat(root_.get(), name.c_str(), 0700) == 0) return {};
-      return io::system_error("make", name, errno);
+      return io::system_error("create", name, errno);
     }
     const auto place = place_of(name);
     if (!place) return place.error();
     if (::mkdirat(place->folder, place->leaf.c_str(), 0700) == 0) return {};
-    return io::system_error("make", name, errno);
+    return io::system_error("create", name, errno);
   }
 
   Result<void> take_link(const std::string& name, const std::string& target) {
     const auto place = place_of(name);
     if (!place) return place.error();
     if (::symlinkat(target.c_str(), place->folder, place->leaf.c_str()) == 0) return {};
-    return io::system_error("make", name, errno);
+    return io::system_error("create", name, errno);
   }
 
   Result<void> take_file(JsonFields& fields, bool executable) {
@@ -286,7 +286,7 @@ bool has_room(int file, std::uint64_t bytes, bool of_result) {
 
 Result<void> receive_replica_files(NodeStream& stream, const std::string& folder,
                                    const TaskLimits& limits) {
-  if (::mkdir(folder.c_str(), 0700) != 0) return io::system_error("make", folder, errno);
+  if (::mkdir(folder.c_str(), 0700) != 0) return io::system_error("create", folder, errno);
   io::FileDescriptor root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!root.is_open()) return io::system_error("open", folder, errno);
   return ReplicaReceiver(stream, std::move(root), limits).receive();

@@ -252,7 +252,7 @@ void Executors::examined(const Key& key) {
   const bool will_not_pass = end == exit_will_not_pass;
   result_examined_(
       key, core::make_error(will_not_pass ? core::ErrorCode::unsupported : core::ErrorCode::io,
-                            "its examination ended without an answer: " + said));
+                            "the verification process exited without a result: " + said));
 }
 
 }  // namespace nexa::daemon

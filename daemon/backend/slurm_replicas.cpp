@@ -371,7 +371,7 @@ void SlurmReplicas::give_up(const core::ReplicaAttempt& key) {
                                           .ending = ending,
                                           .how = how,
                                           .message = "Slurm's job ended (" + how +
-                                                     "), and the node has handed in nothing",
+                                                     "), and the node uploaded no result",
                                           .exit_status = slurm == nullptr ? 0 : slurm->exit_status,
                                           .usage = {}})
                         .has_value());

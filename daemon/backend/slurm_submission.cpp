@@ -118,7 +118,7 @@ SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
 }
 
 std::string slurm_request_text(const JobRecord& job) {
-  return "with hand-over and working folder, a replica asks for " +
+  return "including upload time and working directory, a replica requests " +
          std::to_string(minutes_in_slurm(job)) + " minutes and " +
          io::memory_text(job.plan.request.per_slot.memory_kib);
 }

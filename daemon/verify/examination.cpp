@@ -35,7 +35,7 @@ std::optional<std::string> fault_of_statement(const Examination& wanted,
                                               const io::OutputTree& tree) {
   const io::PublicKey key{wanted.node_key};
   const auto envelope = io::parse_envelope(reveal.envelope, "envelope");
-  if (!envelope) return "its statement is no envelope: " + envelope.error().message;
+  if (!envelope) return "its statement is not a valid envelope: " + envelope.error().message;
   const auto payload = io::verify_envelope(*envelope, std::span(&key, 1));
   if (!payload) return "its statement is not signed by the node's key";
   const auto statement = io::parse_statement(*payload, "statement");
@@ -54,7 +54,7 @@ std::optional<std::string> fault_of_statement(const Examination& wanted,
   std::vector<io::OutputFile> stated = result->outputs;
   std::sort(files.begin(), files.end());
   std::sort(stated.begin(), stated.end());
-  if (files != stated) return "its statement names other files than it handed in";
+  if (files != stated) return "its statement does not match the uploaded files";
   return std::nullopt;
 }
 
@@ -120,7 +120,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   const auto text = io::read_file(file, longest_reveal);
   if (!text) return text.error();
   const auto reveal = protocol::parse_replica_reveal(*text, file);
-  if (!reveal) return unproven("what it handed in cannot be read: " + reveal.error().message);
+  if (!reveal) return unproven("its upload cannot be read: " + reveal.error().message);
   const bool holds = validator::opens(io::sha256_of_parts, wanted.commitment,
                                       {.task = wanted.binding.contract,
                                        .node_key = wanted.node_key,
@@ -135,7 +135,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   if (!is_readable) return tree.error();
   if (!tree) return unproven("its outputs cannot be hashed: " + tree.error().message);
   if (tree->digest != reveal->result) {
-    return unproven("the outputs that it handed in are not those that it committed to");
+    return unproven("the uploaded outputs do not match its commitment");
   }
   if (auto fault = fault_of_statement(wanted, *reveal, *tree)) return unproven(*fault);
   if (!wanted.outputs.empty()) {
@@ -166,7 +166,7 @@ Result<Examined> examine(const Examination& wanted, const ResultStage& stage) {
   const bool is_kept = wanted.handed_in || is_of_this_boot(wanted.folder);
   if ((examined && examined->proven) || is_kept) return examined;
   return core::make_error(core::ErrorCode::corrupt,
-                          "this machine went down before its outputs were on disk");
+                          "this machine went down before its outputs were persisted");
 }
 
 }  // namespace nexa::daemon

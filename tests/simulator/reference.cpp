@@ -21,7 +21,7 @@ std::string path_of(const std::string& file) {
   for (const std::string& path : places) {
     if (std::filesystem::exists(path)) return path;
   }
-  std::cout << "not checked: " << places[1] << " absent\n";
+  std::cout << "skipped: " << places[1] << " is absent\n";
   return "";
 }
 

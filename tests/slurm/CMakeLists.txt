@@ -6,6 +6,9 @@ nexa_test_program(test_slurm slurm LABEL host TIMEOUT 600
   LIBRARIES nexa_slurm_gateway nexa_slurm_scheduling SOURCES ${sources})
 
 if(NOT TARGET nexa-slurm)
+  add_test(NAME slurm.clusters
+    COMMAND "${CMAKE_COMMAND}" -E echo "skipped: the plugins are not built")
+  set_tests_properties(slurm.clusters PROPERTIES LABELS cluster SKIP_REGULAR_EXPRESSION skipped)
   return()
 endif()
 file(GLOB scripts CONFIGURE_DEPENDS "*_test.py")

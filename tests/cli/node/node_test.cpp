@@ -141,7 +141,7 @@ TEST(NodeProfile, ABrokenTopologyExitsWithTwoAndPrintsNothingElse) {
   EXPECT_EQ(run.exit_code, exit_usage);
   EXPECT_EQ(run.out, "");
   EXPECT_EQ(run.err, data_file("bad_truncated.xml") +
-                         ": error: the topology is cut off: it does not end with '</topology>'\n"
+                         ": error: the topology is truncated: it does not end with '</topology>'\n"
                          "     = help: copy or export it again\n");
 }
 

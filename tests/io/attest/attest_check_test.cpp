@@ -302,7 +302,7 @@ TEST(CheckBundle, KeysCountAtTheResultsPlaceInTheLog) {
   EXPECT_EQ(failures(checked(sample_bundle(), registered)), "");
   registered.log_index = 40;
   std::string found = failures(checked(sample_bundle(), registered));
-  EXPECT_NE(found.find("was revoked from entry 40 on, and is used at entry 40"), std::string::npos)
+  EXPECT_NE(found.find("was revoked from entry 40, but is used at entry 40"), std::string::npos)
       << found;
   // A key that is given by name is no way round the registry.
   registered.nodes = trust().nodes;

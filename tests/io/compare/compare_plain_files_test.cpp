@@ -172,7 +172,7 @@ TEST_F(Files, TextsMustNotDifferInAnythingElse) {
     const char* reason;
   } cases[] = {
       {"u 1\nv 2\n", "u 1\nw 2\n", "line 2: 'v' and 'w'"},
-      {"u 1.0\n", "u 2\n", "line 1: 1 and 2 are 1 apart, 50 of what is allowed"},
+      {"u 1.0\n", "u 2\n", "line 1: 1 and 2 are 1 apart, 50 of the tolerance"},
       {"u 1\n", "u x\n", "line 1: '1' and 'x'"},
       {"u 1\n", "u 1 2\n", "line 1: the end of the line and '2'"},
       {"u 1\n", "u 1\nv\n", "line 2: the end of the text and 'v'"},

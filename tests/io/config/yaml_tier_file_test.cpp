@@ -84,7 +84,7 @@ TEST(TierFile, NeedsALowestTierThatTakesEveryMachine) {
   const Diagnostics diagnostics = errors_with("physical_cores: 1}", "physical_cores: 2}");
   ASSERT_EQ(diagnostics.count(), 1U) << diagnostics.to_text();
   EXPECT_EQ(diagnostics.entries()[0].line, 5);
-  EXPECT_NE(diagnostics.entries()[0].message.find("does not take every machine"),
+  EXPECT_NE(diagnostics.entries()[0].message.find("does not accept every machine"),
             std::string::npos);
 }
 

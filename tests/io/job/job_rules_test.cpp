@@ -119,7 +119,7 @@ TEST(JobRules, RedundancyThatNoClusterCanKeep) {
   expect_one_error(wrong_job(rules("min_quorum: 5, max_total_results: 3")), 4, 26,
                    "min_quorum 5 is more than max_total_results 3");
   expect_one_error(wrong_job(rules("policy: fixed, min_quorum: 1")), 4, 41,
-                   "accepts results that nothing has checked", "policy adaptive");
+                   "accepts unverified results", "policy adaptive");
   expect_one_error(wrong_job(rules("target_nresults: 4, max_total_results: 3")), 4, 31,
                    "target_nresults 4 is not between");
   expect_one_error(wrong_job(rules("distinct: [machine, owner, machine]")), 4, 41,

@@ -54,7 +54,7 @@ TEST(SwfTraces, KeepsEveryJobThatRan) {
   for (const Trace& trace : traces) {
     const std::string path = std::string(NEXA_TRACES_DIR "/swf/") + trace.name + ".swf.gz";
     if (!std::filesystem::exists(path)) {
-      std::cout << "note: " << path << " is not there, so it was not read\n";
+      std::cout << "skipped: " << path << " is absent\n";
       continue;
     }
     for (const bool strict : {false, true}) {
