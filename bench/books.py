@@ -11,9 +11,6 @@ import tempfile
 import measure
 
 NODES = 320
-TARGETS = {1: 1.0, 100: 1.0, 8190: 10.0}  # to SQLite, by size of batch
-VERIFY_TARGET = 0.8  # of libsodium's SHA-256
-REDUNDANCY_TARGET = 2.2
 
 
 class Books:
@@ -77,35 +74,22 @@ def thousands(value):
     return f"{round(value):,}"
 
 
-def target_rows(durable, redundancy):
-    def row(what, target, measured, met):
-        return [what, target, measured, "yes" if met else "**no**"]
-
-    rows = []
-    for one in durable["durable"]:
-        least = min(one["ratio_to_ascending_ids"], one["ratio_to_random_ids"])
-        target = TARGETS[one["batch"]]
-        sign = ">" if target == 1 else "≥"
-        rows.append(row(f"Durable ledger to SQLite, batches of {one['batch']}",
-                        f"{sign} {target:.0f}x", f"{least:.2f}x",
-                        least > 1 if target == 1 else least >= target))
-    verify = durable["verify"]
-    rows.append(row("Verification to libsodium's SHA-256", f"≥ {VERIFY_TARGET}",
-                    f"{verify['ratio']:.2f}", verify["ratio"] >= VERIFY_TARGET))
-    rows.append(row("A replica with redundancy to one without", f"≤ {REDUNDANCY_TARGET}x",
-                    f"{redundancy['ratio']:.2f}x", redundancy["ratio"] <= REDUNDANCY_TARGET))
-    return rows
+def settlement_table(output):
+    """Formats the output of bench/job_money as a table."""
+    _, settlement, ledger, transfers = output.strip().splitlines()
+    rows = [[name, *line.split()[-2:]]
+            for name, line in (("`JobMoney`", settlement), ("ledger", ledger))]
+    table = measure.table(["settlement of a job with one replica", "µs", "bytes"], rows)
+    return f"{table}\n\nSettlement takes {transfers}."
 
 
 def page_section(facts, durable, memory, money, redundancy):
-    targets = measure.table(["What", "target", "measured", "met"],
-                            target_rows(durable, redundancy))
     sides = ("ledger", "sqlite_ascending_ids", "sqlite_random_ids")
     rows = [[thousands(one["batch"]), *(thousands(one[side]["transfers_per_s"]) for side in sides),
              f"**{one['ratio_to_ascending_ids']:.2f}x**", f"**{one['ratio_to_random_ids']:.2f}x**"]
             for one in durable["durable"]]
-    on_disk = measure.table(["durable transfers/s, batches of", "ledger",
-                             "SQLite, ascending ids", "SQLite, random ids", "ratio", "ratio"], rows)
+    on_disk = measure.table(["durable transfers/s, batches of", "ledger", "SQLite, ascending IDs",
+                             "SQLite, random IDs", "ratio, ascending", "ratio, random"], rows)
     batches = sorted({one["batch"] for one in memory})
     mixes = dict.fromkeys(one["mix"] for one in memory)
     rate = {(one["mix"], one["batch"]): one["per_second"] for one in memory}
@@ -115,17 +99,17 @@ def page_section(facts, durable, memory, money, redundancy):
     verify = durable["verify"]
     both = redundancy["plain"], redundancy["redundant"]
     return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}; SQLite {durable['sqlite']}.", targets, on_disk,
+        f"Machine: {measure.machine_line(facts)}; SQLite {durable['sqlite']}.", on_disk,
         in_memory,
         f"Verification of {thousands(verify['entries'])} entries, "
         f"{verify['bytes'] / 1e6:.0f} MB: {verify['verify_mb_per_s']:.0f} MB/s with a replay of "
-        f"the books, {verify['verify_without_replay_mb_per_s']:.0f} MB/s without; libsodium hashes "
-        f"{verify['libsodium_sha256_mb_per_s']:.0f} MB/s.",
-        f"Redundancy (`adaptive`, two copies, KTH-SP2 on {NODES} nodes of as many owners): "
-        f"{both[1]['us_per_replica']:.2f} µs for each of {thousands(both[1]['replicas'])} "
-        f"replicas, {both[0]['us_per_replica']:.2f} µs for each of "
-        f"{thousands(both[0]['replicas'])} without.",
-        "The money of jobs (`bench/job_money`):", "```text\n" + money.strip() + "\n```"])
+        f"the ledger, {verify['verify_without_replay_mb_per_s']:.0f} MB/s without; libsodium "
+        f"hashes {verify['libsodium_sha256_mb_per_s']:.0f} MB/s.",
+        f"Simulation of KTH-SP2 on {NODES} nodes with distinct owners: "
+        f"{both[1]['us_per_replica']:.2f} µs per replica with `adaptive` validation "
+        f"({thousands(both[1]['replicas'])} replicas), {both[0]['us_per_replica']:.2f} µs without "
+        f"({thousands(both[0]['replicas'])} replicas), a ratio of {redundancy['ratio']:.2f}.",
+        settlement_table(money)])
 
 
 def main():

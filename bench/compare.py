@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compare the full engine with the yardstick kernel, and renew docs/benchmarks/performance.md.
+"""Compare the full engine with the baseline, and update docs/benchmarks/performance.md.
 
     compare.py BUILD_DIR [--quick] [--reference PROGRAM]
 
@@ -17,12 +17,12 @@ LONGEST = 300  # seconds until a run is given up
 BUDGET = 45    # seconds after which a case gets no further repetitions
 
 REPLAYS = (
-    # name, log, processors, most times the yardstick
-    ("KTH-SP2", "kth", 100, 2.0),
-    ("LLNL-Thunder", "LLNL-Thunder-2007-1.1-cln", 4008, 2.0),
-    ("SDSC-BLUE", "SDSC-BLUE-2000-4.2-cln", 1152, 2.0),
-    ("KTH repeated", "repeated", 100, 2.0),
-    ("RICC", "RICC-2010-2", 8192, 1.0),
+    # name, log, processors
+    ("KTH-SP2", "kth", 100),
+    ("LLNL-Thunder", "LLNL-Thunder-2007-1.1-cln", 4008),
+    ("SDSC-BLUE", "SDSC-BLUE-2000-4.2-cln", 1152),
+    ("KTH repeated", "repeated", 100),
+    ("RICC", "RICC-2010-2", 8192),
 )
 
 
@@ -89,11 +89,11 @@ def ratio(ours, theirs, what="wall"):
     return ours.median(what) / theirs.median(what)
 
 
-def comparison(name, costs, outputs, target):
+def comparison(name, costs, outputs):
     ours, theirs = costs
     return {
-        "name": name, "jobs": outputs[1]["jobs"], "runs": len(ours.runs), "target": target,
-        "nexa": ours.as_json(), "yardstick": theirs.as_json(),
+        "name": name, "jobs": outputs[1]["jobs"], "runs": len(ours.runs),
+        "nexa": ours.as_json(), "baseline": theirs.as_json(),
         "ratio_wall": ratio(ours, theirs), "ratio_cpu": ratio(ours, theirs, "cpu"),
         "ratio_min_wall": ours.least("wall") / theirs.least("wall"),
         "longest_queue": outputs[0]["longest_queue"],
@@ -102,7 +102,7 @@ def comparison(name, costs, outputs, target):
 
 def replays(bench):
     results = []
-    for name, log, cores, target in REPLAYS:
+    for name, log, cores in REPLAYS:
         path = bench.path_of(log)
         if path is None:
             results.append({"name": name, "absent": log})
@@ -110,7 +110,7 @@ def replays(bench):
         print(f"{name} ...", flush=True)
         costs, outputs = bench.series(
             [bench.nexa_on_cores(path, cores), [bench.reference, path, str(cores)]], check_same)
-        results.append(comparison(name, costs, outputs, target))
+        results.append(comparison(name, costs, outputs))
     return results
 
 
@@ -140,12 +140,12 @@ def tiered(bench, nodes):
     except TimedOut as stopped:
         return {"nodes": nodes, "cores": cores, "timed_out": str(stopped)}
     ours, theirs = outputs
-    result = comparison(f"{nodes} nodes", costs, outputs, 6.0)
+    result = comparison(f"{nodes} nodes", costs, outputs)
     result.update(
         nodes=nodes, cores=cores,
         mean_queue=mean_queue(ours["jobs"], ours["wait_s"]["mean"], ours["makespan_s"]),
-        yardstick_mean_queue=mean_queue(theirs["jobs"], theirs["mean_wait"], theirs["makespan"]),
-        utilization=ours["utilization"], yardstick_utilization=theirs["utilization"])
+        baseline_mean_queue=mean_queue(theirs["jobs"], theirs["mean_wait"], theirs["makespan"]),
+        utilization=ours["utilization"], baseline_utilization=theirs["utilization"])
     return result
 
 
@@ -178,12 +178,12 @@ def times(value):
 
 def comparison_cells(row):
     return [f"{row['jobs']:,}", seconds(row["nexa"]["wall"]["median"]),
-            seconds(row["yardstick"]["wall"]["median"]), f"**{times(row['ratio_wall'])}**",
+            seconds(row["baseline"]["wall"]["median"]), f"**{times(row['ratio_wall'])}**",
             times(row["ratio_cpu"]), times(row["ratio_min_wall"]),
-            f"{mib(row['nexa'])} / {mib(row['yardstick'])}", str(row["runs"])]
+            f"{mib(row['nexa'])} / {mib(row['baseline'])}", str(row["runs"])]
 
 
-COMPARISON_HEADER = ["jobs", "nexa", "yardstick", "ratio", "CPU ratio", "ratio of minima",
+COMPARISON_HEADER = ["jobs", "nexa", "baseline", "ratio", "CPU ratio", "ratio of minima",
                      "peak MiB", "runs"]
 
 
@@ -192,14 +192,14 @@ def replay_table(results):
     rows = []
     for row in results["replays"]:
         if "absent" in row:
-            rows.append([row["name"], "not on this machine", *[""] * (len(header) - 2)])
+            rows.append([row["name"], "trace not available", *[""] * (len(header) - 2)])
         else:
             rows.append([row["name"], *comparison_cells(row), f"{row['longest_queue']:,}"])
     return measure.table(header, rows)
 
 
 def tiered_table(results):
-    header = ["tiered, 60 classes", *COMPARISON_HEADER, "mean queue", "utilisation"]
+    header = ["tiered, 60 classes", *COMPARISON_HEADER, "mean queue", "utilization"]
     rows = []
     for row in results["tiered"]:
         name = f"{row['nodes']:,} nodes, {row['cores']:,} cores"
@@ -207,62 +207,23 @@ def tiered_table(results):
             rows.append([name, row["timed_out"], *[""] * (len(header) - 2)])
             continue
         rows.append([name, *comparison_cells(row),
-                     f"{row['mean_queue']:.2f} / {row['yardstick_mean_queue']:.2f}",
-                     f"{row['utilization']:.3f} / {row['yardstick_utilization']:.3f}"])
+                     f"{row['mean_queue']:.2f} / {row['baseline_mean_queue']:.2f}",
+                     f"{row['utilization']:.3f} / {row['baseline_utilization']:.3f}"])
     return measure.table(header, rows)
-
-
-def verdict(value, most):
-    return "yes" if value <= most else "**no**"
-
-
-def target_rows(results):
-    for row in results["replays"]:
-        what = f"{row['name']}, EASY, to the yardstick"
-        if "absent" in row:
-            yield [what, "", "the log is not on this machine", ""]
-            continue
-        yield [what, f"≤ {times(row['target'])}", times(row["ratio_wall"]),
-               verdict(row["ratio_wall"], row["target"])]
-    yield from tiered_target_rows(results["tiered"])
-    slow = results["conservative"]
-    if "nexa" in slow:
-        wall = slow["nexa"]["wall"]["median"]
-        yield ["RICC, conservative", "< 10 s", seconds(wall), verdict(wall, 10)]
-    else:
-        yield ["RICC, conservative", "< 10 s",
-               slow.get("timed_out", "the log is not on this machine"),
-               "**no**" if "timed_out" in slow else ""]
-    per_job = results["memory"]["bytes_per_job"]
-    yield ["Memory for the summary alone", "≤ 200 bytes per job", f"{per_job:.0f} bytes per job",
-           verdict(per_job, 200)]
-
-
-def tiered_target_rows(rows):
-    for row in rows:
-        measured = row.get("timed_out") or times(row["ratio_wall"])
-        met = "**no**" if "timed_out" in row else verdict(row["ratio_wall"], 6.0)
-        wanted = "≤ 6.00x" if row["nodes"] == 10_000 else "none of its own"
-        yield [f"Tiered, {row['nodes']:,} nodes, EASY, to the yardstick", wanted, measured,
-               met if row["nodes"] == 10_000 else ""]
-    if any("timed_out" in row for row in rows):
-        yield ["Tiered, 100,000 nodes to 10,000", "≤ 1.50x", "not known", "**no**"]
-        return
-    few, many = (row["nexa"]["wall"]["median"] for row in rows)
-    yield ["Tiered, 100,000 nodes to 10,000", "≤ 1.50x", times(many / few),
-           verdict(many / few, 1.5)]
 
 
 def page_section(results):
     slow = results["conservative"]
     parts = [f"Machine: {measure.machine_line(results['machine'])}.",
-             measure.table(["What", "target", "measured", "met"], list(target_rows(results))),
              replay_table(results), tiered_table(results)]
     if "nexa" in slow:
         parts.append(f"RICC under conservative backfill: {seconds(slow['nexa']['wall']['median'])} "
                      f"(median of {slow['runs']}), longest queue {slow['longest_queue']:,}, mean "
                      f"wait {slow['mean_wait']:.3f} s, mean bounded slowdown "
                      f"{slow['mean_bounded_slowdown']:.4f}.")
+    else:
+        parts.append(f"RICC under conservative backfill: "
+                     f"{slow.get('timed_out', 'trace not available')}.")
     peaks = [f"{peak / 1024:.0f} MiB" for peak in results["memory"]["peak_kib"]]
     jobs = [f"{jobs:,}" for jobs in results["memory"]["jobs"]]
     parts.append(f"Memory: peak {peaks[0]} with {jobs[0]} jobs, {peaks[1]} with {jobs[1]}: "

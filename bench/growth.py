@@ -162,9 +162,9 @@ def page_section(facts, panels):
                               for column, series in enumerate(panels))] for policy in POLICIES]
     header = ["policy", "with jobs", "with queue length", "with node classes"]
     return "\n\n".join([
-        "![Time per job against jobs, queue length and node classes](images/growth.svg)",
-        "Each cell: the order of growth of the time per job, by the code; the measured exponent; "
-        "the time per job at the last point measured.",
+        "![Time per job against jobs, queue length and node classes](../images/growth.svg)",
+        "Each cell gives the theoretical complexity per job, the measured exponent, and the time "
+        "per job at the last measured point.",
         measure.table(header, rows), f"Machine: {measure.machine_line(facts)}."])
 
 

@@ -177,36 +177,28 @@ class Jobs:
         return sorted(runs, key=lambda run: run["read_s"])[len(runs) // 2]
 
 
-def target_rows(overhead, rates, trees, files):
-    def met(is_met):
-        return "yes" if is_met else "**no**"
-    rows = [["`nexa run` of nothing, 2 replicas, beyond `bwrap true`", "< 150 ms",
+def result_rows(overhead, rates, trees, files):
+    return [["`nexa run` of an empty job with 2 replicas, minus `bwrap true`",
              f"{overhead['median_s'] * 1e3:.0f} ms ({overhead['least_s'] * 1e3:.0f} to "
-             f"{overhead['most_s'] * 1e3:.0f})", met(overhead["median_s"] < 0.15)]]
-    rows += [[f"jobs of one replica through nexad, state on {one['state']}, to a loop of "
-              "`bwrap true`", "≥ 0.6", f"{one['jobs_to_bare']:.2f}",
-              met(one["jobs_to_bare"] >= 0.6)]
-             for one in rates["nexad"] if one["replicas"] == 1]
-    rows.append([f"hashing of a tree of {trees['gib']} GiB, {trees['threads']} threads, to SHA-256 "
-                 "of memory", "≥ 0.9", f"{trees['ratio']:.2f}", met(trees["ratio"] >= 0.9)])
-    rows.append([f"{files['jobs']:,} job files read and checked".replace(",", " "), "< 1 s",
-                 f"{files['read_s']:.2f} s", met(files["read_s"] < 1)])
-    return rows
+             f"{overhead['most_s'] * 1e3:.0f})"],
+            ["baseline: a loop of `bwrap true`", f"{rates['bare']:.0f} sandboxes/s"],
+            [f"hashing a tree of {trees['gib']} GiB with {trees['threads']} threads",
+             f"{trees['tree_s']:.2f} s"],
+            ["its throughput relative to SHA-256 in memory", f"{trees['ratio']:.2f}"],
+            [f"parsing and validating {files['jobs']:,} job files", f"{files['read_s']:.2f} s"],
+            ["loading the same files with yaml-cpp alone", f"{files['yaml_cpp_load_s']:.2f} s"]]
 
 
 def page_section(facts, overhead, rates, trees, files):
-    rate_rows = [[f"{one['replicas']} replica(s), state on {one['state']}",
+    places = {"disk": "on disk", "memory": "in memory"}
+    rate_rows = [[f"{one['replicas']} replica(s), state {places[one['state']]}",
                   f"{one['jobs_per_s']:.0f}", f"{one['jobs_to_bare']:.2f}",
                   f"{one['replicas_to_bare']:.2f}"] for one in rates["nexad"]]
     return "\n\n".join([
         f"Machine: {measure.machine_line(facts)}.",
-        measure.table(["What", "target", "measured", "met"],
-                      target_rows(overhead, rates, trees, files)),
-        measure.table(["jobs that do nothing", "jobs/s", "jobs per sandbox of the bare loop",
-                       "replicas per sandbox"], rate_rows),
-        f"The bare loop starts {rates['bare']:.0f} sandboxes/s. Trees: {trees['gib']} GiB in "
-        f"{trees['tree_s']:.2f} s. yaml-cpp alone loads the job files in "
-        f"{files['yaml_cpp_load_s']:.2f} s."])
+        measure.table(["measurement", "result"], result_rows(overhead, rates, trees, files)),
+        measure.table(["empty jobs through nexad", "jobs/s", "jobs/s relative to baseline",
+                       "replicas/s relative to baseline"], rate_rows)])
 
 
 def main():

@@ -76,11 +76,11 @@ def replicas_on(column, value):
 def figures():
     """What is compared, with its format. A figure is one of an outcome, beside the real one."""
     found = [
-        ("rank correlation of the starts", "{:.3f}", lambda one, real: rank_correlation(
+        ("rank correlation of start times", "{:.3f}", lambda one, real: rank_correlation(
             real.starts, one.starts)),
         ("pairs of jobs that start in the same order", "{:.1f} %",
          lambda one, real: 100 * same_order(real, one)["all"]),
-        ("the same, of pairs that waited together", "{:.1f} %",
+        ("the same, among pairs that waited together", "{:.1f} %",
          lambda one, real: 100 * same_order(real, one)["waiting"]),
         ("mean wait", "{:.1f} s", lambda one, _: statistics.mean(one.waits())),
         ("median wait", "{:.1f} s", lambda one, _: statistics.median(one.waits())),
@@ -118,8 +118,8 @@ def section(facts, jobs, outcomes):
     return "\n\n".join([
         f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}.",
         f"{len(jobs)} jobs, submitted within {real.submits[-1]:.0f} s; run times have a median of "
-        f"{statistics.median(runs):.2f} s and a mean of {statistics.mean(runs):.2f} s, and once "
-        f"each they are {work:.0f} core-seconds. On Slurm a replica held its cores for "
-        f"{real.overhead:.2f} s longer than the job ran.",
+        f"{statistics.median(runs):.2f} s and a mean of {statistics.mean(runs):.2f} s, and "
+        f"total {work:.0f} core-seconds without replication. On Slurm a replica held its cores "
+        f"for {real.overhead:.2f} s longer than the job ran.",
         measure.table(["", *outcomes], rows),
-        f"What `sched/nexapod` decided on Slurm, `nexa replay` decides again: {replayed}."])
+        f"`nexa replay` of the event log of `sched/nexapod` reports: {replayed}."])

@@ -25,9 +25,6 @@ sys.path += [str(SOURCES / "bench"), str(SOURCES / "packaging/slurm")]
 import measure  # noqa: E402
 from cluster import SPANK_PLUGIN, Cluster, ClusterError  # noqa: E402
 
-TARGET = 0.97
-MOST_MICROSECONDS = 100
-MOST_PERCENT = 100 * (1 - TARGET)
 ROUNDS = 5
 TIMED_RUNS = 3
 REPLICAS_OF_A_JOB = 3
@@ -170,7 +167,7 @@ class Plugins:
 
     def time_shares(self):
         """Runs in which our calls are timed: what they do, the number of jobs, the figures."""
-        places = f"{self.nodes:,} paper nodes"
+        places = f"{self.nodes:,} emulated nodes"
         with timed_calls():
             return [(f"{self.small:,} small jobs, 6 nodes", self.small, self.run_jobs(self.all)),
                     (f"{self.waiting:,} ordinary jobs, {places}", self.waiting,
@@ -243,20 +240,13 @@ class Plugins:
         return found
 
 
-def is_met(ratios, target):
-    """Whether three quarters of the rounds say so; on a busy machine they contradict each other."""
-    low, _, high = statistics.quantiles(ratios, n=4) if len(ratios) > 1 else ratios * 3
-    return "yes" if low >= target else "**no**" if high < target else "undecided"
-
-
-def ratio_row(what, unit, stock, other, target=None):
+def ratio_row(what, unit, stock, other):
     """A row of the table, from the figures of the same rounds."""
     ratios = [b[unit] / a[unit] for a, b in zip(stock, other)]
     return [what, f"{statistics.median(run[unit] for run in stock):,.0f}",
             f"{statistics.median(run[unit] for run in other):,.0f}",
             f"**{statistics.median(ratios):.2f}**",
-            f"{min(ratios):.2f} to {max(ratios):.2f}", f"≥ {target}" if target else "",
-            is_met(ratios, target) if target else ""]
+            f"{min(ratios):.2f} to {max(ratios):.2f}"]
 
 
 def command_row(name, found):
@@ -280,13 +270,11 @@ def call_rows(plugins, calls):
     rows, of_jobs = [], [0] * jobs
     for function, times in calls.items():
         count = len(times) / jobs
-        rows.append(row(f"`{function}`", count, times) + ["", ""])
+        rows.append(row(f"`{function}`", count, times))
         for number, time_us in enumerate(times):
             of_jobs[int(number / count)] += time_us
-    is_met = statistics.quantiles(of_jobs, n=100)[98] < MOST_MICROSECONDS
     count = sum(map(len, calls.values())) / jobs
-    return rows + [row("all calls of a job", count, of_jobs)
-                   + [f"< {MOST_MICROSECONDS} µs", "yes" if is_met else "**no**"]]
+    return rows + [row("all calls of a job", count, of_jobs)]
 
 
 def share_row(what, jobs, run):
@@ -295,34 +283,33 @@ def share_row(what, jobs, run):
     ours = sum(map(sum, run["calls"].values())) / jobs
     whole = 1e6 / run["per CPU second"]
     share = 100 * ours / whole
-    return [what, f"{whole:,.0f} µs", f"{ours:.0f} µs", f"**{share:.1f} %**",
-            f"< {MOST_PERCENT:.0f} %", "yes" if share < MOST_PERCENT else "**no**"]
+    return [what, f"{whole:,.0f} µs", f"{ours:.0f} µs", f"**{share:.1f} %**"]
 
 
 def section(facts, plugins, results):
     small, placed = results["small"], results["placed"]
     rows = [ratio_row(f"{plugins.small:,} small jobs, 6 nodes: {text}", unit, small["stock"],
-                      small["plugins"], TARGET)
+                      small["plugins"])
             for text, unit in (("submitted per second, while others run", "submitted/s"),
-                               ("per second, from first submission to last end", "ended/s"),
-                               ("per CPU second of `slurmctld`", "per CPU second"))]
+                               ("completed per second", "ended/s"),
+                               ("completed per CPU second of `slurmctld`", "per CPU second"))]
     for kind, what in (("plugins", "ordinary jobs"), ("replicas", "replicas")):
         for text, unit in (("submitted per CPU second of `slurmctld`", "submitted per CPU second"),
                            ("placed per CPU second of `slurmctld`", "per CPU second")):
-            name = f"{plugins.waiting:,} {what}, {plugins.nodes:,} paper nodes: {text}"
-            rows.append(ratio_row(name, unit, placed["stock"], placed[kind], TARGET))
+            name = f"{plugins.waiting:,} {what}, {plugins.nodes:,} emulated nodes: {text}"
+            rows.append(ratio_row(name, unit, placed["stock"], placed[kind]))
     return "\n\n".join([
         f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}. "
         f"{len(small['stock'])} rounds of small jobs, {len(placed['stock'])} of placements.",
-        measure.table(["What", "stock", "with plugins", "ratio", "range", "target", "met"], rows),
-        measure.table(["Processor time of `slurmctld` for a job", "whole", "ours", "share",
-                       "target", "met"], [share_row(*run) for run in results["shares"]]),
-        measure.table(["Command, with the SPANK plugin alone", "stock", "with it", "added",
-                       "half of the pairs"],
+        measure.table(["throughput", "stock", "with plugins", "ratio", "range"], rows),
+        measure.table(["CPU time of `slurmctld` per job", "total", "in plugins", "share"],
+                      [share_row(*run) for run in results["shares"]]),
+        measure.table(["command latency", "stock", "with the SPANK plugin", "added",
+                       "interquartile range"],
                       [command_row(*item) for item in results["commands"].items()]),
-        measure.table([f"Ours under slurmctld's lock, {plugins.waiting:,} replicas, "
-                       f"{plugins.most_nodes:,} paper nodes", "calls of a job", "median", "p99",
-                       "longest", "target", "met"], call_rows(plugins, results["calls"]))])
+        measure.table([f"plugin time under the job lock, {plugins.waiting:,} replicas, "
+                       f"{plugins.most_nodes:,} emulated nodes", "calls per job", "median", "p99",
+                       "maximum"], call_rows(plugins, results["calls"]))])
 
 
 def main():

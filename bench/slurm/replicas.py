@@ -30,8 +30,6 @@ import measure  # noqa: E402
 from cluster import NODES, ClusterError  # noqa: E402
 from nexapod_cluster import NexapodCluster  # noqa: E402
 
-MOST_ADDED = 0.030
-LEAST_RATE = 2000
 SCRIPT = "head -c 1048576 /dev/zero > out"
 # What a replica's sandbox does at least.
 SANDBOX = "bwrap --unshare-all --ro-bind /usr /usr --symlink usr/bin /bin --symlink usr/lib /lib " \
@@ -183,12 +181,10 @@ def results_taken(build, program, count):
         return {"taken": count / taken, "decided": count / (taken + time.monotonic() - begin)}
 
 
-def added_row(what, before, after, most=None):
+def added_row(what, before, after):
     """A line of the table on how much longer jobs run, each compared with that of its round."""
     low, middle, high = statistics.quantiles([b - a for a, b in zip(before, after)], n=4)
-    return [what, f"< {measure.seconds(most)}" if most else "", f"**{measure.seconds(middle)}**",
-            f"{1e3 * low:.0f} to {1e3 * high:.0f} ms",
-            ("yes" if middle < most else "**no**") if most else ""]
+    return [what, f"**{measure.seconds(middle)}**", f"{1e3 * low:.0f} to {1e3 * high:.0f} ms"]
 
 
 def main():
@@ -199,24 +195,21 @@ def main():
     added = added_to_a_job(arguments.build, rounds)
     rates = [results_taken(arguments.build, program, count) for _ in range(runs)]
     measure.keep(arguments.build, "replicas", {"machine": facts, "jobs": added, "rates": rates})
-    rows = [["a job that writes 1 MiB, as a plain job", "",
-             measure.seconds(statistics.median(added["plain"])), "", ""],
-            added_row("the same in a sandbox: added", added["plain"], added["sandboxed"]),
-            added_row("the same as a replica: added to that", added["sandboxed"], added["replica"],
-                      MOST_ADDED),
-            added_row("the same as a replica: added to a plain job", added["plain"],
-                      added["replica"])]
-    for what, target in (("taken", LEAST_RATE), ("decided", None)):
-        values = [run[what] for run in rates]
-        middle = statistics.median(values)
-        rows.append([f"results {what} per second, of {count:,} that come together",
-                     f"≥ {target:,}" if target else "", f"**{middle:,.0f}**",
-                     f"{min(values):,.0f} to {max(values):,.0f}",
-                     ("yes" if middle >= target else "**no**") if target else ""])
+    rows = [["plain Slurm job that writes 1 MiB",
+             measure.seconds(statistics.median(added["plain"])), ""],
+            added_row("added by a sandbox", added["plain"], added["sandboxed"]),
+            added_row("added by a replica, beyond the sandbox", added["sandboxed"],
+                      added["replica"]),
+            added_row("added by a replica in total", added["plain"], added["replica"])]
+    for key, verb in (("taken", "received"), ("decided", "decided")):
+        values = [run[key] for run in rates]
+        rows.append([f"results {verb} per second, in a burst of {count:,}",
+                     f"**{statistics.median(values):,.0f}**",
+                     f"{min(values):,.0f} to {max(values):,.0f}"])
     measure.publish("replicas", "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}. {rounds} rounds of jobs, half of which lie in "
-        f"the range; {runs} runs of the rate.",
-        measure.table(["What", "target", "median", "range", "met"], rows)]), arguments.quick)
+        f"Machine: {measure.machine_line(facts)}. Times: {rounds} rounds, with the interquartile "
+        f"range. Rates: {runs} runs, with the full range.",
+        measure.table(["measurement", "median", "range"], rows)]), arguments.quick)
 
 
 if __name__ == "__main__":

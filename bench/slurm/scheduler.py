@@ -19,13 +19,14 @@ RATES = (("placed per second", "placed/s"),
 
 
 def section(facts, plugins, placed):
-    what = f"{plugins.waiting:,} jobs, {plugins.nodes:,} paper nodes"
+    what = f"{plugins.waiting:,} jobs, {plugins.nodes:,} emulated nodes"
     rows = [ratio_row(f"{what}: {text}", unit, placed["sched/backfill"], placed["sched/nexapod"])
-            [:5] for text, unit in RATES]
+            for text, unit in RATES]
     return "\n\n".join([
         f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}. "
         f"{plugins.rounds} rounds.",
-        measure.table(["What", "`sched/backfill`", "`sched/nexapod`", "ratio", "range"], rows)])
+        measure.table(["throughput", "`sched/backfill`", "`sched/nexapod`", "ratio", "range"],
+                      rows)])
 
 
 def main():
