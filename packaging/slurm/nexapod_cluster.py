@@ -2,6 +2,7 @@
 demonstration."""
 
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -128,9 +129,9 @@ class NexapodCluster(Cluster):
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             said = "\n".join(self.output("nexad").read_text().splitlines()[before:])
-            if "file was read again" in said:
+            if "reloaded the cluster file" in said:
                 return
-            if " error " in said:
+            if re.search(r"(?m)^\S+ error ", said):  # the log level, not a word of a message
                 raise ClusterError(f"nexad does not take its new file: {said}")
             time.sleep(0.02)
         raise ClusterError(f"nexad has not read its file again after {seconds} s")

@@ -168,7 +168,7 @@ class GatewayTest(unittest.TestCase):
         self.gateway.say("submit, please")
         self.gateway.submit("3.1.0")
         self.gateway.wait_for("3.1.0", ["submitted"])
-        self.assertIn(("error", {"message": "not a JSON document with each name once"}),
+        self.assertIn(("error", {"message": "not a JSON document with unique keys"}),
                       self.gateway.reports)
 
     def test_the_ways_in_which_a_job_ends(self):

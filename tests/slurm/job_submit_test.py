@@ -26,18 +26,21 @@ class JobSubmit(ReplicaTest):
         """As by a job_submit.lua that writes comments of its own."""
         done = self.lab().call("sbatch", "--export=NEXA_REPLICA=1.0.0", "--wrap", "exit 0")
         self.assertNotEqual(done.returncode, 0)
-        self.assertIn("AdminComment names no replica", done.stderr)
+        self.assertIn("AdminComment has no replica ID", done.stderr)
 
     def test_each_attempt_is_submitted_once(self):
         lab = self.lab(MessageTimeout=2)
-        self.check_refused(lab, "nexapod:replica=1.0", "AdminComment 'nexapod:replica=1.0' names")
+        self.check_refused(lab, "nexapod:replica=1.0",
+                           "AdminComment 'nexapod:replica=1.0' does not identify a replica")
         fails, succeeds = self.submit(lab, (mark(1, 0), "exit 1"), (mark(1, 1), "exit 0"))
-        self.check_refused(lab, mark(1, 1), f"replica 1.1.0 is job {succeeds} already")
+        self.check_refused(lab, mark(1, 1),
+                           f"replica 1.1.0 is already submitted as job {succeeds}")
         self.submit(lab, (mark(1, 1, of="5e6f7a8b"), "exit 0"))
         lab.wait_for_state(succeeds, "COMPLETED")
         lab.wait_for_state(fails, "FAILED")
         restart_controller(lab)
-        self.check_refused(lab, mark(1, 1), f"replica 1.1.0 is job {succeeds} already")
+        self.check_refused(lab, mark(1, 1),
+                           f"replica 1.1.0 is already submitted as job {succeeds}")
         again, _ = self.submit(lab, (mark(1, 0), "exit 1"), (mark(1, 1, attempt=1), "exit 0"))
         lab.wait_for_state(again, "FAILED")
         self.submit(lab, (mark(1, 0), "exit 0"))
@@ -50,7 +53,7 @@ class JobSubmit(ReplicaTest):
         self.assertFalse(answers[0].isdigit(), answers)
         self.assertNotIn("nexapod", errors)
         lab.succeeds("scontrol", "update", "partitionname=main", "state=up")
-        self.check_refused(lab, mark(1, 0), "replica 1.0.0 is being submitted already")
+        self.check_refused(lab, mark(1, 0), "replica 1.0.0 is already being submitted")
         slurm_lab.wait_until(
             lambda: self.answers(lab, (mark(1, 0), "exit 0"))[0][0].isdigit(), seconds=30)
 

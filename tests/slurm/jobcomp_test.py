@@ -89,7 +89,7 @@ class WhileNexadIsAway(NexapodTest):
         for step in (self.start_daemon, self.stop_daemon, hanging.unlink):
             self.addCleanup(step)
         self.start_daemon()
-        wait_until(lambda: "takes too long to read" in self.daemon_log())
+        wait_until(lambda: "timed out reading" in self.daemon_log())
         self.slurm("scontrol", "update", "partition=main", "state=up")
         self.assertEqual(self.wait_for([number]), {number: "accepted"})
 
@@ -122,7 +122,7 @@ class Spool(ReplicaTest):
         (lab.place / "completions").rmdir()
         for number in (1, 2):
             self.run_replica(lab, number)
-        wait_until(lambda: log_of_controller(lab).count("completions wait in memory") == 1)
+        wait_until(lambda: log_of_controller(lab).count("records are kept in memory") == 1)
         (lab.place / "completions").mkdir()
         wait_until(lambda: [key for key, *_ in recorded(lab)] == ["1.1.0", "2.1.0"])
 
@@ -134,7 +134,7 @@ class Spool(ReplicaTest):
         for number in (1, 2):
             self.run_replica(lab, number)
         stop_controller(lab)
-        self.assertIn("not all completions have reached the disk", log_of_controller(lab))
+        self.assertIn("some completion records were not written to disk", log_of_controller(lab))
 
     def test_after_a_fault_of_its_own_it_says_so_once_and_records_nothing(self):
         lab = self.lab()

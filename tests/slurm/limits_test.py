@@ -53,14 +53,14 @@ class Limits(NexapodTest):
 
     def test_a_job_beyond_a_limit_says_so_and_runs_once_that_is_raised(self):
         for qos, flags, why in (("keeps", (), ": QOSMaxWallDurationPerJobLimit"),
-                                ("denies", ["flags=denyonlimit"], "takes it: Job violates")):
+                                ("denies", ["flags=denyonlimit"], "accepts it: Job violates")):
             self.slurm("sacctmgr", "--immediate", "add", "qos", qos, "maxwall=30", *flags)
             self.limit("qos+", qos)
             wait_until(lambda qos=qos: self.lab.call("sbatch", "--test-only", f"--qos={qos}",
                                                      "--wrap=exit").returncode == 0)
             number = self.submit(self.job(time_limit="30m", slurm={"qos": qos}))
             wait_until(lambda number=number, why=why: why in self.succeeds("explain", number))
-            self.assertIn("asks for 32 minutes and 320 MiB", self.succeeds("explain", number))
+            self.assertIn("requests 32 minutes and 320 MiB", self.succeeds("explain", number))
             self.slurm("sacctmgr", "--immediate", "modify", "qos", qos, "set", "maxwall=32")
             self.assertEqual(self.wait_for([number]), {number: "accepted"}, self.daemon_log())
 

@@ -64,7 +64,7 @@ class RemoteClientTest(NexapodTest):
     def test_who_waits_can_leave_and_hears_that_nexad_has_ended(self):
         job = self.write_job(script="sleep 60; sort /input/words > out.txt")
         for end, says in ((lambda waiting: waiting.send_signal(signal.SIGINT), "interrupted"),
-                          (lambda _: self.stop_daemon(), "nexad ended the connection")):
+                          (lambda _: self.stop_daemon(), "nexad closed the connection")):
             with self.subTest(says), subprocess.Popen(
                     [self.lab.programs / "nexa", "submit", job, "--wait", "--socket", self.client],
                     user=NOBODY, group=NOBODY, extra_groups=[], cwd="/", stdout=subprocess.DEVNULL,
@@ -96,8 +96,8 @@ class RemoteClientTest(NexapodTest):
         made = subprocess.run(["munge", f"--socket={self.lab.munge_socket}", "--string=root"],
                               capture_output=True, text=True, check=True).stdout.strip()
         self.assertIn("credential", self.greet())
-        self.assertIn("cannot read a credential", self.greet(credential="MUNGE:AAAA:"))
-        self.assertIn("made for another connection", self.greet(credential=made))
+        self.assertIn("cannot decode a MUNGE credential", self.greet(credential="MUNGE:AAAA:"))
+        self.assertIn("issued for another connection", self.greet(credential=made))
         self.assertEqual(self.relays(), [])
 
 

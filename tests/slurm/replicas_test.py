@@ -140,7 +140,7 @@ class Outcomes(ReplicasTest):
         judge = self.succeeds("key", "show", self.state / "keys/coordinator.key").strip()
         said = self.succeeds("attest", "verify", "--archive", archive, "--key",
                              self.write("nodes.vkeys", "\n".join(keys)), "--verifier", judge)
-        self.assertIn("verified: 2 nodes behind the canonical result", said)
+        self.assertIn("verified: 2 nodes for the canonical result", said)
         return archive
 
     def check_with_openssl(self, archive, number):
@@ -179,7 +179,7 @@ class Outcomes(ReplicasTest):
 
     def test_the_trusted_tier_runs_no_jobs_of_users(self):
         path = self.write("job.yaml", job(tier="hpc"))
-        self.fails(3, "submit", path, says="the nodes of tier 'hpc' arbitrate")
+        self.fails(3, "submit", path, says="the nodes of tier 'hpc' are reserved for arbitration")
 
     def test_who_lies_is_overruled_by_the_arbiter_and_convicted_by_a_control_job(self):
         document = self.lab.read_cluster()
@@ -278,7 +278,7 @@ class Outcomes(ReplicasTest):
             before, nodes=[one for one in before["nodes"] if one["name"] != "n4"],
             slurm=dict(before["slurm"], keys=[one for one in before["slurm"]["keys"]
                                               if "/node/n4+" not in one])))
-        self.assertIn("no node is called 'n4'", self.ask_for_task("1.1.0", "n4"))
+        self.assertIn("unknown node 'n4'", self.ask_for_task("1.1.0", "n4"))
         self.assertNotIn("n4", self.run_job(job(tier="cpu"))[1])
         self.check_archive(number, before["slurm"]["keys"])
 
@@ -352,7 +352,7 @@ class Boundaries(ReplicasTest):
         with self.subTest("jobs of others cannot be seen or ended"):
             for words in (["job", "verdict"], ["job", "result"], ["job", "log"], ["cancel"]):
                 done = self.lab.nexa(*words, others, user=NOBODY)
-                self.assertIn(f"there is no job {others}", done.stderr)
+                self.assertIn(f"job {others} not found", done.stderr)
             self.refused("scancel", self.running(others)[0])
             self.assertEqual(self.state_of(others), "running")
         with self.subTest("who ends one replica ends the job, and owes nothing for it"):
@@ -375,7 +375,7 @@ class Boundaries(ReplicasTest):
         for user in (0, NOBODY):
             for words in (["job", "verdict"], ["job", "result"], ["job", "log"]):
                 done = self.lab.nexa(*words, number, user=user)
-                self.assertIn("not decided", done.stderr, words)
+                self.assertIn("has no verdict yet", done.stderr, words)
                 shown.append(done.stdout + done.stderr)
         self.assertEqual(self.state_of(number), "running")
         digest = self.verdict(number)[0]["digest"]
@@ -384,11 +384,12 @@ class Boundaries(ReplicasTest):
     def check_node_port(self, number):
         replica, key = f"{number}.1.0", self.folder / "node.key"
         self.succeeds("key", "new", f"{NAME}/node/n1", "--out", key)
-        self.assertIn("has not signed with its key", self.ask_for_task(replica, "n1", key=str(key)))
-        self.assertIn(f"replica {replica} is not wanted on node n4",
+        self.assertIn("the handshake is not signed with its key",
+                      self.ask_for_task(replica, "n1", key=str(key)))
+        self.assertIn(f"replica {replica} is not expected on node n4",
                       self.ask_for_task(replica, "n4"))
         os.chown(key, NOBODY, NOBODY)
-        self.assertIn(f"a credential is of user {NOBODY}",
+        self.assertIn(f"the credential belongs to UID {NOBODY}",
                       self.ask_for_task(replica, "n1", user=NOBODY, key=str(key)))
 
 

@@ -163,18 +163,19 @@ class SbatchTest(UserTest):
         self.stop_daemon()
         try:
             job = self.sbatch("echo 42")
-            wait_until(lambda: "is started again until nexad answers" in self.said())
+            wait_until(lambda: "is requeued until nexad responds" in self.said())
             wait_until(lambda: self.slurm_state(job).startswith("PENDING"))
         finally:
             self.start_daemon()
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
 
     def test_a_tier_that_is_not_known_is_refused_at_once(self):
-        self.assertIn("there is no tier 'hcp'; known are consumer_gpu, cpu, hpc",
+        self.assertIn("unknown tier 'hcp'; known: consumer_gpu, cpu, hpc",
                       self.refusal("--nexa-tier=hcp"))
 
     def test_what_no_nodes_can_run_is_refused_at_once(self):
-        self.assertIn("the nodes of tier 'hpc' arbitrate", self.refusal("--nexa-tier=hpc"))
+        self.assertIn("the nodes of tier 'hpc' are reserved for arbitration",
+                      self.refusal("--nexa-tier=hpc"))
         self.assertIn("9 replicas", self.refusal("--nexa-redundancy=9", "--nexa-input=later"))
 
     def test_who_has_no_credits_is_refused_at_once(self):
@@ -196,10 +197,10 @@ class SbatchTest(UserTest):
         self.assertIn("absent", self.said())
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--nodes=2"))
         self.assertEqual(self.ending(job)[0], "FAILED")
-        self.assertIn("a replica runs on one", self.said())
+        self.assertIn("a replica runs on only one", self.said())
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--constraint=nexa_tier_cpu"))
         self.assertEqual(self.ending(job)[0], "FAILED")
-        self.assertIn("replicas cannot keep to the constraint 'nexa_tier_cpu'", self.said())
+        self.assertIn("replicas do not support the constraint 'nexa_tier_cpu'", self.said())
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--container=/tmp"))
         self.assertEqual(self.ending(job)[0], "FAILED")
         self.assertIn("'--container'", self.said())

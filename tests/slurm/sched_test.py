@@ -239,7 +239,7 @@ class Scheduling(unittest.TestCase):
         self.change_parameters(f"nexapod_policy={policy}")
         job = self.lab.submit("exit 0")
         self.assertEqual(self.lab.job(job)["JobState"], "PENDING")
-        wait_until(lambda: "nexapod: decide failed: it takes too long" in log_of_controller(
+        wait_until(lambda: "nexapod: decide failed: timed out" in log_of_controller(
             self.lab), seconds=90)
         self.lab.wait_for_state(job, "COMPLETED")
         waiting = self.lab.submit("exit 0", "--hold")

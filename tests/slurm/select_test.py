@@ -194,8 +194,8 @@ class Select(ReplicaTest):
         lab.succeeds("scontrol", "update", "nodename=n[2-6]", "state=drain", "reason=test")
         for job in self.submit(lab, (mark(1, 0), "exit 0"), (mark(1, 1), "exit 0")):
             lab.wait_for_state(job, "COMPLETED")
-        self.assertIn("replica 1.1.0, should not begin where another replica has been: machine=n1",
-                      log_of_controller(lab))
+        self.assertIn("replica 1.1.0, should not start in a fault domain that another replica has "
+                      "used: machine=n1", log_of_controller(lab))
         settings = lab.place / "etc/slurm.conf"
         line = "SlurmctldParameters=nexapod_shadow\n"
         settings.write_text(settings.read_text().replace(line, ""))

@@ -149,9 +149,9 @@ class SpankTest(unittest.TestCase):
 
     def test_a_user_who_sets_the_variable_is_refused_and_told(self):
         output = self.lab.folder / "public/refused"
-        for key, reason in (("1.0.0", "nexapod has not made this job for 1.0.0"),
-                            ("no key", "NEXA_REPLICA names no replica"),
-                            ("1.0.0" + "0" * 100, "NEXA_REPLICA names no replica")):
+        for key, reason in (("1.0.0", "nexapod did not submit this job for 1.0.0"),
+                            ("no key", "NEXA_REPLICA is not a valid replica ID"),
+                            ("1.0.0" + "0" * 100, "NEXA_REPLICA is not a valid replica ID")):
             job = self.lab.submit("id -u", "--nodelist=n1", f"--output={output}",
                                   f"--export=ALL,NEXA_REPLICA={key}", user=NOBODY)
             self.assertEqual(self.ending(job), "125:0")
@@ -202,10 +202,10 @@ class SpankTest(unittest.TestCase):
         text.touch()
         cases = {
             "cannot find /none": {"program": "/none"},
-            f"{foreign} belongs to user {NOBODY}": {"program": foreign},
+            f"{foreign} is owned by UID {NOBODY}": {"program": foreign},
             "cannot find /none.yaml": {"config": "/none.yaml"},
             f"cannot run {text}: Permission denied": {"program": text},
-            "says 'progam=/x' to": {"progam": "/x"},
+            "invalid argument 'progam=/x' for": {"progam": "/x"},
         }
         for number, (reason, arguments) in enumerate(cases.items()):
             self.tell_plugin(**arguments)
@@ -229,7 +229,7 @@ class SpankTest(unittest.TestCase):
                               "--export=ALL,NEXA_REPLICA=1.0.0", user=NOBODY)
         self.assertEqual(self.ending(job, "COMPLETED"), "0:0")
         self.assertEqual(output.read_text(), f"{NOBODY}\n")
-        self.assertIn("slurm_spank_init_post_opt has failed", self.said(job, "n4")[0])
+        self.assertIn("slurm_spank_init_post_opt failed", self.said(job, "n4")[0])
 
     # Options.
 
@@ -240,8 +240,8 @@ class SpankTest(unittest.TestCase):
             self.assertIn("--nexa-redundancy=N", self.lab.succeeds(command, "--help"))
         bad = self.lab.call("sbatch", "--nexa-quorum=0", "--wrap=exit 0")
         self.assertNotEqual(bad.returncode, 0)
-        self.assertIn("--nexa-quorum: '0' is no number of replicas; write a whole number from 1",
-                      bad.stderr)
+        self.assertIn("--nexa-quorum: '0' is not a valid number of replicas; "
+                      "specify an integer from 1", bad.stderr)
 
     def test_a_step_with_options_is_handed_over_and_not_run(self):
         self.tell_plugin("options=on")

@@ -70,8 +70,8 @@ class SrunTest(UserTest):
         before = self.last_job()
         for words, status, why in ((["--ntasks=2", "echo", "run"], 2, "has several tasks"),
                                    (["--container=/tmp", "echo", "run"], 2, "'--container'"),
-                                   (["absent"], 2, "there is no program 'absent'"),
-                                   (["--nexa-tier=hcp", "echo", "run"], 1, "no tier 'hcp'")):
+                                   (["absent"], 2, "cannot find the program 'absent'"),
+                                   (["--nexa-tier=hcp", "echo", "run"], 1, "unknown tier 'hcp'")):
             printed, said = self.ends(self.begin(*SRUN, *words), status)
             self.assertEqual(printed, "")
             self.assertIn(why, said)
@@ -82,7 +82,7 @@ class SrunTest(UserTest):
         steps = "srun -N1 -n1 echo a; srun -N1 -n1 --time=1 --nexa-redundancy=3 echo b"
         printed, said = self.ends(self.begin(*SALLOC, "--nodes=2", "sh", "-c", steps))
         self.assertEqual(printed, "a\nb\n")
-        self.assertIn("what srun and sbatch start from this shell is verified", said)
+        self.assertIn("only jobs that srun and sbatch start from this shell are verified", said)
         # A replica has two minutes more than its program.
         first, second = self.jobs_after(before)
         for job, limits in ((first, ["7:00"] * 2), (second, ["3:00"] * 3)):
@@ -120,7 +120,7 @@ class SrunTest(UserTest):
         # Stopped, it gets both before it can act on either.
         for number in (signal.SIGSTOP, signal.SIGINT, signal.SIGTERM, signal.SIGCONT):
             os.kill(task, number)
-        self.assertIn(f"job {job} is cancelled", step.stderr.read())
+        self.assertIn(f"job {job} was cancelled", step.stderr.read())
 
     def test_the_jobs_of_steps_that_were_killed_end_with_the_allocation(self):
         steps = "srun --overlap sleep 100 & srun --overlap sleep 100; wait"
