@@ -36,7 +36,8 @@ class Doc(CommandTest):
         self.assertEqual((depth["type"], depth["minimum"], depth["unit"], depth["default"]),
                          ("integer", 0, "jobs", "0"))
         text = self.succeeds("policy", "doc", "easy")
-        self.assertRegex(text, r"(?m)^depth +integer +0 to 1000000000 jobs +0 +jobs behind")
+        self.assertRegex(text,
+                         r"(?m)^depth +integer +0 to 1000000000 jobs +0 +number of jobs behind")
 
     def test_every_policy_can_be_described_and_used_as_described(self):
         for policy in self.document("policy", "list")["policies"]:
@@ -101,7 +102,7 @@ class New(CommandTest):
     def test_a_file_is_never_replaced(self):
         self.create("mine", "order")
         (self.folder / "policies/mine.cpp").write_text("precious", encoding="utf-8")
-        self.fails(2, "policy", "new", "mine", "--dir", "policies", says="is not replaced")
+        self.fails(2, "policy", "new", "mine", "--dir", "policies", says="will not be overwritten")
         self.assertEqual((self.folder / "policies/mine.cpp").read_text(encoding="utf-8"),
                          "precious")
 
@@ -109,13 +110,14 @@ class New(CommandTest):
         (self.folder / "policies").mkdir()
         for name in ("My", "my-own", "9lives", "a__b", "tail_", "x" * 41, "../up", "a b", ""):
             self.fails(2, "policy", "new", name, "--dir", "policies",
-                       says="cannot be the name of a policy")
-        self.fails(2, "policy", "new", "easy", "--dir", "policies", says="a policy 'easy' exists")
+                       says="is not a valid policy name")
+        self.fails(2, "policy", "new", "easy", "--dir", "policies",
+                   says="policy 'easy' already exists")
         self.assertEqual(self.files(), [])
 
     def test_the_folder_must_be_there(self):
         self.fails(2, "policy", "new", "mine",
-                   says=["there is no folder 'scheduler/policies'", "--dir"])
+                   says=["directory 'scheduler/policies' does not exist", "--dir"])
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ class Replay(CommandTest):
         self.put([self.lines[0].replace("fcfs+easy", "lpf+easy"), *self.lines[1:]])
         done = self.nexa("replay", "changed.jsonl")
         self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stdout, r"^changed.jsonl:\d+: the engine decides differently at")
+        self.assertRegex(done.stdout, r"^changed.jsonl:\d+: the replay diverges from the log at")
         self.assertRegex(done.stdout, r"logged \(\d+ commands?\)")
         self.assertRegex(done.stdout, r"\[0\] start job=\d+")
 
@@ -80,14 +80,15 @@ class Replay(CommandTest):
         self.put([*self.lines[:-2], self.lines[-2][:20]])
         done = self.nexa("replay", "changed.jsonl")
         self.assertEqual(done.returncode, 0, done.stdout)
-        self.assertIn("the last line of the log breaks off", done.stderr)
-        self.assertIn("its run was killed", done.stderr)
+        self.assertIn("ignored the truncated last line of the log", done.stderr)
+        self.assertIn("the run was killed", done.stderr)
 
     def test_a_line_that_is_cut_in_the_middle_is_an_error_with_its_place(self):
         at = self.line_with("job_submitted")
         self.lines[at] = self.lines[at][:40] + "\n"
         self.put(self.lines)
-        self.fails(2, "replay", "changed.jsonl", says=[f"changed.jsonl:{at + 1}:", "no valid JSON"])
+        self.fails(2, "replay", "changed.jsonl",
+                   says=[f"changed.jsonl:{at + 1}:", "not valid JSON"])
 
     def test_wrong_values_are_errors_with_their_place(self):
         at = self.line_with("job_submitted")
@@ -95,7 +96,7 @@ class Replay(CommandTest):
                    ("shared", "sharred", "did you mean 'shared'?"),
                    ("job_submitted", "job_submited", "did you mean 'job_submitted'?"),
                    ('"cores":1', '"cores":0', "'cores' is 0"),
-                   ('"job":', '"job":[', "no valid JSON"),
+                   ('"job":', '"job":[', "not valid JSON"),
                    ('"tiers":', '"tiers":9', "expected an integer from 0 to 4294967295")]
         for old, new, says in changes:
             self.assertIn(old, self.lines[at])
@@ -113,7 +114,7 @@ class Replay(CommandTest):
         at = self.line_with('"t":6')
         self.put([*self.lines[:at + 1], '{"t":0,"tick":{}}\n', *self.lines[at + 1:]])
         self.fails(2, "replay", "changed.jsonl",
-                   says=[f"changed.jsonl:{at + 2}:", "time goes back"])
+                   says=[f"changed.jsonl:{at + 2}:", "time goes backwards"])
 
     def test_lines_that_were_taken_out_are_missed(self):
         at = self.line_with('"commands":0')
@@ -126,8 +127,9 @@ class Replay(CommandTest):
         self.write("deep.jsonl", self.lines[0] + "[" * 1_000_000 + "\n")
         self.fails(2, "replay", "deep.jsonl", says="deep.jsonl:2: error: the line is nested")
         self.write("other.jsonl", "{}\n")
-        self.fails(2, "replay", "other.jsonl", says="other.jsonl:1:1: error: the first line is no")
-        self.fails(2, "replay", KTH, says="no header of an event log")
+        self.fails(2, "replay", "other.jsonl",
+                   says="other.jsonl:1:1: error: the first line is not")
+        self.fails(2, "replay", KTH, says="not an event log header")
         self.fails(2, "replay", "absent.jsonl", says="absent.jsonl")
 
     def test_an_unknown_policy_is_an_error_of_the_first_line(self):
@@ -178,20 +180,20 @@ job 3: 1 slot of 1 core, time limit 3m 20s
   20s  submitted
   20s  waits: too few cores are free (cores_busy, not now)
       position 2 of 2
-      needs 1 slot; 0 would find room now on 4 suitable nodes
+      needs 1 slot; 0 available now on 4 suitable nodes
       first in the queue is job 1, which starts at 1m 40s at the latest
-      may change when a running job ends, or nodes come or change
+      may change when a running job ends, or nodes join or change
   1m 10s  waits: starting it now would delay the first job in the queue (would_delay_head, not now)
       position 2 of 2
-      needs 1 slot; 1 would find room now on 4 suitable nodes
+      needs 1 slot; 1 available now on 4 suitable nodes
       first in the queue is job 1, which starts at 1m 40s at the latest
-      may change when a running job ends, or nodes come or change, or the queue changes, \
+      may change when a running job ends, or nodes join or change, or the queue changes, \
 or time passes
   1m 40s  waits: too few cores are free (cores_busy, not now)
       position 1 of 1
-      needs 1 slot; 0 would find room now on 4 suitable nodes
+      needs 1 slot; 0 available now on 4 suitable nodes
       starts at 2m 40s at the latest
-      may change when a running job ends, or nodes come or change
+      may change when a running job ends, or nodes join or change
   2m 40s  starts on nodes 0x1 by order, replica 1, until 6m at the latest
   6m  ends: completed
 """)
@@ -283,7 +285,7 @@ or time passes
             '"easy+fcfs', '"easy+lpf', 1))
         done = self.nexa("replay", "changed.jsonl", "--explain", 3)
         self.assertEqual(done.returncode, 1, done.stdout)
-        self.assertIn("the engine decides differently", done.stdout)
+        self.assertIn("the replay diverges from the log", done.stdout)
 
 
 if __name__ == "__main__":

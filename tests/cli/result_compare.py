@@ -38,10 +38,10 @@ class Verdicts(ResultTest):
         text = self.compare("a.txt", "b.txt", "--comparator", "absrel:rtol=1e-5")
         self.assertEqual(text, "equal: 2 numbers, by absrel\n"
                          "  largest deviation: line 2: -1 and -1.000001, 1e-06 apart, "
-                         "0.1 of what is allowed\n")
+                         "0.1 of the tolerance\n")
         text = self.compare("a.txt", "b.txt", "--comparator", "absrel:rtol=1e-7", code=1)
         self.assertRegex(text, r"^different: line 2: -1 and -1.000001 are .* apart, "
-                               r"\S+ of what is allowed\n  2 numbers compared, 1 outside")
+                               r"\S+ of the tolerance\n  2 numbers compared, 1 outside")
 
     def test_the_document(self):
         document = self.comparison("a.txt", "b.txt", "absrel:rtol=1e-5")
@@ -62,7 +62,8 @@ class Verdicts(ResultTest):
     def test_what_cannot_be_judged_is_neither_equal_nor_different(self):
         self.write("odd.bin", b"1234567")
         text = self.compare("odd.bin", "odd.bin", "--comparator", "ulp:format=f64", code=2)
-        self.assertEqual(text, "incomparable: 7 bytes are no whole number of values of 8 bytes\n")
+        self.assertEqual(text,
+                         "incomparable: 7 bytes is not a multiple of the value size of 8 bytes\n")
         self.assertEqual(self.comparison("odd.bin", "odd.bin", "ulp:format=f64", code=2)
                          ["unreadable"], "both")
 
@@ -77,7 +78,7 @@ class Verdicts(ResultTest):
         moved = self.comparison("honest", "moved", spec)
         self.assertEqual(moved["agreement"], "equal")
         self.assertAlmostEqual(moved["biases"][0]["mean"], -0.9, places=3)
-        self.assertIn("biased: A - B is -0.9 of what is allowed on average of 500 numbers",
+        self.assertIn("biased: A - B averages -0.9 of the tolerance over 500 numbers",
                       self.compare("honest", "moved", "--comparator", spec))
 
     def test_folders(self):
@@ -91,7 +92,7 @@ class Verdicts(ResultTest):
         (two / "more").write_text("", encoding="utf-8")
         self.assertRegex(self.compare(one, two, "--comparator", "absrel", code=1),
                          r"^different: b.txt:1: 1 and 2 .*\n  b.txt:2: 'energy' and the end of "
-                         r"the text\n  more: only B has it\n")
+                         r"the text\n  more: only in B\n")
 
     def test_an_order_of_the_two_does_not_matter(self):
         draw = random.Random(11)
@@ -113,20 +114,21 @@ class Mistakes(ResultTest):
         for spec, message, hint in [
                 ("absrell", "--comparator: unknown comparator 'absrell'", "did you mean 'absrel'?"),
                 ("absrel:rtl=1", "has no parameter 'rtl'", "did you mean 'rtol'?"),
-                ("absrel:rtol=5", "'rtol' has the value '5'", "a number from 0 to 1"),
-                ("absrel:rtol", "is followed by 'rtol'", "name=value"),
-                ("ulp:format=f63", "has the value 'f63'", "did you mean"),
-                ("script", "does not say which program", "path=FILE"),
-                ("hdf5+/u:atol=-1", "'atol' has the value '-1'", "a number from 0"),
+                ("absrel:rtol=5", "'rtol' has the invalid value '5'", "a number from 0 to 1"),
+                ("absrel:rtol", "has a malformed parameter 'rtol'", "name=value"),
+                ("ulp:format=f63", "has the invalid value 'f63'", "did you mean"),
+                ("script", "requires a program", "path=FILE"),
+                ("hdf5+/u:atol=-1", "'atol' has the invalid value '-1'", "a number from 0"),
                 ("script:path=absent", "cannot open 'absent'", "check the path"),
-                ("ensemble:summary=a", "no summary of trusted runs", "nexa result ensemble")]:
+                ("ensemble:summary=a", "invalid summary of trusted runs",
+                 "nexa result ensemble")]:
             self.fails(2, "result", "compare", "a", "a", "--comparator", spec, says=[message, hint])
 
     def test_results_that_are_not_there(self):
         self.write("a", "1\n")
         self.fails(2, "result", "compare", "a", "b", says="b: error: cannot open 'b'")
         self.fails(2, "result", "compare", "a", says="b is required")
-        self.assertEqual(self.compare("a", ".", code=1), "different: a file and a folder\n")
+        self.assertEqual(self.compare("a", ".", code=1), "different: a file and a directory\n")
 
     def test_names_of_comparators(self):
         self.fails(2, "result", "comparators", "exakt", says="did you mean 'exact'?")
@@ -156,13 +158,13 @@ class Scripts(ResultTest):
         self.assertEqual(self.compare("a", "a", "--comparator", "script:path=check.sh"),
                          "equal, by script\n")
         text = self.compare("a", "b", "--comparator", "script:path=check.sh", code=1)
-        self.assertRegex(text, "^different: the program says '/input/a /input/b differ")
+        self.assertRegex(text, "^different: the program reported '/input/a /input/b differ")
 
     def test_a_script_that_does_not_end(self):
         self.write("loop.sh", "#!/bin/sh\nwhile :; do :; done\n")
         text = self.compare("a", "b", "--comparator", "script:path=loop.sh,wall=1", code=2)
-        self.assertEqual(text, "incomparable: the program was killed, since it did not end within "
-                         "1 s\n")
+        self.assertEqual(text, "incomparable: the program was killed: it exceeded the time limit "
+                         "of 1 s\n")
 
     def test_without_bubblewrap_it_is_refused(self):
         done = subprocess.run([NEXA, "result", "compare", "a", "b", "--comparator",
@@ -170,7 +172,7 @@ class Scripts(ResultTest):
                               env={**ENVIRONMENT, "PATH": "/nowhere"}, text=True, check=False)
         self.assertEqual((done.returncode, done.stdout), (2, ""))
         self.assertIn("bubblewrap (bwrap) was not found", done.stderr)
-        self.assertIn("install Debian's package 'bubblewrap'", done.stderr)
+        self.assertIn("install the Debian package 'bubblewrap'", done.stderr)
 
 
 class Ensembles(ResultTest):
@@ -188,17 +190,18 @@ class Ensembles(ResultTest):
         table("b.csv", 3)
         table("wrong.csv", 3, shift=8)
         text = self.succeeds("result", "ensemble", "trusted.csv", "-o", "trusted.json")
-        self.assertEqual(text, "wrote trusted.json: 80 runs, 12 variables that vary, 0 that do "
-                         "not, 12 components\n")
+        self.assertEqual(text, "wrote trusted.json: 80 runs, 12 varying and 0 constant "
+                         "variables, 12 components\n")
         spec = "ensemble:summary=trusted.json"
         self.assertEqual(self.compare("a.csv", "b.csv", "--comparator", spec),
                          "equal, by ensemble\n")
         self.assertRegex(self.compare("a.csv", "wrong.csv", "--comparator", spec, code=1),
-                         r"^different: B: unlike the trusted runs: \d+ components fail: ")
+                         r"^different: B: inconsistent with the trusted runs: "
+                         r"\d+ components fail: ")
         self.fails(2, "result", "ensemble", "absent.csv", "-o", "x.json", says="absent.csv")
         self.write("one.csv", "u\n1\n")
         self.fails(2, "result", "ensemble", "one.csv", "-o", "x.json",
-                   says="one.csv: error: 1 trusted runs show no spread")
+                   says="one.csv: error: 1 trusted runs are too few to estimate the spread")
 
 
 class Memory(ResultTest):

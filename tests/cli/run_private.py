@@ -105,7 +105,7 @@ class Result(PrivateTest):
         extras = self.folder / "open/1.evidence"
         keys = ["--key", extras / "nodes.vkeys", "--verifier", extras / "coordinator.vkey"]
         text = self.succeeds("attest", "verify", "--archive", "sum.tar", *keys, "--quorum", 2)
-        self.assertIn("verified: 2 nodes behind the canonical result 1.", text)
+        self.assertIn("verified: 2 nodes for the canonical result 1.", text)
         self.assertIn("archive signed: file:1.tar", text)
         self.assertEqual(hashlib.sha256((extras / "contract.json").read_bytes()).hexdigest(),
                          job["verdict"]["contract"])
@@ -166,13 +166,13 @@ class Afterwards(PrivateTest):
         common.ENVIRONMENT["NEXA_SOCKET"] = ""
 
     def test_all_evidence_is_there_and_nothing_runs_on(self):
-        self.fails(5, "queue", says="no nexad answers")
+        self.fails(5, "queue", says="cannot connect to nexad")
         self.assertFalse(self.private.exists(), "asking founds nothing")
         self.write("job.yaml", JOB.replace("[sh, -c, '", "[sh, -c, 'echo said; "))
         self.document("run", "job.yaml")
         done = self.nexa("job", "log", 1)
         self.assertEqual((done.returncode, done.stdout), (0, "said\n"), done.stderr)
-        self.assertIn(f"'nexa run' keeps in {self.private}\n", done.stderr)
+        self.assertIn(f"using the state of 'nexa run' in {self.private}\n", done.stderr)
         self.assertIn("job 1: accepted", self.succeeds("job", "verdict", 1))
         self.assertEqual(self.document("queue", "--all")["jobs"][0]["name"], "sum")
         self.succeeds("job", "result", 1, "--output", "again")
@@ -186,10 +186,11 @@ class Afterwards(PrivateTest):
 
     def test_what_was_named_is_not_replaced_and_jobs_are_not_left_to_it(self):
         self.document("run", "job.yaml")
-        self.fails(5, "submit", "job.yaml", says=["no nexad answers", "'nexa run' needs none"])
-        self.fails(5, "queue", "--socket", "none", says="no nexad answers")
+        self.fails(5, "submit", "job.yaml",
+                   says=["cannot connect to nexad", "'nexa run' works without a running nexad"])
+        self.fails(5, "queue", "--socket", "none", says="cannot connect to nexad")
         common.ENVIRONMENT["NEXA_SOCKET"] = "none"
-        self.fails(5, "queue", says="no nexad answers")
+        self.fails(5, "queue", says="cannot connect to nexad")
 
     def test_a_folder_that_was_named_keeps_its_cluster(self):
         liars = ["--cluster", SOURCES / "configs/local-liar.yaml"]
@@ -197,7 +198,7 @@ class Afterwards(PrivateTest):
         self.assertIn("mallory", self.succeeds("node", "list", "--state", "liars"))
         # Job 2 was the liar's control job.
         self.assertEqual(self.document("run", "job.yaml", "--state", "liars")["jobs"][0]["job"], 3)
-        self.fails(2, "queue", "--state", "nowhere", says="no 'nexa run' has worked in 'nowhere'")
+        self.fails(2, "queue", "--state", "nowhere", says="no 'nexa run' state found in 'nowhere'")
         self.assertFalse((self.folder / "nowhere").exists())
 
     def test_each_cluster_file_has_a_folder_of_its_own(self):
@@ -208,7 +209,7 @@ class Afterwards(PrivateTest):
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(json.loads(done.stdout)["jobs"][0]["job"], number)
         [state] = self.private.parent.glob("private-local-liar-*")
-        self.assertIn(f"stays in {state}, ", done.stderr)
+        self.assertIn(f"is kept in {state}; ", done.stderr)
         self.assertIn("job 3: accepted", self.succeeds("job", "verdict", 3, "--state", state))
         self.assertEqual(self.document("run", "job.yaml")["jobs"][0]["job"], 2)
 
@@ -240,7 +241,7 @@ class Impossible(PrivateTest):
     def test_a_cluster_file_that_is_wrong_is_quoted(self):
         self.write("cluster.yaml", "name: nowhere\nnodse: []\n")
         self.fails(2, "run", "job.yaml", "--cluster", "cluster.yaml",
-                   says=["nexad did not come up", "cluster.yaml:1:1", "nexad.log"])
+                   says=["nexad failed to start", "cluster.yaml:1:1", "nexad.log"])
 
     def test_a_folder_that_is_in_use_is_refused_when_it_is_named(self):
         self.start_sleeper()
@@ -252,7 +253,7 @@ class Ends(PrivateTest):
         self.start_sleeper()
         done = self.nexa("run", "job.yaml", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("another run is going on", done.stderr)
+        self.assertIn("another run is in progress", done.stderr)
         self.assertEqual(list(self.folder.glob("nexa-run-*")), [], "it is removed at its end")
 
     def test_interrupted_it_cancels_and_stops_everything(self):

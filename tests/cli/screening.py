@@ -147,7 +147,7 @@ class Screening(daemon_lab.DaemonTest):
         self.addCleanup(run.kill)
         why = (r"no suitable node is available: n1 quarantined until \d{4}-\S+Z; "
                r"n2, n3 drained until an administrator undoes it")
-        self.assertRegex(run.stderr.readline(), "note: job 2 waits: " + why)
+        self.assertRegex(run.stderr.readline(), "note: job 2 is waiting: " + why)
         self.assertRegex(self.succeeds("queue"), why)
         self.assertRegex(self.succeeds("explain", 2), why)
         self.assertEqual(self.document("queue")["jobs"][0]["until"],
@@ -188,7 +188,7 @@ class Screening(daemon_lab.DaemonTest):
         self.assertIn(f"the result has the digest {digest}", self.daemon_log())
         self.write("cluster.yaml", cluster(liars=1, more=self.named(digest)))
         self.daemon.send_signal(signal.SIGHUP)
-        self.wait_until(lambda: "was read again" in self.daemon_log())
+        self.wait_until(lambda: "reloaded the cluster file" in self.daemon_log())
         self.assertEqual(self.screen("n3"), (0, {"n3": "passed"}))
         self.assertEqual(self.screen("n1"), (1, {"n1": "failed"}))
         asked = [members for word, members in self.facts() if word == "control_asked"][-1]
@@ -208,7 +208,7 @@ class Screening(daemon_lab.DaemonTest):
     def test_wrong_requests_are_refused(self):
         self.start_with(cluster())
         self.fails(2, "node", "screen", says="--all")
-        self.fails(2, "node", "screen", "n2", "n9", says="no node is called 'n9'")
+        self.fails(2, "node", "screen", "n2", "n9", says="unknown node 'n9'")
         self.fails(2, "node", "pardon", "n1", says="--reason")
         self.fails(2, "node", "pardon", "n1", "--reason", "a\nb", says="one line")
         self.assertFalse({"screening_asked", "pardon_granted"} & {word for word, _ in self.facts()})
@@ -222,7 +222,7 @@ class Screening(daemon_lab.DaemonTest):
                 [program, "node", *words, "--socket", self.socket], capture_output=True, text=True,
                 user=pwd.getpwnam("nobody").pw_uid, check=False)
             self.assertEqual(done.returncode, 4, done.stderr)
-            self.assertIn("only administrators", done.stderr)
+            self.assertIn("requires administrator privileges", done.stderr)
 
 
 if __name__ == "__main__":

@@ -61,11 +61,11 @@ class BadInput(CommandTest):
                      scenario=SCENARIO.replace("easy", "easy:dept=5"))
 
     def test_parameter_out_of_range(self):
-        self.refuses(2, "s.yaml:5:", "parameter 'depth' has the value '-1'", "expected an integer",
-                     scenario=SCENARIO.replace("easy", "easy:depth=-1"))
+        self.refuses(2, "s.yaml:5:", "parameter 'depth' has the invalid value '-1'",
+                     "expected an integer", scenario=SCENARIO.replace("easy", "easy:depth=-1"))
 
     def test_policy_at_the_wrong_extension_point(self):
-        self.refuses(2, "s.yaml:5:", "'easy' is no order policy",
+        self.refuses(2, "s.yaml:5:", "'easy' is not a valid order policy",
                      scenario=SCENARIO.replace("easy", "{order: easy}"))
 
     def test_errors_of_several_files_are_told_in_one_go(self):
@@ -87,40 +87,40 @@ class BadInput(CommandTest):
 
     def test_tier_that_no_node_has_is_impossible(self):
         self.refuses(3, "s.yaml:4:18: error: no node of platform 'small' has tier 'hpc'",
-                     "its tiers: cpu, consumer_gpu",
+                     "tiers with nodes: cpu, consumer_gpu",
                      scenario=SCENARIO.replace("jobs.swf\n",
                                                "jobs.swf\n  tiers: [{tier: hpc}]\n"))
 
     def test_parameters_of_validation_are_named_as_in_the_file(self):
         for rules, place, says in [
                 ("{p_min: 0}", "9:21", "'validation.p_min' must be a number from 0.000001 to 1"),
-                ("{policy: fixed, min_quorum: 1}", "9:41", "min_quorum 1 accepts results"),
+                ("{policy: fixed, min_quorum: 1}", "9:41", "min_quorum 1 accepts unverified"),
                 ("{min_quorum: 7}", "9:26", "min_quorum 7 is more than max_success_results 6"),
-                ("{max_total_results: 49}", "9:33", "a whole number from 1 to 48"),
+                ("{max_total_results: 49}", "9:33", "an integer from 1 to 48"),
                 ("{policy: arbitrated}", "9:22", "policy arbitrated needs a trusted tier")]:
             scenario = SCENARIO + f"validation: {rules}\n"
             self.refuses(2, f"s.yaml:{place}: error: ", says, f"9 | validation: {rules}\n", "^",
                          scenario=scenario)
 
     def test_sections_that_would_do_nothing_are_pointed_to(self):
-        self.refuses(2, "s.yaml:9:1: error: 'credits' needs 'validation'",
-                     "s.yaml:11:1: error: 'defences' needs 'validation'",
+        self.refuses(2, "s.yaml:9:1: error: 'credits' requires 'validation'",
+                     "s.yaml:11:1: error: 'defences' requires 'validation'",
                      scenario=SCENARIO + "credits: {}\n\ndefences: {vesting: false}\n")
-        self.refuses(2, "s.yaml:10:1: error: 'economy' needs 'credits'",
+        self.refuses(2, "s.yaml:10:1: error: 'economy' requires 'credits'",
                      "s.yaml:11:1: error: a budget, bounty, dispute or rating of 'requesters' ",
                      scenario=SCENARIO + "validation: {}\neconomy: {}\n"
                      "requesters: [{name: a, budget: 1}]\n")
-        self.refuses(2, "error: --ledger needs 'credits'", more=["--ledger", "x.jsonl"])
+        self.refuses(2, "error: --ledger requires 'credits'", more=["--ledger", "x.jsonl"])
 
     def test_a_platform_with_too_few_sites_for_a_quorum_is_impossible(self):
-        self.refuses(3, "s.yaml:9:24: error: the replicas of a job need 2 distinct sites, and on "
-                     "platform 'small' there is 1 for them", "take 'site' out of 'distinct'",
+        self.refuses(3, "s.yaml:9:24: error: the replicas of a job need 2 distinct sites, but on "
+                     "platform 'small' there is only 1 available", "remove 'site' from 'distinct'",
                      scenario=SCENARIO + "validation: {distinct: [machine, site]}\n")
 
     def test_job_larger_than_the_machine_in_strict_mode(self):
         self.write("jobs.swf", "; Version: 2.2\n" + swf([(0, 100, 2), (5, 100, 25)]))
-        self.refuses(3, "jobs.swf:3:21: error: job 2 needs 25 slots at once", "room for 24",
-                     more=["--strict"])
+        self.refuses(3, "jobs.swf:3:21: error: job 2 needs 25 slots at once",
+                     "capacity for 24", more=["--strict"])
 
     def test_no_job_that_fits_the_machine(self):
         self.write("jobs.swf", swf([(0, 100, 25)]))

@@ -58,7 +58,7 @@ class Figures(CommandTest):
 
     def test_the_platform_comes_from_the_header_where_none_is_named(self):
         done = self.nexa("sim", "run", "--workload", KTH, "--first", 100)
-        self.assertIn("taking cores:100 from the header", done.stderr)
+        self.assertIn("using cores:100 from the trace header", done.stderr)
         self.assertIn("100 cores", done.stdout)
 
     def test_a_trace_may_come_through_a_pipe(self):
@@ -173,8 +173,8 @@ requesters:
 """)
         done = self.nexa("sim", "run", scenario)
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(done.stderr, "note: group 'nobody' of requesters has no users: none was "
-                         "drawn from those of the workload\n")
+        self.assertEqual(done.stderr, "note: requester group 'nobody' is empty: no user was "
+                         "assigned to it from the workload\n")
         self.assertEqual(self.nexa("--quiet", "sim", "run", scenario).stderr, "")
 
     def test_the_summary_is_aligned_text(self):

@@ -51,7 +51,7 @@ class SeveralScenarios(CommandTest):
         self.scenario("one.yaml")
         for option in ("--out", "--csv", "--report", "--ledger", "--event-log"):
             self.fails(2, "sim", "run", "one.yaml", "one.yaml", option, "x",
-                       says=f"{option} cannot be given with several scenarios")
+                       says=f"{option} cannot be used with multiple scenarios")
 
     def test_check_looks_at_all(self):
         self.scenario("one.yaml")

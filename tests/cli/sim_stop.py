@@ -49,11 +49,11 @@ class Interruption(CommandTest):
         with open(self.folder / "out/jobs.csv", newline="", encoding="utf-8") as file:
             rows = list(csv.reader(file))
         self.assertEqual({len(row) for row in rows}, {24})
-        self.assertIn("stopped before its end",
+        self.assertIn("stopped before completion",
                       (self.folder / "out/run.html").read_text(encoding="utf-8"))
         replayed = self.nexa("replay", "out/run.jsonl")
         self.assertEqual(replayed.returncode, 0, replayed.stdout)
-        self.assertIn("stopped before its end", replayed.stderr)
+        self.assertIn("stopped before completion", replayed.stderr)
 
     def test_sigint_leaves_whole_files_of_the_part_that_ran(self):
         code, out, err = self.interrupt(signal.SIGINT, "--json")
@@ -68,7 +68,7 @@ class Interruption(CommandTest):
     def test_sigterm_does_the_same_with_its_own_code(self):
         code, out, _ = self.interrupt(signal.SIGTERM)
         self.assertEqual(code, 143)
-        self.assertIn("the run was stopped before its end", out)
+        self.assertIn("the run was stopped before completion", out)
         self.assert_files_are_whole()
 
     def test_sigkill_leaves_no_file_under_its_final_name(self):
@@ -79,7 +79,7 @@ class Interruption(CommandTest):
         # What was logged up to then can still be replayed.
         replayed = self.nexa("replay", "out/run.jsonl.partial")
         self.assertEqual(replayed.returncode, 0, replayed.stdout + replayed.stderr)
-        self.assertIn("its run was killed", replayed.stderr)
+        self.assertIn("the run was killed", replayed.stderr)
 
     def test_a_second_signal_ends_the_process_at_once(self):
         process = self.start(*ENDLESS_RUN)
@@ -187,7 +187,8 @@ class TwoRunsOfOneName(CommandTest):
         precious = self.write("precious", "do not touch")
         link = self.folder / "x.jsonl.partial"
         link.symlink_to(precious)
-        self.fails(2, "sim", "run", "s.yaml", "--ledger", "x.jsonl", says="is in the way")
+        self.fails(2, "sim", "run", "s.yaml", "--ledger", "x.jsonl",
+                   says="exists and is not a regular file")
         self.assertTrue(link.is_symlink())
         self.assertEqual(precious.read_text(encoding="utf-8"), "do not touch")
 

@@ -117,7 +117,7 @@ class Studies(CommandTest):
         # On a busy machine it may have come to its end, so most lines are taken away again.
         journal.write_bytes(b"\n".join(journal.read_bytes().split(b"\n")[:31])[:-40])
         known = 29
-        self.fails(1, "tune", "study.yaml", says=[f"has {known} runs", "--resume"])
+        self.fails(1, "tune", "study.yaml", says=[f"already contains {known} runs", "--resume"])
         self.assertEqual(self.document("tune", "study.yaml", "--resume"), whole)
         self.assertEqual(self.runs(), runs)
 
@@ -129,7 +129,7 @@ class Studies(CommandTest):
         process.send_signal(signal.SIGINT)
         _, said = process.communicate(timeout=60)
         self.assertEqual(process.returncode, 130)
-        self.assertIn("'nexa tune study.yaml --resume' goes on", said)
+        self.assertIn("continue with 'nexa tune study.yaml --resume'", said)
 
     def test_changes_of_a_study_are_named(self):
         self.study()
@@ -160,7 +160,7 @@ class Studies(CommandTest):
         best = found["best"][0]["values"]
         for row in rows:
             if row.get("values") == best:
-                row.update(figures={}, error="its process died of Killed")
+                row.update(figures={}, error="the worker process was killed by a signal: Killed")
         journal.write_text("".join(json.dumps(row) + "\n" for row in rows), encoding="utf-8")
         applied = self.succeeds("tune", "apply", "study.yaml")
         self.assertNotIn(f"a: {best['policy.order.a']}", applied)
@@ -239,7 +239,7 @@ class Studies(CommandTest):
 
     def test_check_writes_nothing(self):
         self.study()
-        self.assertIn("2 open values", self.succeeds("tune", "study.yaml", "--check"))
+        self.assertIn("2 tuned parameters", self.succeeds("tune", "study.yaml", "--check"))
         self.assertFalse((self.folder / "out").exists())
 
     def wait_for_lines(self, path, count):

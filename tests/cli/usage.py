@@ -49,14 +49,14 @@ class Mistakes(CommandTest):
                  "unknown option '--workloda' for 'nexa sim run'", "'--workload'"),
                 (["sim", "run", "--sed=1"], "unknown option '--sed'", "'--seed'"),
                 (["policy", "list", "--jsn"], "unknown option '--jsn'", "'--json'"),
-                (["schema", "scenaro"], "no schema of 'scenaro'", "'scenario'")]:
+                (["schema", "scenaro"], "no schema for 'scenaro'", "'scenario'")]:
             self.fails(2, *words, says=[f"nexa: error: {message}", f"did you mean {hint}?"])
 
     def test_wrong_values_of_options(self):
         for words, message in [
-                (["--seed", "abc"], "'abc' is no whole number from 0"),
-                (["--seed", "-1"], "'-1' is no whole number from 0"),
-                (["--first", "0"], "'0' is no whole number from 1"),
+                (["--seed", "abc"], "'abc' is not an integer from 0"),
+                (["--seed", "-1"], "'-1' is not an integer from 0"),
+                (["--first", "0"], "'0' is not an integer from 1"),
                 (["--first"], "--first"),
                 (["--progress", "loud"], "loud"),
                 (["--color", "red"], "red"),
@@ -66,11 +66,13 @@ class Mistakes(CommandTest):
 
     def test_what_stands_for_a_script_of_slurm_needs_its_job(self):
         for words in ([], ["/tmp/script.sh", "--json", "run"]):
-            self.fails(2, "slurm-job", *words, says="this is no job that 'sbatch --nexa-…' has")
-            self.fails(2, "slurm-step", *words, says="this is no step that 'srun --nexa-…' has")
+            self.fails(2, "slurm-job", *words,
+                       says="not running in a job submitted by 'sbatch --nexa-…'")
+            self.fails(2, "slurm-step", *words,
+                       says="not running in a step started by 'srun --nexa-…'")
 
     def test_a_group_of_commands_alone_is_not_enough(self):
-        self.fails(2, "sim", says="'nexa sim' needs a command behind it")
+        self.fails(2, "sim", says="'nexa sim' requires a subcommand")
         self.fails(2, "policy", says="one of: list, doc, check, new")
 
     def test_with_json_even_wrong_usage_is_one_document_on_standard_output(self):

@@ -47,7 +47,7 @@ class UsersText(CommandTest):
         for side in "ab":
             (self.folder / side).mkdir()
         self.write("a/x\x1b[2Jy", "1")
-        self.assertIn("x?[2Jy: only A has it", self.on_terminal("result", "compare", "a", "b"))
+        self.assertIn("x?[2Jy: only in A", self.on_terminal("result", "compare", "a", "b"))
 
     def test_a_log_is_unchanged_in_a_pipe_and_harmless_on_a_terminal(self):
         log = b"\x1b[31mred\x1b]0;title\x07\n"
