@@ -124,7 +124,7 @@ class AttestTest(CommandTest):
         self.assertEqual((done.returncode, done.stderr), (1, ""), done.stdout)
         for text in [says] if isinstance(says, str) else says:
             self.assertIn(text, done.stdout)
-        self.assertRegex(done.stdout, r"NOT VERIFIED: \d+ things? do(es)? not hold\n$")
+        self.assertRegex(done.stdout, r"NOT VERIFIED: \d+ checks? failed\n$")
         return done.stdout
 
 
@@ -134,8 +134,8 @@ class Verify(AttestTest):
         text = self.holds()
         self.assertIn("42.intoto.jsonl: job 42\n", text)
         self.assertIn("line 2  42.2.0  https://nexapod.example/node/2, 2 files\n", text)
-        self.assertIn(f"line 4  verdict of https://{COORDINATOR}, 2023-11-14T22:15:00Z\n", text)
-        self.assertTrue(text.endswith("verified: 2 nodes behind the canonical result 42.1.0\n"))
+        self.assertIn(f"line 4  verdict by https://{COORDINATOR}, 2023-11-14T22:15:00Z\n", text)
+        self.assertTrue(text.endswith("verified: 2 nodes for the canonical result 42.1.0\n"))
 
     def test_the_report_as_json(self):
         self.put_bundle()
@@ -162,9 +162,9 @@ class Verify(AttestTest):
         self.holds("--artifact", "here/result.bin")
         self.holds("--artifact", "out/result.bin=here/result.bin")
         self.does_not_hold("--artifact", "out/result.bin=forged",
-                           says=["file: 'forged' is not the file that was attested",
+                           says=["file: 'forged' does not match the attested digest",
                                  sha256(b"a forged result\n"), sha256(b"the result\n")])
-        self.does_not_hold("--artifact", "forged", says="no attested file is called 'forged'")
+        self.does_not_hold("--artifact", "forged", says="no attested file is named 'forged'")
 
     def test_tampering_is_named_with_its_line(self):
         lines = self.lines()
@@ -172,16 +172,16 @@ class Verify(AttestTest):
         payload = base64.b64decode(envelope["payload"]).replace(b"42.2.0", b"42.9.0")
         envelope["payload"] = base64.b64encode(payload).decode()
         self.put_bundle([lines[0], json.dumps(envelope) + "\n", *lines[2:]])
-        self.does_not_hold(says=["42.intoto.jsonl:2: signature: none of its signatures is by a "
-                                 "known key",
-                                 "42.intoto.jsonl:4: verdict: it calls 42.2.0 valid, of which the "
-                                 "bundle has no valid attestation"])
+        self.does_not_hold(says=["42.intoto.jsonl:2: signature: the envelope has no valid "
+                                 "signature by a known key",
+                                 "42.intoto.jsonl:4: verdict: 42.2.0 is marked valid, but has no "
+                                 "valid attestation in the bundle"])
         self.put_bundle([lines[0], "{\n", *lines[2:]])
-        self.does_not_hold(says="42.intoto.jsonl:2: envelope: no valid JSON")
+        self.does_not_hold(says="42.intoto.jsonl:2: envelope: invalid JSON")
 
     def test_a_bundle_without_its_verdict(self):
         self.put_bundle(self.lines()[:3])
-        self.does_not_hold(says="there is no verdict that a known verifier has signed")
+        self.does_not_hold(says="no verdict is signed by a known verifier")
         self.assertIn("verified: 3 attestations, no verdict", self.holds("--without-verdict"))
 
     def test_a_verdict_that_favours_the_wrong_result(self):
@@ -189,14 +189,16 @@ class Verify(AttestTest):
         wrong = dict(FILES, **{"out/result.bin": b"another result\n"})
         lines[3] = self.signed(verdict((3, 2), (1,), files=wrong), "c.key")
         self.put_bundle(lines)
-        self.does_not_hold(says="it calls 42.2.0 valid, whose files differ from its own")
+        self.does_not_hold(says="42.2.0 is marked valid, but its files differ from the verdict's")
 
     def test_a_node_that_signs_a_verdict_or_for_another(self):
         lines = self.lines()
         self.put_bundle([*lines[:3], self.signed(verdict(), "n1.key")])
-        self.does_not_hold(says="42.intoto.jsonl:4: identity: it is not signed by the verifier")
+        self.does_not_hold(
+            says="42.intoto.jsonl:4: identity: the statement is not signed by its verifier")
         self.put_bundle([lines[0], self.signed(attestation(2), "n1.key"), *lines[2:]])
-        self.does_not_hold(says="42.intoto.jsonl:2: identity: it is not signed by the node")
+        self.does_not_hold(
+            says="42.intoto.jsonl:2: identity: the statement is not signed by its node")
 
     def test_the_envelope_of_the_vectors(self):
         key = vkey("nexapod.example/node/21fe31dfa154a261", VECTOR_NODE)
@@ -207,7 +209,7 @@ class Verify(AttestTest):
         done = self.nexa("attest", "verify", VECTORS / "env.json", "--key", other,
                          "--without-verdict")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("the key that signed is that of 'nexapod.example/node/another'", done.stdout)
+        self.assertIn("the signing key belongs to 'nexapod.example/node/another'", done.stdout)
 
 
 class BadInput(AttestTest):
@@ -216,15 +218,15 @@ class BadInput(AttestTest):
         good = ["--key", "nodes.vkeys", "--verifier", "c.vkey"]
         for words, message in [
                 (["none.jsonl", *good], "none.jsonl"),
-                (["42.intoto.jsonl"], "no key of a node is given"),
-                (["42.intoto.jsonl", "--key", "nodes.vkeys"], "no key of a verifier is given"),
-                (good, "no bundle is given"),
+                (["42.intoto.jsonl"], "no node key specified"),
+                (["42.intoto.jsonl", "--key", "nodes.vkeys"], "no verifier key specified"),
+                (good, "no bundle specified"),
                 (["42.intoto.jsonl", *good, "--artifact", "none"], "none"),
                 (["42.intoto.jsonl", *good, "--archive", "none.tar"], "none.tar"),
                 (["42.intoto.jsonl", "--key", "n+1+x", *good[2:]], "n+1+x"),
                 (["42.intoto.jsonl", "--key", "n1.key", *good[2:]], "private key"),
-                (["42.intoto.jsonl", *good, "--index", "3"], "go with --registry"),
-                (["42.intoto.jsonl", *good, "--registry", "x"], "--registry needs"),
+                (["42.intoto.jsonl", *good, "--index", "3"], "require --registry"),
+                (["42.intoto.jsonl", *good, "--registry", "x"], "--registry requires"),
                 (["42.intoto.jsonl", *good, "--quorum", "few"], "few"),
                 (["42.intoto.jsonl", *good, "--quorum", "2", "--without-verdict"], "--quorum")]:
             self.fails(2, "attest", "verify", *words, says=message)
@@ -236,7 +238,7 @@ class BadInput(AttestTest):
         self.fails(2, "attest", "sign", "statement.json", "--key", "n1.key",
                    says="predicate.runDetails.builder")
         self.write("statement.json", json.dumps(attestation(1))[:-1] + ',"predicate":{}}')
-        self.fails(2, "attest", "sign", "statement.json", "--key", "n1.key", says="stands twice")
+        self.fails(2, "attest", "sign", "statement.json", "--key", "n1.key", says="duplicate key")
 
 
 class Keys(AttestTest):
@@ -245,9 +247,9 @@ class Keys(AttestTest):
         self.assertEqual(stat.S_IMODE(path.stat().st_mode), 0o600)
         self.assertEqual(self.succeeds("key", "show", "n1.key"), self.keys[1])
         self.assertRegex(self.keys[1], r"^nexapod\.example/node/1\+[0-9a-f]{8}\+[\w+/]{44}\n$")
-        self.fails(1, "key", "new", "another", "--out", "n1.key", says="exists already")
+        self.fails(1, "key", "new", "another", "--out", "n1.key", says="already exists")
         path.chmod(0o640)
-        self.fails(4, "key", "show", "n1.key", says="others may read or write it")
+        self.fails(4, "key", "show", "n1.key", says="accessible by other users")
         path.chmod(0o600)
         os.symlink(path, self.folder / "link")
         self.fails(4, "key", "show", "link", says="symbolic link")
@@ -267,8 +269,8 @@ class Keys(AttestTest):
                 ["key", "add", *record, "--key", "n1.key", "--voucher", "w.key"],
                 ["key", "revoke", *record, "--key", self.keys[1].strip(), "--from", 1,
                  "--signer", "w.key"]]:
-            self.fails(2, *words, says=["w.key: error: the key of 'example.org/witness' is one "
-                                        "of a witness", "it signs checkpoints only"])
+            self.fails(2, *words, says=["w.key: error: the key of 'example.org/witness' is a "
+                                        "witness key", "witness keys sign only checkpoints"])
         self.assertEqual(self.files(), before, "nothing may be written")
 
     def test_public_halves_for_other_programs(self):
@@ -298,7 +300,7 @@ class Keys(AttestTest):
         self.succeeds(*words, 39)
         done = self.nexa(*words, 40)
         self.assertEqual(done.returncode, 1)
-        self.assertIn("was revoked from entry 40 on, and is used at entry 40", done.stdout)
+        self.assertIn("was revoked from entry 40, but is used at entry 40", done.stdout)
         # A record with another registrar's name under it is no record.
         done = self.nexa(*words[:-3], "--registrar", "c.vkey", "--index", 39)
         self.assertEqual(done.returncode, 4)
@@ -333,9 +335,9 @@ class Archives(AttestTest):
         data[at] ^= 1
         self.write("42.tar", bytes(data))
         self.does_not_hold("--archive", "42.tar", bundle=None,
-                           says=["'out/result.bin' is not the file that is listed",
-                                 "'out/result.bin' is not the file that is attested",
-                                 "no key that was given has made the signature of '42.tar'"])
+                           says=["'out/result.bin' does not match the digest listed",
+                                 "'out/result.bin' does not match the digest in the attestation",
+                                 "the signature of '42.tar' does not match any given key"])
 
     def test_a_signature_may_be_demanded(self):
         self.succeeds("attest", "archive", "42", "--out", "bare.tar")
@@ -359,7 +361,7 @@ class Archives(AttestTest):
                        cwd=self.folder, capture_output=True)
         subprocess.run(["minisign", "-S", "-H", "-s", "their.key", "-t", "theirs", "-m", "42.tar"],
                        check=True, cwd=self.folder, capture_output=True)
-        self.does_not_hold("--archive", "42.tar", bundle=None, says="no key that was given")
+        self.does_not_hold("--archive", "42.tar", bundle=None, says="does not match any given key")
         self.assertIn("archive signed: theirs",
                       self.holds("--archive", "42.tar", "--archive-key", "their.pub", bundle=None))
 

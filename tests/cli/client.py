@@ -78,12 +78,12 @@ class Submit(ClientTest):
         os.mkdir(self.folder / "empty")
         nexad = self.fake()
         text = self.fails(2, "submit", "job.yaml", says=[
-            "job.yaml:6:", "none.csv", "job.yaml:9:", "the folder 'empty' has no files"])
+            "job.yaml:6:", "none.csv", "job.yaml:9:", "the directory 'empty' contains no files"])
         self.assertEqual(nexad.asked("job.submit"), [])
         self.write("job.yaml", JOB + "inputs:\n  - {from: pinned, sha256: "
                    + sha256(b"another") + "}\n  - {from: pipe, name: p}\n")
         text = self.fails(4, "submit", "job.yaml", says=[
-            "job.yaml:6:", sha256(b"this"), "job.yaml:7:", "'pipe' is no regular file"])
+            "job.yaml:6:", sha256(b"this"), "job.yaml:7:", "'pipe' is not a regular file"])
         self.assertNotIn("Submitted", text)
         self.assertEqual(nexad.asked("job.submit"), [])
 
@@ -95,7 +95,7 @@ class Submit(ClientTest):
         self.fails(2, "submit", "job.yaml", says="'tools/self' is neither a file nor a link to one")
         os.unlink(self.folder / "tools/self")
         self.write("job.yaml", JOB + f"inputs: [{{from: tools, sha256: {sha256(b'x')}}}]\n")
-        self.fails(2, "submit", "job.yaml", says="which is one of a file")
+        self.fails(2, "submit", "job.yaml", says="which applies only to files")
 
     def test_what_nexad_refuses_is_told_where_it_stands(self):
         def refuse(*what, **how):
@@ -173,18 +173,18 @@ class Submit(ClientTest):
 
 class BadAnswers(ClientTest):
     def test_no_nexad(self):
-        text = self.fails(5, "queue", says=["no nexad answers at 'socket'", "$NEXA_SOCKET"])
+        text = self.fails(5, "queue", says=["cannot connect to nexad at 'socket'", "$NEXA_SOCKET"])
         self.assertNotIn("Traceback", text)
         self.write("socket", "")
-        self.fails(5, "queue", says="no nexad answers at 'socket'")
+        self.fails(5, "queue", says="cannot connect to nexad at 'socket'")
         document = json.loads(self.nexa("queue", "--json").stdout)
         self.assertEqual(document["error"]["code"], "unreachable")
 
     def test_another_protocol(self):
         self.fake({"hello": lambda _: {"protocol": 2}})
-        self.fails(2, "queue", says="version 2 of the protocol")
+        self.fails(2, "queue", says="protocol version mismatch: nexad uses 2,")
         self.fake({"hello": lambda _: {}})
-        self.fails(2, "queue", says="version - of the protocol")
+        self.fails(2, "queue", says="protocol version mismatch: nexad uses -,")
 
     def test_what_is_no_answer(self):
         def raw(data):
@@ -193,14 +193,14 @@ class BadAnswers(ClientTest):
             return {"job.list": answer}
 
         for data, code, message in [
-                (b"", 5, "ended the connection"),
-                (b'{"id":2,"result":{"jobs":[]}}', 5, "ended the connection"),
-                (b"HTTP/1.1 400 Bad Request\r\n\r\n", 2, "no valid JSON"),
+                (b"", 5, "closed the connection"),
+                (b'{"id":2,"result":{"jobs":[]}}', 5, "closed the connection"),
+                (b"HTTP/1.1 400 Bad Request\r\n\r\n", 2, "invalid JSON"),
                 (b'{"id":9,"result":{}}\n', 2, "request 9"),
-                (b'{"id":2,"result":{},"result":{}}\n', 2, "stands twice"),
-                (b'{"id":2,"result":7}\n', 2, "neither a result"),
+                (b'{"id":2,"result":{},"result":{}}\n', 2, "duplicate key"),
+                (b'{"id":2,"result":7}\n', 2, "no result, event or error"),
                 (b"x" * (5 << 20), 2, "bytes"),
-                (b'{"id":2,"result":{}}\n', 2, "nexad's answer has no 'jobs'"),
+                (b'{"id":2,"result":{}}\n', 2, "invalid response from nexad: missing 'jobs'"),
                 (b'{"id":2,"error":{}}\n', 70, "error")]:
             self.fake(raw(data))
             self.fails(code, "queue", says=message)
@@ -235,7 +235,7 @@ class Results(ClientTest):
         mode = (self.folder / "out/deep/er/run.sh").stat().st_mode
         self.assertTrue(mode & stat.S_IXUSR)
         self.assertFalse((self.folder / "out/pi.txt").stat().st_mode & stat.S_IXUSR)
-        text = self.fails(1, "job", "result", 17, "--output", "out", says="no empty folder")
+        text = self.fails(1, "job", "result", 17, "--output", "out", says="not an empty directory")
 
     def test_a_file_that_is_not_what_it_should_be_is_not_left(self):
         self.fake({"job.file": lambda _: ({"bytes": 5}, b"3.15\n")})
@@ -267,7 +267,7 @@ class Results(ClientTest):
         entries = [{"name": "d", "kind": "link", "target": "e", "sha256": sha256(b"e")},
                    {"name": "d/pi.txt", "kind": "file", "sha256": sha256(b"3.14\n")}]
         self.fake({"job.result": lambda _: {"files": entries}}, {"d/pi.txt": b"3.14\n"})
-        self.fails(2, "job", "result", 17, "--output", "out", says="make the link")
+        self.fails(2, "job", "result", 17, "--output", "out", says="create the link")
         self.assertEqual(self.files(), ["out/d/pi.txt"])
 
     def test_the_archive_and_its_signature(self):
@@ -292,7 +292,7 @@ class Shown(ClientTest):
         self.fake()
         text = self.succeeds("job", "verdict", 17)
         for part in ("job 17: accepted by quorum, 2 of 2 replicas agree\n", "ab" * 32, "owner 2",
-                     "1 = 2", "held 0.500000", "given back 0.290000", "/state/ledger.jsonl",
+                     "1 = 2", "held 0.500000", "refund 0.290000", "/state/ledger.jsonl",
                      "verdict"):
             self.assertIn(part, text)
         self.assertRegex(text, r"\n9 +reward +pending +0\.100000 +escrow:1 +node:4\n")
@@ -337,7 +337,7 @@ class Shown(ClientTest):
         document = self.document("credit", "statement", "--since=-1h")
         self.assertEqual(document["lines"][0]["time"], "2025-11-30T21:00:00Z")
         self.assertIn("closing", self.succeeds("credit", "statement"))
-        self.fails(2, "credit", "statement", "--since", "yesterday", says="is no time")
+        self.fails(2, "credit", "statement", "--since", "yesterday", says="is not a valid time")
         self.assertEqual(self.document("credit", "grant", "bob", "1.5")["amount"], "1.500000")
         self.fails(2, "credit", "grant", "bob", "1e-7", says="1e-7")
         self.assertIn("1.000000", self.succeeds("dispute", "open", 17))
@@ -394,7 +394,7 @@ class Run(ClientTest):
     def test_a_folder_that_is_in_use_is_found_out_before_anything_runs(self):
         nexad = self.fake()
         self.write("out/x", "mine")
-        self.fails(1, "run", "job.yaml", "--output", "out", says="no empty folder")
+        self.fails(1, "run", "job.yaml", "--output", "out", says="not an empty directory")
         self.assertEqual(nexad.calls, [])
 
     def test_a_failed_job(self):
@@ -420,7 +420,8 @@ class Run(ClientTest):
         self.succeeds("run", "job.yaml", "--output", "out")
         self.assertEqual(self.files(), ["job.yaml", "out/17/pi.txt", "out/18/pi.txt",
                                         "out/19/pi.txt"])
-        self.fails(2, "run", "job.yaml", "--archive", "a.tar", says="an archive is one of a single")
+        self.fails(2, "run", "job.yaml", "--archive", "a.tar",
+                   says="--archive does not support job arrays")
 
     def test_interrupted_it_cancels_the_job(self):
         for number, code in ((signal.SIGINT, 130), (signal.SIGTERM, 143)):
@@ -442,7 +443,7 @@ class Run(ClientTest):
             raise Raw(b"")
 
         self.fake({"job.wait": die})
-        self.fails(5, "run", "job.yaml", says="ended the connection")
+        self.fails(5, "run", "job.yaml", says="closed the connection")
 
 
 if __name__ == "__main__":

@@ -73,7 +73,7 @@ class Documents(CommandTest):
             said.append(done.stdout)
         self.assertIn("job 1: accepted by quorum", said[0])
         self.assertEqual(said[1], self.blocks(document, "text")[1])
-        self.assertRegex("".join(said), r"verified: [23] nodes behind the canonical result 1\.")
+        self.assertRegex("".join(said), r"verified: [23] nodes for the canonical result 1\.")
         self.assertIn("Signature and comment signature verified", "".join(said))
         self.assertRegex(said[-1], r"liar +mallory +cpu +work +invalid ")
 

@@ -112,7 +112,7 @@ class WithSlurm(DoctorTest):
             "select_linear.so": VERSION}
         checks = self.examine()
         for name in ("select plugin", "job_submit plugin"):
-            self.assert_problem(checks[name], "built for Slurm 22.05.7, and 22.05.8", "build")
+            self.assert_problem(checks[name], "built for Slurm 22.05.7, but 22.05.8", "build")
         self.assertNotIn("22.05.8", checks["spank plugin"]["found"])  # for which it does not count
 
     def test_plugins_that_are_missing_or_broken(self):
@@ -121,24 +121,24 @@ class WithSlurm(DoctorTest):
         self.assert_problem(checks["select plugin"], "is not in Slurm's PluginDir", "Slurm")
         self.write("so/select_cons_tres.so", plugin(VERSION)[:200])
         checks = super().examine()
-        self.assert_problem(checks["select plugin"], "is no plugin of Slurm", "install")
+        self.assert_problem(checks["select plugin"], "is not a Slurm plugin", "install")
 
     def test_folders_of_plugins_that_are_missing_or_in_a_wrong_order(self):
         self.write("own/select_cons_tres.so", plugin(VERSION))
         self.settings["PluginDir"] = f"{self.folder}/own:{self.folder}/so"
-        self.assert_problem(self.examine()["select plugin"], "Slurm takes", "install")
+        self.assert_problem(self.examine()["select plugin"], "Slurm loads", "install")
         self.settings["PluginDir"] = f"{self.folder}/so:{self.folder}/none"
-        self.assert_problem(self.examine()["slurm"], "no command of Slurm works", "mkdir -p")
+        self.assert_problem(self.examine()["slurm"], "all Slurm commands fail", "mkdir -p")
         self.settings["PluginDir"] = f"{self.folder}/so:{self.folder}/own"
         (self.folder / "own").chmod(0o750)
-        self.assert_problem(self.examine()["slurm"], "closed to some users", "chmod a+rx")
+        self.assert_problem(self.examine()["slurm"], "inaccessible to some users", "chmod a+rx")
 
     def test_settings_that_do_not_name_the_plugins(self):
         self.settings |= {"SelectType": "select/linear", "JobSubmitPlugins": "lua"}
         checks = self.examine()
-        self.assert_problem(checks["select plugin"], "says SelectType=select/linear",
+        self.assert_problem(checks["select plugin"], "sets SelectType=select/linear",
                             "SelectType=select/cons_tres")
-        self.assert_problem(checks["job_submit plugin"], "says JobSubmitPlugins=lua",
+        self.assert_problem(checks["job_submit plugin"], "sets JobSubmitPlugins=lua",
                             "JobSubmitPlugins=lua,nexapod")
 
     def test_settings_that_slurmctld_has_sent_are_changed_there(self):
@@ -146,8 +146,8 @@ class WithSlurm(DoctorTest):
         self.examine()
         shutil.copytree(self.folder / "etc", self.folder / "run/slurm/conf")
         self.variables["SLURM_CONF"] = str(self.folder / "run/slurm/conf/slurm.conf")
-        self.assert_problem(super().examine()["job_submit plugin"], "has no JobSubmitPlugins",
-                            "into slurm.conf on the controller")
+        self.assert_problem(super().examine()["job_submit plugin"], "does not set JobSubmitPlugins",
+                            "in slurm.conf on the controller")
 
     def test_a_scheduler_that_is_missing(self):
         self.assertEqual(self.examine()["sched plugin"]["state"], "skipped")
@@ -159,15 +159,16 @@ class WithSlurm(DoctorTest):
         folder = self.folder / "completions"
         self.plugins["jobcomp_nexapod.so"] = VERSION
         self.settings |= {"JobCompType": "jobcomp/nexapod", "SlurmUser": self.folder.owner()}
-        self.assert_problem(self.examine()["jobcomp plugin"], "has no JobCompLoc", "JobCompLoc=")
+        self.assert_problem(self.examine()["jobcomp plugin"], "does not set JobCompLoc",
+                            "JobCompLoc=")
         self.settings["JobCompLoc"] = folder
-        self.assert_problem(self.examine()["jobcomp plugin"], "is no folder", "install -d")
+        self.assert_problem(self.examine()["jobcomp plugin"], "is not a directory", "install -d")
         folder.mkdir(mode=0o300)
-        self.assert_problem(self.examine()["jobcomp plugin"], "closed to nexad", "-g root")
+        self.assert_problem(self.examine()["jobcomp plugin"], "not readable by nexad", "-g root")
         folder.chmod(0o755)
         self.assertEqual(self.examine()["jobcomp plugin"]["state"], "ok")
         folder.chmod(0o777)
-        self.assert_problem(self.examine()["jobcomp plugin"], "alone can write", "-m 750")
+        self.assert_problem(self.examine()["jobcomp plugin"], "writable only by", "-m 750")
 
     def test_a_backup_controller_of_a_slurm_that_hangs_in_it(self):
         self.assertEqual(self.examine()["backup controller"]["state"], "skipped")
@@ -188,7 +189,8 @@ class WithSlurm(DoctorTest):
         self.play("scontrol", "sleep 100")
         self.play("sdiag", "sleep 100")
         checks = self.examine()
-        self.assert_problem(checks["slurmctld"], "no answer in 5 s", "systemctl restart slurmctld")
+        self.assert_problem(checks["slurmctld"], "no response within 5 s",
+                            "systemctl restart slurmctld")
         self.assertEqual(checks["clock"]["state"], "skipped")
         self.assertEqual(checks["munge"]["state"], "problem")
 
@@ -196,7 +198,7 @@ class WithSlurm(DoctorTest):
         self.play("sdiag", 'echo "sdiag output at today ($(($(date +%s) + 100)))"')
         clock = self.examine()["clock"]
         self.assertEqual(clock["state"], "warning")
-        self.assertRegex(clock["found"], "^(99|100|101) s apart")
+        self.assertRegex(clock["found"], "^(99|100|101) s offset")
 
     def join(self):
         self.succeeds("node", "join", "--cluster", "test.example/lab", "--owner", "physics",
@@ -212,7 +214,8 @@ class WithSlurm(DoctorTest):
         self.assert_problem(checks["nexad of the cluster"], "", "")
         self.assert_problem(self.examine("--name", "n2")["node key"], "node/n1", "'n2'")
         (self.folder / "etc/node.key").chmod(0o640)
-        self.assert_problem(self.examine("--name", "n1")["node key"], "open to others", "chmod 600")
+        self.assert_problem(self.examine("--name", "n1")["node key"],
+                            "accessible to non-root users", "chmod 600")
         (self.folder / "etc/node.key").unlink()
         self.assert_problem(self.examine("--name", "n1")["node key"], "", "nexa node join")
 
@@ -279,16 +282,17 @@ class WithNexad(DaemonTest):
                      "cluster file", "port", "gateway", "node features"):
             self.assertEqual(checks[name]["state"], "ok", checks[name])
         for right, wrong, found in (
-                ("n1 main*", "n1 gpu", "n1 is not in the partition of replicas, and gets none"),
-                ("2000", "1", "Slurm knows no memory of n2, and replicas ask for some"),
-                ("lab-n2", "lab-n1",
-                 "Slurm does not know that n2 has the feature nexa_owner_lab-n2")):
+                ("n1 main*", "n1 gpu",
+                 "n1 is not in the replica partition and receives no replicas"),
+                ("2000", "1",
+                 "node n2 has no memory configured in Slurm, but replicas request memory"),
+                ("lab-n2", "lab-n1", "node n2 lacks the feature nexa_owner_lab-n2 in Slurm")):
             sinfo.write_text(sinfo.read_text().replace(right, wrong))
             self.assertEqual(self.examine("n1")["node features"]["found"], found)
         shutil.copy(self.folder / "n2.key", self.folder / "n1.key")
         checks = self.examine("n1")
         self.assertEqual(checks["node key"]["state"], "problem", checks["node key"])
-        self.assertIn("has not signed with its key", checks["nexad of the cluster"]["found"])
+        self.assertIn("is not signed with its key", checks["nexad of the cluster"]["found"])
 
 
 if __name__ == "__main__":

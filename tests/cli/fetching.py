@@ -72,7 +72,7 @@ class Fetching(CommandTest):
 
     def test_only_a_store_that_was_configured_may_be_on_a_private_address(self):
         self.write_job(f"{self.url}/key")
-        self.fails(4, "submit", "job.yaml", says="of a network that is not public")
+        self.fails(4, "submit", "job.yaml", says="a local or non-public address")
 
     def test_the_keys_of_aws_say_who_asks_and_where(self):
         self.write_job("s3://bucket/key")
@@ -100,8 +100,8 @@ class Fetching(CommandTest):
                     client.sendall(b"HTTP/1.1 " + status + b" No\r\nContent-Length: 0\r\n\r\n")
             _, err = process.communicate(timeout=60)
         self.assertNotEqual(process.returncode, 0)
-        self.assertRegex(err, r"note: the proxy .* answers 502 .*; retrying in 0.5 s\n")
-        self.assertRegex(err, r"the proxy .* answers 403 for ")
+        self.assertRegex(err, r"note: the proxy .* returned HTTP 502 .*; retrying in 0.5 s\n")
+        self.assertRegex(err, r"the proxy .* returned HTTP 403 for ")
 
 
 if __name__ == "__main__":

@@ -92,7 +92,7 @@ at 2023-11-14T22:13:20Z
   older checkpoint: the first 7 entries, signed by {LOG}
   receipt entry3.tlog-proof: entry 3 of the first 7 entries, signed by {LOG}, cosigned by \
 {WITNESS} at 2023-11-14T22:13:20Z
-  books: 5 accounts, credits minted 1.000000, burned 0.000000, held 1.000000, reserved 0.000000
+  ledger: 5 accounts, credits minted 1.000000, burned 0.000000, held 1.000000, reserved 0.000000
 verified: the root is nenamLGxGgIVfv2ZfQ3rxjthD9Tmyr9l0VZ/yNgn7vU=
 """)
 
@@ -109,7 +109,7 @@ verified: the root is nenamLGxGgIVfv2ZfQ3rxjthD9Tmyr9l0VZ/yNgn7vU=
 
     def test_without_a_key_it_says_so(self):
         text = self.succeeds("ledger", "verify", "ledger.jsonl", "--checkpoint", "checkpoint")
-        self.assertIn("note: no signature was checked", text)
+        self.assertIn("note: no signature was verified", text)
         self.assertNotIn("signed by", text)
 
     def test_keys_as_texts(self):
@@ -140,11 +140,11 @@ verified: the root is nenamLGxGgIVfv2ZfQ3rxjthD9Tmyr9l0VZ/yNgn7vU=
         self.assertEqual((done.returncode, done.stderr), (1, ""))
         changed = leaf(self.lines[4].replace('"3900"', '"4000"'))
         self.assertIn(f"""\
-ledger.jsonl:5: changed: the entry was changed: the one behind it names another hash
+ledger.jsonl:5: changed: the entry was modified: its hash does not match the next entry
      = expected {leaf(self.lines[4])}
      = found    {changed}
 """, done.stdout)
-        self.assertTrue(done.stdout.endswith("NOT VERIFIED: 1 thing does not hold\n"))
+        self.assertTrue(done.stdout.endswith("NOT VERIFIED: 1 check failed\n"))
 
     def test_what_was_done_is_named(self):
         lines = self.lines
@@ -170,7 +170,7 @@ ledger.jsonl:5: changed: the entry was changed: the one behind it names another 
     def test_a_torn_last_line_is_a_note(self):
         self.write("ledger.jsonl", "".join(line + "\n" for line in self.lines) + '{"v":')
         text = self.succeeds("ledger", "verify", "ledger.jsonl", *self.EVIDENCE)
-        self.assertIn("note: the last line breaks off after 5 bytes", text)
+        self.assertIn("note: the last line is truncated after 5 bytes", text)
 
     def test_evidence_of_another_log_or_time(self):
         self.put(self.longer(2))
@@ -196,7 +196,7 @@ ledger.jsonl:5: changed: the entry was changed: the one behind it names another 
         self.write("bad", bad)
         problem = self.tampered("--checkpoint", "bad", "--key", "vkey")
         self.assertEqual(problem["kind"], "signature")
-        self.assertIn("does not hold", problem["message"])
+        self.assertIn("is invalid", problem["message"])
         self.write("bad", text.replace("h1RDrpvMt31", "g1RDrpvMt31"))
         problem = self.tampered("--checkpoint", "bad", "--key", "vkey")
         self.assertIn("no signature by a known key", problem["message"])
@@ -209,7 +209,7 @@ ledger.jsonl:5: changed: the entry was changed: the one behind it names another 
                       "vkey", "--state", "w", "--time", int(time.time()) + 5000, "-o", "future")
         problem = self.tampered("--checkpoint", "future", "--key", "vkey", "--witness", "wvkey")
         self.assertEqual(problem["kind"], "cosignature")
-        self.assertIn("from the future", problem["message"])
+        self.assertIn("a timestamp in the future", problem["message"])
 
     def test_a_receipt_for_another_entry(self):
         text = (self.folder / "entry3.tlog-proof").read_text(encoding="utf-8")
@@ -224,10 +224,11 @@ ledger.jsonl:5: changed: the entry was changed: the one behind it names another 
                    says="ledger.jsonl:1: error: not a signed note")
         self.fails(2, "ledger", "verify", "ledger.jsonl", "--receipt", "checkpoint",
                    says="checkpoint:1: error: not a receipt")
-        self.fails(2, "ledger", "verify", "ledger.jsonl", "--key", "a+b+c", says="the key's last")
+        self.fails(2, "ledger", "verify", "ledger.jsonl", "--key", "a+b+c",
+                   says="the last part of the key")
         self.fails(2, "ledger", "verify", "ledger.jsonl", "--key", "wvkey", says="wvkey:1: error")
         self.fails(2, "ledger", "verify", "ledger.jsonl", "--witness", "vkey",
-                   says="is not one of a witness")
+                   says="is not a witness key")
         self.fails(2, "ledger", "verify", says="journal")
 
 
@@ -252,7 +253,7 @@ class Prove(LedgerTest):
 
     def test_what_cannot_be_proven(self):
         self.fails(2, "ledger", "prove", "ledger.jsonl", "--index", 7, "--checkpoint", "checkpoint",
-                   says=["entry 7 is not under the checkpoint", "7 entries"])
+                   says=["entry 7 is not covered by the checkpoint", "7 entries"])
         self.fails(2, "ledger", "prove", "ledger.jsonl", "--checkpoint", "checkpoint",
                    says="one of --index and --old-size")
         self.fails(2, "ledger", "prove", "ledger.jsonl", "--old-size", 8, "--checkpoint",
@@ -262,7 +263,7 @@ class Prove(LedgerTest):
                    says="ends after 6 entries")
         self.put([*self.lines[:6], self.lines[6] + " "])
         self.fails(1, "ledger", "prove", "ledger.jsonl", "--index", 3, "--checkpoint", "checkpoint",
-                   says="are not those of the checkpoint")
+                   says="do not match the checkpoint")
 
 
 class Checkpoint(LedgerTest):
@@ -306,23 +307,25 @@ class Checkpoint(LedgerTest):
         (self.folder / "checkpoint").unlink()
         self.put([*self.lines[:3], *self.lines[4:]])
         self.fails(1, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "log.key", "--state",
-                   "s", says=["ledger.jsonl:4", "entry 3 is missing", "is not signed"])
+                   "s", says=["ledger.jsonl:4", "entry 3 is missing",
+                              "cannot sign a damaged journal"])
         self.write("ledger.jsonl", "".join(line + "\n" for line in self.lines) + "{")
         self.fails(1, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "log.key", "--state",
-                   "s", says="in the middle of a write")
+                   "s", says="ends with an incomplete write")
         linked = self.lines[1][:-1] + ',"linked":true}'
         self.put([self.lines[0], linked])
         self.fails(1, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "log.key", "--state",
-                   "s", says="in the middle of a write")
+                   "s", says="ends with an incomplete write")
         self.assertFalse((self.folder / "checkpoint").exists())
 
     def test_wrong_inputs(self):
         self.fails(2, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "log.key", "--origin",
-                   "example.org/other", "--state", "s", "-o", "c", says="but the journal is of")
+                   "example.org/other", "--state", "s", "-o", "c",
+                   says="but the journal's origin is")
         self.fails(4, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "log.key", "--origin",
-                   "example.org/other", "--state", "s", says="the file has a checkpoint of")
+                   "example.org/other", "--state", "s", says="the file contains a checkpoint of")
         self.fails(2, "ledger", "checkpoint", "ledger.jsonl", "--key-file", "witness.key",
-                   "--state", "s", says="is one of a witness")
+                   "--state", "s", says="is a witness key")
         self.fails(2, "ledger", "checkpoint", "absent", "--key-file", "log.key", "--state", "s",
                    says="absent")
         os.chmod(self.folder / "log.key", 0o644)
@@ -368,11 +371,12 @@ class Witness(LedgerTest):
         self.put(self.longer(3))
         self.sign("-o", "ten", "--quiet")
         self.accepts("ten")
-        self.refuses(1, "checkpoint", "it may be a repeat")
+        self.refuses(1, "checkpoint", "it may be a repeated request")
         other = self.longer(2)
         other.append(f'{{"v":1,"seq":9,"prev":"{leaf(other[-1])}","t_us":9500000,"type":"x"}}')
         other.append(f'{{"v":1,"seq":10,"prev":"{leaf(other[-1])}","t_us":9500000,"type":"x"}}')
-        for size, says in ((10, "another root than the last one of 10"), (11, "does not show")):
+        for size, says in ((10, "a different root hash than the last checkpoint of 10"),
+                           (11, "does not show")):
             self.put(other[:size])
             self.sign("--state", f"forger{size}", "-o", "fork")
             self.succeeds("ledger", "prove", "ledger.jsonl", "--old-size", 10, "--checkpoint",
@@ -389,7 +393,8 @@ class Witness(LedgerTest):
         self.accepts("checkpoint")
         self.put(self.longer(3))
         self.sign()
-        self.refuses(1, "checkpoint", "covers 10 entries, the last one that was cosigned 7")
+        self.refuses(1, "checkpoint",
+                     "covers 10 entries, and the last cosigned checkpoint covers 7")
         self.succeeds("ledger", "prove", "ledger.jsonl", "--old-size", 6, "--checkpoint",
                       "checkpoint", "-o", "request")
         self.refuses(1, "request", "--old-size 7")
@@ -400,16 +405,16 @@ class Witness(LedgerTest):
         self.refuses(4, "request", "does not show")
         done = self.cosign("request", state="other")
         self.assertEqual(done.returncode, 1)
-        self.assertIn("has cosigned no checkpoint of the log before", done.stderr)
+        self.assertIn("has not yet cosigned a checkpoint of this log", done.stderr)
 
     def test_checkpoints_that_the_log_has_not_signed(self):
         text = (self.folder / "checkpoint").read_text(encoding="utf-8")
         self.write("bad", text.replace("\n7\n", "\n8\n"))
-        self.refuses(4, "bad", "does not hold")
+        self.refuses(4, "bad", "is invalid")
         done = self.nexa("ledger", "witness", "checkpoint", "--key-file", "log.key", "--key",
                          "vkey", "--state", "w")
         self.assertEqual(done.returncode, 2)
-        self.assertIn("is not one of a witness", done.stderr)
+        self.assertIn("is not a witness key", done.stderr)
         self.fails(2, "ledger", "witness", "checkpoint", "--key-file", "witness.key", says="--key")
 
     def test_a_new_witness(self):

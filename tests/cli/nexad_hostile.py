@@ -184,7 +184,7 @@ class Hostile(daemon_lab.DaemonTest):
             self.connect(BOB).send("input.put", None, reader)
         error = self.connect(BOB).call("input.put", None, reader)["error"]
         self.assertEqual(error["code"], "unsupported")
-        self.assertIn("no regular file", error["message"])
+        self.assertIn("not a regular file", error["message"])
         self.assertIn("result", self.connect().call("job.result", {"job": job}))
         self.stop_daemon()
 
@@ -258,7 +258,8 @@ class Hostile(daemon_lab.DaemonTest):
             answer = bob.put(os.urandom(size))
             while "result" in answer:
                 answer = bob.put(os.urandom(size))
-            refused.append((answer["error"]["code"], "has no room" in answer["error"]["message"]))
+            refused.append((answer["error"]["code"],
+                            "not enough disk space" in answer["error"]["message"]))
         self.assertEqual(refused, [("limit_exceeded", True)] * 4)
         disk = os.statvfs(self.state)
         self.assertGreater(disk.f_bavail, disk.f_blocks // 12)
@@ -306,7 +307,8 @@ class Hostile(daemon_lab.DaemonTest):
         with self.silent_input() as pipe:
             answer = pipe.read()
             self.assertTrue(answer, "nexad does not answer")
-            self.assertIn("only its user may look at", json.loads(answer)["error"]["message"])
+            self.assertIn("only the file's owner can access it",
+                          json.loads(answer)["error"]["message"])
             self.assertTrue(self.answers(self.connect(ALICE)))
             self.stop_daemon()
 

@@ -55,9 +55,9 @@ class Policy(daemon_lab.DaemonTest):
         before = self.submit(JOB.format(limit=10))
         rules = "validation: {policy: fixed, target_nresults: 3, min_quorum: 2}\n"
         self.cluster_file.write_text(CLUSTER.replace("/main", "/other") + rules)
-        self.wait_for_word("founded with another 'name'")
+        self.wait_for_word("initialized with a different 'name'")
         self.cluster_file.write_text(CLUSTER + rules)
-        self.wait_for_word("file was read again")
+        self.wait_for_word("reloaded the cluster file")
         after = self.submit(JOB.format(limit=10))
         self.wait_for([before, after])
         self.assertEqual([len(self.document("job", "verdict", job)["replicas"])
@@ -67,7 +67,7 @@ class Policy(daemon_lab.DaemonTest):
 
     def test_a_faulty_policy_changes_nothing(self):
         self.reload("order: sjx\n", "tuned.yaml:1:8: error: unknown policy 'sjx'")
-        self.assertIn("the cluster stays as it was", self.daemon_log())
+        self.assertIn("keeping the current configuration", self.daemon_log())
         job = self.submit(JOB.format(limit=10))
         self.assertEqual(self.wait_for([job]), {job: "accepted"})
 

@@ -84,7 +84,7 @@ class FinalJobs(State):
         self.start_daemon()
         self.assertEqual([self.document(*words) for words in questions], before)
         self.succeeds("job", "result", job, "--archive", "result.tar")
-        self.fails(1, "dispute", "open", job, says="its dispute window is over")
+        self.fails(1, "dispute", "open", job, says="its dispute window has closed")
         later = self.finished_job(
             f"name: later\ncommand: [cp, /input/earlier, copy.txt]\noutputs: [copy.txt]\n"
             f"after: [{job}]\ninputs: [{{name: earlier, from: 'job://{job}/out.txt'}}]\n"
@@ -164,7 +164,7 @@ class Purging(State):
         self.start_daemon()
         job = self.finished_job()
         verdict = self.document("job", "verdict", job)
-        self.assertIn("inputs stay until", self.succeeds("job", "purge", job))
+        self.assertIn("inputs are kept until", self.succeeds("job", "purge", job))
         self.assertEqual(self.stored("jobs/*"), [])
 
         self.restart()
@@ -196,7 +196,7 @@ class Purging(State):
         self.start_daemon()
         job = self.submit("name: long\ncommand: [sleep, '50']\noutputs: []\ntime_limit: 1m\n")
         self.fails(1, "job", "purge", job, says="has not finished")
-        self.fails(2, "job", "purge", 99, says="there is no job 99")
+        self.fails(2, "job", "purge", 99, says="job 99 not found")
 
 
 class Retention(State):

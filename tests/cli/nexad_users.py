@@ -51,7 +51,7 @@ class Users(daemon_lab.DaemonTest):
     def test_jobs_of_others_are_as_if_they_were_not_there(self):
         job = int(self.succeeds_as(ALICE, "submit", self.folder / "job.yaml", "--parsable"))
         self.wait_for([job])
-        nothing = f"there is no job {job}"
+        nothing = f"job {job} not found"
         for words in (["job", "show"], ["job", "verdict"], ["job", "result"], ["job", "log"],
                       ["job", "result", "--archive", "/tmp/none.tar"], ["explain"], ["cancel"],
                       ["dispute", "open"]):
@@ -107,7 +107,7 @@ class Users(daemon_lab.DaemonTest):
         for _ in range(2):
             error = self.connect(BOB).call("job.submit", again)["error"]
             self.assertEqual(error["code"], "not_found")
-            self.assertIn("has not been put here", error["message"])
+            self.assertIn("has not been uploaded", error["message"])
             self.assertIn("result", self.connect(ALICE).call("job.submit", again))
             # A daemon that starts again still knows whose it is.
             self.stop_daemon()
@@ -116,8 +116,8 @@ class Users(daemon_lab.DaemonTest):
         self.assertIn("result", self.connect(BOB).call("job.submit", again))
 
     def test_only_administrators_drain_nodes_and_grant_credits(self):
-        self.refused_as(BOB, 4, "only administrators", "node", "drain", "cpu-1")
-        self.refused_as(BOB, 4, "only administrators", "credit", "grant", f"uid{BOB}", "5")
+        self.refused_as(BOB, 4, "requires administrator", "node", "drain", "cpu-1")
+        self.refused_as(BOB, 4, "requires administrator", "credit", "grant", f"uid{BOB}", "5")
         self.succeeds("credit", "grant", f"uid{BOB}", "5")
         self.refused_as(BOB, 4, "is not yours", "credit", "balance", "--account",
                         f"user:uid{ALICE}")

@@ -24,7 +24,7 @@ class NodeJoin(CommandTest):
     def test_it_makes_key_and_settings_that_others_cannot_change(self):
         done = self.nexa(*self.words(), umask=0)
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertEqual(done.stderr.count("note: made "), 2, done.stderr)
+        self.assertEqual(done.stderr.count("note: created "), 2, done.stderr)
         modes = {path: (self.folder / path).stat().st_mode & 0o777
                  for path in ("etc", "etc/n1.key", "etc/n1.yaml")}
         self.assertEqual(modes, {"etc": 0o755, "etc/n1.key": 0o600, "etc/n1.yaml": 0o644})
@@ -39,7 +39,7 @@ class NodeJoin(CommandTest):
         for words in (self.words(), self.words(nexad=None, key=None)):
             second = self.nexa(*words)
             self.assertEqual((second.returncode, second.stdout), (0, first), second.stderr)
-            self.assertNotIn("note: made", second.stderr)
+            self.assertNotIn("note: created", second.stderr)
         self.assertEqual(self.contents(), made)
 
     def test_slurm_learns_tier_owner_site_and_rack_as_features(self):
@@ -64,7 +64,7 @@ class NodeJoin(CommandTest):
         entries = keys = ""
         for node in ("n1", "n2"):
             text = self.succeeds(*self.words(name=node, owner=f"lab-{node}", price="2.5"))
-            entries += re.search(r"below 'nodes:'\n(.*?)\n\n", text, re.S)[1] + "\n"
+            entries += re.search(r"under 'nodes:'\n(.*?)\n\n", text, re.S)[1] + "\n"
             keys += re.search(r"'slurm:'\n(.*?)\n\n", text, re.S)[1] + "\n"
         self.write("cluster.yaml", f"name: {CLUSTER}\nnodes:\n{entries}slurm:\n"
                    f"  listen: 127.0.0.1:1\n  keys:\n{keys}")
@@ -74,17 +74,17 @@ class NodeJoin(CommandTest):
     def test_names_that_slurm_cannot_hold_are_refused_before_anything_is_made(self):
         for option, name in (("owner", "a|b"), ("owner", "a,b"), ("site", "-x"), ("rack", "r 1")):
             self.fails(2, *self.words(**{option: name}), says=[f"'{name}'", "'_' and '-'"])
-        self.fails(2, *self.words(name="n[1-2]"), says="'n[1-2]' is not a node name for Slurm")
-        self.fails(2, *self.words(cluster="lab/"), says="'lab/' cannot be the name")
+        self.fails(2, *self.words(name="n[1-2]"), says="'n[1-2]' is not a valid Slurm node name")
+        self.fails(2, *self.words(cluster="lab/"), says="'lab/' is not a valid cluster name")
         self.fails(2, *self.words(nexad="head"), says="head.example.org:7310")
-        self.fails(2, *self.words(nexad=None), says="give --nexad HOST:PORT")
+        self.fails(2, *self.words(nexad=None), says="specify --nexad HOST:PORT")
         self.assertEqual(self.files(), [])
 
     def test_what_is_there_is_never_overwritten(self):
         self.succeeds(*self.words())
         made = self.contents()
-        self.fails(1, *self.words(nexad="127.0.0.1:7311"), says="says nexad: 127.0.0.1:7310")
-        self.fails(1, *self.words(key=self.folder / "other.key"), says="leave --key out")
+        self.fails(1, *self.words(nexad="127.0.0.1:7311"), says="sets nexad: 127.0.0.1:7310")
+        self.fails(1, *self.words(key=self.folder / "other.key"), says="omit --key")
         self.fails(1, *self.words(cluster="test.example/other"),
                    says=[f"'{CLUSTER}/node/n1'", "never overwritten"])
         self.assertEqual(self.contents(), made)

@@ -85,7 +85,7 @@ class NodeShow(CommandTest):
         self.assertIn({"name": "leans", "before": False, "after": True}, numbers)
         text = self.succeeds("node", "show", leaning, "--scenario", "s.yaml")
         self.assertIn("900 thousandths of the tolerance", text)
-        self.assertIn("more than chance explains", text)
+        self.assertIn("statistically significant", text)
 
     def test_a_strike_names_its_evidence_and_the_simulation_knows_whether_it_is_true(self):
         shown = self.struck_node()
@@ -99,7 +99,7 @@ class NodeShow(CommandTest):
         text = self.succeeds("node", "show", shown["node"], "--scenario", "s.yaml")
         self.assertIn(f"job {strike['job']} replica {strike['replica']}, confirmed by a control",
                       text)
-        before, after = text.split("known to the simulation only")
+        before, after = text.split("\nknown to the simulation only\n")
         self.assertIn("saboteur (hostile)", after)
         self.assertNotIn("saboteur", before, "what nobody can know stands apart")
         self.assertIn("lower 5 % quantile of Beta(", before)
@@ -142,7 +142,7 @@ class NodeShow(CommandTest):
         shown = self.show(20)
         self.assertEqual(shown["standing"]["bucket"], "trusted")
         self.assertIsNone(shown["standing"]["in_flight"]["cap"])
-        self.assertIn("trusted: nodes of its tier arbitrate",
+        self.assertIn("trusted: nodes of its tier run only as arbiters",
                       self.succeeds("node", "show", "20", "--scenario", "s.yaml"))
 
     def test_a_suspected_host_class_is_explained(self):
@@ -184,7 +184,7 @@ class BadInput(CommandTest):
 
     def test_a_node_that_does_not_exist(self):
         self.refuses("900", "--scenario", "s.yaml",
-                     says=["s.yaml: error: there is no node 900", "0 to 22 are the platform's"])
+                     says=["s.yaml: error: there is no node 900", "0 to 22 belong to the platform"])
 
     def test_a_later_name_that_does_not_exist_yet(self):
         shown = json.loads(self.nexa("node", "show", "23", "--scenario", "s.yaml",
@@ -207,14 +207,15 @@ class BadInput(CommandTest):
 
     def test_a_time_behind_the_end(self):
         said = self.refuses("0", "--scenario", "s.yaml", "--at", "400d",
-                            says=["--at: error: the run is over at ", ", before 400d"])
-        self.assertIn("name an earlier time", said)
+                            says=["--at: error: the run ends at ", ", before 400d"])
+        self.assertIn("specify an earlier time", said)
 
     def test_a_time_without_a_unit(self):
         self.refuses("0", "--scenario", "s.yaml", "--at", "12", says="--at: error: ")
 
     def test_without_a_scenario_it_is_a_node_of_a_daemon(self):
-        self.fails(5, "node", "show", "0", "--socket", "none", says="no nexad answers at 'none'")
+        self.fails(5, "node", "show", "0", "--socket", "none",
+                   says="cannot connect to nexad at 'none'")
 
     def test_errors_of_the_scenario_are_located(self):
         self.write("s.yaml", SCENARIO.replace("policy: arbitrated", "policy: arbitrary"))
