@@ -1,7 +1,6 @@
 #include "io/sandbox/system_call_filter.hpp"
 
 #include <seccomp.h>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -9,6 +8,8 @@
 #include <array>
 #include <cerrno>
 #include <memory>
+
+#include "io/sandbox/sandbox_process.hpp"
 
 namespace nexa::io {
 namespace {
@@ -86,7 +87,7 @@ core::Result<FileDescriptor> job_call_filter() {
                                                                    ::seccomp_release);
   if (!filter) return failure(ENOMEM);
   if (const int status = add_rules(filter.get()); status != 0) return failure(-status);
-  FileDescriptor file(::memfd_create("seccomp", MFD_CLOEXEC));
+  FileDescriptor file = memory_file({});
   if (!file.is_open()) return failure(errno);
   if (const int status = ::seccomp_export_bpf(filter.get(), file.get()); status != 0)
     return failure(-status);

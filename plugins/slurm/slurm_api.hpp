@@ -2,7 +2,7 @@
 #pragma once
 
 // Slurm's internal headers, for plugins of slurmctld, and all that differs between the versions
-// 22.05 to 26.05 that these must be built for. They define macros such as `error` and `MAX`:
+// from 22.05 on that these must be built for. They define macros such as `error` and `MAX`:
 // headers of C++ come before this one.
 
 #include <chrono>

@@ -77,9 +77,9 @@ TEST(PolicySetErrors, name_an_unknown_parameter) {
 }
 
 TEST(PolicySetErrors, name_a_value_and_its_range) {
-  EXPECT_EQ(
-      error_of("easy:depth=-1"),
-      "parameter 'depth' has the invalid value '-1' (expected an integer from 0 to 1e+09 (jobs))");
+  EXPECT_EQ(error_of("easy:depth=-1"),
+            "parameter 'depth' has the invalid value '-1' (expected an integer from 0 to "
+            "1000000000 (jobs))");
   for (const char* text :
        {"easy:depth=1000000001", "easy:depth=2.5", "easy:depth=", "easy:depth=3x",
         "easy:depth=99999999999999999999", "lowest_tier:weight=nan", "lowest_tier:weight=inf",

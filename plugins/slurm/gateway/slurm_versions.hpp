@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-// What differs between the public interfaces of Slurm 22.05 and 26.05.
+// What differs between the public interfaces of Slurm 22.05 and later releases.
 
 namespace nexa::slurm {
 
