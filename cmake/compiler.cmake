@@ -53,6 +53,13 @@ if(NEXA_DEVELOPER_MODE)
   endif()
 endif()
 
+# This directory for compiler options. Ninja compiles in the build directory, and with a relative
+# path ccache can share objects between clones.
+set(NEXA_CMAKE_DIR "${CMAKE_CURRENT_LIST_DIR}")
+if(CMAKE_GENERATOR STREQUAL "Ninja")
+  file(RELATIVE_PATH NEXA_CMAKE_DIR "${CMAKE_BINARY_DIR}" "${NEXA_CMAKE_DIR}")
+endif()
+
 # nexa_instrument(flag...): compiles and links every target with these flags.
 function(nexa_instrument)
   # Reports name files and lines, and want no more than that; more makes large objects slowly.
@@ -63,6 +70,12 @@ endfunction()
 if(NEXA_SANITIZE_ADDRESS)
   nexa_instrument(-fsanitize=address,undefined -fno-sanitize-recover=undefined)
   target_compile_definitions(nexa_compiler INTERFACE _GLIBCXX_ASSERTIONS)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    target_compile_options(nexa_compiler INTERFACE
+      "-fsanitize-ignorelist=${NEXA_CMAKE_DIR}/sanitizer_ignorelist.txt")
+    # Calls in place of inline checks compile faster.
+    list(APPEND NEXA_HOST_CODE_OPTIONS -fsanitize-address-outline-instrumentation)
+  endif()
   # Such a program has 800,000 addresses that would be adjusted at each start.
   target_link_options(nexa_compiler INTERFACE
     $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Builds and runs each test once, except the long ones. This is `make test`.
 #
-#   g++, optimised       the pure modules, the commands, the web pages, Slurm clusters
-#   clang, ASan, UBSan   the code that handles files, sockets and processes, and the fuzz targets
+#   g++, optimised       the pure modules, experiment, cli, the commands, the pages, Slurm clusters
+#   clang, ASan, UBSan   io, protocol, worker, daemon, the plugins, the fuzz targets
 #
 # Both check the golden hashes. Results are left in build/results as JUnit XML.
 set -euo pipefail

@@ -2,7 +2,7 @@
 # builds that have the plugins. These mostly wait, so the preset `clusters` runs several at a time.
 
 file(GLOB sources CONFIGURE_DEPENDS "*_test.cpp")
-nexa_test_program(test_slurm slurm LABEL host TIMEOUT 600
+nexa_test_program(test_slurm slurm LABEL sanitized TIMEOUT 600
   LIBRARIES nexa_slurm_gateway nexa_slurm_scheduling SOURCES ${sources})
 
 if(NOT TARGET nexa-slurm)
