@@ -36,7 +36,8 @@ timed "Slurm clusters" run_tests clusters --test-dir build/test/tests/slurm --pa
 readonly clusters=$!
 trap 'wait' EXIT
 
-timed "g++ tests" run_tests optimised --preset optimised --parallel "$jobs" || failed=1
+# One more than there are cores, since tests of the commands wait too.
+timed "g++ tests" run_tests optimised --preset optimised --parallel $((jobs + 1)) || failed=1
 cmake --preset dev --log-level=WARNING
 timed "ASan build" cmake --build --preset dev --parallel "$jobs" --target sanitized_tests
 timed "ASan tests" run_tests asan --preset sanitized --parallel "$jobs" || failed=1

@@ -343,7 +343,7 @@ class Archives(AttestTest):
         self.succeeds("attest", "archive", "42", "--out", "bare.tar")
         self.assertIn("not signed", self.holds("--archive", "bare.tar", bundle=None))
         self.does_not_hold("--archive", "bare.tar", "--archive-key", "c.vkey", bundle=None,
-                           says="there is no signature 'bare.tar.minisig'")
+                           says="signature file 'bare.tar.minisig' does not exist")
 
     @unittest.skipUnless(shutil.which("sha256sum"), "the program sha256sum is not installed")
     def test_the_list_is_one_of_sha256sum(self):

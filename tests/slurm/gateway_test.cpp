@@ -111,8 +111,8 @@ TEST_F(GatewayTest, GivesUpASubmissionThatIsNeverAnswered) {
   slurm_.loses_answers = slurm_.loses_requests = true;
   gateway_.take(submit_text("1.1.0"));
   EXPECT_EQ(pass(seconds(60)),
-            Lines{R"({"refused":{"key":"1.1.0","message":"slurmctld has left it without an )"
-                  R"(answer 3 times","may_pass":true}})"});
+            Lines{R"({"refused":{"key":"1.1.0","message":"slurmctld failed to respond to the )"
+                  R"(submission 3 times","may_pass":true}})"});
   EXPECT_EQ(slurm_.next_id, 4U);
 }
 

@@ -181,13 +181,19 @@ class Outcomes(ReplicasTest):
         path = self.write("job.yaml", job(tier="hpc"))
         self.fails(3, "submit", path, says="the nodes of tier 'hpc' are reserved for arbitration")
 
+    def nodes_being_screened(self):
+        """A control job of another node can last long: it may have begun while that was slow."""
+        names = self.slurm("squeue", "--noheader", "--format=%j").split()
+        return {self.document("job", "show", name.removeprefix("nexa-").split(".")[0])
+                .get("control_of") for name in names}
+
     def test_who_lies_is_overruled_by_the_arbiter_and_convicted_by_a_control_job(self):
         document = self.lab.read_cluster()
         document["validation"]["wrong"] = {"first": "10s", "longest": "10s"}  # to be seen
         self.lab.change_cluster(document)
         # A control job that an earlier test has caused would convict it before its lie.
         self.succeeds("node", "pardon", "n4", "--reason", "a clean record")
-        wait_until(lambda: not self.slurm("squeue", "--noheader"))
+        wait_until(lambda: "n4" not in self.nodes_being_screened())
         self.let_nodes_behave(n4={"as": "lies"})
         verdict, replicas = self.run_job(job(tier="consumer_gpu"))
         wait_until(lambda: self.document("node", "show", "n4")["state"] == "quarantined")

@@ -25,6 +25,7 @@ nexa_tidy_test(purity
 nexa_tidy_test(purity_finds_violations
   "${Python3_EXECUTABLE}" "${folder}/purity.py" --self-test --nm "${CMAKE_NM}"
   --compiler "${CMAKE_CXX_COMPILER}")
+set_tests_properties(tidy.purity_finds_violations PROPERTIES LABELS long)
 
 nexa_tidy_test(build_info_names_the_commit
   "${Python3_EXECUTABLE}" "${folder}/build_info_test.py")

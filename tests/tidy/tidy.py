@@ -5,6 +5,7 @@ small trees: it must find what is wrong in each bad one and nothing in the good 
 """
 
 import argparse
+import os
 import re
 import sys
 import tempfile
@@ -18,11 +19,10 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 def files(root, *patterns):
     """The files below `root` whose name matches one of the shell patterns, in order."""
     found = []
-    for path in root.rglob("*"):
-        folders = path.relative_to(root).parts[:-1]
-        if SKIPPED_FOLDERS.isdisjoint(folders) and path.is_file():
-            if any(path.match(pattern) for pattern in patterns):
-                found.append(path)
+    for folder, folders, names in os.walk(root):
+        folders[:] = set(folders) - SKIPPED_FOLDERS
+        paths = (Path(folder, name) for name in names)
+        found += [path for path in paths if path.is_file() and any(map(path.match, patterns))]
     return sorted(found)
 
 

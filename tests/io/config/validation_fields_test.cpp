@@ -75,7 +75,8 @@ TEST(ValidationFields, SetEveryBackOffOverItsOwnDefaults) {
   EXPECT_EQ(config.late.longest, core::seconds(10'800));
   expect_one_error(errors_of("{late: {first: 8d}}"), 4, 28,
                    "'validation.late' has a 'first' that exceeds its 'longest' of 7d");
-  expect_one_error(errors_of("{wrong: {longest: 59m}}"), 4, 31, "'validation.wrong' begins");
+  expect_one_error(errors_of("{wrong: {longest: 59m}}"), 4, 31,
+                   "'validation.wrong' has a 'first' that exceeds");
   expect_one_error(errors_of("{errors: {after: 0}}"), 4, 30, "'validation.errors.after' must be");
 }
 

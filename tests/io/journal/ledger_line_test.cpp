@@ -222,8 +222,9 @@ TEST(LedgerLine, WrongOnesAreErrorsWithTheirColumn) {
   expect_wrong(front(pending + R"("timeout_s":9007199255,"code":"fee"})"), ",\"timeout", "whole");
   expect_wrong(front(pending + R"("group":"00","code":"fee"})"), ",\"group", "must be omitted");
   expect_wrong(front(R"(account.open","account":"usr:a"})"), "usr:a", "unknown kind");
-  expect_wrong(front(R"(transfer.failed","id":"01","status":"sad"})"), "sad", "unknown status");
-  expect_wrong(front(R"(genesis","ledger":"a b","unit":"ucr"})"), "a b", "the ledger's name");
+  expect_wrong(front(R"(transfer.failed","id":"01","status":"sad"})"), "sad",
+               "unknown transfer status");
+  expect_wrong(front(R"(genesis","ledger":"a b","unit":"ucr"})"), "a b", "a ledger name");
   expect_wrong(front(R"(genesis","ledger":"a","unit":"usd"})"), ",\"unit", "expected");
 }
 
@@ -281,7 +282,8 @@ TEST(LedgerLineWriter, SaysWhatItCannotWrite) {
     return wrong ? wrong->message : std::string();
   };
   const core::Time now{};
-  EXPECT_EQ(says({now - core::seconds(1), ledger::PendingExpired{}}), "a time of -1000000 us");
+  EXPECT_EQ(says({now - core::seconds(1), ledger::PendingExpired{}}),
+            "a time of -1000000 us is out of range");
   EXPECT_NE(says({now, ledger::Note{"transfer", ""}}).find("'transfer'"), std::string::npos);
   EXPECT_NE(says({now, ledger::Note{"Verdict", ""}}).find("'Verdict'"), std::string::npos);
   EXPECT_NE(says({now, ledger::Note{"verdict", "\"a\":1.5"}}).find("byte 6"), std::string::npos);
