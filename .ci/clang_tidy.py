@@ -13,14 +13,16 @@ import shlex
 import subprocess
 import sys
 from collections import defaultdict
+from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/tidy"
 OUTSIDE_PRODUCT = ("tests/", "bench/", "fuzz/")
-# These define functions of the same name in several files, such as main.
-CHECKED_ALONE = ("bench/", "fuzz/", "plugins/slurm/plugins/", "tuner/mpi/")
+# These define functions of the same name in several files, such as main, or Slurm's macros.
+CHECKED_ALONE = ("bench/", "fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
+                 "plugins/slurm/scheduling/controller_")
 
 
 def compile_flags() -> dict[str, list[str]]:
@@ -34,11 +36,13 @@ def compile_flags() -> dict[str, list[str]]:
     return flags
 
 
-def flags_for(path: str, flags: dict[str, list[str]]) -> list[str]:
-    """A header, or a source of another configuration, takes the flags of its nearest source."""
-    if path in flags:
-        return flags[path]
-    return flags[max(flags, key=lambda source: len(os.path.commonprefix([source, path])))]
+def nearest(path: str, sources: Iterable[str]) -> str:
+    return max(sources, key=lambda source: len(os.path.commonprefix([source, path])), default=path)
+
+
+def source_for(path: str, texts: dict[str, str]) -> str:
+    """A header is checked through a source that includes it, if there is one."""
+    return nearest(path, (source for source, text in texts.items() if f'#include "{path}"' in text))
 
 
 def unit_of(path: str) -> str:
@@ -48,9 +52,11 @@ def unit_of(path: str) -> str:
     return "/".join(parts[:2]) if parts[0] == "tests" else parts[0]
 
 
-def check(name: str, paths: list[str], flags: list[str]) -> bool:
+def check(name: str, paths: dict[str, str], flags: list[str]) -> bool:
+    """`paths` maps each file that is checked to the file that is included for it."""
     unit = BUILD / f"unit_{name.replace('/', '_')}.cpp"
-    unit.write_text("".join(f'#include "{path}"\n' for path in paths), encoding="utf-8")
+    unit.write_text("".join(f'#include "{path}"\n' for path in sorted(set(paths.values()))),
+                    encoding="utf-8")
     only = json.dumps([{"name": f"{ROOT}/{path}"} for path in paths])
     done = subprocess.run(
         ["clang-tidy", "--quiet", "--checks=-bugprone-suspicious-include", "--header-filter=.*",
@@ -68,11 +74,14 @@ def main() -> int:
         listed = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
     added = set(subprocess.check_output([ROOT / ".ci/added"], text=True).splitlines())
     flags = compile_flags()
-    units: dict[tuple[str, tuple[str, ...]], list[str]] = defaultdict(list)
+    texts = {source: (ROOT / source).read_text(encoding="utf-8") for source in flags
+             if not source.startswith("build/")}
+    units: dict[tuple[str, tuple[str, ...]], dict[str, str]] = defaultdict(dict)
     for path in listed:
         is_covered = path in added or not path.startswith(OUTSIDE_PRODUCT)
         if path.endswith((".cpp", ".hpp")) and is_covered and (ROOT / path).exists():
-            units[unit_of(path), tuple(flags_for(path, flags))].append(path)
+            source = source_for(path, texts)
+            units[unit_of(source), tuple(flags[nearest(source, flags)])][path] = source
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         largest_first = sorted(units.items(), key=lambda unit: -len(unit[1]))
         results = [pool.submit(check, f"{name}.{number}", paths, list(words))

@@ -46,9 +46,4 @@ struct Statement {
   Account closing;
 };
 
-/// The statement of an account that exists, for what happened at `from` or later and before
-/// `until`, in the order of the journal. The ledger keeps no history per account, so this reads all
-/// transfers: linear time in their number.
-Statement statement(const Ledger& ledger, AccountId account, core::Time from, core::Time until);
-
 }  // namespace nexa::ledger

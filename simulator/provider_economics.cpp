@@ -42,23 +42,6 @@ bool cheating_pays(const ProviderRecord& record) {
   return loss < gain;
 }
 
-std::uint32_t deterrent_audit_ppm(core::Credits reward, core::Credits cost, core::Credits stake,
-                                  core::Credits withheld) {
-  if (cost.micro() <= 0) return 0;
-  const Wide at_risk = micro(reward) + micro(stake) + micro(withheld);
-  if (at_risk <= micro(cost)) return million;
-  return static_cast<std::uint32_t>(divided_up(micro(cost) * million, at_risk));
-}
-
-core::Credits least_identity_cost(std::uint32_t vesting_results, std::uint32_t audit_ppm,
-                                  core::Credits reward) {
-  const Wide whole_window = Wide{vesting_results} * micro(reward);
-  if (audit_ppm == 0) return to_credits(whole_window);
-  const Wide until_audit =
-      divided_up(Wide{million - std::min(audit_ppm, million)} * micro(reward), audit_ppm);
-  return to_credits(std::min(whole_window, until_audit));
-}
-
 Providers::Providers(const core::Platform& platform, const core::Economy& economy,
                      std::uint64_t seed)
     : economy_(economy) {

@@ -44,16 +44,6 @@ struct ProviderRecord {
 /// an audit. Without results it does not pay, since nothing is known of c.
 [[nodiscard]] bool cheating_pays(const ProviderRecord& record);
 
-/// The least audit probability, in millionths and rounded up, at which cheating stops paying:
-/// c / (r + S + V), at most 10^6. Zero where there is nothing to save.
-[[nodiscard]] std::uint32_t deterrent_audit_ppm(core::Credits reward, core::Credits cost,
-                                                core::Credits stake, core::Credits withheld);
-
-/// What an identity must cost, with its stake, so that a cycle of building, betraying and coming
-/// back gains nothing: min(W, (1 − p) / p)·r for a vesting window of W results. Rounded up.
-[[nodiscard]] core::Credits least_identity_cost(std::uint32_t vesting_results,
-                                                std::uint32_t audit_ppm, core::Credits reward);
-
 /// What a provider does at a review.
 enum class ProviderStep : std::uint8_t {
   stay,

@@ -103,9 +103,10 @@ class Checker {
   }
 
   void check_rule(const std::string& pointer, const Rule& rule) {
-    if (rule.name.empty())
+    if (rule.name.empty()) {
       report(pointer + "/name", "a rule has no name",
              "add a short name that describes what the rule matches");
+    }
     if (rule.all_of.empty()) {
       report(pointer + "/all_of", "rule '" + rule.name + "' has no condition",
              "specify at least one metric, such as {physical_cores: 1}");

@@ -76,16 +76,6 @@ Result<void> size_cluster_for(const std::string& file, const core::JobDescriptio
   return sized == *text ? Result<void>{} : io::write_file(file, sized);
 }
 
-Result<void> make_private_folder(const std::string& path) {
-  std::error_code failure;
-  fs::create_directories(fs::path(path).parent_path(), failure);
-  if (failure) return io::system_error("create the parent directory of", path, failure.value());
-  if (::mkdir(path.c_str(), S_IRWXU) != 0 && errno != EEXIST) {
-    return io::system_error("create the directory", path, errno);
-  }
-  return {};
-}
-
 /// Waits with growing pauses until `done` says true, at most so long. False: it never did.
 template <class Done>
 bool wait_until(milliseconds longest, Done done) {
@@ -199,7 +189,8 @@ Result<PrivateDaemon> PrivateDaemon::start(const PrivateDaemonOptions& options) 
 }
 
 Result<void> PrivateDaemon::lock_state() {
-  if (auto made = make_private_folder(state_); !made) return made;
+  if (auto made = io::make_folder_of(state_); !made) return made;
+  if (auto made = io::make_folder(state_); !made) return made;
   const std::string file = state_ + "/run.lock";
   lock_ = io::FileDescriptor(
       ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));

@@ -6,7 +6,7 @@ namespace nexa::cli {
 
 namespace {
 
-std::atomic<bool> stop{false};
+std::atomic<bool> stop_flag{false};
 std::atomic<int> stop_signal{0};
 std::atomic<bool> status_wanted{false};
 std::atomic<bool> is_second_deadly{true};
@@ -18,7 +18,7 @@ void on_stop_signal(int number) {
   // The second signal may be of the other kind, whose default action is back as well by now.
   if (stop_signal != 0 && is_second_deadly) std::raise(number);
   stop_signal = number;
-  stop = true;
+  stop_flag = true;
 }
 
 void on_status_signal(int /*number*/) {
@@ -49,7 +49,7 @@ void StopSignals::install_for_repeats() {
 }
 
 std::atomic<bool>& StopSignals::stop_wanted() {
-  return stop;
+  return stop_flag;
 }
 int StopSignals::signal_received() {
   return stop_signal;

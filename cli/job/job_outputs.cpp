@@ -57,13 +57,6 @@ Result<void> read_all(const io::FileDescriptor& from, const std::string& what,
   }
 }
 
-Result<void> make_folders(const std::string& path) {
-  std::error_code failure;
-  fs::create_directories(path, failure);
-  if (failure) return io::system_error("create the directory", path, failure.value());
-  return {};
-}
-
 /// True for a link's target that stays below the folder of the result.
 bool stays_inside(const std::string& name, const std::string& target) {
   if (target.empty() || target.front() == '/') return false;
@@ -91,7 +84,7 @@ class OutputWriter {
     if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
     const Answered entries = rows_in(answer->result, "files");
     if (entries.empty()) return std::move(written_);
-    if (auto made = make_folders(written_.folder); !made) return made.error();
+    if (auto made = io::make_folders(written_.folder); !made) return made.error();
     // Links come last, so that no file can be written through one.
     for (const bool links : {false, true}) {
       for (const Answered& entry : entries) {
@@ -113,8 +106,8 @@ class OutputWriter {
     }
     const std::string path = written_.folder + '/' + name;
     const std::string kind = text_in(entry, "kind");
-    if (kind == "folder") return make_folders(path);
-    if (auto made = make_folders(fs::path(path).parent_path().string()); !made) return made;
+    if (kind == "folder") return io::make_folders(path);
+    if (auto made = io::make_folders(fs::path(path).parent_path().string()); !made) return made;
     auto done = kind == "link" ? write_link(entry, name, path) : write_file(entry, name, path);
     if (done) written_.names.push_back(name);
     return done;

@@ -26,6 +26,7 @@
 #include "io/crypto/key_file.hpp"
 #include "io/hardware/hwloc_probe.hpp"
 #include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
 #include "io/text/values.hpp"
 #include "io/text/words.hpp"
 #include "io/yaml/codec.hpp"
@@ -118,14 +119,6 @@ Result<std::optional<io::NoteSigner>> known_key(const std::string& file, const s
       "keys are never overwritten: move the file away if the node's identity has changed");
 }
 
-Result<void> make_folder_above(const std::string& file) {
-  std::error_code failure;
-  const fs::path folder = fs::absolute(file).parent_path();
-  fs::create_directories(folder, failure);
-  if (failure) return io::system_error("create the directory", folder.string(), failure.value());
-  return {};
-}
-
 void tell_made(const std::string& file, const GlobalOptions& options) {
   if (!options.quiet) io::print_note("note", "created " + file);
 }
@@ -142,14 +135,14 @@ Result<std::string> make_files(const JoinArguments& arguments, const std::string
   // Root alone may change what is made, and everybody may read the settings.
   ::umask(S_IWGRP | S_IWOTH);
   if (!*key) {
-    if (auto made = make_folder_above(key_file); !made) return made.error();
+    if (auto made = io::make_folder_of(key_file); !made) return made.error();
     key->emplace(name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
     warn_if_not_locked(**key, options);
     if (auto made = io::write_key_file(key_file, **key); !made) return made.error();
     tell_made(key_file, options);
   }
   if (!settings->text.empty()) {
-    if (auto made = make_folder_above(arguments.settings); !made) return made.error();
+    if (auto made = io::make_folder_of(arguments.settings); !made) return made.error();
     auto written = io::write_file(arguments.settings, settings->text);
     if (!written) return written.error();
     tell_made(arguments.settings, options);

@@ -160,7 +160,7 @@ int search(const io::Study& study, experiment::StudyRuns& runs, const TuneFlags&
       if (!written) return report_error(written.error(), options);
     }
     io::print(options.json ? experiment::to_json(study, outcome)
-                           : to_text(study, outcome) + next_step(flags, outcome));
+                           : cli::to_text(study, outcome) + next_step(flags, outcome));
   }
   return outcome.is_complete ? exit_done : report_end(runs, flags, options);
 }

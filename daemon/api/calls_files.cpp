@@ -115,21 +115,9 @@ void answer_file(const Call& call, io::FileDescriptor file, const std::string& n
   call.answer(std::move(answer));
 }
 
-const char* word(io::TreeEntryKind kind) {
-  switch (kind) {
-    case io::TreeEntryKind::file:
-      return "file";
-    case io::TreeEntryKind::folder:
-      return "folder";
-    case io::TreeEntryKind::link:
-      break;
-  }
-  return "link";
-}
-
 Json file_json(const std::string& outputs, const io::TreeEntry& entry) {
   Json json{{"name", entry.name},
-            {"kind", word(entry.kind)},
+            {"kind", io::name_of(entry.kind)},
             {"bytes", entry.bytes},
             {"sha256", core::to_hex(entry.sha256)},
             {"executable", entry.executable}};

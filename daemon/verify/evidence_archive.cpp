@@ -48,13 +48,6 @@ bool is_taken(const std::string& name, const std::string& job) {
          first.ends_with(io::bundle_suffix);
 }
 
-Result<void> make_folders(const std::string& path) {
-  std::error_code failure;
-  fs::create_directories(path, failure);
-  if (failure) return io::system_error("create the directory", path, failure.value());
-  return {};
-}
-
 /// Gives a file a second name, or copies it where that cannot be.
 Result<void> put_output(const std::string& from, const std::string& to) {
   std::error_code failure;
@@ -63,18 +56,6 @@ Result<void> put_output(const std::string& from, const std::string& to) {
   fs::copy_file(from, to, failure);
   if (failure) return io::system_error("copy to", to, failure.value());
   return {};
-}
-
-const char* word_for(io::TreeEntryKind kind) {
-  switch (kind) {
-    case io::TreeEntryKind::file:
-      return "file";
-    case io::TreeEntryKind::folder:
-      return "folder";
-    case io::TreeEntryKind::link:
-      return "link";
-  }
-  return "unknown";
 }
 
 class ArchiveMaker {
@@ -90,7 +71,7 @@ class ArchiveMaker {
   Result<EvidenceArchive> run() {
     const auto bundle = make_bundle(evidence_, coordinator_);
     if (!bundle) return bundle.error();
-    if (auto made = make_folders(extras_ + "/receipts"); !made) return made.error();
+    if (auto made = io::make_folders(extras_ + "/receipts"); !made) return made.error();
     if (auto put = put_outputs(); !put) return put.error();
     const std::string name = folder_ + '/' + evidence_.job + std::string(io::bundle_suffix);
     if (auto put = put_text(name, bundle->text); !put) return put.error();
@@ -121,7 +102,7 @@ class ArchiveMaker {
     if (entry.kind != io::TreeEntryKind::file) return {};
     const std::string to = folder_ + '/' + entry.name;
     const std::string from = plan_.outputs + '/' + entry.name;
-    if (auto made = make_folders(fs::path(to).parent_path().string()); !made) return made;
+    if (auto made = io::make_folders(fs::path(to).parent_path().string()); !made) return made;
     if (auto put = put_output(from, to); !put) return put;
     const auto digest = io::sha256_file(to);
     if (!digest) return digest.error();
@@ -141,7 +122,7 @@ class ArchiveMaker {
                   {"bytes", plan_.tree.bytes},
                   {"entries", Json::array()}};
     for (const io::TreeEntry& entry : plan_.tree.entries) {
-      Json row{{"name", entry.name}, {"kind", word_for(entry.kind)}};
+      Json row{{"name", entry.name}, {"kind", io::name_of(entry.kind)}};
       if (entry.kind == io::TreeEntryKind::file) {
         row["executable"] = entry.executable;
         row["bytes"] = entry.bytes;

@@ -12,18 +12,6 @@ namespace {
 
 using core::Result;
 
-Result<void> make_folder(const std::filesystem::path& folder) {
-  if (folder.empty()) return {};
-  std::error_code reason;
-  std::filesystem::create_directories(folder, reason);
-  if (reason) return io::system_error("create directory", folder.string(), reason.value());
-  return {};
-}
-
-Result<void> make_folder_of(const std::string& file) {
-  return make_folder(std::filesystem::path(file).parent_path());
-}
-
 /// Does the steps one after another until one fails.
 template <class... Steps>
 Result<void> in_turn(Steps... steps) {
@@ -61,7 +49,7 @@ Result<void> SimOutputs::open_files(const SimFlags& flags) {
 
 Result<void> SimOutputs::open_text(std::optional<io::AtomicFile>& file, const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = make_folder_of(path); !status) return status;
+  if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = io::AtomicFile::create(path);
   if (!opened) return opened.error();
   file.emplace(std::move(*opened));
@@ -71,7 +59,7 @@ Result<void> SimOutputs::open_text(std::optional<io::AtomicFile>& file, const st
 
 Result<void> SimOutputs::open_csv(const std::string& folder) {
   if (folder.empty()) return {};
-  if (auto status = make_folder(folder); !status) return status;
+  if (auto status = io::make_folders(folder); !status) return status;
   const std::string path = (std::filesystem::path(folder) / "jobs.csv").string();
   auto opened = io::JobsCsvWriter::create(path, inputs_.workload_name, inputs_.workload.jobs,
                                           inputs_.platform);
@@ -83,7 +71,7 @@ Result<void> SimOutputs::open_csv(const std::string& folder) {
 
 Result<void> SimOutputs::open_hdf5(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = make_folder_of(path); !status) return status;
+  if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = io::hdf5::RunWriter::create(path, meta_, inputs_.platform, inputs_.workload.jobs);
   if (!opened) return opened.error();
   hdf5_.emplace(std::move(*opened));
@@ -96,7 +84,7 @@ Result<void> SimOutputs::open_hdf5(const std::string& path) {
 
 Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = make_folder_of(path); !status) return status;
+  if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = io::EventLogWriter::create(path, meta_);
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
@@ -106,7 +94,7 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
 
 Result<void> SimOutputs::open_ledger(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = make_folder_of(path); !status) return status;
+  if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = SimLedgerFile::create(path);
   if (!opened) return opened.error();
   ledger_.emplace(std::move(*opened));

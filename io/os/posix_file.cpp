@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <filesystem>
 #include <system_error>
 
 namespace nexa::io {
@@ -63,6 +64,17 @@ core::Result<void> make_folder(const std::string& path) {
 
 std::uint64_t bytes_kept_free(std::uint64_t total_bytes) {
   return std::min(std::uint64_t{256} << 20, total_bytes / 10);
+}
+
+core::Result<void> make_folders(const std::string& path) {
+  std::error_code failure;
+  if (!path.empty()) std::filesystem::create_directories(path, failure);
+  if (failure) return system_error("create directory", path, failure.value());
+  return {};
+}
+
+core::Result<void> make_folder_of(const std::string& file) {
+  return make_folders(std::filesystem::path(file).parent_path());
 }
 
 }  // namespace nexa::io

@@ -49,4 +49,9 @@ core::Result<void> make_folder(const std::string& path);
 /// a tenth of a smaller one.
 [[nodiscard]] std::uint64_t bytes_kept_free(std::uint64_t total_bytes);
 
+/// Creates a directory and its parents, where they are missing. Errors: `io`.
+core::Result<void> make_folders(const std::string& path);
+/// The same for the directory of a file.
+core::Result<void> make_folder_of(const std::string& file);
+
 }  // namespace nexa::io

@@ -11,6 +11,10 @@ namespace nexa::io {
 
 enum class TreeEntryKind : std::uint8_t { file, folder, link };
 
+constexpr const char* name_of(TreeEntryKind kind) {
+  return kind == TreeEntryKind::file ? "file" : kind == TreeEntryKind::folder ? "folder" : "link";
+}
+
 /// Something in a tree of outputs.
 struct TreeEntry {
   std::string name;  ///< path from the tree's root with '/' between its parts

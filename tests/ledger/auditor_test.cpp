@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "ledger/statement.hpp"
 #include "tests/ledger/desk.hpp"
 #include "tests/ledger/random_transfers.hpp"
 #include "tests/ledger/shadow_auditor.hpp"
+#include "tests/ledger/statement_oracle.hpp"
 #include "tests/scheduler/test_size.hpp"
 
 namespace nexa::test::auditor_test {

@@ -1,4 +1,4 @@
-#include "ledger/statement.hpp"
+#include "tests/ledger/statement_oracle.hpp"
 
 #include <gtest/gtest.h>
 

@@ -22,17 +22,6 @@ core::Platform one_group(std::uint32_t nodes, std::uint32_t cores = 1) {
   return platform;
 }
 
-TEST(DeterrentAudits, are_those_of_the_formula) {
-  // c = r: p_min = r / (r + S + V), for S + V of 0, 5, 10, 20 and 50 times r.
-  const core::Credits r = credits(1);
-  EXPECT_EQ(deterrent_audit_ppm(r, r, {}, {}), 1'000'000U);
-  EXPECT_EQ(deterrent_audit_ppm(r, r, credits(5), {}), 166'667U);
-  EXPECT_EQ(deterrent_audit_ppm(r, r, credits(4), credits(6)), 90'910U);
-  EXPECT_EQ(deterrent_audit_ppm(r, r, {}, credits(20)), 47'620U);
-  EXPECT_EQ(deterrent_audit_ppm(r, r, credits(50), {}), 19'608U);
-  EXPECT_EQ(deterrent_audit_ppm(r, {}, credits(50), {}), 0U);
-}
-
 /// A record of a node that was checked in this part of many results.
 ProviderRecord record_with(std::uint64_t results, std::uint64_t checked, core::Credits stake,
                            core::Credits withheld) {
@@ -50,7 +39,8 @@ TEST(Cheating, stops_paying_at_the_predicted_audit_probability) {
   constexpr std::uint64_t results = 1'000'000;
   for (const std::int64_t at_risk : {5, 10, 20, 50}) {
     SCOPED_TRACE(at_risk);
-    const std::uint64_t p_min = deterrent_audit_ppm(credits(1), credits(1), credits(at_risk), {});
+    // c / (r + S + V) in millionths, for c = r = 1.
+    const auto p_min = static_cast<std::uint64_t>(1'000'000 / (1 + at_risk));
     // Of a million results, as many are checked as the probability has millionths; the estimate
     // adds one of two to that, which is the margin of two on either side.
     EXPECT_TRUE(cheating_pays(record_with(results, p_min - 3, credits(at_risk), {})));
@@ -73,14 +63,6 @@ TEST(Cheating, is_judged_without_overflow_at_the_largest_amounts) {
   EXPECT_FALSE(cheating_pays(record)) << "an audit in 10^9 risks twice what it saves";
   record.stake = credits(3'000'000'000'000);
   EXPECT_TRUE(cheating_pays(record));
-}
-
-TEST(IdentityCost, covers_what_one_cycle_of_betrayal_gains) {
-  // (1 - p) / p results are undetected on average: 19 at p = 0.05.
-  EXPECT_EQ(least_identity_cost(100, 50'000, credits(2)), credits(38));
-  EXPECT_EQ(least_identity_cost(10, 50'000, credits(2)), credits(20));
-  EXPECT_EQ(least_identity_cost(10, 0, credits(2)), credits(20));
-  EXPECT_EQ(least_identity_cost(10, 1'000'000, credits(2)), core::Credits{});
 }
 
 /// One core hour of work, paid with `reward`.

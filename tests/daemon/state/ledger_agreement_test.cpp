@@ -152,7 +152,8 @@ class LedgerAgreement : public ::testing::Test {
     setup.trusted_tiers = cluster.tiers().numbers_of(file.trusted_tier);
     setup.sha256 = io::sha256_of_parts;
     simulator::CreditSetup credits;
-    static_cast<ledger::CreditRules&>(credits) = file.credits;
+    const ledger::CreditRules& rules = file.credits;
+    static_cast<ledger::CreditRules&>(credits) = rules;
     credits.price = ledger::make_price_policy(file.credits.price).value();
     credits.reward = ledger::make_reward_policy(file.credits.reward).value();
     setup.credits = credits;

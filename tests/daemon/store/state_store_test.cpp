@@ -16,6 +16,7 @@
 #include "io/os/read_file.hpp"
 #include "tests/daemon/state/random_work.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/ledger/statement_oracle.hpp"
 
 namespace nexa::daemon::state_store_test {
 namespace {
