@@ -69,8 +69,9 @@ class Daemon {
   Result<void> run() {
     auto signals = Signals::catch_all();
     if (!signals) return signals.error();
-    auto poller = io::Poller::create();
-    if (!poller) return poller.error();
+    auto created = io::Poller::create();
+    if (!created) return created.error();
+    io::Poller& poller = poller_.emplace(std::move(*created));
     io::Diagnostics diagnostics;
     const auto setup = io::read_cluster_text(options_.cluster, diagnostics);
     if (!setup) return setup.error();
@@ -84,33 +85,34 @@ class Daemon {
          .replace_lost_keys = options_.replace_lost_keys,
          .serve_user = [this](io::FileDescriptor connection,
                               std::uint32_t user) { relays_->start(std::move(connection), user); }},
-        *poller);
+        poller);
     if (!host) return host.error();
     host_ = std::move(*host);
-    auto workers = io::Workers::create(*poller, worker_threads);
+    auto workers = io::Workers::create(poller, worker_threads);
     if (!workers) return workers.error();
-    screener_ = std::make_unique<Screener>(*host_, **workers);
+    workers_ = std::move(*workers);
+    screener_ = std::make_unique<Screener>(*host_, *workers_);
     load_named_controls();
-    retention_.emplace(*host_, **workers);
-    auto api = Api::create(*poller, *host_, **workers);
+    retention_.emplace(*host_, *workers_);
+    auto api = Api::create(poller, *host_, *workers_);
     if (!api) return api.error();
     api_ = std::move(*api);
     auto server =
-        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, *poller, *api_);
+        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, poller, *api_);
     if (!server) return server.error();
     server_ = std::move(*server);
-    relays_ = std::make_unique<Relays>(options_.program, *poller, *server_);
-    const auto added = poller->add(signals->descriptor(), [&](const io::Poller::Happened&) {
+    relays_ = std::make_unique<Relays>(options_.program, poller, *server_);
+    const auto added = poller.add(signals->descriptor(), [&](const io::Poller::Happened&) {
       for (int number = signals->take(); number != 0; number = signals->take()) on_signal(number);
     });
     if (!added) return added;
     greet();
-    const Result<void> done = loop(*poller);
+    const Result<void> done = loop(poller);
     tell_service_manager("STOPPING=1");
     relays_.reset();
     server_.reset();
     api_.reset();
-    workers->reset();
+    workers_.reset();
     screener_.reset();
     retention_.reset();
     if (done) host_->snapshot_before_stop();
@@ -217,9 +219,12 @@ class Daemon {
 
   DaemonOptions options_;
   bool was_signalled_ = false;
+  // In the order in which they depend on each other, also when `run` fails halfway.
+  std::optional<io::Poller> poller_;
   std::unique_ptr<Host> host_;
   std::unique_ptr<Screener> screener_;
   std::optional<RetentionSweeper> retention_;
+  std::unique_ptr<io::Workers> workers_;
   std::unique_ptr<Api> api_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Relays> relays_;  ///< of users of other machines

@@ -62,6 +62,17 @@ class State(DaemonTest):
             time.sleep(0.05)
 
 
+class StartUp(State):
+    def test_a_socket_that_is_in_use_is_an_error_and_no_crash(self):
+        self.start_daemon()
+        self.state = self.folder / "other-state"
+        done = self.nexad()
+        self.assertGreater(done.returncode, 0, done.stderr)
+        self.assertIn(str(self.socket), done.stderr)
+        self.assertNotIn("Sanitizer", done.stderr)
+        self.succeeds("node", "list")
+
+
 class FinalJobs(State):
     cluster = SOON_FINAL
 

@@ -200,7 +200,7 @@ std::uint64_t lies_under(std::uint32_t audit_ppm, core::Credits stake) {
 
 TEST(Cheating, ends_where_audits_reach_the_deterrent_rate) {
   const core::Credits stake = credits(20);
-  const std::uint32_t p_min = deterrent_audit_ppm(credits(1), credits(1), stake, {});
+  const std::uint32_t p_min = 1'000'000 / (1 + 20);  // c / (r + S)
   EXPECT_EQ(lies_under(p_min * 3 / 4, stake), 10'000U);
   EXPECT_EQ(lies_under(p_min * 5 / 4, stake), 0U);
 }
