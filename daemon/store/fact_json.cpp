@@ -237,10 +237,6 @@ core::Error corrupt_line(std::string message, const std::string& file, int line)
 
 }  // namespace
 
-std::string_view to_text(coordinator::ReplicaEnding ending) {
-  return ending_words.at(static_cast<std::size_t>(ending));
-}
-
 void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
   json.field("other", comparison.other.value);
   json.field("equal", comparison.equal);

@@ -18,9 +18,6 @@ std::string to_line(const RecordedFact& recorded);
 core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::string& file,
                                            int line_number);
 
-/// `result`, `error`, `no_reply`, `aborted`, `node_lost`.
-std::string_view to_text(coordinator::ReplicaEnding ending);
-
 void comparison_fields(io::JsonRecord& json, ResultComparison& comparison);
 
 }  // namespace nexa::daemon

@@ -21,7 +21,7 @@ struct SubprocessOptions {
   std::string directory{};  ///< empty: that of this process
 };
 
-/// A process by a handle, which never means another one that got its number later.
+/// A process. Without a `handle`, do not signal it after waiting for it: its PID may be reused.
 class Subprocess {
  public:
   /// The descriptor that a program finds `passed_fd` at.
