@@ -255,7 +255,9 @@ class GatewayTest(unittest.TestCase):
         for key in keys:
             self.gateway.wait_for(key, ["ended"], 300)
         for key in keys:
-            told = Counter(members.get("state", word) for word, members in self.gateway.about(key))
+            # "cancelling" is provisional: the final state follows when the job has left its node.
+            told = Counter(members.get("state", word) for word, members in self.gateway.about(key)
+                           if members.get("how") != "cancelling")
             # The controller may be killed after it has reported an end, and before it has saved it.
             launches = {members.get("launch") for _, members in self.gateway.about(key)
                         if members.get("state") == "ended"}
