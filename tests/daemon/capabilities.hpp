@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::daemon::testing {
 
@@ -23,7 +24,7 @@ inline std::uint64_t capabilities_of_unit() {
        {"CAP_SETGID", CAP_SETGID},
        {"CAP_SETUID", CAP_SETUID},
        {"CAP_SYS_ADMIN", CAP_SYS_ADMIN}}};
-  const std::string text = io::testing::bytes_of(NEXA_SOURCE_DIR "/docs/admin/slurm.md");
+  const std::string text = io::testing::bytes_of(test_paths::source_dir() + "/docs/admin/slurm.md");
   const std::string key = "\nCapabilityBoundingSet=";
   const std::size_t begin = text.find(key);
   if (begin == std::string::npos) return 0;

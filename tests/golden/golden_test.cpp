@@ -11,12 +11,13 @@
 #include "core/rng.hpp"
 #include "io/traces/swf.hpp"
 #include "simulator/simulation.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::simulator::golden_test {
 namespace {
 
-const char* const hash_file = NEXA_SOURCE_DIR "/tests/golden/command_hashes.txt";
-const char* const kth = NEXA_SOURCE_DIR "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
+const std::string hash_file = test_paths::source_dir() + "/tests/golden/command_hashes.txt";
+const std::string kth = test_paths::source_dir() + "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
 
 struct Input {
   core::Platform platform;

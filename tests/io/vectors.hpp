@@ -14,6 +14,7 @@
 #include "io/crypto/ed25519.hpp"
 #include "io/crypto/note_key.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 /// The files of tests/data/vectors, which other programs have accepted, and the keys that made
 /// them: the seeds of RFC 8032 §7.1, tests 1 to 3.
@@ -33,7 +34,7 @@ constexpr const char* vector_witness = "witness.nexapod.example/w1";
 constexpr core::Time vector_time = core::at_seconds(1'700'000'000);
 
 inline std::string vector_path(const std::string& name) {
-  return std::string(NEXA_SOURCE_DIR) + "/tests/data/vectors/" + name;
+  return test_paths::source_dir() + "/tests/data/vectors/" + name;
 }
 
 inline std::string vector_bytes(const std::string& name) {

@@ -9,11 +9,12 @@
 #include <string>
 
 #include "ledger/status.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::ledger::status_page_test {
 namespace {
 
-constexpr const char* path = NEXA_SOURCE_DIR "/docs/concepts/ledger.md";
+const std::string path = test_paths::source_dir() + "/docs/concepts/ledger.md";
 const std::string begin_mark = "<!-- statuses:begin -->\n";
 const std::string end_mark = "<!-- statuses:end -->\n";
 

@@ -6,11 +6,12 @@
 #include <vector>
 
 #include "tests/oracle/samples.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::oracle::reference_test {
 namespace {
 
-const char* const kth = NEXA_SOURCE_DIR "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
+const std::string kth = test_paths::source_dir() + "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
 
 struct Reference {
   std::size_t jobs;

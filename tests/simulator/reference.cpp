@@ -10,14 +10,14 @@
 
 #include "io/traces/swf.hpp"
 #include "simulator/simulation.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::simulator::reference {
 
 std::string path_of(const std::string& file) {
   const std::string name = file + ".swf.gz";
-  const std::array<std::string, 2> places = {
-      std::string(NEXA_SOURCE_DIR) + "/configs/traces/" + name,
-      std::string(NEXA_TRACES_DIR) + "/swf/" + name};
+  const std::array<std::string, 2> places = {test_paths::source_dir() + "/configs/traces/" + name,
+                                             test_paths::traces_dir() + "/swf/" + name};
   for (const std::string& path : places) {
     if (std::filesystem::exists(path)) return path;
   }

@@ -8,6 +8,7 @@
 #include "daemon/state/cluster.hpp"
 #include "io/config/cluster_file.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::cli::machine_nodes_test {
 namespace {
@@ -17,7 +18,7 @@ constexpr core::Resources server{.cores = 96, .gpus = 0, .memory_kib = 380 * gib
 constexpr core::Resources laptop{.cores = 8, .gpus = 0, .memory_kib = 15 * gib + 678};
 
 std::string shipped(const std::string& name = "local") {
-  return io::testing::bytes_of(std::string(NEXA_SOURCE_DIR) + "/configs/" + name + ".yaml");
+  return io::testing::bytes_of(test_paths::source_dir() + "/configs/" + name + ".yaml");
 }
 
 core::JobDescription job_of(std::uint32_t cores, std::uint64_t memory_gib) {

@@ -9,12 +9,13 @@
 #include <vector>
 
 #include "cli/node/node_slurm.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::cli::node_test {
 namespace {
 
 std::string data_file(const std::string& name) {
-  return std::string(NEXA_SOURCE_DIR) + "/tests/data/hwloc/" + name;
+  return test_paths::source_dir() + "/tests/data/hwloc/" + name;
 }
 
 struct Outcome {
@@ -155,7 +156,7 @@ TEST(NodeProfile, ABrokenTopologyIsOneDocumentWithJson) {
 }
 
 TEST(NodeProfile, TheCatalogueInTheRepositoryGivesTheBuiltInVerdict) {
-  const std::string catalog = std::string(NEXA_SOURCE_DIR) + "/configs/tiers.yaml";
+  const std::string catalog = test_paths::source_dir() + "/configs/tiers.yaml";
   for (const char* file : {"hpc_infiniband.xml", "workstation_geforce.xml", "desktop_4core.xml"}) {
     const Outcome run = profile_of(file, {"--catalog", catalog});
     EXPECT_EQ(run.exit_code, exit_done) << run.err;

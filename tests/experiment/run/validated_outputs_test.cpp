@@ -8,6 +8,7 @@
 #include "tests/experiment/run/run_to_json.hpp"
 #include "tests/io/results/hdf5_reader.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::experiment::validated_outputs_test {
 namespace {
@@ -168,7 +169,7 @@ TEST_F(ValidatedOutputs, HaveTheirTablesOnlyWhereJobsAreValidated) {
   EXPECT_EQ(std::count(groups.begin(), groups.end(), "ledger"), 0);
 
   flags_.scenario.clear();
-  flags_.workload = std::string(NEXA_SOURCE_DIR) + "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
+  flags_.workload = test_paths::source_dir() + "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
   flags_.platform = "cores:100";
   flags_.first = 100;
   summary();

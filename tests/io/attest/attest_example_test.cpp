@@ -10,6 +10,7 @@
 #include "io/attest/archive.hpp"
 #include "io/crypto/minisign.hpp"
 #include "tests/io/attest/attest_samples.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::attest_example_test {
 namespace {
@@ -18,7 +19,7 @@ using testing::bytes_of;
 using testing::Scratch;
 
 const std::string& example() {
-  static const std::string path = std::string(NEXA_SOURCE_DIR) + "/tests/data/attest";
+  static const std::string path = test_paths::source_dir() + "/tests/data/attest";
   return path;
 }
 

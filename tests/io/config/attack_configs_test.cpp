@@ -13,6 +13,7 @@
 #include "io/config/platform_file.hpp"
 #include "io/config/scenario_file.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::attack_configs_test {
 namespace {
@@ -20,7 +21,7 @@ namespace {
 namespace fs = std::filesystem;
 using testing::three_tiers;
 
-const fs::path folder = fs::path(NEXA_SOURCE_DIR) / "configs" / "attacks";
+const fs::path folder = fs::path(test_paths::source_dir()) / "configs" / "attacks";
 
 /// The names of the scenarios, without `.yaml`.
 std::set<std::string> scenario_names() {

@@ -9,6 +9,7 @@
 
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::cluster_file_test {
 namespace {
@@ -359,7 +360,7 @@ TEST(ClusterFile, ThatIsAbsentIsNotFound) {
 
 ClusterFile bundled(const std::string& name) {
   Diagnostics diagnostics;
-  auto cluster = load_cluster(std::string(NEXA_SOURCE_DIR) + "/configs/" + name,
+  auto cluster = load_cluster(test_paths::source_dir() + "/configs/" + name,
                               tier::default_catalog(), diagnostics);
   EXPECT_TRUE(cluster) << diagnostics.to_text();
   return cluster ? *cluster : ClusterFile{};

@@ -15,6 +15,7 @@
 #include "io/job/job_file.hpp"
 #include "io/os/read_file.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::fuzz_seeds_test {
 namespace {
@@ -23,8 +24,7 @@ using testing::source_of;
 using testing::three_tiers;
 
 std::string seed(const std::string& name, const std::string& corpus = "yaml") {
-  auto text =
-      read_file(std::string(NEXA_SOURCE_DIR) + "/fuzz/corpus/" + corpus + "/" + name, 65'536);
+  auto text = read_file(test_paths::source_dir() + "/fuzz/corpus/" + corpus + "/" + name, 65'536);
   EXPECT_TRUE(text) << name;
   return text ? std::move(*text) : std::string();
 }
@@ -63,7 +63,7 @@ void collect_keys(const nlohmann::json& schema, std::set<std::string>& keys) {
 std::string good_seeds() {
   std::string text;
   for (const auto& entry :
-       std::filesystem::directory_iterator(std::string(NEXA_SOURCE_DIR) + "/fuzz/corpus/yaml")) {
+       std::filesystem::directory_iterator(test_paths::source_dir() + "/fuzz/corpus/yaml")) {
     const std::string name = entry.path().filename().string();
     if (name.ends_with(".yaml") && !name.starts_with("wrong")) text += '\n' + seed(name);
   }
@@ -109,8 +109,8 @@ TEST(FuzzSeeds, TellOfEachMistakeInTheWrongOnes) {
 
 std::vector<std::string> seeds_of(const std::string& corpus) {
   std::vector<std::string> names;
-  for (const auto& entry : std::filesystem::directory_iterator(std::string(NEXA_SOURCE_DIR) +
-                                                               "/fuzz/corpus/" + corpus)) {
+  for (const auto& entry :
+       std::filesystem::directory_iterator(test_paths::source_dir() + "/fuzz/corpus/" + corpus)) {
     names.push_back(entry.path().filename().string());
   }
   return names;

@@ -8,6 +8,7 @@
 
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::node_link_file_test {
 namespace {
@@ -67,7 +68,7 @@ TEST(NodeLinkFile, ANodeThatIsNoNameIsRefused) {
 
 /// Beside those of yaml_schemas_test.cpp, and written anew in the same way.
 TEST(Schemas, OfNodeLinksIsUpToDate) {
-  const std::string path = std::string(NEXA_SOURCE_DIR) + "/schemas/node.schema.json";
+  const std::string path = test_paths::source_dir() + "/schemas/node.schema.json";
   const std::string schema = node_link_json_schema();
   if (std::getenv("UPDATE") != nullptr) std::ofstream(path, std::ios::binary) << schema;
   EXPECT_TRUE(testing::bytes_of(path) == schema) << path << " is out of date; run with UPDATE=1";

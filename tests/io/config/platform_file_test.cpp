@@ -6,6 +6,7 @@
 #include <string>
 
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::platform_file_test {
 namespace {
@@ -15,7 +16,7 @@ using testing::find_error;
 using testing::source_of;
 using testing::three_tiers;
 
-const std::string source_dir = NEXA_SOURCE_DIR;
+const std::string source_dir = test_paths::source_dir();
 
 constexpr const char* two_groups = R"(name: small
 groups:

@@ -15,13 +15,14 @@
 #include "io/config/tier_file.hpp"
 #include "io/job/job_file.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::reference_pages_test {
 namespace {
 
 void expect_page(const std::string& kind, const std::string& title, const std::string& guide,
                  const std::string& tables) {
-  const std::string path = NEXA_SOURCE_DIR "/docs/reference/" + kind + "-file.md";
+  const std::string path = test_paths::source_dir() + "/docs/reference/" + kind + "-file.md";
   const std::string page =
       "<!-- Generated from the field tables; see docs/dev/testing.md. -->\n# " + title +
       " file\n\nEvery key, with its type and default. See also the [guide](../" + guide +

@@ -9,6 +9,7 @@
 #include "io/config/platform_file.hpp"
 #include "tests/io/scratch.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::scenario_file_test {
 namespace {
@@ -18,7 +19,7 @@ using testing::find_error;
 using testing::source_of;
 using testing::three_tiers;
 
-const std::string source_dir = NEXA_SOURCE_DIR;
+const std::string source_dir = test_paths::source_dir();
 
 core::Result<ScenarioSpec> decode(const std::string& text, Diagnostics& diagnostics) {
   return decode_scenario(source_of(text), three_tiers(), diagnostics);

@@ -15,12 +15,13 @@
 #include "io/config/study_file.hpp"
 #include "io/config/tier_file.hpp"
 #include "io/job/job_file.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::yaml_schemas_test {
 namespace {
 
 std::string schema_path(const std::string& name) {
-  return std::string(NEXA_SOURCE_DIR) + "/schemas/" + name + ".schema.json";
+  return test_paths::source_dir() + "/schemas/" + name + ".schema.json";
 }
 
 std::string contents(const std::string& path) {
@@ -61,7 +62,7 @@ TEST(Schemas, OfStudiesIsUpToDate) {
 }
 
 TEST(Schemas, AreNamedByTheFirstLineOfEveryExample) {
-  const std::string dir = NEXA_SOURCE_DIR;
+  const std::string dir = test_paths::source_dir();
   const std::string marker = "# yaml-language-server: $schema=";
   for (const char* example :
        {"/configs/platforms/tiered.yaml", "/configs/platforms/large.yaml",

@@ -4,6 +4,7 @@
 
 #include "io/config/tier_file.hpp"
 #include "tests/io/yaml/yaml_helpers.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::yaml_tier_file_test {
 namespace {
@@ -38,8 +39,7 @@ Diagnostics errors_with(const std::string& from, const std::string& to) {
 
 TEST(TierFile, OfTheRepositoryEqualsTheBuiltInCatalogue) {
   Diagnostics diagnostics;
-  const auto catalog =
-      load_tiers(std::string(NEXA_SOURCE_DIR) + "/configs/tiers.yaml", diagnostics);
+  const auto catalog = load_tiers(test_paths::source_dir() + "/configs/tiers.yaml", diagnostics);
   ASSERT_TRUE(catalog) << diagnostics.to_text();
   EXPECT_TRUE(*catalog == tier::default_catalog());
   EXPECT_EQ(tier_names(*catalog), testing::three_tiers());

@@ -17,6 +17,7 @@
 #include "io/hardware/hwloc_pci_names.hpp"
 #include "io/os/hwloc_trial.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 #include "tier/classify.hpp"
 
 namespace nexa::io::hwloc_probe_test {
@@ -26,7 +27,7 @@ using tier::NetworkKind;
 using tier::Profile;
 
 std::string data_file(const std::string& name) {
-  return std::string(NEXA_SOURCE_DIR) + "/tests/data/hwloc/" + name;
+  return test_paths::source_dir() + "/tests/data/hwloc/" + name;
 }
 
 std::string text_of(const std::string& path) {

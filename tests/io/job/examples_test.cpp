@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "io/job/job_file.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::examples_test {
 namespace {
@@ -17,7 +18,8 @@ namespace fs = std::filesystem;
 
 std::vector<fs::path> examples() {
   std::vector<fs::path> folders;
-  for (const auto& entry : fs::directory_iterator(fs::path(NEXA_SOURCE_DIR) / "examples")) {
+  for (const auto& entry :
+       fs::directory_iterator(fs::path(test_paths::source_dir()) / "examples")) {
     if (entry.is_directory()) folders.push_back(entry.path());
   }
   std::sort(folders.begin(), folders.end());

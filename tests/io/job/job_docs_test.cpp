@@ -9,12 +9,13 @@
 #include "io/job/job_file.hpp"
 #include "io/os/read_file.hpp"
 #include "tests/io/job/job_samples.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::job_docs_test {
 namespace {
 
 std::string source_file(const std::string& name) {
-  auto text = read_file(std::string(NEXA_SOURCE_DIR) + "/" + name, std::size_t{1} << 20);
+  auto text = read_file(test_paths::source_dir() + "/" + name, std::size_t{1} << 20);
   EXPECT_TRUE(text) << name;
   return text ? std::move(*text) : std::string();
 }
@@ -60,7 +61,7 @@ TEST(JobDocuments, NameEveryKey) {
 
 TEST(JobDocuments, AndExamplesAreJobs) {
   std::size_t jobs = 0;
-  const std::string folder = std::string(NEXA_SOURCE_DIR) + "/examples";
+  const std::string folder = test_paths::source_dir() + "/examples";
   for (const auto& entry : std::filesystem::directory_iterator(folder)) {
     const std::string file = entry.path().string() + "/job.yaml";
     if (!std::filesystem::exists(file)) continue;

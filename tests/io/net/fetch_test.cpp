@@ -18,6 +18,7 @@
 #include "io/os/posix_file.hpp"
 #include "tests/io/foreign.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::fetch_test {
 namespace {
@@ -57,8 +58,9 @@ class Servers {
     if (child_ == 0) {
       ::dup2(in[0], 0);
       ::dup2(out[1], 1);
-      ::execlp("python3", "python3", NEXA_SOURCE_DIR "/tests/io/net/fetch_server.py",
-               folder.c_str(), nullptr);
+      ::execlp("python3", "python3",
+               (test_paths::source_dir() + "/tests/io/net/fetch_server.py").c_str(), folder.c_str(),
+               nullptr);
       ::_exit(127);
     }
     ::close(in[0]);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::failure_trace_test {
 namespace {
@@ -111,7 +112,7 @@ TEST(FailureTrace, of_a_missing_file_is_an_error) {
 /// The release itself is not part of the repository. Where it is, and xz too, it is read whole.
 TEST(FailureTrace, of_the_whole_release_is_read) {
   const std::string packed =
-      std::string(NEXA_TRACES_DIR) + "/failures/LANL-1996-2005-LA-UR-05-7318.csv.xz";
+      test_paths::traces_dir() + "/failures/LANL-1996-2005-LA-UR-05-7318.csv.xz";
   if (!std::filesystem::exists(packed)) GTEST_SKIP() << packed << " is not there";
   const testing::Scratch scratch;
   const std::string plain = scratch.file("lanl.csv");

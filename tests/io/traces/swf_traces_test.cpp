@@ -5,13 +5,15 @@
 #include <iostream>
 
 #include "io/traces/swf.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::swf_traces_test {
 namespace {
 
 using core::Workload;
 
-constexpr const char* bundled = NEXA_SOURCE_DIR "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
+const std::string bundled =
+    test_paths::source_dir() + "/configs/traces/KTH-SP2-1996-2.1-cln.swf.gz";
 
 TEST(SwfTraces, ReadsTheBundledLogWhole) {
   const Workload workload = read_swf(bundled, {}).value();
@@ -52,7 +54,7 @@ constexpr Trace traces[] = {
 
 TEST(SwfTraces, KeepsEveryJobThatRan) {
   for (const Trace& trace : traces) {
-    const std::string path = std::string(NEXA_TRACES_DIR "/swf/") + trace.name + ".swf.gz";
+    const std::string path = test_paths::traces_dir() + "/swf/" + trace.name + ".swf.gz";
     if (!std::filesystem::exists(path)) {
       std::cout << "skipped: " << path << " is absent\n";
       continue;

@@ -22,6 +22,7 @@
 #include "io/tree/tree_walk.hpp"
 #include "tests/io/foreign.hpp"
 #include "tests/io/scratch.hpp"
+#include "tests/paths.hpp"
 
 namespace nexa::io::output_tree_test {
 namespace {
@@ -55,8 +56,8 @@ void make_link(const Scratch& scratch, const std::string& name, const std::strin
 }
 
 std::string by_python(const std::string& folder, const std::string& paths) {
-  std::string output = testing::run("python3 " NEXA_SOURCE_DIR "/tests/io/tree/output_tree.py " +
-                                    folder + " " + paths)
+  std::string output = testing::run("python3 " + test_paths::source_dir() +
+                                    "/tests/io/tree/output_tree.py " + folder + " " + paths)
                            .output;
   while (output.ends_with('\n')) output.pop_back();
   return output;
