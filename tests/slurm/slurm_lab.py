@@ -61,8 +61,22 @@ class SanitizerReports:
         options = ["detect_leaks=0", "handle_abort=2", path, "quarantine_size_mb=0",
                    "thread_local_quarantine_size_kb=0",
                    f"include_if_exists={self.folder}/options.%b"]
-        return {"LD_PRELOAD": runtime[1], "ASAN_OPTIONS": ":".join(options),
+        return {"LD_PRELOAD": f"{runtime[1]}:{self.starter()}", "ASAN_OPTIONS": ":".join(options),
                 "UBSAN_OPTIONS": f"abort_on_error=1:{path}"}
+
+    def starter(self):
+        """A library that initializes ASan before all others, and loads libstdc++.
+
+        Otherwise the first malloc does that inside p11-kit's newlocale(), which corrupts the locale
+        lock of `nexa`. ASan also looks up __cxa_throw only then, and sched/nexapod throws."""
+        library = self.folder / "starter.so"
+        if not library.exists():
+            source = ('extern "C" void __asan_init();'
+                      "[[gnu::constructor]] static void start() { __asan_init(); }")
+            subprocess.run(["g++", "-xc++", "-", "-shared", "-fPIC", "-o", library,
+                            "-Wl,-z,initfirst,--no-as-needed"], input=source, text=True, check=True)
+            library.chmod(0o755)
+        return library
 
     def check(self):
         """Fails if there are any."""
