@@ -421,12 +421,15 @@ class Owners(ReplicasTest):
         self.assertEqual(set(replicas), {"n5", "n6"})
 
     def test_users_cannot_choose_nodes_by_killing_replicas(self):
-        number = self.submit_as(NOBODY, job("sleep 1000; seq 1000 > out.txt"))
+        # Four kills leave n5 and n6. They have one owner, so by default the job could end as
+        # unplaceable at that same moment.
+        number = self.submit_as(NOBODY, job("sleep 1000; seq 1000 > out.txt",
+                                            redundancy={"distinct": ["machine"]}))
         killed = set()
 
         def kill_next():
             running = [one["id"] for one in self.slurm_jobs(number).values()
-                       if one["state"] == "RUNNING" and one["id"] not in killed]
+                       if one["state"] == "RUNNING"]
             if running:
                 killed.add(running[0])
                 self.lab.call("scancel", "--batch", "--signal=KILL", running[0], user=NOBODY)
