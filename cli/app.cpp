@@ -19,6 +19,7 @@
 #include "cli/ledger/attest.hpp"
 #include "cli/ledger/key.hpp"
 #include "cli/ledger/ledger.hpp"
+#include "cli/node/cluster_init.hpp"
 #include "cli/node/node.hpp"
 #include "cli/result/result.hpp"
 #include "cli/sim/policy.hpp"
@@ -204,6 +205,7 @@ int run_app(int argc, char** argv) {
   add_policy_commands(root, context);
   add_result_commands(root, context);
   add_node_commands(root, context);
+  add_cluster_commands(root, context);
   add_attest_commands(root, context);
   add_key_commands(root, context);
   add_ledger_commands(root, context);

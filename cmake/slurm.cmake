@@ -2,7 +2,10 @@
 # NEXA_SLURM is ON.
 #
 # Sets NEXA_SLURM_MISSING to what that is, which is empty if all is there. Then the target
-# nexa_slurm_library is libslurm, nexa_slurm_headers has the internal headers as well, and
+# nexa_slurm_library is libslurm, which is all that the gateway and the SPANK plugin need.
+#
+# The plugins of slurmctld also need Slurm's sources, and NEXA_SLURMCTLD_MISSING says why they are
+# left out. If it is empty, nexa_slurm_headers has the internal headers as well, and
 # NEXA_SLURM_SELECT_PLUGIN is Slurm's own select/cons_tres, which ours is built upon.
 
 set(NEXA_SLURM AUTO CACHE STRING "Build the Slurm plugins: ON, OFF, or AUTO, which is where it can")
@@ -47,14 +50,20 @@ elseif(NEXA_SANITIZE_THREAD OR NEXA_FUZZERS
     OR (NEXA_SANITIZE_ADDRESS AND NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU"))
   # Only g++ leaves the runtime of a sanitizer to a library, which can be loaded before a plugin.
   set(NEXA_SLURM_MISSING "Slurm's daemons cannot load what is built with these sanitizers")
-elseif(NOT number OR NOT NEXA_SLURM_LIBRARY OR NOT NEXA_SLURM_SELECT_PLUGIN)
-  set(NEXA_SLURM_MISSING "Slurm was not found: install Debian's packages 'libslurm-dev' and \
+elseif(NOT number OR NOT NEXA_SLURM_LIBRARY)
+  set(NEXA_SLURM_MISSING "Slurm was not found: install Debian's package 'libslurm-dev' \
+${all_at_once}")
+endif()
+
+set(NEXA_SLURMCTLD_MISSING "")
+if(NOT NEXA_SLURM_SELECT_PLUGIN)
+  set(NEXA_SLURMCTLD_MISSING "Slurm's select_cons_tres.so was not found: install Debian's package \
 'slurm-wlm-basic-plugins' ${all_at_once}")
 elseif(NOT source_version OR NOT EXISTS "${NEXA_SLURM_SOURCE_DIR}/config.h")
-  set(NEXA_SLURM_MISSING "the sources of Slurm are not in ${NEXA_SLURM_SOURCE_DIR}: run \
+  set(NEXA_SLURMCTLD_MISSING "the sources of Slurm are not in ${NEXA_SLURM_SOURCE_DIR}: run \
 'packaging/slurm-sources.sh' ${all_at_once}")
 elseif(NOT source_version STREQUAL installed_version)
-  set(NEXA_SLURM_MISSING "Slurm is ${installed_version}, and its sources are of \
+  set(NEXA_SLURMCTLD_MISSING "Slurm is ${installed_version}, and its sources are of \
 ${source_version}: run 'packaging/slurm-sources.sh' ${all_at_once}")
 endif()
 
@@ -69,6 +78,10 @@ endif()
 add_library(nexa_slurm_library INTERFACE)
 target_include_directories(nexa_slurm_library SYSTEM INTERFACE "${NEXA_SLURM_INCLUDE_DIR}")
 target_link_libraries(nexa_slurm_library INTERFACE "${NEXA_SLURM_LIBRARY}")
+if(NEXA_SLURMCTLD_MISSING)
+  message(STATUS "The optional plugins of slurmctld are left out: ${NEXA_SLURMCTLD_MISSING}")
+  return()
+endif()
 add_library(nexa_slurm_headers INTERFACE)
 target_include_directories(nexa_slurm_headers SYSTEM INTERFACE
   "${NEXA_SLURM_SOURCE_DIR}" "${NEXA_SLURM_INCLUDE_DIR}")

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,7 @@ struct VirtualMisbehaviour {
   std::uint32_t probability_ppm = 1'000'000;  ///< of a replica being affected
   std::uint32_t group = 0;                    ///< of those who collude
   Duration delay{};                           ///< of who is slow
+  std::optional<std::uint32_t> core{};        ///< the only CPU that flips bits; none: all do
   friend bool operator==(const VirtualMisbehaviour&, const VirtualMisbehaviour&) = default;
 };
 

@@ -1,9 +1,11 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -13,7 +15,7 @@
 
 namespace nexa::core {
 
-/// What one replica of a job may use, all of it on one node.
+/// What one replica of a job may use. If it has several tasks, the amounts are per task.
 struct JobResources {
   std::uint32_t cores = 1;
   std::uint32_t gpus = 0;
@@ -22,6 +24,12 @@ struct JobResources {
   std::uint64_t disk_kib = std::uint64_t{256} << 10;    ///< of its working folder, in memory
   std::uint32_t processes = 256;                        ///< and threads, at a time
   std::uint32_t files = 100'000;                        ///< and folders in its working folder
+  // Only for native replicas.
+  std::uint32_t nodes = 0;  ///< zero: as many as the tasks need
+  std::uint32_t tasks = 0;  ///< zero: one per node
+  bool exclusive = false;   ///< whole nodes
+
+  [[nodiscard]] std::uint32_t task_count() const { return std::max({tasks, nodes, 1U}); }
   friend bool operator==(const JobResources&, const JobResources&) = default;
 };
 
@@ -49,6 +57,19 @@ struct JobOutput {
 struct JobContainer {
   std::string image;  ///< `docker://…`, `oci:…`; with a digest, so that all replicas run the same
   friend bool operator==(const JobContainer&, const JobContainer&) = default;
+};
+
+/// What a replica runs in: a sandbox as `nobody`, or the cluster's own environment as its user.
+enum class Isolation : std::uint8_t { sandbox, native };
+inline constexpr std::array<std::string_view, 2> isolation_names{"sandbox", "native"};
+
+/// Where the native replicas of a job work.
+struct JobNative {
+  std::string directory;  ///< absolute, on a file system that the nodes share
+  /// Names the snapshot that `sbatch` has taken. Empty: replicas start in an empty directory.
+  std::string snapshot;
+  std::vector<std::string> writable;  ///< further directories with such a snapshot
+  friend bool operator==(const JobNative&, const JobNative&) = default;
 };
 
 /// Which redundancy a job asks for. What is absent is as the cluster's configuration has it.
@@ -79,15 +100,37 @@ struct JobSlurmWishes {
   std::string qos;
   std::string reservation;
   std::string licenses;  ///< as for `sbatch --licenses`
+  std::string partition{};
+  std::string constraint{};
+  std::string exclude{};
+  std::string nodelist{};  ///< for the first replica; the others avoid these nodes
+  std::string request{};   ///< the rest of a submitting job's request, as `NAME=VALUE NAME=VALUE`
   friend bool operator==(const JobSlurmWishes&, const JobSlurmWishes&) = default;
 };
 
 /// Each of them, by the name that files and messages have for it.
-inline constexpr std::array<std::pair<const char*, std::string JobSlurmWishes::*>, 4> slurm_wishes{
+inline constexpr std::array<std::pair<const char*, std::string JobSlurmWishes::*>, 9> slurm_wishes{
     {{"account", &JobSlurmWishes::account},
      {"qos", &JobSlurmWishes::qos},
      {"reservation", &JobSlurmWishes::reservation},
-     {"licenses", &JobSlurmWishes::licenses}}};
+     {"licenses", &JobSlurmWishes::licenses},
+     {"partition", &JobSlurmWishes::partition},
+     {"constraint", &JobSlurmWishes::constraint},
+     {"exclude", &JobSlurmWishes::exclude},
+     {"nodelist", &JobSlurmWishes::nodelist},
+     {"request", &JobSlurmWishes::request}}};
+
+/// The value of one name in `JobSlurmWishes::request`; empty if it is absent.
+inline std::string_view value_in_request(std::string_view request, std::string_view name) {
+  while (!request.empty()) {
+    const std::string_view word = request.substr(0, request.find(' '));
+    if (word.starts_with(name) && word.substr(name.size()).starts_with('=')) {
+      return word.substr(name.size() + 1);
+    }
+    request.remove_prefix(std::min(word.size() + 1, request.size()));
+  }
+  return {};
+}
 
 /// Several jobs that differ in their index only. `$NEXA_ARRAY_INDEX` tells each which it is.
 struct JobArray {
@@ -127,6 +170,10 @@ struct JobDescription {
   std::vector<std::pair<std::string, std::string>> environment;  ///< sorted by name
   std::vector<std::pair<std::string, std::string>> tags;         ///< sorted by name
   std::vector<std::string> software{};  ///< absolute directories of the node, mounted read-only
+  Isolation isolation = Isolation::sandbox;
+  JobNative native{};
+
+  [[nodiscard]] bool is_native() const { return isolation == Isolation::native; }
   friend bool operator==(const JobDescription&, const JobDescription&) = default;
 };
 

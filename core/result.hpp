@@ -70,6 +70,8 @@ class [[nodiscard]] Result {
   T* operator->() { return &value(); }
   const T* operator->() const { return &value(); }
 
+  [[nodiscard]] T value_or(T fallback) const { return has_value() ? value() : std::move(fallback); }
+
   [[nodiscard]] const Error& error() const& {
     NEXA_ASSERT(!has_value(), "error() needs a failed result");
     return std::get<1>(state_);

@@ -9,7 +9,7 @@ NEXA_STORED(Request, slots, per_slot, tiers, gpu_type, sharing, min_trust, host_
 NEXA_STORED(Job, id, user, submit, time_limit, request);
 NEXA_STORED(NodeSpec, tier, capacity, gpu_type, speed_permille, owner, site, price_per_core_hour,
             trust_bucket, host_class, rack);
-NEXA_STORED(VirtualMisbehaviour, fault, probability_ppm, group, delay);
+NEXA_STORED(VirtualMisbehaviour, fault, probability_ppm, group, delay, core);
 NEXA_STORED(VirtualNode, name, tier, owner, site, rack, host_class, capacity, gpu_type,
             speed_permille, price_per_core_hour, stake, capabilities, misbehaviour);
 

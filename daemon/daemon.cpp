@@ -13,6 +13,7 @@
 #include "core/build_info.hpp"
 #include "daemon/api/relay.hpp"
 #include "daemon/api/server.hpp"
+#include "daemon/backend/slurm_billing.hpp"
 #include "daemon/host.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/store/retention.hpp"
@@ -94,6 +95,7 @@ class Daemon {
     screener_ = std::make_unique<Screener>(*host_, *workers_);
     load_named_controls();
     retention_.emplace(*host_, *workers_);
+    billing_.emplace(*host_, poller);
     auto api = Api::create(poller, *host_, *workers_);
     if (!api) return api.error();
     api_ = std::move(*api);
@@ -115,6 +117,7 @@ class Daemon {
     workers_.reset();
     screener_.reset();
     retention_.reset();
+    billing_.reset();
     if (done) host_->snapshot_before_stop();
     host_.reset();
     return done;
@@ -191,11 +194,13 @@ class Daemon {
     screener_->advance();
     while (!api_->is_asked_to_stop()) {
       std::optional<core::Duration> timeout = host_->until_next_event();
-      if (const auto sweep = retention_->until_next_event()) {
-        timeout = std::min(*sweep, timeout.value_or(*sweep));
+      for (const auto next : {retention_->until_next_event(), screener_->until_next_event(),
+                              billing_->until_next_event()}) {
+        if (next) timeout = std::min(*next, timeout.value_or(*next));
       }
       if (auto waited = poller.wait(timeout); !waited) return waited;
       retention_->advance();
+      billing_->advance();
       if (auto done = settle(); !done) return done;
     }
     if (auto done = settle(); !done) return done;
@@ -211,6 +216,7 @@ class Daemon {
     if (auto done = host_->commit(); !done) return done;
     if (auto done = host_->commit_ledger_if_due(); !done) return done;
     screener_->advance();
+    if (auto done = host_->commit(); !done) return done;
     server_->flush();
     if (auto done = host_->snapshot_if_due(); !done) return done;
     server_->flush();
@@ -224,6 +230,7 @@ class Daemon {
   std::unique_ptr<Host> host_;
   std::unique_ptr<Screener> screener_;
   std::optional<RetentionSweeper> retention_;
+  std::optional<SlurmBilling> billing_;
   std::unique_ptr<io::Workers> workers_;
   std::unique_ptr<Api> api_;
   std::unique_ptr<Server> server_;

@@ -122,8 +122,10 @@ Result<void> Host::found(const io::ClusterText& setup) {
   io::Diagnostics diagnostics;
   const auto file = io::decode_cluster(setup, "cluster.yaml", tier::default_catalog(), diagnostics);
   if (!file) return file.error();
-  const Founded fact{
-      .setup = setup, .secret = *secret, .rules = file->validation.config().rule_set};
+  const Founded fact{.setup = setup,
+                     .secret = *secret,
+                     .rules = file->validation.config().rule_set,
+                     .isolation = file->slurm ? core::Isolation::native : core::Isolation::sandbox};
   if (auto done = store_->found(fact, clock_->now()); !done) return done;
   cluster_ = store_->cluster();
   return {};
@@ -154,6 +156,10 @@ Result<void> Host::make_node_keys() {
 Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
   const auto key = node_keys_.find(node);
   if (key != node_keys_.end()) return key->second;
+  const NodeRecord* const record = cluster_->find_node(node);
+  if (record != nullptr && !record->enrolled_key.empty() && !record->removed) {
+    return io::NoteKey::parse(record->enrolled_key);
+  }
   return core::make_error(core::ErrorCode::not_found, "unknown node '" + node + '\'');
 }
 

@@ -9,8 +9,10 @@
 #include "daemon/api/job_sources.hpp"
 #include "daemon/host.hpp"
 #include "daemon/state/job_plan.hpp"
+#include "daemon/verify/native_findings.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/job/job_source.hpp"
+#include "io/tree/output_tree.hpp"
 #include "validator/compare/comparator.hpp"
 #include "worker/result_statement.hpp"
 
@@ -86,13 +88,35 @@ std::vector<std::pair<std::string, std::string>> environment_of(const JobRecord&
 }
 
 protocol::TaskLimits limits_of(const core::JobDescription& job) {
-  return {.wall = job.time_limit,
-          .cores = job.resources.cores,
-          .gpus = job.resources.gpus,
-          .memory_bytes = job.resources.memory_kib << 10,
-          .disk_bytes = job.resources.disk_kib << 10,
-          .processes = job.resources.processes,
-          .files = job.resources.files};
+  protocol::TaskLimits limits{.wall = job.time_limit,
+                              .cores = job.resources.cores,
+                              .gpus = job.resources.gpus,
+                              .memory_bytes = job.resources.memory_kib << 10,
+                              .disk_bytes = job.resources.disk_kib << 10,
+                              .processes = job.resources.processes,
+                              .files = job.resources.files};
+  if (job.is_native()) {
+    limits.disk_bytes = io::TreeLimits{}.bytes;  // the file systems are the limit
+    limits.log_bytes = native_log_bytes;
+  }
+  return limits;
+}
+
+void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::ReplicaTask& task) {
+  const core::JobNative& native = job.description.native;
+  protocol::NativeTask& added = task.native.emplace();
+  added.view = {.stage = native.snapshot,
+                .replica = replica.replica.value,
+                .has_snapshot = !native.snapshot.empty(),
+                .directories = {native.directory}};
+  added.view.directories.insert(added.view.directories.end(), native.writable.begin(),
+                                native.writable.end());
+  if (!added.view.has_snapshot) {
+    added.view.stage = "job-" + core::to_hex(job.plan.contract_digest).substr(0, 12);
+    return;
+  }
+  added.compared = {job.description.outputs, job.description.resources.task_count() > 1};
+  task.outputs = {{.path = ".", .optional = true}};
 }
 
 }  // namespace
@@ -124,7 +148,7 @@ protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& r
   task.node_name = node.name;
   task.node_uri = uri(node_name(cluster, node.name));
   task.node_key_file = state_.node_key_file(node.name);
-  task.build_type = uri(cluster + "/job/v1");
+  task.build_type = uri(cluster + (job.description.is_native() ? "/native-job/v1" : "/job/v1"));
   task.command = job.description.command;
   task.script = job.description.script;
   if (job.description.container) task.container = job.description.container->image;
@@ -146,6 +170,7 @@ protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& r
   task.network = job.description.network;
   task.misbehaviour = node.misbehaviour;
   task.copy_from = source_of_copies(job, replica);
+  if (job.description.is_native()) make_native(job, replica, task);
   return task;
 }
 

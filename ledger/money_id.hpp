@@ -79,4 +79,32 @@ constexpr GroupId money_group(MoneyKind kind, core::NodeId node, std::uint32_t c
   return GroupId(money_id(kind, node, convictions).value);
 }
 
+/// What a transfer for a job of Slurm's accounting is.
+enum class BillKind : std::uint8_t {
+  charge = 1,
+  payment,  ///< to the owner of a node
+  refund,
+  advance,    ///< of what the account lacks; it becomes a debt
+  repayment,  ///< of a debt; belongs to no job
+};
+
+struct BillId {
+  BillKind kind = BillKind::charge;
+  std::uint32_t slurm_job = 0;
+  std::uint32_t seconds = 0;
+};
+
+///     4a | kind 8 | Slurm job 32 | seconds 32 | serial number 48 bits
+constexpr TransferId money_id(const BillId& bill, std::uint64_t serial) {
+  return TransferId((Amount{0x4a} << 120) | (Amount{static_cast<std::uint8_t>(bill.kind)} << 112) |
+                    (Amount{bill.slurm_job} << 80) | (Amount{bill.seconds} << 48) | serial);
+}
+
+constexpr std::optional<BillId> bill_of(TransferId id) {
+  if (id.value >> 120 != 0x4a) return std::nullopt;
+  return BillId{static_cast<BillKind>(static_cast<std::uint8_t>(id.value >> 112)),
+                static_cast<std::uint32_t>(id.value >> 80),
+                static_cast<std::uint32_t>(id.value >> 48)};
+}
+
 }  // namespace nexa::ledger

@@ -165,7 +165,8 @@ Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialServi
 }
 
 Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
-                                 io::CredentialService& credentials, const KeyOfNode& key_of) {
+                                 io::CredentialService& credentials, const KeyOfNode& key_of,
+                                 const KeyOffer& offer) {
   const std::string what = "the node's handshake";
   JsonFields fields(said.message, what, "");
   const std::string name = fields.text("node");
@@ -179,9 +180,14 @@ Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
   const auto user = user_of_credential(credentials, credential, payload);
   if (!user) return user.error();
   if (auto root = check_user(*user, 0); !root) return root.error();
+  const std::string text = signed_text(said.challenge, nodes, name);
+  if (const auto bytes = io::digest_of_hex(fields.has("key") ? fields.text("key") : "");
+      bytes && offer) {
+    const io::PublicKey presented{bytes->bytes};
+    if (io::verify(presented, core::bytes_of(text), *signature)) offer(name, presented);
+  }
   const auto key = key_of(name);
   if (!key) return key.error();
-  const std::string text = signed_text(said.challenge, nodes, name);
   if (!io::verify(*key, core::bytes_of(text), *signature)) {
     return make_error(
         ErrorCode::refused,
@@ -205,11 +211,12 @@ Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentia
       credentials.encode(text_of_node(address_of_nexad(stream, ::getpeername), *nexads));
   if (!credential) return credential.error();
   const std::string text = signed_text(*nexads, *own, node.name);
-  auto sent = send_message(
-      stream, {{"node", node.name},
-               {"challenge", *own},
-               {"credential", *credential},
-               {"signature", core::to_hex(node.key.sign(core::bytes_of(text)).bytes)}});
+  auto sent =
+      send_message(stream, {{"node", node.name},
+                            {"challenge", *own},
+                            {"credential", *credential},
+                            {"signature", core::to_hex(node.key.sign(core::bytes_of(text)).bytes)},
+                            {"key", core::to_hex(node.key.public_key().bytes)}});
   if (!sent) return sent;
   const auto user = hear_user_of_nexad(stream, credentials, std::string(nexad_greeting) + *own);
   if (!user) return user.error();

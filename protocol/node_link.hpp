@@ -19,7 +19,7 @@
 // all of them.
 //
 //   nexad  {"nexad":1,"challenge":"…"}
-//   node   {"node":"n1","challenge":"…","credential":"MUNGE:…","signature":"…"}
+//   node   {"node":"n1","challenge":"…","credential":"MUNGE:…","signature":"…","key":"…"}
 //   nexad  {"credential":"MUNGE:…"}
 //   node   {"task":"12.1.0"}, or {"hand_in":["12.1.0",…]}; any number of requests
 //
@@ -71,8 +71,11 @@ core::Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream,
 /// root. Errors: `refused`; those of `key_of`, of the credentials and of the stream. Nothing was
 /// said to the node after an error.
 using KeyOfNode = std::function<core::Result<io::PublicKey>(const std::string& node)>;
+/// Is offered the key that a node has presented and signed with, before `KeyOfNode` is asked.
+using KeyOffer = std::function<void(const std::string& node, const io::PublicKey& key)>;
 core::Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
-                                       io::CredentialService& credentials, const KeyOfNode& key_of);
+                                       io::CredentialService& credentials, const KeyOfNode& key_of,
+                                       const KeyOffer& offer = nullptr);
 
 /// Who a node is, and whom it believes to be nexad.
 struct NodeIdentity {

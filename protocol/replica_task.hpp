@@ -13,6 +13,8 @@
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "io/attest/statement.hpp"
+#include "io/native/changes.hpp"
+#include "io/native/view.hpp"
 #include "io/sandbox/software_directory.hpp"
 
 // What passes between nexad and the executor of one replica, as files of the replica's folder:
@@ -28,6 +30,10 @@
 //
 // Files appear whole under their names (written under another name and renamed). An executor that
 // no longer holds its lock and left neither commit nor failure was killed.
+
+namespace nexa::io {
+class JsonRecord;
+}
 
 namespace nexa::protocol {
 
@@ -59,6 +65,13 @@ struct TaskLimits {
   friend bool operator==(const TaskLimits&, const TaskLimits&) = default;
 };
 
+/// What a native replica needs besides.
+struct NativeTask {
+  io::native::View view;
+  io::native::ComparedChanges compared;  ///< only with a snapshot
+  friend bool operator==(const NativeTask&, const NativeTask&) = default;
+};
+
 /// One execution of a job on one virtual node.
 struct ReplicaTask {
   io::Invocation invocation;
@@ -81,6 +94,7 @@ struct ReplicaTask {
       copy_from;  ///< folder of another replica, for a node that copies or replays; or empty
   std::vector<io::SoftwareDirectory> software{};
   std::string unavailable{};  ///< why the replica cannot run, such as a missing input; or empty
+  std::optional<NativeTask> native{};
   friend bool operator==(const ReplicaTask&, const ReplicaTask&) = default;
 };
 
@@ -128,6 +142,9 @@ struct ReplicaFailure {
   io::Usage usage;
   friend bool operator==(const ReplicaFailure&, const ReplicaFailure&) = default;
 };
+
+/// The members of an output with all its rules.
+void output_fields(io::JsonRecord& json, core::JobOutput& output);
 
 /// JSON of each, one document with a schema, and back. Errors: `corrupt` with what is wrong.
 std::string to_json(const ReplicaTask& task);

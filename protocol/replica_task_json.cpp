@@ -52,6 +52,8 @@ void fields(JsonRecord& json, core::VirtualMisbehaviour& misbehaviour) {
     part.field("probability_ppm", misbehaviour.probability_ppm, 0, 1'000'000);
     part.field("group", misbehaviour.group);
     part.field("delay_us", misbehaviour.delay);
+    if (!part.has("core", misbehaviour.core.has_value())) return;
+    part.field("core", misbehaviour.core ? *misbehaviour.core : misbehaviour.core.emplace());
   });
 }
 
@@ -62,8 +64,23 @@ void variable_fields(JsonRecord& json, std::pair<std::string, std::string>& vari
   json.field("value", value);
 }
 
+void fields(JsonRecord& json, NativeTask& native) {
+  json.object("native", [&](JsonRecord& part) {
+    std::string view = to_text(native.view);
+    part.field("view", view);
+    const auto parsed = io::native::parse_view(view);
+    part.require(parsed.has_value(), "view", "a view");
+    if (part.is_reading() && parsed) native.view = *parsed;
+    part.list("outputs", native.compared.outputs, output_fields);
+    part.field("sorts_printed", native.compared.sorts_printed);
+  });
+}
+
 void fields(JsonRecord& json, ReplicaTask& task) {
-  schema_field(json, "nexa.replica-task/1");
+  // An older node must refuse a native task, and not run it in a sandbox.
+  const bool is_native = json.has("native", task.native.has_value());
+  schema_field(json, is_native ? "nexa.replica-task/2" : "nexa.replica-task/1");
+  if (is_native) fields(json, task.native ? *task.native : task.native.emplace());
   json.field("job", task.invocation.job);
   json.field("replica", task.invocation.replica);
   json.field("attempt", task.invocation.attempt);
@@ -148,6 +165,15 @@ Result<Record> parse_record(std::string_view text, const std::string& file) {
 }
 
 }  // namespace
+
+void output_fields(JsonRecord& json, core::JobOutput& output) {
+  json.field("path", output.path);
+  json.field("comparator", output.comparator);
+  json.field("optional", output.optional);
+  json.field("compare", output.compare);
+  json.field("unpack", output.unpack);
+  json.field("ignore_lines", output.ignore_lines);
+}
 
 std::string_view to_text(FailedHow how) {
   return how_names.at(static_cast<std::size_t>(how));

@@ -176,7 +176,7 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
     }
     const Disclosure disclosure{setup_.defences.commit_reveal, scratch_answers_};
     for (const core::NodeId node : run.nodes) {
-      Report report = population_.finish(assignment(run, node, now), disclosure);
+      Report report = report_of(run, node, disclosure, now);
       if (is_wrong(report.answer) && is_warned(run, node)) report.answer = {};
       resends = std::max(resends, report.resends);
       note_claim(run, report);

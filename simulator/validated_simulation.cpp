@@ -61,6 +61,10 @@ SimulationResult ValidatedSimulation::run() {
   add_nodes();
   foresee(core::Time{} + setup_.epoch, Happening::epoch_ends, 0);
   periodic_ = 1;
+  if (setup_.screening) {
+    foresee(core::Time{}, Happening::screenings_due, 0);
+    ++periodic_;
+  }
   if (books_ && books_->has_economy()) {
     foresee(core::Time{} + setup_.credits->economy->review_every, Happening::providers_reckon, 0);
     ++periodic_;
@@ -101,6 +105,12 @@ SimulationResult ValidatedSimulation::run() {
   result_.command_hash = coordinator_.command_hash();
   result_.events = coordinator_.engine_events();
   result_.validation = collector_.summarise();
+  if (setup_.screening) {
+    const double capacity =
+        core::to_seconds(now_.time_since_epoch()) * static_cast<double>(platform_.core_count());
+    screening_.share = capacity > 0 ? screening_.core_s / capacity : 0;
+    result_.validation->screening = screening_;
+  }
   result_.replicas_started = result_.validation->replicas;
   result_.trust = collector_.series();
   if (books_) {
@@ -244,6 +254,10 @@ void ValidatedSimulation::happen(core::Time now) {
         break;
       case Happening::verdict_disputed:
         dispute(core::JobId{pending.subject}, now);
+        break;
+      case Happening::screenings_due:
+        request_screenings(now);
+        foresee(now + setup_.screening->check_interval(), Happening::screenings_due, 0);
         break;
       case Happening::providers_reckon:
         let_providers_reckon(now);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,6 +54,7 @@ class ValidatedSimulation {
     epoch_ends,
     providers_reckon,
     verdict_disputed,
+    screenings_due,
   };
 
   struct Pending {
@@ -109,6 +111,7 @@ class ValidatedSimulation {
     bool decided = false;
     bool wrong = false;
     bool overlong = false;  ///< a replica was stopped at its time limit while it computed
+    std::uint32_t screened_cores = 0;  ///< of a periodic screening
   };
 
   /// Who a node number stands for.
@@ -199,6 +202,10 @@ class ValidatedSimulation {
   [[nodiscard]] core::Request request_of(core::JobId job) const;
   void submit_control(core::NodeId node, core::Time now);
   void end_control(const validator::Verdict& verdict, core::Time now);
+  void request_screenings(core::Time now);
+  /// A periodic screening repeats its kernels, and stops at the first wrong round.
+  [[nodiscard]] Report report_of(const Run& run, core::NodeId node, const Disclosure& disclosure,
+                                 core::Time now);
   [[nodiscard]] std::uint32_t variant_of(const Run& run) const;
   /// See `validator::ReplicaFailed::symptom`.
   [[nodiscard]] std::uint32_t symptom_of(const Run& run) const;
@@ -260,6 +267,10 @@ class ValidatedSimulation {
   std::vector<std::uint32_t> killed_;
   std::vector<Job> jobs_;
   std::vector<core::NodeId> controls_wanted_;
+  core::WorkloadJob screening_job_;
+  std::vector<core::Time> screening_due_;                    ///< by machine
+  std::map<core::NodeId, std::uint32_t> screenings_wanted_;  ///< and the cores that they take
+  ScreeningFigures screening_;
   std::vector<std::vector<Given>> spare_given_;  ///< of jobs that are over, for their memory
   std::vector<scheduler::NodeShare> scratch_shares_;
   std::vector<core::Interval> scratch_intervals_;

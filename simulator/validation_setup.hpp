@@ -9,6 +9,7 @@
 #include "core/defences.hpp"
 #include "core/request.hpp"
 #include "core/requester.hpp"
+#include "core/screening_policy.hpp"
 #include "core/sha256_port.hpp"
 #include "core/time.hpp"
 #include "simulator/availability.hpp"
@@ -41,6 +42,7 @@ struct ValidationSetup {
   std::vector<GroupAvailability> availability;   ///< nodes of no group never fail
   std::optional<CreditSetup> credits;            ///< none: nobody pays, and nobody is paid
   core::CoordinatorFaults faults;
+  std::optional<core::ScreeningPolicy> screening;  ///< none: only suspects are screened
 };
 
 /// The setup as it works without the defences that are switched off: where one is a matter of rules

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -60,6 +61,14 @@ struct AttributionFigures {
   double replicas_per_reproducible_job = 0;
 };
 
+/// What periodic screening found and cost.
+struct ScreeningFigures {
+  std::uint64_t jobs = 0;
+  std::uint64_t faults_found = 0;
+  double core_s = 0;
+  double share = 0;  ///< of the platform's core time
+};
+
 /// What redundancy achieved and cost. A result is *wrong* if it is none that an honest node could
 /// have given; only a simulation knows.
 struct ValidationFigures {
@@ -86,7 +95,8 @@ struct ValidationFigures {
   std::uint64_t undetected = 0;  ///< identities that gave a wrong answer and were never convicted
 
   AttributionFigures attribution;
-  std::vector<BehaviourFigures> behaviours;  ///< in the order of their first node
+  std::optional<ScreeningFigures> screening;  ///< none: the scenario has none
+  std::vector<BehaviourFigures> behaviours;   ///< in the order of their first node
 
   [[nodiscard]] double wrong_share() const {
     return jobs_accepted == 0

@@ -33,7 +33,9 @@
 #include "protocol/control_job.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/commit.hpp"
+#include "worker/core_sweep.hpp"
 #include "worker/executor.hpp"
+#include "worker/native_replica.hpp"
 #include "worker/replica_failure.hpp"
 #include "worker/replica_fault.hpp"
 #include "worker/replica_folder.hpp"
@@ -208,9 +210,10 @@ class Executor {
       if (!provided) return failure_of_image(provided.error());
       image = std::move(*provided);
     }
+    fault_ = fault_of(task_);
+    if (task_.native) return run_native();
     auto key = io::read_key_file(task_.node_key_file);
     if (!key) return failure_of_node(key.error());
-    fault_ = fault_of(task_);
     if (const auto seed = protocol::control_seed_of(task_.command)) {
       return run_control(*seed, key->signing_key());
     }
@@ -227,7 +230,13 @@ class Executor {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
       return failure_of_job(outcome, task_.limits);
     }
-    Ending ending = collect(ran->stage.work(), outcome, key->signing_key());
+    return collect_or_clear(ran->stage.work(), outcome, key->signing_key());
+  }
+
+ private:
+  Ending collect_or_clear(const std::string& work, const io::SandboxedRun& outcome,
+                          const io::SigningKey& key) {
+    Ending ending = collect(work, outcome, key);
     if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ending)) {
       failure->usage = outcome.usage;
       std::error_code ignored;
@@ -236,18 +245,43 @@ class Executor {
     return ending;
   }
 
- private:
+  Ending run_native() {
+    const std::string work = folder_.file("work");
+    auto ran = run_native_replica(task_, folder_, work, cancellation_.descriptor());
+    if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ran)) {
+      return cancellation_.within({}) ? failure_by_cancellation() : std::move(*failure);
+    }
+    const io::SandboxedRun& outcome = std::get<io::SandboxedRun>(ran);
+    if (outcome.end != io::JobEnd::exited || outcome.status != 0) {
+      const bool is_late = outcome.end == io::JobEnd::wall_limit;
+      if (!is_late && cancellation_.within(patience_after(outcome)))
+        return failure_by_cancellation();
+      return failure_of_native_job(outcome, task_);
+    }
+    const auto key = io::read_key_file(task_.node_key_file);
+    if (!key) return failure_of_node(key.error());
+    Ending ending = collect_or_clear(work, outcome, key->signing_key());
+    std::error_code ignored;
+    fs::remove_all(work, ignored);
+    return ending;
+  }
+
   /// The kernels are nexad's own code and read nothing but the seed, so they need no sandbox.
   Ending run_control(const core::Digest& seed, const io::SigningKey& key) {
     io::SandboxedRun outcome;
     outcome.started = time_now();
-    const std::string answer = io::run_control_kernels(seed);
+    const auto sweep = protocol::sweep_of(task_.command);
+    const auto answer =
+        sweep ? sweep_cores(*sweep, task_, [this] { return cancellation_.within({}); })
+              : io::run_control_kernels(seed);
+    if (!answer) return failure_by_cancellation();
+    if (sweep && fault_ == VirtualFault::flips) fault_ = VirtualFault::none;  // drawn in each round
     const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});
     outcome.usage.wall_us = outcome.usage.core_us = static_cast<std::uint64_t>(wall.count());
     const std::string work = folder_.file("work");
     std::error_code ignored;  // writing reports it
     fs::create_directory(work, ignored);
-    const auto written = write_record(work + '/' + protocol::control_output, answer);
+    const auto written = write_record(work + '/' + protocol::control_output, *answer);
     Ending ending = written ? collect(work, outcome, key) : failure_of_node(written.error());
     fs::remove_all(work, ignored);
     return ending;
@@ -259,6 +293,13 @@ class Executor {
     std::set<std::string> declared;
     const std::string outputs = folder_.file("outputs");
     for (const protocol::TaskOutput& output : task_.outputs) {
+      if (output.path == ".") {
+        std::error_code ignored;
+        for (const auto& entry : fs::directory_iterator(work, ignored)) {
+          declared.insert(entry.path().filename());
+        }
+        continue;
+      }
       const auto paths = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
                                                        : std::vector{output.path};
       if (!paths) return failure_of_outputs(paths.error(), outputs);

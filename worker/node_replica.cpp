@@ -59,6 +59,17 @@ void say(const core::Error& error) {
   if (!error.hint.empty()) std::fprintf(stderr, "     = help: %s\n", error.hint.c_str());
 }
 
+/// Of two replicas that try at once, one succeeds. Other failures show when the key is read.
+void create_missing_key(const std::string& path, const std::string& node) {
+  std::error_code ignored;
+  if (std::filesystem::exists(path, ignored)) return;
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+  const io::NoteSigner key("enrolled/node/" + node, io::NoteAlgorithm::ed25519,
+                           io::SigningKey::generate());
+  const auto written = io::write_key_file(path, key);
+  if (!written && written.error().code != ErrorCode::conflict) say(written.error());
+}
+
 /// What a node is, by its configuration.
 struct Node {
   std::string name;
@@ -76,6 +87,7 @@ struct Node {
       std::fputs(diagnostics.to_text().c_str(), stderr);
       return std::nullopt;
     }
+    if (link->enrol) create_missing_key(link->key, name);
     auto key = io::read_key_file(link->key);
     std::error_code ignored;  // what cannot be made is missed at once
     std::filesystem::create_directories(std::filesystem::path(link->spool).parent_path(), ignored);

@@ -109,6 +109,28 @@ protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
   return failure;
 }
 
+protocol::ReplicaFailure failure_of_native_job(const io::SandboxedRun& outcome,
+                                               const protocol::ReplicaTask& task) {
+  protocol::ReplicaFailure failure = failure_of_job(outcome, task.limits);
+  const bool has_snapshot = task.native->view.has_snapshot;
+  // Without the advice on the limits of a sandbox.
+  if (outcome.end == io::JobEnd::exited) {
+    failure.message = fmt::format("the job exited with status {}", outcome.status);
+  } else if (outcome.end == io::JobEnd::signalled) {
+    failure.message = "the job was killed by " + signal_text(outcome.status);
+  } else if (outcome.end == io::JobEnd::wall_limit && has_snapshot) {
+    failure.message = "the job reached its time limit";
+  } else {
+    return failure;
+  }
+  failure.message = with_last_words(std::move(failure.message), outcome);
+  failure.hint = "see the job's stdout and stderr for its full output";
+  if (!has_snapshot && outcome.error_tail.find("Read-only file system") != std::string::npos) {
+    failure.message += "; a native replica can write only to its working directory and /tmp";
+  }
+  return failure;
+}
+
 protocol::ReplicaFailure failure_of_node(const core::Error& error) {
   const bool may_pass = error.code == core::ErrorCode::io;
   return {.how = may_pass ? protocol::FailedHow::machine : protocol::FailedHow::sandbox,

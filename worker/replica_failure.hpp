@@ -10,6 +10,8 @@ namespace nexa::worker {
 /// that ended otherwise than with exit status 0.
 protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
                                         const protocol::TaskLimits& limits);
+protocol::ReplicaFailure failure_of_native_job(const io::SandboxedRun& outcome,
+                                               const protocol::ReplicaTask& task);
 /// Of what could not be set up or written on the node.
 protocol::ReplicaFailure failure_of_node(const core::Error& error);
 /// Of what was said of the job's container image.

@@ -1,6 +1,7 @@
 #include "worker/replica_fault.hpp"
 
 #include <fcntl.h>
+#include <sched.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -10,6 +11,7 @@
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
+#include <utility>
 
 #include "io/crypto/sha256.hpp"
 #include "io/os/posix_file.hpp"
@@ -100,12 +102,21 @@ Result<void> change_bytes(const std::string& path, std::uint64_t size, VirtualFa
 
 VirtualFault fault_of(const protocol::ReplicaTask& task) {
   const core::VirtualMisbehaviour& how = task.misbehaviour;
+  if (how.core && std::cmp_not_equal(::sched_getcpu(), *how.core)) return VirtualFault::none;
   const core::Digest draw = how.fault == VirtualFault::colludes
                                 ? drawn({"draw", task.invocation.job, std::to_string(how.group)})
                                 : drawn({"draw", task.invocation.job,
                                          std::to_string(task.invocation.replica), task.node_name});
   constexpr std::uint64_t million = 1'000'000;
   return number_of(draw) % million < how.probability_ppm ? how.fault : VirtualFault::none;
+}
+
+bool flips_in_round(const protocol::ReplicaTask& task, std::uint64_t round) {
+  const core::VirtualMisbehaviour& how = task.misbehaviour;
+  if (how.fault != VirtualFault::flips) return false;
+  if (how.core && std::cmp_not_equal(::sched_getcpu(), *how.core)) return false;
+  const core::Digest draw = drawn({"round", task.invocation.job, std::to_string(round)});
+  return number_of(draw) % 1'000'000 < how.probability_ppm;
 }
 
 Result<void> falsify(const protocol::ReplicaTask& task, VirtualFault fault,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,9 @@ namespace nexa::worker {
 /// probability says so. The draw depends on job, replica and node; for those who collude on job and
 /// group, since they do it together.
 core::VirtualFault fault_of(const protocol::ReplicaTask& task);
+
+/// Whether a node that flips bits does so in this round of a sweep, on the calling thread's core.
+bool flips_in_round(const protocol::ReplicaTask& task, std::uint64_t round);
 
 /// Changes a result as a node that lies, flips or colludes does: up to eight bytes in the middle of
 /// the first file below `folder` (by name, of those that are not empty) that one of `paths` is or

@@ -71,6 +71,7 @@ std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::N
   const auto cluster = cluster_of(machine);
   if (!cluster || !cluster->slurm) return std::nullopt;
   const auto known = cluster->slurm->keys.find(machine.places.node);
+  if (known == cluster->slurm->keys.end() && cluster->slurm->enrol) return std::nullopt;
   if (known != cluster->slurm->keys.end() && known->second.to_text() == key.to_text()) {
     return std::nullopt;
   }
@@ -83,6 +84,7 @@ std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::N
 Finding look_at_key(const Machine& machine, const io::NodeLinkFile& link) {
   struct stat about {};
   if (::lstat(link.key.c_str(), &about) != 0) {
+    if (link.enrol) return {Health::ok, link.key + ", to be created by the first replica", ""};
     return {Health::problem, io::system_error("find the key", link.key, errno).message,
             how_to_join};
   }
@@ -129,7 +131,7 @@ Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
   struct stat about {};
   if (::stat(link.spool.c_str(), &about) != 0) {
     const std::string above = fs::path(link.spool).parent_path().string();
-    if (errno == ENOENT && ::access(above.c_str(), F_OK) == 0) {
+    if (errno == ENOENT && (link.enrol || ::access(above.c_str(), F_OK) == 0)) {
       return {Health::ok, link.spool + ", to be created by the first replica", ""};
     }
     return {Health::problem, io::system_error("find the directory", link.spool, errno).message,

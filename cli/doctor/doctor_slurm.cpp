@@ -149,9 +149,21 @@ Finding unnamed(const SlurmConf& conf, const std::string& key, const std::string
                       place_to_write(conf.file))};
 }
 
+/// The plugins of slurmctld are optional, and those that place replicas come as a pair.
+bool uses_placement_plugins(const SlurmConf& conf) {
+  return conf.value("jobsubmitplugins").find("nexapod") != std::string::npos ||
+         conf.value("schedulertype") == "sched/nexapod" ||
+         !conf.find_plugin("job_submit_nexapod.so").empty();
+}
+
+Finding without_placement_plugins() {
+  return {Health::skipped, "optional; without it nexad keeps replicas apart by exclusions", ""};
+}
+
 /// On all other machines Slurm's own one does.
 Finding look_at_select(const Machine& machine) {
   const SlurmConf& conf = *machine.slurm;
+  if (!uses_placement_plugins(conf)) return without_placement_plugins();
   const std::string wanted = "select/cons_tres";
   const std::string value = conf.value("selecttype");
   if (value != wanted) return unnamed(conf, "SelectType", value, wanted);
@@ -181,6 +193,7 @@ Finding look_at_scheduler(const Machine& machine) {
 
 Finding look_at_job_submit(const Machine& machine) {
   const SlurmConf& conf = *machine.slurm;
+  if (!uses_placement_plugins(conf)) return without_placement_plugins();
   const std::string value = conf.value("jobsubmitplugins");
   const std::vector<std::string> names = items_of(value, ',');
   const bool is_named = std::any_of(names.begin(), names.end(), [](const std::string& name) {

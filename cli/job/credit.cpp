@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
@@ -26,17 +28,28 @@ struct CreditArguments {
 };
 
 std::string balance_text(const Answered& answer) {
-  return io::labelled_line("account", cell(answer, "account")) +
-         io::labelled_line("balance", cell(answer, "balance")) +
-         io::labelled_line("held", cell(answer, "held")) +
-         io::labelled_line("available", cell(answer, "available"));
+  std::string text;
+  for (const char* const name : {"account", "balance", "held", "available"}) {
+    text += io::labelled_line(name, cell(answer, name));
+  }
+  for (const char* const name : {"debt", "restriction"}) {
+    if (answer.contains(name)) text += io::labelled_line(name, cell(answer, name));
+  }
+  return text;
 }
 
 std::string statement_text(const Answered& answer, const GlobalOptions& options) {
-  Table table({"TIME", "WHAT", "JOB", "AMOUNT", "BALANCE"});
-  for (const Answered& line : rows_in(answer, "lines")) {
-    table.add({time_cell(line, "time_us"), cell(line, "what"), cell(line, "job"),
-               cell(line, "amount"), cell(line, "balance")});
+  const Answered lines = rows_in(answer, "lines");
+  const bool has_slurm_jobs = std::any_of(
+      lines.begin(), lines.end(), [](const Answered& line) { return line.contains("slurm_job"); });
+  std::vector<std::string> header{"TIME", "WHAT", "JOB", "AMOUNT", "BALANCE"};
+  if (has_slurm_jobs) header.insert(header.end(), {"SLURM_JOB", "SECONDS"});
+  Table table(std::move(header));
+  for (const Answered& line : lines) {
+    std::vector<std::string> row{time_cell(line, "time_us"), cell(line, "what"), cell(line, "job"),
+                                 cell(line, "amount"), cell(line, "balance")};
+    if (has_slurm_jobs) row.insert(row.end(), {cell(line, "slurm_job"), cell(line, "seconds")});
+    table.add(std::move(row));
   }
   if (options.parsable) return table.text(options);
   std::string text = io::labelled_line("account", cell(answer, "account")) +
@@ -138,7 +151,9 @@ void add_grant_and_transfer(CLI::App& credit, CommandContext& context) {
                                 "Examples:\n"
                                 "  nexa credit grant alice 100\n"
                                 "  nexa credit grant alice 0.5 --json");
-  grant->add_option("user", given->account, "Recipient")->required()->type_name("USER");
+  grant->add_option("user", given->account, "Recipient: a user, or org:NAME for a Slurm account")
+      ->required()
+      ->type_name("USER");
   grant->add_option("amount", given->amount, "Amount of credits")->required()->type_name("CREDITS");
   add_daemon_options(*grant, given->daemon);
   grant->callback([given, &context] {

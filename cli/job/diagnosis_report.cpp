@@ -9,6 +9,7 @@
 
 #include "io/compare/diagnosis/line_fields.hpp"
 #include "io/job/rules.hpp"
+#include "io/native/stage.hpp"
 #include "io/text/words.hpp"
 
 namespace nexa::cli {
@@ -97,6 +98,8 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   std::vector<std::string> excluded;
   std::size_t compared = 0;
   for (const Answered& output : rows_in(suggestion, "outputs")) {
+    const std::string path = text_in(output, "path");
+    if (path == "." || path.starts_with(io::native::stages_name)) continue;  // of a native job
     for (const std::string& pattern : texts_in(output, "ignore_lines")) {
       if (std::count(patterns.begin(), patterns.end(), pattern) == 0) patterns.push_back(pattern);
     }
@@ -129,6 +132,37 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   add("unpack", unpacked, ",");
   add("no-compare", excluded, ",");
   return is_possible ? options : std::vector<std::string>();
+}
+
+/// What a native job's result covers, and how the standard outputs of its replicas differ.
+std::string native_text(const Answered& native) {
+  if (!native.is_object()) return "";
+  std::vector<std::string> files = texts_in(native, "files");
+  const auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
+  std::string text = files.empty() ? io::labelled_line("verified", "only the exit status")
+                                   : names_line("verified", files, count);
+  const Answered& printed = member(native, "stdout");
+  if (!printed.is_object()) return text;
+  const char* const part = flag_in(printed, "truncated") ? " in its first 16 MiB" : "";
+  const auto differing =
+      static_cast<std::uint64_t>(number_in(printed, "differing_lines").value_or(0));
+  if (differing == 0) {
+    return text +
+           continued_line(fmt::format(
+               "standard output agrees{}{}", part,
+               flag_in(printed, "order_differs") ? ", apart from the order of its lines" : ""));
+  }
+  text += io::labelled_line("not verified", fmt::format("standard output differs in {}{}",
+                                                        io::counted(differing, "line"), part));
+  const Answered& replicas = member(printed, "replicas");
+  for (const Answered& line : rows_in(printed, "lines")) {
+    const std::vector<std::string> texts = texts_in(line, "texts");
+    for (std::size_t i = 0; i < std::min(texts.size(), replicas.size()); ++i) {
+      text += continued_line(
+          fmt::format("line {}, replica {}: {}", cell(line, "line"), replicas[i].dump(), texts[i]));
+    }
+  }
+  return text;
 }
 
 /// What is to be pasted starts in the first column.
@@ -211,9 +245,10 @@ std::string unverified_text(const Answered& verdict) {
   std::string text;
   for (const Answered& part : rows_in(verdict, "unverified")) {
     text += io::labelled_line(text.empty() ? "not verified" : "",
-                              cell(part, "path") + ": " + cell(part, "part"));
+                              (cell(part, "path") == "." ? "other files" : cell(part, "path")) +
+                                  ": " + cell(part, "part"));
   }
-  return text;
+  return native_text(member(verdict, "native")) + text;
 }
 
 std::string warnings_text(const Answered& verdict) {

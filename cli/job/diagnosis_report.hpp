@@ -25,7 +25,8 @@ std::string diagnosis_line(const Answered& verdict);
 /// For a job without a verdict: the command that fetches the outputs of a replica.
 std::string replica_outputs_text(const Answered& verdict);
 
-/// The parts of an accepted result that were not compared, a line each.
+/// The parts of an accepted result that were not compared, a line each; for a native job of sbatch,
+/// also those that were.
 std::string unverified_text(const Answered& verdict);
 
 /// The warnings about an accepted result, each with its hint.

@@ -1,7 +1,9 @@
 #include "cli/job/job_submission.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include "cli/common/ask.hpp"
@@ -78,6 +80,10 @@ bool JobSubmission::load() {
     return false;
   }
   file_ = *std::move(file);
+  std::error_code ignored;
+  std::string& directory = file_->job.native.directory;
+  if (file_->job.is_native() && directory.empty())
+    directory = std::filesystem::current_path(ignored);
   return true;
 }
 

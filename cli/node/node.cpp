@@ -8,6 +8,7 @@
 
 #include "cli/common/errors.hpp"
 #include "cli/node/node_cluster.hpp"
+#include "cli/node/node_fault_report.hpp"
 #include "cli/node/node_join.hpp"
 #include "cli/node/node_report.hpp"
 #include "cli/node/node_screen.hpp"
@@ -114,6 +115,7 @@ void add_node_commands(CLI::App& root, CommandContext& context) {
   add_node_join_command(*node, context);
   add_cluster_node_commands(*node, context);
   add_node_screening_commands(*node, context);
+  add_node_report_command(*node, context);
   add_node_show_command(*node, context);
 }
 

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -43,6 +44,10 @@ std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
   std::vector<std::string> header{"NODE",  "TIER",    "OWNER", "SITE",       "CORES", "MEMORY",
                                   "STATE", "RUNNING", "TRUST", "REPUTATION", "PRICE", "STAKE"};
   if (in_columns) header.insert(header.end(), {"STATUS", "EVIDENCE"});
+  const bool has_slurm = std::any_of(nodes.begin(), nodes.end(), [](const Answered& node) {
+    return node.contains("slurm_state");
+  });
+  if (has_slurm) header.emplace_back("SLURM");
   Table table(std::move(header));
   std::string findings;
   for (const Answered& node : nodes) {
@@ -54,9 +59,10 @@ std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
     if (in_columns) {
       row.insert(row.end(), {cell(assessment, "status"), cell(assessment, "evidence")});
     } else if (!text_in(assessment, "evidence").empty()) {
-      findings += fmt::format("{}: {}: {}\n", cell(node, "name"), cell(assessment, "status"),
+      findings += fmt::format("{} is {}: {}\n", cell(node, "name"), cell(assessment, "status"),
                               cell(assessment, "evidence"));
     }
+    if (has_slurm) row.push_back(cell(node, "slurm_state"));
     table.add(std::move(row));
   }
   return table.text(options) + (findings.empty() || options.no_header ? "" : '\n' + findings);

@@ -46,6 +46,8 @@ void follow_screening(Answered& row, const Answered& node) {
     row["detail"] = text_in(controls, "problem");
   } else if (has_grown("passed")) {
     row["result"] = "passed";
+  } else if (text_in(member(node, "fence"), "stage") == "testing" && state != "down") {
+    return;
   } else if (state != "up" && (state != "draining" || flag_in(node, "drained"))) {
     row["result"] = "inconclusive";
     row["detail"] = "the node is now " + state;
@@ -135,8 +137,8 @@ void add_screen(CLI::App& node, CommandContext& context) {
   CLI::App* screen = add_command(
       node, "screen", "Test nodes with control jobs now",
       "For administrators. A control job has a known answer; a node that gets it wrong is\n"
-      "quarantined. With --wait the exit code is 1 unless every node passes; --all leaves\n"
-      "out drained and removed nodes.\n\n"
+      "quarantined, and drained in Slurm. Name such a node to retest it. With --wait the exit\n"
+      "code is 1 unless every node passes; --all skips nodes that are out of service.\n\n"
       "Examples:\n"
       "  nexa node screen n03 n04\n"
       "  nexa node screen --all --wait");

@@ -68,16 +68,21 @@ std::string slurm_gpu_type(const std::string& model) {
   if (open != std::string::npos && close != std::string::npos && open < close) {
     name = name.substr(open + 1, close - open - 1);
   }
-  std::string type;
-  for (const char c : name) {
+  if (name.find(':') != std::string::npos) return {};  // only a PCI ID is known
+  std::string before;
+  std::string word;
+  for (const char c : name + ' ') {
     if (is_alphanumeric(c)) {
-      type += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    } else if (!type.empty() && type.back() != '_') {
-      type += '_';
+      word += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+    } else if (word.find_first_of("0123456789") != std::string::npos) {
+      const bool is_number = word.find_first_not_of("0123456789") == std::string::npos;
+      return is_number && !before.empty() ? before + '_' + word : word;
+    } else {
+      before = c == ' ' ? word : "";
+      word.clear();
     }
   }
-  if (!type.empty() && type.back() == '_') type.pop_back();
-  return type;
+  return {};
 }
 
 core::Result<SlurmNode> slurm_node(const tier::Profile& profile, const tier::Catalog& catalog,

@@ -18,7 +18,7 @@ struct SlurmNode {
   std::uint32_t cores_per_socket = 1;
   std::uint32_t threads_per_core = 1;
   std::uint64_t memory_mib = 0;
-  std::string gres;          ///< `gpu:a100_sxm4_40gb:4`; empty without GPUs
+  std::string gres;          ///< `gpu:a100:4`; empty without GPUs
   std::uint32_t weight = 1;  ///< Slurm fills nodes of less weight first
   std::string feature;       ///< `nexa_tier_hpc`
   std::uint32_t threads_left_out = 0;
@@ -39,7 +39,9 @@ std::uint32_t slurm_weight(core::TierId tier);
 /// The line of slurm.conf, in the order in which `slurmd -C` prints its parts.
 std::string slurm_line(const SlurmNode& node);
 
-/// A GPU type for Slurm from a model's name: `GA100 [A100 SXM4 40GB]` gives `a100_sxm4_40gb`.
+/// A GPU type for Slurm from a model's name: `GA100 [A100 SXM4 40GB]` gives `a100`, and
+/// `GeForce RTX 3090` gives `rtx_3090`. AutoDetect ignores a GPU whose type is not a substring of
+/// the driver's name for it, so this keeps only the model number. Empty if there is none.
 std::string slurm_gpu_type(const std::string& model);
 
 }  // namespace nexa::cli

@@ -3,8 +3,14 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <optional>
 #include <string>
+#include <string_view>
+#include <system_error>
 #include <utility>
 
 #include "cli/common/ask.hpp"
@@ -13,11 +19,34 @@
 #include "cli/slurm/slurm_request.hpp"
 #include "cli/slurm/slurm_result.hpp"
 #include "cli/slurm/slurm_submission.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using core::Result;
+
+constexpr std::string_view waiting_note = "runs the script on several nodes";
+
+/// If Slurm appends to the job's log, that ends with the note of the first run and Slurm's own
+/// message that the job was cancelled for its requeue.
+void erase_requeue_notes() {
+  constexpr std::streamoff tail_bytes = 1024;
+  std::error_code ignored;
+  if (!std::filesystem::is_regular_file("/proc/self/fd/2", ignored)) return;
+  std::ifstream log("/proc/self/fd/2", std::ios::ate);
+  log.seekg(std::max<std::streamoff>(log.tellg() - tail_bytes, 0));
+  std::optional<std::streamoff> start;
+  std::streamoff at = log.tellg();
+  for (std::string line; std::getline(log, line); at += std::ssize(line) + 1) {
+    const bool is_own =
+        line.starts_with("nexapod: job ") && line.find(waiting_note) != std::string::npos;
+    if (is_own) start = at;
+    if (!is_own && line.find("DUE TO JOB REQUEUE") == std::string::npos) start.reset();
+  }
+  if (start)
+    std::filesystem::resize_file("/proc/self/fd/2", static_cast<std::uintmax_t>(*start), ignored);
+}
 
 /// Runs twice in the life of a job of Slurm: first it asks nexad for the job, and has Slurm begin
 /// its own again much later, so that this takes no cores from the replicas. When nexad has decided,
@@ -51,8 +80,9 @@ class SlurmJobCommand {
     if (!link) return std::move(link).error();
     const auto verified = find_or_submit(link->client, job_, options_);
     if (!verified) return verified.error();
-    if (verified->is_decided) return bring_result(link->client, verified->number, job_);
-    return wait_for(verified->number);
+    if (!verified->is_decided) return wait_for(verified->number);
+    erase_requeue_notes();
+    return bring_result(link->client, verified->number, job_);
   }
 
   /// Slurm ends this process as soon as the job is in the queue again, but gives it some seconds. A
@@ -60,15 +90,24 @@ class SlurmJobCommand {
   /// all else fails, the job looks by itself after a day.
   Result<int> wait_for(std::uint32_t number) {
     fmt::print(stderr,
-               "nexapod: job {} runs the script on several nodes, and this Slurm job waits for its "
-               "result; 'nexa explain {}' shows its progress\n",
-               number, number);
+               "nexapod: job {0} {1}, and this Slurm job waits for its result; 'nexa explain {0}' "
+               "shows its progress\n",
+               number, waiting_note);
     const auto deferred = ask_slurm({"sh", "-c",
                                      "trap '' TERM; scontrol requeue \"$0\" && "
-                                     "exec scontrol update jobid=\"$0\" starttime=now+24hours",
-                                     job_.name()});
+                                     "scontrol update jobid=\"$0\" starttime=now+24hours && "
+                                     "{ scontrol update jobid=\"$0\" timelimit=\"$1\" || :; }",
+                                     job_.name(), minutes_to_deliver()});
     if (!deferred) return deferred.error();
     return exit_done;
+  }
+
+  /// A short limit lets backfill start the second run early. Slurm refuses to raise a limit.
+  [[nodiscard]] std::string minutes_to_deliver() const {
+    constexpr std::int64_t most_minutes = 60;
+    const std::string request = job_.wish("REQUEST");
+    const auto own = io::parse_integer(core::value_in_request(request, "time_limit"));
+    return std::to_string(std::min(own.value_or(most_minutes), most_minutes));
   }
 
   /// Slurm starts the job again after some minutes, and nothing is lost meanwhile.

@@ -12,7 +12,10 @@
 #include <utility>
 
 #include "daemon/state/job_plan.hpp"
+#include "io/native/stage.hpp"
+#include "io/native/view.hpp"
 #include "io/text/values.hpp"
+#include "io/tree/output_tree.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -86,52 +89,61 @@ std::string job_name(const SlurmJob& job) {
   return name.empty() ? "sbatch" : name;
 }
 
-/// Below the folder of the user a file keeps its place; others come by their last name.
-std::string name_of_input(const std::string& path) {
-  namespace fs = std::filesystem;
-  fs::path place = fs::path(path).lexically_normal();
-  if (!place.has_filename()) place = place.parent_path();
-  if (place.is_absolute() || *place.begin() == "..") place = place.filename();
-  return place == "." ? "files" : "files/" + place.string();
-}
-
 Json inputs_of_job(const SlurmJob& job) {
   Json inputs = Json::array();
   if (!job.script.empty()) {
     inputs.push_back({{"from", job.script}, {"name", "script"}, {"executable", true}});
   }
   for (const std::string& path : split_list(job.wish("INPUT"))) {
-    inputs.push_back({{"from", path}, {"name", name_of_input(path)}});
+    const std::string name = name_of_input(path);
+    // A native replica reads them where they are, but nexad needs the file of a comparator.
+    if (job.is_native && job.wish("COMPARATOR").find(name) == std::string::npos) continue;
+    inputs.push_back({{"from", path}, {"name", name}});
   }
   return inputs;
 }
 
+Json compared_output(const SlurmJob& job, const std::string& path) {
+  Json output{{"path", path}};
+  if (const auto comparator = job.wish("COMPARATOR"); !comparator.empty()) {
+    output["comparator"] = comparator;
+  }
+  if (const auto pattern = job.wish("IGNORE_LINES"); !pattern.empty()) {
+    output["ignore_lines"] = Json::array({pattern});
+  }
+  return output;
+}
+
 Json outputs_of_job(const SlurmJob& job) {
-  std::vector<std::string> paths = split_list(job.wish("OUTPUT"));
-  if (paths.empty()) paths.emplace_back(printed_output);
-  const std::vector<std::string> unpacked = split_list(job.wish("UNPACK"));
-  const std::vector<std::string> excluded = split_list(job.wish("NO_COMPARE"));
+  std::vector<std::string> paths = job.wishes("OUTPUT");
+  Json outputs = Json::array();
+  if (job.is_native) {
+    outputs.push_back(paths.empty() ? compared_output(job, ".")
+                                    : Json{{"path", "."}, {"compare", false}});
+    outputs.push_back({{"path", io::native::stages_name}, {"optional", true}});
+  } else if (paths.empty()) {
+    paths.emplace_back(printed_output);
+  }
+  const std::vector<std::string> unpacked = job.wishes("UNPACK");
+  const std::vector<std::string> excluded = job.wishes("NO_COMPARE");
+  const std::vector<std::string> ignored = job.wishes("IGNORE");
   const auto is_in = [](const std::vector<std::string>& list, const std::string& path) {
     return std::find(list.begin(), list.end(), path) != list.end();
   };
-  for (const std::vector<std::string>* list : {&unpacked, &excluded}) {
+  for (const std::vector<std::string>* list : {&unpacked, &excluded, &ignored}) {
     for (const std::string& path : *list) {
       if (!is_in(paths, path)) paths.push_back(path);
     }
   }
-  Json outputs = Json::array();
   for (const std::string& path : paths) {
-    Json& output = outputs.emplace_back(Json{{"path", path}});
-    if (is_in(excluded, path)) {
-      output["compare"] = false;
-      continue;
-    }
-    if (const auto comparator = job.wish("COMPARATOR"); !comparator.empty()) {
-      output["comparator"] = comparator;
-    }
-    if (is_in(unpacked, path)) output["unpack"] = true;
-    if (const auto pattern = job.wish("IGNORE_LINES"); !pattern.empty()) {
-      output["ignore_lines"] = Json::array({pattern});
+    const bool is_compared = !is_in(excluded, path) && !is_in(ignored, path);
+    Json& output = outputs.emplace_back(is_compared ? compared_output(job, path)
+                                                    : Json{{"path", path}, {"compare", false}});
+    if (is_compared && is_in(unpacked, path)) output["unpack"] = true;
+    // What a native job prints is no file.
+    if (is_in(ignored, path) ||
+        (job.is_native && path == printed_output && !is_in(job.wishes("OUTPUT"), path))) {
+      output["optional"] = true;
     }
   }
   return outputs;
@@ -146,12 +158,39 @@ Amount without_overhead(Amount whole, Amount overhead) {
   return whole <= uncut ? whole : std::max(whole - overhead, uncut);
 }
 
+/// Slurm gets the job's own request, so these amounts only set the price and the eligible nodes.
+Json resources_of_native_job(const SlurmJob& job) {
+  const std::string request = job.wish("REQUEST");
+  const auto requested = [&](const char* name) {
+    return number_of_text(std::string(core::value_in_request(request, name)));
+  };
+  const std::uint64_t nodes =
+      std::max<std::uint64_t>(number_of_text(job.variable("SLURM_JOB_NUM_NODES")), 1);
+  const std::uint64_t tasks = std::max(requested("tasks"), nodes);
+  Json resources{{"cores", std::max<std::uint64_t>(requested("cpus") / tasks, 1)},
+                 {"memory", "1 MiB"},
+                 {"files", io::TreeLimits{}.entries},
+                 {"tasks", tasks}};
+  // Without --nodes, Slurm may spread the tasks of each replica differently.
+  const bool has_any_nodes =
+      !job.wish("SBATCH_COMPLETE").empty() && job.wish("SBATCH_NODES").empty();
+  if (!has_any_nodes || requested("tasks") <= 1) resources["nodes"] = nodes;
+  // An exclusive job gets all GPUs of whichever node it is on.
+  if (request.find("gpu") != std::string::npos &&
+      core::value_in_request(request, "shared") != "0") {
+    resources["gpus"] = number_of_text(job.variable("SLURM_GPUS_ON_NODE")) * nodes / tasks;
+  }
+  return resources;
+}
+
 Json resources_of_job(const SlurmJob& job) {
+  if (job.is_native && !job.step) return resources_of_native_job(job);
   const std::uint64_t cores =
       std::max<std::uint64_t>(number_of_text(job.variable("SLURM_CPUS_ON_NODE")), 1);
   std::uint64_t memory_mib = number_of_text(job.variable("SLURM_MEM_PER_NODE"));
   if (memory_mib == 0) memory_mib = cores * number_of_text(job.variable("SLURM_MEM_PER_CPU"));
-  memory_mib = without_overhead(memory_mib, core::JobResources{}.disk_kib >> 10U);
+  if (!job.is_native)
+    memory_mib = without_overhead(memory_mib, core::JobResources{}.disk_kib >> 10U);
   Json resources{{"cores", cores}};
   if (memory_mib != 0) resources["memory"] = std::to_string(memory_mib) + " MiB";
   const std::uint64_t gpus = number_of_text(job.variable("SLURM_GPUS_ON_NODE"));
@@ -165,7 +204,7 @@ std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
   constexpr std::chrono::days unlimited{365};
   const auto limit = io::parse_duration(job.time_limit);
   if (!limit || *limit == unlimited) return std::nullopt;
-  return without_overhead(*limit, daemon::hand_over_time);
+  return job.is_native ? *limit : without_overhead(*limit, daemon::hand_over_time);
 }
 
 /// Who asks for N replicas gets N, whatever the cluster does else; most of them have to agree.
@@ -185,14 +224,19 @@ Json redundancy_of_job(const SlurmJob& job) {
 /// Replicas count for the account of the job that asks for them, and so on.
 Json slurm_of_job(const SlurmJob& job) {
   Json wishes = Json::object();
-  constexpr std::array<std::pair<const char*, const char*>, 3> known{
+  constexpr std::array<std::pair<const char*, const char*>, 5> known{
       {{"account", "SLURM_JOB_ACCOUNT"},
        {"qos", "SLURM_JOB_QOS"},
-       {"reservation", "SLURM_JOB_RESERVATION"}}};
+       {"reservation", "SLURM_JOB_RESERVATION"},
+       {"partition", "SLURM_JOB_PARTITION"},
+       {"request", "SLURM_SPANK_NEXA_REQUEST"}}};
   for (const auto& [name, variable] : known) {
     if (std::string value = job.variable(variable); !value.empty()) wishes[name] = std::move(value);
   }
   if (!job.licenses.empty()) wishes["licenses"] = job.licenses;
+  if (!job.constraint.empty()) wishes["constraint"] = job.constraint;
+  if (!job.exclude.empty()) wishes["exclude"] = job.exclude;
+  if (job.is_native && !job.step && !job.nodelist.empty()) wishes["nodelist"] = job.nodelist;
   return wishes;
 }
 
@@ -208,7 +252,35 @@ Json environment_of_job(const SlurmJob& job) {
   return environment;
 }
 
+Json command_of_job(const SlurmJob& job) {
+  Json command = Json::array();
+  if (!job.is_native) {
+    std::string shell(enter_folder);
+    if (!job.step) shell += provide_srun;
+    shell += job.script.empty() ? R"("$@")" : R"("$NEXA_INPUT/script" "$@")";
+    if (job.wish("OUTPUT").empty()) shell += keep_printed;
+    command = {"/bin/sh", "-c", shell, "script"};
+  } else if (!job.script.empty()) {
+    command.push_back(std::string(io::native::input_path) + "/script");
+  }
+  for (const std::string& argument : job.arguments) command.push_back(argument);
+  return command;
+}
+
+core::Error cannot_honour(std::string message, std::string hint) {
+  return core::make_error(core::ErrorCode::unsatisfiable, std::move(message), std::move(hint));
+}
+
 }  // namespace
+
+/// Below the folder of the user a file keeps its place; others come by their last name.
+std::string name_of_input(const std::string& path) {
+  namespace fs = std::filesystem;
+  fs::path place = fs::path(path).lexically_normal();
+  if (!place.has_filename()) place = place.parent_path();
+  if (place.is_absolute() || *place.begin() == "..") place = place.filename();
+  return place == "." ? "files" : "files/" + place.string();
+}
 
 std::string SlurmJob::variable(const std::string& name) const {
   const auto found = variables.find(name);
@@ -219,13 +291,18 @@ std::string SlurmJob::wish(const std::string& name) const {
   return variable(wish_prefix + name);
 }
 
+std::vector<std::string> SlurmJob::wishes(const std::string& name) const {
+  return split_list(wish(name));
+}
+
 std::string SlurmJob::name() const {
   const std::string task = variable("SLURM_ARRAY_TASK_ID");
   return task.empty() ? variable("SLURM_JOB_ID") : variable("SLURM_ARRAY_JOB_ID") + '_' + task;
 }
 
 void SlurmJob::take_from_squeue(std::string_view line) {
-  for (std::string* const field : {&time_limit, &asked_memory, &licenses, &constraint}) {
+  for (std::string* const field :
+       {&time_limit, &asked_memory, &licenses, &exclude, &nodelist, &constraint}) {
     const bool is_last = field == &constraint;
     const std::size_t end = is_last ? line.size() : std::min(line.find('|'), line.size());
     *field = line.substr(0, end);
@@ -238,51 +315,76 @@ void SlurmJob::make_smallest() {
   // sbatch may be called in another job, whose variables say nothing of this one.
   std::erase_if(variables, [](const auto& one) { return !one.first.starts_with(wish_prefix); });
   variables["SLURM_MEM_PER_NODE"] = "16";
+  variables["SLURM_JOB_NUM_NODES"] = std::to_string(number_of_text(wish("SBATCH_NODES")));
+  variables["SLURM_JOB_PARTITION"] = wish("SBATCH_PARTITION");
+  variables["SLURM_SPANK_NEXA_REQUEST"] = "cpus=1";
+  constraint = wish("SBATCH_CONSTRAINT");
+  // With a slash it names a file.
+  for (const auto& [list, name] :
+       {std::pair(&exclude, "SBATCH_EXCLUDE"), {&nodelist, "SBATCH_NODELIST"}}) {
+    if (wish(name).find('/') == std::string::npos) *list = wish(name);
+  }
+  directories = {.directory = "/directory", .snapshot = "snapshot", .writable = {}};
   script = "script";
   time_limit = "1:00";
 }
 
 bool SlurmJob::halve_unasked_memory() {
-  if (asked_memory != "0" || !variable("SLURM_MEM_PER_GPU").empty()) return false;
+  if ((is_native && !step) || asked_memory != "0" || !variable("SLURM_MEM_PER_GPU").empty())
+    return false;
   const std::uint64_t half_mib = number_of_text(variable("SLURM_MEM_PER_NODE")) / 2;
   if (half_mib < core::JobResources{}.memory_kib >> 10U) return false;
   variables["SLURM_MEM_PER_NODE"] = std::to_string(half_mib);
   return true;
 }
 
-core::Result<std::string> job_file_of(const SlurmJob& job) {
+core::Result<void> check_options(const SlurmJob& job) {
   if (job.step && number_of_text(job.variable("SLURM_STEP_NUM_TASKS")) > 1) {
-    return core::make_error(core::ErrorCode::unsupported,
-                            "the step has several tasks, but a replica runs only one",
-                            "use '--ntasks=1'; request more cores with '--cpus-per-task'");
+    return cannot_honour("the step has several tasks, but only a step of one task can be verified",
+                         "put the srun command into a script, and submit that with sbatch");
   }
-  if ((!job.step && number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1) ||
-      !job.variable("SLURM_HET_SIZE").empty()) {
-    return core::make_error(core::ErrorCode::unsupported,
-                            "the job spans several nodes, but a replica runs on only one",
-                            "use '--nodes=1'; heterogeneous jobs are not supported");
+  if (!job.variable("SLURM_HET_SIZE").empty() || !job.wish("SBATCH_HETJOB").empty()) {
+    return cannot_honour("replicas do not support heterogeneous jobs",
+                         "submit one job for all tasks");
   }
-  if (!job.constraint.empty()) {
-    return core::make_error(core::ErrorCode::unsupported,
-                            "replicas do not support the constraint '" + job.constraint + "'",
-                            "use '--nexa-tier' to request a minimum node tier");
+  if (!job.variable("SLURM_CONTAINER").empty() || !job.wish("SBATCH_CONTAINER").empty()) {
+    return cannot_honour("replicas do not support '--container' bundles",
+                         "start the container with Apptainer in the script");
   }
-  if (!job.variable("SLURM_CONTAINER").empty()) {
-    return core::make_error(core::ErrorCode::unsupported,
-                            "replicas do not support '--container' bundles",
-                            "specify an image in a job file and use 'nexa submit'");
+  if (!job.wish("SBATCH_BB").empty() || !job.wish("SBATCH_BBF").empty()) {
+    return cannot_honour("replicas do not support burst buffers", "omit '--bb' and '--bbf'");
   }
-  std::string shell(enter_folder);
-  if (!job.step) shell += provide_srun;
-  shell += job.script.empty() ? R"("$@")" : R"("$NEXA_INPUT/script" "$@")";
-  if (job.wish("OUTPUT").empty()) shell += keep_printed;
-  Json command{"/bin/sh", "-c", shell, "script"};
-  for (const std::string& argument : job.arguments) command.push_back(argument);
+  if (job.is_native) {
+    if (job.wish("SBATCH_SIGNAL").empty()) return {};
+    return cannot_honour("replicas do not support '--signal': they would stop at different points",
+                         "omit it, and let the job stop after a fixed amount of work");
+  }
+  if (!job.step && number_of_text(job.variable("SLURM_JOB_NUM_NODES")) > 1) {
+    return cannot_honour("the job spans several nodes, but a sandboxed replica runs on only one",
+                         "add '--nexa-isolation=native'");
+  }
+  if (job.wish("WRITABLE").empty()) return {};
+  return cannot_honour("a sandboxed replica cannot write to the cluster's file systems",
+                       "omit '--nexa-writable', or add '--nexa-isolation=native'");
+}
+
+core::Result<std::string> job_file_of(const SlurmJob& job) {
+  if (auto possible = check_options(job); !possible) return possible.error();
+  if (job.is_native && !job.step && job.wish("REQUEST").empty()) {
+    return core::make_error(core::ErrorCode::unreachable,
+                            "slurmctld has not sent the job's request");
+  }
   Json file{{"name", job_name(job)},
-            {"command", std::move(command)},
+            {"command", command_of_job(job)},
             {"inputs", inputs_of_job(job)},
             {"outputs", outputs_of_job(job)},
             {"resources", resources_of_job(job)}};
+  if (job.is_native) {
+    file["isolation"] = "native";
+    file["native"] = {{"directory", job.directories.directory},
+                      {"snapshot", job.directories.snapshot},
+                      {"writable", job.directories.writable}};
+  }
   if (const Json redundancy = redundancy_of_job(job); !redundancy.empty()) {
     file["redundancy"] = redundancy;
   }
@@ -293,7 +395,10 @@ core::Result<std::string> job_file_of(const SlurmJob& job) {
   if (const auto limit = time_limit_of_job(job)) file["time_limit"] = io::to_text(*limit);
   if (const auto tier = job.wish("TIER"); !tier.empty()) file["tier"] = tier;
   if (const auto price = job.wish("PRICE_CAP"); !price.empty()) file["price"] = {{"max", price}};
-  return file.dump(1, ' ', false, Json::error_handler_t::replace);
+  std::string text = file.dump(1, ' ', false, Json::error_handler_t::replace);
+  if (text == file.dump(1, ' ', false, Json::error_handler_t::ignore)) return text;
+  return core::make_error(core::ErrorCode::unsupported,
+                          "an argument, an option or the directory of the job is not valid UTF-8");
 }
 
 }  // namespace nexa::cli

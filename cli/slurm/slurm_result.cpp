@@ -16,6 +16,8 @@
 #include "cli/job/job_log.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/job/verdict_report.hpp"
+#include "cli/slurm/slurm_delivery.hpp"
+#include "io/job/job_file.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
 #include "io/text/words.hpp"
@@ -103,6 +105,34 @@ Result<ReplicaLogs> fetch_logs(protocol::Client& client, std::uint32_t number) {
   return logs;
 }
 
+/// Of a sandboxed job: its files and logs. Returns notes for the user.
+Result<std::string> deliver_from_nexad(protocol::Client& client, std::uint32_t number,
+                                       const Answered& verdict, const SlurmJob& job) {
+  const auto logs = fetch_logs(client, number);
+  if (!logs) return logs.error();
+  const bool is_accepted = text_in(verdict, "outcome") == "accepted";
+  const std::uint32_t unverified = is_accepted ? 0 : first_with_outputs(verdict);
+  // Without named outputs, what the script printed is an output and not in the log.
+  if (is_accepted || (unverified != 0 && job.wish("OUTPUT").empty())) {
+    if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
+  }
+  for (const auto& [text, file] : *logs) {
+    io::print(text, file);
+    std::fflush(file);
+  }
+  if (unverified == 0) return std::string();
+  return fmt::format("the log above is from replica {} and is UNVERIFIED\n", unverified);
+}
+
+/// The snapshot is empty for a sandboxed job.
+Result<core::JobNative> native_part_of(protocol::Client& client, std::uint32_t number) {
+  const auto shown_job = client.call("job.show", Answered{{"job", number}});
+  if (!shown_job) return shown_job.error();
+  const auto job = io::parse_job_json(member(shown_job->result, "description").dump(), "the job");
+  if (!job) return job.error();
+  return job->native;
+}
+
 }  // namespace
 
 int exit_status_of(const Answered& verdict) {
@@ -120,27 +150,19 @@ int exit_status_of(const Answered& verdict) {
 Result<int> bring_result(protocol::Client& client, std::uint32_t number, const SlurmJob& job) {
   const auto verdict = client.call("job.verdict", Answered{{"job", number}});
   if (!verdict) return verdict.error();
-  const auto logs = fetch_logs(client, number);
-  if (!logs) return logs.error();
-  const bool is_accepted = text_in(verdict->result, "outcome") == "accepted";
-  const std::uint32_t unverified = is_accepted ? 0 : first_with_outputs(verdict->result);
-  // Without named outputs, what the script printed is an output and not in the log.
-  if (is_accepted || (unverified != 0 && job.wish("OUTPUT").empty())) {
-    if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
-  }
-  for (const auto& [text, file] : *logs) {
-    io::print(text, file);
-    std::fflush(file);
-  }
-  if (unverified != 0) {
-    print_notes(fmt::format("the log above is from replica {} and is UNVERIFIED", unverified));
-  }
+  const auto native = native_part_of(client, number);
+  if (!native) return native.error();
+  const bool is_native = !native->snapshot.empty();
+  const auto notes = is_native ? deliver_native_job(*native, verdict->result, job)
+                               : deliver_from_nexad(client, number, verdict->result, job);
+  if (!notes) return notes.error();
+  print_notes(*notes);
   if (needs_a_change(verdict->result)) {
     const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
     print_notes(diagnosis_text(verdict->result, form));
   }
-  print_notes(replica_outputs_text(verdict->result) + unverified_text(verdict->result) +
-              warnings_text(verdict->result));
+  print_notes((is_native ? "" : replica_outputs_text(verdict->result)) +
+              unverified_text(verdict->result) + warnings_text(verdict->result));
   std::string line = verdict_line(verdict->result);
   line.pop_back();
   fmt::print(stderr, "nexapod: {}; cost {}\n", line, cost_cell(verdict->result));

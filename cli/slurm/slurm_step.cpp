@@ -30,7 +30,7 @@ namespace {
 using core::Result;
 
 /// Finds the program as srun would. One below /usr is that of each node, where it finds what
-/// belongs to it; any other is sent like a script.
+/// belongs to it; any other is sent like a script, unless the replicas are native.
 Result<void> locate_program(SlurmJob& job) {
   namespace fs = std::filesystem;
   const bool has_folder = job.script.find('/') != std::string::npos;
@@ -49,6 +49,7 @@ Result<void> locate_program(SlurmJob& job) {
     job.arguments.insert(job.arguments.begin(), place);
   } else {
     job.script = fs::canonical(file, failure);
+    job.program = place;
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <string_view>
@@ -11,6 +12,8 @@
 #include "cli/common/daemon_link.hpp"
 #include "cli/job/job_inputs.hpp"
 #include "cli/job/job_submission.hpp"
+#include "cli/slurm/slurm_snapshot.hpp"
+#include "cli/slurm/submit_limit.hpp"
 #include "core/error_names.hpp"
 #include "io/job/job_file.hpp"
 #include "io/os/run_program.hpp"
@@ -113,6 +116,39 @@ Result<VerifiedJob> submit_slurm_job(protocol::Client& client, const SlurmJob& j
   return core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID");
 }
 
+/// As the user has chosen, or else the cluster.
+Result<bool> is_native(protocol::Client& client, const SlurmJob& job) {
+  if (const std::string chosen = job.wish("ISOLATION"); !chosen.empty()) return chosen == "native";
+  const auto hello = client.call("hello", Answered::object());
+  if (!hello) return hello.error();
+  return text_in(hello->result, "isolation") == "native";
+}
+
+Result<VerifiedJob> submit_native_job(protocol::Client& client, SlurmJob job,
+                                      const GlobalOptions& options) {
+  if (auto possible = check_options(job); !possible) return possible.error();
+  if (!job.program.empty()) {
+    job.script.clear();
+    job.arguments.insert(job.arguments.begin(), job.program);
+  }
+  auto directories = take_snapshots(job);
+  if (!directories) return directories.error();
+  job.directories = std::move(*directories);
+  auto submitted = submit_slurm_job(client, fitted_to_nodes(client, job), options);
+  // Without an answer, nexad may have taken the job.
+  if (!submitted && submitted.error().code != core::ErrorCode::unreachable)
+    remove_stages(job.directories);
+  return submitted;
+}
+
+void warn_of_unused_options(const SlurmJob& job) {
+  for (const auto& [name, option] :
+       {std::pair("SBATCH_NODELIST", "--nodelist"), {"SBATCH_SIGNAL", "--signal"}}) {
+    if (job.is_native || job.wish(name).empty()) continue;
+    std::fprintf(stderr, "nexapod: warning: '%s' does not apply to sandboxed replicas\n", option);
+  }
+}
+
 }  // namespace
 
 Result<std::string> ask_slurm(std::vector<std::string> words) {
@@ -147,17 +183,31 @@ Result<VerifiedJob> find_or_submit(protocol::Client& client, const SlurmJob& job
                                    const GlobalOptions& options) {
   auto found = find_verified_job(client, job);
   if (found || found.error().code != core::ErrorCode::not_found) return found;
-  const auto completed = completed_by_squeue(job);
+  auto completed = completed_by_squeue(job);
   if (!completed) return completed.error();
+  const auto native = is_native(client, job);
+  if (!native) return native.error();
+  completed->is_native = *native;
+  if (*native) return submit_native_job(client, std::move(*completed), options);
   return submit_slurm_job(client, fitted_to_nodes(client, *completed), options);
 }
 
 Result<void> check_wishes(SlurmJob job) {
   job.make_smallest();
-  const auto request = dry_run_of(job);
-  if (!request) return request.error();
+  // What is wrong for both kinds of replica is refused also while nexad is down.
+  job.is_native = job.wish("ISOLATION") != "sandbox";
+  SlurmJob lenient = job;
+  lenient.variables.erase("SLURM_SPANK_NEXA_SBATCH_SIGNAL");
+  if (const auto request = dry_run_of(lenient); !request) return request.error();
+  if (auto room = check_submit_limit(job); !room) return room;
   auto link = connect_daemon("");
   if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
+  const auto native = is_native(link->client, job);
+  if (!native) return native.error();
+  job.is_native = *native;
+  const auto request = dry_run_of(job);
+  if (!request) return request.error();
+  warn_of_unused_options(job);
   return try_out(link->client, *request);
 }
 

@@ -39,10 +39,14 @@ Json usage_json(const ReplicaUsage& usage) {
 
 Json where_json(const Cluster& cluster, const ReplicaRecord& replica) {
   const core::VirtualNode& node = node_of(cluster, replica).node;
-  return {{"replica", replica.replica.value},
-          {"node", node.name},
-          {"owner", node.owner},
-          {"tier", node.tier}};
+  Json json{{"replica", replica.replica.value},
+            {"node", node.name},
+            {"owner", node.owner},
+            {"tier", node.tier}};
+  for (const core::NodeId other : replica.other_nodes) {
+    json["other_nodes"].push_back(cluster.nodes()[other.value].node.name);
+  }
+  return json;
 }
 
 void add_end(Json& json, const ReplicaRecord& replica) {

@@ -165,6 +165,8 @@ void call_hello(Call&& call) {
                    {"cluster", call.host.cluster().setup().name},
                    {"user", call.caller.user},
                    {"admin", call.caller.is_admin},
+                   {"isolation", core::isolation_names.at(
+                                     static_cast<std::size_t>(call.host.cluster().isolation()))},
                    {"pid", ::getpid()},
                    {"state", call.host.state().path()},
                    {"now_us", call.host.now().time_since_epoch().count()}};

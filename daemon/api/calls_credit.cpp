@@ -23,8 +23,17 @@ std::optional<std::string> account_of(const Call& call) {
   if (!name) return std::nullopt;
   const std::string own = "user:" + call.caller.user;
   if (name->empty()) return own;
-  if (name->find(':') == std::string::npos) *name = "user:" + *name;
+  const Cluster& cluster = call.host.cluster();
+  if (name->find(':') == std::string::npos) {
+    const ledger::AccountNames& known = cluster.ledger().names();
+    const bool is_org =
+        !known.find("user:" + *name) && known.find("org:" + *name) && *name != call.caller.user;
+    name->insert(0, is_org ? "org:" : "user:");
+  }
   if (*name == own || call.caller.is_admin) return name;
+  const auto billed = cluster.billing().accounts.find(*name);
+  if (billed != cluster.billing().accounts.end() && billed->second.users.contains(call.caller.user))
+    return name;
   refuse(call, core::ErrorCode::refused, "the account '" + *name + "' is not yours",
          "omit the account to use your own", "/account");
   return std::nullopt;
@@ -55,6 +64,12 @@ Json line_json(const io::FileStatement& read, const ledger::StatementLine& line)
             {"event", ledger::name(line.event)},
             {"what", ledger::name(line.reason)}};
   if (const auto job = ledger::job_of(line.transfer)) json["job"] = job->value;
+  if (const auto bill = ledger::bill_of(line.transfer)) {
+    if (bill->kind == ledger::BillKind::advance) json["what"] = "advance";
+    if (bill->kind == ledger::BillKind::repayment) json["what"] = "repayment";
+    if (bill->slurm_job != 0)
+      json.update({{"slurm_job", bill->slurm_job}, {"seconds", bill->seconds}});
+  }
   json["other"] = read.others[line.other.value];
   json["amount"] = signed_text(line.moved, line.is_debit);
   if (line.reserved > 0) json["reserved"] = credit_text(line.reserved);
@@ -96,7 +111,7 @@ std::optional<std::string> user_in(const Call& call, const char* name) {
   auto user = text_of(call, name);
   if (!user) return std::nullopt;
   if (user->starts_with("user:")) user->erase(0, 5);
-  const auto account = ledger::parse_account_name("user:" + *user);
+  const auto account = ledger::parse_account_name(account_of_holder(*user));
   if (account) return user;
   refuse(call, account.error(), std::string("/") + name);
   return std::nullopt;
@@ -114,6 +129,12 @@ void answer_balance(const Call& call, const std::string& name) {
                      {"balance", balance_text(account.balance())},
                      {"held", credit_text(account.debits_pending)},
                      {"available", balance_text(account.available())}};
+  }
+  const auto& billed = call.host.cluster().billing().accounts;
+  if (const auto found = billed.find(name); found != billed.end()) {
+    answer.result["debt"] = io::to_text(found->second.debt);
+    if (!found->second.restriction.empty())
+      answer.result["restriction"] = found->second.restriction;
   }
   call.answer(std::move(answer));
 }
@@ -161,7 +182,7 @@ void call_credit_grant(Call&& call) {
   const auto amount = amount_of(call);
   if (!amount) return;
   if (!tell(call, CreditGranted{.user = *user, .amount = *amount, .by = call.caller.user})) return;
-  answer_balance(call, "user:" + *user);
+  answer_balance(call, account_of_holder(*user));
 }
 
 void call_credit_transfer(Call&& call) {

@@ -115,10 +115,11 @@ void grant_missing_credits(const Call& call, core::JobDescription job, std::uint
 }
 
 /// What would become of it, without it being taken.
-void answer_dry_run(const Call& call, const core::JobDescription& job) {
+void answer_dry_run(const Call& call, const core::JobDescription& job,
+                    const core::Result<void>& fits) {
   CallAnswer answer;
   const auto tasks = static_cast<std::uint32_t>(indexes_of(job).size());
-  const auto plan = plan_of(call, job, tasks);
+  const auto plan = fits ? plan_of(call, job, tasks) : fits.error();
   if (plan) {
     answer.result = {{"possible", true},
                      {"reasons", Json::array()},
@@ -154,12 +155,11 @@ void call_job_submit(Call&& call) {
     answer_again(call, *known);
     return;
   }
-  const auto job = description_of(call, *dry_run);
+  auto job = description_of(call, *dry_run);
   if (!job) return;
-  if (*dry_run) {
-    answer_dry_run(call, *job);
-    return;
-  }
+  const auto fits = call.host.backend().fit(*job);
+  if (*dry_run) return answer_dry_run(call, *job, fits);
+  if (!fits) return refuse(call, fits.error(), fits.error().where.file);
   const Cluster& cluster = call.host.cluster();
   // What cannot be is refused without a trace: only what was taken is a fact.
   if (const auto able = call.host.backend().check(); !able) {

@@ -6,6 +6,7 @@
 
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "io/attest/statement_names.hpp"
 
@@ -16,6 +17,11 @@ using Json = nlohmann::ordered_json;
 
 Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   json["drained"] = node.drained;
+  if (const SlurmNode* const known = call.host.backend().slurm_node(node.node.name)) {
+    json["slurm_state"] = known->state;
+    if (!known->reason.empty()) json["slurm_reason"] = known->reason;
+    if (json["state"] == "up" && known->is_out_of_service()) json["state"] = known->state;
+  }
   json.update(assessment_json(call.host.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
   return json;
@@ -59,15 +65,20 @@ std::optional<std::set<core::NodeId>> nodes_to_screen(const Call& call) {
 }
 
 /// A row of `node.screen`, with the counts of control jobs before the request.
-Json screening_row(const Call& call, const NodeRecord& node) {
+Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
   Json known = assessed_row(call, node);
   Json row{{"name", node.node.name}, {"result", "requested"}};
   if (node.removed || node.drained) {
     row["result"] = "skipped";
     row["detail"] = node.removed ? "removed from the cluster file" : "drained";
-  } else if (node.quarantine) {
+  } else if (node.quarantine && !is_retest) {
     row["result"] = known["state"];
     row["detail"] = known["assessment"]["evidence"];
+  } else if (const SlurmNode* const slurm = call.host.backend().slurm_node(node.node.name);
+             slurm != nullptr && slurm->is_out_of_service() &&
+             !(is_retest && slurm->is_drained_by_nexad())) {
+    row["result"] = slurm->is_drained_by_nexad() ? "drained" : "skipped";
+    row["detail"] = slurm->state + " in Slurm: " + slurm->reason;
   }
   row["controls"] = known["controls"];
   return row;
@@ -121,8 +132,15 @@ void call_node_screen(Call&& call) {
   answer.result["nodes"] = Json::array();
   for (const core::NodeId id : *nodes) {
     const NodeRecord& node = call.host.cluster().nodes()[id.value];
-    Json row = screening_row(call, node);
-    const ScreeningAsked fact{.node = node.node.name, .by = call.caller.user};
+    // Only a node that is named gets the chance to return.
+    const NodeFence& fence = node.screening.fence;
+    const bool is_retest =
+        !flag_of(call, "all").value_or(false) &&
+        (fence.stage == FenceStage::drained || fence.stage == FenceStage::testing);
+    Json row = screening_row(call, node, is_retest);
+    ClusterFact fact = ScreeningAsked{.node = node.node.name, .by = call.caller.user};
+    if (is_retest)
+      fact = NodeFenced{node.node.name, FenceStage::testing, fence.evidence, fence.reason};
     if (row["result"] == "requested" && !tell(call, fact)) return;
     answer.result["nodes"].push_back(std::move(row));
   }

@@ -11,6 +11,8 @@
 
 namespace nexa::daemon {
 
+struct SlurmNode;
+
 /// Runs replicas for a `Host`. The host calls it only after the events that ask for the action are
 /// durable. It reports back through `Host::tell` and `Host::replica_ended`.
 class Backend {
@@ -39,6 +41,13 @@ class Backend {
   [[nodiscard]] virtual bool is_remote() const = 0;
   /// Whether replicas can run at all. Errors: `unsupported`, with the remedy.
   virtual core::Result<void> check() { return {}; }
+  /// Checks a new job against what only the backend knows about the nodes, and may relax default
+  /// rules that those nodes cannot meet. Errors: `unsatisfiable`, with a JSON Pointer as the file.
+  virtual core::Result<void> fit(core::JobDescription& /*job*/) const { return {}; }
+  /// What Slurm says about a node; null if nothing.
+  [[nodiscard]] virtual const SlurmNode* slurm_node(const std::string& /*name*/) const {
+    return nullptr;
+  }
   /// Takes over an attempt that was running when nexad last stopped.
   virtual void resume(const core::ReplicaAttempt& /*attempt*/) {}
   /// True if the backend runs a lost attempt again, so that the loss is not recorded.

@@ -230,7 +230,13 @@ Result<void> NodeServer::answer_requests(Session& session) {
     auto key = main_->ask([&] { return handlers_.key_of(name); });
     return key ? std::move(*key) : Result<io::PublicKey>(ending());
   };
-  const auto node = protocol::receive_node(stream, *said, *options_.credentials, key_of);
+  const auto offer = [this](const std::string& name, const io::PublicKey& key) {
+    static_cast<void>(main_->ask([&] {
+      if (handlers_.offer_key) handlers_.offer_key(name, key);
+      return true;
+    }));
+  };
+  const auto node = protocol::receive_node(stream, *said, *options_.credentials, key_of, offer);
   if (!node) return node.error();
   const auto admitted = main_->ask([&] { return admit(session, *node); });
   if (!admitted) return ending();

@@ -57,6 +57,7 @@ struct NodeHandlers {
   /// Goes on with the connection of a user, who has proven who that is. Without it users are
   /// refused.
   std::function<void(io::FileDescriptor connection, std::uint32_t user)> serve_user = nullptr;
+  protocol::KeyOffer offer_key = nullptr;
 };
 
 /// Gives the nodes of a Slurm cluster the tasks of replicas, and takes what came of them.

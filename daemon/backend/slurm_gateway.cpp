@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "io/text/json_fields.hpp"
+#include "io/text/json_record.hpp"
 #include "io/text/strict_json.hpp"
 #include "protocol/node_link.hpp"
 
@@ -106,9 +107,9 @@ void SlurmGateway::start(core::Time now) {
   const io::FileDescriptor theirs(ends[1]);
   ::fcntl(own.get(), F_SETFL, O_NONBLOCK);
   // It reads its standard input and writes to its standard output; the shell finds it in PATH.
-  auto process = io::Subprocess::start(
-      {"/bin/sh", "-c", R"(exec "$0" "$1" <&3 >&3 3>&-)", program_, fmt::format("{:08x}", nexad_)},
-      theirs.get());
+  auto process = io::Subprocess::start({"/bin/sh", "-c", R"(exec "$0" "$1" --nodes <&3 >&3 3>&-)",
+                                        program_, fmt::format("{:08x}", nexad_)},
+                                       theirs.get());
   if (!process) {
     spdlog::error("cannot start the Slurm gateway: {}", process.error().message);
     return;
@@ -136,11 +137,20 @@ void SlurmGateway::submit(const SlurmSubmission& submission) {
             {"cores", submission.cores},
             {"memory_mib", submission.memory_mib},
             {"time_limit_min", submission.time_limit_min}};
+  if (!submission.name.empty()) what["name"] = submission.name;
   if (submission.gpus != 0) what["gpus"] = submission.gpus;
   if (!submission.partition.empty()) what["partition"] = submission.partition;
   for (const auto& [name, wish] : core::slurm_wishes) {
-    if (!(submission.wishes.*wish).empty()) what[name] = submission.wishes.*wish;
+    const bool is_partition = wish == &core::JobSlurmWishes::partition;
+    if ((submission.wishes.*wish).empty()) continue;
+    what[is_partition ? "user_partition" : name] = submission.wishes.*wish;
   }
+  if (submission.least_time_min != 0) what["least_time_min"] = submission.least_time_min;
+  if (submission.nodes != 0) what["nodes"] = submission.nodes;
+  if (submission.tasks != 1) what["tasks"] = submission.tasks;
+  if (submission.is_exclusive) what["exclusive"] = 1;
+  if (submission.is_screening) what["lowest_priority"] = 1;
+  if (submission.is_urgent) what["highest_priority"] = 1;
   if (!submission.features.empty()) what["features"] = submission.features;
   if (!submission.exclude.empty()) what["exclude"] = submission.exclude;
   if (!submission.failed.empty()) what["failed"] = submission.failed;
@@ -168,6 +178,12 @@ void SlurmGateway::watch(std::uint32_t batch_job, const std::string& user) {
 
 void SlurmGateway::release(std::uint32_t batch_job, const std::string& user) {
   send({{"release", {{"job", batch_job}, {"user", user}}}});
+}
+
+void SlurmGateway::drain(const std::string& node, const std::string& reason) {
+  Json what{{"node", node}};
+  if (!reason.empty()) what["reason"] = reason;
+  send({{"drain", std::move(what)}});
 }
 
 void SlurmGateway::look_now() {
@@ -213,6 +229,31 @@ void SlurmGateway::read_some() {
   received_.erase(0, begin);
 }
 
+void SlurmGateway::take_nodes(const Json& report) {
+  std::vector<SlurmNode> changed;
+  std::vector<std::string> removed;
+  const auto read = io::read_json(report, sayer, [&](io::JsonRecord& json) {
+    json.field("default_partition", nodes_.default_partition);
+    json.field("removed", removed);
+    json.list("changed", changed, [](io::JsonRecord& item, SlurmNode& node) {
+      item.field("name", node.name);
+      item.field("state", node.state);
+      item.field("reason", node.reason);
+      item.field("features", node.features);
+      item.field("partitions", node.partitions);
+      item.field("gpus", node.has_gpus);
+    });
+  });
+  if (!read)
+    return spdlog::warn("invalid response from the Slurm gateway: {}", read.error().message);
+  for (const std::string& name : removed) nodes_.by_name.erase(name);
+  for (const SlurmNode& node : changed) {
+    const auto [place, is_new] = nodes_.by_name.try_emplace(node.name);
+    const SlurmNode before = std::exchange(place->second, node);
+    handlers_.node_changed(is_new ? nullptr : &before, node);
+  }
+}
+
 void SlurmGateway::take(const std::string& line) {
   const auto said = io::parse_strict_json(line, "nexa-slurm", {.values = 100'000'000});
   if (!said || !said->is_object() || said->size() != 1) {
@@ -253,6 +294,8 @@ void SlurmGateway::take(const std::string& line) {
     const auto id = static_cast<std::uint32_t>(fields.number("job"));
     const std::string user = fields.text("user");
     if (!fields.error()) handlers_.batch_job_ended(id, user);
+  } else if (what == "nodes") {
+    take_nodes(body);
   } else if (what == "error") {
     spdlog::warn("the Slurm gateway: {}", io::JsonFields(body, sayer, what).text("message"));
   }

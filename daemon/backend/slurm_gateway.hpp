@@ -10,6 +10,7 @@
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "daemon/backend/executors.hpp"
+#include "daemon/backend/slurm_nodes.hpp"
 #include "io/os/poller.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/subprocess.hpp"
@@ -20,14 +21,21 @@ namespace nexa::daemon {
 struct SlurmSubmission {
   core::ReplicaAttempt key;
   std::vector<std::string>
-      apart;         ///< what replicas of the job must not share: `machine`, `owner` …
-  std::string user;  ///< whose job it is
-  std::uint32_t cores = 1;
+      apart;                ///< what replicas of the job must not share: `machine`, `owner` …
+  std::string user;         ///< whose job it is
+  std::string name;         ///< empty: `nexa-JOB.REPLICA`
+  std::uint32_t cores = 1;  ///< per task, as the memory and the GPUs are
   std::uint64_t memory_mib = 1;
   std::uint32_t gpus = 0;
   std::uint32_t time_limit_min = 1;
-  std::string partition;             ///< empty: Slurm's default
-  core::JobSlurmWishes wishes;       ///< of the job
+  std::uint32_t least_time_min = 0;  ///< a partition's shorter limit will do down to this; 0: not
+  std::uint32_t nodes = 0;           ///< zero: as many as the tasks need
+  std::uint32_t tasks = 1;
+  bool is_exclusive = false;
+  bool is_screening = false;         ///< gets the lowest priority
+  bool is_urgent = false;            ///< gets the highest
+  std::string partition;             ///< the cluster file's, if the job names none
+  core::JobSlurmWishes wishes;       ///< of the job, without its constraint and exclusions
   std::string features;              ///< an expression of Slurm; empty: any node
   std::vector<std::string> exclude;  ///< nodes by name
   /// Replicas of the job without a result: others may run at their owners, but for their machines.
@@ -75,6 +83,8 @@ class SlurmGateway {
     std::function<void(const std::vector<std::uint32_t>&)> open_batch_jobs;
     /// A job that is watched has ended.
     std::function<void(std::uint32_t id, const std::string& user)> batch_job_ended;
+    /// A node is new or has changed in `nodes()`. `before` is null for a new one.
+    std::function<void(const SlurmNode* before, const SlurmNode& node)> node_changed;
   };
 
   /// `poller` must outlive this. A program that cannot be started is tried again. `nexad` tells the
@@ -98,6 +108,10 @@ class SlurmGateway {
   void release(std::uint32_t batch_job, const std::string& user);
   /// Something has changed in Slurm that it has not told of yet.
   void look_now();
+  /// Drains a node in Slurm; with an empty reason, resumes it.
+  void drain(const std::string& node, const std::string& reason);
+
+  [[nodiscard]] const SlurmNodes& nodes() const { return nodes_; }
 
   /// Starts it if it is due.
   void advance(core::Time now);
@@ -110,11 +124,13 @@ class SlurmGateway {
   void write_some();
   void read_some();
   void take(const std::string& line);
+  void take_nodes(const nlohmann::ordered_json& report);
 
   io::Poller& poller_;
   std::string program_;
   std::uint32_t nexad_;
   Handlers handlers_;
+  SlurmNodes nodes_;
   std::optional<io::Subprocess> process_;
   io::FileDescriptor socket_;
   std::string received_;

@@ -8,6 +8,7 @@
 
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/host.hpp"
+#include "io/text/values.hpp"
 #include "worker/node_replica.hpp"
 
 namespace nexa::daemon {
@@ -27,6 +28,8 @@ constexpr std::uint32_t most_starts = 12;
 /// nodes compute a job. It is no reason to end it at once, since machines that are shut down kill
 /// theirs, too.
 constexpr std::uint32_t most_killed = 3;
+/// How long a replica may wait for a reason that does not go away by itself.
+constexpr core::Duration permanent_reason_timeout = core::seconds(30);
 /// Slurm's word where the plugin has no node for a replica apart from the others of its job.
 constexpr const char* without_nodes = "BeginTime";
 
@@ -38,6 +41,33 @@ core::Duration pause_after(std::uint32_t attempts) {
 
 core::ReplicaAttempt key_of(const JobRecord& job, const QueuedReplica& replica) {
   return {job.id, replica.replica, replica.attempt};
+}
+
+/// The `N` of `--array=…%N`; 0 if there is none.
+std::int64_t throttle_of(const JobRecord& job) {
+  const auto most =
+      io::parse_integer(core::value_in_request(job.description.slurm.request, "throttle"));
+  return most && job.batch_job ? *most : 0;
+}
+
+/// Tasks that wait for their replicas do not run as far as Slurm knows, so it would start them all.
+bool is_throttled(const Cluster& cluster, const JobRecord& job) {
+  std::int64_t room = throttle_of(job);
+  if (room <= 0) return false;
+  for (const auto& [id, other] : cluster.jobs()) {
+    if (id == job.id) break;
+    const bool is_sibling = other.batch_job && other.user == job.user &&
+                            other.batch_job->submission == job.batch_job->submission;
+    if (is_sibling && !other.decided && --room == 0) return true;
+  }
+  return false;
+}
+
+/// Whether Slurm's reason for a waiting job holds until an administrator changes a limit.
+bool is_permanent(std::string_view reason) {
+  return reason == "PartitionConfig" || reason == "PartitionNodeLimit" ||
+         reason == "PartitionTimeLimit" || reason == "BadConstraints" ||
+         reason == "MaxMemPerLimit" || reason.find("PerJob") != std::string_view::npos;
 }
 
 /// Whether its node has said that it was told to end, and nexad has not done that.
@@ -96,7 +126,9 @@ SlurmReplicas::SlurmReplicas(io::Poller& poller, Host& host)
            .open_batch_jobs =
                [this](const std::vector<std::uint32_t>& open) { batch_jobs_.compare(open); },
            .batch_job_ended = [this](std::uint32_t id,
-                                     const std::string& user) { batch_jobs_.ended(id, user); }}),
+                                     const std::string& user) { batch_jobs_.ended(id, user); },
+           .node_changed = [this](const SlurmNode* before,
+                                  const SlurmNode& node) { health_.node_changed(before, node); }}),
       batch_jobs_(host, gateway_) {}
 
 Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
@@ -109,6 +141,9 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
     const auto key = host.node_note_key(node);
     if (!key) return key.error();
     return key->key();
+  };
+  handlers.offer_key = [self](const std::string& node, const io::PublicKey& key) {
+    self->enrol(node, key);
   };
   handlers.task_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
     return self->start_on(key, node);
@@ -133,10 +168,31 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
 // --- what nexad wants of Slurm
 
 void SlurmReplicas::offer(const JobRecord& job, const QueuedReplica& replica) {
-  const SlurmSubmission submission = submission_of(host_.cluster(), job, replica);
+  const core::ReplicaAttempt key = key_of(job, replica);
+  if (job.decided && !job.description.native.snapshot.empty()) {
+    return refuse(key, "the snapshot of the job's directory is gone", true);
+  }
+  if (is_throttled(host_.cluster(), job)) {
+    throttled_.insert(key);
+    return;
+  }
+  const auto submission = submission_of(host_.cluster(), gateway_.nodes(), job, replica);
   // As long as no node takes it, there is nothing that Slurm could do.
-  if (submission.features.empty()) return offer_later(submission.key);
-  gateway_.submit(submission);
+  if (!submission) return offer_later(key);
+  gateway_.submit(*submission);
+}
+
+Result<void> SlurmReplicas::fit(core::JobDescription& job) const {
+  return fit_to_nodes(host_.cluster(), gateway_.nodes(), job);
+}
+
+void SlurmReplicas::job_decided(const JobRecord& job) {
+  killed_.erase(job.id);
+  batch_jobs_.decided(job);
+  health_.job_decided(job);
+  if (throttle_of(job) == 0) return;
+  for (const core::ReplicaAttempt& key : std::exchange(throttled_, {}))
+    submit_at_[key] = host_.now();
 }
 
 void SlurmReplicas::offer_later(const core::ReplicaAttempt& key) {
@@ -161,12 +217,14 @@ void SlurmReplicas::submit(const core::ReplicaAttempt& key) {
 void SlurmReplicas::cancel(const core::ReplicaAttempt& key) {
   submit_at_.erase(key);
   refusals_.erase(key);
+  throttled_.erase(key);
   gateway_.cancel(key);
 }
 
 void SlurmReplicas::advance(core::Time now) {
   gateway_.advance(now);
   order_.advance(now, jobs_);
+  health_.advance(now, jobs_);
   const auto take_due = [now](std::map<core::ReplicaAttempt, core::Time>& waiting) {
     std::vector<core::ReplicaAttempt> due;
     for (const auto& [key, time] : waiting) {
@@ -184,7 +242,9 @@ void SlurmReplicas::advance(core::Time now) {
 
 std::optional<core::Time> SlurmReplicas::next_event() const {
   std::optional<core::Time> next = gateway_.next_event();
-  if (const auto order = order_.next_event(); order && (!next || *order < *next)) next = order;
+  for (const auto time : {order_.next_event(), health_.next_event()}) {
+    if (time && (!next || *time < *next)) next = time;
+  }
   for (const auto* waiting : {&submit_at_, &ask_anew_at_, &give_up_at_}) {
     for (const auto& [key, time] : *waiting) {
       if (!next || time < *next) next = time;
@@ -250,6 +310,9 @@ void SlurmReplicas::changed(const SlurmJob& job) {
   if (job.state == SlurmState::pending && job.reason == without_nodes) {
     ask_anew_at_.try_emplace(job.key, host_.now() + longest_pause * (job.key.attempt + 1));
   }
+  if (job.state == SlurmState::pending && is_permanent(job.reason)) {
+    ask_anew_at_.try_emplace(job.key, host_.now() + permanent_reason_timeout);
+  }
   if (!is_over(job)) return;
   const ReplicaRecord* replica = find_begun(job.key);
   const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node;
@@ -304,8 +367,15 @@ void SlurmReplicas::refuse(const core::ReplicaAttempt& key, const std::string& m
 /// job hears of it.
 void SlurmReplicas::ask_anew(const core::ReplicaAttempt& key) {
   const SlurmJob* job = find(key);
-  if (job == nullptr || job->reason != without_nodes || find_queued(key) == nullptr) return;
-  refuse(key, "Slurm has found no node for it", false);
+  if (job == nullptr || find_queued(key) == nullptr) return;
+  if (is_permanent(job->reason)) {
+    const std::string request = slurm_request_text(*host_.cluster().find(key.job));
+    refuse(key, "Slurm would never start it (" + job->reason + "); " + request, true);
+  } else if (job->reason == without_nodes) {
+    refuse(key, "Slurm has found no node for it", false);
+  } else {
+    return;
+  }
   // That is on the disk first, or after a crash this would pass for its user's scancel.
   if (host_.commit()) gateway_.cancel(key);
 }
@@ -326,6 +396,7 @@ void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& 
 }
 
 std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const {
+  if (throttled_.contains(key)) return "waits for earlier tasks of its array";
   if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
     return "waits until Slurm accepts it: " + refusal->second;
   }

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,7 @@
 #include "daemon/backend/node_server.hpp"
 #include "daemon/backend/slurm_batch_jobs.hpp"
 #include "daemon/backend/slurm_gateway.hpp"
+#include "daemon/backend/slurm_health.hpp"
 #include "daemon/backend/slurm_order.hpp"
 #include "daemon/state/cluster.hpp"
 #include "io/os/poller.hpp"
@@ -43,9 +45,10 @@ class SlurmReplicas final : public Backend {
   [[nodiscard]] std::string pending_reason(const core::ReplicaAttempt& key) const override;
   [[nodiscard]] bool is_remote() const override { return true; }
   void resume(const core::ReplicaAttempt& key) override;
-  void job_decided(const JobRecord& job) override {
-    killed_.erase(job.id);
-    batch_jobs_.decided(job);
+  void job_decided(const JobRecord& job) override;
+  core::Result<void> fit(core::JobDescription& job) const override;
+  [[nodiscard]] const SlurmNode* slurm_node(const std::string& name) const override {
+    return gateway_.nodes().find(name);
   }
 
   /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
@@ -76,6 +79,7 @@ class SlurmReplicas final : public Backend {
   void count_killed(core::JobId job);
 
   void handed_in(const core::ReplicaAttempt& key);
+  void enrol(const std::string& node, const io::PublicKey& key);
   [[nodiscard]] const ReplicaRecord* find_running(const core::ReplicaAttempt& key,
                                                   const std::string& node) const;
   core::Result<void> check_given_to(const core::ReplicaAttempt& key, const std::string& node);
@@ -88,10 +92,12 @@ class SlurmReplicas final : public Backend {
   SlurmGateway gateway_;
   SlurmOrder order_{host_, gateway_};
   SlurmBatchJobs batch_jobs_;
+  SlurmHealth health_{host_, gateway_};
   std::unique_ptr<NodeServer> nodes_;
   std::map<core::ReplicaAttempt, SlurmJob> jobs_;
   std::map<core::ReplicaAttempt, core::Time> submit_at_;    ///< what Slurm would not take
   std::map<core::ReplicaAttempt, std::string> refusals_;    ///< what it said then
+  std::set<core::ReplicaAttempt> throttled_;                ///< by the limit of their array
   std::map<core::ReplicaAttempt, core::Time> ask_anew_at_;  ///< what Slurm has no node for
   /// Jobs that have ended, and when their replicas are given up that nobody has handed in.
   std::map<core::ReplicaAttempt, core::Time> give_up_at_;

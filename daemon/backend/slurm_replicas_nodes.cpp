@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include <spdlog/spdlog.h>
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/host.hpp"
 
@@ -26,6 +27,27 @@ void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
   jobs_.erase(key);
 }
 
+/// A node without a disk has a new key after each boot. Its old key stays as long as a result that
+/// was signed with it may still be verified.
+void SlurmReplicas::enrol(const std::string& node, const io::PublicKey& key) {
+  const Cluster& cluster = host_.cluster();
+  const io::SlurmSettings& settings = *cluster.setup().slurm;
+  const NodeRecord* const record = cluster.find_node(node);
+  if (!settings.enrol || settings.keys.contains(node) || record == nullptr || record->removed)
+    return;
+  const std::string text =
+      io::NoteKey(node_name(cluster.setup().name, node), io::NoteAlgorithm::ed25519, key).to_text();
+  if (text == record->enrolled_key || !io::NoteKey::parse(text)) return;
+  for (const auto& [id, job] : cluster.jobs()) {
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (replica.node == record->id && replica.phase != ReplicaPhase::ended) return;
+    }
+  }
+  spdlog::info("node {} enrols with {} key {}", node,
+               record->enrolled_key.empty() ? "the" : "the new", text);
+  static_cast<void>(host_.tell(NodeEnrolled{node, text}).has_value());
+}
+
 const ReplicaRecord* SlurmReplicas::find_running(const core::ReplicaAttempt& key,
                                                  const std::string& node) const {
   const ReplicaRecord* replica = find_begun(key);
@@ -39,7 +61,7 @@ Result<void> SlurmReplicas::check_given_to(const core::ReplicaAttempt& key,
                                            const std::string& node) {
   const SlurmJob* job = find(key);
   const bool runs = job != nullptr && job->state == SlurmState::running;
-  if (runs && job->node == node) return {};
+  if (runs && (job->node == node || names_in(job->node).contains(node))) return {};
   if (runs || (job != nullptr && job->state == SlurmState::ended)) {
     return core::make_error(core::ErrorCode::refused,
                             "Slurm has not allocated replica " + to_text(key) + " to node " + node);
@@ -54,8 +76,14 @@ Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt
   const ReplicaRecord* replica = find_running(key, node);
   if (replica == nullptr && find_queued(key) != nullptr) {
     if (auto given = check_given_to(key, node); !given) return given.error();
-    const auto placed =
-        host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node, find(key)->launch});
+    std::set<std::string> others = names_in(find(key)->node);
+    others.erase(node);
+    const auto placed = host_.tell(ReplicaPlaced{key.job,
+                                                 key.replica,
+                                                 key.attempt,
+                                                 node,
+                                                 find(key)->launch,
+                                                 {others.begin(), others.end()}});
     if (!placed) return placed.error();
     replica = find_running(key, node);
   }

@@ -9,19 +9,31 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
+#include "daemon/backend/slurm_accounting.hpp"
 #include "io/text/name_list.hpp"
 #include "io/text/values.hpp"
+#include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
 namespace {
 
+constexpr core::ReplicaId first_replica{1};
+
 /// Slurm counts the time in which a node fetches the image of a container, if it has not got it.
 constexpr core::Duration time_for_image = core::seconds(600);
 
+std::uint32_t whole_minutes(core::Duration time) {
+  return static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::minutes>(time).count());
+}
+
+/// No more than the submitting job's own limit, which may be the most that Slurm allows.
 std::uint32_t minutes_in_slurm(const JobRecord& job) {
   const core::Duration fetching = job.description.container ? time_for_image : core::Duration{};
-  return static_cast<std::uint32_t>(
-      std::chrono::ceil<std::chrono::minutes>(job.plan.limit + fetching).count());
+  const std::uint32_t wanted = whole_minutes(job.plan.limit + fetching);
+  const auto own =
+      io::parse_integer(core::value_in_request(job.description.slurm.request, "time_limit"));
+  return own && *own > 0 && *own < wanted ? static_cast<std::uint32_t>(*own) : wanted;
 }
 
 std::vector<std::string> domain_words(unsigned distinct) {
@@ -39,24 +51,109 @@ std::vector<std::string> domain_words(unsigned distinct) {
 
 using NodeRanks = std::vector<std::vector<core::NodeId>>;
 
-/// Keeps the job to these nodes: by the features of their tiers, and by name within those.
-void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes,
+/// Removes the nodes that the coordinator does not know to be taken: the further nodes of other
+/// replicas, and those that the first replica must have, with all that lies in their fault domains.
+void remove_taken(NodeRanks& ranks, const Cluster& cluster, const JobRecord& job,
+                  const QueuedReplica& replica) {
+  std::set<core::NodeId> taken;
+  std::set<core::OwnerId> owners;
+  for (const ReplicaRecord& other : job.replicas) {
+    taken.insert(other.other_nodes.begin(), other.other_nodes.end());
+  }
+  for (const NodeRecord& node : cluster.nodes()) {
+    if (!job.control && node.screening.fence.stage == FenceStage::testing) taken.insert(node.id);
+  }
+  const bool first_waits =
+      replica.replica != first_replica && job.find_queued(first_replica) != nullptr;
+  for (const std::string& name : names_in(first_waits ? job.description.slurm.nodelist : "")) {
+    const NodeRecord* const node = cluster.find_node(name);
+    if (node == nullptr) continue;
+    taken.insert(node->id);
+    if ((job.plan.rules.distinct & validator::distinct_owner) != 0) owners.insert(node->spec.owner);
+  }
+  for (std::vector<core::NodeId>& rank : ranks) {
+    std::erase_if(rank, [&](core::NodeId node) {
+      return taken.contains(node) || owners.contains(cluster.nodes()[node.value].spec.owner);
+    });
+  }
+  std::erase_if(ranks, [](const auto& rank) { return rank.empty(); });
+}
+
+/// Keeps the job to these nodes: by the features of their tiers, and by name within those. Where
+/// Slurm's nodes lack these features, or the job has a constraint of its own, by name alone.
+void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, const SlurmNodes& slurm,
                  SlurmSubmission& submission) {
-  std::vector<bool> takes(nodes.size());
+  std::set<std::string_view> takes;
   std::set<std::string> tiers;
+  bool by_features = submission.wishes.constraint.empty() && !ranks.empty();
   for (const std::vector<core::NodeId>& rank : ranks) {
-    for (const core::NodeId node : rank) {
-      takes[node.value] = true;
-      tiers.insert(nodes[node.value].node.tier);
+    for (const core::NodeId id : rank) {
+      const core::VirtualNode& node = nodes[id.value].node;
+      const SlurmNode* const known = slurm.find(node.name);
+      const std::string feature = "nexa_tier_" + node.tier;
+      by_features = by_features && (known == nullptr || meets_constraint(known->features, feature));
+      takes.insert(node.name);
+      tiers.insert(feature);
     }
   }
-  for (const std::string& tier : tiers) {
-    submission.features += (submission.features.empty() ? "nexa_tier_" : "|nexa_tier_") + tier;
+  const std::string any_tier = fmt::format("{}", fmt::join(tiers, "|"));
+  submission.features = by_features ? any_tier : std::exchange(submission.wishes.constraint, {});
+  std::vector<std::string_view> closed;
+  for (const auto& [name, node] : slurm.by_name) {
+    if (by_features && !meets_constraint(node.features, any_tier)) continue;
+    if (!takes.contains(name)) closed.emplace_back(name);
   }
-  for (const NodeRecord& node : nodes) {
-    if (takes[node.id.value] || !tiers.contains(node.node.tier)) continue;
-    submission.exclude.push_back(node.node.name);
+  if (slurm.by_name.empty()) {
+    for (const NodeRecord& node : nodes) {
+      if (by_features && !tiers.contains("nexa_tier_" + node.node.tier)) continue;
+      if (!takes.contains(node.node.name)) closed.emplace_back(node.node.name);
+    }
   }
+  if (!closed.empty()) submission.exclude.push_back(io::compress_names(closed));
+  if (std::string own = std::exchange(submission.wishes.exclude, {}); !own.empty()) {
+    submission.exclude.push_back(std::move(own));
+  }
+}
+
+/// Sizes, time and the job's own options.
+void describe_request(const Cluster& cluster, const JobRecord& job, const QueuedReplica& replica,
+                      SlurmSubmission& submission) {
+  const core::JobDescription& asked = job.description;
+  submission.cores = replica.request.per_slot.cores;
+  submission.gpus = replica.request.per_slot.gpus;
+  submission.memory_mib =
+      std::max<std::uint64_t>((replica.request.per_slot.memory_kib + 1023) >> 10U, 1);
+  submission.tasks = asked.resources.task_count();
+  submission.nodes = asked.resources.nodes;
+  submission.is_exclusive = asked.resources.exclusive;
+  submission.time_limit_min = minutes_in_slurm(job);
+  submission.least_time_min = std::min(whole_minutes(asked.time_limit), submission.time_limit_min);
+  submission.wishes = asked.slurm;
+  if (const std::string partition = partition_of(cluster, asked);
+      partition != asked.slurm.partition) {
+    submission.partition = partition;
+    submission.wishes.partition.clear();
+  }
+  if (replica.replica != first_replica) submission.wishes.nodelist.clear();
+  if (!asked.is_native()) submission.wishes.request.clear();
+}
+
+/// A control job goes to a partition that has its node: a screened one, else the usual one.
+void describe_control(const Cluster& cluster, const SlurmNodes& nodes, const JobRecord& job,
+                      SlurmSubmission& submission) {
+  submission.name = control_job_name;
+  submission.is_exclusive = takes_whole_node(job);
+  submission.is_screening = job.description.name == protocol::screening_name;
+  submission.is_urgent = submission.is_exclusive && !submission.is_screening;
+  const SlurmNode* const node = nodes.find(cluster.nodes()[job.control->node.value].node.name);
+  if (node == nullptr || node->partitions.empty() || !job.description.slurm.partition.empty())
+    return;
+  std::vector<std::string> wanted;
+  if (cluster.setup().screening) wanted = cluster.setup().screening->partitions;
+  wanted.insert(wanted.end(),
+                {submission.partition, nodes.default_partition, node->partitions.front()});
+  submission.partition = *std::find_first_of(wanted.begin(), wanted.end(), node->partitions.begin(),
+                                             node->partitions.end());
 }
 
 /// Slurm tries rank after rank under its lock. So behind the best few, ranks are joined until each
@@ -91,8 +188,12 @@ std::string ranking_of(const NodeRanks& ranks, std::span<const NodeRecord> nodes
 
 }  // namespace
 
-SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
-                              const QueuedReplica& replica) {
+std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const SlurmNodes& nodes,
+                                             const JobRecord& job, const QueuedReplica& replica) {
+  NodeRanks ranks = cluster.coordinator().ranked_nodes(replica.request, replica.avoid);
+  if (ranks.empty()) return std::nullopt;
+  // If that leaves none, Slurm refuses the replica for good.
+  remove_taken(ranks, cluster, job, replica);
   SlurmSubmission submission;
   submission.key = {job.id, replica.replica, replica.attempt};
   // Trusted nodes are of few owners: among them only the machine has to be another one.
@@ -104,20 +205,17 @@ SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
     if (one.has_failed() || one.stopped) submission.failed.push_back(one.replica.value);
   }
   submission.user = job.user;
-  submission.cores = replica.request.per_slot.cores;
-  submission.gpus = replica.request.per_slot.gpus;
-  submission.memory_mib =
-      std::max<std::uint64_t>((replica.request.per_slot.memory_kib + 1023) >> 10U, 1);
-  submission.time_limit_min = minutes_in_slurm(job);
-  submission.partition = cluster.setup().slurm->partition;
-  submission.wishes = job.description.slurm;
-  const NodeRanks ranks = cluster.coordinator().ranked_nodes(replica.request, replica.avoid);
-  restrict_to(ranks, cluster.nodes(), submission);
+  describe_request(cluster, job, replica, submission);
+  if (job.control) describe_control(cluster, nodes, job, submission);
+  restrict_to(ranks, cluster.nodes(), nodes, submission);
   submission.ranking = ranking_of(coarsened(ranks), cluster.nodes());
   return submission;
 }
 
 std::string slurm_request_text(const JobRecord& job) {
+  if (!job.description.native.snapshot.empty()) {
+    return "a replica makes the same request as the job, on nodes that no other replica has used";
+  }
   return "including upload time and working directory, a replica requests " +
          std::to_string(minutes_in_slurm(job)) + " minutes and " +
          io::memory_text(job.plan.request.per_slot.memory_kib);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "daemon/backend/slurm_gateway.hpp"
@@ -7,10 +8,10 @@
 
 namespace nexa::daemon {
 
-/// The job of Slurm that is to run a replica. Without `features` no node of the cluster takes it as
-/// things stand. Costs a sort of the nodes.
-SlurmSubmission submission_of(const Cluster& cluster, const JobRecord& job,
-                              const QueuedReplica& replica);
+/// The job of Slurm that is to run a replica; nothing if no node of the cluster takes it as things
+/// stand. Costs a sort of the nodes.
+std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const SlurmNodes& nodes,
+                                             const JobRecord& job, const QueuedReplica& replica);
 
 /// Time and memory of a job's replicas, for its user: Slurm holds these against its limits, and
 /// they are more than the job says.

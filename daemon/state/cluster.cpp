@@ -55,6 +55,7 @@ Cluster::Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* hist
     : setup_text_(fact.setup),
       secret_(fact.secret),
       rules_(fact.rules),
+      first_isolation_(fact.isolation),
       tiers_(io::tier_names(tier::default_catalog())),
       history_(history) {
   entries_.pass_on_to(journal);
@@ -74,7 +75,7 @@ Result<void> Cluster::create_parts_from_text() {
   if (!setup) return setup.error();
   setup_ = std::move(*setup);
   // The reader of the file has made them once already.
-  price_ = ledger::make_price_policy(setup_.credits.price).value();
+  price_ = price_policy_of(setup_);
   reward_ = ledger::make_reward_policy(setup_.credits.reward).value();
 
   auto policies = scheduler::parse_policy_set(setup_.policy.text);

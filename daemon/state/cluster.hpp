@@ -9,7 +9,6 @@
 #include <span>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "coordinator/coordinator.hpp"
@@ -18,6 +17,7 @@
 #include "core/digest.hpp"
 #include "core/result.hpp"
 #include "core/stored.hpp"
+#include "daemon/state/cluster_effect.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/entry_index.hpp"
 #include "daemon/state/job_history.hpp"
@@ -26,37 +26,9 @@
 #include "io/config/cluster_file.hpp"
 #include "ledger/ledger.hpp"
 #include "ledger/ledger_bank.hpp"
+#include "ledger/money_id.hpp"
 
 namespace nexa::daemon {
-
-// What a host has to do after a fact.
-struct StartExecutor {
-  core::JobId job;
-  core::ReplicaId replica;
-};
-struct StopExecutor {
-  core::JobId job;
-  core::ReplicaId replica;
-};
-/// Put a replica into the queue of the cluster's own scheduler (`JobRecord::queued`).
-struct QueueReplica {
-  core::JobId job;
-  core::ReplicaId replica;
-};
-/// Take an attempt at a replica out of it, or end it if it has just started.
-struct UnqueueReplica {
-  core::JobId job;
-  core::ReplicaId replica;
-  std::uint32_t attempt = 0;
-};
-struct JobWasDecided {
-  core::JobId job;
-};
-struct VerdictWasRevised {
-  core::JobId job;
-};
-using ClusterEffect = std::variant<StartExecutor, StopExecutor, QueueReplica, UnqueueReplica,
-                                   JobWasDecided, VerdictWasRevised>;
 
 /// A node as people know it.
 struct NodeRecord {
@@ -71,6 +43,7 @@ struct NodeRecord {
   /// The last replica of which it has committed to a result.
   std::optional<std::pair<core::JobId, core::ReplicaId>> last_result;
   NodeScreening screening;
+  std::string enrolled_key{};  ///< empty: it has not enrolled
 };
 
 /// Somebody has contested a verdict.
@@ -152,6 +125,7 @@ class Cluster {
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
   [[nodiscard]] const ControlState& controls() const { return controls_; }
+  [[nodiscard]] const BillingState& billing() const { return billing_; }
   /// Empty for a number that no user has.
   [[nodiscard]] std::string submitter_name(core::UserId user) const;
   /// The last dispute about each job.
@@ -159,6 +133,10 @@ class Cluster {
   [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }
   /// The rule set in effect. It changes only by `RulesChanged`, whatever `setup` asks for.
   [[nodiscard]] validator::RuleSet rules() const { return rules_; }
+  /// Of a job from sbatch or srun that does not choose.
+  [[nodiscard]] core::Isolation isolation() const {
+    return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};
+  }
   [[nodiscard]] const io::ClusterText& setup_text() const { return setup_text_; }
   /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
   [[nodiscard]] const std::multimap<std::string, io::NoteKey>& former_keys() const {
@@ -205,6 +183,10 @@ class Cluster {
   core::Result<void> on(const ControlAsked& fact, core::Time now);
   core::Result<void> on(const ScreeningAsked& fact, core::Time now);
   core::Result<void> on(const PardonGranted& fact, core::Time now);
+  core::Result<void> on(const NodeFenced& fact, core::Time now);
+  core::Result<void> on(const NodeEnrolled& fact, core::Time now);
+  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now);
+  core::Result<void> on(const AccountRestricted& fact, core::Time now);
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
@@ -284,6 +266,12 @@ class Cluster {
   core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
   core::Result<void> move(ledger::AccountId from, ledger::AccountId to, core::Credits amount,
                           ledger::Reason reason, core::Time now);
+  [[nodiscard]] static std::shared_ptr<const ledger::PricePolicy> price_policy_of(
+      const io::ClusterFile& setup);
+  core::Result<void> bill(const SlurmUsage& job, core::Time now);
+  core::Result<void> book(ledger::BillKind kind, const SlurmUsage& job, ledger::AccountId from,
+                          ledger::AccountId to, core::Credits amount, core::Time now);
+  core::Result<void> repay_debt(const std::string& account, core::Time now);
   [[nodiscard]] core::UserId user_number(const std::string& user);
 
   io::ClusterFile setup_;
@@ -291,6 +279,7 @@ class Cluster {
   std::multimap<std::string, io::NoteKey> former_keys_;
   core::Digest secret_;
   validator::RuleSet rules_;
+  core::Isolation first_isolation_;
   TierTable tiers_;
   EntryIndex entries_;
   ledger::Ledger ledger_;
@@ -320,6 +309,7 @@ class Cluster {
   std::set<std::pair<core::Time, core::JobId>> deadlines_;
   std::map<core::JobId, DisputeRecord> disputes_;
   ControlState controls_;
+  BillingState billing_;
   std::uint32_t last_job_ = 0;
   std::uint64_t moves_ = 0;
   std::uint32_t stakings_ = 0;

@@ -12,6 +12,8 @@
 #include "core/ids.hpp"
 #include "core/job_description.hpp"
 #include "core/time.hpp"
+#include "daemon/state/billing_record.hpp"
+#include "daemon/state/screening_record.hpp"
 #include "io/config/cluster_file.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
@@ -26,6 +28,8 @@ struct Founded {
   io::ClusterText setup;
   core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
   validator::RuleSet rules = validator::RuleSet::attribution;
+  /// Of jobs from sbatch, unless the cluster file says otherwise.
+  core::Isolation isolation = core::Isolation::sandbox;
 };
 
 /// Another rule set takes effect. What was decided before stands.
@@ -133,6 +137,7 @@ struct ReplicaPlaced {
   std::string node;
   /// Tells this start of its job from others: the second that it had on that scheduler's clock.
   std::uint64_t launch = 0;
+  std::vector<std::string> other_nodes{};  ///< of a replica on several nodes
 };
 
 /// A replica that waited in the scheduler of such a cluster will not start.
@@ -173,6 +178,33 @@ struct PardonGranted {
   std::string by;
 };
 
+/// A Slurm node with a confirmed fault has reached another stage.
+struct NodeFenced {
+  std::string node;
+  FenceStage stage = FenceStage::none;
+  core::JobId evidence;
+  std::string reason;
+};
+
+/// A node has presented a key that the cluster file does not list.
+struct NodeEnrolled {
+  std::string node;
+  std::string key;  ///< as `io::NoteKey::to_text` gives it
+};
+
+/// Jobs that Slurm's accounting reports as ended. Those that were booked before are ignored.
+struct SlurmJobsBilled {
+  std::vector<SlurmUsage> jobs;
+  core::Time until{};  ///< accounting was read up to here; the first such event starts billing
+};
+
+/// nexad has applied `slurm.billing.when_empty` to an account, or has lifted it.
+struct AccountRestricted {
+  std::string account;         ///< in the ledger
+  std::string action;          ///< `warn`, `hold` or `qos`; empty: lifted
+  std::string previous_limit;  ///< its GrpJobs before a hold
+};
+
 struct CreditGranted {
   std::string user;
   core::Credits amount;
@@ -211,7 +243,8 @@ using ClusterFact =
     std::variant<Founded, SetupChanged, Restarted, JobAsked, JobWithdrawn, ReplicaCommitted,
                  ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
                  NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged,
-                 ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted>;
+                 ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted, NodeFenced,
+                 NodeEnrolled, SlurmJobsBilled, AccountRestricted>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

@@ -31,7 +31,7 @@ Result<void> Cluster::move(AccountId from, AccountId to, core::Credits amount,
 }
 
 Result<AccountId> Cluster::welcome(const std::string& user, core::Time now) {
-  const auto account = ledger_.open("user:" + user, now);
+  const auto account = ledger_.open(account_of_holder(user), now);
   if (!account) return account.error();
   if (welcomed_.insert(user).second) {
     if (auto done = move(mint_, *account, setup_.welcome, ledger::Reason::grant, now); !done) {
@@ -44,7 +44,9 @@ Result<AccountId> Cluster::welcome(const std::string& user, core::Time now) {
 Result<void> Cluster::on(const CreditGranted& fact, core::Time now) {
   const auto account = welcome(fact.user, now);
   if (!account) return account.error();
-  return move(mint_, *account, fact.amount, ledger::Reason::grant, now);
+  if (auto done = move(mint_, *account, fact.amount, ledger::Reason::grant, now); !done)
+    return done;
+  return repay_debt(account_of_holder(fact.user), now);
 }
 
 Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
@@ -56,7 +58,8 @@ Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
     return core::make_error(core::ErrorCode::refused, fact.from + " has insufficient credits",
                             "'nexa credit balance' shows the available credits");
   }
-  return move(*from, *to, fact.amount, ledger::Reason::grant, now);
+  if (auto done = move(*from, *to, fact.amount, ledger::Reason::grant, now); !done) return done;
+  return repay_debt(account_of_holder(fact.to), now);
 }
 
 Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
@@ -68,6 +71,11 @@ Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
   if (!job->decided || job->decided->outcome != validator::Outcome::accepted) {
     return core::make_error(core::ErrorCode::conflict, "there is no verdict to dispute",
                             "only a verdict that accepted a result can be disputed");
+  }
+  if (!job->description.native.snapshot.empty()) {
+    return core::make_error(core::ErrorCode::conflict,
+                            "the snapshot of this job's directory is gone, so it cannot run again",
+                            "submit the script again, with a higher --nexa-redundancy");
   }
   if (!jobs_.contains(fact.job) && !vesting_.contains(fact.job)) {
     return core::make_error(core::ErrorCode::conflict,

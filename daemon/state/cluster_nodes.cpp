@@ -95,6 +95,17 @@ Result<void> Cluster::on(const NodeDrained& fact, core::Time now) {
   return {};
 }
 
+Result<void> Cluster::on(const NodeEnrolled& fact, core::Time /*now*/) {
+  const NodeRecord* const found = find_node(fact.node);
+  if (found == nullptr) {
+    return core::make_error(core::ErrorCode::not_found, "unknown node '" + fact.node + '\'');
+  }
+  std::string& key = nodes_[found->id.value].enrolled_key;
+  if (const auto former = io::NoteKey::parse(key)) former_keys_.emplace(fact.node, *former);
+  key = fact.key;
+  return {};
+}
+
 Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   if (auto fits = accepts(fact.setup); !fits) return fits;
   io::Diagnostics diagnostics;
@@ -118,6 +129,8 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   }
   follow_rules(*setup, now);
   keep_former_keys(*setup);
+  // Jobs that end while billing is off stay free when it is switched on again.
+  if (!setup->slurm || !setup->slurm->billing) billing_.since = {};
   setup_ = std::move(*setup);
   setup_text_ = fact.setup;
   return {};
@@ -134,7 +147,7 @@ void Cluster::follow_rules(const io::ClusterFile& next, core::Time now) {
   if (next.credits.reward != setup_.credits.reward) {
     reward_ = ledger::make_reward_policy(next.credits.reward).value();
   }
-  price_ = ledger::make_price_policy(next.credits.price).value();
+  price_ = price_policy_of(next);
   paymaster_->set_slash(next.credits.slash);
 }
 

@@ -114,8 +114,8 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
                  "no node is large enough",
                  "the largest eligible nodes have " + std::to_string(largest.cores) + " cores, " +
                      std::to_string(largest.gpus) + " GPUs and " +
-                     io::memory_text(largest.memory_kib) +
-                     " of memory; the working directory counts as memory");
+                     io::memory_text(largest.memory_kib) + " of memory" +
+                     (job.is_native() ? "" : "; the working directory counts as memory"));
   }
   const std::size_t needed =
       std::max<std::size_t>(validator::domains_needed(plan.rules), plan.rules.target_nresults);
@@ -210,6 +210,12 @@ Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan
 
 Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user,
                               std::uint32_t tasks) const {
+  if (job.is_native() && (!setup_.slurm || job.native.directory.empty())) {
+    return blame(core::ErrorCode::unsupported, "/isolation",
+                 setup_.slurm ? "the job names no directory for its native replicas"
+                              : "native replicas run only on a Slurm cluster",
+                 "submit it with 'nexa submit' on a Slurm cluster, or use the sandbox on one node");
+  }
   JobPlan plan;
   auto rules = rules_of(job, setup_.validation.rules());
   if (!rules) return rules.error();

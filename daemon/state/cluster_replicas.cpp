@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -28,6 +29,17 @@ core::Error no_such_replica(core::JobId job, core::ReplicaId replica) {
 core::Time paid_until(const JobRecord& job, const ReplicaRecord& replica, core::Time now) {
   const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
   return was_ended ? std::min(now, job.decided->time) : now;
+}
+
+/// The coordinator keeps only the first nodes of replicas apart.
+bool shares_further_node(const JobRecord& job, core::NodeId first,
+                         const std::vector<core::NodeId>& others) {
+  const std::set<core::NodeId> own(others.begin(), others.end());
+  const auto is_taken = [&](core::NodeId node) { return node == first || own.contains(node); };
+  return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
+    return own.contains(replica.node) ||
+           std::any_of(replica.other_nodes.begin(), replica.other_nodes.end(), is_taken);
+  });
 }
 
 validator::FailureKind failure_of(coordinator::ReplicaEnding ending) {
@@ -72,6 +84,7 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
   if (queued != job.queued.end()) {
     replica.attempt = queued->attempt;
     replica.launch = queued->launch;
+    replica.other_nodes = queued->other_nodes;
     job.queued.erase(queued);
   }
   replica.nonce = nonce_of(start.job, replica);
@@ -276,10 +289,17 @@ Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
                             "the replica is unknown or no longer needed");
   }
   queued->launch = fact.launch;
+  queued->other_nodes.clear();
+  for (const std::string& name : fact.other_nodes) {
+    if (const NodeRecord* other = find_node(name)) queued->other_nodes.push_back(other->id);
+  }
   const NodeRecord* node = find_node(fact.node);
+  const bool is_possible = node != nullptr &&
+                           queued->other_nodes.size() == fact.other_nodes.size() &&
+                           !shares_further_node(job->second, node->id, queued->other_nodes);
   // An id that no node has: then the replica is asked for anew, as on any other wrong node.
   const core::NodeId id =
-      node == nullptr ? core::NodeId{static_cast<std::uint32_t>(nodes_.size())} : node->id;
+      is_possible ? node->id : core::NodeId{static_cast<std::uint32_t>(nodes_.size())};
   if (coordinator_->replica_placed(fact.job, fact.replica, id)) return {};
   return core::make_error(core::ErrorCode::refused,
                           "the replica must not run on node '" + fact.node + '\'');

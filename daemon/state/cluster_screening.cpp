@@ -86,6 +86,7 @@ Result<void> Cluster::on(const ControlAsked& fact, core::Time now) {
   job.plan = control_plan(fact, *node, setup_.name);
   job.submitted = now;
   job.control = ControlRecord{.node = node->id, .answer = fact.answer};
+  if (takes_whole_node(job)) nodes_[node->id.value].screening.last_screening = now;
   coordinator_->submit({.job = {.id = job.id,
                                 .user = {},
                                 .submit = now,
@@ -124,6 +125,7 @@ void Cluster::count_control(const JobRecord& job) {
   NodeScreening& screening = nodes_[job.control->node.value].screening;
   if (job.phase() == JobPhase::accepted) {
     ++screening.passed;
+    if (takes_whole_node(job)) screening.last_clean = job.replicas.back().started;
     if (!protocol::control_seed_of(job.description.command))
       controls_.confirmed.insert(job.control->answer);
     return;
@@ -147,6 +149,19 @@ void Cluster::on(const validator::NodeAssessed& assessed, core::Time /*now*/) {
   if (assessed.status == validator::NodeStatus::pardoned) {
     nodes_[assessed.node.value].quarantine.reset();
   }
+}
+
+Result<void> Cluster::on(const NodeFenced& fact, core::Time now) {
+  const NodeRecord* found = find_node(fact.node);
+  if (found == nullptr) return unknown_node(fact.node);
+  NodeRecord& node = nodes_[found->id.value];
+  node.screening.fence = {fact.stage, now, fact.evidence, fact.reason};
+  if (fact.stage != FenceStage::testing) return {};
+  // A quarantined node gets no control job. The host keeps other replicas off it until it passes.
+  if (node.quarantine) coordinator_->tell(validator::NodePardoned{node.id}, now);
+  step(now);
+  coordinator_->tell(validator::ScreeningRequested{node.id}, now);
+  return put_up_stake(node, now);
 }
 
 Result<void> Cluster::on(const PardonGranted& fact, core::Time now) {

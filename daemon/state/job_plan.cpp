@@ -68,6 +68,9 @@ core::Request request_of(const JobDescription& job) {
   request.per_slot = {.cores = job.resources.cores,
                       .gpus = job.resources.gpus,
                       .memory_kib = job.resources.memory_kib + job.resources.disk_kib};
+  if (!job.is_native()) return request;
+  request.per_slot.memory_kib = job.resources.memory_kib;
+  request.slots = job.resources.task_count();
   return request;
 }
 

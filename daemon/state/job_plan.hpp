@@ -30,7 +30,7 @@ struct JobPlan {
   core::Digest contract_digest;
 };
 
-/// What a job asks for, as the engine is told: all of it on one node. The tiers are still open.
+/// What a job asks for, as the engine is told: a slot for each task. The tiers are still open.
 core::Request request_of(const core::JobDescription& job);
 
 /// The rules of a cluster with what the job wants otherwise. Errors: `invalid_argument` with the

@@ -1,4 +1,5 @@
 #include "daemon/state/job_record.hpp"
+#include "protocol/control_job.hpp"
 
 #include <algorithm>
 #include <array>
@@ -108,6 +109,12 @@ std::string_view to_text(JobPhase phase) {
   constexpr std::array<std::string_view, 6> words{"held",     "waiting", "running",
                                                   "accepted", "failed",  "cancelled"};
   return words.at(static_cast<std::size_t>(phase));
+}
+
+bool takes_whole_node(const JobRecord& job) {
+  const std::string& name = job.description.name;
+  return job.control && (name == protocol::screening_name || name == protocol::retest_name) &&
+         protocol::sweep_of(job.description.command);
 }
 
 }  // namespace nexa::daemon

@@ -44,6 +44,7 @@ struct ReplicaRecord {
   std::optional<ReplicaLost> lost;  ///< why there is no result
   ReplicaUsage usage;
   validator::ReplicaVerdict verdict;
+  std::vector<core::NodeId> other_nodes{};  ///< besides `node`, which runs the script
 
   /// Whether it has ended without a result that could be looked at.
   [[nodiscard]] bool has_failed() const { return phase == ReplicaPhase::ended && !digest; }
@@ -59,6 +60,7 @@ struct QueuedReplica {
   std::string refused;  ///< why the last attempt came to nothing; empty: there was none
   /// That of `ReplicaPlaced`, until the replica has started.
   std::uint64_t launch = 0;
+  std::vector<core::NodeId> other_nodes{};  ///< likewise
 };
 
 /// How a job was decided.
@@ -136,5 +138,8 @@ struct JobRecord {
 
 /// `held`, `waiting`, `running`, `accepted`, `failed`, `cancelled`.
 std::string_view to_text(JobPhase phase);
+
+/// Whether it is a control job that sweeps all cores of its node.
+bool takes_whole_node(const JobRecord& job);
 
 }  // namespace nexa::daemon

@@ -1,9 +1,11 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/credits.hpp"
@@ -28,6 +30,26 @@ struct PardonRecord {
   core::Credits refund{};
 };
 
+/// How far a confirmed fault has taken a node out of Slurm's service.
+enum class FenceStage : std::uint8_t {
+  none,
+  noted,     ///< not drained: draining is off, or the circuit breaker is open
+  to_drain,  ///< until Slurm reports it drained
+  drained,
+  testing,  ///< must pass a sweep
+  passed,   ///< until Slurm reports it resumed
+};
+
+inline constexpr std::array<std::string_view, 6> fence_stage_names{"none",    "noted",   "to_drain",
+                                                                   "drained", "testing", "passed"};
+
+struct NodeFence {
+  FenceStage stage = FenceStage::none;
+  core::Time since{};      ///< of the stage
+  core::JobId evidence{};  ///< of the last fault; stays when the node has returned
+  std::string reason{};
+};
+
 /// The control jobs of one node, by outcome, and its last pardon.
 struct NodeScreening {
   std::uint64_t passed = 0;
@@ -35,6 +57,9 @@ struct NodeScreening {
   std::uint64_t inconclusive = 0;
   std::string last_problem;  ///< of the last one that it did not pass
   std::optional<PardonRecord> pardon;
+  core::Time last_screening{};  ///< when the last sweep of the whole node was submitted
+  core::Time last_clean{};      ///< when the last one that it passed began
+  NodeFence fence{};
 };
 
 struct ControlState {

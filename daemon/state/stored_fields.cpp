@@ -35,8 +35,10 @@ NEXA_STORED(daemon::ReplicaUsage, wall, core_time, memory_peak_kib);
 NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason);
 NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
-            left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict);
-NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch);
+            left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
+            other_nodes);
+NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
+            other_nodes);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);
 NEXA_STORED(daemon::ControlRecord, node, answer);
@@ -55,11 +57,18 @@ NEXA_STORED_BY_HAND(daemon::EntryIndex) {
 // --- nodes
 
 NEXA_STORED(daemon::PardonRecord, time, by, reason, refund);
-NEXA_STORED(daemon::NodeScreening, passed, failed, inconclusive, last_problem, pardon);
+NEXA_STORED(daemon::NodeFence, stage, since, evidence, reason);
+NEXA_STORED(daemon::NodeScreening, passed, failed, inconclusive, last_problem, pardon,
+            last_screening, last_clean, fence);
 NEXA_STORED(daemon::ControlState, wanted, confirmed);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
-            running, last_result, screening);
+            running, last_result, screening, enrolled_key);
 NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_);
+
+// --- billing
+
+NEXA_STORED(daemon::BilledAccount, slurm_account, debt, users, restriction, previous_limit);
+NEXA_STORED(daemon::BillingState, since, until, booked, accounts);
 
 // --- the whole
 
@@ -79,7 +88,7 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
                      entries_, ledger_, price_, reward_, mint_, nodes_, owners_, sites_, racks_,
                      host_classes_, gpu_types_, users_, welcomed_, jobs_, vesting_, batch_jobs_,
                      dependents_, deadlines_, disputes_, controls_, last_job_, moves_, stakings_,
-                     next_epoch_, time_, decisions_, newly_decided_);
+                     next_epoch_, time_, decisions_, newly_decided_, first_isolation_, billing_);
   serializer.field("notes", *stored.notes_);
   serializer.field("coordinator", *stored.coordinator_);
   serializer.field("paymaster", *stored.paymaster_);

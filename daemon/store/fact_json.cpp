@@ -19,12 +19,13 @@ constexpr std::array<std::string_view, 5> ending_words{"result", "error", "no_re
 
 // The words of the facts, in the order of the alternatives of `ClusterFact`.
 constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_words{
-    "founded",         "setup_changed",  "restarted",       "job_asked",
-    "job_withdrawn",   "committed",      "revealed",        "replica_lost",
-    "replica_retried", "replica_placed", "replica_refused", "node_drained",
-    "credit_granted",  "credit_moved",   "dispute_opened",  "woke",
-    "rules_changed",   "control_asked",  "screening_asked", "pardon_granted",
-    "job_purged",      "compacted"};
+    "founded",           "setup_changed",     "restarted",       "job_asked",
+    "job_withdrawn",     "committed",         "revealed",        "replica_lost",
+    "replica_retried",   "replica_placed",    "replica_refused", "node_drained",
+    "credit_granted",    "credit_moved",      "dispute_opened",  "woke",
+    "rules_changed",     "control_asked",     "screening_asked", "pardon_granted",
+    "job_purged",        "compacted",         "node_fenced",     "node_enrolled",
+    "slurm_jobs_billed", "account_restricted"};
 
 using io::JsonRecord;
 
@@ -60,6 +61,9 @@ void replica_fields(JsonRecord& json, Fact& fact) {
 void fields(JsonRecord& json, Founded& fact) {
   fields(json, fact.setup);
   json.field("secret", fact.secret);
+  if (json.has("isolation", fact.isolation != core::Isolation::sandbox)) {
+    json.choice("isolation", fact.isolation, core::isolation_names);
+  }
   if (json.has("rules")) return json.choice("rules", fact.rules, validator::rule_set_names);
   // Format 1 had one rule set, and did not name it.
   fact.rules = validator::RuleSet::strikes;
@@ -138,6 +142,8 @@ void fields(JsonRecord& json, ReplicaPlaced& fact) {
   replica_fields(json, fact);
   json.field("node", fact.node);
   if (json.has("launch")) json.field("launch", fact.launch);
+  if (json.has("other_nodes", !fact.other_nodes.empty()))
+    json.field("other_nodes", fact.other_nodes);
 }
 
 void fields(JsonRecord& json, ReplicaRefused& fact) {
@@ -169,6 +175,43 @@ void fields(JsonRecord& json, PardonGranted& fact) {
   json.field("node", fact.node);
   json.field("reason", fact.reason);
   json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, NodeFenced& fact) {
+  json.field("node", fact.node);
+  json.choice("stage", fact.stage, fence_stage_names);
+  json.field("evidence", fact.evidence.value);
+  json.field("reason", fact.reason);
+}
+
+void fields(JsonRecord& json, NodeEnrolled& fact) {
+  json.field("node", fact.node);
+  json.field("key", fact.key);
+}
+
+void fields(JsonRecord& json, SlurmJobsBilled& fact) {
+  core::Duration until = fact.until.time_since_epoch();
+  json.field("until_us", until);
+  if (json.is_reading()) fact.until = core::Time{until};
+  json.list("jobs", fact.jobs, [](JsonRecord& item, SlurmUsage& job) {
+    item.field("id", job.id);
+    item.field("start_s", job.start_s);
+    item.field("end_s", job.end_s);
+    item.field("seconds", job.seconds);
+    item.field("account", job.account);
+    item.field("user", job.user);
+    item.field("nodes", job.nodes);
+    item.field("cpus", job.cpus);
+    item.field("gpus", job.gpus);
+    item.field("memory_mib", job.memory_mib);
+    if (item.has("node_failed", job.node_failed)) item.field("node_failed", job.node_failed);
+  });
+}
+
+void fields(JsonRecord& json, AccountRestricted& fact) {
+  json.field("account", fact.account);
+  json.field("action", fact.action);
+  json.field("previous_limit", fact.previous_limit);
 }
 
 void fields(JsonRecord& json, CreditGranted& fact) {

@@ -29,12 +29,7 @@ void fields(JsonRecord& json, Examination& wanted) {
   json.field("handed_in", wanted.handed_in);
   std::size_t index = 0;
   json.list("outputs", wanted.outputs, [&](JsonRecord& item, core::JobOutput& output) {
-    item.field("path", output.path);
-    item.field("comparator", output.comparator);
-    item.field("optional", output.optional);
-    item.field("compare", output.compare);
-    item.field("unpack", output.unpack);
-    item.field("ignore_lines", output.ignore_lines);
+    protocol::output_fields(item, output);
     if (item.has("submitted", wanted.submitted_comparators.contains(index))) {
       item.field("submitted", wanted.submitted_comparators[index]);
     }

@@ -17,26 +17,6 @@ using validator::Evidence;
 constexpr std::string_view breaker_notice =
     "the circuit breaker of its tier is open, so it keeps working with replication";
 
-std::string evidence_text(Evidence evidence, core::JobId job) {
-  switch (evidence) {
-    case Evidence::outvoted:
-      return fmt::format("outvoted in job {}", job.value);
-    case Evidence::failed_alone:
-      return fmt::format("failed in job {}, where other nodes succeeded", job.value);
-    case Evidence::bad_proof:
-      return fmt::format("invalid signature or commitment in job {}", job.value);
-    case Evidence::wrong_control:
-      return fmt::format("wrong answer to control job {}", job.value);
-    case Evidence::failed_controls:
-      return fmt::format("several control jobs in a row failed, the last was job {}", job.value);
-    case Evidence::mismatch_rate:
-      return fmt::format("outvoted far more often than other nodes, last in job {}", job.value);
-    case Evidence::none:
-      break;
-  }
-  return "on probation";
-}
-
 std::string penalty_text(const validator::Quarantine& quarantine) {
   if (quarantine.why == validator::QuarantineReason::expelled) return "expelled";
   return "quarantined until " + until_text(quarantine.until);
@@ -70,6 +50,26 @@ void assess_penalty(const NodeRecord& node, const validator::NodeStanding& stand
 }
 
 }  // namespace
+
+std::string evidence_text(Evidence evidence, core::JobId job) {
+  switch (evidence) {
+    case Evidence::outvoted:
+      return fmt::format("outvoted in job {}", job.value);
+    case Evidence::failed_alone:
+      return fmt::format("failed in job {}, where other nodes succeeded", job.value);
+    case Evidence::bad_proof:
+      return fmt::format("invalid signature or commitment in job {}", job.value);
+    case Evidence::wrong_control:
+      return fmt::format("wrong answer to control job {}", job.value);
+    case Evidence::failed_controls:
+      return fmt::format("several control jobs in a row failed, the last was job {}", job.value);
+    case Evidence::mismatch_rate:
+      return fmt::format("outvoted far more often than other nodes, last in job {}", job.value);
+    case Evidence::none:
+      break;
+  }
+  return "on probation";
+}
 
 Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
                          const std::string& viewer) {
@@ -117,6 +117,16 @@ Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::
                       {"failed", screening.failed},
                       {"inconclusive", screening.inconclusive}};
   if (!screening.last_problem.empty()) json["controls"]["problem"] = screening.last_problem;
+  if (screening.last_clean != core::Time{}) {
+    json["controls"]["last_clean_us"] = screening.last_clean.time_since_epoch().count();
+  }
+  if (screening.fence.stage != FenceStage::none) {
+    json["fence"] = {
+        {"stage", fence_stage_names.at(static_cast<std::size_t>(screening.fence.stage))},
+        {"since_us", screening.fence.since.time_since_epoch().count()},
+        {"job", screening.fence.evidence.value},
+        {"reason", screening.fence.reason}};
+  }
   if (screening.pardon) {
     json["pardon"] = {{"time_us", screening.pardon->time.time_since_epoch().count()},
                       {"by", screening.pardon->by},

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "daemon/host.hpp"
+#include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "io/compare/archive_reader.hpp"
 #include "io/compare/diagnosis/diagnosis.hpp"
@@ -86,6 +87,44 @@ std::string first_empty_output(const Examination& examination) {
   return {};
 }
 
+bool agrees_with(const Examined& examined, const EarlierResult& earlier) {
+  const auto compared =
+      std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
+                   [&](const ResultComparison& one) { return one.other == earlier.replica; });
+  return compared == examined.comparisons.end() ? earlier.digest == examined.digest
+                                                : compared->equal;
+}
+
+/// What a native job of sbatch has changed, and how an agreeing replica's standard output differs.
+Json native_findings(const Examination& examination, const Examined& examined) {
+  Json findings = compared_files(examination.folder + "/outputs");
+  for (const EarlierResult& earlier : examination.earlier) {
+    if (!agrees_with(examined, earlier)) continue;
+    const auto first = io::read_file(earlier.folder + "/stdout", native_log_bytes);
+    const auto second = io::read_file(examination.folder + "/stdout", native_log_bytes);
+    if (!first || !second) continue;
+    findings["stdout"] = printed_differences(*first, *second);
+    findings["stdout"]["replicas"] = {earlier.replica.value, examination.invocation.replica};
+    if (*first != *second) break;
+  }
+  return findings;
+}
+
+/// Of the valid replicas, those of the one whose standard output differs most.
+Json native_verdict(const Host& host, const JobRecord& job) {
+  const auto rank = [](const Json& findings) {
+    if (!findings.contains("stdout")) return findings.is_null() ? -2 : -1;
+    return findings["stdout"].value("differing_lines", 0) != 0 ? 1 : 0;
+  };
+  Json chosen;
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.verdict.state != validator::ReplicaState::valid) continue;
+    Json findings = read_findings(host.folder_of(job, replica));
+    if (rank(findings["native"]) > rank(chosen)) chosen = std::move(findings["native"]);
+  }
+  return chosen;
+}
+
 /// The latest results that differ from the examined one and from each other.
 std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& examination,
                                                              const Examined& examined,
@@ -94,12 +133,7 @@ std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& 
   std::vector<io::compare::ReplicaOutputs> others;
   std::set<core::Digest> seen;
   for (const EarlierResult& earlier : examination.earlier) {
-    const auto compared =
-        std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
-                     [&](const ResultComparison& one) { return one.other == earlier.replica; });
-    const bool agrees = compared == examined.comparisons.end() ? earlier.digest == examined.digest
-                                                               : compared->equal;
-    if (agrees || !seen.insert(earlier.digest).second) continue;
+    if (agrees_with(examined, earlier) || !seen.insert(earlier.digest).second) continue;
     others.push_back({earlier.replica.value, stage.outputs_of(earlier.folder)});
   }
   while (others.size() > most_results) others.erase(others.begin());
@@ -158,6 +192,9 @@ Json verdict_warnings(const Host& host, const JobRecord& job) {
 core::Result<void> write_findings(const Examination& examination, const Examined& examined,
                                   const ResultStage& stage) {
   Json findings;
+  if (io::job::output_for(examination.outputs, ".")) {
+    findings["native"] = native_findings(examination, examined);
+  }
   if (const std::string line = last_error_line(examination.folder); !line.empty()) {
     if (const std::string name = first_empty_output(examination); !name.empty()) {
       findings["empty_output"] =
@@ -181,6 +218,10 @@ void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
     break;
   }
   if (job.canonical().value == 0) return;
+  if (!job.description.native.snapshot.empty()) {
+    if (Json native = native_verdict(host, job); !native.is_null())
+      verdict["native"] = std::move(native);
+  }
   if (Json warnings = verdict_warnings(host, job); !warnings.empty()) {
     verdict["warnings"] = std::move(warnings);
   }

@@ -10,6 +10,7 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/backend/slurm_nodes.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -18,8 +19,9 @@ namespace {
 using core::Result;
 
 constexpr core::Duration pause_after_failed_control = core::seconds(10);
+constexpr core::Duration default_retest = core::seconds(10);
 
-Result<io::NamedControl> prepare_builtin() {
+Result<io::NamedControl> prepare_builtin(const std::optional<SweepPlan>& sweep) {
   core::Digest seed;
   if (::getrandom(seed.bytes.data(), seed.bytes.size(), 0) != std::ssize(seed.bytes)) {
     return io::system_error("read", "random bytes", errno);
@@ -30,7 +32,12 @@ Result<io::NamedControl> prepare_builtin() {
     return core::make_error(core::ErrorCode::corrupt,
                             "this machine computed two different answers; check its hardware");
   }
-  return io::NamedControl{.file = {}, .job = protocol::builtin_control(seed), .answer = answer};
+  io::NamedControl control{.file = {}, .job = protocol::builtin_control(seed), .answer = answer};
+  if (sweep) {
+    control.job = protocol::sweep_control(seed, sweep->duration);
+    control.job.name = sweep->name;
+  }
+  return control;
 }
 
 Result<void> cache_control_inputs(const core::JobDescription& job, const io::ContentCache& cache) {
@@ -44,12 +51,13 @@ Result<void> cache_control_inputs(const core::JobDescription& job, const io::Con
 }
 
 Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& named,
+                                         const std::optional<SweepPlan>& sweep,
                                          const io::ContentCache& cache) {
-  if (!named) return prepare_builtin();
+  if (!named) return prepare_builtin(sweep);
   const auto cached = cache_control_inputs(named->job, cache);
   if (cached) return *named;
   spdlog::error("control job {}: {}; using the built-in one", named->file, cached.error().message);
-  return prepare_builtin();
+  return prepare_builtin(sweep);
 }
 
 bool fits_node(const core::JobDescription& job, const NodeRecord& node, const TierTable& tiers) {
@@ -80,15 +88,43 @@ std::optional<io::NamedControl> Screener::named_control_for(const NodeRecord& no
   return *usable[turn_++ % usable.size()];
 }
 
+/// Nothing where the kernels run once, as they do on virtual nodes without a `screening` section.
+std::optional<SweepPlan> Screener::sweep_for(const NodeRecord& node) {
+  const io::ClusterFile& setup = host_.cluster().setup();
+  if (!setup.slurm && !setup.screening) return std::nullopt;
+  const bool is_periodic = setup.screening && setup.screening->is_periodic();
+  const core::Duration full = is_periodic ? setup.screening->duration() : core::Duration{};
+  const bool is_due = schedule_.take(node.id);
+  if (node.screening.fence.stage == FenceStage::testing) {
+    return SweepPlan{protocol::retest_name, is_periodic ? full : default_retest};
+  }
+  // A suspect has many control jobs to pass, and should not wait for the node to empty.
+  const auto standing = host_.cluster().coordinator().validator().standing(node.id);
+  if (standing && standing->attribution.suspect) return SweepPlan{"control", {}};
+  const SlurmNode* const known = host_.backend().slurm_node(node.node.name);
+  const bool is_idle = known == nullptr || known->state == "idle";
+  return SweepPlan{is_due || is_idle ? protocol::screening_name : "control", full};
+}
+
+std::optional<core::Duration> Screener::until_next_event() const {
+  const auto pass = schedule_.until_next_event();
+  const core::Duration retry = retry_at_ - host_.now();
+  return retry > core::Duration{} ? std::min(retry, pass.value_or(retry)) : pass;
+}
+
 void Screener::advance() {
   const Cluster& cluster = host_.cluster();
   log_.update(cluster);
+  schedule_.advance();
   if (is_preparing_ || cluster.controls().wanted.empty() || host_.now() < retry_at_) return;
   is_preparing_ = true;
   const NodeRecord& node = cluster.nodes()[cluster.controls().wanted.front().value];
   const auto prepared = std::make_shared<std::optional<Result<io::NamedControl>>>();
-  workers_.run([prepared, named = named_control_for(node),
-                cache = host_.cache()] { prepared->emplace(prepare_control(named, cache)); },
+  const bool must_sweep =
+      schedule_.is_due(node.id) || node.screening.fence.stage == FenceStage::testing;
+  workers_.run([prepared, named = must_sweep ? std::nullopt : named_control_for(node),
+                sweep = sweep_for(node),
+                cache = host_.cache()] { prepared->emplace(prepare_control(named, sweep, cache)); },
                [this, prepared, name = node.node.name] {
                  is_preparing_ = false;
                  Result<io::NamedControl>& control = **prepared;

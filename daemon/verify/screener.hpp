@@ -8,10 +8,16 @@
 #include "core/result.hpp"
 #include "daemon/host.hpp"
 #include "daemon/verify/node_log.hpp"
+#include "daemon/verify/screening_schedule.hpp"
 #include "io/config/cluster_controls.hpp"
 #include "io/os/workers.hpp"
 
 namespace nexa::daemon {
+
+struct SweepPlan {
+  std::string name;  ///< see `protocol::screening_name`
+  core::Duration duration{};
+};
 
 /// Submits the control jobs that a cluster wants. A worker thread prepares one at a time: it draws
 /// a seed and computes the answer, or copies the inputs of an operator's job file into the cache.
@@ -25,8 +31,10 @@ class Screener {
   /// The operator's job files, used from now on.
   void use(std::vector<io::NamedControl> named) { named_ = std::move(named); }
 
-  /// Logs what has changed about nodes, and starts to prepare the next control job.
+  /// Logs what has changed about nodes, requests the periodic screenings that are due, and starts
+  /// to prepare the next control job.
   void advance();
+  [[nodiscard]] std::optional<core::Duration> until_next_event() const;
 
   /// Whether a control job is being prepared, runs, or is being verified. Those that wait for
   /// their node do not count.
@@ -34,11 +42,13 @@ class Screener {
 
  private:
   [[nodiscard]] std::optional<io::NamedControl> named_control_for(const NodeRecord& node);
+  [[nodiscard]] std::optional<SweepPlan> sweep_for(const NodeRecord& node);
   void submit(const std::string& node, io::NamedControl control);
 
   Host& host_;
   io::Workers& workers_;
   NodeLog log_;
+  ScreeningSchedule schedule_{host_};
   std::vector<io::NamedControl> named_;
   std::size_t turn_ = 0;
   bool is_preparing_ = false;

@@ -92,6 +92,7 @@ simulator::ValidationSetup validation_setup(const SimInputs& inputs) {
   setup.job_classes = source.job_classes;
   setup.answer_bits = source.answer_bits;
   setup.epoch = source.epoch;
+  if (source.screening && source.screening->share_ppm != 0) setup.screening = source.screening;
   setup.sha256 = io::sha256_of_parts;
   if (spec.credits) {
     setup.credits = credit_setup(*spec.credits);

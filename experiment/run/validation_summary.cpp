@@ -96,28 +96,35 @@ std::string attribution_text(const simulator::AttributionFigures& figures) {
 }  // namespace
 
 Json validation_json(const ValidationFigures& figures) {
-  return {{"jobs_accepted", figures.jobs_accepted},
-          {"jobs_without_result", figures.jobs_without_result},
-          {"wrong_accepted", figures.wrong_accepted},
-          {"wrong_at_first", figures.wrong_at_first},
-          {"wrong_share", figures.wrong_share()},
-          {"wrong_value_share", figures.wrong_value_share()},
-          {"revised", figures.revised},
-          {"replicas", figures.replicas},
-          {"trusted_replicas", figures.trusted_replicas},
-          {"copies_per_job", figures.copies_per_job},
-          {"copies_per_job_steady", figures.copies_per_job_steady},
-          {"trusted_core_share", figures.trusted_core_share},
-          {"honest_identities", figures.honest_identities},
-          {"honest_convicted", figures.honest_convicted},
-          {"undetected", figures.undetected},
-          {"detection_s",
-           {{"mean", figures.detection_s.mean},
-            {"p50", figures.detection_s.p50},
-            {"p95", figures.detection_s.p95},
-            {"max", figures.detection_s.max}}},
-          {"behaviours", behaviours_json(figures.behaviours)},
-          {"attribution", attribution_json(figures.attribution)}};
+  Json json{{"jobs_accepted", figures.jobs_accepted},
+            {"jobs_without_result", figures.jobs_without_result},
+            {"wrong_accepted", figures.wrong_accepted},
+            {"wrong_at_first", figures.wrong_at_first},
+            {"wrong_share", figures.wrong_share()},
+            {"wrong_value_share", figures.wrong_value_share()},
+            {"revised", figures.revised},
+            {"replicas", figures.replicas},
+            {"trusted_replicas", figures.trusted_replicas},
+            {"copies_per_job", figures.copies_per_job},
+            {"copies_per_job_steady", figures.copies_per_job_steady},
+            {"trusted_core_share", figures.trusted_core_share},
+            {"honest_identities", figures.honest_identities},
+            {"honest_convicted", figures.honest_convicted},
+            {"undetected", figures.undetected},
+            {"detection_s",
+             {{"mean", figures.detection_s.mean},
+              {"p50", figures.detection_s.p50},
+              {"p95", figures.detection_s.p95},
+              {"max", figures.detection_s.max}}},
+            {"behaviours", behaviours_json(figures.behaviours)},
+            {"attribution", attribution_json(figures.attribution)}};
+  if (const auto& screening = figures.screening) {
+    json["screening"] = {{"jobs", screening->jobs},
+                         {"faults_found", screening->faults_found},
+                         {"core_s", screening->core_s},
+                         {"share", screening->share}};
+  }
+  return json;
 }
 
 std::string validation_text(const ValidationFigures& figures) {
@@ -134,6 +141,11 @@ std::string validation_text(const ValidationFigures& figures) {
   if (figures.detection_s.max > 0) {
     text += fmt::format("{:<14}{} on average after the first wrong result\n", "detection",
                         rough_duration(figures.detection_s.mean));
+  }
+  if (const auto& screening = figures.screening) {
+    text +=
+        fmt::format("{:<14}{} jobs took {:.3f} % of the core time, and {} found a fault\n",
+                    "screening", screening->jobs, 100 * screening->share, screening->faults_found);
   }
   return text + attribution_text(figures.attribution) + leaning_text(figures.behaviours) +
          behaviours_text(figures.behaviours);

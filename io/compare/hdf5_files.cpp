@@ -126,7 +126,11 @@ class FilePair {
 
   /// False where the pair has been compared before, through another hard link.
   bool is_new(HandlePair objects) {
+#if H5_VERSION_GE(1, 12, 0)
+    std::array<H5O_info1_t, 2> infos{};
+#else
     std::array<H5O_info_t, 2> infos{};
+#endif
     H5Oget_info2(objects.a.get(), &infos[0], H5O_INFO_BASIC);
     H5Oget_info2(objects.b.get(), &infos[1], H5O_INFO_BASIC);
     return seen_.emplace(infos[0].addr, infos[1].addr).second;

@@ -45,6 +45,7 @@ struct ClusterFields {
   std::optional<SlurmFields> slurm;
   std::vector<std::string> software;
   Retention retention;
+  std::optional<ScreeningSettings> screening;
 };
 
 /// The name of a ledger and of its checkpoints, which the URIs of nodes contain.
@@ -142,6 +143,8 @@ Table<ClusterFields> cluster_table() {
       .optional(
           "controls", &ClusterFields::controls, controls_codec(),
           "control jobs, which test nodes against known results; default: the built-in kernels")
+      .optional("screening", &ClusterFields::screening, screening_codec(),
+                "periodic screening of all nodes; default: only suspect nodes are screened")
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
                 "Slurm cluster that the nodes belong to; default: virtual nodes on the machine "
                 "that runs nexad")
@@ -281,6 +284,11 @@ std::optional<SlurmSettings> slurm_settings(const ClusterFields& fields,
   std::vector<std::string_view> names;
   names.reserve(nodes.size());
   for (const PlacedNode& placed : nodes) names.emplace_back(placed.node.name);
+  if (fields.slurm->billing) {
+    std::set<std::string> tiers;
+    for (const PlacedNode& placed : nodes) tiers.insert(placed.node.tier);
+    check_billing(*fields.slurm->billing, tiers, diagnostics);
+  }
   return check_slurm(*fields.slurm, fields.name, names, diagnostics);
 }
 
@@ -300,6 +308,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
   cluster.controls = std::move(fields.controls);
   cluster.administrators = std::move(fields.administrators);
   cluster.retention = fields.retention;
+  cluster.screening = std::move(fields.screening);
   cluster.software = std::move(fields.software);
   return cluster;
 }
@@ -344,6 +353,10 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
   // What is missing in a file that could not be read is not for this file to say.
   if (diagnostics.count() == errors_before) {
     check_trusted_tier(fields, nodes, tiers, diagnostics);
+    const bool has_one_owner = domains_of(fields, nodes, validator::distinct_owner) == 1;
+    if (fields.slurm && has_one_owner && !fields.validation.names_distinct) {
+      fields.validation.distinct = validator::distinct_machine;
+    }
     check_distinct(fields, nodes, place_of_nodes(root), diagnostics);
     check_stakes(fields, nodes, diagnostics);
   }

@@ -12,6 +12,7 @@
 #include "io/config/credit_fields.hpp"
 #include "io/config/policy_text.hpp"
 #include "io/config/retention.hpp"
+#include "io/config/screening_fields.hpp"
 #include "io/config/validation_fields.hpp"
 #include "tier/catalog.hpp"
 
@@ -33,6 +34,7 @@ struct ClusterFile {
   std::optional<SlurmSettings> slurm;   ///< its nodes run the replicas; none: this machine does
   std::vector<std::string> software{};  ///< directories that jobs may mount, and those below
   Retention retention{};
+  std::optional<ScreeningSettings> screening{};  ///< none: only suspects, and on request
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have

@@ -45,6 +45,7 @@ struct MisbehaviourFields {
   std::uint32_t probability_ppm = VirtualMisbehaviour{}.probability_ppm;
   std::optional<std::uint32_t> group;
   std::optional<core::Duration> delay;
+  std::optional<std::uint32_t> cpu;
 };
 
 void check_misbehaviour(const Cursor& at, const MisbehaviourFields& fields) {
@@ -60,6 +61,7 @@ void check_misbehaviour(const Cursor& at, const MisbehaviourFields& fields) {
     unused("group", VirtualFault::colludes);
   }
   if (fields.delay && fields.fault != VirtualFault::slow) unused("delay", VirtualFault::slow);
+  if (fields.cpu && fields.fault != VirtualFault::flips) unused("core", VirtualFault::flips);
   if (!fields.delay && fields.fault == VirtualFault::slow) {
     at.missing_key("delay", "extra run time of a slow node, such as 30s");
   }
@@ -76,6 +78,8 @@ Codec<VirtualMisbehaviour> misbehaviour_codec() {
                 "collusion group; its nodes alter a result in the same way; default: 0")
       .optional("delay", &MisbehaviourFields::delay, time_span(core::Duration{1000}),
                 "extra run time of a slow node")
+      .optional("core", &MisbehaviourFields::cpu, number({0, PlatformLimits::cores_per_node}),
+                "the only core on which bits flip, as the kernel numbers CPUs; default: all")
       .check([](const Cursor& at, MisbehaviourFields& fields) { check_misbehaviour(at, fields); });
   Codec<VirtualMisbehaviour> codec;
   codec.shape = table.shape();
@@ -83,10 +87,10 @@ Codec<VirtualMisbehaviour> misbehaviour_codec() {
     MisbehaviourFields fields;
     table.decode(at, fields);
     out = {fields.fault, fields.probability_ppm, fields.group.value_or(0),
-           fields.delay.value_or(core::Duration{})};
+           fields.delay.value_or(core::Duration{}), fields.cpu};
   };
   codec.write = [table](const VirtualMisbehaviour& value) {
-    MisbehaviourFields fields{value.fault, value.probability_ppm, {}, {}};
+    MisbehaviourFields fields{value.fault, value.probability_ppm, {}, {}, value.core};
     if (value.fault == VirtualFault::colludes) fields.group = value.group;
     if (value.fault == VirtualFault::slow) fields.delay = value.delay;
     return table.write(fields);

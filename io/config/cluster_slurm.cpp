@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "io/job/values.hpp"
 #include "io/text/values.hpp"
 #include "io/yaml/table.hpp"
 
@@ -36,19 +37,33 @@ Codec<SlurmFields> slurm_codec() {
   table
       .required("listen", &SlurmFields::listen, text("an address such as 0.0.0.0:7310"),
                 "address at which nodes fetch their tasks and upload results")
-      .required("keys", &SlurmFields::keys,
+      .optional("keys", &SlurmFields::keys,
                 located(list_of(located(text("a public key as printed by 'nexa node join'")),
                                 "a list of keys", {1, most_keys})),
-                "public key of each node")
-      .optional("partition", &SlurmFields::partition, name(),
-                "partition in which replicas run; default: Slurm's default partition")
+                "public keys of the nodes; without 'enrol', each node needs one")
+      .optional(
+          "enrol", &SlurmFields::enrol, boolean(),
+          "whether a node that has no key in 'keys' may present its own, authenticated by MUNGE")
+      .optional(
+          "billing", &SlurmFields::billing, billing_codec(),
+          "charge every Slurm job to its account and pay the owners of its nodes; default: off")
+      .optional(
+          "partition", &SlurmFields::partition, name(),
+          "partition of sandboxed replicas, and of native ones whose job names none; default: "
+          "that of the job")
+      .optional("isolation", &SlurmFields::isolation, job::isolation_codec(),
+                "kind of replica for jobs of sbatch and srun; default: native, but sandbox in a "
+                "cluster that release 0.1.0 initialized")
       .optional("priority", &SlurmFields::priority, priority_codec(),
                 "points added to the Slurm priority of pending replicas; for each factor the first "
                 "replica gets all points, the last none, and the others a part")
       .optional("gateway", &SlurmFields::gateway, text("a program"),
                 "gateway program that calls Slurm: a path, or a name to look up in PATH")
       .optional("munge_socket", &SlurmFields::munge_socket, text("a path"),
-                "path of the MUNGE socket; default: MUNGE's default socket");
+                "path of the MUNGE socket; default: MUNGE's default socket")
+      .check([](const Cursor& at, SlurmFields& fields) {
+        if (fields.keys.value.empty()) fields.keys.place = at.place();
+      });
   return table.codec();
 }
 
@@ -60,7 +75,10 @@ SlurmSettings check_slurm(const SlurmFields& fields, std::string_view cluster,
                          .priority = fields.priority,
                          .gateway = fields.gateway,
                          .munge_socket = fields.munge_socket,
-                         .keys = {}};
+                         .keys = {},
+                         .isolation = fields.isolation,
+                         .enrol = fields.enrol,
+                         .billing = fields.billing};
   const std::string prefix = fmt::format("{}/node/", cluster);
   for (const Located<std::string>& typed : fields.keys.value) {
     auto key = NoteKey::parse(typed.value);
@@ -79,12 +97,12 @@ SlurmSettings check_slurm(const SlurmFields& fields, std::string_view cluster,
                       "keep only the key that is installed on the node");
     }
   }
-  if (diagnostics.count() != errors_before) return settings;
+  if (diagnostics.count() != errors_before || fields.enrol) return settings;
   for (const std::string_view node : nodes) {
     if (settings.keys.contains(std::string(node))) continue;
-    diagnostics.add(
-        fields.keys.place, fmt::format("node {} has no key", in_quotes(node)),
-        "run 'nexa node join' on the node; it creates a key and prints the entry to add here");
+    diagnostics.add(fields.keys.place, fmt::format("node {} has no key", in_quotes(node)),
+                    "run 'nexa node join' on the node; it creates a key and prints the entry to "
+                    "add here, or set 'enrol: true'");
   }
   return settings;
 }

@@ -2,12 +2,15 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/cluster_setup.hpp"
+#include "core/job_description.hpp"
+#include "io/config/billing_fields.hpp"
 #include "io/crypto/note_key.hpp"
 #include "io/yaml/codec.hpp"
 
@@ -28,9 +31,12 @@ struct SlurmSettings {
   std::string listen;     ///< `host:port` at which nodes fetch tasks and hand in results
   std::string partition;  ///< of replicas; empty: Slurm's default
   SlurmPriority priority;
-  std::string gateway;                  ///< the program that speaks to Slurm
-  std::string munge_socket;             ///< empty: MUNGE's usual one
-  std::map<std::string, NoteKey> keys;  ///< of the nodes, by their names
+  std::string gateway;                         ///< the program that speaks to Slurm
+  std::string munge_socket;                    ///< empty: MUNGE's usual one
+  std::map<std::string, NoteKey> keys;         ///< of the nodes, by their names
+  std::optional<core::Isolation> isolation{};  ///< none: as the cluster was initialized
+  bool enrol = false;                          ///< nodes without a key in `keys` present their own
+  std::optional<BillingSettings> billing{};
 };
 
 /// The same as written.
@@ -41,6 +47,9 @@ struct SlurmFields {
   std::string gateway = "nexa-slurm";
   std::string munge_socket;
   Located<std::vector<Located<std::string>>> keys;
+  std::optional<core::Isolation> isolation;
+  bool enrol = false;
+  std::optional<BillingSettings> billing;
 };
 
 Codec<SlurmFields> slurm_codec();

@@ -16,6 +16,9 @@ struct CreditSource : ledger::CreditRules {
   friend bool operator==(const CreditSource&, const CreditSource&) = default;
 };
 
+/// The price policy under which jobs cost nothing.
+inline constexpr const char* free_price = "flat_per_tier:rates=0/0/0";
+
 Codec<CreditSource> credits_codec();
 
 }  // namespace nexa::io

@@ -104,7 +104,10 @@ Table<NodeLinkFile> node_link_table() {
       .optional("munge_socket", &NodeLinkFile::munge_socket, path_codec(),
                 "path of the MUNGE socket; default: MUNGE's default socket")
       .optional("nexad_user", &NodeLinkFile::nexad_user, user_codec(),
-                "user that nexad runs as; only this user and root are authenticated as nexad");
+                "user that nexad runs as; only this user and root are authenticated as nexad")
+      .optional("enrol", &NodeLinkFile::enrol, boolean(),
+                "whether the node creates its key when it has none; needs 'slurm.enrol' in the "
+                "cluster file");
   return table;
 }
 

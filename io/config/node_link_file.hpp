@@ -15,6 +15,7 @@ struct NodeLinkFile {
   std::string spool = "/var/spool/nexapod";
   std::string munge_socket;      ///< empty: where munged listens by default
   std::uint32_t nexad_user = 0;  ///< that nexad runs as, besides root
+  bool enrol = false;            ///< creates its key if it has none
 };
 
 /// Reads the file for a node, whose name stands where `%n` does in a path: one file does for all

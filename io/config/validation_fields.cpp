@@ -1,5 +1,6 @@
 #include "io/config/validation_fields.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
@@ -7,6 +8,7 @@
 
 #include "core/assert.hpp"
 #include "io/config/field_helpers.hpp"
+#include "io/config/screening_fields.hpp"
 #include "io/text/values.hpp"
 #include "io/yaml/table.hpp"
 
@@ -294,6 +296,8 @@ void add_worth(Table<Fields>& table) {
 /// What a simulation has to be told, because its answers are drawn and not computed.
 void add_simulated_world(Table<Fields>& table) {
   table
+      .optional("screening", &Fields::screening, screening_policy_codec(),
+                "periodic screening of all nodes; default: only suspect nodes are screened")
       .optional("job_classes", &Fields::job_classes, number({1, 1000}),
                 "number of job classes; a node has a separate reputation for each")
       .optional("answer_bits", &Fields::answer_bits, number({1, 256}),
@@ -309,6 +313,7 @@ void refuse_simulated_world(Table<Fields>& table) {
       .refused("comparator",
                "is valid only in simulations; on a cluster each job output has its own comparator",
                "remove it, and set a comparator on the outputs in the job file")
+      .refused("screening", "belongs at the top level of a cluster file", "move it there")
       .refused("boinc_trusted_from", simulated, remove)
       .refused("poco_trust", simulated, remove)
       .refused("job_classes", simulated, remove)
@@ -325,6 +330,10 @@ void check_rules_together(const Cursor& at, Fields& fields) {
   NEXA_ASSERT(validator::check(fields.config()), "every range here is within the validator's");
   const std::string_view domains[] = {"distinct", "min_quorum", "target_nresults", "policy"};
   fields.distinct_place = at.place_of_first(domains);
+  const auto& entries = at.node().entries;
+  fields.names_distinct = std::any_of(entries.begin(), entries.end(), [](const YamlEntry& entry) {
+    return entry.key == "distinct";
+  });
   if (fields.policy == validator::RedundancyPolicy::arbitrated &&
       fields.trusted_tier.value.empty()) {
     const std::string_view keys[] = {"policy"};

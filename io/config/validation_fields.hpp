@@ -1,9 +1,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "core/credits.hpp"
+#include "core/screening_policy.hpp"
 #include "core/time.hpp"
 #include "io/yaml/codec.hpp"
 #include "validator/config.hpp"
@@ -23,6 +25,8 @@ struct ValidationSource : validator::Redundancy, validator::ValidatorConfig {
   bool recognises_machines = true;
   core::Duration epoch = core::seconds(86'400);
   Place distinct_place;  ///< of `distinct`, or else of what says how many replicas there are
+  bool names_distinct = false;
+  std::optional<core::ScreeningPolicy> screening;  ///< of a scenario
 
   [[nodiscard]] const validator::Redundancy& rules() const { return *this; }
   [[nodiscard]] const validator::ValidatorConfig& config() const { return *this; }

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::uint64_t least_kib = 1024;  ///< a file system in memory of size 0 has no limit
 constexpr std::int64_t most_processes = 1'000'000;
+constexpr std::int64_t most_tasks = 1'000'000;
 constexpr std::int64_t most_job_files = 100'000'000;
 constexpr std::int64_t most_replicas = validator::most_replicas_compared;
 
@@ -58,18 +59,41 @@ Table<core::JobResources> resources_table() {
   Table<R> table("a mapping of resource limits");
   table
       .optional("cores", &R::cores, number({1, PlatformLimits::cores_per_node}),
-                "number of cores, all on one node")
+                "number of cores, all on one node; per task if there are several")
       .optional("memory", &R::memory_kib, memory_kib({least_kib, most_kib}),
-                "memory limit for all processes of a replica; a replica that exceeds it is killed")
+                "memory limit for all processes of a replica, or of each task if there are "
+                "several; a replica that exceeds it is killed")
       .optional("disk", &R::disk_kib, memory_kib({least_kib, most_kib}),
                 "size of the working directory, which is held in memory")
       .optional("gpus", &R::gpus, number({0, PlatformLimits::gpus_per_node}),
-                "number of GPUs, all on one node")
+                "number of GPUs, all on one node; per task if there are several")
       .optional("gpu_type", &R::gpu_type, name(), "GPU model; default: any")
       .optional("processes", &R::processes, number({1, most_processes}),
                 "maximum number of concurrent processes and threads")
       .optional("files", &R::files, number({1, most_job_files}),
-                "maximum number of files and directories in the working directory");
+                "maximum number of files and directories in the working directory")
+      .optional("nodes", &R::nodes, number({0, most_tasks}),
+                "number of nodes of a native replica; 0: as many as its tasks need")
+      .optional("tasks", &R::tasks, number({0, most_tasks}),
+                "number of tasks that a native replica may start with srun or mpirun; 0: one per "
+                "node")
+      .optional("exclusive", &R::exclusive, boolean(),
+                "whether a native replica takes whole nodes");
+  return table;
+}
+
+Table<core::JobNative> native_table() {
+  using N = core::JobNative;
+  Table<N> table("a mapping that describes where native replicas work");
+  table
+      .optional("directory", &N::directory, text("an absolute path"),
+                "shared directory in which replicas get their working directories; default: the "
+                "directory in which the job is submitted")
+      .optional("snapshot", &N::snapshot, name(),
+                "set by sbatch: snapshot that replicas start from")
+      .optional("writable", &N::writable,
+                list_of(text("an absolute path"), "a list of directories", {0, Limits::software}),
+                "set by sbatch: further directories with a snapshot");
   return table;
 }
 
@@ -172,7 +196,12 @@ Table<core::JobSlurmWishes> slurm_table() {
       .optional("reservation", &S::reservation, words(),
                 "Slurm reservation in which the replicas run")
       .optional("licenses", &S::licenses, words(),
-                "Slurm licenses that each replica holds while it runs");
+                "Slurm licenses that each replica holds while it runs")
+      .optional("partition", &S::partition, words(), "Slurm partition of the replicas")
+      .optional("constraint", &S::constraint, words(), "node features that the replicas require")
+      .optional("exclude", &S::exclude, words(), "nodes on which no replica may run")
+      .optional("nodelist", &S::nodelist, words(), "nodes on which the first replica must run")
+      .optional("request", &S::request, words(), "set by sbatch: the rest of the job's request");
   return table;
 }
 
@@ -200,8 +229,12 @@ void add_work(Table<Fields>& table, bool required) {
       .optional("software", inherited<Fields>(&Fields::software),
                 list_of(text("an absolute path"), "a list of directories", {0, Limits::software}),
                 "directories of the node to mount read-only, such as a conda environment")
+      .optional("isolation", inherited<Fields>(&Fields::isolation), isolation_codec(),
+                "sandbox, or native: as the user, with the file systems of a Slurm cluster")
+      .optional("native", inherited<Fields>(&Fields::native), native_table().codec(),
+                "where native replicas work")
       .optional("resources", inherited<Fields>(&Fields::resources), resources_table().codec(),
-                "resource limits of one replica, which runs on one node")
+                "resource limits of one replica")
       .optional("tier", inherited<Fields>(&Fields::tier), name(),
                 "lowest acceptable node tier; default: any")
       .optional("capability", inherited<Fields>(&Fields::capability), name(),
@@ -261,16 +294,16 @@ void add_refused(Table<Fields>& table) {
   for (const char* key : {"depends_on", "dependencies", "needs", "dependency"}) {
     table.refused(key, no_key, "did you mean 'after'?");
   }
-  for (const char* key : {"nodes", "nodelist", "ntasks", "tasks_per_node"}) {
-    table.refused(key, no_key, "a replica runs on one node: resources: {cores: N}");
+  for (const char* key : {"nodes", "ntasks", "tasks_per_node"}) {
+    table.refused(key, no_key, "use 'isolation: native' and resources: {nodes: 2, tasks: 8}");
   }
   for (const char* key : {"replicas", "copies", "quorum", "min_quorum", "target_nresults"}) {
     table.refused(key, no_key, "redundancy: {target_nresults: 2, min_quorum: 2}");
   }
-  for (const char* key : {"account", "qos", "reservation", "licenses"}) {
+  for (const char* key : {"account", "qos", "reservation", "licenses", "partition", "nodelist"}) {
     table.refused(key, "belongs under 'slurm'", "slurm: {account: physics, qos: normal}");
   }
-  for (const char* key : {"partition", "queue", "priority"}) {
+  for (const char* key : {"queue", "priority"}) {
     table.refused(key, no_key, "job files have no equivalent; remove it");
   }
   table.refused("comparator", "belongs to an output",

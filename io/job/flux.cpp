@@ -108,7 +108,8 @@ const Table<FluxVertex>& vertex_table() {
     Table<FluxVertex> made("a mapping that describes a resource");
     made.required("type", &FluxVertex::type, located(word({"node", "slot", "core", "gpu"})),
                   "resource type")
-        .required("count", &FluxVertex::count, located(flux_count()), "number of resources")
+        .required("count", &FluxVertex::count, located(number({0, largest_count})),
+                  "number of resources")
         .optional("label", &FluxVertex::label, text(), "name of a slot")
         .optional("exclusive", &FluxVertex::exclusive, located(boolean()),
                   "whether the resource is allocated exclusively")
@@ -317,7 +318,28 @@ class FluxResources {
     wrong(top, "the first resource must be a node or a slot");
   }
   [[nodiscard]] const std::string& label() const { return label_; }
-  [[nodiscard]] std::uint32_t slots() const { return slots_; }
+  [[nodiscard]] std::uint64_t slots() const { return slots_; }
+
+  /// One task gets all slots in a sandbox. Anything else needs a native replica, with a task for
+  /// each slot. Returns whether it does.
+  bool settle(std::uint64_t tasks, const Place& place) {
+    if (tasks == 1 && nodes_ <= 1 && !resources_.exclusive) {
+      for (std::uint32_t* const amount : {&resources_.cores, &resources_.gpus}) {
+        const std::uint64_t all = slots_ * *amount;
+        if (all > most_per_node && *amount <= most_per_node) too_many(place, all);
+        *amount = static_cast<std::uint32_t>(std::min(all, most_per_node));
+      }
+      return false;
+    }
+    constexpr std::uint64_t most_flux_tasks = 1'000'000;
+    if (std::max(slots_, tasks) > most_flux_tasks) {
+      diagnostics_.add(place,
+                       fmt::format("the job has more than {} slots or tasks", most_flux_tasks));
+    }
+    resources_.nodes = nodes_;
+    resources_.tasks = static_cast<std::uint32_t>(std::min(slots_, most_flux_tasks));
+    return true;
+  }
 
  private:
   void wrong(const FluxVertex& vertex, std::string message, std::string hint = {}) {
@@ -325,16 +347,15 @@ class FluxResources {
     diagnostics_.add(vertex.type.place, std::move(message), std::move(hint));
   }
 
+  std::uint32_t at_least_one(const FluxVertex& vertex) {
+    if (vertex.count.value == 0)
+      diagnostics_.add(vertex.count.place, "the count must be at least 1");
+    return std::max(vertex.count.value, 1U);
+  }
+
   void node(const FluxVertex& vertex) {
-    if (vertex.count.value != 1) {
-      diagnostics_.add(vertex.count.place,
-                       fmt::format("the job requests {} nodes", vertex.count.value),
-                       "a replica runs on one node");
-    }
-    if (vertex.exclusive && vertex.exclusive->value) {
-      diagnostics_.add(vertex.exclusive->place, "the job requests an exclusive node",
-                       "request all cores of the node instead");
-    }
+    nodes_ = at_least_one(vertex);
+    resources_.exclusive = vertex.exclusive && vertex.exclusive->value;
     if (vertex.with.value.size() != 1 || vertex.with.value.front().type.value != "slot") {
       return wrong(vertex, "a node must contain one slot", "with: [{type: slot, …}]");
     }
@@ -349,7 +370,7 @@ class FluxResources {
                        "a replica's cores are always exclusive");
     }
     label_ = vertex.label;
-    slots_ = vertex.count.value;
+    slots_ = std::uint64_t{at_least_one(vertex)} * std::max(nodes_, 1U);
     bool has_core = false;
     for (const FluxVertex& part : vertex.with.value) {
       const bool core = part.type.value == "core";
@@ -359,30 +380,29 @@ class FluxResources {
       }
       has_core = has_core || core;
       if (!part.with.value.empty()) wrong(part, "a core or a GPU cannot contain resources");
-      take(part, core ? resources_.cores : resources_.gpus);
+      (core ? resources_.cores : resources_.gpus) = core ? at_least_one(part) : part.count.value;
+      if (part.count.value > most_per_node) too_many(part.count.place, part.count.value);
     }
     if (!has_core) wrong(vertex, "the slot has no cores", "with: [{type: core, count: 1}]");
   }
 
-  void take(const FluxVertex& part, std::uint32_t& amount) {
-    constexpr std::uint64_t most = 65'536;
-    const std::uint64_t all = std::uint64_t{slots_} * part.count.value;
-    if (all > most) {
-      diagnostics_.add(part.count.place, fmt::format("the job requests {} on one node", all),
-                       fmt::format("a node has at most {}", most));
-    } else {
-      amount = static_cast<std::uint32_t>(all);
-    }
+  void too_many(const Place& place, std::uint64_t count) {
+    diagnostics_.add(place, fmt::format("the job requests {} on one node", count),
+                     fmt::format("a node has at most {}", most_per_node));
   }
+
+  static constexpr std::uint64_t most_per_node = 65'536;
 
   Diagnostics& diagnostics_;
   core::JobResources& resources_;
   std::string label_;
-  std::uint32_t slots_ = 1;
+  std::uint32_t nodes_ = 0;  ///< zero: the jobspec names none
+  std::uint64_t slots_ = 1;  ///< on all nodes
 };
 
-/// A job here is one process, which may start others.
-void check_task(const FluxTask& task, const FluxResources& resources, Diagnostics& diagnostics) {
+/// How often the command is started.
+std::uint64_t count_tasks(const FluxTask& task, const FluxResources& resources,
+                          Diagnostics& diagnostics) {
   if (!task.slot.value.empty() && !resources.label().empty() &&
       task.slot.value != resources.label()) {
     diagnostics.add(task.slot.place,
@@ -390,18 +410,14 @@ void check_task(const FluxTask& task, const FluxResources& resources, Diagnostic
                     fmt::format("did you mean '{}'?", resources.label()));
   }
   const FluxCount& count = task.count.value;
-  if (task.count.place.line == 0) return;  // reported as missing
+  if (task.count.place.line == 0) return 1;  // reported as missing
   if (count.per_slot.has_value() == count.total.has_value()) {
     diagnostics.add(task.count.place, "a task needs either 'per_slot' or 'total'",
                     "count: {per_slot: 1}");
-    return;
+    return 1;
   }
-  const std::uint64_t tasks = count.total ? std::uint64_t{*count.total}
-                                          : std::uint64_t{*count.per_slot} * resources.slots();
-  if (tasks == 1) return;
-  diagnostics.add(task.count.place, fmt::format("the job starts its command {} times", tasks),
-                  "a nexapod job starts one process: let it launch the others (mpirun -n), or use "
-                  "'array' in attributes.user.nexa");
+  constexpr std::uint64_t most_slots = std::uint64_t{1} << 31;  // refused later; must not overflow
+  return count.total ? *count.total : *count.per_slot * std::min(resources.slots(), most_slots);
 }
 
 /// The command as a line of a shell script, whatever is in it.
@@ -418,7 +434,11 @@ std::string shell_quoted(const std::vector<std::string>& command) {
 /// The result of a job of Flux is what it prints, unless the addition says something else.
 void use_printed_text(Fields& fields) {
   if (fields.command.empty()) return;
-  fields.script = fmt::format("exec{} > {}\n", shell_quoted(fields.command), flux_output);
+  // Several tasks print in any order.
+  fields.script = fields.is_native()
+                      ? fmt::format("set -o pipefail\n{} | sort > {}\n",
+                                    shell_quoted(fields.command).substr(1), flux_output)
+                      : fmt::format("exec{} > {}\n", shell_quoted(fields.command), flux_output);
   fields.command.clear();
   fields.outputs = {{std::string(flux_output), "exact", false}};
 }
@@ -468,9 +488,15 @@ Imported decode_flux_jobspec(const Cursor& root) {
   const FluxTask task = as_read(spec.tasks);
   FluxResources resources(root.diagnostics(), fields.resources);
   if (!spec.resources.empty()) resources.read(spec.resources.front());
-  check_task(task, resources, root.diagnostics());
+  const std::uint64_t tasks = count_tasks(task, resources, root.diagnostics());
   fields.command = task.command;
   take_system(spec.attributes.system, fields);
+  if (resources.settle(tasks, task.count.place) && !fields.command.empty()) {
+    fields.isolation = core::Isolation::native;
+    std::vector<std::string> srun{"srun", fmt::format("--ntasks={}", tasks)};
+    if (tasks > resources.slots()) srun.emplace_back("--overcommit");
+    fields.command.insert(fields.command.begin(), srun.begin(), srun.end());
+  }
   for (const auto& [tag, value] : spec.attributes.user.tags) put_tag(fields, tag, value);
 
   const YamlEntry* attributes = find_entry(root.node(), "attributes");

@@ -40,6 +40,9 @@ Json resources_json(const core::JobResources& resources) {
   if (!resources.gpu_type.empty()) object["gpu_type"] = resources.gpu_type;
   object["processes"] = resources.processes;
   object["files"] = resources.files;
+  if (resources.nodes != 0) object["nodes"] = resources.nodes;
+  if (resources.tasks != 0) object["tasks"] = resources.tasks;
+  if (resources.exclusive) object["exclusive"] = true;
   return object;
 }
 
@@ -106,6 +109,14 @@ Json slurm_json(const core::JobSlurmWishes& slurm) {
   return object;
 }
 
+Json native_json(const core::JobNative& native) {
+  Json object = Json::object();
+  if (!native.directory.empty()) object["directory"] = native.directory;
+  if (!native.snapshot.empty()) object["snapshot"] = native.snapshot;
+  if (!native.writable.empty()) object["writable"] = native.writable;
+  return object;
+}
+
 Json job_json(const core::JobDescription& job) {
   Json object;
   object["version"] = 1;
@@ -114,6 +125,8 @@ Json job_json(const core::JobDescription& job) {
   if (!job.script.empty()) object["script"] = job.script;
   if (job.container) object["container"] = {{"image", job.container->image}};
   if (!job.software.empty()) object["software"] = job.software;
+  if (job.is_native()) object["isolation"] = "native";
+  if (job.native != core::JobNative{}) object["native"] = native_json(job.native);
   object["resources"] = resources_json(job.resources);
   if (!job.tier.empty()) object["tier"] = job.tier;
   if (!job.capability.empty()) object["capability"] = job.capability;

@@ -117,17 +117,21 @@ std::optional<OutputMatch> output_for(const std::vector<core::JobOutput>& output
     for (std::size_t i = outputs.size(); i-- > 0;) {
       const std::string& path = outputs[i].path;
       if (path == name) return OutputMatch{i, is_root};
-      if (!by_pattern && is_glob(path) && glob_matches(path, name)) by_pattern = {i, is_root};
+      if (!by_pattern && name != "." && is_glob(path) && glob_matches(path, name))
+        by_pattern = {i, is_root};
     }
     const std::size_t slash = name.rfind('/');
-    if (by_pattern || slash == std::string_view::npos) return by_pattern;
-    name = name.substr(0, slash);
+    if (by_pattern || name == ".") return by_pattern;
+    name = slash == std::string_view::npos ? "." : name.substr(0, slash);
   }
 }
 
 core::Result<OutputTree> hash_job_outputs(const std::string& directory,
                                           const std::vector<core::JobOutput>& outputs,
                                           std::uint64_t most_entries) {
+  TreeLimits limits;
+  limits.entries = most_entries;
+  if (output_for(outputs, ".")) return hash_tree(directory, {"."}, limits);
   std::set<std::string> paths;
   for (const core::JobOutput& output : outputs) {
     if (is_glob(output.path)) {
@@ -141,8 +145,6 @@ core::Result<OutputTree> hash_job_outputs(const std::string& directory,
       paths.insert(output.path);
     }
   }
-  TreeLimits limits;
-  limits.entries = most_entries;
   if (!paths.empty()) return hash_tree(directory, std::vector(paths.begin(), paths.end()), limits);
   OutputTree nothing;
   nothing.digest = digest_of(nothing.entries);

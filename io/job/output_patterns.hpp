@@ -13,7 +13,8 @@
 
 /// Which files the `outputs` of a job name. In a glob pattern `*`, `?` and `[a-z]` match within one
 /// name and `**` matches any number of directories. As in a shell, wildcards do not match a leading
-/// dot. A pattern also matches the path that is spelled exactly like it.
+/// dot. A pattern also matches the path that is spelled exactly like it. The path `.`, which only
+/// a native job of sbatch has, stands for all files.
 namespace nexa::io::job {
 
 /// Whether `path` contains a wildcard.

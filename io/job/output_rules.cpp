@@ -308,7 +308,8 @@ void check_outputs(const core::JobDescription& job, std::vector<Problem>& found)
   for (std::size_t i = 0; i < job.outputs.size(); ++i) {
     const core::JobOutput& output = job.outputs[i];
     paths.emplace_back();
-    if (!output.path.empty()) {
+    const bool is_everything = output.path == "." && !job.native.snapshot.empty();
+    if (!output.path.empty() && !is_everything) {
       if (auto problem = path_problem(output.path)) {
         found.push_back({{member("outputs", i, "path")},
                          std::move(problem->message),

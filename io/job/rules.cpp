@@ -100,6 +100,45 @@ void check_gpus(const JobDescription& job, Problems& found) {
                    "specify how many GPUs each replica needs"});
 }
 
+void check_sandboxed(const JobDescription& job, Problems& found) {
+  const core::JobResources& asked = job.resources;
+  for (const auto& [key, is_used] : {std::pair("/resources/nodes", asked.nodes > 1),
+                                     {"/resources/tasks", asked.tasks > 1},
+                                     {"/resources/exclusive", asked.exclusive},
+                                     {"/native", job.native != core::JobNative{}}}) {
+    if (!is_used) continue;
+    found.push_back({{key},
+                     fmt::format("'{}' does not apply to a sandboxed replica", last_part(key)),
+                     "add 'isolation: native' to run on several nodes of a Slurm cluster"});
+  }
+}
+
+void check_native(const JobDescription& job, Problems& found) {
+  if (!job.is_native()) return check_sandboxed(job, found);
+  if (job.container || !job.software.empty()) {
+    found.push_back({{job.container ? "/container" : "/software"},
+                     "a native replica has no 'container' or 'software'",
+                     "it sees the cluster's software; start a container with Apptainer"});
+  }
+  if (job.resources.tasks != 0 && job.resources.tasks < job.resources.nodes) {
+    found.push_back({{"/resources/tasks"}, "the job has fewer tasks than nodes", ""});
+  }
+  if (job.native.snapshot.empty() && !job.native.writable.empty()) {
+    found.push_back({{"/native/writable"},
+                     "only jobs of sbatch have further writable directories",
+                     "remove it, and write to the working directory"});
+  }
+  std::vector<std::string> directories = job.native.writable;
+  if (!job.native.directory.empty()) directories.push_back(job.native.directory);
+  for (const std::string& directory : directories) {
+    if (directory.starts_with('/') && !path_problem(directory.substr(1))) continue;
+    found.push_back(
+        {{"/native/directory", "/native"},
+         fmt::format("native replicas cannot work in {}", in_quotes(directory)),
+         "use an absolute path of a directory of your own, without control characters"});
+  }
+}
+
 /// The rules with what is absent chosen such that the fewest faults remain: what is wrong then is
 /// wrong whatever the cluster has.
 validator::Redundancy most_lenient(const core::JobRedundancy& wish) {
@@ -167,6 +206,7 @@ std::vector<Problem> problems(const JobDescription& job) {
   check_container(job, found);
   check_software(job, found);
   check_gpus(job, found);
+  check_native(job, found);
   check_inputs(job, found);
   check_job_sources(job, found);
   check_outputs(job, found);

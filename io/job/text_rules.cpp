@@ -128,7 +128,10 @@ void check_environment(const core::JobDescription& job, std::vector<Problem>& fo
 void check_slurm(const core::JobDescription& job, std::vector<Problem>& found) {
   for (const auto& [name, wish] : core::slurm_wishes) {
     const std::string what = "the Slurm option " + in_quotes(name);
-    if (auto problem = line_problem(job.slurm.*wish, Limits::tag_bytes, what)) {
+    const bool is_host_list =
+        wish == &core::JobSlurmWishes::exclude || wish == &core::JobSlurmWishes::nodelist;
+    const std::size_t most = is_host_list ? Limits::argument_bytes : Limits::tag_bytes;
+    if (auto problem = line_problem(job.slurm.*wish, most, what)) {
       found.push_back({{pointer_to("slurm", name)}, problem->message, problem->hint});
     }
   }

@@ -256,4 +256,8 @@ Codec<core::JobDependency> dependency() {
   return codec;
 }
 
+Codec<core::Isolation> isolation_codec() {
+  return choice<core::Isolation>({core::isolation_names.begin(), core::isolation_names.end()});
+}
+
 }  // namespace nexa::io::job

@@ -49,4 +49,6 @@ Codec<Deadline> deadline();
 /// The number of another job.
 Codec<core::JobDependency> dependency();
 
+Codec<core::Isolation> isolation_codec();
+
 }  // namespace nexa::io::job

@@ -2,9 +2,11 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <charconv>
 #include <csignal>
 #include <memory>
@@ -135,6 +137,15 @@ core::Duration processor_time_of_family(pid_t first) {
   static const auto per_second = static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
   constexpr std::uint64_t million = 1'000'000;
   return core::Duration{static_cast<std::int64_t>(ticks * million / per_second)};
+}
+
+void kill_descendants() {
+  do {
+    std::vector<pid_t> children;
+    add_children("/proc/self", children);
+    if (children.empty()) return;
+    for (const pid_t child : children) ::kill(child, SIGKILL);
+  } while (::wait(nullptr) > 0 || errno == EINTR);
 }
 
 void kill_in_session(pid_t session, std::string_view command) {

@@ -19,6 +19,9 @@ std::uint64_t memory_of_family(pid_t first, bool exactly);
 /// waited for, in the kernel's ticks of a hundredth of a second.
 core::Duration processor_time_of_family(pid_t first);
 
+/// Kills all descendants of this process, which must be a subreaper, and waits for them.
+void kill_descendants();
+
 /// Kills the processes of a session that run this command (by its short name, as `ps -o comm` has
 /// it). A session has the number of the process that made it, and after that has ended, or the
 /// machine has started anew, another one may have the same: so others are left alone. Looks at

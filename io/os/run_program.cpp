@@ -26,7 +26,7 @@ using core::ErrorCode;
 using core::Result;
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t most_output = std::size_t{1} << 20;
+constexpr std::size_t most_errors = std::size_t{1} << 20;
 
 struct Pipe {
   FileDescriptor ours;
@@ -77,9 +77,9 @@ class Running {
       if (polled[2].revents != 0) return error(ErrorCode::io, "was stopped");
       if (polled[0].revents != 0 && !read_some(output, output_)) polled[0].fd = -1;
       if (polled[1].revents != 0 && !read_some(errors, errors_)) polled[1].fd = -1;
-      if (output_.size() > most_output)
+      if (output_.size() > run_.most_output)
         return error(ErrorCode::limit_exceeded, "exceeded the output limit");
-      if (errors_.size() > most_output) errors_.erase(0, most_output / 2);
+      if (errors_.size() > most_errors) errors_.erase(0, most_errors / 2);
     }
     return std::nullopt;
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ struct ProgramRun {
   std::string folder;              ///< it works in; empty: this process's own
   core::Duration longest{};
   int cancel_fd = -1;  ///< the program is killed as soon as this can be read
+  std::size_t most_output = std::size_t{1} << 20;
 };
 
 /// Runs it without an input and with this process's environment, and waits for its end: what it
@@ -21,7 +23,7 @@ struct ProgramRun {
 /// is not waited for any more.
 ///
 /// Errors: `not_found` if there is no such program; `limit_exceeded` after `longest`, or for more
-/// than a MiB of output; `io` with the last line that it said where it did not succeed, or where it
+/// than `most_output`; `io` with the last line that it said where it did not succeed, or where it
 /// was cancelled.
 core::Result<std::string> run_program(const ProgramRun& run);
 

@@ -21,6 +21,8 @@ import sys
 import time
 from pathlib import Path
 
+import confinement
+
 TIERS = ("cpu", "consumer_gpu", "hpc")
 # Name, tier, owner, cores, memory in MiB, GPUs.
 NODES = [
@@ -295,6 +297,7 @@ class Cluster:
             time.sleep(0.02)
         while self.children:
             self.children.pop().wait()
+        confinement.release(self.folder)
         return killed
 
     def down_or_fail(self):
@@ -365,6 +368,9 @@ class Cluster:
             settings |= {"CommunicationParameters": "NoCtldInAddrAny", "SlurmctldTimeout": 10,
                          "DebugFlags": "NO_CONF_HASH"}  # the backup has settings of its own
             del settings["SlurmctldHost"]
+        (self.folder / "etc/cgroup.conf").write_text("CgroupPlugin=cgroup/v1\n")
+        if options.confined:
+            settings |= confinement.confine(self.folder)
         settings |= dict(pair(text) for text in options.set)
         nodes = paper_nodes(options.paper_nodes) if options.paper_nodes else real_nodes(port, host)
         partition = "PartitionName=main Nodes=ALL Default=YES MaxTime=INFINITE State=UP"
@@ -378,7 +384,6 @@ class Cluster:
         gpus = [f"NodeName={name} Name=gpu File={device}" for name, *_, count in NODES
                 for device in ("/dev/null", "/dev/zero")[:count]]
         (self.folder / "etc/gres.conf").write_text("\n".join([*gpus, ""]))
-        (self.folder / "etc/cgroup.conf").write_text("CgroupPlugin=cgroup/v1\n")  # never used
 
     def write_accounting_settings(self, host, port):
         settings = {"AuthType": "auth/munge", "AuthInfo": f"socket={self.munge_socket}",
@@ -394,6 +399,8 @@ class Cluster:
     def install_plugins(self, options):
         """Takes copies, since a build would write into what the daemons have loaded."""
         names = sorted(path.name for path in Path(options.plugins).glob("*.so"))
+        if options.spank_only:
+            names = [name for name in names if name == SPANK_PLUGIN]
         if not names:
             raise ClusterError(f"{options.plugins} has no plugins: build them with 'make slurm'")
         for name in names:
@@ -498,10 +505,13 @@ def parse_arguments():
     up.add_argument("--paper-nodes", type=int, metavar="N",
                     help="N nodes without a slurmd instead: jobs are placed, and never run")
     up.add_argument("--accounting", action="store_true", help="with slurmdbd and its database")
+    up.add_argument("--confined", action="store_true",
+                    help="with cgroups and a SlurmUser that is not root; not with --accounting")
     up.add_argument("--backup", action="store_true",
                     help="with a second slurmctld, which takes over 10 s after the first has gone")
     up.add_argument("--plugins", metavar="FOLDER",
                     help="with the plugins in this folder, such as build/release/plugins/slurm")
+    up.add_argument("--spank-only", action="store_true", help="without the plugins of slurmctld")
     up.add_argument("--spank", action="append", default=[], metavar="KEY=VALUE",
                     help=f"an argument of {SPANK_PLUGIN}")
     up.add_argument("--set", action="append", default=[], metavar="KEY=VALUE",

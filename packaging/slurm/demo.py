@@ -1,118 +1,132 @@
 #!/usr/bin/env python3
-"""Shows nexapod on a real Slurm: brings a cluster up on this machine, runs jobs on it, one of them
-on a node that lies, shows verdicts and money, and takes everything down again."""
+"""Shows nexapod on a real Slurm that lives in one directory: an ordinary MPI script is verified, a
+faulty node is found and drained, and the jobs are billed."""
 
 import json
+import os
 import shutil
 import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 from cluster import ClusterError
 from nexapod_cluster import NexapodCluster
 
 SOURCES = Path(__file__).resolve().parents[2]
-LIAR = "n4"
-OPEN_STATES = ("held", "waiting", "running")
-PI = """
-name: pi
-tier: consumer_gpu
-script: |
-  awk 'BEGIN { for (i = 0; i < 2000000; ++i) s += (i % 2 ? -4 : 4) / (2 * i + 1); print s }' > pi
-outputs: [pi]
-time_limit: 2m
-resources: {cores: 1, memory: 100 MiB}
+NOBODY = 65534
+FAULTY = "n4"
+RATES = [{"tier": "cpu", "cpu": 360}, {"tier": "consumer_gpu", "cpu": 360, "gpu": 3600},
+         {"tier": "hpc", "cpu": 720, "gpu": 7200}]
+
+PROGRAM = r"""
+#include <mpi.h>
+#include <stdio.h>
+int main(int argc, char** argv) {
+  int rank, size;
+  long part = 0, primes;
+  MPI_Init(&argc, &argv);
+  MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+  MPI_Comm_size(MPI_COMM_WORLD, &size);
+  for (int n = 2 + rank; n < 3000000; n += size) {
+    int d = 2;
+    while (d * d <= n && n % d != 0) ++d;
+    part += d * d > n;
+  }
+  MPI_Reduce(&part, &primes, 1, MPI_LONG, MPI_SUM, 0, MPI_COMM_WORLD);
+  if (rank == 0) printf("%ld primes\n", primes);
+  return MPI_Finalize();
+}
+"""
+SCRIPT = """#!/bin/bash
+#SBATCH --ntasks=3 --account=physics --exclude=n4 --output=job.out
+mpirun --bind-to none ./primes > primes.txt
 """
 
 
-def say(text):
+class Demo:
+    def __init__(self, folder: Path, build: Path) -> None:
+        self.cluster = NexapodCluster(folder / "cluster", build)
+        self.home = folder / "home"
+        self.client = folder / "client.yaml"
+
+    def shell(self, command: str, user: int = 0) -> str:
+        path = f"{self.cluster.programs}:/usr/sbin:/usr/bin"
+        done = self.cluster.call("env", f"--chdir={self.home}", f"HOME={self.home}", f"PATH={path}",
+                                 f"NEXA_SOCKET={self.client}", "sh", "-c", command, user=user)
+        if done.returncode != 0:
+            raise ClusterError(f"{command}: {done.stdout}{done.stderr}")
+        return str(done.stdout)
+
+    def show(self, command: str, user: int = 0) -> None:
+        print(f"$ {command}\n{self.shell(command, user)}", end="", flush=True)
+
+    def wait_for(self, what: str, condition: Callable[[], bool]) -> None:
+        end = time.monotonic() + 300
+        while not condition():
+            if time.monotonic() > end:
+                raise ClusterError(f"timed out waiting for {what}")
+            time.sleep(0.3)
+
+    def start(self) -> None:
+        self.cluster.bring_up(
+            misbehaving={FAULTY: {"as": "flips", "core": max(os.sched_getaffinity(0))}},
+            validation=dict.fromkeys(["policy", "trusted_tier"]), accounting=True, spank_only=True,
+            slurm={"billing": {"rates": RATES, "interval": "1s"}})
+        self.client.write_text(json.dumps({"nexad": self.cluster.read_cluster()["slurm"]["listen"],
+                                           "munge_socket": str(self.cluster.munge_socket)}))
+        self.home.mkdir()
+        shutil.chown(self.home, NOBODY)
+        (self.home / "primes.c").write_text(PROGRAM)
+        (self.home / "job.sh").write_text(SCRIPT)
+        self.shell("sacctmgr -i add account physics && sacctmgr -i add user nobody account=physics")
+        self.shell("mpicc -o primes primes.c", NOBODY)
+
+    def verify_a_script(self) -> None:
+        self.show("cat job.sh")
+        self.show("sbatch --nexa-redundancy=2 job.sh", NOBODY)
+        self.wait_for("the job", lambda: not self.shell("squeue --noheader"))
+        self.show("cat job.out primes.txt")
+
+    def find_the_faulty_node(self) -> None:
+        screening = {"screening": {"share": 0.01, "period": "10s"}}
+        self.cluster.change_cluster(self.cluster.read_cluster() | screening)
+        self.wait_for("the drain", lambda: "drained" in self.shell("sinfo --format=%T"))
+        self.show("sinfo --list-reasons --format='%N %T %E'")
+
+    def show_the_bill(self) -> None:
+        statement = "nexa credit statement --account physics"
+        runs = self.shell("sacct -aXDn -A physics -o ElapsedRaw").split()
+        self.wait_for("the bill", lambda: self.shell(statement).count("settle")
+                      >= len([seconds for seconds in runs if seconds != "0"]))
+        self.show(statement)
+
+
+def say(text: str) -> None:
     print(f"\n\033[1m{text}\033[0m" if sys.stdout.isatty() else f"\n{text}", flush=True)
 
 
-def show(cluster, *words):
-    print("$ nexa", *words)
-    print(cluster.succeeds(*words), end="", flush=True)
-
-
-def submit(cluster, job):
-    """The numbers of the jobs that a file has become."""
-    return [int(number) for number in cluster.succeeds("submit", "--parsable", job).split()]
-
-
-def wait(cluster, states, seconds=300):
-    """Until each job has ended, which must be in this state."""
-    end = time.monotonic() + seconds
-    for job, expected in states.items():
-        while (state := json.loads(
-                cluster.succeeds("--json", "job", "show", job))["state"]) in OPEN_STATES:
-            if time.monotonic() > end:
-                raise ClusterError(f"job {job} did not end: {cluster.succeeds('explain', job)}")
-            time.sleep(0.2)
-        if state != expected:
-            raise ClusterError(f"job {job} is {state}, and not {expected}: "
-                               + cluster.succeeds("job", "verdict", job))
-
-
-def catch_liar(cluster, folder):
-    """One job alone, so that it is this one that makes the liar suspect."""
-    say(f"A job for nodes of the tier consumer_gpu, of which {LIAR} changes its results")
-    file = folder / "pi.yaml"
-    file.write_text(PI)
-    job, = submit(cluster, file)
-    wait(cluster, {job: "accepted"})
-    show(cluster, "job", "verdict", job)
-    say("Two owners had different results, and a trusted node has decided. "
-        "The suspect gets a control job, whose answer is known")
-    end = time.monotonic() + 120
-    while json.loads(cluster.succeeds("--json", "node", "show", LIAR))["state"] == "up":
-        if time.monotonic() > end:
-            raise ClusterError(f"{LIAR} has lied, and was not convicted")
-        time.sleep(0.2)
-    show(cluster, "node", "show", LIAR)
-    verdict = json.loads(cluster.succeeds("--json", "job", "verdict", job))
-    states = {replica["node"]: replica["state"] for replica in verdict["replicas"]}
-    if states.get(LIAR) != "invalid":
-        raise ClusterError(f"{LIAR} has lied, and was not outvoted: {states}")
-
-
-def run_examples(cluster):
-    say("The jobs in examples/. One of them fails, as it should")
-    states = {}
-    for example in sorted(SOURCES.glob("examples/*/job.yaml")):
-        if "mpi" in example.parent.name and shutil.which("mpicc") is None:
-            print(f"{example.parent.name} needs MPI, which is not installed")
-        else:
-            ending = "failed" if "failing" in example.parent.name else "accepted"
-            states |= dict.fromkeys(submit(cluster, example), ending)
-    time.sleep(3)
-    print("$ squeue")
-    print(cluster.call("squeue", "--states=all", "--format=%.7i %.12j %.8u %.2t %.10M %R").stdout,
-          end="")
-    wait(cluster, states)
-    show(cluster, "queue", "--all")
-    say("The replicas were ordinary jobs of Slurm; the books of nexad say who was paid for them")
-    show(cluster, "credit", "statement")
-
-
-def main():
+def main() -> None:
     build = Path(sys.argv[1] if len(sys.argv) > 1 else SOURCES / "build/release")
     folder = Path(tempfile.mkdtemp(prefix="nexa-slurm-demo-"))
     folder.chmod(0o755)
-    cluster = NexapodCluster(folder / "cluster", build)
+    demo = Demo(folder, build)
     try:
-        say("A Slurm cluster of six nodes with slurmdbd, and nexad")
-        cluster.bring_up(misbehaving={LIAR: {"as": "lies"}}, accounting=True)
-        print(cluster.call("sinfo", "--Node", "--format=%N %t %f").stdout, end="")
-        catch_liar(cluster, folder)
-        run_examples(cluster)
+        print(f"Starting a Slurm of six nodes, of which {FAULTY} has a bad core", flush=True)
+        demo.start()
+        say("1. One option verifies an ordinary MPI script")
+        demo.verify_a_script()
+        say("2. Screening finds the faulty node without any user's job")
+        demo.find_the_faulty_node()
+        say("3. Every job is charged to its account")
+        demo.show_the_bill()
     finally:
         try:
-            cluster.down_or_fail()
+            demo.cluster.down_or_fail()
         finally:
             shutil.rmtree(folder, ignore_errors=True)
-    say("All of it is down again, and nothing is left")
 
 
 if __name__ == "__main__":

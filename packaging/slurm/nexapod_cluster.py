@@ -15,7 +15,7 @@ from cluster import NODES, PORTS, PROGRAM_PATH, Cluster, ClusterError, send
 NAME = "nexapod.lab/main"
 # What a node locks for each replica, and what a conviction takes.
 STAKE_PER_REPLICA, STAKE = 1, 100
-# Those that its unit leaves it on a Slurm cluster: see docs/admin/slurm.md.
+# Those that its unit leaves it on a Slurm cluster: see docs/admin/install.md.
 RIGHTS_OF_NEXAD = ["setpriv", "--no-new-privs", "--inh-caps=-all",
                    "--bounding-set=-all,+chown,+kill,+setgid,+setuid,+sys_admin"]
 # The runtime of a sanitizer, which Slurm's daemons need for plugins that were built with one, takes
@@ -49,16 +49,17 @@ class NexapodCluster(Cluster):
         return super().answers(name)
 
     def bring_up(self, misbehaving=None, validation=None, accounting=False, backup=False,
-                 settings=(), prices=None):
+                 settings=(), prices=None, confined=False, spank_only=False, slurm=None):
         """`misbehaving` says what nodes do wrong, by their names: {"n4": {"as": "lies"}}. Of
-        `validation`, what is None is left out of the cluster's file. `prices` are by node, too."""
+        `validation`, what is None is left out of the cluster's file. `prices` are by node, too.
+        `slurm` is added to that section of the file."""
         if not (self.plugins / "nexa-slurm").exists():
             raise ClusterError(f"{self.plugins} has no Slurm plugins: build them with 'make slurm'")
         self.own.mkdir(mode=0o755, parents=True)
         self.take_programs()
         self.up(Namespace(
             paper_nodes=None, accounting=accounting, backup=backup,
-            plugins=self.plugins,
+            plugins=self.plugins, confined=confined, spank_only=spank_only, slurm=slurm or {},
             spank=[f"config={self.own}/node.yaml", f"program={self.programs}/nexad", "options=on"],
             set=list(settings), misbehaving=misbehaving or {}, validation=validation or {},
             prices=prices or {}))
@@ -110,7 +111,8 @@ class NexapodCluster(Cluster):
                         "stake_per_replica": STAKE_PER_REPLICA, "dispute_window": "1h", "bond": 1},
             "welcome": 1000,
             "slurm": {"listen": address, "gateway": str(self.programs / "nexa-slurm"),
-                      "munge_socket": str(self.munge_socket), "keys": keys}})
+                      "munge_socket": str(self.munge_socket), "keys": keys,
+                      **options.slurm}})
 
     def read_cluster(self):
         return json.loads((self.own / "cluster.yaml").read_text())

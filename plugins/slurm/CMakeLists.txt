@@ -13,7 +13,8 @@ file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/core/*.cpp")
 foreach(name comparator path_pattern)
   list(APPEND sources "${PROJECT_SOURCE_DIR}/validator/compare/${name}.cpp")
 endforeach()
-add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/os/posix_file.cpp")
+add_library(nexa_slurm_modules STATIC ${sources} "${PROJECT_SOURCE_DIR}/io/os/posix_file.cpp"
+  "${PROJECT_SOURCE_DIR}/io/native/view.cpp")
 target_link_libraries(nexa_slurm_modules PRIVATE nexa_compiler)
 
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
@@ -27,7 +28,7 @@ target_link_libraries(nexa_slurm_common PUBLIC nexa_slurm_modules Boost::headers
 
 # Only these files of the gateway speak to Slurm.
 set(slurm_sources gateway/main.cpp gateway/job_record.cpp gateway/slurm_controller.cpp
-  gateway/submission.cpp)
+  gateway/submission.cpp gateway/node_watch.cpp)
 file(GLOB sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "gateway/*.cpp")
 list(REMOVE_ITEM sources ${slurm_sources})
 add_library(nexa_slurm_gateway STATIC ${sources})
@@ -77,8 +78,10 @@ target_link_libraries(nexa-slurm PRIVATE nexa_slurm_gateway nexa_slurm_library n
 set(exports "${CMAKE_CURRENT_SOURCE_DIR}/plugins/exports.map")
 get_filename_component(slurm_plugin_folder "${NEXA_SLURM_SELECT_PLUGIN}" DIRECTORY)
 file(GLOB sources CONFIGURE_DEPENDS "plugins/*.cpp")
-if(installed_version VERSION_GREATER_EQUAL 23.02)  # what a scheduler calls has changed since
-  message(STATUS "sched/nexapod is left out: it needs Slurm 22.05, not ${installed_version}")
+if(NEXA_SLURMCTLD_MISSING)
+  list(FILTER sources INCLUDE REGEX "/spank_[^/]*$")
+elseif(NOT installed_version MATCHES "^(22\\.05|24\\.11)")  # it calls internals of slurmctld
+  message(STATUS "sched/nexapod is left out: it needs Slurm 22.05 or 24.11")
   list(FILTER sources EXCLUDE REGEX "/sched_[^/]*$")
 endif()
 set(plugins "")
@@ -88,7 +91,12 @@ foreach(source IN LISTS sources)
   add_library(${plugin} MODULE "${source}")
   set_target_properties(${plugin} PROPERTIES
     PREFIX "" OUTPUT_NAME ${name} LINK_DEPENDS "${exports}")
-  target_link_libraries(${plugin} PRIVATE nexa_slurm_common nexa_slurm_headers nexa_compiler)
+  target_link_libraries(${plugin} PRIVATE nexa_slurm_common nexa_compiler)
+  if(name MATCHES "^spank_")
+    target_include_directories(${plugin} SYSTEM PRIVATE "${NEXA_SLURM_INCLUDE_DIR}")
+  else()
+    target_link_libraries(${plugin} PRIVATE nexa_slurm_headers)
+  endif()
   # Not each program that loads a plugin has all that it calls, so functions are looked up when they
   # are called. The C++ library is its own, whatever else the program has loaded; but a shared
   # library of C++ would bring a second one.

@@ -89,6 +89,18 @@ Result<void> check_inputs(std::string_view value) {
   return check_list(value, check_input);
 }
 
+Result<void> check_writable(std::string_view value) {
+  return check_list(value, [](std::string_view path) -> Result<void> {
+    if (path.empty()) return bad_value("a path is empty", "specify PATH or PATH,PATH");
+    return {};
+  });
+}
+
+Result<void> check_isolation(std::string_view value) {
+  if (value == "native" || value == "sandbox") return {};
+  return bad_value(quoted(value) + " is not a kind of replica", "specify native or sandbox");
+}
+
 Result<void> check_comparator(std::string_view value) {
   const auto comparator = validator::compare::parse_comparator(value);
   if (comparator) return {};
@@ -113,7 +125,7 @@ Result<void> check_price(std::string_view value) {
                    "specify a number with at most 6 decimals, such as 2.5");
 }
 
-constexpr std::array<SubmitOption, 10> option_table{{
+constexpr std::array<SubmitOption, 13> option_table{{
     {"nexa-redundancy", "N", "run N replicas of the job on different machines", check_replicas},
     {"nexa-quorum", "M", "accept the result that M replicas agree on", check_replicas},
     {"nexa-tier", "NAME", "lowest acceptable node tier", check_tier},
@@ -127,6 +139,12 @@ constexpr std::array<SubmitOption, 10> option_table{{
     {"nexa-unpack", "PATH[,PATH]", "archives that are compared by their content", check_outputs},
     {"nexa-no-compare", "PATH[,PATH]", "outputs that are delivered but not compared",
      check_outputs},
+    {"nexa-ignore", "GLOB[,GLOB]", "files that may differ or be absent; they are still delivered",
+     check_outputs},
+    {"nexa-writable", "PATH[,PATH]", "further directories or large files that the job changes",
+     check_writable},
+    {"nexa-isolation", "KIND", "native: as you, on the cluster's file systems; or sandbox",
+     check_isolation},
 }};
 
 }  // namespace

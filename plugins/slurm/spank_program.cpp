@@ -18,6 +18,7 @@
 #include <string_view>
 
 #include "core/gpu_variables.hpp"
+#include "io/native/view.hpp"
 
 namespace nexa::slurm {
 namespace {
@@ -105,7 +106,7 @@ std::vector<std::string> gpu_variables_of(const char* const* environment) {
 }
 
 void become_program(std::vector<std::string> command, int output,
-                    const char* const* step_environment) {
+                    const char* const* step_environment, std::vector<std::string> variables) {
   const char* const program = command.front().c_str();
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
@@ -116,7 +117,11 @@ void become_program(std::vector<std::string> command, int output,
   }
   if (::chdir("/") != 0) end_unrun("enter / for", program);
   ::umask(S_IRWXG | S_IRWXO);
-  std::vector<std::string> variables = gpu_variables_of(step_environment);
+  for (std::string& variable : gpu_variables_of(step_environment))
+    variables.push_back(std::move(variable));
+  for (auto* one = step_environment; one != nullptr && *one != nullptr; ++one) {
+    variables.push_back(std::string(io::native::step_prefix) + *one);
+  }
   variables.insert(variables.end(), {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8"});
   std::vector<char*> environment;
   for (std::string& variable : variables) environment.push_back(variable.data());

@@ -27,11 +27,13 @@ core::Result<std::string> place_of_root(const std::string& path);
 inline constexpr int not_run_status = 125;
 
 /// Turns this process into `command`, as root and as if nobody had used the process before: its
-/// signals, umask, folder and descriptors are fresh, and of the step's environment it has only what
-/// Slurm says of GPUs. What it prints goes to `output`, and so does the reason if it cannot be run;
-/// then the process ends with `not_run_status`.
+/// signals, umask, folder and descriptors are fresh. Of the step's environment it has what Slurm
+/// says of GPUs, and all of it behind `step_prefix`; besides it has `variables`. What it prints
+/// goes to `output`, and so does the reason if it cannot be run; then it ends with
+/// `not_run_status`.
 [[noreturn]] void become_program(std::vector<std::string> command, int output,
-                                 const char* const* step_environment);
+                                 const char* const* step_environment,
+                                 std::vector<std::string> variables = {});
 
 /// The variables among these, of the form `NAME=value`, that `core::gpu_variables` names.
 std::vector<std::string> gpu_variables_of(const char* const* environment);

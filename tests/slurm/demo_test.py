@@ -1,7 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the demonstration, which fails where a job ends otherwise than it should, or a liar is not
-found out.
-"""
+"""Runs the demonstration."""
 
 import subprocess
 import sys
@@ -16,8 +14,9 @@ class Demonstration(unittest.TestCase):
         done = subprocess.run([sys.executable, SOURCES / "packaging/slurm/demo.py", BUILD],
                               capture_output=True, text=True, timeout=600, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        for shown in ("nexa-2.1", "accepted by arbiter", "nothing is left"):
+        for shown in ("accepted", "216816 primes", "n4 drained nexapod: wrong answer", "settle"):
             self.assertIn(shown, done.stdout)
+        self.assertLessEqual(len(done.stdout.splitlines()), 45)
 
 
 if __name__ == "__main__":

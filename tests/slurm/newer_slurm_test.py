@@ -16,7 +16,7 @@ from slurm_lab import SOURCES
 
 GENERATED = Path(os.environ["NEXA"]).resolve().parents[1]
 RELEASE = "trixie"
-SLURM_FILES = ("main", "job_record", "slurm_controller", "submission")
+SLURM_FILES = ("main", "job_record", "node_watch", "slurm_controller", "submission")
 
 
 def places(text, is_deb822):
@@ -73,8 +73,7 @@ class NewerSlurm(unittest.TestCase):
     def test_all_that_speaks_to_slurm_compiles(self):
         version, number = configure(self.slurm)
         print("Slurm", version, flush=True)
-        plugins = [path for path in sorted((SOURCES / "plugins/slurm/plugins").glob("*.cpp"))
-                   if not path.name.startswith("sched_")]  # that is for 22.05 alone
+        plugins = sorted((SOURCES / "plugins/slurm/plugins").glob("*.cpp"))
         gateway = [SOURCES / f"plugins/slurm/gateway/{name}.cpp" for name in SLURM_FILES]
         for path in [*plugins, *gateway]:
             with self.subTest(path.name):

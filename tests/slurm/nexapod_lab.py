@@ -108,7 +108,8 @@ class UserTest(NexapodTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0})
+        cls.bring_up(validation={"p_trusted": 0, "p_trusted_newcomers": 0},
+                     slurm={"isolation": "sandbox"})
 
     def setUp(self):
         super().setUp()

@@ -20,6 +20,7 @@ void Gateway::take(std::string_view line) {
   if (const auto* bad = std::get_if<BadCommand>(&command)) output_ += error_line(bad->message);
   if (const auto* cancelled = std::get_if<CancelCommand>(&command)) cancel(cancelled->key);
   if (auto* submitted = std::get_if<SubmitCommand>(&command)) submit(std::move(*submitted));
+  if (auto* drain = std::get_if<DrainCommand>(&command)) drains_.push_back(std::move(*drain));
   if (auto* recalled = std::get_if<RecallCommand>(&command)) to_recall_.merge(recalled->keys);
   if (const auto* batch = std::get_if<BatchCommand>(&command)) {
     batch_jobs_.watch({batch->job, batch->user}, batch->may_go);
@@ -115,6 +116,13 @@ Instant Gateway::step(Instant now) {
   return is_busy ? now : next_look_;
 }
 
+/// One that times out is overloaded, and packs the whole queue for each look that is given up.
+void Gateway::note_time(Instant now) {
+  const auto began = std::exchange(failed_look_, std::nullopt);
+  if (began)
+    next_look_ = next_bearable_look_ = now + std::clamp(2 * (now - *began), slow, complete_every);
+}
+
 bool Gateway::can_submit() const {
   return std::any_of(submissions_.begin(), submissions_.end(),
                      [](const Submission& one) { return !one.is_doubtful; });
@@ -130,11 +138,13 @@ void Gateway::look(Instant now) {
   if (const auto* none = std::get_if<NoAnswer>(&answer)) {
     note_silence(none->message);
     next_look_ = next_bearable_look_ = now + slow;
+    failed_look_ = now;
     return;
   }
   if (std::exchange(is_silent_, false)) note("slurmctld is responding again");
-  if (needs_all) next_complete_look_ = now + complete_every;
   const auto* seen = std::get_if<Look>(&answer);
+  const Instant took = seen == nullptr ? Instant{0} : std::chrono::ceil<Instant>(seen->cost);
+  if (needs_all) next_complete_look_ = now + std::max(complete_every, complete_share * took);
   const bool has_moved = seen != nullptr && tell(*seen, now);
   pause_ = has_moved ? quick : std::min(2 * pause_, slow);
   // A single slow look has waited for a controller that was starting, or busy with something else.

@@ -27,9 +27,11 @@ class Gateway {
   static constexpr Instant slow = std::chrono::seconds(2);
   /// A look that takes long comes less often, whoever asks for it: it may take one part in so many
   /// of the time.
-  static constexpr int share = 20;
-  /// Everything is looked at, changed or not, at least this often.
+  static constexpr int share = 50;
+  /// Everything is looked at, changed or not, this often, but for at most one part in
+  /// `complete_share` of the time.
   static constexpr Instant complete_every = std::chrono::seconds(60);
+  static constexpr int complete_share = 5000;
   /// How long the controller must have answered again before a submission that it has not
   /// answered, and whose job it does not show, is sent once more.
   static constexpr Instant settled = std::chrono::seconds(2);
@@ -46,6 +48,12 @@ class Gateway {
 
   /// Does a part of what there is to do, and says when to call again.
   Instant step(Instant now);
+
+  /// The time after `step`. A controller that has not responded gets a pause from then on.
+  void note_time(Instant now);
+  [[nodiscard]] bool is_silent() const { return is_silent_; }
+  /// Commands about nodes since the last call.
+  std::vector<DrainCommand> take_drains() { return std::exchange(drains_, {}); }
 
   /// Lines for nexad, and lines for people, since the last call.
   std::string take_output() { return std::exchange(output_, {}); }
@@ -97,6 +105,8 @@ class Gateway {
   std::vector<ReplicaAttempt> latecomers_;
   std::deque<ReplicaAttempt> to_line_up_;  ///< latecomers that a look has shown since
   BatchJobs batch_jobs_;
+  std::vector<DrainCommand> drains_;
+  std::optional<Instant> failed_look_;  ///< when it began, until `note_time`
   std::deque<BatchJobs::Name> to_release_;
   std::size_t surplus_ = 0;  ///< cancelled without nexad's asking, and not noted yet
   std::string output_;

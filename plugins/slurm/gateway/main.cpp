@@ -3,7 +3,7 @@
 // nexa-slurm stands between nexad and Slurm. nexad starts it, as root or SlurmUser, with a name for
 // itself that marks its jobs (`ReplicaMark::of`), writes commands to its standard input and reads
 // reports from its standard output: see protocol.hpp. Standard error is for people. It ends when
-// its input does. SIGUSR1 makes it look at the queue at once.
+// its input does. SIGUSR1 makes it look at the queue at once. With --nodes it reports nodes too.
 
 #include <slurm/slurm.h>
 #include <unistd.h>
@@ -18,6 +18,7 @@
 #include "io/os/posix_file.hpp"
 #include "plugins/slurm/gateway/command_reader.hpp"
 #include "plugins/slurm/gateway/gateway.hpp"
+#include "plugins/slurm/gateway/node_watch.hpp"
 #include "plugins/slurm/gateway/slurm_controller.hpp"
 
 namespace {
@@ -32,7 +33,8 @@ nexa::slurm::Instant read_clock() {
 int main(int count, char** words) {
   using namespace nexa::slurm;
   using nexa::io::write_all;
-  const auto nexad = count == 2 ? parse_nexad(words[1]) : std::nullopt;
+  const bool watches_nodes = count == 3 && std::string(words[2]) == "--nodes";
+  const auto nexad = count == 2 || watches_nodes ? parse_nexad(words[1]) : std::nullopt;
   if (!nexad) {
     write_all(STDERR_FILENO,
               "usage: nexa-slurm 1a2b3c4d; nexad starts this program and passes its own ID\n");
@@ -44,13 +46,21 @@ int main(int count, char** words) {
   slurm_init(nullptr);
   SlurmController controller(*nexad);
   Gateway gateway(controller);
+  NodeWatch nodes;
   while (true) {
-    const Instant next = gateway.step(read_clock());
+    const bool may_watch = watches_nodes && !gateway.is_silent();
+    if (may_watch && nodes.next_look() <= read_clock())
+      write_all(STDOUT_FILENO, nodes.look(read_clock()));
+    Instant next = gateway.step(read_clock());
+    gateway.note_time(read_clock());
+    if (may_watch) next = std::min(next, nodes.next_look());
     write_all(STDERR_FILENO, gateway.take_notes());
     if (!write_all(STDOUT_FILENO, gateway.take_output())) _exit(0);
     const Instant now = read_clock();
     const CommandReader::News news = reader.wait(next <= now ? Instant{0} : next - now);
     for (const std::string& line : news.lines) gateway.take(line);
+    for (const DrainCommand& drain : gateway.take_drains())
+      write_all(STDERR_FILENO, nodes.drain(drain));
     if (news.is_poked) gateway.look_soon();
   }
 }

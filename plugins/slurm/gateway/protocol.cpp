@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 #include "plugins/slurm/gateway/protocol.hpp"
+#include "plugins/slurm/list_text.hpp"
 
 #include <algorithm>
 #include <array>
@@ -172,6 +173,16 @@ Command read_submit(const Json& object) {
   submit.exclude = members.texts("exclude", false);
   submit.failed = members.numbers("failed");
   submit.ranking = members.text("ranking", false);
+  submit.tasks = static_cast<std::uint32_t>(members.number("tasks", false, 1, no_value - 1));
+  submit.nodes = static_cast<std::uint32_t>(members.number("nodes", false, 0, no_value - 1));
+  submit.least_time_min =
+      static_cast<std::uint32_t>(members.number("least_time_min", false, 0, no_value - 1));
+  submit.is_exclusive = members.number("exclusive", false, 0, 1) == 1;
+  submit.has_lowest_priority = members.number("lowest_priority", false, 0, 1) == 1;
+  submit.has_highest_priority = members.number("highest_priority", false, 0, 1) == 1;
+  submit.user_partition = members.text("user_partition", false);
+  submit.nodelist = members.text("nodelist", false);
+  submit.request = members.text("request", false);
   return finish_command(members, "submit", std::move(submit));
 }
 
@@ -204,6 +215,18 @@ Command read_batch(const char* what, const Json& object, bool may_go) {
   batch.job = static_cast<std::uint32_t>(members.number("job", true, 1, UINT32_MAX));
   batch.user = members.text("user", true);
   return finish_command(members, what, std::move(batch));
+}
+
+Command read_drain(const Json& object) {
+  MemberReader members(object);
+  DrainCommand drain{members.text("node", true), members.text("reason", false)};
+  return finish_command(members, "drain", std::move(drain));
+}
+
+Json list_of_words(std::string_view words) {
+  Json list = Json::array();
+  while (!words.empty()) list.push_back(take_part(words, ','));
+  return list;
 }
 
 Json job_members(const ReplicaJob& job) {
@@ -239,12 +262,13 @@ Command parse_command(std::string_view line) {
     if (document->contains("cancel")) return read_cancel(document->front());
     if (document->contains("prefer")) return read_prefer(document->front());
     if (document->contains("recall")) return read_recall(document->front());
+    if (document->contains("drain")) return read_drain(document->front());
     if (document->contains("watch")) return read_batch("watch", document->front(), false);
     if (document->contains("release")) return read_batch("release", document->front(), true);
   }
   return BadCommand{
       "not an object with exactly one of the members 'submit', 'cancel', 'prefer', 'recall', "
-      "'watch' or 'release'"};
+      "'drain', 'watch' or 'release'"};
 }
 
 std::string known_line(std::span<const ReplicaJob> jobs, std::span<const std::uint32_t> open) {
@@ -274,6 +298,23 @@ std::string job_line(const ReplicaJob& job) {
 
 std::string error_line(const std::string& message) {
   return report_line("error", {{"message", message}});
+}
+
+std::string nodes_line(std::span<const NodeReport> changed, std::span<const std::string> removed,
+                       const std::string& default_partition) {
+  Json list = Json::array();
+  for (const NodeReport& node : changed) {
+    list.push_back({{"name", node.name},
+                    {"state", node.state},
+                    {"reason", node.reason},
+                    {"features", list_of_words(node.features)},
+                    {"partitions", list_of_words(node.partitions)},
+                    {"gpus", node.has_gpus}});
+  }
+  return report_line("nodes",
+                     {{"changed", std::move(list)},
+                      {"removed", std::vector<std::string>(removed.begin(), removed.end())},
+                      {"default_partition", default_partition}});
 }
 
 }  // namespace nexa::slurm

@@ -35,6 +35,15 @@ struct SubmitCommand {
   std::vector<std::string> exclude;   ///< nodes by their names in Slurm
   std::vector<std::uint32_t> failed;  ///< see `ReplicaMark`
   std::string ranking;                ///< likewise
+  std::uint32_t tasks = 1;            ///< cores, memory and GPUs are per task
+  std::uint32_t nodes = 0;            ///< zero: one for a single task, otherwise as many as needed
+  std::uint32_t least_time_min = 0;   ///< a partition's shorter limit will do down to this; 0: not
+  bool is_exclusive = false;
+  bool has_lowest_priority = false;
+  bool has_highest_priority = false;
+  std::string user_partition;  ///< in place of `partition`, if its user may submit to it
+  std::string nodelist;
+  std::string request;  ///< see job_request_text.hpp
 };
 
 /// `{"cancel":{"key":…}}`: holds until the job has ended, whatever Slurm forgets meanwhile.
@@ -63,12 +72,18 @@ struct RecallCommand {
   std::set<ReplicaAttempt> keys;
 };
 
+/// `{"drain":{"node":"n1","reason":…}}`. Without a reason the node is resumed.
+struct DrainCommand {
+  std::string node;
+  std::string reason;
+};
+
 struct BadCommand {
   std::string message;
 };
 
 using Command = std::variant<SubmitCommand, CancelCommand, PreferCommand, BatchCommand,
-                             RecallCommand, BadCommand>;
+                             RecallCommand, DrainCommand, BadCommand>;
 
 /// Reads a line without its newline. It must be one strict JSON document: no name twice, no
 /// unknown member, every number in its range.
@@ -110,6 +125,17 @@ struct ReplicaJob {
   friend bool operator==(const ReplicaJob&, const ReplicaJob&) = default;
 };
 
+/// A node as Slurm shows it.
+struct NodeReport {
+  std::string name;
+  std::string state;  ///< as sinfo spells it
+  std::string reason;
+  std::string features;    ///< with commas between them
+  std::string partitions;  ///< likewise
+  bool has_gpus = false;
+  friend bool operator==(const NodeReport&, const NodeReport&) = default;
+};
+
 // Lines for nexad, with their newlines.
 /// `open`: other jobs that run or are deferred.
 std::string known_line(std::span<const ReplicaJob> jobs, std::span<const std::uint32_t> open = {});
@@ -120,5 +146,7 @@ std::string submitted_line(const ReplicaAttempt& key, std::uint32_t id);
 std::string refused_line(const ReplicaAttempt& key, const std::string& message, bool may_pass);
 std::string job_line(const ReplicaJob& job);
 std::string error_line(const std::string& message);
+std::string nodes_line(std::span<const NodeReport> changed, std::span<const std::string> removed,
+                       const std::string& default_partition);
 
 }  // namespace nexa::slurm

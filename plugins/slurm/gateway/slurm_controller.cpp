@@ -31,6 +31,15 @@ bool was_surplus(const slurm_job_info_t& record) {
          record.comment == surplus_note;
 }
 
+using Settings = std::unique_ptr<slurm_conf_t, void (*)(slurm_conf_t*)>;
+
+/// Null, with errno, if slurmctld has not sent them.
+Settings load_settings() {
+  slurm_conf_t* answer = nullptr;
+  if (slurm_load_ctl_conf(0, &answer) != SLURM_SUCCESS) answer = nullptr;
+  return {answer, free_settings};
+}
+
 NoAnswer look_failure(int code) {
   return {slurm_strerror(code), true};
 }
@@ -64,7 +73,45 @@ std::optional<Answer> SlurmController::answer_unless_its_job(std::uint32_t id,
 }
 
 Answer SlurmController::submit(const SubmitCommand& command) {
-  return submit_replica(command, nexad_);
+  if (cluster_.empty()) {
+    const Settings settings = load_settings();
+    if (!settings) return NoAnswer{slurm_strerror(errno), false};
+    cluster_ = settings->cluster_name;
+  }
+  Answer answer = submit_replica(command, nexad_, cluster_);
+  auto* const refused = std::get_if<Refused>(&answer);
+  const bool is_at_limit =
+      refused != nullptr && refused->message == slurm_strerror(ESLURM_ACCOUNTING_POLICY);
+  if (is_at_limit && is_deadlocked(command.user)) {
+    *refused = {"the user's jobs that wait for their replicas fill a limit such as MaxSubmitJobs",
+                false};
+  }
+  return answer;
+}
+
+/// Whether all jobs of a user wait for replicas that a limit keeps out. One of them has to fail,
+/// and the next only if that has not made room.
+bool SlurmController::is_deadlocked(const std::string& user) {
+  constexpr std::time_t hour_s = 3600;
+  constexpr std::time_t time_to_leave_s = 30;
+  const std::time_t now = std::time(nullptr);
+  const auto identity = find_user(user);
+  job_info_msg_t* answer = nullptr;
+  if (now < deadlock_checked_[user] || !std::holds_alternative<Identity>(identity) ||
+      slurm_load_job_user(&answer, std::get<Identity>(identity).user, show_hidden) != 0) {
+    return false;
+  }
+  const JobRecords jobs(answer);
+  std::size_t waiting = 0;
+  std::size_t others = 0;
+  for (const slurm_job_info_t& record : records_of(jobs)) {
+    const BatchState state = batch_job(record).state;
+    if (state == BatchState::ended) continue;
+    ++(state == BatchState::deferred && record.eligible_time > now + hour_s ? waiting : others);
+  }
+  const bool is_stuck = waiting != 0 && others == 0;
+  deadlock_checked_[user] = now + (is_stuck ? time_to_leave_s : 1);
+  return is_stuck;
 }
 
 Answer SlurmController::cancel(std::uint32_t id, const ReplicaAttempt& key) {
@@ -158,12 +205,8 @@ std::variant<Look, Unchanged, NoAnswer> SlurmController::look(const std::set<std
 
 core::Result<std::vector<ReplicaJob>> SlurmController::recall(
     const std::set<ReplicaAttempt>& keys) {
-  slurm_conf_t* answer = nullptr;
-  if (slurm_load_ctl_conf(0, &answer) != SLURM_SUCCESS) {
-    return core::make_error(core::ErrorCode::unreachable, slurm_strerror(errno));
-  }
-  const std::unique_ptr<slurm_conf_t, void (*)(slurm_conf_t*)> settings(answer,
-                                                                        slurm_free_ctl_conf);
+  const Settings settings = load_settings();
+  if (!settings) return core::make_error(core::ErrorCode::unreachable, slurm_strerror(errno));
   std::vector<ReplicaJob> jobs;
   if (settings->job_comp_type == nullptr || settings->job_comp_loc == nullptr ||
       std::string_view(settings->job_comp_type) != "jobcomp/nexapod") {

@@ -39,8 +39,11 @@ class SlurmController : public Controller {
                                                             const ReplicaAttempt& key) const;
   void append_jobs(std::span<const slurm_job_info_t> records, Look& look) const;
   [[nodiscard]] bool is_cheaper_by_user(const std::set<std::uint32_t>& users) const;
+  bool is_deadlocked(const std::string& user);
 
   std::uint32_t nexad_;
+  std::string cluster_;                                  ///< its name, once known
+  std::map<std::string, std::time_t> deadlock_checked_;  ///< until when, by user
   std::future<Completions> reading_;
   std::time_t last_update_ = 0;  ///< of the last complete look, by slurmctld's clock
   // At that look:

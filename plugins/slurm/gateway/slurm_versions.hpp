@@ -44,6 +44,12 @@ constexpr const char* gpu_request = "gres/gpu:";
 constexpr const char* gpu_request = "gres:gpu:";
 #endif
 
+#if SLURM_VERSION_NUMBER >= SLURM_VERSION_NUM(26, 5, 0)
+inline constexpr auto free_settings = slurm_free_conf;
+#else
+inline constexpr auto free_settings = slurm_free_ctl_conf;
+#endif
+
 /// "Unable to accept a job now": its name has changed, its number has not.
 constexpr int too_many_jobs = 2007;
 

@@ -6,9 +6,14 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <list>
+#include <optional>
 #include <system_error>
 
+#include "plugins/slurm/gateway/job_request_text.hpp"
+#include "plugins/slurm/gateway/partitions.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
+#include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {
 namespace {
@@ -36,6 +41,57 @@ std::string join_names(const std::vector<std::string>& names) {
   std::string list;
   for (const std::string& name : names) list += (list.empty() ? "" : ",") + name;
   return list;
+}
+
+void set_sizes(const SubmitCommand& command, job_desc_msg_t& job, std::list<std::string>& texts) {
+  job.time_limit = command.time_limit_min;
+  const bool is_copied = !core::value_in_request(command.request, "cpus").empty();
+  if (command.nodes != 0 || (command.tasks == 1 && !is_copied)) {
+    job.min_nodes = job.max_nodes = std::max(command.nodes, 1U);
+  }
+  if (command.has_lowest_priority)
+    job.nice = NICE_OFFSET + (NICE_OFFSET - 3);  // as `--nice` has it
+  if (command.has_highest_priority) job.nice = NICE_OFFSET - (NICE_OFFSET - 3);
+  if (command.is_exclusive) job.shared = JOB_SHARED_NONE;
+  apply_request(command.request, job, texts);
+  if (is_copied) return;
+  job.num_tasks = command.tasks;
+  job.min_cpus = command.tasks * command.cores;
+  job.cpus_per_task = static_cast<std::uint16_t>(command.cores);
+  char* const gpus = command.gpus == 0
+                         ? nullptr
+                         : texts.emplace_back(gpu_request + std::to_string(command.gpus)).data();
+  if (command.tasks == 1) {
+    job.pn_min_memory = command.memory_mib;
+    job.tres_per_node = gpus;
+  } else {
+    job.pn_min_memory = (command.memory_mib + command.cores - 1) / command.cores | MEM_PER_CPU;
+    job.tres_per_task = gpus;
+    job.bitflags |= JOB_NTASKS_SET | JOB_CPUS_SET;
+  }
+}
+
+/// Shortens the time limit to that of the partition, if that will do. Slurm lets root submit to any
+/// partition, so one that a user has chosen is checked here.
+std::optional<Answer> fit_to_partition(const SubmitCommand& command, job_desc_msg_t& job) {
+  const bool may_shorten =
+      command.least_time_min != 0 && command.least_time_min < command.time_limit_min;
+  if (!may_shorten && command.user_partition.empty()) return std::nullopt;
+  const Partitions partitions = load_partitions();
+  if (!partitions) return NoAnswer{slurm_strerror(errno), false};
+  std::string_view names = job.partition == nullptr ? "" : job.partition;
+  do {
+    const partition_info_t* const partition = find_partition(partitions, take_part(names, ','));
+    if (partition == nullptr) continue;
+    const bool is_closed = (partition->flags & PART_FLAG_ROOT_ONLY) != 0 && job.user_id != 0;
+    if (is_closed && !command.user_partition.empty()) {
+      return Refused{slurm_strerror(ESLURM_ACCESS_DENIED), false};
+    }
+    if (may_shorten && partition->max_time >= command.least_time_min) {
+      job.time_limit = std::min(job.time_limit, partition->max_time);
+    }
+  } while (!names.empty());
+  return std::nullopt;
 }
 
 }  // namespace
@@ -76,56 +132,44 @@ Answer failure_answer(int code) {
   return Refused{message, may_pass};
 }
 
-Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad) {
+Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad,
+                      const std::string& cluster) {
   const auto found = find_user(command.user);
   if (const auto* refused = std::get_if<Refused>(&found)) return *refused;
   const Identity& identity = std::get<Identity>(found);
 
   // Slurm's record points to texts that it neither changes nor frees.
-  std::string mark =
-      to_text(ReplicaMark{command.key, command.apart, nexad, command.failed, command.ranking});
-  std::string name = command.name;
-  std::string partition = command.partition;
-  std::string account = command.account;
-  std::string qos = command.qos;
-  std::string reservation = command.reservation;
-  std::string licenses = command.licenses;
-  std::string features = command.features;
-  std::string exclude = join_names(command.exclude);
-  std::string gpus = gpu_request + std::to_string(command.gpus);
-  std::string script = script_without_plugin;
-  std::string folder = "/";
-  std::string nowhere = "/dev/null";
-  std::string path = "PATH=/usr/local/bin:/usr/bin:/bin";
-  std::string key = "NEXA_REPLICA=" + to_text(command.key);
-  std::array<char*, 3> environment{path.data(), key.data(), nullptr};
+  std::list<std::string> texts;
+  const auto kept = [&texts](const std::string& text) {
+    return text.empty() ? nullptr : texts.emplace_back(text).data();
+  };
+  std::array<char*, 3> environment{kept("PATH=/usr/local/bin:/usr/bin:/bin"),
+                                   kept("NEXA_REPLICA=" + to_text(command.key)), nullptr};
 
   job_desc_msg_t job;
   slurm_init_job_desc_msg(&job);
   job.user_id = identity.user;
   job.group_id = identity.group;  // slurmctld adds the user's other groups
-  job.admin_comment = mark.data();
-  job.name = name.data();
-  job.script = script.data();
+  job.admin_comment = kept(
+      to_text(ReplicaMark{command.key, command.apart, nexad, command.failed, command.ranking}));
+  job.name = kept(command.name);
+  job.script = kept(script_without_plugin);
   job.environment = environment.data();
   job.env_size = environment.size() - 1;
-  job.work_dir = folder.data();
-  job.std_in = job.std_out = job.std_err = nowhere.data();
+  job.work_dir = kept("/");
+  job.std_in = job.std_out = job.std_err = kept("/dev/null");
   job.requeue = 0;
-  job.min_nodes = job.max_nodes = 1;
-  job.num_tasks = 1;
-  job.min_cpus = command.cores;
-  job.cpus_per_task = static_cast<std::uint16_t>(command.cores);
-  job.pn_min_memory = command.memory_mib;
-  job.time_limit = command.time_limit_min;
-  if (command.gpus != 0) job.tres_per_node = gpus.data();
-  if (!partition.empty()) job.partition = partition.data();
-  if (!account.empty()) job.account = account.data();
-  if (!qos.empty()) job.qos = qos.data();
-  if (!reservation.empty()) job.reservation = reservation.data();
-  if (!licenses.empty()) job.licenses = licenses.data();
-  if (!features.empty()) job.features = features.data();
-  if (!exclude.empty()) job.exc_nodes = exclude.data();
+  job.clusters = kept(cluster);  // or a federation would offer it to other clusters
+  job.partition = kept(command.user_partition.empty() ? command.partition : command.user_partition);
+  job.account = kept(command.account);
+  job.qos = kept(command.qos);
+  job.reservation = kept(command.reservation);
+  job.licenses = kept(command.licenses);
+  job.features = kept(command.features);
+  job.exc_nodes = kept(join_names(command.exclude));
+  job.req_nodes = kept(command.nodelist);
+  set_sizes(command, job, texts);
+  if (auto answer = fit_to_partition(command, job)) return *answer;
 
   submit_response_msg_t* response = nullptr;
   if (slurm_submit_batch_job(&job, &response) != SLURM_SUCCESS) return failure_answer(errno);

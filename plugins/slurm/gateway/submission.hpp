@@ -13,7 +13,8 @@ namespace nexa::slurm {
 
 /// Submits a batch job of the command's user that carries the mark of its replica, which is one of
 /// `nexad`. Needs the rights of root or of SlurmUser.
-Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad);
+Answer submit_replica(const SubmitCommand& command, std::uint32_t nexad,
+                      const std::string& cluster);
 
 struct Identity {
   uid_t user = 0;

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 
-// Lets only nexapod start replicas, each attempt once, and users change none of them. Slurm calls
-// both functions one at a time, with its lock on jobs held.
+// Lets only nexapod start replicas, each attempt once, and users change none of them. Slurm holds
+// its lock on jobs during both functions; from 23.02 on, `job_submit` runs in several threads.
 
 #include <algorithm>
 #include <ctime>
 #include <functional>
 #include <map>
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -28,6 +29,8 @@ Guard guard(
             function, reason);
     },
     log_time);
+
+std::mutex one_at_a_time;
 
 /// Why Slurm should refuse something, or SLURM_SUCCESS.
 struct Answer {
@@ -177,6 +180,7 @@ int give(const Answer& answer, char** message = nullptr) {
 }  // namespace nexa::slurm
 
 NEXA_SLURM_EXPORT int job_submit(job_desc_msg_t* job, uint32_t user, char** message) {
+  const std::lock_guard lock(nexa::slurm::one_at_a_time);
   int code = SLURM_SUCCESS;
   nexa::slurm::guard.run("job_submit", [&] {
     code = nexa::slurm::give(nexa::slurm::check_submission(*job, user), message);

@@ -13,7 +13,10 @@
 // There the script is not run, but `nexa slurm-job SCRIPT`, as the user: it has replicas run the
 // script. `nexa slurm-step` does so for the program of srun, which inherits the options of salloc.
 //
-// All other jobs cost a look for two variables. Only the checks of options can stop them.
+// The steps that a native replica starts with srun run in its view of the file systems.
+//
+// All other jobs cost a look for three variables, and an epilog that finds nothing to delete. Only
+// the checks of options can stop them.
 
 #include <fcntl.h>
 #include <poll.h>
@@ -50,11 +53,15 @@ extern const unsigned int spank_plugin_version;
 
 #include "core/assert.hpp"
 #include "core/hex.hpp"
+#include "io/native/view.hpp"
+#include "plugins/slurm/gateway/job_request_text.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 #include "plugins/slurm/guard.hpp"
 #include "plugins/slurm/replica_mark.hpp"
+#include "plugins/slurm/sbatch_words.hpp"
 #include "plugins/slurm/spank_options.hpp"
 #include "plugins/slurm/spank_program.hpp"
+#include "plugins/slurm/step_view.hpp"
 
 SPANK_PLUGIN(nexapod, 1)
 
@@ -68,6 +75,7 @@ using nexa::slurm::job_number;
 using nexa::slurm::JobName;
 using nexa::slurm::ReplicaAttempt;
 using nexa::slurm::SpankSettings;
+namespace native = nexa::io::native;
 
 /// The replica that this slurmstepd is to run.
 struct Replica {
@@ -81,8 +89,16 @@ struct Replica {
 
 std::optional<Replica> replica;
 
+/// The view of the native replica that this slurmstepd runs a step of, and why it cannot be
+/// entered.
+std::optional<nexa::slurm::StepView> step_view;
+Result<void> view_entered;
+
 /// What sbatch, srun or salloc was asked for, by the names of variables.
 std::map<std::string, std::string> wishes;
+
+constexpr const char* submission_mark = "SLURM_SPANK_NEXA_SUBMISSION";
+constexpr const char* request_variable = "SLURM_SPANK_NEXA_REQUEST";
 
 std::string line_of(const Error& error) {
   return error.hint.empty() ? error.message : error.message + "; " + error.hint;
@@ -116,9 +132,9 @@ nexa::slurm::Guard guard(log_failure);
   throw std::logic_error(std::string(condition) + " does not hold: " + why);
 }
 
-/// Asks slurmctld whether the job was made to run this replica, and now. Users can set any
-/// environment, but no AdminComment; they can requeue a job, with the mark that it has.
-Result<void> check_mark(std::uint32_t job, const ReplicaAttempt& key) {
+/// Calls `visit` with slurmctld's record of a job.
+template <class Visit>
+Result<void> with_record(std::uint32_t job, Visit visit) {
   job_info_msg_t* answer = nullptr;
   // In parentheses, since from 25.11 on a macro of C has this name too.
   if ((slurm_load_job)(&answer, JobName{job}, SHOW_ALL | SHOW_LOCAL) != SLURM_SUCCESS) {
@@ -126,17 +142,26 @@ Result<void> check_mark(std::uint32_t job, const ReplicaAttempt& key) {
         ErrorCode::unreachable,
         std::string("cannot load the job record from slurmctld: ") + slurm_strerror(errno));
   }
-  bool is_marked = false;
-  bool is_first_run = false;
   // Arrays and heterogeneous jobs are answered with all of their parts.
   for (std::uint32_t i = 0; i < answer->record_count; ++i) {
-    const slurm_job_info_t& record = answer->job_array[i];
-    if (job_number(record) != job || record.admin_comment == nullptr) continue;
+    if (job_number(answer->job_array[i]) == job) visit(answer->job_array[i]);
+  }
+  slurm_free_job_info_msg(answer);
+  return {};
+}
+
+/// Asks slurmctld whether the job was made to run this replica, and now. Users can set any
+/// environment, but no AdminComment; they can requeue a job, with the mark that it has.
+Result<void> check_mark(std::uint32_t job, const ReplicaAttempt& key) {
+  bool is_marked = false;
+  bool is_first_run = false;
+  const auto loaded = with_record(job, [&](const slurm_job_info_t& record) {
+    if (record.admin_comment == nullptr) return;
     const auto mark = nexa::slurm::parse_replica_mark(record.admin_comment);
     is_marked = mark && mark->key == key;
     is_first_run = record.restart_cnt == 0;
-  }
-  slurm_free_job_info_msg(answer);
+  });
+  if (!loaded) return loaded;
   if (!is_marked) {
     return make_error(ErrorCode::refused, "nexapod did not submit this job for " + to_text(key),
                       "unset NEXA_REPLICA, which is reserved for nexapod");
@@ -239,9 +264,10 @@ bool is_refused_by_nexad(int count, char** words) {
   for (const auto& [name, value] : wishes) variables.push_back("SLURM_SPANK_" + name + '=' + value);
   const auto ended = nexa::slurm::run_briefly(nexa_command(count, words, "slurm-check"),
                                               std::move(variables), patience_s);
-  if (ended.exit_status != impossible && ended.exit_status != refused) return false;
+  const bool is_refused = ended.exit_status == impossible || ended.exit_status == refused;
+  if (!is_refused && ended.exit_status != 0) return false;
   for (const std::string& line : ended.lines) std::fprintf(stderr, "%s\n", line.c_str());
-  return true;
+  return is_refused;
 }
 
 /// Into the environment of the job, or of the step, that is about to be asked for.
@@ -280,6 +306,71 @@ void tell_memory_of_step(spank_t spank) {
   spank_setenv(spank, "SLURM_MEM_PER_NODE", std::to_string(mib).c_str(), 1);
 }
 
+/// Empty if the job has no such variable.
+std::string job_variable(spank_t spank, const char* name) {
+  constexpr std::size_t longest = std::size_t{1} << 17;
+  if (!has_variable(spank, name)) return {};
+  std::string value(longest, '\0');
+  spank_getenv(spank, name, value.data(), longest - 1);
+  return value.c_str();
+}
+
+native::JobUser user_of_job(spank_t spank) {
+  native::JobUser user;
+  gid_t* groups = nullptr;
+  int count = 0;
+  if (spank_get_item(spank, S_JOB_UID, &user.uid) != ESPANK_SUCCESS ||
+      spank_get_item(spank, S_JOB_GID, &user.gid) != ESPANK_SUCCESS) {
+    throw std::runtime_error("cannot get the job's user from Slurm");
+  }
+  spank_get_item(spank, S_JOB_SUPPLEMENTARY_GIDS, &groups, &count);
+  user.groups.assign(groups, groups + count);
+  return user;
+}
+
+std::string scratch_of_job(spank_t spank, int count, char** words) {
+  const auto settings = settings_of(count, words);
+  const char* const node = std::getenv("SLURMD_NODENAME");
+  std::uint32_t job = 0;
+  uid_t user = 0;
+  spank_get_item(spank, S_JOB_ID, &job);
+  spank_get_item(spank, S_JOB_UID, &user);
+  return native::scratch_name(settings ? settings->config : "", node == nullptr ? "" : node, job,
+                              user);
+}
+
+void enter_view_of_replica(spank_t spank, int count, char** words) {
+  const std::string text = job_variable(spank, native::view_variable);
+  if (text.empty() || is_step(spank, SLURM_BATCH_SCRIPT) || is_step(spank, SLURM_EXTERN_CONT))
+    return;
+  view_entered = make_error(ErrorCode::refused, std::string(native::view_variable) + " is invalid");
+  if (auto view = native::parse_view(text)) {
+    step_view.emplace(std::move(*view), user_of_job(spank), scratch_of_job(spank, count, words));
+    view_entered = step_view->enter();
+  }
+}
+
+/// Tells a submitting job what it has requested, for its replicas.
+void pass_on_request(spank_t spank) {
+  std::uint32_t job = 0;
+  if (!has_variable(spank, submission_mark) || !is_step(spank, SLURM_BATCH_SCRIPT) ||
+      spank_get_item(spank, S_JOB_ID, &job) != ESPANK_SUCCESS) {
+    return;
+  }
+  spank_unsetenv(spank, request_variable);
+  const auto loaded = with_record(job, [&](const slurm_job_info_t& record) {
+    spank_setenv(spank, request_variable, nexa::slurm::request_text(record).c_str(), 1);
+  });
+  if (!loaded) slurm_error("nexapod: %s", loaded.error().message.c_str());
+}
+
+/// Each replica would submit the job again, and nothing would verify it.
+void refuse_job_of_replica() {
+  if (spank_context() != S_CTX_ALLOCATOR || std::getenv(native::view_variable) == nullptr) return;
+  slurm_error("nexapod: a replica cannot submit jobs; submit the next job with --dependency");
+  std::exit(1);
+}
+
 /// The replica that a step is to run; nothing for any other step.
 void find_replica(spank_t spank) {
   std::array<char, 40> key{};
@@ -308,6 +399,10 @@ int slurm_spank_init(spank_t spank, int count, char** words) {
       slurm_error("nexapod: cannot run replicas on this node: %s",
                   line_of(settings.error()).c_str());
     }
+    const char* const own_job = std::getenv(native::replica_job_variable);
+    if (context == S_CTX_LOCAL && own_job != nullptr) {  // before srun reads its environment
+      for (const char* name : {"SLURM_JOB_ID", "SLURM_JOBID"}) ::setenv(name, own_job, 1);
+    }
     const bool has_options =
         context == S_CTX_LOCAL || context == S_CTX_ALLOCATOR || context == S_CTX_REMOTE;
     if (!has_options) return;
@@ -318,10 +413,21 @@ int slurm_spank_init(spank_t spank, int count, char** words) {
 }
 
 int slurm_spank_init_post_opt(spank_t spank, int count, char** words) {
+  refuse_job_of_replica();
   bool is_passed_on = wishes.empty();
   guard.run("slurm_spank_init_post_opt", [&] {
-    if (spank_context() == S_CTX_REMOTE) find_replica(spank);
-    if (wishes.empty() || is_refused_by_nexad(count, words)) return;
+    if (spank_context() == S_CTX_REMOTE) {
+      find_replica(spank);
+      pass_on_request(spank);
+      enter_view_of_replica(spank, count, words);
+    }
+    if (wishes.empty()) return;
+    if (std::string_view(program_invocation_short_name) == "sbatch") {
+      for (const auto& [name, value] : sbatch_options(nexa::slurm::own_sbatch_sources())) {
+        wishes.insert_or_assign("NEXA_SBATCH_" + name, value);
+      }
+    }
+    if (is_refused_by_nexad(count, words)) return;
     pass_on_wishes(spank);
     is_passed_on = true;
     if (std::string_view(program_invocation_short_name) != "salloc") return;
@@ -334,6 +440,11 @@ int slurm_spank_init_post_opt(spank_t spank, int count, char** words) {
 }
 
 int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
+  if (step_view && view_entered) {
+    view_entered = make_error(ErrorCode::internal, "the plugin has failed");
+    guard.run("slurm_spank_task_init_privileged",
+              [] { view_entered = step_view->ensure_in_task(); });
+  }
   if (!replica) return 0;
   // If Slurm has failed to start the task, it has said so.
   if (!await_start(replica->go)) ::_exit(nexa::slurm::not_run_status);
@@ -342,9 +453,16 @@ int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
     if (replica->may_run && settings) {
       char** environment = nullptr;
       spank_get_item(spank, S_JOB_ENV, &environment);
+      const native::JobUser user = user_of_job(spank);
+      const auto variable = [](const char* name, const std::string& value) {
+        return name + ('=' + value);
+      };
       nexa::slurm::become_program(
           {settings->program, "--node-replica", settings->config, replica->key, replica->node},
-          replica->output, environment);
+          replica->output, environment,
+          {variable(native::uid_variable, std::to_string(user.uid)),
+           variable(native::gid_variable, std::to_string(user.gid)),
+           variable(native::scratch_variable, scratch_of_job(spank, count, words))});
     }
     const Error& why = replica->may_run ? settings.error() : replica->refusal;
     slurm_error("nexapod: cannot run the replica: %s", line_of(why).c_str());
@@ -353,6 +471,7 @@ int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
 }
 
 int slurm_spank_task_post_fork(spank_t /*spank*/, int /*count*/, char** /*words*/) {
+  if (step_view) step_view->leave();
   if (!replica) return 0;
   // slurmstepd blocks SIGPIPE, and a task that has been killed needs no word.
   const char byte = 0;
@@ -364,9 +483,18 @@ int slurm_spank_task_post_fork(spank_t /*spank*/, int /*count*/, char** /*words*
 
 /// Slurm has done all but the user's limits and TaskProlog, which are for what is not run here.
 int slurm_spank_task_init(spank_t spank, int count, char** words) {
-  const std::string mark = std::string("SLURM_SPANK_") + nexa::slurm::submission_variable;
+  if (!view_entered) {
+    slurm_error("nexapod: cannot run a step of the replica: %s",
+                line_of(view_entered.error()).c_str());
+    ::_exit(nexa::slurm::not_run_status);
+  }
+  const std::string submitting =
+      step_view ? job_variable(spank, native::submitting_job_variable) : "";
+  for (const char* name : {"SLURM_JOB_ID", "SLURM_JOBID"}) {
+    if (!submitting.empty()) spank_setenv(spank, name, submitting.c_str(), 1);
+  }
   // The interactive step is the shell of salloc, where a site has it run on a node.
-  if (!has_variable(spank, mark) || is_step(spank, SLURM_INTERACTIVE_STEP)) return 0;
+  if (!has_variable(spank, submission_mark) || is_step(spank, SLURM_INTERACTIVE_STEP)) return 0;
   const bool is_script = is_step(spank, SLURM_BATCH_SCRIPT);
   guard.run("slurm_spank_task_init", [&] {
     tell_memory_of_step(spank);
@@ -395,5 +523,12 @@ int slurm_spank_task_exit(spank_t spank, int /*count*/, char** /*words*/) {
       log("nexapod: replica %s: %s", replica->key.c_str(), line.c_str());
     }
   });
+  return 0;
+}
+
+/// It must never fail: Slurm would drain the node.
+int slurm_spank_job_epilog(spank_t spank, int count, char** words) {
+  guard.run("slurm_spank_job_epilog",
+            [&] { native::remove_scratch(scratch_of_job(spank, count, words)); });
   return 0;
 }

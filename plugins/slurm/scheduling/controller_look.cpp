@@ -47,7 +47,7 @@ SeenNode see_node(int index) {
 }
 
 core::Request see_request(const job_record_t& job) {
-  const job_details& details = *job.details;
+  const auto& details = *job.details;
   const bool takes_cores = (slurm_conf.select_type_param & (CR_CORE | CR_SOCKET)) != 0;
   const std::string gpus_per_node = text_of(job.tres_per_node);
   const std::string gpus_per_job = text_of(job.tres_per_job);
@@ -91,7 +91,7 @@ class Zones {
   explicit Zones(Look& look) : look_(look) {}
 
   std::uint32_t of(job_record_t& job, const std::vector<part_record_t*>& partitions) {
-    const job_details& details = *job.details;
+    const auto& details = *job.details;
     std::string key;
     for (const part_record_t* partition : partitions) key += text_of(partition->name) + ",";
     for (const char* text : {details.features, details.exc_nodes, details.req_nodes}) {
@@ -123,16 +123,9 @@ class Zones {
 
   /// Null if there are none at present.
   static Bitmap usable_nodes(job_record_t& job, const std::vector<part_record_t*>& partitions) {
-    const job_details& details = *job.details;
-    bitstr_t* unreserved = nullptr;
-    bitstr_t* reserved_cores = nullptr;
-    bool overlap = false;
-    std::time_t when = std::time(nullptr);
-    const int code =
-        job_test_resv(&job, &when, false, &unreserved, &reserved_cores, &overlap, false);
-    const Bitmap cores(reserved_cores);
-    Bitmap usable(unreserved);
-    if (code != SLURM_SUCCESS || !usable) return nullptr;
+    const auto& details = *job.details;
+    Bitmap usable = unreserved_nodes(job);
+    if (!usable) return nullptr;
     const Bitmap in_partitions(bit_alloc(node_record_count));
     for (const part_record_t* partition : partitions) {
       if (partition->node_bitmap != nullptr) bit_or(in_partitions.get(), partition->node_bitmap);

@@ -103,7 +103,7 @@ int select_outside(job_record_t& job, bitstr_t* excluded) {
   const DeadlineLimit limit(job);
   use_features(job);
   if (excluded == nullptr) {
-    return select_nodes(&job, false, nullptr, nullptr, false, SLURMDB_JOB_FLAG_SCHED);
+    return select_nodes_for(job);
   }
   const WithoutPreemption without_preemption(job);
   const Bitmap original = copy_of(job.details->exc_node_bitmap);
@@ -113,7 +113,7 @@ int select_outside(job_record_t& job, bitstr_t* excluded) {
     job.details->exc_node_bitmap = bit_copy(excluded);
   }
   const bool is_array = job.array_recs != nullptr;
-  const int code = select_nodes(&job, false, nullptr, nullptr, false, SLURMDB_JOB_FLAG_SCHED);
+  const int code = select_nodes_for(job);
   if (job.details != nullptr) replace(job.details->exc_node_bitmap, copy_of(original.get()));
   // The other tasks of an array are a copy of the one that has started.
   job_record_t* const rest = is_array ? find_job_record(job.array_job_id) : nullptr;

@@ -1,0 +1,209 @@
+#include "cli/node/cluster_init.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <CLI/CLI.hpp>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/common/answer.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/doctor/doctor_plugin.hpp"
+#include "cli/node/slurm_inventory.hpp"
+#include "io/config/cluster_file.hpp"
+#include "io/config/node_link_file.hpp"
+#include "io/crypto/munge.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/run_program.hpp"
+#include "io/text/slurm_config.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+
+namespace {
+
+namespace fs = std::filesystem;
+using core::Result;
+
+constexpr const char* system_config_folder = "/etc/nexapod";
+constexpr const char* unit_drop_in = "/etc/systemd/system/nexad.service.d/slurm.conf";
+constexpr const char* unit_drop_in_text = R"(# Slurm lets only root submit jobs for other users.
+[Unit]
+After=munge.service slurmctld.service
+
+[Service]
+User=root
+Group=root
+CapabilityBoundingSet=CAP_CHOWN CAP_KILL CAP_SETGID CAP_SETUID CAP_SYS_ADMIN
+)";
+
+struct InitArguments {
+  std::string folder = system_config_folder;
+  std::string name;
+  std::string owner;
+  std::string address;
+  std::string spool = "/var/spool/nexapod";
+};
+
+/// Paths and contents. The cluster file comes first.
+using InitFiles = std::vector<std::pair<std::string, std::string>>;
+
+Result<std::string> read_from_slurm(std::vector<std::string> words) {
+  auto output = io::run_program({.words = std::move(words),
+                                 .folder = {},
+                                 .longest = core::seconds(60),
+                                 .most_output = std::size_t{256} << 20U});
+  if (output) return output;
+  return core::make_error(output.error().code, output.error().message,
+                          "run this on a machine of the Slurm cluster, while slurmctld is up");
+}
+
+/// `head(10.0.0.1)` gives the address, `head` the name.
+std::string controller_address(const std::string& config) {
+  const std::string host = io::slurm_setting(config, "SlurmctldHost[0]");
+  const std::size_t open = host.find('(');
+  return open == std::string::npos ? host : host.substr(open + 1, host.find(')') - open - 1);
+}
+
+Result<std::string> working_munge_socket(const std::string& config) {
+  constexpr std::string_view key = "socket=";
+  const std::string info = io::slurm_setting(config, "AuthInfo");
+  std::string socket;
+  for (const std::string_view item : core::split(info, ',')) {
+    if (item.starts_with(key)) socket = item.substr(key.size());
+  }
+  const auto credential = io::Munge(socket).encode("nexa cluster init");
+  if (credential) return socket;
+  return core::make_error(credential.error().code, credential.error().message,
+                          "nexapod needs munged on all machines, also where Slurm uses auth/slurm");
+}
+
+Result<InitFiles> files_for_cluster(const InitArguments& given, const std::string& config) {
+  const auto sinfo = read_from_slurm({"sinfo", "--all", "--local", "--Node", "--noheader",
+                                      std::string("--format=") + inventory_format});
+  if (!sinfo) return sinfo.error();
+  const std::string slurm_name = io::slurm_setting(config, "ClusterName");
+  const auto nodes = node_entries(*sinfo, given.owner.empty() ? slurm_name : given.owner);
+  if (!nodes) return nodes.error();
+  const auto socket = working_munge_socket(config);
+  if (!socket) return socket.error();
+  const std::string munge = socket->empty() ? "" : fmt::format("munge_socket: \"{}\"\n", *socket);
+  const std::string address =
+      given.address.empty() ? controller_address(config) + ":7310" : given.address;
+  const std::string gateway = installation_prefix() + "/bin/nexa-slurm";
+  const std::string cluster = fmt::format(
+      "# 'nexa schema cluster' lists all keys. After a change: systemctl reload nexad\n"
+      "name: \"{}\"\nnodes:\n{}"
+      "credits:\n  price: \"{}\"  # verified jobs are free\n"
+      "screening:\n  share: 0.001\n  period: 1d\n"
+      "slurm:\n  listen: \"0.0.0.0:{}\"\n  enrol: true\n{}{}",
+      given.name.empty() ? "nexapod/" + slurm_name : given.name, *nodes, io::free_price,
+      address.substr(address.rfind(':') + 1),
+      io::is_program(gateway) ? fmt::format("  gateway: \"{}\"\n", gateway) : "",
+      munge.empty() ? "" : "  " + munge);
+  const std::string client = fmt::format("nexad: \"{}\"\n{}", address, munge);
+  const std::string node =
+      fmt::format("{0}enrol: true\nkey: \"{1}/%n.key\"\nspool: \"{1}/%n\"\n", client, given.spool);
+  InitFiles files{{given.folder + "/cluster.yaml", cluster},
+                  {given.folder + "/node.yaml", node},
+                  {given.folder + "/client.yaml", client}};
+  if (given.folder == system_config_folder && fs::exists("/etc/systemd/system") &&
+      !fs::exists(unit_drop_in)) {
+    files.emplace_back(unit_drop_in, unit_drop_in_text);
+  }
+  return files;
+}
+
+Result<void> write_new_files(const InitFiles& files) {
+  std::error_code ignored;  // writing reports it
+  for (const auto& [path, text] : files) {
+    if (!fs::exists(path, ignored)) continue;
+    return core::make_error(core::ErrorCode::conflict, "'" + path + "' already exists",
+                            "use --dir to write new files elsewhere, and compare them");
+  }
+  ::umask(0022);  // the commands of all users read client.yaml
+  for (const auto& [path, text] : files) {
+    fs::create_directories(fs::path(path).parent_path(), ignored);
+    if (auto written = io::write_file(path, text); !written) return written;
+  }
+  return {};
+}
+
+void print_next_steps(const InitArguments& given, const InitFiles& files, const std::string& config,
+                      std::size_t nodes, const GlobalOptions& options) {
+  std::string plugstack = io::slurm_setting(config, "PlugStackConfig");
+  if (plugstack.empty()) {
+    plugstack =
+        fs::path(io::slurm_setting(config, "SLURM_CONF")).replace_filename("plugstack.conf");
+  }
+  const std::string line = plugstack_line(given.folder + "/node.yaml") + " options=on";
+  std::vector<std::string> paths;
+  for (const auto& [path, text] : files) paths.push_back(path);
+  if (options.json) {
+    const Answered answer{
+        {"nodes", nodes}, {"files", paths}, {"plugstack_file", plugstack}, {"plugstack", line}};
+    return io::print(document_text(document_of("nexa.cluster_init/1", answer)));
+  }
+  io::print(
+      fmt::format("Found {} in Slurm, and wrote:\n  {}\n\n"
+                  "1. Add this line to {}:\n     {}\n"
+                  "2. Copy that file, node.yaml and client.yaml to all compute and login nodes.\n"
+                  "3. scontrol reconfigure\n"
+                  "4. systemctl enable --now nexad\n\n"
+                  "Then verify a job with: sbatch --nexa-redundancy=2 job.sh\n",
+                  io::counted(nodes, "node"), fmt::join(paths, "\n  "), plugstack, line));
+}
+
+int init_cluster(InitArguments given, const GlobalOptions& options) {
+  given.folder = fs::absolute(given.folder).lexically_normal();
+  if (given.folder.size() > 1 && given.folder.ends_with('/')) given.folder.pop_back();
+  const auto config = read_from_slurm({"scontrol", "show", "config"});
+  if (!config) return report_error(config.error(), options);
+  const auto files = files_for_cluster(given, *config);
+  if (!files) return report_error(files.error(), options);
+  io::Diagnostics diagnostics;
+  const auto& [path, text] = files->front();
+  const auto cluster = io::decode_cluster({text}, path, tier::default_catalog(), diagnostics);
+  const auto link = std::make_shared<const io::Source>((*files)[1].first, (*files)[1].second);
+  if (!cluster || !io::decode_node_link(link, "node", diagnostics))
+    return report_errors(diagnostics, options);
+  if (auto written = write_new_files(*files); !written)
+    return report_error(written.error(), options);
+  print_next_steps(given, *files, *config, cluster->nodes.size(), options);
+  return exit_done;
+}
+
+}  // namespace
+
+void add_cluster_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* cluster = add_command(root, "cluster", "Set up nexapod on a Slurm cluster",
+                                  "Examples:\n  nexa cluster init");
+  cluster->require_subcommand(1);
+  CLI::App* init = add_command(
+      *cluster, "init", "Write the configuration from Slurm's nodes",
+      "Run this as root on the machine of slurmctld. It replaces no file, changes nothing in\n"
+      "Slurm, and prints the remaining steps.\n\n"
+      "Examples:\n"
+      "  nexa cluster init\n"
+      "  nexa cluster init --nexad head.example.org:7310 --owner physics");
+  const auto given = std::make_shared<InitArguments>();
+  init->add_option("--dir", given->folder, "Directory for the files (default: /etc/nexapod)")
+      ->type_name("DIR");
+  init->add_option("--name", given->name, "Name of the cluster (default: nexapod/ClusterName)")
+      ->type_name("NAME");
+  init->add_option("--owner", given->owner, "Owner of the nodes (default: ClusterName)")
+      ->type_name("NAME");
+  init->add_option("--nexad", given->address, "Address of nexad (default: SlurmctldHost:7310)")
+      ->type_name("HOST:PORT");
+  init->add_option("--spool", given->spool,
+                   "Local directory on nodes (default: /var/spool/nexapod)")
+      ->type_name("DIR");
+  init->callback([given, &context] { context.exit_code = init_cluster(*given, context.options); });
+}
+
+}  // namespace nexa::cli

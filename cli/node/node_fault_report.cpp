@@ -1,0 +1,148 @@
+#include "cli/node/node_fault_report.hpp"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "cli/common/ask.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/common/table.hpp"
+#include "core/policy_component.hpp"
+#include "io/os/run_program.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+
+namespace {
+
+struct FaultReportArguments {
+  DaemonChoice daemon;
+  std::string node;
+};
+
+core::Result<std::string> ask_slurm_for_jobs(std::vector<std::string> words) {
+  words.insert(words.begin(), {"env", "SLURM_TIME_FORMAT=%s"});
+  return io::run_program({.words = std::move(words),
+                          .folder = {},
+                          .longest = core::seconds(300),
+                          .most_output = std::size_t{1} << 30U});
+}
+
+/// Lines of `job|user|start|end|state|name`. The name comes last, since it may contain anything.
+Answered jobs_since(const std::string& lines, std::int64_t since_s) {
+  Answered jobs = Answered::array();
+  for (const std::string_view line : core::split(lines, '\n')) {
+    const auto fields = core::split(line, '|');
+    if (fields.size() < 6) continue;
+    const auto start = io::parse_integer(fields[2]);
+    const auto end = io::parse_integer(fields[3]);
+    if (!start || (end && *end < since_s)) continue;
+    const std::string_view state = fields[4].substr(0, fields[4].find(' '));
+    Answered job{{"job", fields[0]}, {"user", fields[1]}, {"start_us", *start * 1'000'000}};
+    if (end && state != "RUNNING") job["end_us"] = *end * 1'000'000;
+    job["state"] = state;
+    job["name"] = line.substr(static_cast<std::size_t>(fields[5].data() - line.data()));
+    jobs.push_back(std::move(job));
+  }
+  return jobs;
+}
+
+core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
+  const std::string node = text_in(report, "node");
+  report["source"] = "sacct";
+  // To sacct, a start time of zero means today.
+  auto lines = ask_slurm_for_jobs(
+      {"sacct", "--allusers", "--allocations", "--duplicates", "--noheader", "--parsable2",
+       "--nodelist=" + node,
+       fmt::format("--starttime=uts{}", std::max<std::int64_t>(since_s, 1'000'000)),
+       "--format=JobID,User,Start,End,State,JobName"});
+  if (!lines) {
+    report["source"] = "squeue";
+    report["warning"] = "only recent jobs are listed: " + lines.error().message;
+    lines = ask_slurm_for_jobs({"squeue", "--all", "--states=all", "--noheader",
+                                "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
+  }
+  if (!lines) return lines.error();
+  report["jobs"] = jobs_since(*lines, since_s);
+  std::set<std::string> users;
+  for (const Answered& job : report["jobs"]) users.insert(text_in(job, "user"));
+  report["users"] = users;
+  return {};
+}
+
+std::string fault_report_text(const Answered& report, const GlobalOptions& options) {
+  Table table({"JOB", "USER", "START", "END", "STATE", "NAME"});
+  for (const Answered& job : rows_in(report, "jobs")) {
+    table.add({cell(job, "job"), cell(job, "user"), time_cell(job, "start_us"),
+               time_cell(job, "end_us"), cell(job, "state"), cell(job, "name")});
+  }
+  if (options.parsable) return table.text(options);
+  const std::string last_clean =
+      number_in(report, "last_clean_us") ? time_cell(report, "last_clean_us") : "never";
+  std::string text =
+      io::labelled_line("node", fmt::format("{}: {}, {} in Slurm", cell(report, "node"),
+                                            cell(report, "status"), cell(report, "slurm_state")));
+  if (report.contains("evidence")) text += io::labelled_line("evidence", cell(report, "evidence"));
+  text += io::labelled_line("last clean", last_clean);
+  text += io::labelled_line(
+      "users", shown(io::comma_separated(report["users"].get<std::vector<std::string>>())));
+  if (report.contains("warning")) text += io::labelled_line("warning", cell(report, "warning"));
+  return text + "\nJobs on the node since its last clean screening:\n" + table.text(options);
+}
+
+int report_on_node(const FaultReportArguments& given, const GlobalOptions& options) {
+  auto link = connect_daemon(given.daemon, options);
+  if (!link) return report_call_error(link.error(), options);
+  const auto shown_node = link->client.call("node.show", Answered{{"node", given.node}});
+  if (!shown_node) return report_call_error(shown_node.error(), options);
+  const Answered& node = shown_node->result;
+  if (!node.contains("slurm_state")) {
+    return report_call_error(
+        core::make_error(core::ErrorCode::unsupported,
+                         "Slurm has not reported the node '" + given.node + '\'',
+                         "'nexa node show' has the evidence against any node"),
+        options);
+  }
+  const Answered& assessment = member(node, "assessment");
+  Answered report{{"node", given.node},
+                  {"status", text_in(assessment, "status")},
+                  {"slurm_state", text_in(node, "slurm_state")}};
+  const std::string reason = text_in(member(node, "fence"), "reason");
+  const std::string evidence =
+      reason.empty() ? text_in(assessment, "evidence") : reason.substr(0, reason.rfind(';'));
+  if (!evidence.empty()) report["evidence"] = evidence;
+  const auto last_clean = number_in(member(node, "controls"), "last_clean_us");
+  if (last_clean) report["last_clean_us"] = *last_clean;
+  const auto added = add_jobs_of_node(report, last_clean.value_or(0) / 1'000'000);
+  if (!added) return report_call_error(added.error(), options);
+  return print_answer(
+      {.call = "node.show",
+       .schema = "nexa.node_report/1",
+       .needs = {},
+       .text = [&](const Answered& answer) { return fault_report_text(answer, options); }},
+      report, options);
+}
+
+}  // namespace
+
+void add_node_report_command(CLI::App& node, CommandContext& context) {
+  CLI::App* report = add_command(
+      node, "report", "List the Slurm jobs that a faulty node may have affected",
+      "Shows the evidence against the node, and the jobs and users that ran there since its\n"
+      "last clean screening. The jobs come from sacct, with your rights.\n\n"
+      "Examples:\n"
+      "  nexa node report n03\n"
+      "  nexa node report n03 --json");
+  const auto given = std::make_shared<FaultReportArguments>();
+  report->add_option("node", given->node, "Name of the node")->required()->type_name("NODE");
+  add_daemon_options(*report, given->daemon);
+  report->callback(
+      [given, &context] { context.exit_code = report_on_node(*given, context.options); });
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,110 @@
+#include "cli/node/slurm_inventory.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/policy_component.hpp"
+#include "io/text/name_list.hpp"
+#include "io/text/values.hpp"
+#include "io/yaml/codec.hpp"
+#include "tier/gpu_class.hpp"
+
+namespace nexa::cli {
+
+namespace {
+
+struct GresGpus {
+  std::string type;  ///< the first, if there are several
+  std::int64_t count = 0;
+};
+
+/// `gpu:a100:4(S:0,1),gpu:2,shard:8`
+GresGpus gpus_in(std::string_view gres) {
+  GresGpus gpus;
+  for (const std::string_view item : core::split(gres, ',')) {
+    const auto parts = core::split(item.substr(0, item.find('(')), ':');
+    if (parts.empty() || parts.front() != "gpu") continue;
+    const auto count = io::parse_integer(parts.back());
+    gpus.count += count.value_or(1);
+    if (gpus.type.empty() && parts.size() > (count ? 2 : 1)) gpus.type = parts[1];
+  }
+  if (!io::is_name(gpus.type)) gpus.type = "gpu";
+  return gpus;
+}
+
+std::string feature_value(std::string_view features, std::string_view prefix,
+                          std::string fallback) {
+  for (const std::string_view feature : core::split(features, ',')) {
+    if (feature.starts_with(prefix)) return std::string(feature.substr(prefix.size()));
+  }
+  return fallback;
+}
+
+std::string tier_by_gpus(const GresGpus& gpus) {
+  if (gpus.count == 0) return "cpu";
+  tier::Gpu gpu;
+  gpu.model = gpus.type;
+  std::replace(gpu.model.begin(), gpu.model.end(), '_', ' ');
+  gpu.vendor = gpu.model.starts_with("mi") ? "AMD Instinct" : "NVIDIA";
+  const tier::GpuClass kind = gpu_class(tier::default_catalog().gpu_models, gpu);
+  return kind == tier::GpuClass::datacenter ? "hpc" : "consumer_gpu";
+}
+
+/// All of an entry but its name.
+core::Result<std::string> node_properties(const std::vector<std::string_view>& fields,
+                                          const std::string& owner) {
+  const auto cpus = io::parse_integer(fields[1]);
+  const auto memory_mib = io::parse_integer(fields[2]);
+  if (!cpus || !memory_mib) {
+    return core::make_error(core::ErrorCode::corrupt,
+                            fmt::format("sinfo gives no size for the node {}", fields[0]));
+  }
+  const GresGpus gpus = gpus_in(fields[3]);
+  std::string text = fmt::format("    tier: {}\n    owner: \"{}\"\n",
+                                 feature_value(fields[4], "nexa_tier_", tier_by_gpus(gpus)),
+                                 feature_value(fields[4], "nexa_owner_", owner));
+  for (const std::string key : {"site", "rack"}) {
+    const std::string value = feature_value(fields[4], "nexa_" + key + '_', "");
+    if (!value.empty()) text += fmt::format("    {}: \"{}\"\n", key, value);
+  }
+  // Slurm's default RealMemory is 1 MiB, for sites that do not schedule memory.
+  constexpr std::int64_t assumed_mib_per_cpu = 1024;
+  const std::int64_t mib = *memory_mib > 1 ? *memory_mib : *cpus * assumed_mib_per_cpu;
+  text += fmt::format("    cores: {}\n    memory: {}\n", *cpus,
+                      io::memory_text(static_cast<std::uint64_t>(mib) << 10U));
+  if (gpus.count != 0)
+    text += fmt::format("    gpus: {{type: \"{}\", count: {}}}\n", gpus.type, gpus.count);
+  return text;
+}
+
+}  // namespace
+
+core::Result<std::string> node_entries(std::string_view sinfo, const std::string& owner) {
+  std::vector<std::pair<std::string, std::vector<std::string_view>>> groups;
+  std::set<std::string_view> seen;  // a node has a line for each of its partitions
+  for (const std::string_view line : core::split(sinfo, '\n')) {
+    const auto fields = core::split(line, '|');
+    if (fields.size() != 5 || !seen.insert(fields[0]).second) continue;
+    auto properties = node_properties(fields, owner);
+    if (!properties) return properties.error();
+    auto group = std::find_if(groups.begin(), groups.end(),
+                              [&](const auto& one) { return one.first == *properties; });
+    if (group == groups.end()) group = groups.insert(group, {std::move(*properties), {}});
+    group->second.push_back(fields[0]);
+  }
+  if (groups.empty()) {
+    return core::make_error(core::ErrorCode::not_found, "sinfo lists no nodes",
+                            "add the nodes to a partition");
+  }
+  std::string text;
+  for (const auto& [properties, names] : groups) {
+    text += fmt::format("  - name: \"{}\"\n{}", io::compress_names(names), properties);
+  }
+  return text;
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <vector>
+
+#include "cli/slurm/slurm_request.hpp"
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "io/native/stage.hpp"
+
+namespace nexa::cli {
+
+/// Takes the snapshots from which the native replicas of a job start: of the current directory and
+/// of those in `--nexa-writable`. Nothing is left after an error. Errors: `not_found` for an input;
+/// those of `io::native::take_snapshot`.
+core::Result<core::JobNative> take_snapshots(const SlurmJob& job);
+
+/// The working directory's stage comes first.
+std::vector<io::native::Stage> stages_of(const core::JobNative& native);
+
+void remove_stages(const core::JobNative& native);
+
+}  // namespace nexa::cli

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/result.hpp"
+#include "daemon/state/billing_record.hpp"
+
+namespace nexa::daemon {
+
+/// What Slurm calls every control job.
+inline constexpr const char* control_job_name = "nexa-control";
+
+/// Slurm's accounting, through its commands. Every call blocks, for five minutes at most, or until
+/// `cancel_fd` can be read. Errors: those of `io::run_program`.
+class SlurmAccounting {
+ public:
+  explicit SlurmAccounting(int cancel_fd) : cancel_fd_(cancel_fd) {}
+
+  /// The runs that ended between two times. The control jobs, which `control_user` runs, are left
+  /// out.
+  [[nodiscard]] core::Result<std::vector<SlurmUsage>> ended_jobs(
+      std::int64_t from_s, std::int64_t until_s, const std::string& control_user) const;
+
+  /// An account's GrpJobs, as `set_job_limit` takes it. Errors: `unsupported` if Slurm does not
+  /// enforce limits.
+  [[nodiscard]] core::Result<std::string> job_limit(const std::string& account) const;
+  [[nodiscard]] core::Result<void> set_job_limit(const std::string& account,
+                                                 const std::string& limit) const;
+
+  /// Moves the pending jobs of these accounts to a QOS.
+  [[nodiscard]] core::Result<void> move_pending_jobs(const std::vector<std::string>& accounts,
+                                                     const std::string& qos) const;
+
+ private:
+  [[nodiscard]] core::Result<std::string> run(std::vector<std::string> words) const;
+  /// The cluster's name in slurmdbd. Errors: `unsupported` if Slurm does not enforce limits.
+  [[nodiscard]] core::Result<std::string> enforcing_cluster() const;
+
+  int cancel_fd_;
+};
+
+/// Reads the output of `ended_jobs`' sacct. Skips jobs that took no time.
+std::vector<SlurmUsage> parse_slurm_usage(std::string_view lines);
+
+}  // namespace nexa::daemon

@@ -1,0 +1,203 @@
+#include "daemon/backend/slurm_billing.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/eventfd.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+namespace nexa::daemon {
+
+namespace {
+
+using core::Result;
+
+/// slurmctld queues its records while slurmdbd is down, so they can arrive late.
+constexpr core::Duration query_overlap = core::seconds(900);
+constexpr core::Duration review_interval = core::seconds(3600);
+/// After a long outage, a query covers no more than this of new time.
+constexpr core::Duration longest_advance = core::seconds(86'400);
+constexpr std::size_t jobs_per_event = 500;
+
+constexpr std::array<const char*, 3> when_empty_words{"warn", "hold", "qos"};
+
+std::int64_t whole_seconds(core::Time time) {
+  return time.time_since_epoch() / core::seconds(1);
+}
+
+}  // namespace
+
+SlurmBilling::~SlurmBilling() {
+  if (cancel_.is_open()) ::eventfd_write(cancel_.get(), 1);
+}
+
+const io::BillingSettings* SlurmBilling::settings() const {
+  const auto& slurm = host_.cluster().setup().slurm;
+  return slurm && slurm->billing ? &*slurm->billing : nullptr;
+}
+
+std::optional<core::Duration> SlurmBilling::until_next_event() const {
+  const bool has_work = settings() != nullptr || !host_.cluster().billing().accounts.empty();
+  if (running_ != 0 || !has_work) return std::nullopt;
+  return std::max(next_poll_ - host_.now(), core::Duration{});
+}
+
+void SlurmBilling::run(Task task, std::function<void()> then) {
+  if (!thread_) {
+    auto created = io::Workers::create(poller_, 1);
+    if (!created) return spdlog::error("billing: {}", created.error().message);
+    thread_ = std::move(*created);
+    cancel_.reset(::eventfd(0, EFD_CLOEXEC));
+  }
+  ++running_;
+  const auto outcome = std::make_shared<Result<void>>();
+  thread_->run([outcome, task = std::move(task),
+                slurm = SlurmAccounting(cancel_.get())] { *outcome = task(slurm); },
+               [this, outcome, then = std::move(then)] {
+                 --running_;
+                 if (*outcome) return then();
+                 const std::string& message = outcome->error().message;
+                 if (std::exchange(last_error_, message) != message) {
+                   spdlog::warn("billing: {}; trying again", message);
+                 }
+               });
+}
+
+void SlurmBilling::advance() {
+  const core::Time now = host_.now();
+  hooks_.collect(now);
+  const core::Duration interval =
+      settings() == nullptr ? io::BillingSettings{}.interval : settings()->interval;
+  next_poll_ = std::min(next_poll_, now + interval);  // the file may have changed
+  const bool begins = settings() != nullptr && host_.cluster().billing().since == core::Time{};
+  if (begins) {
+    static_cast<void>(host_.tell(SlurmJobsBilled{{}, now}).has_value());
+    spdlog::info("billing Slurm jobs that end from now on");
+  }
+  if (running_ != 0 || now < next_poll_) return;
+  next_poll_ = now + interval;
+  if (settings() == nullptr) return restrict_accounts();
+  poll();
+}
+
+void SlurmBilling::poll() {
+  const BillingState& state = host_.cluster().billing();
+  const core::Time known = std::max(state.until, read_until_);
+  const core::Time until = std::min(host_.now(), known + longest_advance);
+  const bool is_review = host_.now() >= next_review_;
+  const std::int64_t from_s =
+      is_review ? state.horizon_s()
+                : std::max(state.horizon_s(), whole_seconds(known - query_overlap));
+  const auto jobs = std::make_shared<std::vector<SlurmUsage>>();
+  run(
+      [=,
+       user = host_.cluster().setup().controls.user](const SlurmAccounting& slurm) -> Result<void> {
+        auto ended = slurm.ended_jobs(from_s - 1, whole_seconds(until) + 1, user);
+        if (!ended) return ended.error();
+        *jobs = std::move(*ended);
+        return {};
+      },
+      [this, jobs, until, is_review] {
+        if (is_review) next_review_ = host_.now() + review_interval;
+        book(std::move(*jobs), until);
+        restrict_accounts();
+      });
+}
+
+void SlurmBilling::book(std::vector<SlurmUsage> jobs, core::Time until) {
+  const BillingState& state = host_.cluster().billing();
+  if (settings() == nullptr) return;
+  read_until_ = until;
+  std::erase_if(jobs, [&](const SlurmUsage& job) { return !state.is_new(job); });
+  if (jobs.empty() && until - state.until < review_interval) return;
+  std::size_t next = 0;
+  do {
+    const std::size_t count = std::min(jobs.size() - next, jobs_per_event);
+    const auto first = jobs.begin() + static_cast<std::ptrdiff_t>(next);
+    next += count;
+    // Only the last event moves the mark, so a crash in between repeats the query.
+    const SlurmJobsBilled fact{{first, first + static_cast<std::ptrdiff_t>(count)},
+                               next == jobs.size() ? until : state.until};
+    if (const auto done = host_.tell(fact); !done)
+      spdlog::error("billing: {}", done.error().message);
+  } while (next < jobs.size());
+}
+
+void SlurmBilling::restrict_accounts() {
+  const Cluster& cluster = host_.cluster();
+  std::vector<std::string> demoted;
+  for (const auto& [name, billed] : cluster.billing().accounts) {
+    const ledger::Account& sums =
+        cluster.ledger().account(cluster.ledger().names().find(name).value());
+    const bool is_empty = sums.balance().magnitude == 0 && sums.debits_posted != 0;
+    std::string action;
+    if (settings() != nullptr && is_empty) {
+      // A limit on the account `root` would stop the whole cluster.
+      const bool is_limitable = io::is_name(billed.slurm_account) && billed.slurm_account != "root";
+      action =
+          when_empty_words.at(is_limitable ? static_cast<std::size_t>(settings()->when_empty) : 0);
+    }
+    if (action != billed.restriction) {
+      change_restriction(name, billed, action);
+    } else if (action == "hold" && !held_.contains(name)) {
+      run([account = billed.slurm_account](
+              const SlurmAccounting& slurm) { return slurm.set_job_limit(account, "0"); },
+          [this, account = name] { held_.insert(account); });
+    }
+    if (action == "qos") demoted.push_back(billed.slurm_account);
+  }
+  if (demoted.empty()) return;
+  run([demoted, qos = settings()->qos](const SlurmAccounting& slurm) {
+    return slurm.move_pending_jobs(demoted, qos);
+  });
+}
+
+/// The old limit is recorded before a hold is set, and forgotten after it is restored. So no crash
+/// can lose it.
+void SlurmBilling::change_restriction(const std::string& account, const BilledAccount& billed,
+                                      const std::string& action) {
+  const std::string name = billed.slurm_account;
+  if (billed.restriction == "hold") {
+    held_.erase(account);
+    run(
+        [name, limit = billed.previous_limit](const SlurmAccounting& slurm) -> Result<void> {
+          const auto current = slurm.job_limit(name);
+          if (!current) return current.error();
+          return *current == "0" ? slurm.set_job_limit(name, limit) : Result<void>();
+        },
+        [this, account, action] {
+          record({account, action, {}});
+        });
+  } else if (action == "hold") {
+    const auto limit = std::make_shared<std::string>();
+    run(
+        [name, limit](const SlurmAccounting& slurm) -> Result<void> {
+          const auto current = slurm.job_limit(name);
+          if (!current) return current.error();
+          *limit = *current;
+          return {};
+        },
+        [this, account, limit] {
+          record({account, "hold", *limit});
+          next_poll_ = {};
+        });
+  } else {
+    record({account, action, {}});
+  }
+}
+
+void SlurmBilling::record(const AccountRestricted& fact) {
+  if (!host_.tell(fact) || !host_.commit()) return;
+  if (fact.action.empty()) {
+    spdlog::info("account {} is no longer restricted", fact.account);
+  } else {
+    spdlog::warn("account {} has no credits left ({})", fact.account, fact.action);
+  }
+  if (settings() == nullptr || settings()->notify.empty()) return;
+  hooks_.start({settings()->notify, fact.account, fact.action.empty() ? "restored" : fact.action},
+               host_.now());
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "daemon/backend/slurm_accounting.hpp"
+#include "daemon/hooks.hpp"
+#include "daemon/host.hpp"
+#include "io/os/workers.hpp"
+
+namespace nexa::daemon {
+
+/// Applies `slurm.billing`: polls Slurm's accounting for ended jobs, and restricts accounts without
+/// credits. Slurm's commands run in a thread of its own. Does nothing without that section, except
+/// to lift restrictions that are left.
+///
+/// Queries overlap, and the cluster ignores runs that it has booked. So a job is booked once
+/// whichever daemon restarts.
+class SlurmBilling {
+ public:
+  SlurmBilling(Host& host, io::Poller& poller) : host_(host), poller_(poller) {}
+  SlurmBilling(const SlurmBilling&) = delete;
+  SlurmBilling& operator=(const SlurmBilling&) = delete;
+  ~SlurmBilling();
+
+  void advance();
+  [[nodiscard]] std::optional<core::Duration> until_next_event() const;
+
+ private:
+  using Task = std::function<core::Result<void>(const SlurmAccounting&)>;
+
+  [[nodiscard]] const io::BillingSettings* settings() const;
+  /// Runs `task` in the thread, and `then` here if it has succeeded.
+  void run(
+      Task task, std::function<void()> then = [] {});
+  void poll();
+  void book(std::vector<SlurmUsage> jobs, core::Time until);
+  void restrict_accounts();
+  void change_restriction(const std::string& account, const BilledAccount& billed,
+                          const std::string& action);
+  void record(const AccountRestricted& fact);
+
+  Host& host_;
+  io::Poller& poller_;
+  Hooks hooks_;
+  io::FileDescriptor cancel_;
+  std::unique_ptr<io::Workers> thread_;
+  int running_ = 0;
+  core::Time next_poll_{};
+  core::Time next_review_{};  ///< of the whole time in which a job may still appear
+  core::Time read_until_{};
+  std::set<std::string> held_;  ///< accounts whose hold Slurm has confirmed
+  std::string last_error_;
+};
+
+}  // namespace nexa::daemon

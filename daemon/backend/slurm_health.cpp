@@ -1,0 +1,197 @@
+#include "daemon/backend/slurm_health.hpp"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <set>
+
+#include "daemon/host.hpp"
+#include "daemon/verify/node_assessment.hpp"
+#include "io/os/read_file.hpp"
+#include "protocol/control_job.hpp"
+
+namespace nexa::daemon {
+
+namespace {
+
+constexpr core::Duration between_health_passes{500'000};
+constexpr core::Duration repeat_drain_after = core::seconds(10);
+
+/// Control jobs that crash say nothing about the hardware: the installation may be incomplete.
+bool has_wrong_results(const NodeRecord& node, const validator::AttributionStanding& standing) {
+  const validator::Evidence evidence = standing.fault.evidence;
+  return (node.quarantine || standing.spared) && (evidence == validator::Evidence::wrong_control ||
+                                                  evidence == validator::Evidence::mismatch_rate);
+}
+
+bool is_fenced_off(const NodeRecord& node) {
+  const FenceStage stage = node.screening.fence.stage;
+  return stage != FenceStage::none && stage != FenceStage::noted;
+}
+
+}  // namespace
+
+void SlurmHealth::node_changed(const SlurmNode* before, const SlurmNode& node) {
+  is_unsettled_ = true;
+  if (before == nullptr || !before->is_out_of_service() || node.is_out_of_service()) return;
+  const NodeRecord* const record = host_.cluster().find_node(node.name);
+  if (record == nullptr || is_fenced_off(*record) || !host_.cluster().setup().screening) return;
+  if (before->is_drained_by_nexad()) return;  // it has just passed
+  spdlog::info("node {} has returned to service; screening it", node.name);
+  static_cast<void>(host_.tell(ScreeningAsked{node.name, "return to service"}).has_value());
+}
+
+void SlurmHealth::job_decided(const JobRecord& job) {
+  std::set<std::string> nodes;
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.verdict.state != validator::ReplicaState::invalid) continue;
+    for (const core::NodeId id : replica.other_nodes) {
+      nodes.insert(host_.cluster().nodes()[id.value].node.name);
+    }
+  }
+  for (const std::string& node : nodes) {
+    static_cast<void>(host_.tell(ScreeningAsked{node, "outvoted replica"}).has_value());
+  }
+}
+
+std::optional<core::Time> SlurmHealth::next_event() const {
+  if (!is_unsettled_ && !hooks_.is_running() && seen_ == host_.cluster().time())
+    return std::nullopt;
+  return next_pass_;
+}
+
+void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs) {
+  const auto due = next_event();
+  if (!due || now < *due) return;
+  next_pass_ = now + between_health_passes;
+  is_unsettled_ = false;
+  hooks_.collect(now);
+  const Cluster& cluster = host_.cluster();
+  std::set<core::NodeId> retests;
+  for (const auto& [key, slurm] : jobs) {
+    const JobRecord* const job =
+        slurm.state == SlurmState::pending ? cluster.find(key.job) : nullptr;
+    if (job != nullptr && job->control && !job->decided &&
+        job->description.name == protocol::retest_name) {
+      retests.insert(job->control->node);
+    }
+  }
+  seen_ = cluster.time();
+  for (const NodeRecord& node : cluster.nodes()) {
+    const SlurmNode* const known = gateway_.nodes().find(node.node.name);
+    if (known == nullptr || node.removed) continue;
+    look_for_fault(node);
+    follow_stage(node, *known, retests.contains(node.id));
+  }
+}
+
+void SlurmHealth::look_for_fault(const NodeRecord& node) {
+  const auto standing = host_.cluster().coordinator().validator().standing(node.id)->attribution;
+  const NodeFence& fence = node.screening.fence;
+  if (!has_wrong_results(node, standing)) {
+    if (fence.stage == FenceStage::noted) move_to(node, FenceStage::none);
+    return;
+  }
+  if (standing.fault.job == fence.evidence) return;
+  const auto& settings = host_.cluster().setup().screening;
+  const bool drains = is_fenced_off(node) ||
+                      ((!settings || settings->drain) && !standing.spared && breaker_allows(node));
+  const NodeFenced fact{node.node.name, drains ? FenceStage::to_drain : FenceStage::noted,
+                        standing.fault.job, reason_for(node, standing.fault)};
+  if (!host_.tell(fact)) return;
+  spdlog::warn("node {} is {} in Slurm: {}", fact.node, drains ? "drained" : "not drained",
+               fact.reason);
+  notify(node, drains ? "drained" : "faulty");
+}
+
+/// The validator's own breaker closes when quarantines end, but those nodes stay drained.
+bool SlurmHealth::breaker_allows(const NodeRecord& node) const {
+  std::uint64_t size = 0;
+  std::uint64_t drained = 0;
+  for (const NodeRecord& other : host_.cluster().nodes()) {
+    if (other.removed || other.node.tier != node.node.tier) continue;
+    ++size;
+    if (is_fenced_off(other)) ++drained;
+  }
+  const std::uint64_t share_ppm = host_.cluster().setup().validation.breaker_ppm;
+  return drained < std::max<std::uint64_t>(1, size * share_ppm / 1'000'000);
+}
+
+std::string SlurmHealth::reason_for(const NodeRecord& node, const validator::Loss& fault) const {
+  std::string reason = evidence_text(fault.evidence, fault.job);
+  const JobRecord* const job = host_.cluster().find(fault.job);
+  if (job != nullptr && job->control && !job->replicas.empty()) {
+    constexpr std::size_t longest_output = 4096;
+    const std::string file =
+        host_.folder_of(*job, job->replicas.back()) + "/outputs/" + protocol::control_output;
+    const auto core = protocol::wrong_core_in(io::read_file(file, longest_output).value_or(""));
+    if (core) reason += fmt::format(" on core {}", *core);
+  }
+  return fmt::format("{}; see nexa node report {}", reason, node.node.name);
+}
+
+void SlurmHealth::follow_stage(const NodeRecord& node, const SlurmNode& known, bool retest_waits) {
+  const NodeScreening& screening = node.screening;
+  const NodeFence& fence = screening.fence;
+  const std::string reason = std::string(drain_reason_prefix) + fence.reason;
+  switch (fence.stage) {
+    case FenceStage::none:
+    case FenceStage::noted:
+      return;
+    case FenceStage::to_drain:
+      return known.is_out_of_service() ? move_to(node, FenceStage::drained)
+                                       : drain(known.name, reason);
+    case FenceStage::drained: {
+      const bool is_pardoned = screening.pardon && screening.pardon->time > fence.since;
+      if (is_pardoned || !known.is_out_of_service()) move_to(node, FenceStage::testing);
+      return;
+    }
+    case FenceStage::testing: {
+      if (screening.last_clean > fence.since) {
+        notify(node, "restored");
+        return move_to(node, FenceStage::passed);
+      }
+      // Slurm starts nothing on a drained node, so it is opened for just as long as that takes.
+      is_unsettled_ = true;
+      const bool is_empty = known.state == "idle" || known.state == "drained";
+      if (retest_waits && is_empty) {
+        if (known.is_drained_by_nexad()) drain(known.name, {});
+      } else if (!known.is_out_of_service()) {
+        drain(known.name, reason);
+      }
+      return;
+    }
+    case FenceStage::passed:
+      if (known.is_drained_by_nexad()) return drain(known.name, {});
+      // A drain may still be on its way to Slurm.
+      is_unsettled_ = true;
+      if (host_.now() - fence.since > repeat_drain_after) move_to(node, FenceStage::none);
+      return;
+  }
+}
+
+void SlurmHealth::move_to(const NodeRecord& node, FenceStage stage) {
+  const NodeFence& fence = node.screening.fence;
+  if (stage == FenceStage::passed) spdlog::info("node {} has passed its retest", node.node.name);
+  const auto told = host_.tell(NodeFenced{node.node.name, stage, fence.evidence, fence.reason});
+  if (!told) spdlog::error("{}", told.error().message);
+}
+
+void SlurmHealth::drain(const std::string& node, const std::string& reason) {
+  is_unsettled_ = true;
+  Command& last = commands_[node];
+  if (last.reason == reason && host_.now() - last.sent < repeat_drain_after) return;
+  // The stage must be on disk first, or after a crash nothing would resume the node.
+  if (!host_.commit()) return;
+  last = {reason, host_.now()};
+  gateway_.drain(node, reason);
+}
+
+void SlurmHealth::notify(const NodeRecord& node, const char* event) {
+  const auto& settings = host_.cluster().setup().screening;
+  if (!settings || settings->notify.empty()) return;
+  hooks_.start({settings->notify, node.node.name, event, node.screening.fence.reason}, host_.now());
+}
+
+}  // namespace nexa::daemon

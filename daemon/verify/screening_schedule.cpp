@@ -1,0 +1,96 @@
+#include "daemon/verify/screening_schedule.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "daemon/backend/slurm_nodes.hpp"
+#include "protocol/control_job.hpp"
+
+namespace nexa::daemon {
+
+namespace {
+
+constexpr core::Duration longest_between_passes = core::seconds(10);
+
+bool is_in_any(const SlurmNode& node, const std::vector<std::string>& partitions) {
+  return partitions.empty()
+             ? !node.partitions.empty()
+             : std::find_first_of(node.partitions.begin(), node.partitions.end(),
+                                  partitions.begin(), partitions.end()) != node.partitions.end();
+}
+
+}  // namespace
+
+std::optional<core::Duration> ScreeningSchedule::until_next_event() const {
+  const io::ClusterFile& setup = host_.cluster().setup();
+  if (!setup.screening && !setup.slurm) return std::nullopt;
+  return std::max(next_pass_ - host_.now(), core::Duration{});
+}
+
+void ScreeningSchedule::advance() {
+  const Cluster& cluster = host_.cluster();
+  const io::ScreeningSettings settings =
+      cluster.setup().screening.value_or(io::ScreeningSettings{});
+  const core::Duration interval = std::min(settings.check_interval(), longest_between_passes);
+  next_pass_ = std::min(next_pass_, host_.now() + interval);  // the file may have changed
+  if (host_.now() < next_pass_) return;
+  next_pass_ = host_.now() + interval;
+  const std::set<core::NodeId> busy = cancel_waiting_screenings(settings.period);
+  if (!cluster.setup().screening || !settings.is_periodic()) return;
+  if (cluster.rules() == validator::RuleSet::strikes || host_.is_private()) return;
+  for (const NodeRecord& node : cluster.nodes()) {
+    if (!busy.contains(node.id)) request_if_due(node, settings);
+  }
+}
+
+std::set<core::NodeId> ScreeningSchedule::cancel_waiting_screenings(core::Duration longest_wait) {
+  const Cluster& cluster = host_.cluster();
+  std::set<core::NodeId> busy;
+  std::vector<core::JobId> overdue;
+  for (const auto& [id, job] : cluster.jobs()) {
+    if (!job.control || job.decided) continue;
+    busy.insert(job.control->node);
+    if (job.queued.empty() || job.description.name != protocol::screening_name) continue;
+    const SlurmNode* const known =
+        host_.backend().slurm_node(cluster.nodes()[job.control->node.value].node.name);
+    if (known == nullptr || known->state == "idle" || known->is_out_of_service()) continue;
+    const auto standing = cluster.coordinator().validator().standing(job.control->node);
+    if (standing->attribution.suspect || host_.now() - job.submitted > longest_wait) {
+      overdue.push_back(id);
+    }
+  }
+  // The validator then asks for another control job, which takes a single core.
+  for (const core::JobId id : overdue) {
+    static_cast<void>(
+        host_.tell(JobWithdrawn{id, "nexad, since the node stayed busy"}).has_value());
+  }
+  return busy;
+}
+
+void ScreeningSchedule::request_if_due(const NodeRecord& node,
+                                       const io::ScreeningSettings& settings) {
+  if (node.removed || node.drained || node.quarantine) return;
+  const auto requested = requested_.find(node.id);
+  const NodeFence& fence = node.screening.fence;
+  const core::Time last =
+      std::max({node.screening.last_screening, fence.since,
+                requested == requested_.end() ? core::Time{} : requested->second});
+  const std::size_t nodes = host_.cluster().nodes().size();
+  const core::Time first = started_ + settings.first_delay(node.id.value, nodes);
+  if (host_.now() < std::max(last + settings.period, first)) return;
+  const bool is_fenced = fence.stage == FenceStage::drained || fence.stage == FenceStage::testing;
+  if (host_.cluster().setup().slurm) {
+    const SlurmNode* const known = host_.backend().slurm_node(node.node.name);
+    if (known == nullptr || !is_in_any(*known, settings.partitions)) return;
+    if (known->is_out_of_service() && !(is_fenced && known->is_drained_by_nexad())) return;
+  }
+  requested_[node.id] = host_.now();
+  due_.insert(node.id);
+  const std::string& name = node.node.name;
+  const auto told =
+      is_fenced ? host_.tell(NodeFenced{name, FenceStage::testing, fence.evidence, fence.reason})
+                : host_.tell(ScreeningAsked{name, "schedule"});
+  if (!told) due_.erase(node.id);
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,203 @@
+#include "io/native/changes.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <set>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+#include "io/job/output_patterns.hpp"
+#include "io/native/file_list.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/read_file.hpp"
+#include "io/text/plain_text.hpp"
+#include "io/tree/file_digest.hpp"
+#include "io/tree/tree_walk.hpp"
+
+namespace nexa::io::native {
+namespace {
+
+using core::Result;
+
+// Small files are uploaded, so that nexad can say where two of them differ.
+constexpr std::uint64_t small_file_bytes = std::uint64_t{4} << 20;
+constexpr std::uint64_t most_small_bytes = std::uint64_t{16} << 20;
+constexpr std::uint64_t most_small_files = 200;
+/// Larger files are not sorted, and no lines are ignored in them.
+constexpr std::uint64_t largest_text_bytes = std::uint64_t{256} << 20;
+
+/// One line of valid UTF-8 that differs for different texts.
+std::string escaped(const std::string& text) {
+  if (plain_line(text) == text && text.find('\\') == std::string::npos) return text;
+  std::string line;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    line += byte < ' ' || byte > '~' || c == '\\' ? fmt::format("\\x{:02x}", byte) : std::string{c};
+  }
+  return line;
+}
+
+/// Files that programs leave behind by themselves say nothing about a result.
+bool is_by_product(const std::string& name) {
+  const std::string path = '/' + name;
+  return path.find("/__pycache__/") != std::string::npos || path.find("/.nfs") != std::string::npos;
+}
+
+class Summary {
+ public:
+  Summary(const ComparedChanges& rules, std::string directory)
+      : rules_(rules), directory_(std::move(directory)) {}
+
+  Result<void> add_stage(const Stage& stage, std::uint32_t replica, const std::string& prefix) {
+    const auto before = read_list(stage.baseline(replica));
+    if (!before) return before.error();
+    const auto after = list_files(stage.work(replica));
+    if (!after) return after.error();
+    const FileList changes = changes_between(*before, *after);
+    for (const auto& [name, entry] : *after) note_found(prefix + name);
+    for (const auto& [name, entry] : changes) {
+      if (auto done = add(prefix + name, stage.work(replica) + '/' + name, entry); !done) {
+        return done;
+      }
+    }
+    return write_list(stage.changes(replica), changes);
+  }
+
+  Result<void> finish(const std::string& printed) {
+    for (std::size_t i = 0; i < rules_.outputs.size(); ++i) {
+      if (rules_.outputs[i].optional || found_.contains(i)) continue;
+      return core::make_error(core::ErrorCode::not_found, rules_.outputs[i].path);
+    }
+    if (!has_result_) {
+      if (auto done = add_printed(printed); !done) return done;
+    }
+    if (digests_.empty()) return {};
+    const std::string file = directory_ + '/' + digests_name;
+    if (auto made = make_folder_of(file); !made) return made;
+    return write_file(file, digests_);
+  }
+
+ private:
+  void note_found(const std::string& name) {
+    for (std::size_t i = 0; i < rules_.outputs.size(); ++i) {
+      const core::JobOutput& output = rules_.outputs[i];
+      if (!output.optional && !found_.contains(i) && job::glob_matches(output.path, name)) {
+        found_.insert(i);
+      }
+    }
+  }
+
+  /// Null if the path is not compared.
+  [[nodiscard]] const core::JobOutput* rule_of(const std::string& name) const {
+    const auto match = job::output_for(rules_.outputs, name);
+    const core::JobOutput* rule = match ? &rules_.outputs[match->index] : nullptr;
+    return rule != nullptr && rule->compare && !is_by_product(name) ? rule : nullptr;
+  }
+
+  bool is_uploaded(const std::string& name, const FileEntry& entry, const core::JobOutput& rule) {
+    constexpr std::size_t longest_name = 1024;
+    constexpr std::ptrdiff_t deepest = 32;
+    const bool has_plain_name = name_problem(name).empty() && name.size() <= longest_name &&
+                                std::count(name.begin(), name.end(), '/') < deepest;
+    if (!has_plain_name) return false;
+    if (rule.comparator != "exact" || rule.unpack) return true;
+    if (!rule.ignore_lines.empty()) return entry.bytes <= largest_text_bytes;
+    if (entry.bytes > std::min(small_file_bytes, bytes_left_) || files_left_ == 0) return false;
+    bytes_left_ -= entry.bytes;
+    --files_left_;
+    return true;
+  }
+
+  Result<void> add(const std::string& name, const std::string& path, const FileEntry& entry) {
+    const core::JobOutput* const rule = rule_of(name);
+    if (rule == nullptr || entry.kind == FileKind::directory) return {};
+    if (entry.kind == FileKind::file && entry.bytes != 0) {
+      has_result_ = true;
+      return add_content(name, path, entry, *rule);
+    }
+    std::error_code ignored;
+    const std::string what =
+        entry.kind == FileKind::link
+            ? "link to " + escaped(std::filesystem::read_symlink(path, ignored))
+        : entry.kind == FileKind::deleted ? "deleted"
+                                          : "empty";
+    digests_ += escaped(name) + ": " + what + '\n';
+    return {};
+  }
+
+  Result<void> add_content(const std::string& name, const std::string& path, const FileEntry& entry,
+                           const core::JobOutput& rule) {
+    if (is_uploaded(name, entry, rule)) {
+      const std::string copy = directory_ + '/' + name;
+      if (auto made = make_folder_of(copy); !made) return made;
+      return copy_entry(path, copy, entry);
+    }
+    const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
+    if (!file.is_open()) return system_error("read", path, errno);
+    const auto state = state_of(file, path);
+    const auto digest = state ? hasher_.hash(file, *state, path) : state.error();
+    if (!digest) return digest.error();
+    digests_ +=
+        fmt::format("{}: {} bytes, sha256 {}\n", escaped(name), entry.bytes, core::to_hex(*digest));
+    return {};
+  }
+
+  Result<void> add_printed(const std::string& path) {
+    const core::JobOutput* const rule = rule_of(printed_name);
+    if (rule == nullptr) return {};
+    const FileEntry entry = entry_at(path);
+    if (!rules_.sorts_printed || entry.bytes > largest_text_bytes) {
+      return add_content(printed_name, path, entry, *rule);
+    }
+    const auto text = read_file(path, largest_text_bytes);
+    if (!text) return text.error();
+    const std::string sorted = path + ".sorted";
+    if (auto done = write_file(sorted, sorted_lines(*text)); !done) return done;
+    return add_content(printed_name, sorted, entry_at(sorted), *rule);
+  }
+
+  const ComparedChanges& rules_;
+  std::string directory_;
+  FileHasher hasher_;
+  std::string digests_;
+  std::set<std::size_t> found_;  ///< required outputs that exist
+  std::uint64_t bytes_left_ = most_small_bytes;
+  std::uint64_t files_left_ = most_small_files;
+  bool has_result_ = false;
+};
+
+}  // namespace
+
+std::string sorted_lines(const std::string& text) {
+  std::vector<std::string_view> lines;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    lines.push_back(std::string_view(text).substr(begin, end - begin));
+    begin = end + 1;
+  }
+  std::sort(lines.begin(), lines.end());
+  std::string sorted;
+  for (const std::string_view line : lines) sorted.append(line).push_back('\n');
+  return sorted;
+}
+
+Result<void> summarize_changes(const std::vector<Stage>& stages, std::uint32_t replica,
+                               const ComparedChanges& rules, const std::string& summary) {
+  Summary made(rules, summary);
+  for (const Stage& stage : stages) {
+    const std::string prefix = &stage == &stages.front() ? "" : '@' + stage.directory() + '/';
+    auto done = made.add_stage(stage, replica, prefix);
+    if (done) continue;
+    // `not_found` is reserved for outputs.
+    return core::make_error(core::ErrorCode::io, done.error().message, done.error().hint);
+  }
+  return made.finish(stages.front().log(replica, "stdout"));
+}
+
+}  // namespace nexa::io::native

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/job_description.hpp"
+#include "core/result.hpp"
+#include "io/native/stage.hpp"
+
+// The result of a native replica is what its script changed. The files stay in the stage, and nexad
+// receives a summary: the files that are small or need a comparator, and the digests of the rest.
+
+namespace nexa::io::native {
+
+/// In a summary: one line for each change that is not there as a file.
+inline constexpr const char* digests_name = ".nexapod/digests";
+/// In a summary: the standard output, if the script wrote no file that is compared.
+inline constexpr const char* printed_name = "stdout.txt";
+
+struct ComparedChanges {
+  std::vector<core::JobOutput> outputs;  ///< the job's rules
+  bool sorts_printed = false;            ///< several tasks print in any order
+  friend bool operator==(const ComparedChanges&, const ComparedChanges&) = default;
+};
+
+/// Records the changes of a replica in its stages, and writes their summary into the existing
+/// directory `summary`. Files of any stage but the first are named `@` and their absolute path.
+/// Errors: `not_found`, with the path as `message`, for a missing output; `io`, `conflict`.
+core::Result<void> summarize_changes(const std::vector<Stage>& stages, std::uint32_t replica,
+                                     const ComparedChanges& rules, const std::string& summary);
+
+/// The text with its lines in ascending order.
+std::string sorted_lines(const std::string& text);
+
+}  // namespace nexa::io::native

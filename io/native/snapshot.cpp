@@ -1,0 +1,220 @@
+#include "io/native/snapshot.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "io/job/output_patterns.hpp"
+#include "io/native/file_list.hpp"
+#include "io/native/view.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
+
+namespace nexa::io::native {
+namespace {
+
+using core::Result;
+
+/// The entries below a directory, counted up to a little more than `most`.
+std::uint64_t count_entries(const std::string& directory, std::uint64_t most) {
+  namespace fs = std::filesystem;
+  std::uint64_t count = 0;
+  std::error_code error;
+  fs::recursive_directory_iterator at(directory, fs::directory_options::skip_permission_denied,
+                                      error);
+  for (; !error && count <= most && at != fs::recursive_directory_iterator(); at.increment(error)) {
+    if (at->path().filename() == stages_name) at.disable_recursion_pending();
+    ++count;
+  }
+  return count;
+}
+
+class Snapshot {
+ public:
+  Snapshot(const Stage& stage, const SnapshotRequest& request)
+      : stage_(stage), request_(request), entries_left_(request.limits.entries) {
+    for (const std::string& path : request.writable) writable_.push_back({.path = path});
+  }
+
+  Result<void> take() {
+    struct stat status {};
+    if (::stat(stage_.directory().c_str(), &status) != 0 ||
+        ::mkdir(stage_.snapshot().c_str(), S_IRWXU) != 0) {
+      return system_error("create", stage_.snapshot(), errno);
+    }
+    device_ = status.st_dev;
+    if (auto done = copy_directory("", false); !done) return done;
+    if (auto done = copy_files(); !done) return done;
+    if (mounts_ > request_.limits.mounts) {
+      return core::make_error(core::ErrorCode::limit_exceeded,
+                              "'" + stage_.directory() + "' has too many large files",
+                              "move the data out of the working directory; replicas can read it "
+                              "anywhere");
+    }
+    if (auto done = write_file(stage_.shared(), shared_); !done) return done;
+    return write_list(stage_.origin(), origin_);
+  }
+
+ private:
+  [[nodiscard]] std::string real(const std::string& name) const {
+    return stage_.directory() + '/' + name;
+  }
+  [[nodiscard]] std::string copy(const std::string& name) const {
+    return stage_.snapshot() + '/' + name;
+  }
+  [[nodiscard]] bool is_writable(const std::string& name) const {
+    return job::output_for(writable_, name).has_value();
+  }
+  [[nodiscard]] bool holds_writable(const std::string& name) const {
+    return std::any_of(request_.writable.begin(), request_.writable.end(),
+                       [&](const std::string& path) { return is_within(path, name); });
+  }
+  /// False for a directory that cannot be read, or is another file system.
+  [[nodiscard]] bool can_copy(const std::string& name) const {
+    struct stat status {};
+    return ::access(real(name).c_str(), R_OK | X_OK) == 0 &&
+           ::stat(real(name).c_str(), &status) == 0 && status.st_dev == device_;
+  }
+
+  /// Leaves an empty placeholder, on which replicas mount the original.
+  Result<void> share(const std::string& name, const FileEntry& entry) {
+    ++mounts_;
+    shared_ += name + '\0';
+    if (entry.kind == FileKind::directory) return copy_entry({}, copy(name), entry);
+    const FileDescriptor file(::open(copy(name).c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    return file.is_open() ? Result<void>() : system_error("create", copy(name), errno);
+  }
+
+  /// `fits`: all that is below it has been counted already. Files are only noted.
+  Result<void> copy_directory(const std::string& prefix, bool fits) {
+    std::vector<std::pair<std::uint64_t, std::string>> directories;
+    std::error_code error;
+    for (std::filesystem::directory_iterator at(real(prefix), error), end; !error && at != end;
+         at.increment(error)) {
+      const std::string leaf = at->path().filename();
+      const std::string name = prefix + leaf;
+      const FileEntry entry = entry_at(real(name));
+      if (leaf == stages_name || entry.kind == FileKind::deleted) continue;
+      origin_.emplace(name, entry);
+      if (entry.kind == FileKind::directory) {
+        directories.emplace_back(fits ? 0 : count_entries(real(name), entries_left_), name);
+      } else {
+        files_.emplace_back(entry.bytes, name);
+      }
+    }
+    if (error) return system_error("list", real(prefix), error.value());
+    std::sort(directories.begin(), directories.end());
+    for (const auto& [count, name] : directories) {
+      if (auto done = copy_subdirectory(name, count); !done) return done;
+    }
+    return {};
+  }
+
+  Result<void> copy_subdirectory(const std::string& name, std::uint64_t count) {
+    const FileEntry& entry = origin_.at(name);
+    const auto& separate = request_.separate;
+    if (std::count(separate.begin(), separate.end(), real(name)) != 0) {
+      return copy_entry({}, copy(name), entry);
+    }
+    const bool is_small = count <= entries_left_;
+    const bool is_whole = is_small || is_writable(name);
+    if (!can_copy(name) || !(is_whole || holds_writable(name))) return share(name, entry);
+    if (is_small) entries_left_ -= count;
+    if (auto done = copy_entry({}, copy(name), entry); !done) return done;
+    return copy_directory(name + '/', is_whole);
+  }
+
+  Result<void> copy_files() {
+    std::sort(files_.begin(), files_.end());
+    std::uint64_t bytes_left = request_.limits.bytes;
+    for (const auto& [bytes, name] : files_) {
+      const FileEntry& entry = origin_.at(name);
+      const bool is_small =
+          entry.kind == FileKind::link || bytes <= std::min(bytes_left, request_.limits.file_bytes);
+      const bool is_copied = is_small || is_writable(name);
+      auto done = entry.kind == FileKind::other
+                      ? share(name, entry)
+                      : copy_entry(real(name), copy(name), entry, !is_copied);
+      if (!done && entry_at(real(name)).kind == FileKind::deleted) continue;
+      if (!done && (!is_copied || ::access(real(name).c_str(), R_OK) != 0)) {
+        done = share(name, entry);
+      }
+      if (!done) return done;
+      if (is_small) bytes_left -= std::min(bytes, bytes_left);
+    }
+    return {};
+  }
+
+  const Stage& stage_;
+  const SnapshotRequest& request_;
+  std::vector<core::JobOutput> writable_;
+  dev_t device_ = 0;
+  std::uint64_t entries_left_;
+  std::uint64_t mounts_ = 0;
+  std::vector<std::pair<std::uint64_t, std::string>> files_;  ///< with their sizes
+  std::string shared_;
+  FileList origin_;
+};
+
+std::string stages_of(const Stage& stage) {
+  return stage.directory() + '/' + std::string(stages_name);
+}
+
+}  // namespace
+
+Result<void> create_stage(const Stage& stage) {
+  // Another job may remove the directory of stages between the two steps.
+  for (int tries = 0; tries < 100; ++tries) {
+    const std::string stages = stages_of(stage);
+    // In a directory of a group, other members need it too.
+    const mode_t mode = entry_at(stage.directory()).mode | S_IRWXU;
+    if (::mkdir(stages.c_str(), mode) == 0) {
+      ::chmod(stages.c_str(), mode);
+    } else if (errno != EEXIST) {
+      return system_error("create", stages, errno);
+    }
+    if (::mkdir(stage.path().c_str(), S_IRWXU) == 0 || errno == EEXIST) return {};
+    if (errno != ENOENT) break;
+  }
+  return system_error("create", stage.path(), errno);
+}
+
+Result<void> take_snapshot(const Stage& stage, const SnapshotRequest& request) {
+  remove_tree(stage.path());
+  if (auto made = create_stage(stage); !made) return made;
+  return Snapshot(stage, request).take();
+}
+
+Result<void> prepare_replica(const Stage& stage, std::uint32_t replica, bool has_snapshot) {
+  const auto snapshot = has_snapshot ? list_files(stage.snapshot()) : FileList();
+  if (!snapshot) return snapshot.error();
+  remove_tree(stage.replica(replica));
+  // The last replica of a job without a snapshot removes the stage.
+  for (int tries = 1; ::mkdir(stage.replica(replica).c_str(), S_IRWXU) != 0; ++tries) {
+    if (errno != ENOENT || tries == 100) return system_error("create", stage.path(), errno);
+    if (auto made = create_stage(stage); !made) return made;
+  }
+  const std::string work = stage.work(replica);
+  if (auto made = make_folder(stage.input(replica)); !made) return made;
+  if (auto made = copy_entry({}, work, entry_at(stage.directory())); !made) return made;
+  FileList baseline;
+  for (const auto& [name, entry] : *snapshot) {
+    const std::string to = work + '/' + name;
+    if (auto done = copy_entry(stage.snapshot() + '/' + name, to, entry); !done) return done;
+    baseline.emplace_hint(baseline.end(), name, entry_at(to));
+  }
+  return write_list(stage.baseline(replica), baseline);
+}
+
+void remove_stage(const Stage& stage) {
+  remove_tree(stage.path());
+  ::rmdir(stages_of(stage).c_str());
+}
+
+}  // namespace nexa::io::native

@@ -1,0 +1,50 @@
+#!/usr/bin/env bash
+# Runs a command in this source tree on Debian 13, which has Slurm 24.11 and HDF5 1.14.
+#
+# usage: packaging/debian13.sh COMMAND...
+#
+# Needs root. The first call installs Debian 13 into the user's cache directory, from the mirror
+# that this machine uses.
+set -euo pipefail
+
+sources=$(cd "$(dirname "$0")/.." && pwd)
+readonly sources system=${XDG_CACHE_HOME:-$HOME/.cache}/nexapod/debian13
+
+install_system() {
+  local mirror
+  # shellcheck disable=SC2016  # apt expands the field
+  mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
+  rm -rf "$system"
+  mkdir -p "$system"
+  debootstrap --variant=minbase trixie "$system" "$mirror" >/dev/null
+  apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' \
+    >"$system/etc/apt/apt.conf.d/90host" || true
+  # Packages must not start daemons.
+  printf '#!/bin/sh\nexit 101\n' >"$system/usr/sbin/policy-rc.d"
+  chmod +x "$system/usr/sbin/policy-rc.d"
+  touch "$system/.installed"
+}
+
+# pivot_root, because bubblewrap cannot create a user namespace in a chroot.
+enter() {
+  mount --bind "$system" "$system"
+  mkdir -p "$system$sources" "$system/.host"
+  for directory in /proc /sys /dev "$sources"; do
+    mount --rbind "$directory" "$system$directory"
+  done
+  cp /etc/resolv.conf /etc/hosts "$system/etc"
+  cd "$system"
+  pivot_root . .host
+  umount --lazy /.host
+  cd "$sources"
+  exec env PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 "$@"
+}
+
+if [[ $# -eq 0 ]]; then
+  echo "usage: packaging/debian13.sh COMMAND..." >&2
+  exit 2
+elif [[ $1 == --inside ]]; then
+  enter "${@:2}"
+fi
+[[ -e $system/.installed ]] || install_system
+exec unshare --mount --propagation private "$0" --inside "$@"

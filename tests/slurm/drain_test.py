@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""Periodic screening finds faulty nodes without any user's job, and drains them in Slurm."""
+
+import os
+
+import slurm_lab
+from script_lab import DEFAULT_RULES, ScriptTest
+from slurm_lab import wait_until
+
+
+class DrainTest(ScriptTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up(validation=DEFAULT_RULES, spank_only=True)
+
+    def misbehave(self, **faults):
+        nodes = self.lab.read_cluster()["nodes"]
+        for node in nodes:
+            node.pop("misbehaves", None)
+            if node["name"] in faults:
+                node["misbehaves"] = faults[node["name"]]
+        self.change_cluster(nodes=nodes)
+
+    def screen_only(self, nodes, **policy):
+        name = f"only-{nodes}"
+        self.slurm("scontrol", "create", f"PartitionName={name}", f"Nodes={nodes}")
+        self.change_cluster(screening={"partitions": [name], **policy})
+        self.addCleanup(self.change_cluster, screening={"share": 0})
+
+    def slurm_state(self, node):
+        return self.slurm("sinfo", "-h", "-p", "main", "-n", node, "-o", "%T|%E").strip()
+
+    def wait_until_drained(self, node):
+        wait_until(lambda: self.slurm_state(node).startswith("drained|nexapod: "), 240)
+        wait_until(lambda: self.node(node).get("fence", {}).get("stage") == "drained")
+
+    def test_a_node_that_flips_one_time_in_a_hundred_is_drained_and_returns(self):
+        hook = self.write("hook", f'#!/bin/sh\necho "$1 $2" >> {self.folder}/notified\n')
+        hook.chmod(0o755)
+        job = self.sbatch("true", "--nodelist=n3")
+        self.finish(job)
+        self.misbehave(n3={"as": "flips", "probability": 0.01})
+        # A sweep that passes would hide the job from the report, so ask before the first.
+        report = self.document("node", "report", "n3")
+        self.assertIn(str(job), [row["job"] for row in report["jobs"]])
+        self.assertIn("nobody", report["users"])
+        self.screen_only("n3", share=0.5, period="10s", notify=str(hook))
+        self.wait_until_drained("n3")
+        self.assertIn("nexa node report n3", self.slurm_state("n3"))
+        self.assertRegex(self.lab.succeeds("node", "list"), r"(?m)^n3 .* drained$")
+
+        self.kill_daemon()
+        self.start_daemon()
+        self.misbehave()
+        wait_until(lambda: "slurm_state" in self.node("n3"))
+        self.assertEqual(self.document("node", "screen", "n3", "--wait")["nodes"][0]["result"],
+                         "passed")
+        wait_until(lambda: self.node("n3").get("fence", {"stage": "passed"})["stage"] == "passed"
+                   and not self.slurm_state("n3").startswith("drain"))
+        wait_until(lambda: (self.folder / "notified").read_text() == "n3 drained\nn3 restored\n")
+
+    def test_the_wrong_core_is_named_and_the_breaker_spares_a_second_node(self):
+        core = max(os.sched_getaffinity(0))
+        self.misbehave(n1={"as": "flips", "core": core}, n2={"as": "flips"})
+        self.screen_only("n1", share=0.01, period="5s")
+        self.wait_until_drained("n1")
+        self.assertIn(f"on core {core};", self.slurm_state("n1"))
+        self.assertIn(f"on core {core}", self.lab.succeeds("node", "report", "n1"))
+
+        self.assertEqual(self.lab.nexa("node", "screen", "n2", "--wait").returncode, 1)
+        wait_until(lambda: self.node("n2").get("fence", {}).get("stage") == "noted")
+        self.assertNotIn("drain", self.slurm_state("n2"))
+
+        # Resuming a node that is still faulty does not bring it back.
+        evidence = self.node("n1")["fence"]["job"]
+        self.slurm("scontrol", "update", "NodeName=n1", "State=RESUME")
+        wait_until(lambda: self.node("n1")["fence"]["job"] != evidence)
+        self.wait_until_drained("n1")
+
+    def test_a_node_that_returns_from_repair_is_screened(self):
+        self.change_cluster(screening={"share": 0})
+        self.slurm("scontrol", "update", "NodeName=n5", "State=DRAIN", "Reason=new fan")
+        wait_until(lambda: self.node("n5")["state"] == "drained")
+        self.slurm("scontrol", "update", "NodeName=n5", "State=RESUME")
+        wait_until(lambda: self.node("n5")["controls"]["passed"] == 1)
+
+
+if __name__ == "__main__":
+    slurm_lab.main()

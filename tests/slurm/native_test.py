@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Ordinary scripts as native replicas, with SPANK alone, cgroups and a non-root SlurmUser."""
+
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+import slurm_lab
+from script_lab import DEFAULT_RULES, ScriptTest
+from slurm_lab import NOBODY
+
+LMOD = Path("/usr/share/lmod/lmod/init/bash")
+APPTAINER = shutil.which("apptainer", path="/opt/apptainer/bin:/usr/bin")
+
+MPI_SUM = r"""
+#include <mpi.h>
+#include <stdio.h>
+int main(int count, char** words) {
+  int rank, sum;
+  MPI_Init(&count, &words);
+  MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+  MPI_Reduce(&rank, &sum, 1, MPI_INT, MPI_SUM, 0, MPI_COMM_WORLD);
+  if (rank == 0) printf("sum %d\n", sum);
+  return MPI_Finalize();
+}
+"""
+
+
+class NativeTest(ScriptTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up(validation=DEFAULT_RULES, confined=True, spank_only=True)
+
+    def nodes_of_last_job(self):
+        jobs = self.slurm_jobs(self.last_job()).values()
+        return [set(self.slurm("scontrol", "show", "hostnames", job["node"]).split())
+                for job in jobs]
+
+    def test_what_the_script_changes_lands_once(self):
+        self.own("log", "before\n")
+        self.own("old/file", "x")
+        output = self.verified("echo $ALPHA >> log; mkdir 'new dir'; sort words > 'new dir/s'; "
+                               "ln -s log link; rm -r old; id -u", "--export=ALL,ALPHA=0.5")
+        self.assertEqual(output.splitlines()[0], str(NOBODY))
+        self.assertEqual((self.home / "log").read_text(), "before\n0.5\n")
+        self.assertEqual((self.home / "new dir/s").read_text(), "a\nb\n")
+        self.assertEqual((self.home / "new dir/s").stat().st_uid, NOBODY)
+        self.assertEqual({path.name for path in self.home.iterdir() if path.suffix != ".out"},
+                         {"link", "log", "new dir", "words"})
+
+    def test_output_that_differs_is_reported_and_the_files_count(self):
+        output = self.verified("date +%N; echo 42 > result")
+        self.assertEqual((self.home / "result").read_text(), "42\n")
+        self.assertRegex(output, "accepted")
+        self.assertRegex(output, "standard output")
+
+    def test_without_a_verdict_the_user_keeps_every_replica(self):
+        output = self.verified("echo working; date +%N > result", state="FAILED")
+        self.assertIn("working", output)
+        self.assertIn("UNVERIFIED", output)
+        self.assertFalse((self.home / "result").exists())
+        self.assertGreaterEqual(len(list(self.home.glob("*unverified*/*/result"))), 2, output)
+
+    def test_an_ignored_file_is_delivered_and_not_compared(self):
+        self.verified("date +%N > timing.log; echo 1 > result", "--nexa-ignore=*.log")
+        self.assertTrue((self.home / "timing.log").exists())
+
+    def test_a_write_elsewhere_fails_and_names_the_option(self):
+        elsewhere = Path(self.enterContext(self.shared_directory()))
+        script = f"echo 1 > {elsewhere}/result"
+        self.assertIn("--nexa-writable", self.verified(script, state="FAILED"))
+        self.assertFalse((elsewhere / "result").exists())
+        self.verified(script, f"--nexa-writable={elsewhere}")
+        self.assertEqual((elsewhere / "result").read_text(), "1\n")
+
+    def shared_directory(self):
+        directory = tempfile.TemporaryDirectory(dir="/srv")
+        shutil.chown(directory.name, NOBODY)
+        return directory
+
+    def test_replicas_on_several_nodes_share_none(self):
+        output = self.verified("srun sh -c 'echo $SLURM_PROCID > rank$SLURM_PROCID'; cat rank*",
+                               "--nodes=2", "--ntasks=4", "--exclude=n1")
+        self.assertEqual(output.splitlines()[:4], ["0", "1", "2", "3"])
+        first, second = self.nodes_of_last_job()
+        self.assertEqual((len(first), len(second), first & second), (2, 2, set()))
+        self.assertNotIn("n1", first | second)
+
+    def test_the_node_list_holds_for_the_first_replica(self):
+        self.verified("echo 1", "--nodelist=n3")
+        first, second = self.nodes_of_last_job()
+        self.assertEqual(first, {"n3"})
+        self.assertNotEqual(second, {"n3"})
+
+    @unittest.skipUnless(shutil.which("mpicc"), "Open MPI is not installed")
+    def test_open_mpi(self):
+        self.own("sum.c", MPI_SUM)
+        subprocess.run(["mpicc", "-o", "sum", "sum.c"], cwd=self.home, check=True)
+        output = self.verified("mpirun --bind-to none ./sum", "--ntasks=3", "--nodes=1")
+        self.assertIn("sum 3\n", output)
+
+    @unittest.skipUnless(LMOD.exists(), "Lmod is not installed")
+    def test_a_module_and_a_virtual_environment(self):
+        self.own("tool/bin/answer", "#!/bin/sh\necho 42\n", 0o755)
+        self.own("modules/tool/1.lua", f'prepend_path("PATH", "{self.home}/tool/bin")\n')
+        subprocess.run(["/usr/bin/python3", "-m", "venv", "--without-pip", self.home / "venv"],
+                       user=NOBODY, check=True)
+        output = self.verified(f"set -e; . {LMOD}; module use ~/modules; module load tool; answer\n"
+                               ". venv/bin/activate; python -c 'import sys; print(sys.prefix)'")
+        self.assertEqual(output.splitlines()[:2], ["42", str(self.home / "venv")])
+
+    @unittest.skipUnless(APPTAINER and shutil.which("busybox"), "Apptainer is not installed")
+    def test_apptainer(self):
+        image = self.folder / "image"
+        for name in ("bin", "dev", "etc", "proc", "sys", "tmp", "var/tmp", "mnt"):
+            (image / name).mkdir(parents=True)
+        shutil.copy(shutil.which("busybox"), image / "bin/sh")
+        self.verified(f"{APPTAINER} exec --no-home --bind .:/mnt {image} "
+                      "/bin/sh -c 'echo 42 > /mnt/result'")
+        self.assertEqual((self.home / "result").read_text(), "42\n")
+
+    def test_what_cannot_be_honoured_is_refused_by_sbatch(self):
+        for options, word in ((["--signal=USR1@60"], "--signal"), (["--nodes=4"], "nodes"),
+                              (["--constraint=nexa_owner_bob-lab"], "nodes")):
+            done = self.call_sbatch("true", "--nexa-redundancy=2", *options)
+            self.assertEqual((done.returncode, done.stdout), (1, ""), options)
+            self.assertIn(word, done.stderr)
+
+    def test_a_job_file_asks_for_several_nodes(self):
+        file = self.write("wide.yaml", "isolation: native\nscript: srun echo 1 > ones\n"
+                          "outputs: [ones]\nresources: {nodes: 2, tasks: 2, memory: 100 MiB}\n"
+                          "time_limit: 2m\n")
+        job = int(self.lab.succeeds("submit", "--parsable", file, user=NOBODY))
+        self.assertEqual(self.wait_for([job]), {job: "accepted"})
+        self.assertEqual([len(nodes) for nodes in self.nodes_of_last_job()], [2, 2])
+
+
+if __name__ == "__main__":
+    slurm_lab.main()

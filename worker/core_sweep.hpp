@@ -1,0 +1,18 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "protocol/control_job.hpp"
+#include "protocol/replica_task.hpp"
+
+namespace nexa::worker {
+
+/// Runs the control kernels, pinned to each core of this process in turn, and stops at the first
+/// wrong round. Returns the control job's output; nothing once `is_cancelled` is true.
+std::optional<std::string> sweep_cores(const protocol::Sweep& sweep,
+                                       const protocol::ReplicaTask& task,
+                                       const std::function<bool()>& is_cancelled);
+
+}  // namespace nexa::worker

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+
+#include "core/result.hpp"
+#include "io/native/view.hpp"
+#include "protocol/replica_task.hpp"
+
+// The user of a native replica, and the environment in which that user's script runs.
+
+namespace nexa::worker {
+
+using Variables = std::map<std::string, std::string>;
+
+/// The Slurm job in which this process runs, as the SPANK plugin has described it.
+struct ReplicaJob {
+  io::native::JobUser user;
+  std::string user_name;
+  std::string home;
+  std::string scratch;
+  Variables variables;
+};
+
+/// Errors: `unsupported` outside of such a job, or if the node does not know its user.
+core::Result<ReplicaJob> this_replica_job();
+
+/// Drops root's privileges for good. Errors: `io`.
+core::Result<void> become(const io::native::JobUser& user);
+
+/// Runs `work` in a child process with the user's privileges, and returns its result.
+core::Result<void> run_as(const io::native::JobUser& user,
+                          const std::function<core::Result<void>()>& work);
+
+/// The environment of the script: `exported`, which the submitting job had, with what Slurm says
+/// about the replica's own allocation.
+Variables script_environment(Variables exported, const ReplicaJob& job,
+                             const protocol::ReplicaTask& task);
+
+/// Applies the umask and the resource limits that sbatch has recorded in the environment.
+void apply_limits(const Variables& environment);
+
+}  // namespace nexa::worker
