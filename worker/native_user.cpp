@@ -161,6 +161,8 @@ void apply_limits(const Variables& environment) {
                                        {"CORE", RLIMIT_CORE},
                                        {"NPROC", RLIMIT_NPROC},
                                        {"NOFILE", RLIMIT_NOFILE},
+                                       {"MEMLOCK", RLIMIT_MEMLOCK},
+                                       {"RSS", RLIMIT_RSS},
                                        {"AS", RLIMIT_AS}}) {
     const auto found = environment.find(std::string("SLURM_RLIMIT_") + name);
     rlimit limit{};

@@ -37,9 +37,8 @@ std::map<std::string, NodeInSlurm> parse_sinfo(const std::string& text, const st
     NodeInSlurm& node = nodes[name];
     words >> partition >> node.memory_mib >> features;
     node.features = items_of(features, ',');
-    const bool is_default = partition.ends_with('*');
-    if (is_default) partition.pop_back();
-    if (wanted.empty() ? is_default : partition == wanted) node.takes_replicas = true;
+    if (partition.ends_with('*')) partition.pop_back();
+    if (wanted.empty() || partition == wanted) node.takes_replicas = true;
   }
   return nodes;
 }
@@ -49,8 +48,13 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
     return fmt::format("{} of {} in slurm.conf, on all machines, and run 'scontrol reconfigure'",
                        change, node.name);
   };
+  // Without any of them, nexad selects nodes by name. Some, but not all, would mislead the plugins.
+  const bool has_any =
+      std::any_of(known.features.begin(), known.features.end(),
+                  [](const std::string& name) { return name.starts_with("nexa_"); });
   for (const std::string& feature : slurm_features(node.tier, node.owner, node.site, node.rack)) {
-    if (std::count(known.features.begin(), known.features.end(), feature) != 0) continue;
+    if (!has_any || std::count(known.features.begin(), known.features.end(), feature) != 0)
+      continue;
     return {Health::problem,
             fmt::format("node {} lacks the feature {} in Slurm", node.name, feature),
             mend("add it to Feature=")};
@@ -63,7 +67,8 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
   }
   if (known.takes_replicas) return {};
   return {Health::warning,
-          fmt::format("{} is not in the replica partition and receives no replicas", node.name),
+          fmt::format("{} is not in the replica partition and receives no sandboxed replicas",
+                      node.name),
           "set 'slurm.partition' in the cluster file to a partition with all nodes"};
 }
 
@@ -90,8 +95,7 @@ Finding look_at_features(const io::ClusterFile& cluster) {
   }
   if (warning) return *warning;
   return {Health::ok,
-          fmt::format("Slurm has the tier and owner features of {} nodes", cluster.nodes.size()),
-          ""};
+          fmt::format("Slurm agrees with the cluster file on {} nodes", cluster.nodes.size()), ""};
 }
 
 }  // namespace nexa::cli

@@ -134,7 +134,7 @@ void add_node_report_command(CLI::App& node, CommandContext& context) {
   CLI::App* report = add_command(
       node, "report", "List the Slurm jobs that a faulty node may have affected",
       "Shows the evidence against the node, and the jobs and users that ran there since its\n"
-      "last clean screening. The jobs come from sacct, with your rights.\n\n"
+      "last clean screening. The jobs come from sacct, with your privileges.\n\n"
       "Examples:\n"
       "  nexa node report n03\n"
       "  nexa node report n03 --json");

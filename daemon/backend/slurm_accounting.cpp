@@ -109,6 +109,17 @@ Result<std::vector<SlurmUsage>> SlurmAccounting::ended_jobs(std::int64_t from_s,
   return jobs;
 }
 
+Result<void> SlurmAccounting::check_associations() const {
+  const auto config = run({"scontrol", "show", "config"});
+  if (!config) return config.error();
+  if (io::slurm_setting(*config, "AccountingStorageEnforce").find("associations") !=
+      std::string::npos)
+    return {};
+  return core::make_error(
+      core::ErrorCode::unsupported,
+      "without AccountingStorageEnforce=associations, users can charge any account");
+}
+
 Result<std::string> SlurmAccounting::enforcing_cluster() const {
   const auto config = run({"scontrol", "show", "config"});
   if (!config) return config.error();

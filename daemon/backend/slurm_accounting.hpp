@@ -24,6 +24,9 @@ class SlurmAccounting {
   [[nodiscard]] core::Result<std::vector<SlurmUsage>> ended_jobs(
       std::int64_t from_s, std::int64_t until_s, const std::string& control_user) const;
 
+  /// Errors: `unsupported` if Slurm lets users name any account.
+  [[nodiscard]] core::Result<void> check_associations() const;
+
   /// An account's GrpJobs, as `set_job_limit` takes it. Errors: `unsupported` if Slurm does not
   /// enforce limits.
   [[nodiscard]] core::Result<std::string> job_limit(const std::string& account) const;

@@ -60,7 +60,7 @@ void SlurmBilling::run(Task task, std::function<void()> then) {
                  if (*outcome) return then();
                  const std::string& message = outcome->error().message;
                  if (std::exchange(last_error_, message) != message) {
-                   spdlog::warn("billing: {}; trying again", message);
+                   spdlog::warn("billing: {}", message);
                  }
                });
 }
@@ -87,6 +87,8 @@ void SlurmBilling::poll() {
   const core::Time known = std::max(state.until, read_until_);
   const core::Time until = std::min(host_.now(), known + longest_advance);
   const bool is_review = host_.now() >= next_review_;
+  if (next_review_ == core::Time{})
+    run([](const SlurmAccounting& slurm) { return slurm.check_associations(); });
   const std::int64_t from_s =
       is_review ? state.horizon_s()
                 : std::max(state.horizon_s(), whole_seconds(known - query_overlap));

@@ -99,6 +99,14 @@ core::Result<void> fit_to_nodes(const Cluster& cluster, const SlurmNodes& nodes,
   if (!is_restricted || nodes.by_name.empty() || !rules || !tiers || (*tiers & ~trusted) == 0) {
     return {};
   }
+  // The partition may be newer than the gateway's last report. Slurm refuses one that is wrong.
+  for (const std::string& partition : names_in(partition_of(cluster, job))) {
+    const auto has_it = [&](const auto& node) {
+      return std::count(node.second.partitions.begin(), node.second.partitions.end(), partition) !=
+             0;
+    };
+    if (std::none_of(nodes.by_name.begin(), nodes.by_name.end(), has_it)) return {};
+  }
   const auto eligible = eligible_nodes(cluster, nodes, job, *tiers & ~trusted);
   std::set<std::string> unusable = names_in(asked.nodelist);
   const std::size_t width = std::max<std::size_t>({job.resources.nodes, unusable.size(), 1});

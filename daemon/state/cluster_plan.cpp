@@ -181,6 +181,13 @@ Result<void> Cluster::check_price(const JobDescription& job, const JobPlan& plan
 Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan,
                                   const std::string& user, std::uint32_t tasks) const {
   if (auto fits = check_price(job, plan, plan.quote.job); !fits) return fits;
+  if (setup_.slurm && setup_.slurm->billing &&
+      (job.money.max_price || !job.money.sponsor.empty())) {
+    return blame(
+        core::ErrorCode::unsatisfiable, "/price",
+        "this cluster bills replicas as Slurm jobs, so a price cap or sponsor cannot apply",
+        "omit it; the job's time limit and size bound its cost");
+  }
   ledger::Amount available = 0;
   if (!job.money.sponsor.empty()) {
     const auto sponsor = ledger_.names().find("sponsor:" + job.money.sponsor);

@@ -29,7 +29,7 @@ using core::Result;
 constexpr std::uint64_t small_file_bytes = std::uint64_t{4} << 20;
 constexpr std::uint64_t most_small_bytes = std::uint64_t{16} << 20;
 constexpr std::uint64_t most_small_files = 200;
-/// Larger files are not sorted, and no lines are ignored in them.
+/// The lines of a larger standard output are not sorted.
 constexpr std::uint64_t largest_text_bytes = std::uint64_t{256} << 20;
 
 /// One line of valid UTF-8 that differs for different texts.
@@ -71,7 +71,8 @@ class Summary {
 
   Result<void> finish(const std::string& printed) {
     for (std::size_t i = 0; i < rules_.outputs.size(); ++i) {
-      if (rules_.outputs[i].optional || found_.contains(i)) continue;
+      if (rules_.outputs[i].optional || rules_.outputs[i].path == "." || found_.contains(i))
+        continue;
       return core::make_error(core::ErrorCode::not_found, rules_.outputs[i].path);
     }
     if (!has_result_) {
@@ -106,8 +107,7 @@ class Summary {
     const bool has_plain_name = name_problem(name).empty() && name.size() <= longest_name &&
                                 std::count(name.begin(), name.end(), '/') < deepest;
     if (!has_plain_name) return false;
-    if (rule.comparator != "exact" || rule.unpack) return true;
-    if (!rule.ignore_lines.empty()) return entry.bytes <= largest_text_bytes;
+    if (rule.comparator != "exact" || rule.unpack || !rule.ignore_lines.empty()) return true;
     if (entry.bytes > std::min(small_file_bytes, bytes_left_) || files_left_ == 0) return false;
     bytes_left_ -= entry.bytes;
     --files_left_;

@@ -110,7 +110,8 @@ std::vector<std::pair<std::string, unsigned long>> writable_mounts() {
     std::istringstream words(line);
     for (std::string& field : fields) words >> field;
     const std::string options = ',' + fields[5] + ',';
-    if (options.starts_with(",ro,")) continue;
+    // slurmstepd moves its tasks into cgroups from within the view.
+    if (options.starts_with(",ro,") || line.find(" - cgroup") != std::string::npos) continue;
     std::string point;
     for (std::size_t i = 0; i < fields[4].size(); ++i) {
       int code = static_cast<unsigned char>(fields[4][i]);

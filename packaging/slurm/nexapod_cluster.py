@@ -15,7 +15,7 @@ from cluster import NODES, PORTS, PROGRAM_PATH, Cluster, ClusterError, send
 NAME = "nexapod.lab/main"
 # What a node locks for each replica, and what a conviction takes.
 STAKE_PER_REPLICA, STAKE = 1, 100
-# Those that its unit leaves it on a Slurm cluster: see docs/admin/install.md.
+# Those that its unit leaves it on a Slurm cluster: see docs/admin/slurm.md.
 RIGHTS_OF_NEXAD = ["setpriv", "--no-new-privs", "--inh-caps=-all",
                    "--bounding-set=-all,+chown,+kill,+setgid,+setuid,+sys_admin"]
 # The runtime of a sanitizer, which Slurm's daemons need for plugins that were built with one, takes

@@ -86,7 +86,7 @@ class BillingTest(ScriptTest):
         job = self.run_job("sleep 100", "--nodelist=n2", "--no-requeue")
         wait_until(lambda: self.slurm("squeue", "-h", "-o%M", f"-j{job}").strip() >= "0:02")
         self.slurm("scontrol", "update", "NodeName=n2", "State=DOWN", "Reason=test")
-        self.addCleanup(self.slurm, "scontrol", "update", "NodeName=n2", "State=RESUME")
+        self.addCleanup(self.lab.call, "scontrol", "update", "NodeName=n2", "State=RESUME")
         wait_until(lambda: self.booked("refund"))
         self.assertEqual(self.booked("refund"), self.booked("settle"))
         self.assertEqual(Decimal(self.balance()["balance"]), self.lab.read_cluster()["welcome"])

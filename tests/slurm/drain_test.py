@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Periodic screening finds faulty nodes without any user's job, and drains them in Slurm."""
 
+import json
 import os
 
 import slurm_lab
@@ -41,7 +42,7 @@ class DrainTest(ScriptTest):
         self.finish(job)
         self.misbehave(n3={"as": "flips", "probability": 0.01})
         # A sweep that passes would hide the job from the report, so ask before the first.
-        report = self.document("node", "report", "n3")
+        report = json.loads(self.lab.succeeds("--json", "node", "report", "n3"))
         self.assertIn(str(job), [row["job"] for row in report["jobs"]])
         self.assertIn("nobody", report["users"])
         self.screen_only("n3", share=0.5, period="10s", notify=str(hook))

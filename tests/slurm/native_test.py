@@ -129,10 +129,13 @@ class NativeTest(ScriptTest):
             self.assertIn(word, done.stderr)
 
     def test_a_job_file_asks_for_several_nodes(self):
-        file = self.write("wide.yaml", "isolation: native\nscript: srun echo 1 > ones\n"
-                          "outputs: [ones]\nresources: {nodes: 2, tasks: 2, memory: 100 MiB}\n"
+        file = self.write("wide.yaml", "name: wide\nisolation: native\nscript: srun echo 1 > o\n"
+                          "outputs: [o]\nresources: {nodes: 2, tasks: 2, memory: 100 MiB}\n"
                           "time_limit: 2m\n")
-        job = int(self.lab.succeeds("submit", "--parsable", file, user=NOBODY))
+        done = self.lab.call("env", f"--chdir={self.home}", f"NEXA_SOCKET={self.client}",
+                             self.lab.programs / "nexa", "submit", "--parsable", file, user=NOBODY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        job = int(done.stdout)
         self.assertEqual(self.wait_for([job]), {job: "accepted"})
         self.assertEqual([len(nodes) for nodes in self.nodes_of_last_job()], [2, 2])
 
