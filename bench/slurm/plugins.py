@@ -126,6 +126,7 @@ class Plugins:
         folder.chmod(0o755)
         cluster = Cluster(folder / "cluster")
         cluster.up(Namespace(paper_nodes=paper_nodes, accounting=False, backup=False,
+                             confined=False, spank_only=False,
                              plugins=plugins, spank=[], set=list(settings)))
         try:
             yield cluster
