@@ -293,7 +293,7 @@ class Executor {
     std::set<std::string> declared;
     const std::string outputs = folder_.file("outputs");
     for (const protocol::TaskOutput& output : task_.outputs) {
-      if (output.path == ".") {
+      if (task_.native && output.path == ".") {
         std::error_code ignored;
         for (const auto& entry : fs::directory_iterator(work, ignored)) {
           declared.insert(entry.path().filename());
