@@ -57,6 +57,19 @@ TEST(ReplicaTaskJson, ATaskIsReadAsItWasWritten) {
   EXPECT_TRUE(*second == with_script);
 }
 
+TEST(ReplicaTaskJson, ANativeTaskIsReadAsItWasWritten) {
+  ReplicaTask task = full_task();
+  task.misbehaviour = {.fault = core::VirtualFault::flips, .core = 0};
+  task.native =
+      NativeTask{.view = {.stage = "job-1", .replica = 3, .directories = {"/home/a b", "/scratch"}},
+                 .compared = {.outputs = {{.path = ".", .ignore_lines = {"^date"}},
+                                          {.path = "*.log", .optional = true, .compare = false}},
+                              .sorts_printed = true}};
+  const auto read = parse_replica_task(to_json(task), "task.json");
+  ASSERT_TRUE(read) << read.error().message;
+  EXPECT_TRUE(*read == task);
+}
+
 TEST(ReplicaTaskJson, EachKindOfFaultAndFailureHasAName) {
   for (int i = 0; i <= static_cast<int>(core::VirtualFault::replays); ++i) {
     ReplicaTask task = full_task();

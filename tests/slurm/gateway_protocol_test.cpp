@@ -34,6 +34,20 @@ TEST(GatewayProtocol, ReadsASubmissionWithAllItsMembers) {
   EXPECT_EQ(submit->licenses, "matlab:2,x");
 }
 
+TEST(GatewayProtocol, ReadsTheRequestOfANativeReplica) {
+  const auto plain = std::get<SubmitCommand>(parse_command(submit_text("1.1.0")));
+  EXPECT_EQ(plain.tasks, 1U);
+  EXPECT_FALSE(plain.is_exclusive);
+  const auto native = std::get<SubmitCommand>(
+      parse_command(submit_text("1.1.0", R"(,"tasks":8,"nodes":2,"exclusive":1,)"
+                                         R"("nodelist":"n[1-2]","request":"cpus=8 tasks=8")")));
+  EXPECT_EQ(native.tasks, 8U);
+  EXPECT_EQ(native.nodes, 2U);
+  EXPECT_TRUE(native.is_exclusive);
+  EXPECT_EQ(native.nodelist, "n[1-2]");
+  EXPECT_EQ(native.request, "cpus=8 tasks=8");
+}
+
 TEST(GatewayProtocol, SaysWhatIsWrongWithACommand) {
   const std::string fields =
       R"("apart":[],"user":"a","name":"b","memory_mib":1,"time_limit_min":1)";
@@ -52,7 +66,7 @@ TEST(GatewayProtocol, SaysWhatIsWrongWithACommand) {
             "submit: 'partition' is not a string without control characters");
   EXPECT_EQ(problem_of(R"({"cancel":{"key":"1.1.0"},"submit":{}})"),
             "not an object with exactly one of the members 'submit', 'cancel', 'prefer', 'recall', "
-            "'watch' or 'release'");
+            "'drain', 'watch' or 'release'");
   EXPECT_EQ(problem_of(R"({"cancel":7})"), "cancel: not an object");
   EXPECT_EQ(problem_of(R"({"release":{"job":0,"user":"alice"}})"),
             "release: 'job' is not an integer from 1 to 4294967295");

@@ -316,8 +316,9 @@ TEST_F(GatewayTest, LooksNoMoreOftenThanSlurmBearsHoweverMuchThereIsToSee) {
     gateway_.look_soon();
     pass(milliseconds(10));
   }
-  EXPECT_GE(slurm_.looks, 9);
-  EXPECT_LE(slurm_.looks, 12);
+  // A fiftieth of ten seconds is four such looks. The first slow one costs no pause.
+  EXPECT_GE(slurm_.looks, 3);
+  EXPECT_LE(slurm_.looks, 6);
 }
 
 TEST_F(GatewayTest, LooksAgainSoonAfterASingleSlowLook) {
@@ -339,6 +340,29 @@ TEST_F(GatewayTest, DoesNotAskAControllerThatIsDownMoreOftenWhenItIsToldToLook) 
   gateway_.look_soon();
   EXPECT_EQ(pass(milliseconds(100)), Lines{});
   EXPECT_EQ(pass(seconds(2)), Lines{R"({"known":{"jobs":[]}})"});
+}
+
+TEST_F(GatewayTest, PausesTwiceAsLongAsALookTookToTimeOut) {
+  slurm_.answers = false;
+  gateway_.step(now_);
+  now_ += seconds(10);
+  gateway_.note_time(now_);
+  slurm_.answers = true;
+  gateway_.look_soon();
+  EXPECT_EQ(pass(seconds(19)), Lines{});
+  EXPECT_EQ(pass(seconds(2)), Lines{R"({"known":{"jobs":[]}})"});
+}
+
+TEST_F(GatewayTest, PassesOnEachDrainAndResumeOnce) {
+  pass(seconds(1));
+  gateway_.take(R"({"drain":{"node":"n1","reason":"nexapod: job 7"}})");
+  gateway_.take(R"({"drain":{"node":"n2"}})");
+  const std::vector<DrainCommand> drains = gateway_.take_drains();
+  ASSERT_EQ(drains.size(), 2U);
+  EXPECT_EQ(drains[0].node, "n1");
+  EXPECT_EQ(drains[0].reason, "nexapod: job 7");
+  EXPECT_EQ(drains[1].reason, "");
+  EXPECT_TRUE(gateway_.take_drains().empty());
 }
 
 /// What is told of a job that has ended on its node.

@@ -58,7 +58,8 @@ TEST(SpankOptions, EachHasAVariable) {
   for (const SubmitOption& option : submit_options()) all += variable_of(option) + ' ';
   EXPECT_EQ(all,
             "NEXA_REDUNDANCY NEXA_QUORUM NEXA_TIER NEXA_OUTPUT NEXA_INPUT NEXA_COMPARATOR "
-            "NEXA_PRICE_CAP NEXA_IGNORE_LINES NEXA_UNPACK NEXA_NO_COMPARE ");
+            "NEXA_PRICE_CAP NEXA_IGNORE_LINES NEXA_UNPACK NEXA_NO_COMPARE NEXA_IGNORE "
+            "NEXA_WRITABLE NEXA_ISOLATION ");
 }
 
 TEST(SpankOptions, OtherValuesAreCheckedToo) {
@@ -69,6 +70,16 @@ TEST(SpankOptions, OtherValuesAreCheckedToo) {
   for (const char* value : {"", ".", ".5", "1.", "1.0000001", "-1", "1e3", "1.2.3", "free"}) {
     EXPECT_FALSE(check("nexa-price-cap", value)) << value;
   }
+}
+
+TEST(SpankOptions, ThoseOfNativeReplicasAreChecked) {
+  EXPECT_EQ(problem("nexa-isolation", "native"), "");
+  EXPECT_EQ(problem("nexa-isolation", "sandbox"), "");
+  EXPECT_EQ(problem("nexa-isolation", "none"), "'none' is not a kind of replica");
+  EXPECT_EQ(problem("nexa-ignore", "*.log,tmp/**"), "");
+  EXPECT_FALSE(check("nexa-ignore", "../a"));
+  EXPECT_EQ(problem("nexa-writable", "/scratch/alice,big.h5"), "");
+  EXPECT_EQ(problem("nexa-writable", "a,,b"), "a path is empty");
 }
 
 }  // namespace

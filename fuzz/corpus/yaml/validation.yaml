@@ -70,6 +70,7 @@ validation:
   poco_trust: 100
   trusted_tier: hpc
   value: 1.25
+  screening: {share: 0.001, period: 1d}
   job_classes: 10
   answer_bits: 64
   recognises_machines: false

@@ -98,7 +98,7 @@ TEST(NodeProfile, SlurmLineDescribesGpusAndTier) {
   const Outcome run = profile_of("a100_node.xml", {"--slurm"});
   EXPECT_EQ(run.out,
             "NodeName=gpu03 CPUs=64 Boards=1 SocketsPerBoard=2 CoresPerSocket=16 ThreadsPerCore=2 "
-            "RealMemory=516096 Gres=gpu:a100_sxm4_40gb:4 Weight=3 Feature=nexa_tier_hpc\n");
+            "RealMemory=516096 Gres=gpu:a100:4 Weight=3 Feature=nexa_tier_hpc\n");
   EXPECT_EQ(run.err, "");
 }
 
@@ -171,11 +171,11 @@ TEST(NodeProfile, AMissingCatalogueExitsWithTwo) {
   EXPECT_NE(run.err.find("no/such/tiers.yaml"), std::string::npos) << run.err;
 }
 
-TEST(SlurmGpuType, IsTheModelInSmallLetters) {
-  EXPECT_EQ(slurm_gpu_type("GA100 [A100 SXM4 40GB]"), "a100_sxm4_40gb");
-  EXPECT_EQ(slurm_gpu_type("NVIDIA GeForce RTX 3090"), "nvidia_geforce_rtx_3090");
-  EXPECT_EQ(slurm_gpu_type("Navi 31 [Radeon RX 7900 XT/7900 XTX]"), "radeon_rx_7900_xt_7900_xtx");
-  EXPECT_EQ(slurm_gpu_type("10de:20b0"), "10de_20b0");
+TEST(SlurmGpuType, IsTheModelNumberInLowerCase) {
+  EXPECT_EQ(slurm_gpu_type("GA100 [A100 SXM4 40GB]"), "a100");
+  EXPECT_EQ(slurm_gpu_type("NVIDIA GeForce RTX 3090"), "rtx_3090");
+  EXPECT_EQ(slurm_gpu_type("Navi 31 [Radeon RX 7900 XT/7900 XTX]"), "rx_7900");
+  EXPECT_EQ(slurm_gpu_type("10de:20b0"), "");
   EXPECT_EQ(slurm_gpu_type(""), "");
 }
 

@@ -67,17 +67,17 @@ TEST(SlurmRequest, AsksForWhatTheJobHasInSlurm) {
   EXPECT_EQ(asked.outputs[1].comparator, "absrel:rtol=1e-6,atol=1e-9");
 }
 
-TEST(SlurmRequest, ReplicasTakeLicensesAndKeepToNoConstraint) {
+TEST(SlurmRequest, ReplicasTakeLicensesConstraintAndExclusions) {
   SlurmJob job = sample_slurm_job();
-  job.take_from_squeue("2:00:00|100M|matlab:1,idl|(null)");
+  job.take_from_squeue("2:00:00|100M|matlab:1,idl|||(null)");
   const core::JobDescription asked = description_of_slurm_job(job);
   EXPECT_EQ(asked.time_limit, core::seconds(2 * 3600 - 120));
-  EXPECT_EQ(asked.slurm.licenses, "matlab:1,idl");
-  job.take_from_squeue("2:00:00|100M|(null)|avx512|avx2");
-  EXPECT_EQ(job.licenses, "");
-  const auto text = job_file_of(job);
-  ASSERT_FALSE(text);
-  EXPECT_NE(text.error().message.find("'avx512|avx2'"), std::string::npos);
+  EXPECT_EQ(asked.slurm, (core::JobSlurmWishes{"", "", "", "matlab:1,idl"}));
+  job.take_from_squeue("2:00:00|100M|(null)|n[1-2],n7|n3|avx512|avx2");
+  const core::JobSlurmWishes wishes = description_of_slurm_job(job).slurm;
+  EXPECT_EQ(wishes.licenses, "");
+  EXPECT_EQ(wishes.exclude, "n[1-2],n7");
+  EXPECT_EQ(wishes.constraint, "avx512|avx2");
 }
 
 TEST(SlurmRequest, InputsKeepTheirPlacesBelowTheFolderOfTheUser) {
@@ -142,14 +142,57 @@ TEST(SlurmRequest, TasksOfAnArrayAreJobsOfTheirOwn) {
   EXPECT_EQ(environment[1], std::pair(std::string("SLURM_ARRAY_TASK_ID"), std::string("2")));
 }
 
-TEST(SlurmRequest, ReplicasRunOnOneNode) {
+TEST(SlurmRequest, SandboxedReplicasRunOnOneNode) {
   for (const char* variable : {"SLURM_JOB_NUM_NODES", "SLURM_HET_SIZE"}) {
     SlurmJob job = sample_slurm_job();
     job.variables[variable] = "2";
     const auto text = job_file_of(job);
     ASSERT_FALSE(text);
-    EXPECT_EQ(text.error().code, core::ErrorCode::unsupported);
+    EXPECT_EQ(text.error().code, core::ErrorCode::unsatisfiable);
   }
+}
+
+SlurmJob native_slurm_job() {
+  SlurmJob job = sample_slurm_job();
+  job.is_native = true;
+  job.directories = {.directory = "/home/alice/run", .snapshot = "job-12", .writable = {}};
+  job.variables.erase("SLURM_SPANK_NEXA_OUTPUT");
+  job.variables["SLURM_JOB_NUM_NODES"] = "2";
+  job.variables["SLURM_JOB_PARTITION"] = "batch";
+  job.variables["SLURM_SPANK_NEXA_REQUEST"] = "time_limit=30 cpus=16 tasks=8";
+  job.take_from_squeue("30:00|100M|(null)||n[1-2]|(null)");
+  return job;
+}
+
+TEST(SlurmRequest, ANativeJobKeepsItsOwnRequestAndComparesAllItsFiles) {
+  SlurmJob job = native_slurm_job();
+  job.variables["SLURM_SPANK_NEXA_IGNORE"] = "*.log";
+  const core::JobDescription asked = description_of_slurm_job(job);
+  EXPECT_TRUE(asked.is_native());
+  EXPECT_EQ(asked.native, job.directories);
+  EXPECT_EQ(asked.resources.nodes, 2U);
+  EXPECT_EQ(asked.resources.tasks, 8U);
+  EXPECT_EQ(asked.resources.cores, 2U);
+  EXPECT_EQ(asked.time_limit, std::chrono::minutes(30));
+  EXPECT_EQ(asked.slurm.partition, "batch");
+  EXPECT_EQ(asked.slurm.nodelist, "n[1-2]");
+  EXPECT_EQ(asked.slurm.request, "time_limit=30 cpus=16 tasks=8");
+  ASSERT_GE(asked.outputs.size(), 2U);
+  EXPECT_EQ(asked.outputs.front(), core::JobOutput{.path = "."});
+  EXPECT_EQ(asked.outputs.back(),
+            (core::JobOutput{.path = "*.log", .optional = true, .compare = false}));
+}
+
+TEST(SlurmRequest, AnOptionThatReplicasCannotHonourIsRefused) {
+  ASSERT_TRUE(check_options(native_slurm_job()));
+  for (const std::string option : {"HETJOB", "CONTAINER", "BB", "BBF", "SIGNAL"}) {
+    SlurmJob job = native_slurm_job();
+    job.variables["SLURM_SPANK_NEXA_SBATCH_" + option] = "1";
+    EXPECT_FALSE(job_file_of(job)) << option;
+  }
+  SlurmJob sandboxed = sample_slurm_job();
+  sandboxed.variables["SLURM_SPANK_NEXA_WRITABLE"] = "/scratch";
+  EXPECT_FALSE(job_file_of(sandboxed));
 }
 
 TEST(SlurmResult, TheExitStatusIsThatOfTheScript) {

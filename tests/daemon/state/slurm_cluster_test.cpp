@@ -93,8 +93,8 @@ TEST(SlurmCluster, AReplicaOnAnotherNodeOfAnOwnerIsNotStartedAndAskedForAnew) {
   const QueuedReplica* queued = cluster[job].find_queued(ReplicaId{2});
   ASSERT_NE(queued, nullptr);
   EXPECT_EQ(queued->attempt, 1U);
-  EXPECT_EQ(submission_of(*cluster, cluster[job], *queued).exclude,
-            (std::vector<std::string>{"n1", "n2"}));
+  EXPECT_EQ(submission_of(*cluster, {}, cluster[job], *queued).value().exclude,
+            std::vector<std::string>{"n[1-2]"});
   EXPECT_FALSE(place(cluster, job, 2, "n3")) << "that attempt is over";
   EXPECT_TRUE(place(cluster, job, 2, "n3", 1));
   EXPECT_EQ(cluster[job].find(ReplicaId{2})->attempt, 1U);
@@ -146,7 +146,7 @@ TEST(SlurmCluster, AJobInAContainerGetsTenMinutesMoreToFetchItsImage) {
   TestCluster cluster(slurm_setup());
   const auto minutes = [&cluster](const core::JobDescription& description) {
     const JobRecord& job = cluster[cluster.ask(description)];
-    return submission_of(*cluster, job, job.queued.front()).time_limit_min;
+    return submission_of(*cluster, {}, job, job.queued.front()).value().time_limit_min;
   };
   core::JobDescription contained = small_job();
   contained.container = core::JobContainer{.image = "oci:/images/small"};
@@ -191,7 +191,7 @@ TEST(SlurmCluster, ATrustedNodeDecidesWhereTwoDisagree) {
   ASSERT_TRUE(cluster.reveal(job, 1, "right"));
   ASSERT_TRUE(cluster.reveal(job, 2, "wrong"));
   ASSERT_EQ(cluster[job].queued.size(), 1U);
-  EXPECT_EQ(submission_of(*cluster, cluster[job], cluster[job].queued[0]).features,
+  EXPECT_EQ(submission_of(*cluster, {}, cluster[job], cluster[job].queued[0]).value().features,
             "nexa_tier_hpc");
   ASSERT_TRUE(place(cluster, job, 3, "n6"));
   ASSERT_TRUE(cluster.commit(job, 3));
@@ -247,7 +247,7 @@ std::string ranking_by_price(int nodes, int prices, const std::string& suffix = 
   }
   TestCluster cluster(setup + "slurm:\n  listen: 127.0.0.1:7310\n  keys:\n" + keys);
   const JobRecord& job = cluster[cluster.ask(small_job())];
-  return submission_of(*cluster, job, job.queued.front()).ranking;
+  return submission_of(*cluster, {}, job, job.queued.front()).value().ranking;
 }
 
 TEST(SlurmCluster, SlurmHearsTheRanksOfNodesButTheLast) {
@@ -430,8 +430,7 @@ TEST_F(SlurmReplicasTest, WhatNoNodeTakesIsOfferedOnceOneDoes) {
   EXPECT_EQ(say(known(stray)).find("submit"), std::string::npos);
   drain("n3", true);
   slurm_->advance(host_->now() + core::seconds(11));
-  const std::string heard =
-      wait_for(R"("features":"nexa_tier_cpu","exclude":["n1","n2","n4","n5"]}})");
+  const std::string heard = wait_for(R"("features":"nexa_tier_cpu","exclude":["n[1-2,4-5]"]}})");
   EXPECT_NE(heard.find(R"("memory_mib":2048,)"), std::string::npos);
 }
 

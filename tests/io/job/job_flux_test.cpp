@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
+#include <cstdint>
 #include <string>
+#include <vector>
 
 #include "io/job/job_file.hpp"
 #include "tests/io/job/job_samples.hpp"
@@ -83,6 +86,54 @@ TEST(FluxJobspec, AddsUpSlots) {
   EXPECT_EQ(job.time_limit, core::seconds(5400));
 }
 
+std::string slots_of(int slots, int cores, int gpus = 0) {
+  return "{type: slot, count: " + std::to_string(slots) +
+         ", label: task, with: [{type: core, count: " + std::to_string(cores) + '}' +
+         (gpus == 0 ? "" : ", {type: gpu, count: " + std::to_string(gpus) + '}') + "]}";
+}
+
+std::string four_nodes_with(const std::string& slots) {
+  return "{type: node, count: 4, with: [" + slots + "]}";
+}
+
+TEST(FluxJobspec, OfSeveralTasksOrNodesIsANativeJob) {
+  struct Case {
+    std::string resources;
+    std::string count;
+    std::array<std::uint32_t, 4> nodes_tasks_cores_gpus;
+    std::string srun;
+  };
+  // The shapes of the example and of the use cases 1.1 to 2.4 in RFC 25.
+  const std::vector<Case> cases{
+      {four_nodes_with(slots_of(1, 2)), "per_slot: 1", {4, 4, 2, 0}, "'--ntasks=4'"},
+      {four_nodes_with(slots_of(1, 1)), "per_slot: 1", {4, 4, 1, 0}, "'--ntasks=4'"},
+      {four_nodes_with(slots_of(1, 1)), "total: 5", {4, 4, 1, 0}, "'--ntasks=5' '--overcommit'"},
+      {slots_of(10, 2), "per_slot: 1", {0, 10, 2, 0}, "'--ntasks=10'"},
+      {slots_of(10, 2, 1), "per_slot: 1", {0, 10, 2, 1}, "'--ntasks=10'"},
+      {four_nodes_with(slots_of(4, 1, 1)), "per_slot: 1", {4, 16, 1, 1}, "'--ntasks=16'"}};
+  for (const Case& one : cases) {
+    SCOPED_TRACE(one.resources);
+    const core::JobDescription job = good_job(jobspec(
+        one.resources, one.count, "duration: 3600., cwd: /home/me, environment: {HOME: /home/me}"));
+    const core::JobResources& has = job.resources;
+    EXPECT_TRUE(job.is_native());
+    EXPECT_EQ(job.name, "app");
+    EXPECT_EQ((std::array{has.nodes, has.tasks, has.cores, has.gpus}), one.nodes_tasks_cores_gpus);
+    EXPECT_EQ(job.script,
+              "set -o pipefail\n'srun' " + one.srun + " 'app' 'it'\\''s' | sort > stdout.txt\n");
+    EXPECT_EQ(job.time_limit, core::seconds(3600));
+  }
+}
+
+TEST(FluxJobspec, OfAnExclusiveNodeIsANativeJob) {
+  const core::JobDescription job =
+      good_job(jobspec("{type: node, count: 1, exclusive: true, with: [" + two_cores + "]}",
+                       "total: 1", "duration: 9"));
+  EXPECT_TRUE(job.is_native());
+  EXPECT_TRUE(job.resources.exclusive);
+  EXPECT_FALSE(good_job(with_system("duration: 9")).is_native());
+}
+
 TEST(FluxJobspec, TakesOverWhatTheSystemIsTold) {
   const core::JobDescription job = good_job(
       with_system("duration: 90.5, cwd: /work, environment: {A: 1, SHELL: ~, HOSTNAME: null}, "
@@ -131,15 +182,6 @@ TEST(FluxJobspec, IsRefusedWhereAJobHereCannotFollow) {
     EXPECT_NE(found.entries()[0].hint.find(hint), std::string::npos) << found.to_text();
     EXPECT_GE(found.entries()[0].line, 1);
   };
-  const std::string node = "{type: node, count: ";
-  const std::string slots = ", with: [{type: slot, count: 2, label: task, with: [{type: core, ";
-  only(jobspec(node + "2" + slots + "count: 1}]}]}", "total: 1", "duration: 9"), "requests 2 nodes",
-       "one node");
-  only(jobspec(node + "1, exclusive: true" + slots + "count: 1}]}]}", "total: 1", "duration: 9"),
-       "an exclusive node", "all cores of the node");
-  only(jobspec(node + "1" + slots + "count: 1}]}]}", "per_slot: 1", "duration: 9"),
-       "starts its command 2 times", "mpirun");
-  only(jobspec(two_cores, "total: 5", "duration: 9"), "starts its command 5 times", "array");
   only(jobspec(two_cores, "total: 1, per_slot: 1", "duration: 9"), "either 'per_slot' or 'total'",
        "per_slot: 1");
   only(with_system("duration: -1"), "number of seconds", "");
@@ -168,7 +210,10 @@ TEST(FluxJobspec, FollowsTheGraphOfResources) {
   message("{type: slot, count: 1, label: task, with: [{type: node, count: 1}]}",
           "a slot cannot contain a node");
   message("{type: slot, count: 1000, label: task, with: [{type: core, count: 1000000}]}",
-          "requests 1000000000 on one node");
+          "requests 1000000 on one node");
+  message("{type: slot, count: 1000, label: task, with: [{type: core, count: 1000}]}",
+          "requests 1000000 on one node");
+  message("{type: slot, count: 0, label: task, with: [{type: core, count: 1}]}", "at least 1");
   message("{type: slot, count: 1, label: other, with: [{type: core, count: 1}]}",
           "no slot has the label 'task'");
   message("{type: slot, count: {min: 1}, label: task, with: [{type: core, count: 1}]}",

@@ -34,7 +34,12 @@ TEST(JobJson, IsWrittenInFull) {
 }
 
 TEST(JobJson, GivesBackTheDescription) {
-  for (const std::string& text : {small_job(), full_job(), small_job("deadline: 2d 3h\n")}) {
+  const std::string native = small_job(
+      "isolation: native\nresources: {nodes: 2, tasks: 8, exclusive: true}\n"
+      "native: {directory: /home/me, snapshot: job-1, writable: [/scratch/me]}\n"
+      "slurm: {partition: gpu, constraint: 'a|b', exclude: n1, nodelist: 'n[2-3]'}\n");
+  for (const std::string& text :
+       {small_job(), full_job(), small_job("deadline: 2d 3h\n"), native}) {
     const core::JobDescription job = good_job(text);
     const std::string json = to_json(job);
     const auto again = parse_job_json(json, "a message");

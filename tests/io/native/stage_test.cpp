@@ -1,0 +1,222 @@
+// The files of a native job: the snapshot, the changes of a replica, and their delivery.
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "io/crypto/sha256.hpp"
+#include "io/native/changes.hpp"
+#include "io/native/delivery.hpp"
+#include "io/native/file_list.hpp"
+#include "io/native/snapshot.hpp"
+#include "tests/io/scratch.hpp"
+
+namespace nexa::io::native::stage_test {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Contents by relative path. `/` stands for an empty directory, and `->TARGET` for a link.
+using Tree = std::map<std::string, std::string>;
+
+void put(const std::string& directory, const Tree& tree) {
+  for (const auto& [name, content] : tree) {
+    const fs::path path = fs::path(directory) / name;
+    fs::create_directories(content == "/" ? path : path.parent_path());
+    if (content.starts_with("->")) {
+      fs::create_symlink(content.substr(2), path);
+    } else if (content != "/") {
+      std::ofstream(path, std::ios::binary) << content;
+    }
+  }
+}
+
+Tree tree_of(const std::string& directory) {
+  Tree tree;
+  const FileList list = list_files(directory).value();
+  for (const auto& [name, entry] : list) {
+    const std::string path = directory + '/' + name;
+    if (entry.kind == FileKind::file) tree[name] = testing::bytes_of(path);
+    if (entry.kind == FileKind::link) tree[name] = "->" + fs::read_symlink(path).string();
+    if (entry.kind == FileKind::directory && fs::is_empty(path)) tree[name] = "/";
+  }
+  return tree;
+}
+
+const Tree odd_names{{" leading space", "1"}, {"-rf", "2"},        {"line\nbreak", "3"},
+                     {"latin\xe9", "4"},      {"a*[b]/c\\d", "5"}, {".hidden", "6"}};
+
+class NativeStage : public ::testing::Test {
+ protected:
+  void start(const Tree& tree, const SnapshotRequest& request = {}) {
+    put(home_.path(), tree);
+    // A change must get a later time than the file had, however coarse the clock is.
+    for (const auto& [name, content] : tree) {
+      if (content.starts_with("->")) continue;
+      fs::last_write_time(home_.file(name),
+                          fs::file_time_type::clock::now() - std::chrono::hours(1));
+    }
+    ASSERT_TRUE(take_snapshot(stage_, request));
+    for (const std::uint32_t replica : {1U, 2U}) {
+      ASSERT_TRUE(prepare_replica(stage_, replica, true));
+      put(stage_.replica(replica), {{"stdout", "b\na\n"}});
+    }
+  }
+
+  Tree summary(const ComparedChanges& rules = {.outputs = {{.path = "."}}}) {
+    const testing::Scratch directory;
+    const auto done = summarize_changes({stage_}, 1, rules, directory.path());
+    return done ? tree_of(directory.path()) : Tree{{"error", done.error().message}};
+  }
+
+  /// Delivers the first replica, and returns the user's directory.
+  Tree delivered() {
+    summary();
+    conflicts_ = deliver_changes(stage_, 1, ".job").value();
+    remove_stage(stage_);
+    return tree_of(home_.path());
+  }
+
+  testing::Scratch home_;
+  Stage stage_{home_.path(), "job-1"};
+  std::string work_ = stage_.work(1);
+  std::vector<Conflict> conflicts_;
+};
+
+TEST_F(NativeStage, GivesEachReplicaACopyOfItsOwn) {
+  Tree tree = odd_names;
+  tree.insert({{"in", "old"}, {"empty", "/"}, {"link", "->in"}, {"dangling", "->/absent"}});
+  start(tree);
+  EXPECT_EQ(tree_of(work_), tree);
+  put(work_, {{"link", "new"}});
+  EXPECT_EQ(tree_of(stage_.work(2)), tree);
+  remove_stage(stage_);
+  EXPECT_EQ(tree_of(home_.path()), tree);
+}
+
+TEST_F(NativeStage, SharesLargeDirectoriesUnlessTheyAreWritable) {
+  start({{"big/1", "x"}, {"big/2", "x"}, {"out/1", "x"}, {"out/2", "x"}, {"small/1", "x"}},
+        {.writable = {"out"}, .limits = {.entries = 1}});
+  EXPECT_EQ(tree_of(work_), (Tree{{"big", "/"}, {"out/1", "x"}, {"out/2", "x"}, {"small/1", "x"}}));
+  EXPECT_EQ(testing::bytes_of(stage_.shared()), std::string("big") + '\0');
+  EXPECT_EQ(delivered().size(), 5U) << "the placeholder replaces nothing";
+}
+
+TEST_F(NativeStage, SummarizesOnlyWhatTheScriptChanged) {
+  start({{"same", "1"}, {"changed", "1"}, {"gone", "1"}});
+  put(work_, {{"changed", "2"},
+              {"new/file", "3"},
+              {"nothing", ""},
+              {"link", "->same"},
+              {"line\nbreak", "4"},
+              {"__pycache__/a.pyc", "5"}});
+  fs::remove(work_ + "/gone");
+  const std::string digests = "gone: deleted\nline\\x0abreak: 1 bytes, sha256 " +
+                              core::to_hex(sha256("4")) + "\nlink: link to same\nnothing: empty\n";
+  EXPECT_EQ(summary(), (Tree{{"changed", "2"}, {"new/file", "3"}, {digests_name, digests}}));
+}
+
+TEST_F(NativeStage, SummarizesALargeFileByItsDigest) {
+  start({});
+  const std::string large(std::size_t{5} << 20U, 'x');
+  put(work_, {{"large", large}});
+  EXPECT_EQ(
+      summary(),
+      (Tree{{digests_name, "large: 5242880 bytes, sha256 " + core::to_hex(sha256(large)) + '\n'}}));
+}
+
+TEST_F(NativeStage, ComparesStandardOutputIfNoFileIsCompared) {
+  start({});
+  put(work_, {{"run.log", "today"}});
+  ComparedChanges rules{
+      .outputs = {{.path = "."}, {.path = "*.log", .optional = true, .compare = false}}};
+  EXPECT_EQ(summary(rules), (Tree{{printed_name, "b\na\n"}}));
+  rules.sorts_printed = true;
+  EXPECT_EQ(summary(rules), (Tree{{printed_name, "a\nb\n"}}));
+}
+
+TEST_F(NativeStage, ReportsADeclaredOutputThatIsMissing) {
+  start({});
+  put(work_, {{"a.csv", "1"}});
+  EXPECT_EQ(summary({.outputs = {{.path = "*.csv"}, {.path = "b.h5"}}}), (Tree{{"error", "b.h5"}}));
+}
+
+TEST_F(NativeStage, DeliversNewFilesChangesLinksAndDeletions) {
+  start({{"same", "1"},
+         {"changed", "1"},
+         {"gone", "1"},
+         {"old/deep/file", "1"},
+         {"was_file", "1"},
+         {"was_directory/file", "1"},
+         {"link", "->same"}});
+  for (const char* name : {"gone", "old", "was_file", "was_directory", "link"}) {
+    fs::remove_all(work_ + '/' + name);
+  }
+  Tree tree = odd_names;
+  tree.insert({{"changed", "2"},
+               {"was_file/file", "2"},
+               {"was_directory", "2"},
+               {"link", "->changed"},
+               {"empty", "/"}});
+  put(work_, tree);
+  tree["same"] = "1";
+  EXPECT_EQ(delivered(), tree);
+  EXPECT_TRUE(conflicts_.empty());
+}
+
+TEST_F(NativeStage, KeepsWhatTheUserChangedMeanwhile) {
+  start({{"both", "1"}, {"deleted", "1"}, {"old/file", "1"}});
+  put(work_, {{"both", "job"}, {"new", "job"}, {"equal", "same"}});
+  for (const char* name : {"deleted", "old"}) fs::remove_all(work_ + '/' + name);
+  Tree tree{{"both", "user"},
+            {"new", "user"},
+            {"equal", "same"},
+            {"deleted", "user"},
+            {"old/own", "user"}};
+  put(home_.path(), tree);
+  tree.insert({{"both.job", "job"}, {"new.job", "job"}});
+  EXPECT_EQ(delivered(), tree);
+  EXPECT_EQ(conflicts_.size(), 3U);
+}
+
+TEST_F(NativeStage, CanBeDeliveredASecondTime) {
+  start({{"changed", "1"}, {"gone", "1"}});
+  const Tree tree{{"changed", "2"}, {"new/file", "3"}};
+  put(work_, tree);
+  fs::remove(work_ + "/gone");
+  summary();
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_TRUE(deliver_changes(stage_, 1, ".job").value().empty());
+  }
+  remove_stage(stage_);
+  EXPECT_EQ(tree_of(home_.path()), tree);
+}
+
+TEST_F(NativeStage, DeliversNothingIfAFileChangedAfterItWasCompared) {
+  start({{"gone", "1"}});
+  put(work_, {{"a", "1"}, {"b", "1"}});
+  fs::remove(work_ + "/gone");
+  summary();
+  put(work_, {{"b", "late"}});
+  EXPECT_EQ(deliver_changes(stage_, 1, ".job").error().code, core::ErrorCode::corrupt);
+  remove_stage(stage_);
+  EXPECT_EQ(tree_of(home_.path()), (Tree{{"gone", "1"}}));
+}
+
+TEST_F(NativeStage, KeepsTheChangesOfAReplicaWithoutAVerdict) {
+  start({{"same", "1"}, {"changed", "1"}});
+  const Tree changes{{"changed", "2"}, {"new/file", "3"}};
+  put(work_, changes);
+  const testing::Scratch kept;
+  EXPECT_EQ(keep_changes(stage_, 1, kept.path()).value(), 2U);
+  EXPECT_EQ(tree_of(kept.path()), changes);
+  EXPECT_EQ(testing::bytes_of(home_.file("changed")), "1");
+  EXPECT_EQ(keep_changes(stage_, 3, kept.path()).value(), 0U) << "it never started";
+}
+
+}  // namespace
+}  // namespace nexa::io::native::stage_test
