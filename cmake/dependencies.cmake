@@ -23,15 +23,21 @@ macro(nexa_pkg_config name debian_package)
   add_library(nexa::${name} ALIAS PkgConfig::NEXA_${name})
 endmacro()
 
+if(POLICY CMP0167)  # Boost's own CMake package
+  cmake_policy(SET CMP0167 NEW)
+endif()
 find_package(Threads REQUIRED)
 find_package(PkgConfig QUIET)
 if(NOT PKG_CONFIG_FOUND)
   nexa_missing(pkg-config pkg-config)
 endif()
 
-nexa_find(yaml-cpp yaml-cpp libyaml-cpp-dev)
-if(NOT TARGET yaml-cpp::yaml-cpp)  # Debian's 0.7 exports the older name only
+find_package(yaml-cpp QUIET)
+if(TARGET yaml-cpp AND NOT TARGET yaml-cpp::yaml-cpp)  # Debian's 0.7 exports the older name only
   add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
+endif()
+if(NOT TARGET yaml-cpp::yaml-cpp)
+  nexa_missing(yaml-cpp libyaml-cpp-dev)
 endif()
 nexa_find(nlohmann_json nlohmann_json::nlohmann_json nlohmann-json3-dev)
 nexa_find(fmt fmt::fmt libfmt-dev)
@@ -63,8 +69,15 @@ target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchi
 # For the history of nexad.
 nexa_find(SQLite3 SQLite::SQLite3 libsqlite3-dev)
 # For users' regular expressions, which it matches in linear time.
-nexa_pkg_config(re2 libre2-dev re2)
-set_target_properties(PkgConfig::NEXA_re2 PROPERTIES INTERFACE_COMPILE_OPTIONS "")  # -std=c++11
+# Not by pkg-config, which takes minutes for the Abseil libraries that newer releases depend on.
+find_library(NEXA_RE2_LIBRARY re2)
+find_path(NEXA_RE2_INCLUDE_DIR re2/re2.h)
+if(NOT NEXA_RE2_LIBRARY OR NOT NEXA_RE2_INCLUDE_DIR)
+  nexa_missing(re2 libre2-dev)
+endif()
+add_library(nexa::re2 UNKNOWN IMPORTED)
+set_target_properties(nexa::re2 PROPERTIES IMPORTED_LOCATION "${NEXA_RE2_LIBRARY}"
+  INTERFACE_INCLUDE_DIRECTORIES "${NEXA_RE2_INCLUDE_DIR}")
 # Debian's hdf5.pc is an alternative that an installed MPI flavour may take over.
 nexa_pkg_config(hdf5 libhdf5-dev hdf5-serial hdf5)
 

@@ -66,7 +66,9 @@ void add_daemon_options(CLI::App& command, DaemonChoice& choice) {
 
 std::string socket_path(const std::string& given) {
   if (!given.empty()) return given;
-  if (std::string named = environment_value("NEXA_SOCKET"); !named.empty()) return named;
+  for (const char* const variable : {"NEXA_SOCKET", "SLURM_SPANK_NEXA_SOCKET"}) {
+    if (std::string named = environment_value(variable); !named.empty()) return named;
+  }
   for (const char* const usual : {socket_of_machine, nexad_of_cluster}) {
     if (::access(usual, F_OK) == 0) return usual;
   }

@@ -268,7 +268,7 @@ Json command_of_job(const SlurmJob& job) {
 }
 
 core::Error cannot_honour(std::string message, std::string hint) {
-  return core::make_error(core::ErrorCode::unsatisfiable, std::move(message), std::move(hint));
+  return core::make_error(core::ErrorCode::unsupported, std::move(message), std::move(hint));
 }
 
 }  // namespace

@@ -149,6 +149,14 @@ void warn_of_unused_options(const SlurmJob& job) {
   }
 }
 
+/// sbatch refuses a job only for the exit codes of `unsatisfiable` and `refused`.
+Result<void> check_for_sbatch(const SlurmJob& job) {
+  const auto possible = check_options(job);
+  if (possible) return {};
+  return core::make_error(core::ErrorCode::unsatisfiable, possible.error().message,
+                          possible.error().hint);
+}
+
 }  // namespace
 
 Result<std::string> ask_slurm(std::vector<std::string> words) {
@@ -198,6 +206,7 @@ Result<void> check_wishes(SlurmJob job) {
   job.is_native = job.wish("ISOLATION") != "sandbox";
   SlurmJob lenient = job;
   lenient.variables.erase("SLURM_SPANK_NEXA_SBATCH_SIGNAL");
+  if (auto possible = check_for_sbatch(lenient); !possible) return possible;
   if (const auto request = dry_run_of(lenient); !request) return request.error();
   if (auto room = check_submit_limit(job); !room) return room;
   auto link = connect_daemon("");
@@ -205,6 +214,7 @@ Result<void> check_wishes(SlurmJob job) {
   const auto native = is_native(link->client, job);
   if (!native) return native.error();
   job.is_native = *native;
+  if (auto possible = check_for_sbatch(job); !possible) return possible;
   const auto request = dry_run_of(job);
   if (!request) return request.error();
   warn_of_unused_options(job);

@@ -283,7 +283,7 @@ class WithNexad(DaemonTest):
             self.assertEqual(checks[name]["state"], "ok", checks[name])
         for right, wrong, found in (
                 ("n1 main*", "n1 gpu",
-                 "n1 is not in the replica partition and receives no replicas"),
+                 "n1 is not in the replica partition and receives no sandboxed replicas"),
                 ("2000", "1",
                  "node n2 has no memory configured in Slurm, but replicas request memory"),
                 ("lab-n2", "lab-n1", "node n2 lacks the feature nexa_owner_lab-n2 in Slurm")):

@@ -79,7 +79,7 @@ class Screening(daemon_lab.DaemonTest):
         liar = self.node("n1")
         self.assertEqual((liar["state"], liar["stake"]), ("quarantined", "0.000000"))
         evidence = "wrong answer to control job 1"
-        self.assertIn(f"n1: faulty: {evidence}; quarantined until", self.succeeds("node", "list"))
+        self.assertIn(f"n1 is faulty: {evidence}; quarantined until", self.succeeds("node", "list"))
         self.assertIn(f"|faulty|{evidence}", self.succeeds("node", "list", "--parsable"))
         self.assertIn(f"node n1 is faulty: {evidence}", self.daemon_log())
         self.assertIn(evidence, self.doctor()["found"])

@@ -66,7 +66,9 @@ class InstallGuideTest(unittest.TestCase):
         subprocess.run(f"""ip link set lo up; ip address add 127.0.0.2/8 dev lo
                            cp -a /etc {self.folder}/etc; mount --bind {self.folder}/etc /etc
                            rm -rf /etc/nexapod; mkdir -p /etc/systemd/system
-                           for path in /run /var/spool /var/lib; do mount -t tmpfs -o mode=755 none $path; done
+                           for path in /run /var/spool /var/lib; do
+                             mount -t tmpfs -o mode=755 none $path
+                           done
                            """, shell=True, check=True)
         self.addCleanup(subprocess.run, ["umount", "/etc"], check=True)
 
@@ -78,12 +80,12 @@ class InstallGuideTest(unittest.TestCase):
             shutil.copy(program, self.programs)
         shutil.copy(PLUGINS / "spank_nexapod.so", plugins)
         start = " ".join([*WITHOUT_RUNTIME, *RIGHTS_OF_NEXAD])
-        for name, script in (("clush", "true"), ("systemctl", f"""
+        for name, script in (("clush", "cat > /dev/null"), ("systemctl", f"""
                 grep -q User=root /etc/systemd/system/nexad.service.d/slurm.conf || exit 1
                 mkdir -m 700 /var/lib/nexad; mkdir /run/nexad
-                NEXA_SLURM_DAEMON=nexad STATE_DIRECTORY=/var/lib/nexad RUNTIME_DIRECTORY=/run/nexad \\
-                  CONFIGURATION_DIRECTORY=/etc/nexapod {start} nexad > {self.folder}/nexad.log 2>&1 &
-                until nexa node list > /dev/null 2>&1; do kill -0 $! || exit 1; sleep 0.1; done""")):
+                NEXA_SLURM_DAEMON=nexad {start} nexad > {self.folder}/nexad.log 2>&1 &
+                until nexa node list > /dev/null 2>&1; do kill -0 $! || exit 1; sleep 0.1; done
+                """)):
             (self.programs / name).write_text(f"#!/bin/sh\n{script}\n")
             (self.programs / name).chmod(0o755)
 
@@ -93,7 +95,7 @@ class InstallGuideTest(unittest.TestCase):
         done = subprocess.run(["bash", "-c", command], cwd=self.home, env=environment, user=user,
                               group=user, extra_groups=[], capture_output=True, text=True,
                               timeout=120, check=False)
-        self.assertEqual(done.returncode, 0, command + "\n" + done.stdout + done.stderr + self.log())
+        self.assertEqual(done.returncode, 0, f"{command}\n{done.stdout}{done.stderr}{self.log()}")
         return done.stdout
 
     def log(self):

@@ -50,6 +50,10 @@ class NativeTest(ScriptTest):
         self.assertEqual({path.name for path in self.home.iterdir() if path.suffix != ".out"},
                          {"link", "log", "new dir", "words"})
 
+    def test_export_none_exports_nothing(self):
+        output = self.verified("echo ${NEXA_SOCKET-unset}", "--export=NONE")
+        self.assertEqual(output.splitlines()[0], "unset")
+
     def test_output_that_differs_is_reported_and_the_files_count(self):
         output = self.verified("date +%N; echo 42 > result")
         self.assertEqual((self.home / "result").read_text(), "42\n")
@@ -136,7 +140,8 @@ class NativeTest(ScriptTest):
                              self.lab.programs / "nexa", "submit", "--parsable", file, user=NOBODY)
         self.assertEqual(done.returncode, 0, done.stderr)
         job = int(done.stdout)
-        self.assertEqual(self.wait_for([job]), {job: "accepted"})
+        self.assertEqual(self.wait_for([job]), {job: "accepted"},
+                         self.lab.nexa("job", "verdict", job).stdout)
         self.assertEqual([len(nodes) for nodes in self.nodes_of_last_job()], [2, 2])
 
 

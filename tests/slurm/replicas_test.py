@@ -6,6 +6,7 @@ paid, and what users cannot do to replicas, which are jobs of theirs.
 import base64
 import hashlib
 import json
+import re
 import os
 import shutil
 import subprocess
@@ -41,8 +42,17 @@ class ReplicasTest(NexapodTest):
     def settle(self, document):
         """Waits for nodes that are left alone for what they did."""
         self.lab.change_cluster(document)
-        wait_until(lambda: {node["state"] for node in self.document("node", "list")["nodes"]}
-                   == {"up"})
+        wait_until(self.all_nodes_are_back, 120)
+
+    def all_nodes_are_back(self):
+        """Asks for the retest of each node that was drained as faulty."""
+        nodes = self.document("node", "list")["nodes"]
+        stages = {node["name"]: node.get("fence", {}).get("stage") for node in nodes}
+        for name, stage in stages.items():
+            if stage == "drained":
+                self.succeeds("node", "screen", name)
+        return ({node["state"] for node in nodes} == {"up"}
+                and set(stages.values()) <= {None, "passed"})
 
     def let_nodes_behave(self, **misbehaving):
         """As they are told, or well."""
@@ -183,9 +193,9 @@ class Outcomes(ReplicasTest):
 
     def nodes_being_screened(self):
         """A control job of another node can last long: it may have begun while that was slow."""
-        names = self.slurm("squeue", "--noheader", "--format=%j").split()
-        return {self.document("job", "show", name.removeprefix("nexa-").split(".")[0])
-                .get("control_of") for name in names}
+        marks = self.slurm("squeue", "--noheader", "--Format=admin_comment:100")
+        return {self.document("job", "show", number).get("control_of")
+                for number in re.findall(r"replica=(\d+)\.", marks)}
 
     def test_who_lies_is_overruled_by_the_arbiter_and_convicted_by_a_control_job(self):
         document = self.lab.read_cluster()

@@ -195,15 +195,10 @@ class SbatchTest(UserTest):
         job = self.sbatch("true", options=("--nexa-redundancy=3", "--nexa-input=absent"))
         self.assertEqual(self.ending(job)[0], "FAILED")
         self.assertIn("absent", self.said())
-        job = self.sbatch("true", options=("--nexa-redundancy=3", "--nodes=2"))
-        self.assertEqual(self.ending(job)[0], "FAILED")
-        self.assertIn("a replica runs on only one", self.said())
-        job = self.sbatch("true", options=("--nexa-redundancy=3", "--constraint=nexa_tier_cpu"))
-        self.assertEqual(self.ending(job)[0], "FAILED")
-        self.assertIn("replicas do not support the constraint 'nexa_tier_cpu'", self.said())
-        job = self.sbatch("true", options=("--nexa-redundancy=3", "--container=/tmp"))
-        self.assertEqual(self.ending(job)[0], "FAILED")
-        self.assertIn("'--container'", self.said())
+        self.assertIn("replica runs on only one", self.refusal("--nexa-redundancy=3", "--nodes=2"))
+        self.assertIn("can run on only 2",
+                      self.refusal("--nexa-redundancy=3", "--constraint=nexa_tier_cpu"))
+        self.assertIn("'--container'", self.refusal("--nexa-redundancy=3", "--container=/tmp"))
 
 
 if __name__ == "__main__":

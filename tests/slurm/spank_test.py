@@ -115,8 +115,11 @@ class SpankTest(unittest.TestCase):
         record = self.record("0.0.1")
         self.assertEqual(record["arguments"],
                          ["--node-replica", str(self.config), "0.0.1", "n2"])
-        self.assertEqual(record["environment"],
+        # The job's own variables arrive under a prefix, where they cannot affect root's program.
+        self.assertEqual({name: value for name, value in record["environment"].items()
+                          if not name.startswith("NEXA_")},
                          {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "LANG": "C.UTF-8"})
+        self.assertEqual(record["environment"]["NEXA_JOB_UID"], str(NOBODY))
         self.assertEqual(record["ids"], [0] * 6)
         self.assertEqual((record["folder"], record["umask"], record["input"], record["blocked"]),
                          ("/", 0o77, "/dev/null", 0))

@@ -277,6 +277,8 @@ void pass_on_wishes(spank_t spank) {
     throw std::runtime_error("cannot read random bytes");
   }
   wishes.insert_or_assign(nexa::slurm::submission_variable, nexa::core::to_hex(random));
+  // The job must find the same nexad, also with --export=NONE.
+  if (const char* const socket = std::getenv("NEXA_SOCKET")) wishes["NEXA_SOCKET"] = socket;
   for (const auto& [variable, value] : wishes) {
     // srun gives the first to no task, but its own SLURM_… to all, whatever --export says.
     const bool is_set =
@@ -457,12 +459,17 @@ int slurm_spank_task_init_privileged(spank_t spank, int count, char** words) {
       const auto variable = [](const char* name, const std::string& value) {
         return name + ('=' + value);
       };
+      std::vector<std::string> added{
+          variable(native::uid_variable, std::to_string(user.uid)),
+          variable(native::gid_variable, std::to_string(user.gid)),
+          variable(native::scratch_variable, scratch_of_job(spank, count, words))};
+      // A job file exports no environment, and its srun must find Slurm.
+      if (const char* const conf = std::getenv("SLURM_CONF")) {
+        added.push_back(std::string(native::step_prefix) + variable("SLURM_CONF", conf));
+      }
       nexa::slurm::become_program(
           {settings->program, "--node-replica", settings->config, replica->key, replica->node},
-          replica->output, environment,
-          {variable(native::uid_variable, std::to_string(user.uid)),
-           variable(native::gid_variable, std::to_string(user.gid)),
-           variable(native::scratch_variable, scratch_of_job(spank, count, words))});
+          replica->output, environment, added);
     }
     const Error& why = replica->may_run ? settings.error() : replica->refusal;
     slurm_error("nexapod: cannot run the replica: %s", line_of(why).c_str());
