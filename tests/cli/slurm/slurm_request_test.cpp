@@ -148,7 +148,7 @@ TEST(SlurmRequest, SandboxedReplicasRunOnOneNode) {
     job.variables[variable] = "2";
     const auto text = job_file_of(job);
     ASSERT_FALSE(text);
-    EXPECT_EQ(text.error().code, core::ErrorCode::unsatisfiable);
+    EXPECT_EQ(text.error().code, core::ErrorCode::unsupported);
   }
 }
 
