@@ -3,6 +3,8 @@
 
 usage: native.py BUILD [--quick]     as root, on a machine with Slurm's packages
 """
+# The cluster and `measure` have no type annotations.
+# mypy: allow-untyped-calls
 
 import hashlib
 import json

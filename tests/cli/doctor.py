@@ -267,7 +267,7 @@ class WithNexad(DaemonTest):
         entries, keys = zip(*(self.join(node) for node in ("n1", "n2")))
         gateway = self.write("gateway", "#!/bin/sh\nexec cat\n")
         gateway.chmod(0o700)
-        slurm = {"listen": self.address, "keys": keys, "gateway": str(gateway),
+        slurm = {"listen": self.address, "keys": keys, "gateway": str(gateway), "partition": "main",
                  "munge_socket": str(self.munge)}
         self.write("cluster.yaml", json.dumps({"name": "test.example/lab", "nodes": entries,
                                                "slurm": slurm}))

@@ -6,8 +6,8 @@ paid, and what users cannot do to replicas, which are jobs of theirs.
 import base64
 import hashlib
 import json
-import re
 import os
+import re
 import shutil
 import subprocess
 import tarfile
