@@ -41,14 +41,13 @@ void follow_screening(Answered& row, const Answered& node) {
     return number_in(controls, count) > number_in(member(row, "controls"), count);
   };
   const std::string state = text_in(node, "state");
+  const bool is_retested = text_in(member(node, "fence"), "stage") == "testing" && state != "down";
   if (has_grown("failed") || has_grown("inconclusive")) {
     row["result"] = has_grown("failed") ? "failed" : "inconclusive";
     row["detail"] = text_in(controls, "problem");
   } else if (has_grown("passed")) {
     row["result"] = "passed";
-  } else if (text_in(member(node, "fence"), "stage") == "testing" && state != "down") {
-    return;
-  } else if (state != "up" && (state != "draining" || flag_in(node, "drained"))) {
+  } else if (!is_retested && state != "up" && (state != "draining" || flag_in(node, "drained"))) {
     row["result"] = "inconclusive";
     row["detail"] = "the node is now " + state;
   } else {

@@ -89,11 +89,11 @@ core::Result<std::string> node_entries(std::string_view sinfo, const std::string
   for (const std::string_view line : core::split(sinfo, '\n')) {
     const auto fields = core::split(line, '|');
     if (fields.size() != 5 || !seen.insert(fields[0]).second) continue;
-    auto properties = node_properties(fields, owner);
+    const auto properties = node_properties(fields, owner);
     if (!properties) return properties.error();
     auto group = std::find_if(groups.begin(), groups.end(),
                               [&](const auto& one) { return one.first == *properties; });
-    if (group == groups.end()) group = groups.insert(group, {std::move(*properties), {}});
+    if (group == groups.end()) group = groups.insert(group, {*properties, {}});
     group->second.push_back(fields[0]);
   }
   if (groups.empty()) {

@@ -93,11 +93,11 @@ class SlurmJobCommand {
                "nexapod: job {0} {1}, and this Slurm job waits for its result; 'nexa explain {0}' "
                "shows its progress\n",
                number, waiting_note);
-    const auto deferred = ask_slurm({"sh", "-c",
-                                     "trap '' TERM; scontrol requeue \"$0\" && "
-                                     "scontrol update jobid=\"$0\" starttime=now+24hours && "
-                                     "{ scontrol update jobid=\"$0\" timelimit=\"$1\" || :; }",
-                                     job_.name(), minutes_to_deliver()});
+    constexpr const char* script =
+        "trap '' TERM; scontrol requeue \"$0\" && "
+        "scontrol update jobid=\"$0\" starttime=now+24hours && "
+        "{ scontrol update jobid=\"$0\" timelimit=\"$1\" || :; }";
+    const auto deferred = ask_slurm({"sh", "-c", script, job_.name(), minutes_to_deliver()});
     if (!deferred) return deferred.error();
     return exit_done;
   }

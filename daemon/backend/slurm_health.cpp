@@ -81,7 +81,11 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
   for (const NodeRecord& node : cluster.nodes()) {
     const SlurmNode* const known = gateway_.nodes().find(node.node.name);
     if (known == nullptr || node.removed) continue;
-    look_for_fault(node);
+    // The standing of a node is expensive, and most nodes have never failed.
+    if (node.quarantine || node.screening.failed != 0 ||
+        node.screening.fence.stage != FenceStage::none) {
+      look_for_fault(node);
+    }
     follow_stage(node, *known, retests.contains(node.id));
   }
 }

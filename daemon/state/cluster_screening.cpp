@@ -155,7 +155,11 @@ Result<void> Cluster::on(const NodeFenced& fact, core::Time now) {
   const NodeRecord* found = find_node(fact.node);
   if (found == nullptr) return unknown_node(fact.node);
   NodeRecord& node = nodes_[found->id.value];
-  node.screening.fence = {fact.stage, now, fact.evidence, fact.reason};
+  // A retest that is requested again still counts if it has already begun.
+  const NodeFence& before = node.screening.fence;
+  const core::Time since =
+      before.stage == fact.stage && before.evidence == fact.evidence ? before.since : now;
+  node.screening.fence = {fact.stage, since, fact.evidence, fact.reason};
   if (fact.stage != FenceStage::testing) return {};
   // A quarantined node gets no control job. The host keeps other replicas off it until it passes.
   if (node.quarantine) coordinator_->tell(validator::NodePardoned{node.id}, now);

@@ -64,7 +64,7 @@ TEST(Screening, ConvictsEveryFaultyNodeAndNoOtherForAboutItsShare) {
 
 TEST(Screening, DetectsSoonerWithAShorterPeriod) {
   const ValidationFigures often = figures_with({{20'000, core::seconds(3600)}});
-  const ValidationFigures seldom = figures_with({{20'000, core::seconds(8 * 3600)}});
+  const ValidationFigures seldom = figures_with({{20'000, core::seconds(std::int64_t{8} * 3600)}});
   EXPECT_GT(faulty_convicted(seldom), 0U);
   EXPECT_GE(faulty_convicted(often), faulty_convicted(seldom));
   EXPECT_LT(often.detection_s.mean, seldom.detection_s.mean);

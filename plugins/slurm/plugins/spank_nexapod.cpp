@@ -314,7 +314,7 @@ std::string job_variable(spank_t spank, const char* name) {
   if (!has_variable(spank, name)) return {};
   std::string value(longest, '\0');
   spank_getenv(spank, name, value.data(), longest - 1);
-  return value.c_str();
+  return value.substr(0, value.find('\0'));
 }
 
 native::JobUser user_of_job(spank_t spank) {
