@@ -1,6 +1,7 @@
 #include "core/suggest.hpp"
 
 #include <algorithm>
+#include <cstdint>
 #include <vector>
 
 namespace nexa::core {
