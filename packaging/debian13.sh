@@ -33,6 +33,12 @@ enter() {
     mount --rbind "$directory" "$system$directory"
   done
   cp /etc/resolv.conf /etc/hosts "$system/etc"
+  # With the client library of MariaDB 11.8.9, slurmdbd does not start: every query fails with
+  # error 5027. This machine's library has the same ABI.
+  for library in /usr/lib/*/libmariadb.so.3; do
+    [[ ! -e $library ]] || cp --no-clobber "$library" "$system/usr/local/lib" || true
+  done
+  ldconfig -r "$system"
   cd "$system"
   pivot_root . .host
   umount --lazy /.host

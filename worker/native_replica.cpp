@@ -289,9 +289,17 @@ class NativeReplica {
     }
     std::sort(paths.begin(), paths.end());
     paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
+    // `copy_tree` creates its target, which the user can do only below `to`.
+    const std::string copy = to + '/' + std::string(native::stages_name);
     const auto copied = io::copy_tree(
-        work, to + "/.", paths, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
-    return copied ? Result<void>() : copied.error();
+        work, copy, paths, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
+    if (!copied) return copied.error();
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(copy, error)) {
+      if (!error) std::filesystem::rename(entry, to / entry.path().filename(), error);
+    }
+    if (!error) std::filesystem::remove(copy, error);
+    return error ? io::system_error("move", copy, error.value()) : Result<void>();
   }
 
   const protocol::ReplicaTask& task_;

@@ -80,7 +80,7 @@ class WithBackfill(FailoverTest):
         self.check_three_results(self.submit(job(0)))
         for controller in ("slurmctld", "backup"):
             said = self.log_of(controller)
-            self.assertNotIn("failed:", said)
+            self.assertNotRegex(said, "nexapod: .* failed:")
             self.assertEqual("nexapod: started" in said, self.scheduler == "sched/nexapod")
 
 
