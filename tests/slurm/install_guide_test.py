@@ -63,7 +63,7 @@ class InstallGuideTest(unittest.TestCase):
         shutil.chown(self.home, NOBODY)
 
     def isolate(self):
-        subprocess.run(f"""ip link set lo up; ip address add 192.0.2.1/32 dev lo
+        subprocess.run(f"""set -e; ip link set lo up; ip address add 192.0.2.1/32 dev lo
                            cp -a /etc {self.folder}/etc; mount --bind {self.folder}/etc /etc
                            rm -rf /etc/nexapod; mkdir -p /etc/systemd/system
                            for path in /run /var/spool /var/lib; do
