@@ -106,7 +106,7 @@ class Screening(daemon_lab.DaemonTest):
         self.assertEqual(self.node("n1")["state"], "expelled")
         self.stop_daemon()
         self.start_with(cluster(liars=0, nodes=3))
-        self.assertIn("n1: penalized: ", self.succeeds("node", "list"))
+        self.assertIn("n1 is penalized: ", self.succeeds("node", "list"))
         self.assertIn("10.000000 credits refunded",
                       self.succeeds("node", "pardon", "n1", "--reason", "it was honest"))
         job = self.submit(JOB)
