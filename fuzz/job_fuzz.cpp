@@ -40,7 +40,10 @@ void check_job(const core::JobDescription& job) {
     require(!io::job::path_problem(input.name));
     require(input.sha256 || io::job::scheme_of(input.source).empty());
   }
-  for (const core::JobOutput& output : job.outputs) require(!io::job::path_problem(output.path));
+  for (const core::JobOutput& output : job.outputs) {
+    const bool is_whole_snapshot = output.path == "." && !job.native.snapshot.empty();
+    require(is_whole_snapshot || !io::job::path_problem(output.path));
+  }
   if (job.array) {
     const std::uint64_t tasks = io::job::task_count(*job.array);
     require(tasks >= 1 && tasks <= io::job::Limits::array_tasks);
