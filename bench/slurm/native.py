@@ -35,7 +35,8 @@ class Bench:
         self.folder = folder
         self.lab = NexapodCluster(folder / "cluster", build)
         self.lab.bring_up(validation=dict.fromkeys(["policy", "trusted_tier"]), spank_only=True,
-                          settings=["MaxJobCount=100000"])
+                          settings=["MaxJobCount=100000",
+                                    "SchedulerParameters=defer,sched_interval=2,bf_interval=2"])
         (folder / "client.yaml").write_text(json.dumps(
             {"nexad": self.lab.read_cluster()["slurm"]["listen"],
              "munge_socket": str(self.lab.munge_socket)}))
@@ -135,7 +136,7 @@ def main() -> None:
                 rows = bench.large_output(2, 16) + bench.many_files(100) + bench.polling(500, 3)
             else:
                 rows = (bench.many_files(10_000) + bench.large_output(60, 1024)
-                        + bench.polling(50_000, 90))
+                        + bench.polling(50_000, 60))
         finally:
             bench.lab.down()
     table = measure.table(["", "without", "with", "result", "target"], rows)

@@ -533,9 +533,12 @@ int slurm_spank_task_exit(spank_t spank, int /*count*/, char** /*words*/) {
   return 0;
 }
 
+// Slurm runs epilogs without LD_PRELOAD, where a plugin that needs ASan's runtime cannot load.
+#ifndef __SANITIZE_ADDRESS__
 /// It must never fail: Slurm would drain the node.
 int slurm_spank_job_epilog(spank_t spank, int count, char** words) {
   guard.run("slurm_spank_job_epilog",
             [&] { native::remove_scratch(scratch_of_job(spank, count, words)); });
   return 0;
 }
+#endif
