@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Ordinary scripts as native replicas, with SPANK alone, cgroups and a non-root SlurmUser."""
 
+import json
+import os
 import shutil
 import subprocess
 import tempfile
@@ -133,9 +135,12 @@ class NativeTest(ScriptTest):
             self.assertIn(word, done.stderr)
 
     def test_a_job_file_asks_for_several_nodes(self):
+        # srun loads the SPANK plugin, which may need the runtime of a sanitizer.
+        runtime = {name: os.environ[name] for name in ("LD_PRELOAD", "ASAN_OPTIONS")
+                   if name in os.environ}
         file = self.write("wide.yaml", "name: wide\nisolation: native\nscript: srun echo 1 > o\n"
                           "outputs: [o]\nresources: {nodes: 2, tasks: 2, memory: 100 MiB}\n"
-                          "time_limit: 2m\n")
+                          f"time_limit: 2m\nenvironment: {json.dumps(runtime)}\n")
         done = self.lab.call("env", f"--chdir={self.home}", f"NEXA_SOCKET={self.client}",
                              self.lab.programs / "nexa", "submit", "--parsable", file, user=NOBODY)
         self.assertEqual(done.returncode, 0, done.stderr)
