@@ -63,6 +63,8 @@ class InstallGuideTest(unittest.TestCase):
         shutil.chown(self.home, NOBODY)
 
     def isolate(self):
+        # Outside its own namespaces this would hide /etc, /run and /var/lib from the whole machine.
+        self.assertIn("NEXA_OWN_NAMESPACES", os.environ, "run this file as a program")
         subprocess.run(f"""set -e; ip link set lo up; ip address add 192.0.2.1/32 dev lo
                            cp -a /etc {self.folder}/etc; mount --bind {self.folder}/etc /etc
                            rm -rf /etc/nexapod; mkdir -p /etc/systemd/system
