@@ -11,7 +11,7 @@ from pathlib import Path
 
 import slurm_lab
 from script_lab import DEFAULT_RULES, ScriptTest
-from slurm_lab import NOBODY
+from slurm_lab import NOBODY, wait_until
 
 LMOD = Path("/usr/share/lmod/lmod/init/bash")
 APPTAINER = shutil.which("apptainer", path="/opt/apptainer/bin:/usr/bin")
@@ -36,6 +36,8 @@ class NativeTest(ScriptTest):
         cls.bring_up(validation=DEFAULT_RULES, confined=True, spank_only=True)
 
     def nodes_of_last_job(self):
+        # While a job is completing, squeue lists only the nodes that have not finished.
+        wait_until(lambda: not self.slurm("squeue", "--noheader"))
         jobs = self.slurm_jobs(self.last_job()).values()
         return [set(self.slurm("scontrol", "show", "hostnames", job["node"]).split())
                 for job in jobs]
@@ -93,6 +95,13 @@ class NativeTest(ScriptTest):
         first, second = self.nodes_of_last_job()
         self.assertEqual((len(first), len(second), first & second), (2, 2, set()))
         self.assertNotIn("n1", first | second)
+
+    def test_srun_delivers_files_and_output(self):
+        done = self.lab.call("env", f"--chdir={self.home}", f"NEXA_SOCKET={self.client}", "N=7",
+                             "srun", "--nexa-redundancy=2", "sh", "-c", "echo $N | tee -a words",
+                             user=NOBODY)
+        self.assertEqual((done.returncode, done.stdout), (0, "7\n"), done.stderr)
+        self.assertEqual((self.home / "words").read_text(), "b\na\n7\n")
 
     def test_the_node_list_holds_for_the_first_replica(self):
         self.verified("echo 1", "--nodelist=n3")
