@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -65,6 +66,11 @@ class Summary {
       if (auto done = add(prefix + name, stage.work(replica) + '/' + name, entry); !done) {
         return done;
       }
+    }
+    // Copies are deleted fastest while they are young, and by all replicas at once.
+    for (const auto& [name, entry] : *after) {
+      const bool is_needed = entry.kind != FileKind::file || changes.contains(name);
+      if (!is_needed) ::unlink((stage.work(replica) + '/' + name).c_str());
     }
     return write_list(stage.changes(replica), changes);
   }

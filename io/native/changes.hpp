@@ -26,6 +26,7 @@ struct ComparedChanges {
 
 /// Records the changes of a replica in its stages, and writes their summary into the existing
 /// directory `summary`. Files of any stage but the first are named `@` and their absolute path.
+/// Deletes the replica's copies of files that it has not changed.
 /// Errors: `not_found`, with the path as `message`, for a missing output; `io`, `conflict`.
 core::Result<void> summarize_changes(const std::vector<Stage>& stages, std::uint32_t replica,
                                      const ComparedChanges& rules, const std::string& summary);
