@@ -20,6 +20,7 @@
 #include "io/crypto/munge.hpp"
 #include "io/os/atomic_file.hpp"
 #include "io/os/run_program.hpp"
+#include "io/os/slurm_command.hpp"
 #include "io/text/slurm_config.hpp"
 #include "io/text/words.hpp"
 
@@ -54,10 +55,7 @@ struct InitArguments {
 using InitFiles = std::vector<std::pair<std::string, std::string>>;
 
 Result<std::string> read_from_slurm(std::vector<std::string> words) {
-  auto output = io::run_program({.words = std::move(words),
-                                 .folder = {},
-                                 .longest = core::seconds(60),
-                                 .most_output = std::size_t{256} << 20U});
+  auto output = io::run_slurm_command(std::move(words));
   if (output) return output;
   return core::make_error(output.error().code, output.error().message,
                           "run this on a machine of the Slurm cluster, while slurmctld is up");

@@ -12,7 +12,7 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
 #include "core/policy_component.hpp"
-#include "io/os/run_program.hpp"
+#include "io/os/slurm_command.hpp"
 #include "io/text/values.hpp"
 #include "io/text/words.hpp"
 
@@ -24,14 +24,6 @@ struct FaultReportArguments {
   DaemonChoice daemon;
   std::string node;
 };
-
-core::Result<std::string> ask_slurm_for_jobs(std::vector<std::string> words) {
-  words.insert(words.begin(), {"env", "SLURM_TIME_FORMAT=%s"});
-  return io::run_program({.words = std::move(words),
-                          .folder = {},
-                          .longest = core::seconds(300),
-                          .most_output = std::size_t{1} << 30U});
-}
 
 /// Lines of `job|user|start|end|state|name`. The name comes last, since it may contain anything.
 Answered jobs_since(const std::string& lines, std::int64_t since_s) {
@@ -56,7 +48,7 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
   const std::string node = text_in(report, "node");
   report["source"] = "sacct";
   // To sacct, a start time of zero means today.
-  auto lines = ask_slurm_for_jobs(
+  auto lines = io::run_slurm_command(
       {"sacct", "--allusers", "--allocations", "--duplicates", "--noheader", "--parsable2",
        "--nodelist=" + node,
        fmt::format("--starttime=uts{}", std::max<std::int64_t>(since_s, 1'000'000)),
@@ -64,8 +56,8 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
   if (!lines) {
     report["source"] = "squeue";
     report["warning"] = "only recent jobs are listed: " + lines.error().message;
-    lines = ask_slurm_for_jobs({"squeue", "--all", "--states=all", "--noheader",
-                                "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
+    lines = io::run_slurm_command({"squeue", "--all", "--states=all", "--noheader",
+                                   "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
   }
   if (!lines) return lines.error();
   report["jobs"] = jobs_since(*lines, since_s);

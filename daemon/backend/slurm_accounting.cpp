@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "core/policy_component.hpp"
-#include "io/os/run_program.hpp"
+#include "io/os/slurm_command.hpp"
 #include "io/text/slurm_config.hpp"
 #include "io/text/values.hpp"
 
@@ -66,15 +66,7 @@ std::vector<SlurmUsage> parse_slurm_usage(std::string_view lines) {
 }
 
 Result<std::string> SlurmAccounting::run(std::vector<std::string> words) const {
-  const std::string program = words.front();
-  words.insert(words.begin(), {"env", "SLURM_TIME_FORMAT=%s"});
-  auto output = io::run_program({.words = std::move(words),
-                                 .folder = {},
-                                 .longest = core::seconds(300),
-                                 .cancel_fd = cancel_fd_,
-                                 .most_output = std::size_t{1} << 30U});
-  if (output) return output;
-  return core::make_error(output.error().code, program + ": " + output.error().message);
+  return io::run_slurm_command(std::move(words), cancel_fd_);
 }
 
 Result<std::vector<SlurmUsage>> SlurmAccounting::ended_jobs(std::int64_t from_s,

@@ -1,0 +1,21 @@
+#include "io/os/slurm_command.hpp"
+
+#include <utility>
+
+#include "io/os/run_program.hpp"
+
+namespace nexa::io {
+
+core::Result<std::string> run_slurm_command(std::vector<std::string> words, int cancel_fd) {
+  const std::string program = words.front();
+  words.insert(words.begin(), {"env", "SLURM_TIME_FORMAT=%s"});
+  auto output = run_program({.words = std::move(words),
+                             .folder = {},
+                             .longest = core::seconds(300),
+                             .cancel_fd = cancel_fd,
+                             .most_output = std::size_t{1} << 30U});
+  if (output) return output;
+  return core::make_error(output.error().code, program + ": " + output.error().message);
+}
+
+}  // namespace nexa::io
