@@ -21,7 +21,6 @@ constexpr core::Duration longest_sinfo = core::seconds(5);
 
 struct NodeInSlurm {
   std::vector<std::string> features;
-  std::uint64_t memory_mib = 0;
   bool takes_replicas = false;  ///< it is in their partition
 };
 
@@ -35,7 +34,7 @@ std::map<std::string, NodeInSlurm> parse_sinfo(const std::string& text, const st
     std::string features;
     words >> name;
     NodeInSlurm& node = nodes[name];
-    words >> partition >> node.memory_mib >> features;
+    words >> partition >> features;
     node.features = items_of(features, ',');
     if (partition.ends_with('*')) partition.pop_back();
     if (wanted.empty() || partition == wanted) node.takes_replicas = true;
@@ -59,12 +58,6 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
             fmt::format("node {} lacks the feature {} in Slurm", node.name, feature),
             mend("add it to Feature=")};
   }
-  if (known.memory_mib <= 1) {  // Slurm's default, which does for jobs that ask for none
-    return {Health::problem,
-            fmt::format("node {} has no memory configured in Slurm, but replicas request memory",
-                        node.name),
-            mend("set RealMemory=")};
-  }
   if (known.takes_replicas) return {};
   return {Health::warning,
           fmt::format("{} is not in the replica partition and receives no sandboxed replicas",
@@ -77,7 +70,7 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
 Finding look_at_features(const io::ClusterFile& cluster) {
   // Also those of partitions that are hidden from users.
   const auto answer =
-      io::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %m %f"},
+      io::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %f"},
                        .folder = "",
                        .longest = longest_sinfo});
   if (!answer) return {Health::skipped, "cannot get the node features from sinfo", ""};

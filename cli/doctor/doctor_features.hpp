@@ -7,7 +7,7 @@ namespace nexa::cli {
 
 /// Whether Slurm knows each node of the cluster's file by the features that say its tier, its
 /// owner, and its site and rack where those are named. By these Slurm keeps replicas apart. To get
-/// any, a node must also have memory, and be in their partition.
+/// any, a node must also be in their partition.
 Finding look_at_features(const io::ClusterFile& cluster);
 
 }  // namespace nexa::cli

@@ -135,9 +135,9 @@ void SlurmGateway::submit(const SlurmSubmission& submission) {
             {"name", "nexa-" + std::to_string(submission.key.job.value) + '.' +
                          std::to_string(submission.key.replica.value)},
             {"cores", submission.cores},
-            {"memory_mib", submission.memory_mib},
             {"time_limit_min", submission.time_limit_min}};
   if (!submission.name.empty()) what["name"] = submission.name;
+  if (submission.memory_mib != 0) what["memory_mib"] = submission.memory_mib;
   if (submission.gpus != 0) what["gpus"] = submission.gpus;
   if (!submission.partition.empty()) what["partition"] = submission.partition;
   for (const auto& [name, wish] : core::slurm_wishes) {
@@ -242,6 +242,7 @@ void SlurmGateway::take_nodes(const Json& report) {
       item.field("features", node.features);
       item.field("partitions", node.partitions);
       item.field("gpus", node.has_gpus);
+      item.field("memory", node.has_memory);
     });
   });
   if (!read)

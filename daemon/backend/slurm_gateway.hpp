@@ -25,7 +25,7 @@ struct SlurmSubmission {
   std::string user;         ///< whose job it is
   std::string name;         ///< empty: `nexa-JOB.REPLICA`
   std::uint32_t cores = 1;  ///< per task, as the memory and the GPUs are
-  std::uint64_t memory_mib = 1;
+  std::uint64_t memory_mib = 1;  ///< 0: no request
   std::uint32_t gpus = 0;
   std::uint32_t time_limit_min = 1;
   std::uint32_t least_time_min = 0;  ///< a partition's shorter limit will do down to this; 0: not

@@ -24,6 +24,7 @@ struct SlurmNode {
   std::vector<std::string> features;
   std::vector<std::string> partitions;
   bool has_gpus = false;
+  bool has_memory = true;  ///< false: without RealMemory, it takes no job that requests memory
 
   [[nodiscard]] bool is_drained() const { return state.starts_with("drain"); }
   [[nodiscard]] bool is_drained_by_nexad() const {

@@ -80,7 +80,8 @@ void remove_taken(NodeRanks& ranks, const Cluster& cluster, const JobRecord& job
 }
 
 /// Keeps the job to these nodes: by the features of their tiers, and by name within those. Where
-/// Slurm's nodes lack these features, or the job has a constraint of its own, by name alone.
+/// Slurm's nodes lack these features, or the job has a constraint of its own, by name alone. If
+/// one of them has no RealMemory, the job requests no memory.
 void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, const SlurmNodes& slurm,
                  SlurmSubmission& submission) {
   std::set<std::string_view> takes;
@@ -93,6 +94,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
       const std::string feature = "nexa_tier_" + node.tier;
       by_features = by_features && (known == nullptr || meets_constraint(known->features, feature));
       takes.insert(node.name);
+      if (known != nullptr && !known->has_memory) submission.memory_mib = 0;
       tiers.insert(feature);
     }
   }

@@ -274,8 +274,8 @@ class WithNexad(DaemonTest):
         self.start_daemon()
         features = [",".join(f"nexa_{kind}_{entry[kind]}" for kind in ("tier", "owner", "site"))
                     for entry in entries]
-        sinfo = self.write("bin/sinfo", f"#!/bin/sh\necho 'n1 main* 1000 {features[0]}'\n"
-                                        f"echo 'n2 main* 2000 {features[1]}'\n")
+        sinfo = self.write("bin/sinfo", f"#!/bin/sh\necho 'n1 main* {features[0]}'\n"
+                                        f"echo 'n2 main* {features[1]}'\n")
         sinfo.chmod(0o755)
         checks = self.examine("n1")
         for name in ("munge", "node settings", "node key", "spool", "nexad of the cluster", "nexad",
@@ -284,8 +284,6 @@ class WithNexad(DaemonTest):
         for right, wrong, found in (
                 ("n1 main*", "n1 gpu",
                  "n1 is not in the replica partition and receives no sandboxed replicas"),
-                ("2000", "1",
-                 "node n2 has no memory configured in Slurm, but replicas request memory"),
                 ("lab-n2", "lab-n1", "node n2 lacks the feature nexa_owner_lab-n2 in Slurm")):
             sinfo.write_text(sinfo.read_text().replace(right, wrong))
             self.assertEqual(self.examine("n1")["node features"]["found"], found)

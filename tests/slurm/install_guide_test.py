@@ -31,7 +31,7 @@ TUNED = ("SchedulerParameters", "SchedulerType", "SelectType", "SelectTypeParame
 class StockCluster(Cluster):
     def write_settings(self, options, port):
         super().write_settings(options, port)
-        lines = [re.sub(r",cred_expire=\d+| Feature=\S+", "", line)
+        lines = [re.sub(r",cred_expire=\d+| (Feature|RealMemory)=\S+", "", line)
                  for line in self.settings.read_text().splitlines()
                  if line.partition("=")[0] not in TUNED]
         self.settings.write_text("\n".join([*lines, ""]))
@@ -137,6 +137,9 @@ class InstallGuideTest(unittest.TestCase):
         self.assertRegex(output, "(?s)UNVERIFIED.*draw")
         self.assertFalse((self.home / "draw").exists())
         self.assertNotRegex(self.shell("sinfo; nexa node list"), "drain|quarantined|faulty")
+
+        self.shell("nexa node screen n1")
+        wait_until(lambda: "COMPLETED" in self.shell("squeue -h -t all -o %T -n nexa-control"), 120)
 
 
 if __name__ == "__main__":

@@ -36,7 +36,8 @@ NodeReport report_of(const node_info_t& node) {
           .reason = text_or_empty(node.reason),
           .features = text_or_empty(node.features),
           .partitions = text_or_empty(node.partitions),
-          .has_gpus = text_or_empty(node.gres).find("gpu") != std::string::npos};
+          .has_gpus = text_or_empty(node.gres).find("gpu") != std::string::npos,
+          .has_memory = node.real_memory > 1};
 }
 
 }  // namespace

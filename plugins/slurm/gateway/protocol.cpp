@@ -160,7 +160,7 @@ Command read_submit(const Json& object) {
   submit.name = members.text("name", true);
   submit.cores = static_cast<std::uint32_t>(members.number("cores", true, 1, 0xffef));
   // The highest bit would make it a figure per core.
-  submit.memory_mib = members.number("memory_mib", true, 1, std::uint64_t{1} << 48);
+  submit.memory_mib = members.number("memory_mib", false, 1, std::uint64_t{1} << 48);
   submit.gpus = static_cast<std::uint32_t>(members.number("gpus", false, 0, 0xffef));
   submit.time_limit_min =
       static_cast<std::uint32_t>(members.number("time_limit_min", true, 1, no_value - 1));
@@ -309,7 +309,8 @@ std::string nodes_line(std::span<const NodeReport> changed, std::span<const std:
                     {"reason", node.reason},
                     {"features", list_of_words(node.features)},
                     {"partitions", list_of_words(node.partitions)},
-                    {"gpus", node.has_gpus}});
+                    {"gpus", node.has_gpus},
+                    {"memory", node.has_memory}});
   }
   return report_line("nodes",
                      {{"changed", std::move(list)},

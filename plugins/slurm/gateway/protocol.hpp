@@ -23,7 +23,7 @@ struct SubmitCommand {
   std::string user;
   std::string name;
   std::uint32_t cores = 1;
-  std::uint64_t memory_mib = 1;
+  std::uint64_t memory_mib = 0;  ///< 0: no request
   std::uint32_t gpus = 0;
   std::uint32_t time_limit_min = 1;
   std::string partition;  ///< empty: the cluster's default, as with the next four
@@ -133,6 +133,7 @@ struct NodeReport {
   std::string features;    ///< with commas between them
   std::string partitions;  ///< likewise
   bool has_gpus = false;
+  bool has_memory = true;  ///< false: RealMemory is at its default of 1 MiB
   friend bool operator==(const NodeReport&, const NodeReport&) = default;
 };
 

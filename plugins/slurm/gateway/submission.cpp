@@ -69,6 +69,7 @@ void set_sizes(const SubmitCommand& command, job_desc_msg_t& job, std::list<std:
     job.tres_per_task = gpus;
     job.bitflags |= JOB_NTASKS_SET | JOB_CPUS_SET;
   }
+  if (command.memory_mib == 0) job.pn_min_memory = NO_VAL64;
 }
 
 /// Shortens the time limit to that of the partition, if that will do. Slurm lets root submit to any
