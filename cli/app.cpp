@@ -26,6 +26,7 @@
 #include "cli/sim/replay.hpp"
 #include "cli/sim/schema.hpp"
 #include "cli/sim/sim.hpp"
+#include "cli/sim/site_export.hpp"
 #include "cli/sim/tune.hpp"
 #include "cli/slurm/slurm_job.hpp"
 #include "cli/slurm/slurm_step.hpp"
@@ -206,6 +207,7 @@ int run_app(int argc, char** argv) {
   add_result_commands(root, context);
   add_node_commands(root, context);
   add_cluster_commands(root, context);
+  add_site_commands(root, context);
   add_attest_commands(root, context);
   add_key_commands(root, context);
   add_ledger_commands(root, context);

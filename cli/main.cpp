@@ -1,7 +1,9 @@
+#include <cstdio>
 #include <exception>
 #include <new>
 
 #include "cli/app.hpp"
+#include "cli/common/errors.hpp"
 #include "cli/common/internal_error.hpp"
 
 int main(int argc, char** argv) {
@@ -9,7 +11,11 @@ int main(int argc, char** argv) {
   try {
     return nexa::cli::run_app(argc, argv);
   } catch (const std::bad_alloc&) {
-    return nexa::cli::report_internal_error("out of memory");
+    std::fputs(
+        "nexa: error: the input does not fit in memory\n"
+        "     = help: use a part of it, as with --first N, or a machine with more memory\n",
+        stderr);
+    return nexa::cli::exit_code_of(nexa::core::ErrorCode::limit_exceeded);
   } catch (const std::exception& error) {
     return nexa::cli::report_internal_error(error.what());
   } catch (...) {

@@ -46,6 +46,8 @@ nexa_find(CLI11 CLI11::CLI11 libcli11-dev)
 nexa_find(Eigen3 Eigen3::Eigen libeigen3-dev)
 nexa_find(Boost Boost::headers libboost-dev)
 nexa_find(ZLIB ZLIB::ZLIB zlib1g-dev)
+nexa_pkg_config(lzma liblzma-dev liblzma)
+nexa_pkg_config(zstd libzstd-dev libzstd)
 nexa_pkg_config(hwloc libhwloc-dev hwloc)
 nexa_pkg_config(seccomp libseccomp-dev libseccomp)
 # For SHA-256, which it computes five times as fast as libsodium.

@@ -20,6 +20,7 @@ struct NodeSpec {
   std::uint8_t trust_bucket = 0;  ///< higher is better; the host says what a bucket stands for
   HostClassId host_class{};
   RackId rack{};
+  std::uint16_t group = 0;  ///< for the lists of a `Site`, from 1
 
   friend constexpr auto operator<=>(const NodeSpec&, const NodeSpec&) = default;
 };

@@ -49,6 +49,12 @@ struct Platform {
     }
     return total;
   }
+  [[nodiscard]] std::uint64_t gpu_count() const {
+    std::uint64_t total = 0;
+    for (const NodeGroup& group : groups)
+      total += std::uint64_t{group.count} * group.spec.capacity.gpus;
+    return total;
+  }
 };
 
 }  // namespace nexa::core

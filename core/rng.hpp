@@ -39,6 +39,8 @@ enum class RandomStream : std::uint32_t {
   node_availability = 33,
   provider_entry = 34,
   coordinator_faults = 35,
+  slurm_timers = 36,
+  bootstrap = 37,
   // Points that a tuner looks at.
   sampler = 48,
   test = 0xffff,

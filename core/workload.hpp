@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,6 +28,30 @@ struct Repair {
   std::uint64_t first_line = 0;  ///< where it happened first
 };
 
+/// A job is not eligible before another has ended or started, and `delay` has passed since.
+struct Dependency {
+  static constexpr std::uint32_t submission = UINT32_MAX;
+
+  std::uint32_t job = 0;
+  std::uint32_t after = submission;  ///< a job, or the job's own submission
+  bool on_start = false;
+  Duration delay{};
+};
+
+/// Of these jobs, at most `most` are eligible or running at a time.
+struct Throttle {
+  std::vector<std::uint32_t> jobs;
+  std::uint32_t most = 1;
+};
+
+/// A name for each job, such as that of its partition.
+struct JobLabels {
+  std::vector<std::string> names;
+  std::vector<std::uint32_t> of_job;  ///< indices into `names`; empty if the source has none
+
+  [[nodiscard]] const std::string& operator[](std::size_t job) const { return names[of_job[job]]; }
+};
+
 /// A list of jobs in order of submission (ties in order of the source).
 struct Workload {
   std::vector<WorkloadJob> jobs;
@@ -36,6 +61,25 @@ struct Workload {
   std::uint64_t lines_read = 0;
   /// Header lines `; Key: value` in order, with their keys, for provenance.
   std::vector<std::pair<std::string, std::string>> header;
+
+  // Jobs are referred to by their position. Lists by job are empty if the source has no such data.
+  std::vector<Dependency> dependencies;
+  std::vector<Throttle> throttles;
+  std::vector<std::string> ids;        ///< by job, where `WorkloadJob::number` is not all of it
+  std::vector<float> recorded_wait_s;  ///< by job; negative: unknown. Only for reports.
+  JobLabels partitions;
+  JobLabels queues;
+  JobLabels accounts;
+  JobLabels users;
+  std::int64_t origin_s = 0;  ///< the first submission on the clock of the source
+  std::uint64_t ignored_dependencies = 0;
+
+  /// Keeps the jobs at these positions, in this order. Dependencies on other jobs are dropped.
+  void keep_jobs(std::span<const std::uint32_t> positions);
+  /// Sorts by submission; ties keep their order.
+  void sort_jobs();
+  /// Leaves out `skip` jobs and keeps `first` of the others (0: all); the first is then at time 0.
+  void keep_part(std::uint64_t skip, std::uint64_t first);
 
   [[nodiscard]] Request request_of(const WorkloadJob& job) const {
     Request request = request_classes[job.request_class];

@@ -4,6 +4,7 @@
 
 #include "core/assert.hpp"
 #include "scheduler/scored_classes.hpp"
+#include "scheduler/suitability.hpp"
 
 namespace nexa::scheduler {
 
@@ -125,6 +126,8 @@ void Cluster::assess(RequestClass& request_class) const {
   const std::size_t count = classes_.size();
   const std::vector<NodeScore> scores = score_classes(preference_, request, views_);
 
+  request_class.per_node =
+      request.batch_class == 0 ? core::Resources{} : site_->classes[request.batch_class].per_node();
   request_class.sum_changes = 0;
   request_class.candidates.clear();
   request_class.verdicts.clear();
@@ -132,7 +135,10 @@ void Cluster::assess(RequestClass& request_class) const {
   request_class.capacity_slots = 0;
   for (std::uint32_t index = 0; index < count; ++index) {
     const core::NodeSpec& spec = classes_[index].spec();
-    const RejectCode verdict = scores[index].rejected;
+    RejectCode verdict = scores[index].rejected;
+    if (request.batch_class != 0 && verdict == RejectCode::none) {
+      verdict = suitability(site_->classes[request.batch_class], request, spec);
+    }
     request_class.verdicts.push_back(verdict);
     if (verdict != RejectCode::none || classes_[index].node_count() == 0) continue;
     const std::uint32_t slots = slots_on_node(request_class, spec.capacity, spec.capacity);

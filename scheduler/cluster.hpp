@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <utility>
@@ -10,6 +11,7 @@
 
 #include "core/node.hpp"
 #include "core/request.hpp"
+#include "core/site.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/node_class.hpp"
 #include "scheduler/node_preference.hpp"
@@ -41,7 +43,8 @@ void relocate(Pieces& pieces, const NodeMove& move);
 /// All nodes, by class, and what is free on them; and which classes may host which requests.
 class Cluster {
  public:
-  explicit Cluster(NodePreference preference) : preference_(std::move(preference)) {}
+  explicit Cluster(NodePreference preference, std::shared_ptr<const core::Site> site = nullptr)
+      : preference_(std::move(preference)), site_(std::move(site)) {}
 
   /// Announces a node; it can be used after `settle()`. A node that is known already is ignored.
   void add_node(core::NodeId id, const core::NodeSpec& spec) { arrivals_.push_back({id, spec}); }
@@ -138,13 +141,24 @@ class Cluster {
     if (request_class.whole_nodes() || node_class.is_taken_whole()) {
       return node_class.spec().capacity;
     }
-    return request_class.request.per_slot * piece.slots_per_node;
+    return request_class.request.per_slot * piece.slots_per_node + request_class.per_node;
   }
   /// Cores that an allocation keeps from others.
   [[nodiscard]] std::uint64_t cores_held(std::span<const Piece> pieces,
                                          const RequestClass& request_class) const;
   /// Appends the allocation in terms of node ids, canonical per number of slots.
   void append_shares(std::span<const Piece> pieces, std::vector<NodeShare>& out) const;
+
+  /// All node IDs are below this.
+  [[nodiscard]] std::uint32_t node_limit() const {
+    return locations_.empty() ? 0 : locations_.back().id.value + 1;
+  }
+  /// A piece of this one node, without slots; nothing if the node is not known.
+  [[nodiscard]] std::optional<Piece> piece_of(core::NodeId id) const {
+    const auto found = find_location(id);
+    if (found == locations_.end()) return std::nullopt;
+    return Piece{found->node_class, {found->node, found->node}, 0};
+  }
 
   [[nodiscard]] std::span<const NodeClass> classes() const { return classes_; }
   [[nodiscard]] std::uint64_t free_cores() const { return free_cores_; }
@@ -203,6 +217,7 @@ class Cluster {
                                          const NodeClass& node_class) const;
 
   NodePreference preference_;
+  std::shared_ptr<const core::Site> site_;
   std::vector<Arrival> arrivals_;
   bool nodes_changed_ = false;  ///< since filters and scores were asked
   std::vector<NodeClass> classes_;

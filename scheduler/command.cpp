@@ -54,6 +54,7 @@ std::string_view to_text(core::SelectedBy selected_by) {
 }
 
 std::string_view to_text(CancelReason why) {
+  if (why == CancelReason::preempted) return "preempted";
   return why == CancelReason::time_limit ? "time_limit" : "job_cancelled";
 }
 

@@ -29,9 +29,9 @@ struct StartReplica {
   core::SelectedBy selected_by = core::SelectedBy::order;
 };
 
-enum class CancelReason : std::uint8_t { time_limit, job_cancelled };
+enum class CancelReason : std::uint8_t { time_limit, job_cancelled, preempted };
 
-/// End a running replica. The host answers with ReplicaEnded{killed}.
+/// End a running replica. The host answers with ReplicaEnded{killed}, or {preempted}.
 struct CancelReplica {
   core::JobId job;
   core::ReplicaId replica;

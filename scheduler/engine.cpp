@@ -48,12 +48,19 @@ std::optional<std::uint32_t> Engine::request_class_for(const core::Job& job,
   const core::Request& request = job.request;
   NEXA_ASSERT(request.slots > 0 && request.per_slot.cores > 0, "a request must ask for something");
   NEXA_ASSERT(job.time_limit > core::Duration::zero(), "a time limit must be positive");
+  const core::Site* const site = state_->policies.site.get();
+  NEXA_ASSERT(request.batch_class == 0 || (site && request.batch_class < site->classes.size()),
+              "a batch class must be one of the site");
   state_->cluster.settle();
   const std::uint32_t index =
       avoid.empty() ? state_->cluster.intern(request) : state_->cluster.intern(request, avoid);
   RequestClass& request_class = state_->cluster.request_class(index);
   if (request_class.capacity_slots < request.slots) {
     rejections_.push_back({job.id, state_->cluster.hopelessness(request_class, request.slots)});
+    return std::nullopt;
+  }
+  if (state_->slurm && !state_->slurm->can_ever_run(request_class, job)) {
+    rejections_.push_back({job.id, RejectCode::cluster_too_small});
     return std::nullopt;
   }
   ++request_class.jobs;
@@ -93,11 +100,13 @@ void Engine::on(const NodeAdded& fact, core::Time /*now*/) {
   NEXA_ASSERT(fact.spec.capacity.cores > 0, "a node has at least one core");
   state_->cluster.add_node(fact.node, fact.spec);
   some_may_be_hopeless_ = true;  // filters are asked anew
+  if (state_->slurm) state_->slurm->note_other_nodes();
   if (state_->plan) state_->plan->invalidate();
 }
 
 void Engine::on(const NodeStateChanged& fact, core::Time /*now*/) {
   state_->cluster.set_offline(fact.node, fact.availability != core::NodeAvailability::up);
+  if (state_->slurm) state_->slurm->note_other_nodes();
   if (state_->plan) state_->plan->invalidate();
 }
 
@@ -116,6 +125,7 @@ void Engine::on(const NodeRemoved& fact, core::Time /*now*/) {
 
 /// What was promised counted on the nodes as they were.
 void Engine::note_other_nodes() {
+  if (state_->slurm) state_->slurm->note_other_nodes();
   some_may_be_hopeless_ = true;
   state_->reservation.reset();
   if (state_->plan) state_->plan->invalidate();
@@ -127,7 +137,8 @@ void Engine::on(const ReplicaEnded& fact, core::Time now) {
   const JobRecord& record = state_->jobs[*slot];
   if (record.phase != Phase::running || record.replica != fact.replica) return;
   stop_running(*slot, now);
-  if (fact.how == ReplicaEnd::node_failed && !record.cancel_wanted) {
+  const bool returns = fact.how == ReplicaEnd::node_failed || fact.how == ReplicaEnd::preempted;
+  if (returns && !record.cancel_wanted) {
     requeue(*slot, now);
   } else {
     forget(*slot);
@@ -194,6 +205,7 @@ void Engine::change_limit(JobSlot slot, core::Duration limit) {
   record.planned_end += longer;
   state_->running.insert({record.planned_end, slot, record.cores});
   if (state_->plan) state_->plan->invalidate();
+  if (state_->slurm) state_->slurm->note_other_limit(slot);
 }
 
 void Engine::on(const PolicyReloaded& fact, core::Time now) {
@@ -220,13 +232,14 @@ void Engine::reject_hopeless() {
   }
 }
 
-void Engine::stop_running(JobSlot slot, core::Time /*now*/) {
+void Engine::stop_running(JobSlot slot, core::Time now) {
   JobRecord& record = state_->jobs[slot];
   state_->cluster.release(record.pieces, state_->cluster.request_class(record.request_class));
   state_->running.erase({record.planned_end, slot, record.cores});
   record.pieces.clear();
   record.limit_enforced = false;
   if (state_->plan) state_->plan->note_end(slot);
+  if (state_->slurm) state_->slurm->note_end(slot, now);
 }
 
 void Engine::forget(JobSlot slot) {
@@ -292,6 +305,7 @@ std::optional<core::Time> Engine::next_wakeup() const {
     const auto start = state_->plan->next_start(last_time_);
     if (start) next = std::min(next, *start);
   }
+  if (state_->slurm) next = std::min(next, state_->slurm->next_wakeup(last_time_));
   return next == core::never ? std::nullopt : std::optional(next);
 }
 

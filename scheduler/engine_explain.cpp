@@ -89,6 +89,11 @@ Explanation Engine::explain(core::JobId job, core::Time now) const {
   out.state = ExplainedState::waiting;
   out.position = state.queue.position(*slot) + 1;
   count_nodes(state.cluster, state.cluster.request_class(record.request_class), out);
+  if (state.slurm) {
+    out.decisive = main_shortage(out);
+    state.slurm->explain(*slot, now, out);
+    return out;
+  }
   const QueueEntry head = state.queue.front();
   const bool is_head = head.job == *slot;
   const bool fits = out.slots_available >= out.slots_needed;
@@ -144,6 +149,8 @@ std::string to_text(const Explanation& explanation, core::Time now) {
   if (const std::string_view hint = info(explanation.decisive).hint; !hint.empty()) {
     text += "  hint: " + std::string(hint) + "\n";
   }
+  if (!explanation.limit.empty()) text += "  limit: " + explanation.limit + "\n";
+  if (explanation.priority) text += "  priority: " + std::to_string(*explanation.priority) + "\n";
   if (explanation.blocked_by) {
     text += "  first in the queue: job " + std::to_string(explanation.blocked_by->value) + "\n";
   }

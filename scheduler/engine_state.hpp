@@ -14,6 +14,7 @@
 #include "scheduler/plan.hpp"
 #include "scheduler/policy_set.hpp"
 #include "scheduler/running_jobs.hpp"
+#include "scheduler/slurm/slurm_scheduler.hpp"
 
 namespace nexa::scheduler {
 
@@ -58,8 +59,9 @@ struct EngineState {
   /// While the reservation is current, jobs that were refused a start would be refused again, so
   /// that only `fresh_jobs` need a look.
   bool refusals_stand = false;
-  std::vector<JobSlot> fresh_jobs;  ///< came after the last pass, if they wait still
-  std::unique_ptr<Plan> plan;       ///< where the policy plans reservations
+  std::vector<JobSlot> fresh_jobs;        ///< came after the last pass, if they wait still
+  std::unique_ptr<Plan> plan;             ///< where the policy plans reservations
+  std::unique_ptr<SlurmScheduler> slurm;  ///< under the policy `slurm`
   CommandBuffer commands;
   Pieces scratch_pieces;              ///< of `Pass`, kept for its memory
   std::vector<JobSlot> scratch_jobs;  ///< of `Pass`, kept for its memory

@@ -52,6 +52,7 @@ enum class ReplicaEnd : std::uint8_t {
   completed,    ///< by itself, with whatever exit status
   killed,       ///< after a CancelReplica
   node_failed,  ///< a node was lost: the job goes back to the queue, at its old place
+  preempted,    ///< after such a CancelReplica: the job goes back to the queue
 };
 
 struct ReplicaEnded {

@@ -37,6 +37,9 @@ struct Explanation {
   /// The latest start if no job overruns and none arrives before it in the order; only for the
   /// head of the queue and for jobs with a reservation.
   std::optional<core::Time> start_estimate;
+  // Under the policy `slurm`:
+  std::optional<std::uint32_t> priority{};
+  std::string limit{};  ///< the one that is reached
 };
 
 /// A few lines for a person.

@@ -27,7 +27,12 @@ class Pass {
   /// to earlier holes if `compress` and a job has ended, and starts those whose time has come.
   void follow_plan(bool compress);
 
+  /// For the policy `slurm`: runs those of Slurm's schedulers that are due.
+  void run_slurm() { state_.slurm->run(*this); }
+
  private:
+  friend class SlurmScheduler;
+
   void scan_queue(const QueueEntry& head, std::uint64_t depth, std::vector<JobSlot>& started);
   void scan_fresh_jobs(const QueueEntry& head, std::vector<JobSlot>& started);
   bool try_backfill(const QueueEntry& entry, const QueueEntry& head);

@@ -7,6 +7,7 @@
 
 #include "core/assert.hpp"
 #include "core/result.hpp"
+#include "core/slurm_settings.hpp"
 #include "scheduler/policy.hpp"
 #include "scheduler/policy_fields.hpp"
 
@@ -32,6 +33,8 @@ class Policy {
   [[nodiscard]] virtual std::string_view backfill_order() const = 0;
   /// True if the policy plans a start for every waiting job (see `scheduler/plan.hpp`).
   [[nodiscard]] virtual bool plans_reservations() const = 0;
+  /// Not null if the policy is the model of Slurm (see `scheduler/slurm/slurm_scheduler.hpp`).
+  [[nodiscard]] virtual const core::SlurmSettings* slurm_settings() const { return nullptr; }
 };
 
 /// A policy before its parameters are set: what `nexa policy list|doc` prints, and how to make it.
@@ -103,6 +106,10 @@ class PolicyModel final : public Policy {
   bool plans_reservations() const override {
     if constexpr (requires { P::plans_reservations; }) return P::plans_reservations;
     return false;
+  }
+  const core::SlurmSettings* slurm_settings() const override {
+    if constexpr (requires { policy_.slurm_settings(); }) return &policy_.slurm_settings();
+    return nullptr;
   }
 
  private:

@@ -114,6 +114,11 @@ core::Result<PolicySet> parse_policy_set(std::string_view text) {
   if (set.backfill == nullptr) {
     if (auto status = add_default(set, "none"); !status) return status.error();
   }
+  const bool is_fcfs = ('+' + set.text + '+').find("+fcfs+") != std::string::npos;
+  if (set.backfill->slurm_settings() != nullptr && !is_fcfs) {
+    return invalid("'slurm' cannot be combined with an order policy",
+                   "it orders jobs by priority; set its weights instead");
+  }
   if (set.scores.empty()) {
     if (auto status = add_default(set, "lowest_tier"); !status) return status.error();
   }

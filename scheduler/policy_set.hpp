@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "core/site.hpp"
 #include "scheduler/policy_descriptor.hpp"
 
 namespace nexa::scheduler {
@@ -21,6 +22,9 @@ struct PolicySet {
   /// For a host that gives each tier several numbers in a row: filters and scores see one. It
   /// outlasts `PolicyReloaded`.
   unsigned numbers_per_tier = 1;
+  /// What `Request::batch_class` and `NodeSpec::group` refer to; may be null. It outlasts
+  /// `PolicyReloaded` too.
+  std::shared_ptr<const core::Site> site;
 };
 
 /// Reads `sjf+easy:order=saf,depth=100+fastest_first`: components joined by `+`, each the name of

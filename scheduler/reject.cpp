@@ -45,6 +45,14 @@ constexpr std::array<RejectInfo, reject_code_count> table{{
      "tiers"},
     {"separation", "the free resources are in fault domains that the job must avoid", false,
      release, "the job starts when other owners, sites, racks or nodes have free resources"},
+    {"wrong_partition",
+     "the nodes are outside the job's partition, or lack its features or GPU type", true,
+     Wakes::node_change},
+    {"limit_reached", "an association or QOS limit is reached", false, Wakes::replica_end},
+    {"nodes_reserved", "a reservation keeps the job from the nodes", false, Wakes::time},
+    {"awaits_scheduler",
+     "the job fits, and waits for a backfill cycle in which it delays no other job", false,
+     anything},
 }};
 
 }  // namespace

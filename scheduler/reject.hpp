@@ -35,8 +35,12 @@ enum class RejectCode : std::uint8_t {
   kept_apart,
   too_few_domains,  ///< the whole cluster can never host the job, but for what it has to avoid
   separation,       ///< not at this moment
+  wrong_partition,  ///< a node class can never host a slot of the job
+  limit_reached,    ///< not at this moment; the next two likewise
+  nodes_reserved,
+  awaits_scheduler,
 };
-inline constexpr std::size_t reject_code_count = 22;
+inline constexpr std::size_t reject_code_count = 26;
 
 /// The kinds of facts that may turn a "not now" into a "yes".
 enum class Wakes : std::uint8_t {

@@ -40,6 +40,7 @@ struct RequestClass {
   static constexpr std::uint32_t no_candidate = UINT32_MAX;
 
   core::Request request;                           ///< `slots` is zero
+  core::Resources per_node;                        ///< held beside the slots; see `BatchClass`
   std::vector<Candidate> candidates;               ///< in order of preference
   std::vector<std::uint32_t> candidate_of;         ///< by node class; or `no_candidate`
   std::vector<RejectCode> verdicts;                ///< by node class; `none` for candidates

@@ -29,4 +29,11 @@ bool lies_in(core::NodeId node, const core::NodeSpec& spec,
   });
 }
 
+RejectCode suitability(const core::BatchClass& batch, core::Request request,
+                       const core::NodeSpec& spec) {
+  if (!batch.allows(spec.group)) return RejectCode::wrong_partition;
+  request.per_slot += batch.per_node();
+  return suitability(request, spec);
+}
+
 }  // namespace nexa::scheduler

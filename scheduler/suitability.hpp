@@ -6,6 +6,7 @@
 #include "core/ids.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
+#include "core/site.hpp"
 #include "scheduler/reject.hpp"
 
 namespace nexa::scheduler {
@@ -17,5 +18,9 @@ RejectCode suitability(const core::Request& request, const core::NodeSpec& spec)
 /// Whether a node is in one of these fault domains.
 bool lies_in(core::NodeId node, const core::NodeSpec& spec,
              std::span<const core::FaultDomain> domains);
+
+/// The same for what the job's batch class adds to its request.
+RejectCode suitability(const core::BatchClass& batch, core::Request request,
+                       const core::NodeSpec& spec);
 
 }  // namespace nexa::scheduler

@@ -79,7 +79,8 @@ AvailabilityTimeline::AvailabilityTimeline(const core::Platform& platform,
     const GroupAvailability* const entry = find_entry(groups, group.name);
     for (std::uint32_t i = 0; entry != nullptr && i < group.count; ++i) {
       if (entry->trace != nullptr) {
-        add_recorded(core::NodeId{node + i}, i, *entry->trace);
+        add_recorded(core::NodeId{node + i}, entry->trace->names_nodes ? node + i : i,
+                     *entry->trace);
       } else if (entry->model.mean_up.count() > 0) {
         add_drawn(core::NodeId{node + i}, entry->model);
       }
@@ -95,7 +96,7 @@ void AvailabilityTimeline::add_drawn(core::NodeId node, const core::NodeAvailabi
 
 void AvailabilityTimeline::add_recorded(core::NodeId node, std::uint32_t position,
                                         const core::FailureTrace& trace) {
-  if (trace.nodes == 0 || trace.outages.empty()) return;
+  if (trace.nodes == 0 || trace.outages.empty() || trace.length == core::Duration{}) return;
   core::Duration by{};
   if (position >= trace.nodes) {
     const core::DrawKey key{seed_, core::RandomStream::node_availability, node.value,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <utility>
 #include <vector>
 
 namespace nexa::simulator {
@@ -44,6 +45,14 @@ class EventHeap {
       hole = least;
     }
     heap_[hole] = last;
+  }
+
+  /// Costs a step per event.
+  template <class Predicate>
+  void erase_if(Predicate is_unwanted) {
+    for (const Event& event : std::exchange(heap_, {})) {
+      if (!is_unwanted(event)) push(event);
+    }
   }
 
  private:

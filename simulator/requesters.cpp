@@ -141,9 +141,7 @@ void Requesters::bundle(core::Workload& workload) const {
     job.submit = burst.submit;
     burst.jobs = (burst.jobs + 1) % size;
   }
-  if (!changed) return;
-  std::stable_sort(workload.jobs.begin(), workload.jobs.end(),
-                   [](const auto& a, const auto& b) { return a.submit < b.submit; });
+  if (changed) workload.sort_jobs();
 }
 
 }  // namespace nexa::simulator

@@ -13,11 +13,14 @@
 #include "ledger/journal.hpp"
 #include "scheduler/engine.hpp"
 #include "scheduler/recorder.hpp"
+#include "simulator/availability.hpp"
 #include "simulator/coordinator_figures.hpp"
 #include "simulator/credit_figures.hpp"
 #include "simulator/event_heap.hpp"
+#include "simulator/job_gates.hpp"
 #include "simulator/load_recorder.hpp"
 #include "simulator/platform_index.hpp"
+#include "simulator/resource_use.hpp"
 #include "simulator/result_sink.hpp"
 #include "simulator/statistics.hpp"
 #include "simulator/validation_statistics.hpp"
@@ -46,6 +49,7 @@ struct SimulationOptions {
   core::Time until = core::never;           ///< stop behind the last instant up to then
   ValidationObserver* observer = nullptr;   ///< of runs that are validated; may be null
   bool check_invariants = false;            ///< Engine::check after every step; slow
+  bool record_waits = false;                ///< keep `SimulationResult::wait_s`
 };
 
 struct SimulationResult {
@@ -57,6 +61,8 @@ struct SimulationResult {
   std::size_t longest_queue = 0;
   std::uint64_t command_hash = 0;
   core::LoadSeries load;
+  std::vector<float> wait_s;                      ///< by job; negative for one that did not finish
+  std::uint64_t requeues = 0;                     ///< after preemption or the loss of a node
   std::optional<ValidationFigures> validation;    ///< of runs that are validated
   std::optional<TrustSeries> trust;               ///< likewise
   std::optional<CreditFigures> credits;           ///< of runs that keep books
@@ -69,11 +75,13 @@ struct SimulationResult {
 ///
 /// At one instant: first all ends, then all submissions, then one step. A replica ends after its
 /// run time divided by the speed of the slowest node that it got, rounded up to a microsecond, or
-/// when the engine cancels it at its time limit.
+/// when the engine cancels it at its time limit. One that is preempted or loses a node starts again
+/// from the beginning.
 class Simulation {
  public:
   Simulation(const core::Platform& platform, const core::Workload& workload,
-             scheduler::PolicySet policies, SimulationOptions options);
+             scheduler::PolicySet policies, SimulationOptions options,
+             std::optional<AvailabilityTimeline> outages = std::nullopt);
 
   SimulationResult run();
 
@@ -95,7 +103,9 @@ class Simulation {
     core::Time start{};
     core::SelectedBy selected_by{};
     std::uint64_t cores_held = 0;
-    std::vector<core::Interval> nodes;                   ///< only if results are wanted
+    std::uint32_t node_count = 0;  ///< only if `resources_` is wanted
+    bool is_active = false;
+    std::vector<core::Interval> nodes;                   ///< only for results and outages
     std::vector<std::pair<core::TierId, double>> tiers;  ///< cores by tier, if load is recorded
   };
 
@@ -106,6 +116,10 @@ class Simulation {
   void tell(core::Time now, const AnyFact& fact);
   void end_runs(core::Time now);
   void submit_jobs(core::Time now);
+  void submit(std::uint32_t job, core::Time now);
+  void change_nodes(core::Time now);
+  void interrupt(std::uint32_t run, core::Time now, scheduler::ReplicaEnd how);
+  void release(std::uint32_t run, core::Time now);
   void step(core::Time now);
   void carry_out(const scheduler::StartReplica& start, core::Time now);
   void carry_out(const scheduler::CancelReplica& cancel, core::Time now);
@@ -120,8 +134,12 @@ class Simulation {
   const core::Platform& platform_;
   const core::Workload& workload_;
   SimulationOptions options_;
+  ResourceUse resources_;
   scheduler::Engine engine_;
   PlatformIndex index_;
+  JobGates gates_;
+  std::optional<AvailabilityTimeline> outages_;
+  std::uint64_t changes_without_start_ = 0;
 
   std::uint32_t next_job_ = 0;
   EventHeap<PendingEnd> ends_;
@@ -130,6 +148,7 @@ class Simulation {
   /// Runs that outlast their time limit: they end when the engine cancels them.
   std::map<std::uint32_t, std::uint32_t> overlong_;
   std::vector<std::uint32_t> killed_;
+  std::vector<std::uint32_t> preempted_;
 
   StatisticsCollector statistics_;
   LoadRecorder load_;

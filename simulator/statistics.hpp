@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "core/outcome.hpp"
@@ -31,6 +32,9 @@ struct JobStatistics {
   Distribution bounded_slowdown;
   double makespan_s = 0;   ///< from the first submission to the last end
   double utilization = 0;  ///< core seconds held, by all cores over the makespan
+  /// Likewise; nothing where the platform has no GPUs, or no job asks for memory.
+  std::optional<double> gpu_utilization;
+  std::optional<double> memory_utilization;
 };
 
 /// Collects the figures: 24 bytes per finished job, for exact percentiles.

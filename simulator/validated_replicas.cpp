@@ -84,7 +84,8 @@ void ValidatedSimulation::on(const scheduler::CancelReplica& cancel, core::Time 
   // At one instant it may reach its limit and be needed no more; it ends once, for the first
   // reason.
   if (is_killed(number)) return;
-  if (cancel.why == scheduler::CancelReason::job_cancelled) {
+  if (cancel.why == scheduler::CancelReason::preempted) ++result_.requeues;
+  if (cancel.why != scheduler::CancelReason::time_limit) {
     run.ending = Ending::abort;
   } else {
     // A node that computes says that it was stopped; one that hoards says nothing.
@@ -131,6 +132,8 @@ void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
   given.end = now;
   collector_.computed(given.node, held_s, is_trusted(run.nodes.front()));
   statistics_.add_core_time(run.cores_held, now - run.start);
+  if (resources_.is_wanted())
+    resources_.add(request_of(run.job), run.nodes.size(), now - run.start);
   for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, -cores);
   run.tiers.clear();
   run.active = false;
@@ -349,7 +352,10 @@ void ValidatedSimulation::note_job(core::JobId id, core::JobState state, core::T
   statistics_.add(state);
   if (start != core::never && state != core::JobState::cancelled) {
     statistics_.add_finished(start - job.submit, now - start, 0, now);
+    if (options_.record_waits)
+      result_.wait_s[id.value] = static_cast<float>(core::to_seconds(start - job.submit));
   }
+  if (gates_.exist()) gates_.note_end(id.value, now);
   if (options_.results == nullptr) return;
   core::JobOutcome outcome{.id = id,
                            .workload_index = id.value,

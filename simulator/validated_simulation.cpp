@@ -29,6 +29,8 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
       population_(platform, seed),
       requesters_(setup_.requesters, workload, seed),
       availability_(platform, setup_.availability, seed),
+      gates_(workload),
+      resources_(platform, workload, policies.site.get()),
       insider_(Insider::install(setup_, seed)),
       coordinator_({.policies = std::move(policies),
                     .validation = setup_.config,
@@ -45,6 +47,7 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
                                      options_.journal, insider_ ? insider_->journal() : nullptr);
   }
   statistics_.reserve(workload.jobs.size());
+  if (options_.record_waits) result_.wait_s.assign(workload.jobs.size(), -1);
   coordinator_.attach(options_.recorder);
   options_.record_replicas = options_.record_replicas && options_.results != nullptr;
   if (setup_.comparator == validator::ComparatorKind::tolerance) {
@@ -102,6 +105,7 @@ SimulationResult ValidatedSimulation::run() {
   if (options_.record_replicas) record_rest();
   result_.jobs_submitted = next_job_;
   result_.jobs = statistics_.summarise(platform_.core_count());
+  resources_.summarise(result_.jobs);
   result_.command_hash = coordinator_.command_hash();
   result_.events = coordinator_.engine_events();
   result_.validation = collector_.summarise();
@@ -172,7 +176,8 @@ void ValidatedSimulation::tell(const validator::Fact& fact, core::Time now) {
 
 bool ValidatedSimulation::is_over() const {
   return next_job_ == workload_.jobs.size() && undecided_ == 0 && open_disputes_ == 0 &&
-         without_bank_.empty() && spare_runs_.size() == runs_.size();
+         without_bank_.empty() && spare_runs_.size() == runs_.size() &&
+         gates_.next_time() == core::never;
 }
 
 core::Time ValidatedSimulation::next_instant() const {
@@ -180,6 +185,7 @@ core::Time ValidatedSimulation::next_instant() const {
   core::Time next = core::never;
   if (next_job_ < workload_.jobs.size()) next = workload_.jobs[next_job_].submit;
   if (const auto wakeup = coordinator_.next_wakeup()) next = std::min(next, *wakeup);
+  next = std::min(next, gates_.next_time());
   const bool nothing_runs = spare_runs_.size() == runs_.size();
   // A node that comes back may take what waits, but not if all of them came back in vain.
   if (!nothing_runs || idle_changes_ < 4 * identities_.size()) {
@@ -273,8 +279,10 @@ void ValidatedSimulation::submit_jobs(core::Time now) {
   }
   for (; next_job_ < workload_.jobs.size() && workload_.jobs[next_job_].submit == now;
        ++next_job_) {
-    submit(core::JobId{next_job_}, now);
+    gates_.exist() ? gates_.submit(next_job_, now) : submit(core::JobId{next_job_}, now);
   }
+  if (!gates_.exist()) return;
+  while (const auto job = gates_.take_eligible(now)) submit(core::JobId{*job}, now);
 }
 
 core::TierMask ValidatedSimulation::tiers_of(const core::Request& request) const {

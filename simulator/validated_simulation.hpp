@@ -244,6 +244,8 @@ class ValidatedSimulation {
   Population population_;
   Requesters requesters_;
   AvailabilityTimeline availability_;
+  JobGates gates_;
+  ResourceUse resources_;
   std::unique_ptr<Insider> insider_;  ///< null: the coordinator is honest
   coordinator::Coordinator coordinator_;
   std::unique_ptr<Books> books_;  ///< null: nobody pays

@@ -120,6 +120,7 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
   }
   if (record.first_start == core::never && !is_control(start.job)) {
     record.first_start = now;
+    if (gates_.exist()) gates_.note_start(start.job.value, now);
     record.selected_by = start.selected_by;
     if (const auto after = requesters_.cancelled_after(start.job, job)) {
       foresee(now + *after, Happening::job_withdrawn, start.job.value);

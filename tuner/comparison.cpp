@@ -1,6 +1,7 @@
 #include "tuner/comparison.hpp"
 
 #include <algorithm>
+#include <boost/math/distributions/students_t.hpp>
 #include <cmath>
 #include <limits>
 #include <numeric>
@@ -42,6 +43,10 @@ Comparison compare(std::span<const double> values, std::span<const double> refer
           .low = means[tail],
           .high = means[samples - 1 - tail],
           .p_value = signed_rank_p_value(differences)};
+}
+
+double student_quantile(double probability, double degrees_of_freedom) {
+  return quantile(boost::math::students_t(degrees_of_freedom), probability);
 }
 
 }  // namespace nexa::tuner

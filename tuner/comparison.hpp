@@ -28,4 +28,7 @@ struct Comparison {
 Comparison compare(std::span<const double> values, std::span<const double> reference,
                    std::uint64_t seed);
 
+/// The quantile of Student's t distribution.
+double student_quantile(double probability, double degrees_of_freedom);
+
 }  // namespace nexa::tuner

@@ -8,6 +8,7 @@ export const pages = {
     kind: 'Simulation report',
     schema: '<code>nexa.report/1</code>; columns\n  are base64 of little-endian numbers',
     sections: [
+      { id: 'groups', link: 'Groups', title: 'Who waited', hidden: true },
       { id: 'trust', link: 'Trust', title: 'Copies, wrong results and reputation', hidden: true },
       { id: 'money', link: 'Money', title: 'Profit and payments', hidden: true },
       { id: 'utilisation', link: 'Utilisation', title: 'Utilisation by tier' },
@@ -16,6 +17,14 @@ export const pages = {
       { id: 'slowdown', link: 'Slowdown', title: 'Bounded slowdown by job size' },
       { id: 'gantt', link: 'Jobs', title: 'Jobs on the machine' },
     ],
+  },
+  comparison: {
+    script: 'src/comparison.ts',
+    style: 'src/style/comparison.css',
+    title: 'nexapod comparison',
+    kind: 'Comparison of variants',
+    schema: '<code>nexa.comparison_page/1</code>',
+    sections: [{ id: 'variants', link: 'Variants', title: 'Who gains and who loses' }],
   },
   study: {
     script: 'src/study/main.js',

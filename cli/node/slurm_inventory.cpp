@@ -8,33 +8,14 @@
 #include <vector>
 
 #include "core/policy_component.hpp"
+#include "io/slurm/slurm_values.hpp"
 #include "io/text/name_list.hpp"
 #include "io/text/values.hpp"
 #include "io/yaml/codec.hpp"
-#include "tier/gpu_class.hpp"
 
 namespace nexa::cli {
 
 namespace {
-
-struct GresGpus {
-  std::string type;  ///< the first, if there are several
-  std::int64_t count = 0;
-};
-
-/// `gpu:a100:4(S:0,1),gpu:2,shard:8`
-GresGpus gpus_in(std::string_view gres) {
-  GresGpus gpus;
-  for (const std::string_view item : core::split(gres, ',')) {
-    const auto parts = core::split(item.substr(0, item.find('(')), ':');
-    if (parts.empty() || parts.front() != "gpu") continue;
-    const auto count = io::parse_integer(parts.back());
-    gpus.count += count.value_or(1);
-    if (gpus.type.empty() && parts.size() > (count ? 2 : 1)) gpus.type = parts[1];
-  }
-  if (!io::is_name(gpus.type)) gpus.type = "gpu";
-  return gpus;
-}
 
 std::string feature_value(std::string_view features, std::string_view prefix,
                           std::string fallback) {
@@ -42,16 +23,6 @@ std::string feature_value(std::string_view features, std::string_view prefix,
     if (feature.starts_with(prefix)) return std::string(feature.substr(prefix.size()));
   }
   return fallback;
-}
-
-std::string tier_by_gpus(const GresGpus& gpus) {
-  if (gpus.count == 0) return "cpu";
-  tier::Gpu gpu;
-  gpu.model = gpus.type;
-  std::replace(gpu.model.begin(), gpu.model.end(), '_', ' ');
-  gpu.vendor = gpu.model.starts_with("mi") ? "AMD Instinct" : "NVIDIA";
-  const tier::GpuClass kind = gpu_class(tier::default_catalog().gpu_models, gpu);
-  return kind == tier::GpuClass::datacenter ? "hpc" : "consumer_gpu";
 }
 
 /// All of an entry but its name.
@@ -63,9 +34,9 @@ core::Result<std::string> node_properties(const std::vector<std::string_view>& f
     return core::make_error(core::ErrorCode::corrupt,
                             fmt::format("sinfo gives no size for the node {}", fields[0]));
   }
-  const GresGpus gpus = gpus_in(fields[3]);
+  const std::vector<io::GpuCount> gpus = io::gpus_in_gres(fields[3]);
   std::string text = fmt::format("    tier: {}\n    owner: \"{}\"\n",
-                                 feature_value(fields[4], "nexa_tier_", tier_by_gpus(gpus)),
+                                 feature_value(fields[4], "nexa_tier_", io::tier_by_gpus(gpus)),
                                  feature_value(fields[4], "nexa_owner_", owner));
   for (const std::string key : {"site", "rack"}) {
     const std::string value = feature_value(fields[4], "nexa_" + key + '_', "");
@@ -76,9 +47,11 @@ core::Result<std::string> node_properties(const std::vector<std::string_view>& f
   const std::int64_t mib = *memory_mib > 1 ? *memory_mib : *cpus * assumed_mib_per_cpu;
   text += fmt::format("    cores: {}\n    memory: {}\n", *cpus,
                       io::memory_text(static_cast<std::uint64_t>(mib) << 10U));
-  if (gpus.count != 0)
-    text += fmt::format("    gpus: {{type: \"{}\", count: {}}}\n", gpus.type, gpus.count);
-  return text;
+  if (gpus.empty()) return text;
+  std::uint64_t count = 0;
+  for (const io::GpuCount& some : gpus) count += some.count;
+  const std::string type = io::is_name(gpus.front().type) ? gpus.front().type : "gpu";
+  return text + fmt::format("    gpus: {{type: \"{}\", count: {}}}\n", type, count);
 }
 
 }  // namespace

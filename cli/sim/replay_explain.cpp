@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
+#include "io/text/plain_text.hpp"
 #include "io/text/values.hpp"
 #include "io/text/words.hpp"
 
@@ -74,6 +75,8 @@ constexpr std::string_view indent = "      ";
 
 std::string place_text(const Explanation& why) {
   std::string text;
+  if (why.priority) text += fmt::format("{}priority {}\n", indent, *why.priority);
+  if (!why.limit.empty()) text += fmt::format("{}limit {}\n", indent, io::plain_line(why.limit));
   if (why.blocked_by) {
     text += fmt::format("{}first in the queue is job {}", indent, why.blocked_by->value);
     if (why.blocked_until) {
@@ -167,6 +170,8 @@ Json to_json(const Explanation& why) {
             {"wakes", Json::array()},
             {"since_us", micros(why.since)},
             {"position", why.position},
+            {"priority", why.priority ? Json(*why.priority) : Json()},
+            {"limit", why.limit.empty() ? Json() : Json(why.limit)},
             {"queue_length", why.queue_length},
             {"slots_needed", why.slots_needed},
             {"slots_available", why.slots_available},

@@ -19,13 +19,14 @@ CLI::Validator whole_number(std::uint64_t least, std::uint64_t most) {
 }
 
 void add_scenario_overrides(CLI::App& command, experiment::SimFlags& flags) {
-  command.add_option("--workload", flags.workload, "Workload trace (.swf or .swf.gz)")
+  command.add_option("--workload", flags.workload, "Jobs: SWF, sacct output, Batsim JSON or CSV")
       ->type_name("FILE");
   command
-      .add_option("--platform", flags.platform, "Platform file, or cores:N for N single-core nodes")
+      .add_option("--platform", flags.platform, "Platform file, slurm.conf, or N single-core nodes")
       ->type_name("FILE|cores:N");
   command
-      .add_option("--policy", flags.policy, "Policy, such as 'sjf+easy:order=saf' (default: easy)")
+      .add_option("--policy", flags.policy,
+                  "Such as 'sjf+easy' (default: easy; slurm for a slurm.conf)")
       ->type_name("TEXT|FILE");
   command.add_option("--seed", flags.seed, "Random seed (default: 1)")
       ->check(whole_number(0, INT64_MAX))
@@ -34,6 +35,22 @@ void add_scenario_overrides(CLI::App& command, experiment::SimFlags& flags) {
       ->check(whole_number(1, UINT32_MAX))
       ->type_name("N");
   command.add_flag("--strict", flags.strict, "Stop at the first invalid line of the trace");
+  command
+      .add_option("--columns", flags.columns, "Columns of a CSV workload, such as submit=t0,gpus=n")
+      ->type_name("LIST");
+  command
+      .add_option("--associations", flags.associations, "Output of 'sacctmgr -P show association'")
+      ->type_name("FILE");
+  command.add_option("--qos", flags.qos, "Output of 'sacctmgr -P show qos'")->type_name("FILE");
+  command.add_option("--reservations", flags.reservations, "Output of 'scontrol show reservation'")
+      ->type_name("FILE");
+  command.add_option("--set", flags.settings, "Add a line to slurm.conf; repeatable")
+      ->allow_extra_args(false)
+      ->type_name("LINE");
+  command.add_option("--outages", flags.outages, "Node outages: node,down_s,up_s")
+      ->type_name("FILE");
+  command.add_option("--verify", flags.verify, "Verify this share of the jobs, such as 5%")
+      ->type_name("SHARE");
   command.add_option("--catalog", flags.catalog, "Tier catalogue (default: built-in)")
       ->type_name("FILE");
 }

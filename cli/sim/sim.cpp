@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cli/sim/scenario_options.hpp"
+#include "cli/sim/sim_compare.hpp"
 #include "cli/sim/sim_runs.hpp"
 
 namespace nexa::cli {
@@ -44,7 +45,7 @@ void add_sim_commands(CLI::App& root, CommandContext& context, std::string comma
   sim->footer(
       "Examples:\n"
       "  nexa sim run configs/scenarios/demo.yaml\n"
-      "  nexa sim run --workload trace.swf --platform cores:100");
+      "  nexa sim run --workload sacct.txt --platform slurm.conf --policy slurm");
   CLI::App* run = sim->add_subcommand("run", "Run simulations and print their metrics");
   run->fallthrough();
   const auto flags = std::make_shared<experiment::SimFlags>();
@@ -59,6 +60,7 @@ void add_sim_commands(CLI::App& root, CommandContext& context, std::string comma
   run->callback([scenarios, flags, &context] {
     context.exit_code = run_simulations(*scenarios, *flags, context.options);
   });
+  add_sim_compare(*sim, context, flags->command_line);
 }
 
 }  // namespace nexa::cli

@@ -108,7 +108,8 @@ class SimRun {
                                          .wall_s = wall_s,
                                          .peak_rss_mib = peak_rss_mib(),
                                          .files = outputs.files(),
-                                         .complete = !result.stopped_early};
+                                         .complete = !result.stopped_early,
+                                         .inputs = &inputs_};
     if (auto status = outputs.finish(summary); !status) {
       return report_error(status.error(), options_);
     }

@@ -254,8 +254,9 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
   const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
   const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);
   if (!policy) return report_error(policy.error(), options);
+  io::print(policy->slurm_conf);
   if (flags.out.empty()) {
-    io::print(policy->file);
+    if (policy->slurm_conf.empty()) io::print(policy->file);
   } else if (auto written = io::write_file(flags.out, policy->file); !written) {
     return report_error(written.error(), options);
   }
@@ -271,10 +272,11 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
 }
 
 void add_apply(CLI::App& tune, CommandContext& context) {
-  CLI::App* apply = add_command(tune, "apply", "Write a policy file from the results of a study",
-                                "Examples:\n"
-                                "  nexa tune apply study.yaml --out policy.yaml\n"
-                                "  nexa tune apply study.yaml --point 17");
+  CLI::App* apply =
+      add_command(tune, "apply", "Write a study's result as a policy file or slurm.conf lines",
+                  "Examples:\n"
+                  "  nexa tune apply study.yaml --out policy.yaml\n"
+                  "  nexa tune apply study.yaml --point 17");
   const auto flags = std::make_shared<ApplyFlags>();
   apply->add_option("study", flags->study, "Study file; results are read from its journal")
       ->type_name("STUDY.yaml")

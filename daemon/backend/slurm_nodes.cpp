@@ -5,33 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "io/slurm/slurm_values.hpp"
 #include "io/text/name_list.hpp"
 #include "io/text/words.hpp"
 
 namespace nexa::daemon {
 namespace {
-
-/// Slurm applies `&` and `|` from left to right. Consumes `text` up to a closing parenthesis.
-bool evaluate(const std::vector<std::string>& features, std::string_view& text, int depth) {
-  constexpr int deepest = 16;
-  bool value = true;
-  for (char operation = '&';;) {
-    bool operand = false;
-    if (text.starts_with('(') && depth < deepest) {
-      text.remove_prefix(1);
-      operand = evaluate(features, text, depth + 1);
-    } else {
-      const std::string_view name = text.substr(0, text.find_first_of("&|,)"));
-      operand = std::count(features.begin(), features.end(), name) != 0;
-      text.remove_prefix(name.size());
-    }
-    value = operation == '|' ? value || operand : value && operand;
-    if (text.empty()) return value;
-    operation = text.front();
-    text.remove_prefix(1);
-    if (operation == ')') return value;
-  }
-}
 
 core::Error too_few(std::string message, std::string hint) {
   return core::make_error(core::ErrorCode::unsatisfiable, std::move(message), std::move(hint),
@@ -56,7 +35,7 @@ std::vector<const NodeRecord*> eligible_nodes(const Cluster& cluster, const Slur
         std::any_of(known->partitions.begin(), known->partitions.end(),
                     [&](const std::string& name) { return partitions.contains(name); });
     if (is_in_partition && !excluded.contains(known->name) && (known->has_gpus || !needs_gpus) &&
-        meets_constraint(known->features, job.slurm.constraint)) {
+        io::meets_constraint(known->features, job.slurm.constraint)) {
       eligible.push_back(&node);
     }
   }
@@ -74,11 +53,6 @@ std::set<std::string> names_in(const std::string& host_list) {
   constexpr std::size_t most_names = 100'000;
   const auto names = io::expand_names(host_list, most_names);
   return names ? std::set<std::string>(names->begin(), names->end()) : std::set<std::string>();
-}
-
-bool meets_constraint(const std::vector<std::string>& features, std::string_view constraint) {
-  if (constraint.empty() || constraint.find_first_of("[*") != std::string_view::npos) return true;
-  return evaluate(features, constraint, 0);
 }
 
 std::string partition_of(const Cluster& cluster, const core::JobDescription& job) {

@@ -45,10 +45,6 @@ struct SlurmNodes {
 /// Empty for a list that is not valid.
 std::set<std::string> names_in(const std::string& host_list);
 
-/// Whether features meet a `--constraint`. True for one with counts or brackets, which only Slurm
-/// can judge.
-bool meets_constraint(const std::vector<std::string>& features, std::string_view constraint);
-
 /// Where the replicas of a job are submitted; empty: Slurm's default partition.
 std::string partition_of(const Cluster& cluster, const core::JobDescription& job);
 

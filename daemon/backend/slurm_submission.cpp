@@ -11,6 +11,7 @@
 
 #include <fmt/format.h>
 #include "daemon/backend/slurm_accounting.hpp"
+#include "io/slurm/slurm_values.hpp"
 #include "io/text/name_list.hpp"
 #include "io/text/values.hpp"
 #include "protocol/control_job.hpp"
@@ -92,7 +93,8 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
       const core::VirtualNode& node = nodes[id.value].node;
       const SlurmNode* const known = slurm.find(node.name);
       const std::string feature = "nexa_tier_" + node.tier;
-      by_features = by_features && (known == nullptr || meets_constraint(known->features, feature));
+      by_features =
+          by_features && (known == nullptr || io::meets_constraint(known->features, feature));
       takes.insert(node.name);
       if (known != nullptr && !known->has_memory) submission.memory_mib = 0;
       tiers.insert(feature);
@@ -102,7 +104,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
   submission.features = by_features ? any_tier : std::exchange(submission.wishes.constraint, {});
   std::vector<std::string_view> closed;
   for (const auto& [name, node] : slurm.by_name) {
-    if (by_features && !meets_constraint(node.features, any_tier)) continue;
+    if (by_features && !io::meets_constraint(node.features, any_tier)) continue;
     if (!takes.contains(name)) closed.emplace_back(name);
   }
   if (slurm.by_name.empty()) {

@@ -149,6 +149,7 @@ Result<ReplayResult> replay(const std::string& path, ReplayWatcher* watcher) {
     error.where = {.file = path, .line = 1, .column = 1};
     return error;
   }
+  policies->site = log->header().site;
   Replayer replayer(path, std::move(*policies), watcher);
   while (true) {
     const auto record = log->next();

@@ -30,6 +30,10 @@ std::string rule_yaml(const io::TierRule& rule) {
   if (rule.share_ppm != defaults.share_ppm) {
     text += ", share: " + io::decimal_text(rule.share_ppm, 6);
   }
+  for (const auto& [name, value] :
+       {std::pair("partition", rule.partition), {"queue", rule.queue}, {"user", rule.user}}) {
+    if (value) text += fmt::format(", {}: {}", name, quoted(*value));
+  }
   text += fmt::format(", cores_per_slot: {}", rule.cores_per_slot);
   if (rule.gpus_per_slot != 0) text += fmt::format(", gpus_per_slot: {}", rule.gpus_per_slot);
   if (!rule.gpu_type.value.empty()) text += ", gpu_type: " + rule.gpu_type.value;
@@ -57,13 +61,21 @@ std::string config_yaml(const io::ScenarioSpec& spec) {
   text += fmt::format("  strict: {}\n", workload.strict);
   if (workload.skip != 0) text += fmt::format("  skip: {}\n", workload.skip);
   if (workload.first) text += fmt::format("  first: {}\n", *workload.first);
-  text += fmt::format("  sharing: {}\n",
-                      workload.sharing == core::Sharing::shared ? "shared" : "whole_nodes");
-  text += fmt::format("  memory: {}\n", workload.use_memory ? "requested" : "ignore");
+  text +=
+      fmt::format("  sharing: {}\n", workload.packs_whole_nodes                  ? "exclusive"
+                                     : workload.sharing == core::Sharing::shared ? "shared"
+                                                                                 : "whole_nodes");
+  if (workload.use_memory)
+    text += fmt::format("  memory: {}\n", *workload.use_memory ? "requested" : "ignore");
+  if (workload.follows_preceding) text += "  follow_preceding: true\n";
+  if (workload.columns != io::CsvColumns{}) {
+    text += "  columns: " + io::written(io::csv_columns_codec(), workload.columns) + '\n';
+  }
   if (!workload.tiers.empty()) text += "  tiers:\n";
   for (const io::TierRule& rule : workload.tiers) text += "    - " + rule_yaml(rule) + '\n';
   text += fmt::format("\nplatform: {}\n\npolicy: {}\n\nseed: {}\n", quoted(spec.platform.value),
                       quoted(spec.policy.text), spec.seed);
+  text += section("site", io::site_codec(), spec.site, {});
   text += section("requesters", io::requesters_codec(), spec.requesters, {});
   if (spec.economy) text += "\neconomy: " + io::written(io::economy_codec(), *spec.economy) + '\n';
   text += section("availability", io::availability_codec(), spec.availability, {});

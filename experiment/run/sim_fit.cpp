@@ -10,6 +10,9 @@
 
 #include "io/os/byte_source.hpp"
 #include "io/os/line_reader.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+#include "scheduler/suitability.hpp"
 
 namespace nexa::experiment {
 
@@ -18,16 +21,49 @@ namespace {
 constexpr std::size_t processors_field = 7;  // counted from 0
 constexpr std::size_t longest_line = std::size_t{64} << 10;
 
-bool may_host(const core::NodeSpec& node, const core::Request& request) {
-  return ((request.tiers >> node.tier.value) & 1U) != 0 &&
-         (request.gpu_type == core::GpuTypeId{} || request.gpu_type == node.gpu_type) &&
-         node.capacity.contains(request.per_slot);
+using scheduler::RejectCode;
+
+RejectCode obstacle_on(const core::NodeSpec& node, const core::Request& request,
+                       const core::Site* site) {
+  const RejectCode of_batch =
+      request.batch_class == 0
+          ? RejectCode::none
+          : scheduler::suitability(site->classes[request.batch_class], request, node);
+  return of_batch != RejectCode::none ? of_batch : scheduler::suitability(request, node);
 }
 
-std::uint64_t slots_on(const core::Platform& platform, const core::Request& request) {
+/// Why no node can host a slot.
+std::string cause_of_misfit(const core::Platform& platform, const core::Request& request,
+                            const core::Site* site) {
+  core::Resources need = request.per_slot;
+  if (request.batch_class != 0) need += site->classes[request.batch_class].per_node();
+  core::Resources largest;
+  for (const core::NodeGroup& group : platform.groups) {
+    const RejectCode obstacle = obstacle_on(group.spec, request, site);
+    if (obstacle == RejectCode::wrong_partition || obstacle == RejectCode::wrong_tier) continue;
+    const core::Resources& has = group.spec.capacity;
+    largest = {std::max(largest.cores, has.cores), std::max(largest.gpus, has.gpus),
+               std::max(largest.memory_kib, has.memory_kib)};
+  }
+  constexpr std::string_view form =
+      "needs {} per slot, but the largest node that it may use has {}";
+  if (largest.cores == 0) return "is allowed on no node by its partition, limits, features or tier";
+  if (need.memory_kib > largest.memory_kib) {
+    return fmt::format(form, io::memory_text(need.memory_kib) + " of memory",
+                       io::memory_text(largest.memory_kib));
+  }
+  if (need.gpus > largest.gpus)
+    return fmt::format(form, io::counted(need.gpus, "GPU"), largest.gpus);
+  if (need.cores > largest.cores)
+    return fmt::format(form, io::counted(need.cores, "core"), largest.cores);
+  return "needs a combination of cores, GPUs and memory that no node has";
+}
+
+std::uint64_t slots_on(const core::Platform& platform, const core::Request& request,
+                       const core::Site* site) {
   std::uint64_t slots = 0;
   for (const core::NodeGroup& group : platform.groups) {
-    if (!may_host(group.spec, request)) continue;
+    if (obstacle_on(group.spec, request, site) != RejectCode::none) continue;
     const std::uint64_t per_node = request.sharing == core::Sharing::whole_nodes
                                        ? 1
                                        : slots_that_fit(group.spec.capacity, request.per_slot);
@@ -55,11 +91,12 @@ bool is_job(std::string_view line, std::uint32_t number) {
 
 }  // namespace
 
-MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& platform) {
+MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& platform,
+                        const core::Site* site) {
   std::vector<std::uint64_t> capacity;
   capacity.reserve(workload.request_classes.size());
   for (const core::Request& request : workload.request_classes) {
-    capacity.push_back(slots_on(platform, request));
+    capacity.push_back(slots_on(platform, request, site));
   }
   MisfitJobs misfits;
   for (std::size_t i = 0; i < workload.jobs.size(); ++i) {
@@ -68,6 +105,8 @@ MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& pl
     if (misfits.count++ == 0) {
       misfits.first = i;
       misfits.slots_at_most = capacity[job.request_class];
+      if (misfits.slots_at_most == 0)
+        misfits.cause = cause_of_misfit(platform, workload.request_of(job), site);
     }
   }
   return misfits;
@@ -76,8 +115,11 @@ MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& pl
 std::string misfit_message(const MisfitJobs& misfits, const core::Workload& workload,
                            const core::Platform& platform) {
   const core::WorkloadJob& job = workload.jobs[misfits.first];
-  return fmt::format("job {} needs {} slots at once, but platform '{}' has capacity for {}",
-                     job.number, job.slots, platform.name, misfits.slots_at_most);
+  const std::string id =
+      workload.ids.empty() ? std::to_string(job.number) : workload.ids[misfits.first];
+  if (!misfits.cause.empty()) return fmt::format("job {} {}", id, misfits.cause);
+  return fmt::format("job {} needs {} slots at once, but platform '{}' has capacity for {}", id,
+                     job.slots, platform.name, misfits.slots_at_most);
 }
 
 core::Error misfit_error(const MisfitJobs& misfits, const core::Workload& workload,

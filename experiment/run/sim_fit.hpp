@@ -6,6 +6,7 @@
 
 #include "core/platform.hpp"
 #include "core/result.hpp"
+#include "core/site.hpp"
 #include "core/workload.hpp"
 
 namespace nexa::experiment {
@@ -15,11 +16,13 @@ struct MisfitJobs {
   std::uint64_t count = 0;
   std::size_t first = 0;            ///< position in the workload
   std::uint64_t slots_at_most = 0;  ///< of the first one's kind, on the idle platform
+  std::string cause;                ///< if no node can host one of its slots
 };
 
 /// Counts the jobs that the engine will reject. Costs a step per job and one per kind of request
 /// and node group.
-MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& platform);
+MisfitJobs find_misfits(const core::Workload& workload, const core::Platform& platform,
+                        const core::Site* site = nullptr);
 
 /// `job 17 needs 128 slots at once, platform 'tiered' has room for 112`.
 std::string misfit_message(const MisfitJobs& misfits, const core::Workload& workload,

@@ -10,15 +10,15 @@
 #include <utility>
 
 #include "experiment/run/sim_fit.hpp"
-#include "experiment/run/sim_tiers.hpp"
+#include "experiment/run/sim_overrides.hpp"
 #include "experiment/run/sim_validation.hpp"
+#include "experiment/site/bind_workload.hpp"
 #include "io/config/platform_file.hpp"
 #include "io/config/policy_check.hpp"
 #include "io/config/tier_file.hpp"
+#include "io/slurm/sacct.hpp"
 #include "io/text/words.hpp"
 #include "io/traces/failure_trace.hpp"
-#include "io/traces/swf.hpp"
-#include "io/traces/swf_repairs.hpp"
 #include "simulator/requesters.hpp"
 #include "simulator/synthetic_workload.hpp"
 
@@ -51,8 +51,8 @@ std::uint64_t bytes_of(const std::string& path) {
 /// Reads the inputs one after another; each step needs those before it.
 class Loader {
  public:
-  Loader(const SimFlags& flags, io::Diagnostics& diagnostics)
-      : flags_(flags), diagnostics_(diagnostics) {}
+  Loader(const SimFlags& flags, const WorkloadReader& read_workload, io::Diagnostics& diagnostics)
+      : flags_(flags), diagnostics_(diagnostics), read_file_(read_workload) {}
 
   /// For a scenario that was read before.
   Loader(io::ScenarioSpec spec, const SimFlags& flags, const WorkloadReader& read_workload,
@@ -63,19 +63,20 @@ class Loader {
 
   std::optional<SimInputs> load() {
     if (!read_catalog() || !read_spec()) return std::nullopt;
+    const std::string& platform = inputs_.spec.platform.value;
+    is_site_ = !io::is_short_platform(platform) && is_site_file(platform);
     // What is wrong with the policy and the platform is said in one go.
+    const bool has_platform = !platform.empty();
+    if (is_site_) read_site();
     read_policy();
     if (!inputs_.spec.workload.synthetic) start_digest(inputs_.spec.workload.file.value);
-    const bool has_platform = !inputs_.spec.platform.value.empty();
-    if (has_platform) read_platform();
+    if (has_platform && !is_site_) read_platform();
     if (!diagnostics_.ok() || (!has_platform && !derive_platform())) return std::nullopt;
     io::check_rules(inputs_.spec, inputs_.platform, diagnostics_);
     io::check_names(inputs_.spec, inputs_.platform, diagnostics_);
     io::check_domains(inputs_.spec, inputs_.platform, diagnostics_);
     check_sections(inputs_.spec, flags_, diagnostics_);
-    if (!diagnostics_.ok() || !read_failures() || !read_workload()) return std::nullopt;
-    apply_tier_rules(inputs_.spec.workload.tiers, inputs_.platform, inputs_.spec.seed,
-                     inputs_.workload);
+    if (!diagnostics_.ok() || !read_workload() || !read_failures()) return std::nullopt;
     apply_requesters();
     judge_misfits();
     if (!diagnostics_.ok()) return std::nullopt;
@@ -112,26 +113,29 @@ class Loader {
       inputs_.spec = std::move(*spec);
       start_digest(flags_.scenario);
     }
-    override_by_flags();
-    return true;
-  }
-
-  void override_by_flags() {
     io::ScenarioSpec& spec = inputs_.spec;
-    const auto replace = [](std::string& value, const std::string& flag) {
-      if (!flag.empty()) value = flag;
-    };
-    replace(spec.workload.file.value, flags_.workload);
-    if (!flags_.workload.empty()) spec.workload.synthetic.reset();
-    if (!flags_.platform.empty()) spec.platform = {flags_.platform, {}};
-    if (flags_.seed) spec.seed = *flags_.seed;
-    if (flags_.first) spec.workload.first = *flags_.first;
-    spec.workload.strict = spec.workload.strict || flags_.strict;
-    replace(spec.outputs.hdf5, flags_.out);
-    replace(spec.outputs.csv, flags_.csv);
-    replace(spec.outputs.report, flags_.report);
+    override_by_flags(flags_, spec, diagnostics_);
     inputs_.workload_name =
         spec.workload.synthetic ? "synthetic" : workload_name_of(spec.workload.file.value);
+    return diagnostics_.ok();
+  }
+
+  void read_site() {
+    io::ScenarioSpec& spec = inputs_.spec;
+    auto layout =
+        load_site_layout(spec.platform.value, spec.site.settings, tiers_, inputs_.platform);
+    if (!layout) return diagnostics_.add(layout.error());
+    inputs_.layout = std::move(*layout);
+    start_digest(spec.platform.value);
+    for (const std::string& file : inputs_.layout->conf.files) start_digest(file);
+    if (!spec.keys.contains("policy") && !inputs_.layout->conf.is_node_table) {
+      spec.policy = io::split_policy("slurm", {});
+    }
+    // As on a real cluster of one owner.
+    if (spec.validation && !spec.validation->names_distinct &&
+        inputs_.platform.owners.size() == 1) {
+      spec.validation->distinct = validator::distinct_machine;
+    }
   }
 
   void read_policy() {
@@ -170,51 +174,76 @@ class Loader {
 
   /// The header of a trace may say how large its machine was.
   bool derive_platform() {
-    io::SwfOptions options = swf_options();
-    options.max_processors = 0;
-    auto workload = read_file_(inputs_.spec.workload.file.value, options);
-    if (!workload) {
-      diagnostics_.add(workload.error());
+    auto file = read_file_(inputs_.spec.workload.file.value, workload_options());
+    if (!file) {
+      diagnostics_.add(file.error());
       return false;
     }
-    for (const auto& [key, value] : workload->header) {
-      if (key != "MaxProcs") continue;
-      std::uint32_t processors = 0;
-      std::from_chars(value.data(), value.data() + value.size(), processors);
-      if (processors == 0) break;
-      inputs_.spec.platform = {"cores:" + std::to_string(processors), {}};
-      inputs_.notes.push_back("no platform specified: using " + inputs_.spec.platform.value +
-                              " from the trace header");
-      read_platform();
-      return diagnostics_.ok();
+    std::uint32_t processors = file->log ? file->log->processors : 0;
+    std::string_view source = "the workload";
+    for (const char* const wanted : {"MaxProcs", "MaxNodes"}) {
+      for (const auto& [key, value] : file->swf.header) {
+        if (key != wanted || processors != 0) continue;
+        std::from_chars(value.data(), value.data() + value.size(), processors);
+        source = key == "MaxProcs" ? "the trace header" : "MaxNodes in the trace header";
+      }
     }
-    diagnostics_.add(missing("no platform specified, and the trace header has no MaxProcs",
-                             "use --platform with a file or with cores:N"));
-    return false;
+    if (processors == 0) {
+      diagnostics_.add(missing(file->log
+                                   ? "no platform specified"
+                                   : "no platform specified, and the trace header has no MaxProcs",
+                               "use --platform with a slurm.conf, a platform file or cores:N"));
+      return false;
+    }
+    inputs_.spec.platform = {"cores:" + std::to_string(processors), {}};
+    inputs_.notes.push_back(fmt::format("no platform specified: using {} from {}",
+                                        inputs_.spec.platform.value, source));
+    read_platform();
+    return diagnostics_.ok();
   }
 
-  [[nodiscard]] io::SwfOptions swf_options() const {
+  [[nodiscard]] io::WorkloadOptions workload_options() const {
     const io::WorkloadSource& source = inputs_.spec.workload;
     io::SwfOptions options;
     options.strict = source.strict;
-    options.use_memory = source.use_memory;
+    options.use_memory = source.use_memory.value_or(false);
     options.skip = source.skip;
     options.first = source.first.value_or(0);
     options.sharing = source.sharing;
-    return options;
+    options.follow_preceding = source.follows_preceding;
+    options.keep_labels =
+        std::any_of(source.tiers.begin(), source.tiers.end(),
+                    [](const io::TierRule& rule) { return rule.partition || rule.queue; });
+    // The canonical form of a trace leaves out what its machine could not run. On a described
+    // platform such jobs are rejected by the engine, and in strict mode they are errors.
+    if (io::is_short_platform(inputs_.spec.platform.value) && !options.strict) {
+      options.max_processors = static_cast<std::uint32_t>(inputs_.platform.core_count());
+    }
+    return {options, source.columns};
   }
 
   bool read_failures() {
+    if (inputs_.spec.availability.empty()) return true;
+    io::OutageContext context{{}, inputs_.workload.origin_s};
+    if (inputs_.layout) context.nodes = inputs_.layout->node_ids;
     for (const io::AvailabilitySource& source : inputs_.spec.availability) {
       core::FailureTrace& trace = inputs_.failures.emplace_back();
       if (source.trace.value.empty()) continue;
-      auto read = io::read_failures(source.trace.value, source.system);
+      auto read = io::read_failures(source.trace.value, source.system, context);
       if (!read) {
         diagnostics_.add(read.error());
         return false;
       }
       trace = std::move(*read);
       start_digest(source.trace.value);
+      const auto is_late = [&](const core::Outage& outage) {
+        return outage.start > inputs_.workload.jobs.back().submit + core::seconds(86'400);
+      };
+      if (std::all_of(trace.outages.begin(), trace.outages.end(), is_late)) {
+        inputs_.notes.push_back(fmt::format(
+            "no outage in '{}' begins before the last submission; times count from the first one",
+            source.trace.value));
+      }
     }
     return true;
   }
@@ -232,36 +261,48 @@ class Loader {
   }
 
   bool read_workload() {
-    if (inputs_.spec.workload.synthetic) {
+    io::WorkloadSource& source = inputs_.spec.workload;
+    std::shared_ptr<const io::LoggedJobs> log;
+    if (source.synthetic) {
       draw_workload();
-      return true;
-    }
-    io::SwfOptions options = swf_options();
-    // The canonical form of a trace leaves out what its machine could not run. On a described
-    // platform such jobs are rejected by the engine, and in strict mode they are errors.
-    if (io::is_short_platform(inputs_.spec.platform.value) && !options.strict) {
-      options.max_processors = static_cast<std::uint32_t>(inputs_.platform.core_count());
-    }
-    auto workload = read_file_(inputs_.spec.workload.file.value, options);
-    if (!workload) {
-      diagnostics_.add(workload.error());
+    } else if (auto file = read_file_(source.file.value, workload_options())) {
+      inputs_.workload = std::move(file->swf);
+      log = file->log;
+    } else {
+      diagnostics_.add(file.error());
       return false;
     }
-    if (workload->jobs.empty()) {
-      diagnostics_.add(
-          missing(fmt::format("'{}' has at most {} jobs, all of which are skipped",
-                              inputs_.spec.workload.file.value, inputs_.spec.workload.skip),
-                  "skip fewer jobs"));
+    source.use_memory = source.use_memory.value_or(log != nullptr);
+    if (auto bound = bind_workload(log.get(), inputs_); !bound) {
+      diagnostics_.add(bound.error());
       return false;
     }
-    inputs_.workload = std::move(*workload);
+    for (const auto* file : {&inputs_.spec.site.associations, &inputs_.spec.site.qos,
+                             &inputs_.spec.site.reservations}) {
+      if (!file->value.empty()) start_digest(file->value);
+    }
+    if (inputs_.workload.jobs.empty()) {
+      diagnostics_.add(missing(fmt::format("'{}' has at most {} jobs, all of which are skipped",
+                                           source.file.value, source.skip),
+                               "skip fewer jobs"));
+      return false;
+    }
     note_repairs();
     return true;
   }
 
   void note_repairs() {
+    if (const std::uint64_t ignored = inputs_.workload.ignored_dependencies; ignored != 0) {
+      inputs_.notes.push_back(
+          fmt::format("the preceding job of {} is ignored{}", io::counted(ignored, "job"),
+                      inputs_.spec.workload.follows_preceding
+                          ? ": it is not earlier in the trace"
+                          : "; 'workload.follow_preceding' makes them wait for it"));
+    }
     std::uint64_t total = 0;
-    for (const core::Repair& repair : inputs_.workload.repairs) total += repair.count;
+    for (const core::Repair& repair : inputs_.workload.repairs) {
+      if (repair.what != io::job_step_repair) total += repair.count;
+    }
     if (total == 0) return;
     inputs_.notes.push_back("the trace needed " + io::counted(total, "repair") +
                             "; the summary lists them");
@@ -293,7 +334,8 @@ class Loader {
 
   void judge_misfits() {
     const core::Workload& workload = inputs_.workload;
-    const MisfitJobs misfits = find_misfits(workload, inputs_.platform);
+    const MisfitJobs misfits =
+        find_misfits(workload, inputs_.platform, inputs_.policies.site.get());
     if (misfits.count == 0) return;
     if (inputs_.spec.workload.strict || misfits.count == workload.jobs.size()) {
       diagnostics_.add(
@@ -311,9 +353,8 @@ class Loader {
 
   const SimFlags& flags_;
   io::Diagnostics& diagnostics_;
-  WorkloadReader read_file_ = [](const std::string& file, const io::SwfOptions& options) {
-    return io::read_swf(file, options);
-  };
+  WorkloadReader read_file_;
+  bool is_site_ = false;  ///< the platform is a slurm.conf
   bool is_read_ = false;  ///< the scenario, when this began
   std::vector<std::string> tiers_;
   SimInputs inputs_;
@@ -333,7 +374,15 @@ std::vector<io::InputFile> SimInputs::digests() {
 }
 
 std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, io::Diagnostics& diagnostics) {
-  return Loader(flags, diagnostics).load();
+  const auto read = [](const std::string& file, const io::WorkloadOptions& options) {
+    return io::read_workload(file, options);
+  };
+  return load_sim_inputs(flags, read, diagnostics);
+}
+
+std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, const WorkloadReader& read_workload,
+                                         io::Diagnostics& diagnostics) {
+  return Loader(flags, read_workload, diagnostics).load();
 }
 
 std::optional<SimInputs> load_sim_inputs(io::ScenarioSpec spec, const WorkloadReader& read_workload,
@@ -344,7 +393,7 @@ std::optional<SimInputs> load_sim_inputs(io::ScenarioSpec spec, const WorkloadRe
 
 std::string workload_name_of(const std::string& file) {
   std::string name = file.substr(file.find_last_of('/') + 1);
-  for (const std::string_view ending : {".gz", ".swf"}) {
+  for (const std::string_view ending : {".gz", ".xz", ".zst", ".swf"}) {
     if (name.size() > ending.size() && name.ends_with(ending)) {
       name.resize(name.size() - ending.size());
     }

@@ -9,10 +9,11 @@
 
 #include "core/platform.hpp"
 #include "core/workload.hpp"
+#include "experiment/site/site_layout.hpp"
 #include "io/config/scenario_file.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/results/run_meta.hpp"
-#include "io/traces/swf.hpp"
+#include "io/traces/workload_file.hpp"
 #include "io/yaml/diagnostics.hpp"
 #include "scheduler/policy_set.hpp"
 
@@ -28,6 +29,13 @@ struct SimFlags {
   std::optional<std::uint64_t> first;
   bool strict = false;
   std::string catalog;
+  std::string columns;
+  std::string associations;
+  std::string qos;
+  std::string reservations;
+  std::string outages;
+  std::string verify;                 ///< the share of jobs that are verified
+  std::vector<std::string> settings;  ///< lines of slurm.conf
 
   std::string out;
   std::string csv;
@@ -47,6 +55,7 @@ struct SimInputs {
   scheduler::PolicySet policies;
   core::Workload workload;
   std::string workload_name;
+  std::optional<SiteLayout> layout;          ///< for a slurm.conf, a job log, or the policy `slurm`
   std::vector<core::FailureTrace> failures;  ///< by `spec.availability`; empty without a trace
   std::vector<std::string> notes;            ///< what a person should know, for standard error
   std::deque<io::BackgroundDigest> files;    ///< digests of the files read, computed meanwhile
@@ -59,9 +68,13 @@ struct SimInputs {
 /// errors go to `diagnostics`; nothing is returned then.
 std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, io::Diagnostics& diagnostics);
 
-/// How workload files are read: `io::read_swf`, or what remembers them.
-using WorkloadReader =
-    std::function<core::Result<core::Workload>(const std::string& file, const io::SwfOptions&)>;
+/// How workload files are read: `io::read_workload`, or what remembers them.
+using WorkloadReader = std::function<core::Result<io::WorkloadFile>(const std::string& file,
+                                                                    const io::WorkloadOptions&)>;
+
+/// The same with another reader.
+std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, const WorkloadReader& read_workload,
+                                         io::Diagnostics& diagnostics);
 
 /// The same for a scenario that was read before, on tiers of the default catalogue. No digests are
 /// taken.

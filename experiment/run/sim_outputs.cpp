@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "io/os/posix_file.hpp"
+#include "io/results/site_json.hpp"
 
 namespace nexa::experiment {
 
@@ -65,6 +66,7 @@ Result<void> SimOutputs::open_csv(const std::string& folder) {
                                           inputs_.platform);
   if (!opened) return opened.error();
   csv_.emplace(std::move(*opened));
+  csv_->use_names_of(inputs_.workload);
   files_.push_back(path);
   return open_text(csv_meta_, (std::filesystem::path(folder) / "meta.json").string());
 }
@@ -85,7 +87,8 @@ Result<void> SimOutputs::open_hdf5(const std::string& path) {
 Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (path.empty()) return {};
   if (auto status = io::make_folder_of(path); !status) return status;
-  auto opened = io::EventLogWriter::create(path, meta_);
+  auto opened = io::EventLogWriter::create(
+      path, meta_, inputs_.policies.site ? io::site_json(*inputs_.policies.site) : "");
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
   files_.push_back(path);

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "experiment/run/report_trust.hpp"
+#include "experiment/run/site_summary.hpp"
 
 namespace nexa::experiment {
 
@@ -30,6 +31,8 @@ io::ReportSummary summary_of(const RunSummary& run) {
   summary.unfinished = run.unfinished();
   summary.makespan_s = jobs.makespan_s;
   summary.utilization = jobs.utilization;
+  summary.gpu_utilization = jobs.gpu_utilization;
+  summary.memory_utilization = jobs.memory_utilization;
   summary.wait_s = spread(jobs.wait_s);
   summary.turnaround_s = spread(jobs.turnaround_s);
   summary.bounded_slowdown = spread(jobs.bounded_slowdown);
@@ -45,6 +48,7 @@ std::vector<io::ReportFact> provenance(const RunSummary& run) {
                                run.platform.node_count(), run.platform.core_count())},
       {"seed", std::to_string(meta.seed)},
       {"command hash", core::to_hex(run.result.command_hash)}};
+  for (io::ReportFact& fact : site_facts(run)) facts.push_back(std::move(fact));
   for (const core::Repair& repair : run.workload.repairs) {
     facts.push_back({"trace repair", fmt::format("{} x {}", repair.count, repair.what)});
   }
@@ -199,6 +203,7 @@ io::ReportData ReportCollector::data(const RunSummary& summary, std::string snip
   data.load = summary.result.load;
   data.wait_ecdf = io::ecdf(std::move(waits_));
   data.slowdown_by_size = io::slowdown_by_size(slowdowns_);
+  data.wait_tables = wait_tables(summary);
   data.bars = bars_.bars();
   data.bar_stride = bars_.stride();
   const simulator::SimulationResult& result = summary.result;

@@ -7,7 +7,9 @@
 
 #include "experiment/run/coordinator_summary.hpp"
 #include "experiment/run/credit_summary.hpp"
+#include "experiment/run/site_summary.hpp"
 #include "experiment/run/validation_summary.hpp"
+#include "io/text/plain_text.hpp"
 #include "io/text/words.hpp"
 
 namespace nexa::experiment {
@@ -69,6 +71,7 @@ std::string job_counts(const RunSummary& summary) {
   add(jobs.rejected, "rejected");
   add(jobs.cancelled, "cancelled");
   add(summary.unfinished(), "unfinished");
+  if (summary.result.requeues != 0) text += "; " + io::counted(summary.result.requeues, "requeue");
   return text;
 }
 
@@ -77,8 +80,33 @@ std::string repair_rows(const std::vector<core::Repair>& repairs) {
   for (const core::Repair& repair : repairs) {
     text += io::labelled_line(
         text.empty() ? "repairs" : "",
-        fmt::format("{} x {} (first in line {})", repair.count, repair.what, repair.first_line));
+        fmt::format("{} x {}", repair.count, repair.what) +
+            (repair.first_line == 0 ? "" : fmt::format(" (first in line {})", repair.first_line)));
   }
+  return text;
+}
+
+std::string platform_rows(const RunSummary& summary) {
+  const core::Platform& platform = summary.platform;
+  std::string size = fmt::format("{}, {}, {}", io::plain_line(platform.name),
+                                 io::counted(platform.node_count(), "node"),
+                                 io::counted(platform.core_count(), "core"));
+  if (platform.gpu_count() != 0) size += ", " + io::counted(platform.gpu_count(), "GPU");
+  std::string text = io::labelled_line("platform", size);
+  std::string last;
+  for (const io::ReportFact& fact : site_facts(summary)) {
+    text += io::labelled_line(fact.label == last ? "" : fact.label, io::plain_line(fact.value));
+    last = fact.label;
+  }
+  return text;
+}
+
+std::string utilization_text(const simulator::JobStatistics& jobs) {
+  std::string text = fmt::format("{:.1f} %", jobs.utilization * 100);
+  if (jobs.gpu_utilization || jobs.memory_utilization) text += " of cores";
+  if (jobs.gpu_utilization) text += fmt::format(", {:.1f} % of GPUs", *jobs.gpu_utilization * 100);
+  if (jobs.memory_utilization)
+    text += fmt::format(", {:.1f} % of memory", *jobs.memory_utilization * 100);
   return text;
 }
 
@@ -121,14 +149,11 @@ std::string to_text(const RunSummary& summary) {
       io::labelled_line("workload", fmt::format("{}, {}", summary.meta.workload_name,
                                                 io::counted(summary.workload.jobs.size(), "job")));
   text += repair_rows(summary.workload.repairs);
-  text += io::labelled_line("platform",
-                            fmt::format("{}, {}, {}", summary.platform.name,
-                                        io::counted(summary.platform.node_count(), "node"),
-                                        io::counted(summary.platform.core_count(), "core")));
+  text += platform_rows(summary);
   text += io::labelled_line("policy", summary.meta.policy);
   text += io::labelled_line("jobs", job_counts(summary));
   text += io::labelled_line("makespan", rough_duration(jobs.makespan_s));
-  text += io::labelled_line("utilization", fmt::format("{:.1f} %", jobs.utilization * 100));
+  text += io::labelled_line("utilization", utilization_text(jobs));
   if (result.validation) text += validation_text(*result.validation);
   if (result.coordinator) text += coordinator_text(*result.coordinator);
   if (result.credits) text += credits_text(*result.credits);
@@ -139,6 +164,9 @@ std::string to_text(const RunSummary& summary) {
     text += distribution_row("turnaround", jobs.turnaround_s, rough_duration);
     text += distribution_row("slowdown", jobs.bounded_slowdown, number);
   }
+  constexpr std::size_t most_rows = 12;
+  for (const io::ReportTable& table : wait_tables(summary))
+    text += '\n' + io::to_text(table, most_rows);
   text += '\n';
   const double speed =
       summary.simulate_s > 0 ? static_cast<double>(result.events) / summary.simulate_s : 0;
@@ -172,6 +200,11 @@ std::string to_json(const RunSummary& summary) {
   document["turnaround_s"] = to_json(jobs.turnaround_s);
   document["bounded_slowdown"] = to_json(jobs.bounded_slowdown);
   document["utilization"] = jobs.utilization;
+  document["gpu_utilization"] = jobs.gpu_utilization ? Json(*jobs.gpu_utilization) : Json();
+  document["memory_utilization"] =
+      jobs.memory_utilization ? Json(*jobs.memory_utilization) : Json();
+  document["requeues"] = result.requeues;
+  add_site_json(summary, document);
   document["longest_queue"] = result.longest_queue;
   document["replicas"] = result.replicas_started;
   document["jobs_failed"] = jobs.failed;

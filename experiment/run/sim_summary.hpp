@@ -11,6 +11,8 @@
 
 namespace nexa::experiment {
 
+struct SimInputs;
+
 /// What a run is summed up from. The references must outlive the summary.
 struct RunSummary {
   const simulator::SimulationResult& result;
@@ -23,6 +25,7 @@ struct RunSummary {
   double peak_rss_mib = 0;
   std::vector<std::string> files;  ///< written, or about to be
   bool complete = true;
+  const SimInputs* inputs = nullptr;  ///< for what is said of its site; may be null
 
   /// Jobs of the workload that did not leave the system, also those that were not submitted.
   [[nodiscard]] std::uint64_t unfinished() const;

@@ -18,6 +18,18 @@ bool meets_conditions(const io::TierRule& rule, const core::WorkloadJob& job) {
          job.time_limit >= rule.min_time_limit && job.time_limit <= rule.max_time_limit;
 }
 
+bool has_names(const io::TierRule& rule, const core::Workload& workload, std::size_t job) {
+  const auto matches = [job](const std::optional<std::string>& wanted,
+                             const core::JobLabels& labels) {
+    return !wanted || (!labels.of_job.empty() && labels[job] == *wanted);
+  };
+  const bool is_user = rule.user && workload.users.of_job.empty()
+                           ? *rule.user == std::to_string(workload.jobs[job].user)
+                           : matches(rule.user, workload.users);
+  return is_user && matches(rule.partition, workload.partitions) &&
+         matches(rule.queue, workload.queues);
+}
+
 /// Maps the requests of the workload to those under a rule; there are few of either, and jobs
 /// share them.
 class RequestClasses {
@@ -37,6 +49,9 @@ class RequestClasses {
   [[nodiscard]] core::Request changed(const io::TierRule& rule, std::uint32_t request_class) const {
     core::Request request = workload_.request_classes[request_class];
     request.tiers = rule.tiers;
+    // A job of a log has its own sizes, which a rule replaces only if it has any.
+    if (request.batch_class != 0 && rule.cores_per_slot == 1 && rule.gpus_per_slot == 0)
+      return request;
     request.per_slot.cores = rule.cores_per_slot;
     request.per_slot.gpus = rule.gpus_per_slot;
     request.gpu_type = gpu_type(rule.gpu_type.value);
@@ -73,7 +88,8 @@ void apply_tier_rules(std::span<const io::TierRule> rules, const core::Platform&
   if (rules.empty()) return;
   RequestClasses classes(platform, rules.size(), workload);
   const auto takes = [&](std::size_t rule, const core::WorkloadJob& job, std::size_t position) {
-    if (!meets_conditions(rules[rule], job)) return false;
+    if (!meets_conditions(rules[rule], job) || !has_names(rules[rule], workload, position))
+      return false;
     if (rules[rule].share_ppm >= whole_share) return true;
     const core::DrawKey key{.seed = seed,
                             .stream = core::RandomStream::tier_mapping,

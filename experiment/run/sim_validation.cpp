@@ -57,10 +57,8 @@ simulator::CreditSetup credit_setup(const io::CreditSource& source) {
 void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
                     io::Diagnostics& diagnostics) {
   if (!spec.validation) {
-    refuse_without("validation",
-                   "without it, every job runs once, unverified, on nodes that are always up",
+    refuse_without("validation", "without it, every job runs once, unverified",
                    {{!spec.requesters.empty(), "'requesters'", "requesters"},
-                    {!spec.availability.empty(), "'availability'", "availability"},
                     {spec.defences != core::Defences{}, "'defences'", "defences"},
                     {spec.credits.has_value(), "'credits'", "credits"}},
                    spec, diagnostics);
@@ -74,6 +72,15 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
        {spec.economy.has_value(), "'economy'", "economy"},
        {!(spec.coordinator.faults == core::CoordinatorFaults{}), "'coordinator'", "coordinator"}},
       spec, diagnostics);
+}
+
+std::vector<simulator::GroupAvailability> availability_of(const SimInputs& inputs) {
+  std::vector<simulator::GroupAvailability> groups;
+  for (const io::AvailabilitySource& source : inputs.spec.availability) {
+    groups.push_back(
+        {source.model, source.trace.value.empty() ? nullptr : &inputs.failures[groups.size()]});
+  }
+  return groups;
 }
 
 simulator::ValidationSetup validation_setup(const SimInputs& inputs) {
@@ -101,11 +108,7 @@ simulator::ValidationSetup validation_setup(const SimInputs& inputs) {
   }
   setup.faults = spec.coordinator.faults;
   setup.requesters = spec.requesters;
-  for (std::size_t i = 0; i < spec.availability.size(); ++i) {
-    const bool has_trace = !spec.availability[i].trace.value.empty();
-    setup.availability.push_back(
-        {spec.availability[i].model, has_trace ? &inputs.failures[i] : nullptr});
-  }
+  setup.availability = availability_of(inputs);
   return setup;
 }
 

@@ -13,4 +13,7 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
 /// What the scenario says of validation; it must have such a section. `inputs` must outlive it.
 simulator::ValidationSetup validation_setup(const SimInputs& inputs);
 
+/// `inputs` must outlive it.
+std::vector<simulator::GroupAvailability> availability_of(const SimInputs& inputs);
+
 }  // namespace nexa::experiment

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <string_view>
@@ -67,38 +68,6 @@ core::Error no_such_figure(const io::Located<std::string>& figure, const Json& d
 
 }  // namespace
 
-Result<core::Workload> StudySimulator::read(const std::string& file,
-                                            const io::SwfOptions& options) {
-  io::SwfOptions whole = options;
-  whole.skip = 0;
-  whole.first = 0;
-  const std::string key =
-      fmt::format("{} {} {} {} {} {}", whole.strict, whole.perfect_estimates, whole.use_memory,
-                  whole.max_processors, static_cast<int>(whole.sharing), file);
-  auto found = workloads_.find(key);
-  if (found == workloads_.end()) {
-    auto workload = io::read_swf(file, whole);
-    if (!workload) return workload.error();
-    found = workloads_.emplace(key, std::move(*workload)).first;
-  }
-  core::Workload part;
-  const core::Workload& all = found->second;
-  const auto begin = std::min<std::uint64_t>(options.skip, all.jobs.size());
-  const auto count = options.first == 0
-                         ? all.jobs.size() - begin
-                         : std::min<std::uint64_t>(options.first, all.jobs.size() - begin);
-  const auto from = all.jobs.begin() + static_cast<std::ptrdiff_t>(begin);
-  part.jobs.assign(from, from + static_cast<std::ptrdiff_t>(count));
-  part.request_classes = all.request_classes;
-  part.header = all.header;
-  part.repairs = all.repairs;
-  part.lines_read = all.lines_read;
-  if (part.jobs.empty()) return part;
-  const core::Duration offset = part.jobs.front().submit.time_since_epoch();
-  for (core::WorkloadJob& job : part.jobs) job.submit -= offset;
-  return part;
-}
-
 Result<void> StudySimulator::read_workloads() {
   std::set<std::size_t> seen;
   for (const auto* blocks : {&study_.training(), &study_.holdout()}) {
@@ -107,10 +76,7 @@ Result<void> StudySimulator::read_workloads() {
       io::Diagnostics diagnostics;
       auto spec = study_.scenario({.baseline = 0, .places = {}}, block, diagnostics);
       if (!spec) return spec.error();
-      const auto reader = [this](const std::string& file, const io::SwfOptions& options) {
-        return read(file, options);
-      };
-      if (!load_sim_inputs(std::move(*spec), reader, diagnostics)) {
+      if (!load_sim_inputs(std::move(*spec), std::ref(workloads_), diagnostics)) {
         return diagnostics.first_error();
       }
     }
@@ -122,14 +88,11 @@ Result<SimInputs> StudySimulator::inputs_of(const StudyRun& run) {
   io::Diagnostics diagnostics;
   auto spec = study_.scenario(run.setting, *run.block, diagnostics);
   if (!spec) return spec.error();
-  const auto reader = [this](const std::string& file, const io::SwfOptions& options) {
-    return read(file, options);
-  };
-  auto inputs = load_sim_inputs(std::move(*spec), reader, diagnostics);
+  auto inputs = load_sim_inputs(std::move(*spec), std::ref(workloads_), diagnostics);
   if (!inputs) return diagnostics.first_error();
-  std::vector<core::WorkloadJob>& jobs = inputs->workload.jobs;
-  const double kept = std::ceil(static_cast<double>(jobs.size()) * run.block->prefix);
-  jobs.resize(std::min(jobs.size(), static_cast<std::size_t>(kept)));
+  const double kept =
+      std::ceil(static_cast<double>(inputs->workload.jobs.size()) * run.block->prefix);
+  inputs->workload.keep_part(0, static_cast<std::uint64_t>(kept));
   return std::move(*inputs);
 }
 

@@ -7,8 +7,8 @@
 #include "core/result.hpp"
 #include "core/workload.hpp"
 #include "experiment/run/sim_inputs.hpp"
+#include "experiment/run/workload_cache.hpp"
 #include "io/config/study_file.hpp"
-#include "io/traces/swf.hpp"
 
 namespace nexa::experiment {
 
@@ -38,10 +38,8 @@ class StudySimulator {
   core::Result<Figures> run(const StudyRun& run);
 
  private:
-  core::Result<core::Workload> read(const std::string& file, const io::SwfOptions& options);
-
   const io::Study& study_;
-  std::map<std::string, core::Workload> workloads_;  ///< whole ones, by file and options
+  WorkloadCache workloads_;
 };
 
 }  // namespace nexa::experiment

@@ -11,6 +11,7 @@
 #include "core/policy_component.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "io/config/platform_file.hpp"
+#include "io/slurm/slurm_conf.hpp"
 #include "io/text/words.hpp"
 #include "scheduler/policy_descriptor.hpp"
 
@@ -113,7 +114,22 @@ std::string scenario_yaml(io::ScenarioSpec spec) {
   for (io::AvailabilitySource& source : spec.availability) {
     if (!source.trace.value.empty()) make_absolute(source.trace.value);
   }
+  for (auto* file : {&spec.site.associations, &spec.site.qos, &spec.site.reservations}) {
+    if (!file->value.empty()) make_absolute(file->value);
+  }
   return config_yaml(spec);
+}
+
+std::string slurm_conf_lines(const io::ScenarioSpec& spec) {
+  const auto policies = scheduler::parse_policy_set(spec.policy.text);
+  const core::SlurmSettings* const settings =
+      policies ? policies->backfill->slurm_settings() : nullptr;
+  if (settings == nullptr) return {};
+  auto text = io::open_text(spec.platform.value);
+  const auto conf = text && io::is_site_description(text->head)
+                        ? io::read_slurm_conf(std::move(*text), spec.site.settings)
+                        : io::SlurmConf{};
+  return io::conf_lines_of(*settings, conf.value_or({}));
 }
 
 }  // namespace
@@ -131,7 +147,8 @@ Result<TunedPolicy> tuned_policy(const io::Study& study, const StudyOutcome& out
   return TunedPolicy{.file = fmt::format("name: {}-{}\n", study.options().name, index + 1) +
                              provenance_yaml(study, outcome, index) + policy_yaml(spec->policy),
                      .scenario = scenario_yaml(*spec),
-                     .sections = sections_yaml(study, *spec)};
+                     .sections = sections_yaml(study, *spec),
+                     .slurm_conf = slurm_conf_lines(*spec)};
 }
 
 }  // namespace nexa::experiment

@@ -40,8 +40,8 @@ Table<AvailabilityFields> availability_table() {
       .optional("down_shape", inherited<AvailabilityFields>(&Model::down_shape_permille), shape(),
                 "Weibull shape parameter of the downtimes; 1: exponential")
       .optional("trace", &AvailabilityFields::trace, located(text("a file name")),
-                "failure trace (.csv or .csv.gz) to use instead of synthetic failures, relative to "
-                "this file")
+                "outage list or LANL failure data to use instead of synthetic failures, relative "
+                "to this file")
       .optional("system", &AvailabilityFields::system, number({0, 1'000'000}),
                 "system to read from the trace; default: the first")
       .check(check_fields);

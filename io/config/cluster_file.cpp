@@ -170,7 +170,7 @@ void check_cluster_policy(PolicyText& policy, const std::string& file, const std
     if (!read) return;
     policy = std::move(*read);
   }
-  if (!policy.text.empty()) check_policy(policy, check_policy_component, diagnostics);
+  if (!policy.text.empty()) check_policy(policy, check_live_policy_component, diagnostics);
 }
 
 void check_sponsors(const std::vector<SponsorFields>& sponsors, Diagnostics& diagnostics) {

@@ -29,4 +29,12 @@ core::Result<void> check_policy_component(const PolicyComponent& component) {
                      .where = {}};
 }
 
+core::Result<void> check_live_policy_component(const PolicyComponent& component) {
+  if (auto valid = check_policy_component(component); !valid) return valid;
+  if (scheduler::parse_policy_set(component.text)->backfill->slurm_settings() == nullptr) return {};
+  return core::make_error(core::ErrorCode::unsupported,
+                          "the policy 'slurm' is for simulations only",
+                          "on a Slurm cluster, sched/backfill does what it models");
+}
+
 }  // namespace nexa::io

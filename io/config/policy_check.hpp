@@ -9,4 +9,7 @@ namespace nexa::io {
 /// they stand, and go together. For `check_policy`.
 core::Result<void> check_policy_component(const PolicyComponent& component);
 
+/// The same for a real cluster, where the policy `slurm` is refused.
+core::Result<void> check_live_policy_component(const PolicyComponent& component);
+
 }  // namespace nexa::io

@@ -27,12 +27,16 @@ struct RuleFields {
   std::optional<core::Duration> min_time_limit;
   std::optional<core::Duration> max_time_limit;
   std::uint32_t share_ppm = 1'000'000;
+  std::optional<std::string> partition;
+  std::optional<std::string> queue;
+  std::optional<std::string> user;
   std::uint32_t cores_per_slot = 1;
   std::uint32_t gpus_per_slot = 0;
   std::optional<Located<std::string>> gpu_type;
 };
 
 enum class MemoryUse { ignore, requested };
+enum class NodeSharing { shared, whole_nodes, exclusive };
 
 struct WorkloadFields {
   std::optional<Located<std::string>> file;
@@ -40,8 +44,10 @@ struct WorkloadFields {
   bool strict = false;
   std::uint64_t skip = 0;
   std::optional<std::uint64_t> first;
-  core::Sharing sharing = core::Sharing::shared;
-  MemoryUse memory = MemoryUse::ignore;
+  NodeSharing sharing = NodeSharing::shared;
+  std::optional<MemoryUse> memory;
+  bool follow_preceding = false;
+  CsvColumns columns;
   std::vector<RuleFields> tiers;
 };
 
@@ -49,6 +55,7 @@ struct ScenarioFields {
   std::string name;
   WorkloadFields workload;
   Located<std::string> platform;
+  SiteSource site;
   PolicyText policy = split_policy("fcfs+easy", Place{});
   std::uint64_t seed = 1;
   OutputFiles outputs;
@@ -95,6 +102,11 @@ Table<RuleFields> rule_table() {
                 "match only jobs with at least this time limit")
       .optional("max_time_limit", &RuleFields::max_time_limit, limit(),
                 "match only jobs with at most this time limit")
+      .optional("partition", &RuleFields::partition, text("a name or number"),
+                "match only jobs of this partition (field 16 of SWF)")
+      .optional("queue", &RuleFields::queue, text("a name or number"),
+                "match only jobs of this QOS, or queue (field 15 of SWF)")
+      .optional("user", &RuleFields::user, text("a name or number"), "match only jobs of this user")
       .optional("share", &RuleFields::share_ppm, as<std::uint32_t>(decimal(6, {1, 1'000'000})),
                 "fraction of matching jobs, selected at random; the others pass to the next rule")
       .optional("cores_per_slot", &RuleFields::cores_per_slot,
@@ -129,7 +141,10 @@ Table<WorkloadFields> workload_table() {
   Table<WorkloadFields> table("a mapping that describes a workload");
   table
       .optional("file", &WorkloadFields::file, located(text("a file name")),
-                "workload in the Standard Workload Format, .swf or .swf.gz, relative to this file")
+                "jobs as SWF, output of sacct, Batsim JSON or CSV, also compressed; relative to "
+                "this file")
+      .optional("columns", &WorkloadFields::columns, csv_columns_codec(),
+                "columns of a CSV file; default: by their usual names")
       .optional("synthetic", &WorkloadFields::synthetic, synthetic_codec(),
                 "model that generates jobs from the seed; an alternative to 'file'")
       .optional("strict", &WorkloadFields::strict, boolean(),
@@ -139,10 +154,14 @@ Table<WorkloadFields> workload_table() {
       .optional("first", &WorkloadFields::first, as<std::uint64_t>(integer({1, largest_count})),
                 "maximum number of jobs to use after 'skip'; default: all")
       .optional("sharing", &WorkloadFields::sharing,
-                choice<core::Sharing>({"shared", "whole_nodes"}),
-                "shared: a slot is a core on any node; whole_nodes: a slot is an idle node")
+                choice<NodeSharing>({"shared", "whole_nodes", "exclusive"}),
+                "shared: a slot is a core on any node; whole_nodes: a slot is an idle node; "
+                "exclusive: the cores of a job fill idle nodes")
       .optional("memory", &WorkloadFields::memory, choice<MemoryUse>({"ignore", "requested"}),
-                "requested: each slot needs the requested memory recorded in the workload")
+                "requested: jobs need the memory recorded in the workload; default: ignore for "
+                "SWF, else requested")
+      .optional("follow_preceding", &WorkloadFields::follow_preceding, boolean(),
+                "a job of SWF waits for its preceding job and its think time (fields 17 and 18)")
       .optional("tiers", &WorkloadFields::tiers,
                 list_of(rule_table().codec(), "a list of rules", {0, most_tier_rules}),
                 "rules that assign jobs to tiers; the first matching rule applies, and other jobs "
@@ -168,8 +187,11 @@ Table<ScenarioFields> scenario_table() {
       .required("workload", &ScenarioFields::workload, workload_table().codec(), "jobs to submit")
       .required("platform", &ScenarioFields::platform,
                 located(text("the name of a platform file, or cores:N")),
-                "simulated cluster: a platform file relative to this file, or a shorthand such as "
-                "cores:100")
+                "simulated cluster: a platform file or slurm.conf relative to this file, or a "
+                "shorthand such as cores:100")
+      .optional("site", &ScenarioFields::site, site_codec(),
+                "accounts, QOS, reservations and changed settings for a slurm.conf; files are "
+                "relative to this file")
       .optional("policy", &ScenarioFields::policy, policy_codec(), "scheduling policy")
       .optional("seed", &ScenarioFields::seed, as<std::uint64_t>(integer({0, INT64_MAX})),
                 "seed for all random numbers")
@@ -221,6 +243,9 @@ TierRule to_rule(const RuleFields& fields, std::span<const std::string> tiers,
   rule.min_time_limit = fields.min_time_limit.value_or(rule.min_time_limit);
   rule.max_time_limit = fields.max_time_limit.value_or(rule.max_time_limit);
   rule.share_ppm = fields.share_ppm;
+  rule.partition = fields.partition;
+  rule.queue = fields.queue;
+  rule.user = fields.user;
   rule.cores_per_slot = fields.cores_per_slot;
   rule.gpus_per_slot = fields.gpus_per_slot;
   rule.gpu_type = fields.gpu_type.value_or(rule.gpu_type);
@@ -242,8 +267,14 @@ ScenarioSpec to_spec(ScenarioFields fields, std::span<const std::string> tiers,
   spec.workload.strict = fields.workload.strict;
   spec.workload.skip = fields.workload.skip;
   spec.workload.first = fields.workload.first;
-  spec.workload.sharing = fields.workload.sharing;
-  spec.workload.use_memory = fields.workload.memory == MemoryUse::requested;
+  if (fields.workload.sharing != NodeSharing::shared)
+    spec.workload.sharing = core::Sharing::whole_nodes;
+  spec.workload.packs_whole_nodes = fields.workload.sharing == NodeSharing::exclusive;
+  if (fields.workload.memory)
+    spec.workload.use_memory = fields.workload.memory == MemoryUse::requested;
+  spec.workload.follows_preceding = fields.workload.follow_preceding;
+  spec.workload.columns = std::move(fields.workload.columns);
+  spec.site = std::move(fields.site);
   for (const RuleFields& rule : fields.workload.tiers) {
     spec.workload.tiers.push_back(to_rule(rule, tiers, diagnostics));
   }
@@ -340,6 +371,9 @@ core::Result<ScenarioSpec> load_scenario(const YamlDocument& document,
   if (!spec->workload.synthetic) resolve(spec->workload.file, file, diagnostics);
   if (!is_short_platform(spec->platform.value)) resolve(spec->platform, file, diagnostics);
   resolve_policy(spec->policy, file, diagnostics);
+  for (auto* input : {&spec->site.associations, &spec->site.qos, &spec->site.reservations}) {
+    if (!input->value.empty()) resolve(*input, file, diagnostics);
+  }
   for (AvailabilitySource& entry : spec->availability) {
     if (!entry.trace.value.empty()) resolve(entry.trace, file, diagnostics);
   }

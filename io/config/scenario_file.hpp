@@ -18,6 +18,7 @@
 #include "io/config/economy_fields.hpp"
 #include "io/config/policy_text.hpp"
 #include "io/config/requester_fields.hpp"
+#include "io/config/site_fields.hpp"
 #include "io/config/validation_fields.hpp"
 #include "io/config/workload_fields.hpp"
 #include "io/yaml/diagnostics.hpp"
@@ -41,6 +42,9 @@ struct TierRule {
   /// Of the jobs that meet the conditions, the part that the rule takes, in millionths: a job is
   /// taken if a draw below 10^6 that depends on seed, rule and job number is smaller.
   std::uint32_t share_ppm = 1'000'000;
+  std::optional<std::string> partition;
+  std::optional<std::string> queue;
+  std::optional<std::string> user;
 
   // What each slot of a job that the rule takes needs.
   std::uint32_t cores_per_slot = 1;
@@ -55,7 +59,11 @@ struct WorkloadSource {
   std::uint64_t skip = 0;  ///< so many jobs of a file from the start are left out
   std::optional<std::uint64_t> first;  ///< only so many jobs of the others
   core::Sharing sharing = core::Sharing::shared;
-  bool use_memory = false;  ///< jobs need the memory that the workload says they asked for
+  bool packs_whole_nodes = false;  ///< `sharing: exclusive`: processors fill whole nodes
+  /// Whether jobs need the memory that they asked for; nothing: all but those of SWF do.
+  std::optional<bool> use_memory;
+  bool follows_preceding = false;
+  CsvColumns columns;
   std::vector<TierRule> tiers;
 };
 
@@ -74,6 +82,7 @@ struct ScenarioSpec {
   WorkloadSource workload;
   Located<std::string> platform;  ///< a file, relative to the scenario's folder, or `cores:N`
   PolicyText policy;
+  SiteSource site;
   std::uint64_t seed = 1;
   OutputFiles outputs;
   std::vector<core::RequesterGroup> requesters;  ///< users of no group are honest and can pay

@@ -1,5 +1,6 @@
 #include "io/os/slurm_command.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "io/os/run_program.hpp"
@@ -7,7 +8,9 @@
 namespace nexa::io {
 
 core::Result<std::string> run_slurm_command(std::vector<std::string> words, int cancel_fd) {
-  const std::string program = words.front();
+  const std::string program =
+      *std::find_if(words.begin(), words.end(),
+                    [](const std::string& word) { return word.find('=') == std::string::npos; });
   words.insert(words.begin(), {"env", "SLURM_TIME_FORMAT=%s"});
   auto output = run_program({.words = std::move(words),
                              .folder = {},

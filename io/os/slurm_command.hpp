@@ -8,7 +8,8 @@
 namespace nexa::io {
 
 /// Runs sacct, squeue or another command of Slurm and returns its output, in which times are Unix
-/// seconds. The command is killed when `cancel_fd` becomes readable. Errors: as `run_program`.
+/// seconds. It may be preceded by variables as `NAME=value`. The command is killed when `cancel_fd`
+/// becomes readable. Errors: as `run_program`.
 core::Result<std::string> run_slurm_command(std::vector<std::string> words, int cancel_fd = -1);
 
 }  // namespace nexa::io

@@ -30,6 +30,7 @@ void visit_fields(Visitor& json, core::Job& job) {
   json.choice("sharing", request.sharing, sharing_names);
   json.field_unless_zero("min_trust", request.min_trust);
   json.field_unless_zero("host_class", request.host_class.value);
+  json.field_unless_zero("batch_class", request.batch_class);
 }
 
 template <class Visitor>
@@ -44,6 +45,7 @@ void visit_fields(Visitor& json, core::NodeSpec& spec) {
   json.field("trust_bucket", spec.trust_bucket);
   json.field_unless_zero("host_class", spec.host_class.value);
   json.field_unless_zero("rack", spec.rack.value);
+  json.field_unless_zero("group", spec.group);
 }
 
 /// Any alternative of `scheduler::Fact`. Not `JobSubmitted::avoid`, whose storage is the caller's.

@@ -114,7 +114,7 @@ void put_time(std::string& out, core::Time time) {
   EventFields(out).add("t", time.time_since_epoch().count());
 }
 
-std::string header_line(const RunMeta& meta) {
+std::string header_line(const RunMeta& meta, const std::string& site_json) {
   nlohmann::ordered_json header{{"schema", event_log_schema},
                                 {"policy", meta.policy},
                                 {"seed", meta.seed},
@@ -130,6 +130,7 @@ std::string header_line(const RunMeta& meta) {
     header["inputs"].push_back(
         {{"path", input.path}, {"sha256", input.sha256}, {"bytes", input.bytes}});
   }
+  if (!site_json.empty()) header["site"] = nlohmann::ordered_json::parse(site_json);
   return header.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
@@ -148,12 +149,14 @@ EventLogWriter::EventLogWriter(AtomicFile file) : file_(std::move(file)) {
   buffer_.reserve(log_flush_bytes + log_flush_bytes / 4);
 }
 
-Result<EventLogWriter> EventLogWriter::create(const std::string& path, const RunMeta& meta) {
+Result<EventLogWriter> EventLogWriter::create(const std::string& path, const RunMeta& meta,
+                                              const std::string& site_json) {
   Result<AtomicFile> file = AtomicFile::create(path);
   if (!file) return std::move(file).error();
   EventLogWriter writer(std::move(*file));
   // The header is on disk at once, so that even a log of a run that died says what it is of.
-  if (auto status = writer.file_.write(header_line(meta)); !status) return status.error();
+  if (auto status = writer.file_.write(header_line(meta, site_json)); !status)
+    return status.error();
   return writer;
 }
 

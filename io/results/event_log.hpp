@@ -30,7 +30,8 @@ namespace nexa::io {
 class EventLogWriter {
  public:
   /// Errors: as `AtomicFile::create` and `AtomicFile::write`.
-  static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta);
+  static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta,
+                                             const std::string& site_json = {});
 
   core::Result<void> add(const scheduler::Event& event);
   core::Result<void> add_step(core::Time now, std::span<const scheduler::Command> commands);

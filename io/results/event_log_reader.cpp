@@ -11,6 +11,7 @@
 #include "io/config/platform_file.hpp"
 #include "io/results/event_fields.hpp"
 #include "io/results/event_names.hpp"
+#include "io/results/site_json.hpp"
 #include "scheduler/policy_set.hpp"
 
 namespace nexa::io {
@@ -261,6 +262,10 @@ Result<void> EventLogReader::read_header() {
     header_.commit = text_at(*header, "commit");
     if (header->contains("platform")) header_.platform = text_at(*header, "platform");
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
+    if (header->contains("site")) {
+      header_.site = site_of(member(*header, "site"));
+      if (!header_.site) throw BadValue{"'site' is incomplete or has a value out of range", {}};
+    }
   } catch (const BadValue& bad) {
     return corrupt_log("invalid header: " + bad.message, bad.hint, here(1));
   }

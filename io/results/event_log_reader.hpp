@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "core/site.hpp"
 #include "io/os/line_reader.hpp"
 #include "scheduler/event.hpp"
 
@@ -20,6 +21,7 @@ struct EventLogHeader {
   std::string commit;
   std::string platform;
   std::string workload;
+  std::shared_ptr<const core::Site> site;  ///< may be null
 };
 
 /// A step as it was logged.

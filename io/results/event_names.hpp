@@ -26,8 +26,8 @@ inline constexpr std::array<std::string_view, 3> availability_names{"up", "drain
 /// The domains that a job has to avoid, by kind.
 inline constexpr std::array<std::string_view, core::domain_kinds> domain_names{
     "owners", "sites", "racks", "nodes", "host_classes"};
-inline constexpr std::array<std::string_view, 3> replica_end_names{"completed", "killed",
-                                                                   "node_failed"};
+inline constexpr std::array<std::string_view, 4> replica_end_names{"completed", "killed",
+                                                                   "node_failed", "preempted"};
 
 template <class Enum, std::size_t N>
 constexpr std::string_view name_of(const std::array<std::string_view, N>& names, Enum value) {

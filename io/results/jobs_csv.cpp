@@ -1,6 +1,7 @@
 #include "io/results/jobs_csv.hpp"
 
 #include <charconv>
+#include <cmath>
 #include <concepts>
 #include <cstdint>
 #include <utility>
@@ -107,9 +108,19 @@ Result<JobsCsvWriter> JobsCsvWriter::create(const std::string& path,
   return JobsCsvWriter(std::move(*file), workload_name, jobs, platform);
 }
 
+void JobsCsvWriter::use_names_of(const core::Workload& workload) {
+  if (workload.ids.empty()) return;
+  named_ = &workload;
+  buffer_.insert(buffer_.size() - 1, ",user_name,partition,account,recorded_waiting_time");
+}
+
 Result<void> JobsCsvWriter::append(const JobOutcome& outcome) {
   const bool known = outcome.workload_index < jobs_.size();
-  put_integer(buffer_, known ? jobs_[outcome.workload_index].number : outcome.id.value);
+  if (named_ != nullptr) {
+    buffer_ += csv_field(named_->ids[outcome.workload_index]);
+  } else {
+    put_integer(buffer_, known ? jobs_[outcome.workload_index].number : outcome.id.value);
+  }
   buffer_ += ',';
   buffer_ += workload_field_;
   buffer_ += ",delay,";
@@ -175,6 +186,15 @@ void JobsCsvWriter::put_extras(const JobOutcome& outcome) {
   }
   buffer_ += ',';
   put_integer(buffer_, outcome.workload_index);
+  if (named_ != nullptr) {
+    const std::uint32_t job = outcome.workload_index;
+    for (const core::JobLabels* labels : {&named_->users, &named_->partitions, &named_->accounts}) {
+      buffer_ += ',' + csv_field((*labels)[job]);
+    }
+    buffer_ += ',';
+    const float wait = named_->recorded_wait_s.empty() ? -1 : named_->recorded_wait_s[job];
+    if (wait >= 0) put_seconds(buffer_, core::Duration{std::llround(double{wait} * 1e6)});
+  }
   buffer_ += '\n';
 }
 

@@ -27,7 +27,8 @@ namespace nexa::io {
 /// `final_state` is COMPLETED_SUCCESSFULLY, COMPLETED_WALLTIME_REACHED, COMPLETED_KILLED,
 /// REJECTED, or for an unfinished job RUNNING or SUBMITTED.
 /// After them come our own: tier, node_class (names), selected_by, cores, cores_held, user,
-/// workload_index (position in the sorted workload; unlike job_id, it is unique).
+/// workload_index (position in the sorted workload; unlike job_id, it is unique). A
+/// workload with names adds user_name, partition, account and recorded_waiting_time.
 class JobsCsvWriter {
  public:
   /// The workload's jobs (for their number and user) and the platform (for names) must outlive
@@ -38,6 +39,9 @@ class JobsCsvWriter {
                                             const core::Platform& platform);
 
   core::Result<void> append(const core::JobOutcome& outcome);
+  /// Writes the IDs, users, partitions and accounts of a workload that has names for them. It must
+  /// outlive the writer, and come before the first job.
+  void use_names_of(const core::Workload& workload);
   /// Writes what is buffered and gives the file its name. A run that was stopped does so too:
   /// every line that is there is whole.
   core::Result<void> commit();
@@ -52,6 +56,7 @@ class JobsCsvWriter {
   std::string buffer_;
   std::string workload_field_;
   std::span<const core::WorkloadJob> jobs_;
+  const core::Workload* named_ = nullptr;
   std::vector<std::string> tier_fields_;
   std::vector<std::string> class_fields_;
 };

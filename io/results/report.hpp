@@ -8,6 +8,7 @@
 #include "core/outcome.hpp"
 #include "core/result.hpp"
 #include "core/series.hpp"
+#include "io/results/report_table.hpp"
 #include "io/results/report_trust.hpp"
 
 namespace nexa::io {
@@ -37,6 +38,8 @@ struct ReportSummary {
   std::uint64_t unfinished = 0;
   double makespan_s = 0;
   double utilization = 0;  ///< busy core-seconds over offered core-seconds, from 0 to 1
+  std::optional<double> gpu_utilization;
+  std::optional<double> memory_utilization;
   ReportSpread wait_s;
   ReportSpread turnaround_s;
   ReportSpread bounded_slowdown;
@@ -104,6 +107,7 @@ struct ReportData {
   core::LoadSeries load;
   std::vector<EcdfPoint> wait_ecdf;  ///< seconds; see `ecdf`
   std::vector<SizeClassRow> slowdown_by_size;
+  std::vector<ReportTable> wait_tables;  ///< by partition and the like, beside recorded waits
   std::vector<GanttLane> lanes;
   GanttBars bars;
   std::uint64_t bar_stride = 1;      ///< one job in how many is drawn; 1: all of them

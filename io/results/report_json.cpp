@@ -115,6 +115,20 @@ Json gantt_json(const ReportData& data) {
   return gantt;
 }
 
+Json tables_json(const std::vector<ReportTable>& tables) {
+  Json list = Json::array();
+  for (const ReportTable& table : tables) {
+    Json intervals = Json::array();
+    for (const auto& interval : table.intervals)
+      intervals.push_back(interval ? Json(*interval) : Json());
+    list.push_back({{"title", table.title},
+                    {"head", table.head},
+                    {"rows", table.rows},
+                    {"intervals", std::move(intervals)}});
+  }
+  return list;
+}
+
 std::string text_for_page(const Json& document) {
   return without_angle_brackets(document.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
@@ -134,6 +148,11 @@ std::string report_json(const ReportData& data) {
                    {"wait_ecdf", ecdf_json(data.wait_ecdf)},
                    {"slowdown_by_size", sizes_json(data.slowdown_by_size)},
                    {"gantt", gantt_json(data)}};
+  if (!data.wait_tables.empty()) document["wait_tables"] = tables_json(data.wait_tables);
+  if (const auto& share = data.summary.gpu_utilization)
+    document["summary"]["gpu_utilization"] = *share;
+  if (const auto& share = data.summary.memory_utilization)
+    document["summary"]["memory_utilization"] = *share;
   if (data.trust) document["trust"] = trust_json(*data.trust);
   if (data.money) document["money"] = money_json(*data.money);
   // Names come from files of any encoding.

@@ -19,4 +19,6 @@ nlohmann::ordered_json gantt_json(const ReportData& data);
 /// U+FFFD.
 std::string text_for_page(const nlohmann::ordered_json& document);
 
+nlohmann::ordered_json tables_json(const std::vector<ReportTable>& tables);
+
 }  // namespace nexa::io

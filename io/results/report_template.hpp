@@ -10,6 +10,9 @@ extern const std::string_view report_template;
 /// The page of a study likewise: web/dist/study.html.
 extern const std::string_view study_template;
 
+/// The page of `nexa sim compare` likewise: web/dist/comparison.html.
+extern const std::string_view comparison_template;
+
 /// Stands in each page where its data go.
 inline constexpr std::string_view data_marker = "@NEXA_REPORT_DATA@";
 

@@ -13,7 +13,10 @@
 #include <vector>
 
 #include "io/os/line_reader.hpp"
-#include "io/text/values.hpp"
+#include "io/os/text_source.hpp"
+#include "io/slurm/slurm_values.hpp"
+#include "io/text/loose_text.hpp"
+#include "io/traces/table_reader.hpp"
 #include "io/yaml/source.hpp"
 
 namespace nexa::io {
@@ -80,12 +83,12 @@ std::optional<core::Time> minute_of(std::string_view text) {
   return core::Time{days + std::chrono::hours{*hour} + std::chrono::minutes{*minute}};
 }
 
-/// Sorts, joins what overlaps or touches, and lets time begin with the first outage.
-core::FailureTrace tidy(std::vector<core::Outage> outages, std::uint32_t nodes) {
+/// Sorts, joins what overlaps or touches, and perhaps lets time begin with the first outage.
+core::FailureTrace tidy(std::vector<core::Outage> outages, std::uint32_t nodes, bool shifts) {
   core::FailureTrace trace;
   trace.nodes = nodes;
   std::sort(outages.begin(), outages.end());
-  core::Time first = core::never;
+  core::Time first = shifts ? core::never : core::Time{};
   core::Time last{};
   for (const core::Outage& outage : outages) first = std::min(first, outage.start);
   for (core::Outage outage : outages) {
@@ -109,15 +112,11 @@ class TraceReader {
       : name_(source->name()), lines_(std::move(source), longest_trace_line), system_(system) {}
 
   core::Result<core::FailureTrace> read() {
-    auto more = lines_.next(line_);
-    if (!more) return more.error();
-    strip();
-    if (*more && line_ == plain_header) return read_plain();
-    if (*more && !line_.starts_with(lanl_header)) more = lines_.next(line_);
-    if (!more) return more.error();
-    if (*more && line_.starts_with(lanl_header)) return read_lanl();
-    return corrupt("the file is neither an outage list nor LANL failure data",
-                   fmt::format("an outage list starts with the header {}", plain_header));
+    for (auto more = lines_.next(line_); !more || *more; more = lines_.next(line_)) {
+      if (!more) return more.error();
+      if (line_.starts_with(lanl_header)) break;
+    }
+    return read_lanl();
   }
 
  private:
@@ -130,38 +129,6 @@ class TraceReader {
             .message = std::move(message),
             .hint = std::move(hint),
             .where = {name_, static_cast<int>(lines_.number()), 0}};
-  }
-
-  core::Result<core::FailureTrace> read_plain() {
-    std::vector<core::Outage> outages;
-    std::uint32_t nodes = 0;
-    while (true) {
-      const auto more = lines_.next(line_);
-      if (!more) return more.error();
-      if (!*more) break;
-      strip();
-      if (line_.empty()) continue;
-      const auto outage = plain_outage();
-      if (!outage) return outage.error();
-      nodes = std::max(nodes, outage->node + 1);
-      outages.push_back(*outage);
-    }
-    return tidy(std::move(outages), nodes);
-  }
-
-  [[nodiscard]] core::Result<core::Outage> plain_outage() const {
-    const auto fields = fields_of(line_);
-    const auto node = number_of<std::uint32_t>(fields[0]);
-    if (fields.size() != 3 || !node || *node == UINT32_MAX) {
-      return corrupt(fmt::format("{} is not a node ID followed by two times", in_quotes(line_)));
-    }
-    const auto down = parse_decimal(fields[1], 6);
-    const auto up = parse_decimal(fields[2], 6);
-    if (!down || !up || *up < *down) {
-      return corrupt(fmt::format("{} does not have a down time and a later up time, in seconds",
-                                 in_quotes(line_)));
-    }
-    return core::Outage{*node, core::Time{core::Duration{*down}}, core::Time{core::Duration{*up}}};
   }
 
   core::Result<core::FailureTrace> read_lanl() {
@@ -182,7 +149,8 @@ class TraceReader {
                          "system IDs are in the first column",
                          {name_, 0, 0}};
     }
-    return tidy(numbered(by_node), std::max(nodes, static_cast<std::uint32_t>(by_node.size())));
+    return tidy(numbered(by_node), std::max(nodes, static_cast<std::uint32_t>(by_node.size())),
+                true);
   }
 
   core::Result<void> take_lanl(std::map<std::uint32_t, std::vector<core::Outage>>& by_node,
@@ -231,17 +199,79 @@ class TraceReader {
   std::string line_;
 };
 
+/// Seconds since the first submission, or a date. Nothing before that matters.
+std::optional<core::Time> outage_time(std::string_view text, const OutageContext& context) {
+  const auto time = parse_timestamp(text);
+  if (!time || text.find(':') == std::string_view::npos)
+    return time && *time >= core::Time{} ? time : std::nullopt;
+  return std::max(*time - core::seconds(context.origin_s), core::Time{});
+}
+
+core::Result<core::FailureTrace> read_outages(std::unique_ptr<ByteSource> source,
+                                              const OutageContext& context) {
+  const core::Error unknown = core::make_error(
+      core::ErrorCode::corrupt, "the file is neither an outage list nor LANL failure data",
+      fmt::format("an outage list starts with the header {}", plain_header),
+      {source->name(), 1, 0});
+  auto table = TableReader::open(std::move(source));
+  if (!table) return table.error().where.line == 0 ? unknown : table.error();
+  const std::size_t node_column = table->column({"node", "NodeName"});
+  const std::size_t down_column = table->column({"down_s", "down", "TimeStart", "start"});
+  const std::size_t up_column = table->column({"up_s", "up", "TimeEnd", "end"});
+  if (std::max({node_column, down_column, up_column}) == TableReader::absent) return unknown;
+  std::vector<core::Outage> outages;
+  std::uint32_t nodes = 0;
+  bool names_nodes = false;
+  for (auto more = table->next(); !more || *more; more = table->next()) {
+    if (!more) return more.error();
+    const std::string_view name = (*table)[node_column];
+    // An event of the cluster in sacctmgr's list, or a spreadsheet's empty row.
+    if (name.empty() &&
+        (table->column({"NodeName"}) == node_column || (*table)[down_column].empty()))
+      continue;
+    const auto named = context.nodes.find(name);
+    const auto number = real_number_in(name);
+    const bool is_number =
+        number && *number >= 0 && *number < UINT32_MAX && *number == std::floor(*number);
+    if (!table->check_width() || (!is_number && named == context.nodes.end())) {
+      return table->error(
+          fmt::format("the row of {} is not a node ID followed by two times", in_quotes(name)),
+          "a node is a number from 0, or a name of slurm.conf");
+    }
+    const auto down = outage_time((*table)[down_column], context);
+    const auto up = (*table)[up_column] == "Unknown" ? core::at_seconds(10'000'000'000)
+                                                     : outage_time((*table)[up_column], context);
+    if (!down || !up || *up < *down) {
+      return table->error(fmt::format(
+          "node {} does not have a down time and a later up time, in seconds", in_quotes(name)));
+    }
+    names_nodes = names_nodes || named != context.nodes.end();
+    outages.push_back(
+        {named != context.nodes.end() ? named->second : static_cast<std::uint32_t>(*number), *down,
+         *up});
+    nodes = std::max(nodes, outages.back().node + 1);
+  }
+  core::FailureTrace trace = tidy(std::move(outages), names_nodes ? UINT32_MAX : nodes, false);
+  trace.names_nodes = names_nodes;
+  return trace;
+}
+
 }  // namespace
 
 core::Result<core::FailureTrace> read_failures(std::unique_ptr<ByteSource> source,
-                                               std::uint32_t system) {
-  return TraceReader(std::move(source), system).read();
+                                               std::uint32_t system, const OutageContext& context) {
+  auto text = open_text(std::move(source));
+  if (!text) return text.error();
+  if (text->head.find(lanl_header) == std::string::npos)
+    return read_outages(std::move(text->bytes), context);
+  return TraceReader(std::move(text->bytes), system).read();
 }
 
-core::Result<core::FailureTrace> read_failures(const std::string& path, std::uint32_t system) {
+core::Result<core::FailureTrace> read_failures(const std::string& path, std::uint32_t system,
+                                               const OutageContext& context) {
   auto source = open_bytes(path);
   if (!source) return source.error();
-  return read_failures(std::move(*source), system);
+  return read_failures(std::move(*source), system, context);
 }
 
 }  // namespace nexa::io

@@ -4,11 +4,11 @@
 #include <cstring>
 #include <optional>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "io/os/chunk_bytes.hpp"
+#include "io/traces/swf_builder.hpp"
 #include "io/traces/swf_header.hpp"
 #include "io/traces/swf_line.hpp"
 #include "io/traces/swf_repairs.hpp"
@@ -19,126 +19,9 @@ namespace {
 using core::Error;
 using core::ErrorCode;
 using core::Result;
-using core::WorkloadJob;
 
 /// Reserving too much costs no memory that is not touched, but it must not fail either.
 constexpr std::uint64_t max_reserved_jobs = 4'000'000;
-constexpr std::int64_t kib_per_mib = 1024;
-
-void begin_at_zero(std::vector<WorkloadJob>& jobs) {
-  if (jobs.empty()) return;
-  const core::Duration offset = jobs.front().submit.time_since_epoch();
-  for (WorkloadJob& job : jobs) job.submit -= offset;
-}
-
-void take_part(std::vector<WorkloadJob>& jobs, std::uint64_t skip, std::uint64_t first) {
-  if (skip > 0) {
-    const auto left_out = std::min<std::uint64_t>(skip, jobs.size());
-    jobs.erase(jobs.begin(), jobs.begin() + static_cast<std::ptrdiff_t>(left_out));
-    begin_at_zero(jobs);
-  }
-  if (first > 0 && jobs.size() > first) jobs.resize(static_cast<std::size_t>(first));
-}
-
-/// Turns records into jobs by the rules in swf.hpp.
-class WorkloadBuilder {
- public:
-  explicit WorkloadBuilder(const SwfOptions& options) : options_(options) {}
-
-  SwfRepairLog& repairs() { return repairs_; }
-  std::vector<WorkloadJob>& jobs() { return workload_.jobs; }
-
-  /// False where the submit time lies before that of the job line above, which strict mode does
-  /// not accept.
-  bool add(const SwfRecord& record, std::uint64_t line) {
-    if (record.run_time <= 0) return repair(SwfRepair::run_time_unknown, line), true;
-    if (record.submit < 0) return repair(SwfRepair::submit_unknown, line), true;
-    const bool in_order = record.submit >= last_submit_;
-    if (!in_order) repair(SwfRepair::not_sorted, line);
-    last_submit_ = record.submit;
-    const std::int64_t slots = slots_of(record, line);
-    if (slots <= 0) return in_order;
-    if (workload_.jobs.empty()) first_submit_ = record.submit;
-    sorted_ = sorted_ && record.submit >= last_kept_submit_;
-    last_kept_submit_ = record.submit;
-    workload_.jobs.push_back(WorkloadJob{
-        .submit = core::at_seconds(record.submit - first_submit_),
-        .run_time = core::seconds(record.run_time),
-        .time_limit = core::seconds(time_limit_of(record, line)),
-        .slots = static_cast<std::uint32_t>(slots),
-        .request_class = options_.use_memory ? memory_class(record) : 0,
-        .user = static_cast<std::uint32_t>(std::max<std::int64_t>(record.user, 0)),
-        .number = static_cast<std::uint32_t>(std::max<std::int64_t>(record.number, 0))});
-    return in_order;
-  }
-
-  core::Workload finish() {
-    if (!sorted_) sort();
-    take_part(workload_.jobs, options_.skip, options_.first);
-    if (workload_.request_classes.empty()) workload_.request_classes.push_back(request(0));
-    workload_.repairs = repairs_.report();
-    return std::move(workload_);
-  }
-
- private:
-  void repair(SwfRepair kind, std::uint64_t line) { repairs_.add(kind, line); }
-
-  /// 0 where the line is to be dropped.
-  std::int64_t slots_of(const SwfRecord& record, std::uint64_t line) {
-    std::int64_t slots = record.processors;
-    if (slots <= 0 && record.processors_used > 0) {
-      repair(SwfRepair::processors_from_use, line);
-      slots = record.processors_used;
-    }
-    if (slots <= 0) return repair(SwfRepair::processors_unknown, line), 0;
-    if (options_.max_processors != 0 && slots > std::int64_t{options_.max_processors}) {
-      return repair(SwfRepair::too_many_processors, line), 0;
-    }
-    return slots;
-  }
-
-  std::int64_t time_limit_of(const SwfRecord& record, std::uint64_t line) {
-    if (options_.perfect_estimates) return record.run_time;
-    if (record.estimate >= record.run_time) return record.estimate;
-    const bool unknown = record.estimate <= 0;
-    repair(unknown ? SwfRepair::estimate_unknown : SwfRepair::estimate_too_low, line);
-    return record.run_time;
-  }
-
-  core::Request request(std::uint64_t memory_kib) const {
-    core::Request request;
-    request.per_slot = {.cores = 1, .gpus = 0, .memory_kib = memory_kib};
-    request.sharing = options_.sharing;
-    return request;
-  }
-
-  std::uint32_t memory_class(const SwfRecord& record) {
-    const std::int64_t asked = record.memory > 0 ? record.memory : record.memory_used;
-    const std::int64_t mib = asked <= 0 ? 0 : (asked + kib_per_mib - 1) / kib_per_mib;
-    const auto memory_kib = static_cast<std::uint64_t>(mib * kib_per_mib);
-    const auto next = static_cast<std::uint32_t>(workload_.request_classes.size());
-    const auto [entry, is_new] = class_of_memory_.try_emplace(memory_kib, next);
-    if (is_new) workload_.request_classes.push_back(request(memory_kib));
-    return entry->second;
-  }
-
-  void sort() {
-    std::vector<WorkloadJob>& kept = workload_.jobs;
-    std::stable_sort(kept.begin(), kept.end(), [](const WorkloadJob& a, const WorkloadJob& b) {
-      return a.submit < b.submit;
-    });
-    begin_at_zero(kept);
-  }
-
-  SwfOptions options_;
-  SwfRepairLog repairs_;
-  core::Workload workload_;
-  std::unordered_map<std::uint64_t, std::uint32_t> class_of_memory_;
-  std::int64_t last_submit_ = 0;
-  std::int64_t last_kept_submit_ = 0;
-  std::int64_t first_submit_ = 0;
-  bool sorted_ = true;
-};
 
 /// Cuts the bytes into lines within one buffer and hands them to the builder.
 class SwfReader {
@@ -205,7 +88,8 @@ class SwfReader {
     SwfRecord record;
     while (at != end) {
       ++line_;
-      const char* behind = strict_ ? nullptr : scan_clean_swf_line(at, record);
+      const char* behind =
+          strict_ ? nullptr : scan_clean_swf_line(at, record, builder_.needs_details());
       if (behind != nullptr) {
         seen_job_line_ = true;
         builder_.add(record, line_);
@@ -264,7 +148,7 @@ class SwfReader {
     const std::uint64_t mean_line = begin_ / line_ + 1;
     const std::uint64_t expected = source_.size_hint() / mean_line;
     const std::uint64_t wanted = std::min(expected + expected / 8, max_reserved_jobs);
-    if (wanted > builder_.jobs().size()) builder_.jobs().reserve(wanted);
+    if (wanted > builder_.jobs().size()) builder_.reserve(wanted);
   }
 
   void skip_byte_order_mark() {
@@ -303,7 +187,7 @@ class SwfReader {
 
   ByteSource& source_;
   bool strict_;
-  WorkloadBuilder builder_;
+  SwfBuilder builder_;
   SwfHeader header_;
   std::vector<char> buffer_;
   std::size_t begin_ = 0;  ///< of what is not read yet, from `storage()`

@@ -30,6 +30,12 @@ struct SwfOptions {
   /// Keep only so many jobs after those; 0 keeps all.
   std::uint64_t first = 0;
   core::Sharing sharing = core::Sharing::shared;
+  /// Keep the partition and the queue of each job, as labels.
+  bool keep_labels = false;
+  /// A job waits for the end of its preceding job (field 17) and its think time (field 18).
+  bool follow_preceding = false;
+
+  friend auto operator<=>(const SwfOptions&, const SwfOptions&) = default;
 };
 
 /// Reads a log in the Standard Workload Format 2.2 (D. Feitelson's Parallel Workloads Archive),
@@ -45,11 +51,13 @@ struct SwfOptions {
 ///     `max_processors`, are dropped; both modes do so, since the format allows them;
 ///   - jobs are sorted by submit time (the order of the file breaks ties), and the first submit
 ///     time that is kept becomes 0.
+///   - partial executions (status 2 to 4) are dropped if the job has a summary line, and else
+///     added up.
 /// Each slot of a job is one processor, i.e. one core (and its memory).
 ///
 /// Breaches of the format are mended and counted in `Workload::repairs`, or, if `strict`, end the
 /// reading with an error at their file, line and column: fewer or more than 18 fields; a field
-/// that is no number; decimals (except in field 6); a negative value other than -1; a number out
+/// that is no number; decimals (except in times); a negative value other than -1; a number out
 /// of range; a submit time before that of the job above; a line longer than 64 KiB. Mended, a
 /// field that is no number, negative or out of range counts as unknown; missing fields count as
 /// unknown if at least 11 are there; lines with fewer and too long lines are dropped.

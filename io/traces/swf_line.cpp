@@ -16,7 +16,7 @@ using core::ErrorCode;
 
 constexpr std::size_t field_count = 18;
 constexpr std::size_t fewest_fields = 11;
-constexpr std::size_t average_cpu_time_field = 6;
+constexpr std::array<std::size_t, 6> time_fields{2, 3, 4, 6, 9, 18};  // they may have decimals
 
 constexpr std::array<const char*, field_count> field_names = {
     "job number",       "submit time",   "wait time",  "run time",       "processors used",
@@ -29,18 +29,26 @@ struct KeptField {
   std::size_t number;  ///< as in the standard, from 1
   std::int64_t SwfRecord::*member;
   std::int64_t limit;
+  std::int32_t SwfRecord::*decimals = nullptr;
+  bool is_essential = true;  ///< a value beyond the limit is a breach of the format
 };
 
-constexpr std::array<KeptField, 9> kept_fields = {{
+constexpr std::array<KeptField, 15> kept_fields = {{
     {1, &SwfRecord::number, swf_limits::id},
-    {2, &SwfRecord::submit, swf_limits::seconds},
-    {4, &SwfRecord::run_time, swf_limits::seconds},
+    {2, &SwfRecord::submit, swf_limits::seconds, &SwfRecord::submit_us},
+    {4, &SwfRecord::run_time, swf_limits::seconds, &SwfRecord::run_time_us},
     {5, &SwfRecord::processors_used, swf_limits::processors},
     {7, &SwfRecord::memory_used, swf_limits::memory_kib},
     {8, &SwfRecord::processors, swf_limits::processors},
-    {9, &SwfRecord::estimate, swf_limits::seconds},
+    {9, &SwfRecord::estimate, swf_limits::seconds, &SwfRecord::estimate_us},
     {10, &SwfRecord::memory, swf_limits::memory_kib},
     {12, &SwfRecord::user, swf_limits::id},
+    {3, &SwfRecord::wait, swf_limits::seconds, nullptr, false},
+    {11, &SwfRecord::status, swf_limits::id, nullptr, false},
+    {15, &SwfRecord::queue, swf_limits::id, nullptr, false},
+    {16, &SwfRecord::partition, swf_limits::id, nullptr, false},
+    {17, &SwfRecord::preceding, swf_limits::id, nullptr, false},
+    {18, &SwfRecord::think_time, swf_limits::seconds, nullptr, false},
 }};
 
 struct Field {
@@ -76,6 +84,7 @@ enum class NumberForm : std::uint8_t { integer, decimal, too_large, none };
 struct Number {
   std::int64_t value = -1;
   NumberForm form = NumberForm::none;
+  std::int32_t millionths = 0;
 };
 
 /// Also accepts decimals and exponents (`1.5e+06`), as scripts write them.
@@ -94,7 +103,8 @@ Number parse_number(std::string_view text) {
   if (parsed.ec != std::errc{} || std::isnan(real)) return {};
   // Beyond 2^53 a double no longer holds every integer, and no field may be that large.
   if (std::abs(real) > 9007199254740992.0) return {-1, NumberForm::too_large};
-  return {static_cast<std::int64_t>(real), NumberForm::decimal};
+  return {static_cast<std::int64_t>(real), NumberForm::decimal,
+          static_cast<std::int32_t>(std::llround((real - std::trunc(real)) * 1e6))};
 }
 
 /// Text of a file as it may be shown on a terminal.
@@ -118,6 +128,7 @@ struct Checked {
   std::int64_t value = -1;
   bool repaired = false;
   SwfRepair repair = SwfRepair::not_a_number;
+  std::int32_t millionths = 0;
 };
 
 Checked check(const Field& field, std::size_t number, std::int64_t limit) {
@@ -132,8 +143,9 @@ Checked check(const Field& field, std::size_t number, std::int64_t limit) {
       break;
   }
   if (parsed.value > limit) return {-1, true, SwfRepair::out_of_range};
-  const bool misplaced = parsed.form == NumberForm::decimal && number != average_cpu_time_field;
-  return {parsed.value, misplaced, SwfRepair::decimals};
+  const bool is_time = std::count(time_fields.begin(), time_fields.end(), number) != 0;
+  return {parsed.value, parsed.form == NumberForm::decimal && !is_time, SwfRepair::decimals,
+          parsed.millionths};
 }
 
 std::string describe(const Field& field, std::size_t number) {
@@ -210,7 +222,8 @@ SwfLineResult parse_swf_line(std::string_view line, std::uint64_t line_number, b
   for (std::size_t number = 1; number <= present; ++number) {
     const Field& field = fields.at[number - 1];
     const KeptField* kept = kept_field(number);
-    const Checked checked = check(field, number, kept != nullptr ? kept->limit : INT64_MAX);
+    const bool is_essential = kept != nullptr && kept->is_essential;
+    const Checked checked = check(field, number, is_essential ? kept->limit : INT64_MAX);
     if (strict) {
       if (checked.repaired) return failed(breach(explain(checked, field, number), field.column));
       if (checked.value < -1) {
@@ -219,9 +232,11 @@ SwfLineResult parse_swf_line(std::string_view line, std::uint64_t line_number, b
     }
     const bool not_a_number = checked.repaired && checked.repair == SwfRepair::not_a_number;
     if (number <= 5 && not_a_number) result.looks_like_job = false;
-    const bool matters = kept != nullptr || checked.repair != SwfRepair::out_of_range;
+    const bool matters = is_essential || checked.repair != SwfRepair::out_of_range;
     if (checked.repaired && matters) repairs.add(checked.repair, line_number);
-    if (kept != nullptr) record.*kept->member = checked.value;
+    if (kept == nullptr) continue;
+    record.*kept->member = checked.value <= kept->limit ? checked.value : -1;
+    if (kept->decimals != nullptr) record.*kept->decimals = checked.millionths;
   }
   return result;
 }

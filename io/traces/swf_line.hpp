@@ -21,6 +21,17 @@ struct SwfRecord {
   std::int64_t estimate = -1;
   std::int64_t memory = -1;
   std::int64_t user = -1;
+  std::int64_t wait = -1;
+  std::int64_t status = -1;
+  std::int64_t preceding = -1;
+  // The scanner reads these only if it is asked for details:
+  std::int64_t queue = -1;
+  std::int64_t partition = -1;
+  std::int64_t think_time = -1;
+  // The decimals of times, in microseconds:
+  std::int32_t submit_us = 0;
+  std::int32_t run_time_us = 0;
+  std::int32_t estimate_us = 0;
 };
 
 namespace swf_limits {
@@ -38,7 +49,7 @@ inline constexpr std::size_t swf_padding = 320;
 /// place behind the newline, or null for every line that `parse_swf_line` must look at: comments,
 /// empty or long lines, and all that is mended. Strict mode does not use it, because negative or
 /// huge values in fields that are not kept pass here.
-const char* scan_clean_swf_line(const char* line, SwfRecord& record);
+const char* scan_clean_swf_line(const char* line, SwfRecord& record, bool with_details = true);
 
 enum class SwfLineKind : std::uint8_t { empty, comment, job, dropped };
 

@@ -32,6 +32,8 @@ std::string to_text(SwfRepair kind) {
       return "decimals in an integer field: cut off";
     case SwfRepair::out_of_range:
       return "number out of range: taken as unknown";
+    case SwfRepair::partial_execution:
+      return "partial execution: counted with its job";
     case SwfRepair::line_too_long:
       return "line longer than 64 KiB: dropped";
   }

@@ -26,6 +26,7 @@ enum class SwfRepair : std::uint8_t {
   not_a_number,
   decimals,
   out_of_range,
+  partial_execution,
   line_too_long,  ///< the last one
 };
 inline constexpr std::size_t swf_repair_kinds =

@@ -188,20 +188,28 @@ bool dots_are_in_place(const char* line, const Cuts& cuts) {
 
 }  // namespace
 
-const char* scan_clean_swf_line(const char* line, SwfRecord& record) {
+const char* scan_clean_swf_line(const char* line, SwfRecord& record, bool with_details) {
   if constexpr (std::endian::native != std::endian::little) return nullptr;
   Cuts cuts;
   if (!cut(line, cuts) || cuts.count != 2 * scanned_fields) return nullptr;
   if (!dots_are_in_place(line, cuts)) return nullptr;
-  const bool converted = convert(line, cuts, 1, swf_limits::id, record.number) &&
-                         convert(line, cuts, 2, swf_limits::seconds, record.submit) &&
-                         convert(line, cuts, 4, swf_limits::seconds, record.run_time) &&
-                         convert(line, cuts, 5, swf_limits::processors, record.processors_used) &&
-                         convert(line, cuts, 7, swf_limits::memory_kib, record.memory_used) &&
-                         convert(line, cuts, 8, swf_limits::processors, record.processors) &&
-                         convert(line, cuts, 9, swf_limits::seconds, record.estimate) &&
-                         convert(line, cuts, 10, swf_limits::memory_kib, record.memory) &&
-                         convert(line, cuts, 12, swf_limits::id, record.user);
+  const bool converted =
+      convert(line, cuts, 1, swf_limits::id, record.number) &&
+      convert(line, cuts, 2, swf_limits::seconds, record.submit) &&
+      convert(line, cuts, 4, swf_limits::seconds, record.run_time) &&
+      convert(line, cuts, 5, swf_limits::processors, record.processors_used) &&
+      convert(line, cuts, 7, swf_limits::memory_kib, record.memory_used) &&
+      convert(line, cuts, 8, swf_limits::processors, record.processors) &&
+      convert(line, cuts, 9, swf_limits::seconds, record.estimate) &&
+      convert(line, cuts, 10, swf_limits::memory_kib, record.memory) &&
+      convert(line, cuts, 12, swf_limits::id, record.user) &&
+      convert(line, cuts, 3, swf_limits::seconds, record.wait) &&
+      convert(line, cuts, 11, swf_limits::id, record.status) &&
+      convert(line, cuts, 17, swf_limits::id, record.preceding) &&
+      (!with_details || (convert(line, cuts, 15, swf_limits::id, record.queue) &&
+                         convert(line, cuts, 16, swf_limits::id, record.partition) &&
+                         convert(line, cuts, 18, swf_limits::seconds, record.think_time)));
+  record.submit_us = record.run_time_us = record.estimate_us = 0;
   return converted ? line + cuts.length + 1 : nullptr;
 }
 

@@ -37,7 +37,8 @@ target_link_libraries(nexa_slurm_gateway PUBLIC nexa_slurm_common
 
 # The engine for sched/nexapod, the reader of policy files, and the writer of its log.
 file(GLOB sources CONFIGURE_DEPENDS
-  "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp")
+  "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp"
+  "${PROJECT_SOURCE_DIR}/scheduler/slurm/*.cpp")
 file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
 foreach(name os/atomic_file results/event_log text/plain_text config/policy_check config/policy_text
     text/values)

@@ -13,7 +13,8 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "job show", "job verdict", "job result", "job log", "node list", "node drain", "credit",
             "credit balance", "credit statement", "credit grant", "credit transfer", "dispute",
             "dispute open", "dispute list", "node join", "doctor", "slurm-job", "tune",
-            "tune apply", "tune evaluate", "slurm-check", "slurm-step"]
+            "tune apply", "tune evaluate", "slurm-check", "slurm-step", "sim compare", "site",
+            "site export"]
 
 
 class Help(CommandTest):

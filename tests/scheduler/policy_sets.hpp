@@ -74,7 +74,9 @@ inline std::vector<std::string> policy_sets() {
       }
       if (!policy->orders) continue;
       for (const scheduler::PolicyDescriptor* backfill : scheduler::all_policies()) {
-        if (backfill->backfills) sets.push_back(text + "+" + std::string(backfill->name));
+        // Slurm has its own order.
+        if (backfill->backfills && backfill->name != "slurm")
+          sets.push_back(text + "+" + std::string(backfill->name));
       }
     }
   }

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Credits for every job of Slurm, checked against sacct."""
 
+import contextlib
 import json
 import signal
 from decimal import Decimal
@@ -52,7 +53,14 @@ class BillingTest(ScriptTest):
         return sorted(run for run in runs if run[1] > 0)
 
     def wait_for_agreement(self):
-        wait_until(lambda: [line[:2] for line in self.booked("settle")] == self.sacct() != [])
+        def booked():
+            return [line[:2] for line in self.booked("settle")]
+
+        with contextlib.suppress(AssertionError):
+            wait_until(lambda: booked() == self.sacct() != [])
+            return
+        self.fail(f"booked {booked()}, but sacct has\n" + self.slurm(
+            "sacct", "-aXDP", "-A", self.account, "-o", "JobIDRaw,ElapsedRaw,State,Start,End"))
 
     def exhaust(self):
         self.finish(self.run_job("sleep 1", "--nodelist=n3", "--gres=gpu:2"))

@@ -43,7 +43,7 @@ LIBRARIES = [
     (r"hwloc(\.h|/.+)", {"io"}),
     (r"yaml-cpp/.+", {"io"}),
     (r"(hdf5|hdf5_hl|H5\w+)\.h", {"io"}),
-    (r"(zlib|zconf)\.h", {"io"}),
+    (r"(zlib|zconf|lzma|zstd)\.h", {"io"}),
     (r"sodium(\.h|/.+)", {"io"}),
     (r"curl/.+", {"io"}),
     (r"seccomp\.h", {"io"}),

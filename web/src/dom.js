@@ -23,7 +23,8 @@ const svgTags = new Set(['svg', 'g', 'line', 'rect', 'circle', 'path', 'text', '
 
 /**
  * A table that scrolls sideways where it does not fit.
- * @param {{caption: string, head: string[], rows: (string|Node)[][], text?: number}} spec
+ * @param {{caption: string, head: string[], rows: (string|Node)[][], text?: number,
+ *   name?: string}} spec
  *   `text`: how many leading columns hold text; the others hold numbers
  */
 export function table({ caption, head, rows, text = 1, name = '' }) {

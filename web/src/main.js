@@ -9,6 +9,7 @@ import { start } from './start.js';
 import { showSummary } from './summary.js';
 import { showTrust } from './trust/section.js';
 import { TimeView } from './time_view.js';
+import { showWaitTables } from './wait_tables.ts';
 
 /** The end of the time axes: the last thing that happened. */
 function endOf(data) {
@@ -20,6 +21,7 @@ function show(text) {
   const data = parseReport(text);
   const view = new TimeView(endOf(data));
   showSummary(data);
+  showWaitTables(data);
   showTrust(data, view);
   showMoney(data);
   showUtilisation(data, view);

@@ -65,12 +65,21 @@ export function figureList(...figures) {
   return h('dl', { class: 'figures' }, figures);
 }
 
+function utilisationNote(summary) {
+  const others = [
+    ['GPUs', summary.gpu_utilization],
+    ['memory', summary.memory_utilization],
+  ].filter(([, share]) => share !== undefined);
+  if (others.length === 0) return 'of all core time';
+  return others.map(([name, share]) => `${name}\u00a0${Math.round(100 * share)}\u00a0%`).join(', ');
+}
+
 function figures(summary) {
   const { wait_s: wait, bounded_slowdown: slowdown } = summary;
   return figureList(
     figure('Jobs', count(summary.jobs), `${count(summary.completed)} completed`),
     figure('Makespan', duration(summary.makespan_s), `${count(Math.round(summary.makespan_s))} s`),
-    figure('Utilisation', percent(summary.utilization), 'of all core time'),
+    figure('Utilisation', percent(summary.utilization), utilisationNote(summary)),
     figure('Mean wait', duration(wait.mean), `median ${duration(wait.p50)}`),
     figure('Mean bounded slowdown', real(slowdown.mean), `median ${real(slowdown.p50)}`),
     figure(
@@ -118,7 +127,7 @@ function outcomes(summary) {
   });
 }
 
-function provenance(facts) {
+export function provenance(facts) {
   if (facts.length === 0) return null;
   const isDigest = (value) => /^[0-9a-z-]*:?[0-9a-f]{12,}$/.test(value);
   return h(

@@ -27,7 +27,7 @@ SchedulingSettings parse_scheduling_settings(std::string_view scheduler_paramete
 PoliciesInUse read_policies(const SchedulingSettings& settings) {
   io::Diagnostics diagnostics;
   const auto policy = io::load_policy(settings.policies, diagnostics);
-  if (policy) io::check_policy(*policy, io::check_policy_component, diagnostics);
+  if (policy) io::check_policy(*policy, io::check_live_policy_component, diagnostics);
   if (diagnostics.ok()) return {.text = policy->text, .problem = {}};
   const core::Error error = diagnostics.first_error();
   std::string line = "nexapod_policy: ";

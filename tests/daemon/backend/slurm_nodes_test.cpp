@@ -9,6 +9,7 @@
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/store/history_file.hpp"
 #include "io/crypto/note_key.hpp"
+#include "io/slurm/slurm_values.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::slurm_nodes_test {
@@ -22,10 +23,10 @@ TEST(SlurmConstraint, IsEvaluatedFromLeftToRight) {
   const Names features{"intel", "ib"};
   for (const char* met : {"", "ib", "intel&ib", "intel,ib", "amd|intel", "(amd|intel)&ib",
                           "amd&gpu|ib", "intel|(amd&gpu)", "[a|b]", "gpu*2"}) {
-    EXPECT_TRUE(meets_constraint(features, met)) << met;
+    EXPECT_TRUE(io::meets_constraint(features, met)) << met;
   }
   for (const char* unmet : {"int", "intel&gpu", "intel,gpu", "intel|amd&gpu", "ib&(amd|arm)"}) {
-    EXPECT_FALSE(meets_constraint(features, unmet)) << unmet;
+    EXPECT_FALSE(io::meets_constraint(features, unmet)) << unmet;
   }
 }
 

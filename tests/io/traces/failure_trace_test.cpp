@@ -35,15 +35,15 @@ std::string lanl_line(const std::string& system, const std::string& nodes, const
 const std::string lanl_header =
     "A title,,\r\nSystem,machine type,nodes,procstot,procsinnode,nodenum\r\n";
 
-TEST(FailureTrace, of_the_plain_form_begins_with_its_first_outage) {
+TEST(FailureTrace, of_the_plain_form_keeps_the_times_of_the_file) {
   const auto trace = read("node,down_s,up_s\r\n3,1000,1060\n0,990,991.5\n\n3,2000,2001\n");
   ASSERT_TRUE(trace) << trace.error().message;
   EXPECT_EQ(trace->nodes, 4U);
-  EXPECT_EQ(trace->length, core::seconds(1011));
+  EXPECT_EQ(trace->length, core::seconds(2001));
   const std::vector<core::Outage> expected{
-      {0, at_seconds(0), core::Time{core::Duration{1'500'000}}},
-      {3, at_seconds(10), at_seconds(70)},
-      {3, at_seconds(1010), at_seconds(1011)}};
+      {0, at_seconds(990), core::Time{core::Duration{991'500'000}}},
+      {3, at_seconds(1000), at_seconds(1060)},
+      {3, at_seconds(2000), at_seconds(2001)}};
   EXPECT_EQ(trace->outages, expected);
 }
 

@@ -198,11 +198,11 @@ TEST(Swf, AcceptsTabsBlankLinesCarriageReturnsAndMissingNewlines) {
   EXPECT_EQ(workload.lines_read, 5U);
 }
 
-TEST(Swf, AcceptsDecimalsOnlyInTheAverageCpuTime) {
+TEST(Swf, KeepsTheDecimalsOfTimesAndCutsThoseOfCounts) {
   const std::string tail = " 4 9 -1 1 7 -1 -1 -1 -1 -1 -1\n";
   EXPECT_TRUE(read_text("1 0 -1 5 4 2.75 -1" + tail).value().repairs.empty());
-  const Workload cut = read_text("1 0 -1 5.9 4 2.75 -1" + tail).value();
-  EXPECT_EQ(cut.jobs[0].run_time, seconds(5));
+  const Workload cut = read_text("1 0 -1 5.9 4.5 2.75 -1" + tail).value();
+  EXPECT_EQ(cut.jobs[0].run_time, core::Duration{5'900'000});
   EXPECT_EQ(repairs_of(cut), Texts{"decimals in an integer field: cut off x1 @1"});
   const Workload exponent =
       read_text("1 1e+03 -1 5 4 -1 -1" + tail + job(2, 1010, 5, 1, 1, 9)).value();

@@ -1,0 +1,194 @@
+#include "cli/sim/site_export.hpp"
+
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <utility>
+#include <vector>
+
+#include "cli/common/errors.hpp"
+#include "cli/common/subcommand.hpp"
+#include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
+#include "io/os/slurm_command.hpp"
+#include "io/slurm/anonymizer.hpp"
+#include "io/slurm/conf_lines.hpp"
+#include "io/text/loose_text.hpp"
+#include "io/text/slurm_config.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+
+struct SiteExportArguments {
+  std::string directory = "site";
+  std::string since = "now-30days";
+  std::string until = "now";
+  bool anonymize = false;
+};
+
+/// Names and contents.
+using SiteFiles = std::vector<std::pair<std::string, std::string>>;
+
+constexpr const char* exported_scenario = R"(name: site
+workload: {file: sacct.txt}
+platform: slurm.conf
+site: {associations: associations.txt, qos: qos.txt, reservations: reservations.txt}
+policy: slurm
+)";
+
+/// Times are in UTC, which has no daylight saving.
+Result<std::string> export_from_slurm(std::vector<std::string> words) {
+  words.insert(words.begin(), {"TZ=UTC", "SLURM_TIME_FORMAT=standard"});
+  auto output = io::run_slurm_command(std::move(words));
+  if (output) return *output + '\n';
+  return core::make_error(
+      output.error().code, output.error().message,
+      "run this on a machine of the cluster, which needs accounting by slurmdbd");
+}
+
+/// One file with all included lines, and without what is about authentication.
+Result<std::string> flat_slurm_conf(const std::string& config) {
+  const char* const chosen =
+      std::getenv("SLURM_CONF");  // NOLINT(concurrency-mt-unsafe): one thread
+  auto text = io::open_text(chosen != nullptr ? chosen : io::slurm_setting(config, "SLURM_CONF"));
+  if (!text && chosen == nullptr) {
+    if (auto cached = io::open_text("/run/slurm/conf/slurm.conf"))
+      text = std::move(cached);  // configless
+  }
+  if (!text) return text.error();
+  std::vector<std::string> included;
+  const auto lines = io::read_conf_lines(std::move(*text), included);
+  if (!lines) return lines.error();
+  std::string flat;
+  for (const io::ConfLine& line : *lines) {
+    std::vector<std::string> pairs;
+    for (const io::ConfPair& pair : line) {
+      const std::string key = io::lower_case(pair.key);
+      if (key.ends_with("pass") || key.starts_with("auth")) continue;
+      const char* const quote = pair.value.find_first_of(" \t") == std::string::npos ? "" : "\"";
+      pairs.push_back(pair.key + '=' + quote + pair.value + quote);
+    }
+    if (!pairs.empty()) flat += fmt::format("{}\n", fmt::join(pairs, " "));
+  }
+  return flat;
+}
+
+/// Without users, accounts and comments.
+std::string reservation_times(std::string_view lines) {
+  std::string kept;
+  while (!lines.empty()) {
+    for (std::string_view line = io::take_until(lines, '\n'); !line.empty();) {
+      const std::string_view pair = io::take_until(line, ' ');
+      for (const char* key : {"ReservationName=", "StartTime=", "EndTime=", "Nodes=", "Flags="}) {
+        if (pair.starts_with(key)) kept.append(pair).append(" ");
+      }
+    }
+    if (kept.ends_with(' ')) kept.back() = '\n';
+  }
+  return kept;
+}
+
+Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
+  const auto config = export_from_slurm({"scontrol", "show", "config"});
+  if (!config) return config.error();
+  const auto known = export_from_slurm({"sacct", "--helpformat"});
+  if (!known) return known.error();
+  std::string columns =
+      "JobID,User,Account,Partition,QOS,Submit,Eligible,Start,End,ElapsedRaw,Timelimit,State,"
+      "NNodes,NCPUS,ReqMem,ReqTRES,AllocTRES,Reservation";
+  // Columns of free text are kept apart by ones whose form shows where they end.
+  if (known->find("Constraints") != std::string::npos) columns += ",Constraints";
+  columns += ",JobIDRaw,JobName,ExitCode";
+  if (known->find("SubmitLine") != std::string::npos) columns += ",SubmitLine";
+  const std::string association_format =
+      "format=Cluster,Account,User,ParentName,Partition,Share,Priority,GrpJobs,GrpTRES,GrpSubmit,"
+      "GrpWall,GrpTRESMins,GrpTRESRunMins,MaxJobs,MaxTRES,MaxSubmit,MaxWall,MaxTRESMins,DefaultQOS";
+  const std::pair<const char*, Result<std::string>> parts[] = {
+      {"slurm.conf", flat_slurm_conf(*config)},
+      {"associations.txt",
+       export_from_slurm({"sacctmgr", "--parsable2", "show", "association",
+                          "cluster=" + io::slurm_setting(*config, "ClusterName"),
+                          association_format})},
+      {"sacct.txt", export_from_slurm({"sacct", "--allusers", "--allocations", "--duplicates",
+                                       "--parsable2", "--noconvert", "--starttime=" + given.since,
+                                       "--endtime=" + given.until, "--format=" + columns})},
+      {"qos.txt", export_from_slurm({"sacctmgr", "--parsable2", "show", "qos"})},
+      {"reservations.txt", export_from_slurm({"scontrol", "--oneliner", "show", "reservation"})}};
+  SiteFiles files;
+  io::Anonymizer anonymizer;
+  for (const auto& [name, output] : parts) {
+    const std::string_view file = name;
+    Result<std::string> text = output;
+    if (text && file == "reservations.txt") text = reservation_times(*text);
+    if (text && given.anonymize && (file == "sacct.txt" || file == "associations.txt"))
+      text = anonymizer.anonymize(*text, name);
+    if (!text) return text.error();
+    files.emplace_back(name, std::move(*text));
+  }
+  files.emplace_back("scenario.yaml", exported_scenario);
+  return files;
+}
+
+int export_site(const SiteExportArguments& given, const GlobalOptions& options) {
+  const std::filesystem::path directory = given.directory;
+  std::error_code ignored;
+  if (std::filesystem::exists(directory, ignored) &&
+      !std::filesystem::is_empty(directory, ignored)) {
+    return report_error(
+        core::make_error(core::ErrorCode::conflict, "'" + given.directory + "' is not empty",
+                         "name a new directory"),
+        options);
+  }
+  const auto files = collect_site_files(given);
+  if (!files) return report_error(files.error(), options);
+  if (auto made = io::make_folders(given.directory); !made)
+    return report_error(made.error(), options);
+  std::vector<std::string> paths;
+  for (const auto& [name, text] : *files) {
+    paths.push_back(directory / name);
+    if (auto written = io::write_file(paths.back(), text); !written)
+      return report_error(written.error(), options);
+  }
+  const nlohmann::json document{{"schema", "nexa.site_export/1"}, {"files", paths}};
+  io::print(options.json
+                ? document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'
+                : io::labelled_line("files", io::comma_separated(paths)) +
+                      io::labelled_line("next", "nexa sim run " + paths.back()));
+  return exit_done;
+}
+
+}  // namespace
+
+void add_site_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* site =
+      add_command(root, "site", "Export a Slurm cluster for simulation",
+                  "Examples:\n  nexa site export\n  nexa site export march --anonymize");
+  site->require_subcommand(1);
+  CLI::App* command =
+      add_command(*site, "export", "Save jobs, slurm.conf, associations, QOS and a scenario",
+                  "It only reads from Slurm. Times are in UTC.\n\n"
+                  "Examples:\n"
+                  "  nexa site export\n"
+                  "  nexa site export march --since 2026-03-01 --until 2026-04-01 --anonymize");
+  const auto given = std::make_shared<SiteExportArguments>();
+  command->add_option("directory", given->directory, "New directory for the files (default: site)")
+      ->type_name("DIR");
+  command
+      ->add_option("--since", given->since,
+                   "Start of the period, as for sacct (default: now-30days)")
+      ->type_name("TIME");
+  command->add_option("--until", given->until, "End of the period (default: now)")
+      ->type_name("TIME");
+  command->add_flag("--anonymize", given->anonymize,
+                    "Replace user and job names, and drop commands");
+  command->callback(
+      [given, &context] { context.exit_code = export_site(*given, context.options); });
+}
+
+}  // namespace nexa::cli

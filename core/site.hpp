@@ -1,0 +1,122 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/request.hpp"
+#include "core/slurm_settings.hpp"
+
+namespace nexa::core {
+
+/// Node groups are numbered by `NodeSpec::group`, from 1. Lists of them are sorted.
+using GroupList = std::vector<std::uint16_t>;
+
+struct SitePartition {
+  std::string name;
+  GroupList groups;
+  std::uint32_t tier = 1;     ///< PriorityTier
+  bool least_loaded = false;  ///< LLN
+  // TRESBillingWeights
+  double billing_per_cpu = 1;
+  double billing_per_mib = 0;
+  double billing_per_gpu = 0;
+  double billing_per_node = 0;
+};
+
+/// An account, or a user in one. Entry 0 is the root, and parents come before their children.
+struct SiteAssociation {
+  std::string account;
+  std::string user;  ///< empty for an account
+  std::uint32_t parent = 0;
+  std::uint32_t shares = 1;
+  bool uses_parent = false;  ///< `Fairshare=parent`
+};
+
+enum class LimitedResource : std::uint8_t { jobs, cpus, memory_mib, nodes, gpus };
+
+/// A bound on what the running jobs of an association, or of a user or account in a QOS, hold.
+struct SiteLimit {
+  std::string name;
+  LimitedResource resource = LimitedResource::jobs;
+  std::uint64_t most = 0;
+};
+
+struct SiteReservation {
+  std::string name;
+  std::int64_t start_s = 0;
+  std::int64_t end_s = 0;
+  std::vector<std::uint32_t> nodes;
+};
+
+/// One of the partitions in which a class of jobs may run.
+struct BatchChoice {
+  std::uint32_t partition = 0;
+  std::uint32_t association = 0;
+  GroupList groups;  ///< those of the partition that have the job's features and GPU type
+  std::vector<std::uint32_t> counted_limits;
+  std::vector<std::uint32_t> enforced_limits;  ///< those that no other limit overrides
+  double partition_factor = 0;
+  double association_factor = 0;
+  double tres_priority = 0;  ///< already weighted
+  bool is_preemptable = false;
+};
+
+/// What jobs of one `Request::batch_class` ask for beyond their `Request`.
+struct BatchClass {
+  std::vector<BatchChoice> choices;
+  std::uint32_t min_nodes = 1;
+  std::uint32_t max_nodes = UINT32_MAX;
+  std::uint32_t max_slots_per_node = UINT32_MAX;
+  // Held on each node, however many slots it has.
+  std::uint32_t gpus_per_node = 0;
+  std::uint64_t memory_kib_per_node = 0;
+  // For the job size factor; 0: those of the request.
+  std::uint32_t requested_cpus = 0;
+  std::uint32_t requested_nodes = 0;
+  std::vector<std::uint32_t> excluded_nodes;
+  std::uint32_t reservation = 0;  ///< from 1
+  std::uint32_t qos = 0;
+  std::vector<std::uint32_t> preempted_qos;
+  double qos_factor = 0;
+  double usage_factor = 1;
+  std::int64_t nice = 0;
+  bool is_array = false;
+
+  [[nodiscard]] Resources per_node() const { return {0, gpus_per_node, memory_kib_per_node}; }
+  [[nodiscard]] bool allows(std::uint16_t group) const;
+};
+
+enum class Preemption : std::uint8_t { none, by_partition, by_qos };
+
+/// The scheduling rules of a Slurm cluster, with all names resolved to indices. Every policy keeps
+/// jobs to the node groups of their class; only `slurm` uses the rest.
+struct Site {
+  SlurmSettings settings;
+  bool has_backfill = true;
+  bool is_multifactor = true;
+  bool is_fair_tree = true;
+  bool favors_small = false;
+  bool size_is_relative_to_time = false;
+  bool bills_largest_resource = false;  ///< MAX_TRES
+  bool defers = false;                  ///< the end of a job does not trigger a pass at once
+  double dampening = 1;                 ///< FairShareDampeningFactor
+  Preemption preemption = Preemption::none;
+  // Where in their periods Slurm's timers are at time 0, from 0 to 1.
+  double backfill_phase = 0;
+  double main_phase = 0;
+  double priority_phase = 0;
+
+  std::vector<std::uint32_t> weights{1};  ///< by node group
+  std::vector<SitePartition> partitions{1};
+  std::vector<SiteAssociation> associations{1};
+  std::vector<SiteLimit> limits;
+  std::vector<SiteReservation> reservations;
+  /// Class 0 is that of jobs without one: they run on any node, as members of partition 0.
+  std::vector<BatchClass> classes{1};
+
+  /// Whether all indices and numbers are in range.
+  [[nodiscard]] bool is_consistent() const;
+};
+
+}  // namespace nexa::core

@@ -1,0 +1,157 @@
+#include "experiment/compare/comparison_outputs.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <nlohmann/json.hpp>
+
+#include "experiment/run/sim_summary.hpp"
+#include "io/results/report_json.hpp"
+#include "io/results/report_template.hpp"
+#include "io/text/plain_text.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::experiment {
+namespace {
+
+using ComparisonJson = nlohmann::ordered_json;
+
+std::string metric_text(std::string_view metric, double value, bool has_sign) {
+  const std::string_view sign = value < 0 ? "-" : has_sign ? "+" : "";
+  const double size = std::abs(value);
+  if (metric.ends_with("utilization")) return fmt::format("{}{:.1f} %", sign, 100 * size);
+  if (metric.find("_s") != std::string_view::npos && metric != "bounded_slowdown.mean") {
+    return std::string(sign) + (size < 60 ? fmt::format("{:.1f}s", size) : rough_duration(size));
+  }
+  return fmt::format("{}{:.{}f}", sign, size, metric == "bounded_slowdown.mean" ? 2 : 0);
+}
+
+/// For waits. Empty if the interval includes zero.
+std::string_view outcome_of(const PairedDifference& row) {
+  return row.high && *row.high < 0 ? "gains" : row.low && *row.low > 0 ? "loses" : "";
+}
+
+std::vector<std::string> cells_of(const PairedDifference& row, std::string_view metric) {
+  return {metric_text(metric, row.baseline, false), metric_text(metric, row.variant, false),
+          metric_text(metric, row.variant - row.baseline, true),
+          row.low && row.high
+              ? metric_text(metric, *row.low, true) + " to " + metric_text(metric, *row.high, true)
+              : "-"};
+}
+
+std::vector<io::ReportTable> tables_of(const VariantResult& variant) {
+  static const std::map<std::string, std::string> labels{
+      {"wait_s.mean", "mean wait"},
+      {"wait_s.p95", "p95 wait"},
+      {"turnaround_s.mean", "mean turnaround"},
+      {"bounded_slowdown.mean", "mean slowdown"},
+      {"makespan_s", "makespan"},
+      {"utilization", "core utilization"},
+      {"gpu_utilization", "GPU utilization"},
+      {"memory_utilization", "memory utilization"},
+      {"jobs_finished", "jobs finished"},
+      {"replicas", "runs started"}};
+  std::vector<io::ReportTable> tables{
+      {"All jobs", {"", "baseline", "variant", "difference", "95 % interval"}, {}}};
+  for (const PairedDifference& metric : variant.metrics) {
+    auto& row = tables.front().rows.emplace_back(cells_of(metric, metric.name));
+    row.insert(row.begin(), labels.at(metric.name));
+  }
+  for (const auto& [name, groups] : variant.waits) {
+    io::ReportTable table{fmt::format("Mean wait by {}", name),
+                          {fmt::format("wait by {}", name), "jobs", "baseline", "variant",
+                           "difference", "95 % interval", ""},
+                          {}};
+    for (const PairedDifference& group : groups) {
+      auto& row = table.rows.emplace_back(cells_of(group, "wait_s"));
+      row.insert(row.begin(), {group.name, std::to_string(group.jobs)});
+      row.emplace_back(outcome_of(group));
+      table.intervals.emplace_back();
+      if (group.low && group.high)
+        table.intervals.back() = {group.variant - group.baseline, *group.low, *group.high};
+    }
+    tables.push_back(std::move(table));
+  }
+  return tables;
+}
+
+std::vector<io::ReportFact> facts_of(const VariantComparison& comparison) {
+  std::vector<io::ReportFact> facts{
+      {"workload", fmt::format("{}, {}", comparison.workload, io::counted(comparison.jobs, "job"))},
+      {"baseline", fmt::format("{}, policy {}", comparison.baseline, comparison.policy)},
+      {"seeds", std::to_string(comparison.seeds)},
+      {"intervals", "mean waits: across periods of the workload; other rows: across seeds"}};
+  if (comparison.recorded_wait_s)
+    facts.push_back({"recorded", "mean wait " + rough_duration(*comparison.recorded_wait_s)});
+  return facts;
+}
+
+ComparisonJson json_of(const PairedDifference& row) {
+  return {{"baseline", row.baseline},
+          {"variant", row.variant},
+          {"difference", row.variant - row.baseline},
+          {"low", row.low ? ComparisonJson(*row.low) : ComparisonJson()},
+          {"high", row.high ? ComparisonJson(*row.high) : ComparisonJson()}};
+}
+
+}  // namespace
+
+std::string to_text(const VariantComparison& comparison) {
+  constexpr std::size_t most_rows = 10;
+  std::string text;
+  for (const io::ReportFact& fact : facts_of(comparison))
+    text += io::labelled_line(fact.label, io::plain_line(fact.value));
+  for (const VariantResult& variant : comparison.variants) {
+    text += fmt::format("\n== {}, policy {}\n", io::plain_line(variant.name), variant.policy);
+    for (const io::ReportTable& table : tables_of(variant))
+      text += '\n' + io::to_text(table, most_rows);
+  }
+  return text;
+}
+
+std::string to_json(const VariantComparison& comparison) {
+  ComparisonJson document{{"schema", "nexa.sim_compare/1"},
+                          {"baseline", comparison.baseline},
+                          {"policy", comparison.policy},
+                          {"jobs", comparison.jobs},
+                          {"seeds", comparison.seeds}};
+  document["recorded_mean_wait_s"] =
+      comparison.recorded_wait_s ? ComparisonJson(*comparison.recorded_wait_s) : ComparisonJson();
+  for (const VariantResult& variant : comparison.variants) {
+    ComparisonJson entry{{"name", variant.name}, {"policy", variant.policy}};
+    for (const PairedDifference& metric : variant.metrics)
+      entry["metrics"][metric.name] = json_of(metric);
+    for (const auto& [name, groups] : variant.waits) {
+      for (const PairedDifference& group : groups) {
+        ComparisonJson& row = entry["wait_by"][std::string(name)][group.name] = json_of(group);
+        row["jobs"] = group.jobs;
+        row["outcome"] =
+            outcome_of(group).empty() ? ComparisonJson() : ComparisonJson(outcome_of(group));
+      }
+    }
+    document["variants"].push_back(std::move(entry));
+  }
+  return document.dump(2, ' ', false, ComparisonJson::error_handler_t::replace) + '\n';
+}
+
+std::string to_page(const VariantComparison& comparison, const std::string& command_line) {
+  using PageJson = decltype(io::tables_json({}));
+  PageJson document{{"schema", "nexa.comparison_page/1"}, {"title", comparison.workload}};
+  std::vector<io::ReportFact> facts = facts_of(comparison);
+  for (const std::string& note : comparison.notes) facts.push_back({"note", note});
+  facts.push_back({"command", command_line});
+  for (const io::ReportFact& fact : facts)
+    document["provenance"].push_back({{"label", fact.label}, {"value", fact.value}});
+  for (const VariantResult& variant : comparison.variants) {
+    document["variants"].push_back({{"name", variant.name},
+                                    {"policy", variant.policy},
+                                    {"tables", io::tables_json(tables_of(variant))}});
+  }
+  std::string page(io::comparison_template);
+  return page.replace(page.find(io::data_marker), io::data_marker.size(),
+                      io::text_for_page(document));
+}
+
+}  // namespace nexa::experiment

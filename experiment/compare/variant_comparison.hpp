@@ -1,0 +1,59 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "experiment/run/sim_inputs.hpp"
+
+namespace nexa::experiment {
+
+struct SimVariant {
+  std::string name;
+  SimFlags flags;
+};
+
+/// A metric of a variant and of the baseline, as means over the seeds.
+struct PairedDifference {
+  std::string name;  ///< of the metric, or of the group of jobs whose mean wait it is
+  std::uint64_t jobs = 0;
+  double baseline = 0;
+  double variant = 0;
+  /// The 95 % confidence interval of `variant - baseline`; nothing with fewer than two samples.
+  std::optional<double> low{};
+  std::optional<double> high{};
+};
+
+struct VariantResult {
+  std::string name;
+  std::string policy;
+  std::vector<PairedDifference> metrics;  ///< named as in `nexa.sim_run/1`
+  std::vector<std::pair<std::string_view, std::vector<PairedDifference>>>
+      waits;  ///< by `JobGrouping`
+};
+
+struct VariantComparison {
+  std::string baseline;
+  std::string policy;
+  std::string workload;
+  std::uint64_t jobs = 0;
+  std::uint64_t seeds = 0;
+  std::optional<double> recorded_wait_s;
+  std::vector<std::string> notes;
+  std::vector<VariantResult> variants;
+};
+
+/// Simulates each variant with the same `seeds` seeds, from that of the first, which is the
+/// baseline. All must have the same jobs. Errors go to `diagnostics`; nothing is returned then.
+///
+/// Waits are paired by job, over the jobs that finish in both runs. Their intervals are from a
+/// bootstrap over batches of jobs that were submitted one after another, so they cover the
+/// variation of the workload. Other metrics are paired by seed.
+std::optional<VariantComparison> compare_variants(std::span<const SimVariant> variants,
+                                                  std::uint64_t seeds,
+                                                  io::Diagnostics& diagnostics);
+
+}  // namespace nexa::experiment

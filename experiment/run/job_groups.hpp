@@ -1,0 +1,23 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/site.hpp"
+#include "core/workload.hpp"
+
+namespace nexa::experiment {
+
+/// A way to divide the jobs of a workload.
+struct JobGrouping {
+  std::string_view name;  ///< `partition`, `account`, `user` or `size`
+  core::JobLabels labels;
+};
+
+/// By partition and account where the workload has names for them, by user if asked for, and by the
+/// number of cores. `site` may be null.
+std::vector<JobGrouping> groupings_of(const core::Workload& workload, const core::Site* site,
+                                      bool with_users);
+
+}  // namespace nexa::experiment

@@ -1,0 +1,68 @@
+#include "experiment/run/sim_overrides.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+
+#include "io/text/values.hpp"
+#include "io/yaml/codec.hpp"
+
+namespace nexa::experiment {
+namespace {
+
+/// Audits each node's first result and then that share, as on a cluster whose nodes are known.
+void verify_share(const std::string& text, io::ScenarioSpec& spec, io::Diagnostics& diagnostics) {
+  const bool is_percent = text.ends_with('%');
+  const auto share_ppm =
+      io::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)), is_percent ? 4 : 6);
+  if (!share_ppm || *share_ppm < 0 || *share_ppm > 1'000'000) {
+    return diagnostics.add(
+        core::make_error(core::ErrorCode::invalid_argument,
+                         fmt::format("--verify is {}, which is not a share", io::in_quotes(text)),
+                         "write 0.05 or 5%"));
+  }
+  spec.validation.reset();
+  if (*share_ppm == 0) return;
+  const std::string yaml = *share_ppm == 1'000'000
+                               ? "{policy: fixed, distinct: [machine]}"
+                               : fmt::format(
+                                     "{{policy: adaptive, target_nresults: 1, min_quorum: 1, "
+                                     "distinct: [machine], newcomer_results: 1, "
+                                     "established_quantile: 0, audit_numerator: 0, p_min: {}}}",
+                                     io::decimal_text(*share_ppm, 6));
+  const auto document =
+      io::parse_yaml(std::make_shared<const io::Source>("--verify", yaml), diagnostics);
+  if (document)
+    io::validation_codec().decode(io::Cursor(*document, diagnostics), spec.validation.emplace());
+}
+
+}  // namespace
+
+void override_by_flags(const SimFlags& flags, io::ScenarioSpec& spec,
+                       io::Diagnostics& diagnostics) {
+  const auto replace = [](std::string& value, const std::string& flag) {
+    if (!flag.empty()) value = flag;
+  };
+  replace(spec.workload.file.value, flags.workload);
+  if (!flags.workload.empty()) spec.workload.synthetic.reset();
+  if (!flags.platform.empty()) spec.platform = {flags.platform, {}};
+  if (flags.seed) spec.seed = *flags.seed;
+  if (flags.first) spec.workload.first = *flags.first;
+  spec.workload.strict = spec.workload.strict || flags.strict;
+  if (auto read = io::parse_csv_columns(flags.columns, spec.workload.columns); !read)
+    diagnostics.add(read.error());
+  replace(spec.site.associations.value, flags.associations);
+  replace(spec.site.qos.value, flags.qos);
+  replace(spec.site.reservations.value, flags.reservations);
+  spec.site.settings.insert(spec.site.settings.end(), flags.settings.begin(), flags.settings.end());
+  if (!flags.outages.empty()) {
+    spec.availability.assign(1, {});
+    spec.availability.front().trace.value = flags.outages;
+  }
+  if (!flags.verify.empty()) verify_share(flags.verify, spec, diagnostics);
+  replace(spec.outputs.hdf5, flags.out);
+  replace(spec.outputs.csv, flags.csv);
+  replace(spec.outputs.report, flags.report);
+}
+
+}  // namespace nexa::experiment

@@ -1,0 +1,232 @@
+#include "experiment/site/batch_classes.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "core/rng.hpp"
+#include "experiment/site/job_shape.hpp"
+#include "io/text/loose_text.hpp"
+#include "io/text/name_list.hpp"
+
+namespace nexa::experiment {
+namespace {
+
+bool has_gpu_type(const io::ConfHardware& hardware, std::string_view types) {
+  while (!types.empty()) {
+    const std::string_view type = io::take_until(types, '|');
+    const auto is_it = [type](const io::GpuCount& some) {
+      return io::same_letters(some.type, type);
+    };
+    if (std::any_of(hardware.gpus.begin(), hardware.gpus.end(), is_it)) return true;
+  }
+  return false;
+}
+
+double gpu_weight(const io::TresWeights& weights, std::string_view type) {
+  const auto typed = weights.typed_gpus.find(io::lower_case(type));
+  return weights.gpu + (typed == weights.typed_gpus.end() ? 0 : typed->second);
+}
+
+}  // namespace
+
+BatchClasses::BatchClasses(const SiteLayout& layout, const BindOptions& options)
+    : layout_(layout), options_(options), site_(layout.conf.rules), accounts_(layout, site_) {
+  std::uint32_t draw = 0;
+  for (double* phase : {&site_.backfill_phase, &site_.main_phase, &site_.priority_phase}) {
+    *phase = core::random_unit({options.seed, core::RandomStream::slurm_timers, 0, draw++});
+  }
+  for (const io::ConfHardware& group : layout.groups) site_.weights.push_back(group.weight);
+  site_.partitions.clear();
+  for (const io::ConfPartition& partition : layout.conf.partitions) {
+    const core::GroupList& groups = layout.partition_groups[site_.partitions.size()];
+    const io::TresWeights& billing = partition.billing;
+    double per_gpu = billing.gpu;
+    for (const std::uint16_t group : groups) {
+      for (const io::GpuCount& some : layout.groups[group - 1].gpus)
+        per_gpu = std::max(per_gpu, gpu_weight(billing, some.type));
+    }
+    site_.partitions.push_back({partition.name, groups, partition.tier, partition.least_loaded,
+                                billing.cpu, billing.mib, per_gpu, billing.node});
+  }
+  site_.reservations = layout.reservations;
+}
+
+std::vector<std::uint32_t> BatchClasses::partitions_of(const io::LoggedRequest& job,
+                                                       std::vector<std::string>& problems) const {
+  const std::vector<io::ConfPartition>& all = layout_.conf.partitions;
+  std::vector<std::uint32_t> found;
+  const auto add_if = [&](auto holds) {
+    for (std::uint32_t index = 0; index < all.size(); ++index) {
+      if (holds(all[index]) && std::count(found.begin(), found.end(), index) == 0)
+        found.push_back(index);
+    }
+  };
+  for (std::string_view names = job.partitions; !names.empty();) {
+    const std::string_view name = io::take_until(names, ',');
+    // Without --parsable2, sacct cuts long names and marks them with a plus.
+    add_if([name](const io::ConfPartition& one) {
+      return name.ends_with('+') ? one.name.starts_with(name.substr(0, name.size() - 1))
+                                 : one.name == name;
+    });
+  }
+  if (!found.empty()) return found;
+  if (!job.partitions.empty() && layout_.has_names && all.front().name != "all") {
+    problems.emplace_back("partition not in slurm.conf: any may be used");
+  }
+  add_if([](const io::ConfPartition& /*any*/) { return true; });
+  return found;
+}
+
+/// A feature or GPU type that no node has is ignored: the job did run, before the site changed.
+core::GroupList BatchClasses::groups_for(const io::LoggedRequest& job,
+                                         std::vector<std::string>& problems) const {
+  core::GroupList groups;
+  for (std::size_t group = 1; group <= layout_.groups.size(); ++group)
+    groups.push_back(static_cast<std::uint16_t>(group));
+  const auto keep_if = [&](auto holds, const char* problem) {
+    core::GroupList kept = groups;
+    std::erase_if(kept, [&](std::uint16_t group) { return !holds(layout_.groups[group - 1]); });
+    kept.empty() ? void(problems.emplace_back(problem)) : void(groups = std::move(kept));
+  };
+  if (!job.constraint.empty() && layout_.has_names) {
+    std::string constraint = io::lower_case(job.constraint);
+    if (constraint.find_first_of("[*") != std::string::npos)
+      problems.emplace_back("constraint with brackets or counts: simplified");
+    std::replace(constraint.begin(), constraint.end(), '[', '(');
+    std::replace(constraint.begin(), constraint.end(), ']', ')');
+    keep_if(
+        [&](const io::ConfHardware& one) { return io::meets_constraint(one.features, constraint); },
+        "constraint that no node meets: ignored");
+  }
+  if (job.gpus != 0 && !job.gpu_types.empty()) {
+    keep_if([&](const io::ConfHardware& one) { return has_gpu_type(one, job.gpu_types); },
+            "GPU type that no node has: ignored");
+  }
+  return groups;
+}
+
+void BatchClasses::restrict_nodes(const io::LoggedRequest& job, BoundRequest& bound) const {
+  const auto ids_of = [this](const std::string& list) {
+    std::set<std::uint32_t> ids;
+    if (list.empty()) return ids;
+    for (const std::string& name : io::expand_names(list, 100'000).value_or({})) {
+      if (const auto id = layout_.node_ids.find(name); id != layout_.node_ids.end())
+        ids.insert(id->second);
+    }
+    return ids;
+  };
+  const std::set<std::uint32_t> excluded = ids_of(job.exclude);
+  const std::set<std::uint32_t> required = ids_of(job.nodelist);
+  const bool is_pinned = !required.empty() && required.size() >= bound.batch.min_nodes;
+  for (std::uint32_t node = 0; (is_pinned || !excluded.empty()) && node < layout_.node_ids.size();
+       ++node) {
+    if (excluded.contains(node) || (is_pinned && !required.contains(node)))
+      bound.batch.excluded_nodes.push_back(node);
+  }
+  for (std::uint32_t index = 0; index < layout_.reservations.size(); ++index) {
+    const core::SiteReservation& reservation = layout_.reservations[index];
+    if (reservation.name == job.reservation && !reservation.nodes.empty())
+      bound.batch.reservation = index + 1;
+  }
+  if (!job.reservation.empty() && bound.batch.reservation == 0)
+    bound.problems.emplace_back("reservation not in the list: ignored");
+}
+
+core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
+                                          const io::LoggedRequest& job) const {
+  const io::SlurmConf& conf = layout_.conf;
+  const auto is_normalized = [&](std::string_view flag) {
+    return !conf.has_priority_flag(flag) && !conf.has_priority_flag("no_normal_all");
+  };
+  core::BatchChoice choice;
+  choice.partition = partition;
+  choice.groups = layout_.partition_groups[partition];
+  std::uint32_t highest = 1;
+  for (const io::ConfPartition& other : conf.partitions)
+    highest = std::max(highest, other.job_factor);
+  choice.partition_factor =
+      conf.partitions[partition].job_factor / (is_normalized("no_normal_part") ? highest : 1.0);
+  const auto term = [&](double weight, double amount, auto amount_of) {
+    double total = 0;
+    for (const std::uint16_t group : choice.groups)
+      total += amount_of(layout_.groups[group - 1]) * layout_.group_sizes[group - 1];
+    return !is_normalized("no_normal_tres") ? weight * amount
+           : total > 0                      ? weight * amount / total
+                                            : 0;
+  };
+  const io::TresWeights& weights = conf.priority_weights;
+  choice.tres_priority =
+      term(weights.cpu, job.cpus, [](const auto& node) { return static_cast<double>(node.cpus); }) +
+      term(weights.node, job.nodes, [](const auto& /*node*/) { return 1.0; }) +
+      term(weights.mib, static_cast<double>(job.memory_kib >> 10U),
+           [](const auto& node) { return static_cast<double>(node.memory_kib >> 10U); }) +
+      term(gpu_weight(weights, job.gpu_types), job.gpus, [](const auto& node) {
+        double gpus = 0;
+        for (const io::GpuCount& some : node.gpus) gpus += some.count;
+        return gpus;
+      });
+  return choice;
+}
+
+BoundRequest BatchClasses::bind(io::LoggedRequest job) {
+  const io::SlurmConf& conf = layout_.conf;
+  BoundRequest bound;
+  const bool counts_only_cores =
+      layout_.groups.size() == 1 && layout_.groups.front() == io::ConfHardware{};
+  if (counts_only_cores && std::exchange(job.gpus, 0) != 0)
+    bound.problems.emplace_back("GPUs on a platform of cores only: ignored");
+  const core::GroupList suitable = groups_for(job, bound.problems);
+  std::vector<const io::ConfHardware*> nodes;
+  const std::vector<std::uint32_t> partitions = partitions_of(job, bound.problems);
+  for (const std::uint32_t partition : partitions) {
+    core::BatchChoice choice = choice_of(partition, job);
+    std::erase_if(choice.groups, [&](std::uint16_t group) {
+      return !std::binary_search(suitable.begin(), suitable.end(), group);
+    });
+    const JobBounds bounds = accounts_.apply(job, choice, bound.batch, bound.problems);
+    for (const std::uint16_t group : choice.groups) nodes.push_back(&layout_.groups[group - 1]);
+    bound.batch.choices.push_back(std::move(choice));
+    bound.max_times.push_back(bounds.is_too_large ? -core::seconds(1) : bounds.max_time);
+  }
+  const io::ConfPartition& first = conf.partitions[partitions.front()];
+  const AllocationRules rules{.default_memory = first.memory,
+                              .allocates_memory = conf.allocates_memory && options_.uses_memory,
+                              .defaults_to_all_memory = layout_.has_names && job.knows_memory,
+                              .allocates_cores = conf.allocates_cores,
+                              .is_exclusive = first.is_exclusive || options_.takes_whole_nodes,
+                              .may_split_tasks = !layout_.has_names,
+                              .has_node_amounts = options_.is_for_slurm_policy};
+  bound.request = shape_job(job, rules, nodes, bound.batch);
+  bound.batch.nice = job.nice;
+  bound.batch.is_array = job.is_array;
+  restrict_nodes(job, bound);
+  return bound;
+}
+
+core::BatchClass BatchClasses::for_user(const std::string& user) {
+  io::LoggedRequest job;
+  job.user = user;
+  core::BatchClass batch;
+  std::vector<std::string> ignored;
+  for (const std::uint32_t partition : partitions_of(job, ignored)) {
+    batch.choices.push_back(choice_of(partition, job));
+    accounts_.apply(job, batch.choices.back(), batch, ignored);
+  }
+  return batch;
+}
+
+std::uint32_t BatchClasses::add(core::BatchClass batch) {
+  site_.classes.push_back(std::move(batch));
+  return static_cast<std::uint32_t>(site_.classes.size() - 1);
+}
+
+core::Site BatchClasses::finish(std::int64_t origin_s) && {
+  for (core::SiteReservation& reservation : site_.reservations) {
+    reservation.start_s -= origin_s;
+    reservation.end_s -= origin_s;
+  }
+  return std::move(site_);
+}
+
+}  // namespace nexa::experiment

@@ -1,0 +1,187 @@
+#include "experiment/site/bind_jobs.hpp"
+
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <unordered_map>
+#include <utility>
+
+#include "experiment/site/job_dependencies.hpp"
+
+namespace nexa::experiment {
+namespace {
+
+/// What Slurm's backfill assumes of a job without any limit.
+constexpr core::Duration assumed_longest_run = core::seconds(std::int64_t{365} * 86'400);
+
+class LabelNumbers {
+ public:
+  explicit LabelNumbers(core::JobLabels& labels) : labels_(labels) {}
+
+  std::uint32_t of(const std::string& name) {
+    const auto [known, is_new] = numbers_.try_emplace(name, labels_.names.size());
+    if (is_new) labels_.names.push_back(name);
+    return known->second;
+  }
+
+ private:
+  core::JobLabels& labels_;
+  std::unordered_map<std::string, std::uint32_t> numbers_;
+};
+
+class JobBinder {
+ public:
+  JobBinder(const io::LoggedJobs& log, const BindOptions& options, BatchClasses& classes)
+      : log_(log), options_(options), classes_(classes), repairs_(log.repairs) {}
+
+  core::Workload bind() {
+    LabelNumbers users(workload_.users);
+    LabelNumbers accounts(workload_.accounts);
+    LabelNumbers queues(workload_.queues);
+    for (const io::LoggedRequest& request : log_.requests) {
+      kinds_.push_back({classes_.bind(request),
+                        users.of(request.user),
+                        accounts.of(request.account),
+                        queues.of(request.qos),
+                        {}});
+    }
+    workload_.partitions.names = log_.partitions;
+    workload_.jobs.reserve(log_.jobs.size());
+    workload_.ids.reserve(log_.jobs.size());
+    for (const io::LoggedJob& job : log_.jobs) add(job);
+    const auto& waits = workload_.recorded_wait_s;
+    if (std::all_of(waits.begin(), waits.end(), [](float wait) { return wait < 0; }))
+      workload_.recorded_wait_s.clear();
+    add_dependencies(log_, workload_);
+    const auto is_earlier = [](const auto& a, const auto& b) { return a.submit < b.submit; };
+    if (!std::is_sorted(workload_.jobs.begin(), workload_.jobs.end(), is_earlier))
+      workload_.sort_jobs();
+    workload_.repairs = repairs_.list();
+    workload_.lines_read = log_.jobs.back().line;
+    return std::move(workload_);
+  }
+
+ private:
+  struct Kind {
+    BoundRequest bound;
+    std::uint32_t user;
+    std::uint32_t account;
+    std::uint32_t queue;
+    /// Request classes, by the number of the choices whose time limit is too short.
+    std::map<std::ptrdiff_t, std::uint32_t> classes;
+  };
+
+  std::uint32_t request_class(Kind& kind, core::Duration limit, std::uint32_t line) {
+    const std::vector<core::Duration>& max_times = kind.bound.max_times;
+    const auto closed = std::count_if(max_times.begin(), max_times.end(),
+                                      [limit](core::Duration most) { return most < limit; });
+    if (closed == std::ssize(max_times))
+      repairs_.add("beyond the time or size limit of its partition or QOS: rejected", line);
+    const auto [known, is_new] = kind.classes.try_emplace(closed, workload_.request_classes.size());
+    if (!is_new) return known->second;
+    core::BatchClass batch = kind.bound.batch;
+    batch.choices.clear();
+    for (std::size_t choice = 0; choice < max_times.size(); ++choice) {
+      if (max_times[choice] >= limit) batch.choices.push_back(kind.bound.batch.choices[choice]);
+    }
+    workload_.request_classes.push_back(kind.bound.request);
+    workload_.request_classes.back().batch_class = classes_.add(std::move(batch));
+    return known->second;
+  }
+
+  core::Duration time_limit(const io::LoggedJob& job, const Kind& kind) {
+    if (job.time_limit == io::unlimited_time && options_.is_for_slurm_policy) {
+      return std::max(job.run_time, std::min(kind.bound.max_times.front(), assumed_longest_run));
+    }
+    const bool is_unknown =
+        job.time_limit == io::unlimited_time || job.time_limit == core::Duration{};
+    if (!is_unknown && (job.time_limit >= job.run_time || log_.enforces_limits))
+      return job.time_limit;
+    repairs_.add(
+        is_unknown ? "no estimate: run time used" : "estimate below run time: raised to it",
+        job.line);
+    return job.run_time;
+  }
+
+  void add(const io::LoggedJob& job) {
+    Kind& kind = kinds_[job.request];
+    for (const std::string& problem : kind.bound.problems) repairs_.add(problem, job.line);
+    const core::Duration asked =
+        job.time_limit == io::unlimited_time ? core::Duration{} : job.time_limit;
+    workload_.jobs.push_back({.submit = job.submit,
+                              .run_time = job.run_time,
+                              .time_limit = time_limit(job, kind),
+                              .slots = kind.bound.request.slots,
+                              .request_class = request_class(kind, asked, job.line),
+                              .user = kind.user + 1,
+                              .number = job.number});
+    workload_.ids.push_back(job.id);
+    workload_.recorded_wait_s.push_back(job.recorded_wait_s);
+    workload_.users.of_job.push_back(kind.user);
+    workload_.accounts.of_job.push_back(kind.account);
+    workload_.queues.of_job.push_back(kind.queue);
+    workload_.partitions.of_job.push_back(job.partition);
+  }
+
+  const io::LoggedJobs& log_;
+  const BindOptions& options_;
+  BatchClasses& classes_;
+  io::RepairCounts repairs_;
+  std::vector<Kind> kinds_;  ///< by `LoggedJobs::requests`
+  core::Workload workload_;
+};
+
+std::uint32_t usual_node_size(const core::Platform& platform, core::TierMask tiers) {
+  std::map<std::uint32_t, std::uint64_t> nodes{{1, 0}};
+  for (const core::NodeGroup& group : platform.groups) {
+    if ((tiers >> group.spec.tier.value & 1U) != 0) nodes[group.spec.capacity.cores] += group.count;
+  }
+  return std::max_element(nodes.begin(), nodes.end(),
+                          [](auto a, auto b) { return a.second < b.second; })
+      ->first;
+}
+
+}  // namespace
+
+core::Workload bind_jobs(const io::LoggedJobs& log, const BindOptions& options,
+                         BatchClasses& classes) {
+  return JobBinder(log, options, classes).bind();
+}
+
+void bind_users(core::Workload& workload, BatchClasses& classes) {
+  const std::vector<core::Request> requests = std::exchange(workload.request_classes, {});
+  std::map<std::uint32_t, std::uint32_t> batch_of_user;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::uint32_t> known;
+  for (core::WorkloadJob& job : workload.jobs) {
+    const auto [entry, is_new] = known.try_emplace({job.request_class, job.user}, known.size());
+    if (is_new) {
+      std::uint32_t& batch = batch_of_user[job.user];
+      if (batch == 0) batch = classes.add(classes.for_user(std::to_string(job.user)));
+      workload.request_classes.push_back(requests[job.request_class]);
+      workload.request_classes.back().batch_class = batch;
+    }
+    job.request_class = entry->second;
+  }
+}
+
+void pack_into_whole_nodes(core::Workload& workload, const core::Platform& platform) {
+  const std::vector<core::Request> requests = std::exchange(workload.request_classes, {});
+  std::vector<std::uint32_t> slots_per_node;
+  slots_per_node.reserve(requests.size());
+  for (const core::Request& request : requests) {
+    slots_per_node.push_back(
+        std::max(usual_node_size(platform, request.tiers) / request.per_slot.cores, 1U));
+  }
+  std::map<core::Request, std::uint32_t> known;
+  for (core::WorkloadJob& job : workload.jobs) {
+    const std::uint32_t nodes = (job.slots - 1) / slots_per_node[job.request_class] + 1;
+    core::Request request = requests[job.request_class];
+    request.per_slot = request.per_slot * ((job.slots - 1) / nodes + 1);
+    const auto [entry, is_new] = known.try_emplace(request, known.size());
+    if (is_new) workload.request_classes.push_back(request);
+    job.slots = nodes;
+    job.request_class = entry->second;
+  }
+}
+
+}  // namespace nexa::experiment

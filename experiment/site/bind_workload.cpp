@@ -1,0 +1,72 @@
+#include "experiment/site/bind_workload.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "experiment/run/sim_tiers.hpp"
+#include "experiment/site/bind_jobs.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::experiment {
+namespace {
+
+void note_gaps(const SiteLayout& layout, bool is_for_slurm_policy, SimInputs& inputs) {
+  const io::SlurmConf& conf = layout.conf;
+  if (!layout.has_names || conf.is_node_table) return;
+  std::vector<bool> is_used(conf.nodes.size());
+  for (const io::ConfPartition& partition : conf.partitions) {
+    for (const std::uint32_t node : partition.nodes) is_used[node] = true;
+  }
+  for (std::size_t node = 0; node < conf.nodes.size(); ++node) {
+    if (is_used[node] || !conf.nodes[node].is_in_service) continue;
+    inputs.notes.push_back("nodes that are in no partition get no jobs, such as " +
+                           io::in_quotes(conf.nodes[node].name));
+    break;
+  }
+  if (!is_for_slurm_policy) return;
+  if (inputs.spec.site.associations.value.empty())
+    inputs.notes.emplace_back("without --associations, shares are equal and users have no limits");
+  if (inputs.spec.site.qos.value.empty())
+    inputs.notes.emplace_back("without --qos, no QOS has a priority or limits");
+}
+
+}  // namespace
+
+core::Result<void> bind_workload(const io::LoggedJobs* log, SimInputs& inputs) {
+  const io::ScenarioSpec& spec = inputs.spec;
+  const io::WorkloadSource& source = spec.workload;
+  const BindOptions options{
+      .is_for_slurm_policy = inputs.policies.backfill->slurm_settings() != nullptr,
+      .uses_memory = source.use_memory.value_or(false),
+      .takes_whole_nodes = source.sharing == core::Sharing::whole_nodes,
+      .seed = spec.seed};
+  const bool names_nodes = !spec.site.settings.empty() || !spec.site.reservations.value.empty();
+  if (!inputs.layout && (names_nodes || (!spec.site.empty() && !options.is_for_slurm_policy))) {
+    return core::make_error(core::ErrorCode::unsupported,
+                            "the settings of a Slurm site require a slurm.conf as the platform");
+  }
+  if (log == nullptr) {
+    apply_tier_rules(source.tiers, inputs.platform, spec.seed, inputs.workload);
+    if (source.packs_whole_nodes) pack_into_whole_nodes(inputs.workload, inputs.platform);
+    if (!options.is_for_slurm_policy) return {};
+  }
+  if (!inputs.layout) inputs.layout = layout_of(inputs.platform);
+  SiteLayout& layout = *inputs.layout;
+  if (auto read = load_site_files(spec.site, layout); !read) return read;
+  note_gaps(layout, options.is_for_slurm_policy, inputs);
+  BatchClasses classes(layout, options);
+  if (log == nullptr) {
+    bind_users(inputs.workload, classes);
+  } else {
+    inputs.workload = bind_jobs(*log, options, classes);
+    inputs.workload.keep_part(source.skip, source.first.value_or(0));
+    apply_tier_rules(source.tiers, inputs.platform, spec.seed, inputs.workload);
+    for (const std::string& option : log->not_modelled)
+      layout.conf.note_not_modelled("jobs: " + option);
+  }
+  inputs.policies.site =
+      std::make_shared<const core::Site>(std::move(classes).finish(inputs.workload.origin_s));
+  return {};
+}
+
+}  // namespace nexa::experiment

@@ -1,0 +1,16 @@
+name: site
+workload:
+  file: jobs.csv
+  follow_preceding: true
+  columns: {id: a, user: b, account: c, partition: d, submit: e, start: f, end: g, wait: none,
+            run_time: h, time_limit: i, cpus: j, millicpus: none, nodes: k, gpus: l, gpu_type: m,
+            memory_mib: n}
+  tiers:
+    - {tier: hpc, partition: gpu, queue: normal, user: ana}
+platform: slurm.conf
+site:
+  associations: associations.txt
+  qos: qos.txt
+  reservations: reservations.txt
+  settings: [PriorityWeightAge=0]
+policy: slurm

@@ -1,0 +1,176 @@
+// Slurm's backfill scheduler. It plans jobs in priority order and starts those that fit now.
+//
+// The plan is discarded after each cycle, so a cycle ends as soon as no job is left that could
+// start now.
+
+#include <algorithm>
+
+#include "scheduler/pass.hpp"
+#include "scheduler/slurm/slurm_scheduler.hpp"
+
+namespace nexa::scheduler {
+
+core::Time SlurmScheduler::rounded(core::Time time) const {
+  const core::Duration resolution = core::seconds(settings_.bf_resolution);
+  // The grid is aligned to the Unix epoch, which has no relation to the timers.
+  const auto offset =
+      static_cast<std::int64_t>(site_->main_phase * static_cast<double>(resolution.count()));
+  return time - (time.time_since_epoch() + core::Duration{offset}) % resolution;
+}
+
+/// Collects the groups that have a job which fits on the free resources.
+bool SlurmScheduler::find_hopeful(core::Time now) {
+  hopeful_.clear();
+  for (auto& [key, group] : groups_) {
+    group.earliest_start = now;
+    group.planned = 0;
+    if (!group.fits_when_idle || reached_limit(group) != nullptr) continue;
+    allowed_ = group.eligible;
+    apply_reservations(group, now, allowed_);
+    if (select_now(group, allowed_) &&
+        reached_limit(group, amounts_of(group, selection_)) == nullptr) {
+      hopeful_.push_back(&group);
+    }
+  }
+  return !hopeful_.empty();
+}
+
+bool SlurmScheduler::has_hopeful(core::Time now) {
+  for (; !hopeful_.empty(); hopeful_.pop_back()) {
+    const JobGroup& group = *hopeful_.back();
+    if (group.earliest_start != now) continue;
+    allowed_ = group.eligible;
+    allowed_.intersect(with_free_cores_.words());
+    if (group.batch->reservation == 0) plan_.restrict(now, now + group.time_limit, up_, allowed_);
+    if (select_now(group, allowed_)) return true;
+  }
+  return false;
+}
+
+void SlurmScheduler::begin_plan(core::Time now) {
+  plan_.reset(rounded(now), rounded(now + core::seconds(settings_.bf_window * 60)), up_);
+  for (std::size_t index = 0; index < reservation_nodes_.size(); ++index) {
+    const core::SiteReservation& reservation = site_->reservations[index];
+    const core::Time end = core::at_seconds(reservation.end_s);
+    if (end > now)
+      plan_.reserve(core::at_seconds(reservation.start_s), end, reservation_nodes_[index]);
+  }
+}
+
+void SlurmScheduler::run_backfill(Pass& pass) {
+  begin_plan(pass.now());
+  std::map<std::uint32_t, std::int64_t> of_user;
+  std::vector<std::int64_t> of_partition(site_->partitions.size());
+  const auto exceeds = [](std::int64_t& count, std::int64_t most) {
+    return most != 0 && count++ >= most;
+  };
+  std::int64_t tested = 0;
+  bool may_have_changed = true;
+  order_.begin(groups_, age_);
+  while (!order_.empty() && tested < settings_.bf_max_job_test) {
+    if (std::exchange(may_have_changed, false) && !has_hopeful(pass.now())) return;
+    JobGroup& group = order_.group();
+    const JobSlot slot = order_.job().slot;
+    const bool is_array_done =
+        group.batch->is_array &&
+        (group.earliest_start == core::never ||
+         group.planned > std::max<std::int64_t>(settings_.bf_max_job_array_resv - 1, 0));
+    const bool is_skipped =
+        is_array_done || reached_limit(group) != nullptr ||
+        exceeds(of_partition[group.choice->partition], settings_.bf_max_job_part) ||
+        exceeds(of_user[group.user], settings_.bf_max_job_user);
+    if (!is_skipped && state_.jobs[slot].phase == Phase::waiting) {
+      ++tested;
+      may_have_changed = group.earliest_start != core::never;
+      if (may_have_changed && !backfill_job(pass, group, slot)) group.earliest_start = core::never;
+      const std::int64_t most = settings_.bf_max_job_start;
+      if (most != 0 && std::ssize(started_) >= most) return;
+    }
+    if (is_skipped || order_.is_last_of_group()) {
+      group.earliest_start = core::never;
+      may_have_changed = true;
+    }
+    is_skipped ? order_.skip_group() : order_.next();
+  }
+}
+
+/// Starts the job or reserves nodes for it. False if neither is possible within the window.
+bool SlurmScheduler::backfill_job(Pass& pass, JobGroup& group, JobSlot slot) {
+  const core::Time now = pass.now();
+  const core::Time horizon = now + core::seconds(settings_.bf_window * 60);
+  const NodeMask& pool =
+      group.batch == &unrestricted_ ? up_ : partition_nodes_[group.choice->partition];
+  const bool is_member = group.batch->reservation != 0;
+  for (core::Time from = group.earliest_start, later{}; from <= horizon; from = later) {
+    allowed_ = group.eligible;
+    later = is_member ? core::never : plan_.restrict(from, from + group.time_limit, pool, allowed_);
+    if (from == now) apply_reservations(group, now, allowed_);
+    const core::Time start_at =
+        std::max(from, will_run(group.shape, now, is_member ? now : std::min(later, horizon)));
+    if (start_at == core::never) continue;
+    if (reached_limit(group, amounts_of(group, selection_)) != nullptr) return false;
+    group.earliest_start = from;
+    if (start_at == now) {
+      start(pass, group, slot, core::SelectedBy::backfill);
+      return true;
+    }
+    scratch_.clear();
+    for (const SelectedNode& selected : selection_) scratch_.insert(selected.node);
+    const core::Time begin = rounded(start_at);
+    const core::Time end = std::max(rounded(start_at + group.time_limit),
+                                    begin + core::seconds(settings_.bf_resolution));
+    if (plan_.is_free(begin, end, scratch_)) {
+      plan_.reserve(begin, end, scratch_);
+      ++group.planned;
+      return true;
+    }
+    if (start_at > from) later = start_at;
+  }
+  return false;
+}
+
+/// When the job fits on `allowed_` if running jobs use their whole limits; `selection_` says where.
+/// `core::never` if that is after `latest`. Like Slurm, it ends jobs in batches that double in
+/// length, so the time may be later than necessary.
+core::Time SlurmScheduler::will_run(const JobShape& shape, core::Time now, core::Time latest) {
+  if (allowed_.size() < shape.min_nodes) return core::never;
+  // A running count of the slots on offer spares most selections.
+  std::uint64_t offered = 0;
+  const auto slots_on = [&](std::uint32_t node) {
+    return shape.slots_on(nodes_[node].capacity, future_[node]);
+  };
+  allowed_.for_each([&](std::uint32_t node) {
+    future_[node] = free_[node];
+    offered += slots_on(node);
+  });
+  const auto fits = [&] {
+    return offered >= shape.slots && selector_.select(shape, allowed_, nodes_, future_, selection_);
+  };
+  if (fits()) return now;
+  core::Duration window = core::seconds(30);
+  core::Time base = core::never;
+  core::Time last = core::never;
+  for (auto next = holdings_.begin(); next != holdings_.end();) {
+    const Holding& first = *next;
+    if (first.end > latest && offered < shape.slots) return core::never;
+    bool frees_something = false;
+    for (; next != holdings_.end() && next->slot == first.slot; ++next) {
+      if (!allowed_.contains(next->node)) continue;
+      offered -= slots_on(next->node);
+      future_[next->node] += next->amount;
+      offered += slots_on(next->node);
+      frees_something = true;
+    }
+    if (!frees_something) continue;
+    if (first.end > latest) return core::never;
+    last = std::max(first.end, now + core::Duration{1});
+    if (base == core::never) base = first.end + window - first.end.time_since_epoch() % window;
+    // The next job to end closes the batch even if it runs on other nodes.
+    if (next == holdings_.end() || next->end <= base + window) continue;
+    if (fits()) return last;
+    while (next->end > base + window) window *= 2;
+  }
+  return fits() ? last : core::never;
+}
+
+}  // namespace nexa::scheduler

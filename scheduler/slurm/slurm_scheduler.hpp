@@ -1,0 +1,159 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "core/site.hpp"
+#include "scheduler/explanation.hpp"
+#include "scheduler/slurm/backfill_plan.hpp"
+#include "scheduler/slurm/fair_share.hpp"
+#include "scheduler/slurm/priority_queue.hpp"
+
+namespace nexa::scheduler {
+
+struct EngineState;
+class Pass;
+
+/// The policy `slurm`: when slurmctld would start which job, and where. The engine keeps the jobs
+/// and nodes and reports each change. `docs/tuning/slurm-model.md` describes the rules.
+class SlurmScheduler {
+ public:
+  explicit SlurmScheduler(EngineState& state);
+
+  /// Whether the job would fit on the idle cluster in one of its partitions.
+  [[nodiscard]] bool can_ever_run(const RequestClass& request_class, const core::Job& job);
+  void add(JobSlot slot, core::Time now);
+  void remove(JobSlot slot);
+  /// For a job that another policy has started.
+  void note_running(JobSlot slot, core::Time now);
+  void note_other_limit(JobSlot slot);
+  /// After the engine has released the job's nodes.
+  void note_end(JobSlot slot, core::Time now);
+  void note_other_nodes() { nodes_are_stale_ = has_unseen_change_ = true; }
+
+  void run(Pass& pass);
+  /// `core::never` while no pass could start a job.
+  [[nodiscard]] core::Time next_wakeup(core::Time now) const;
+  /// `out.decisive` is left as it is if resources are busy.
+  void explain(JobSlot slot, core::Time now, Explanation& out);
+
+ private:
+  using Amounts = std::array<std::uint64_t, 5>;  ///< by `LimitedResource`
+
+  /// What a running job holds on one node.
+  struct Holding {
+    core::Time end{};
+    JobSlot slot = 0;
+    std::uint32_t node = 0;
+    core::Resources amount;
+  };
+  struct RunningJob {
+    const core::BatchClass* batch = nullptr;
+    const core::BatchChoice* choice = nullptr;
+    Amounts amounts{};
+    double billing = 0;
+    core::Time charged_until{};
+    bool is_preempted = false;
+  };
+  /// A periodic pass. It is left out while its outcome is known.
+  struct Timer {
+    core::Time first{};
+    core::Duration period{};
+    core::Time needed_from = core::never;
+
+    [[nodiscard]] core::Time tick_from(core::Time time) const;
+    [[nodiscard]] core::Time due() const { return tick_from(needed_from); }
+  };
+
+  // slurm_scheduler.cpp
+  [[nodiscard]] const core::BatchClass& class_of(const core::Request& request) const;
+  void refresh_nodes();
+  void describe(JobGroup& group, const RequestClass& request_class, const core::Job& job,
+                std::size_t choice) const;
+  [[nodiscard]] NodeMask suitable_nodes(const JobGroup& group,
+                                        const RequestClass& request_class) const;
+  void find_nodes(JobGroup& group);
+  [[nodiscard]] double size_factor(const JobGroup& group) const;
+  void enter_groups(JobSlot slot, core::Time now);
+  void calculate_priorities(core::Time now);
+  void note_change(core::Time now, bool passes_at_once);
+  void rest(Timer& timer, core::Time now, bool some_job_fits) const;
+
+  // allocations.cpp
+  [[nodiscard]] Amounts amounts_of(const JobGroup& group, const Selection& selection) const;
+  [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
+                                                     const Amounts& amounts) const;
+  [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group) const;
+  void apply_reservations(const JobGroup& group, core::Time now, NodeMask& nodes) const;
+  [[nodiscard]] bool select_now(const JobGroup& group, NodeMask& nodes);
+  void start(Pass& pass, const JobGroup& group, JobSlot slot, core::SelectedBy by);
+  void hold(JobSlot slot, const JobGroup& group, core::Time now);
+  void charge(RunningJob& job, core::Time until);
+  void set_free(std::uint32_t node, const core::Resources& free);
+
+  // main_pass.cpp
+  void run_main(Pass& pass, bool is_full);
+  bool preempt_for(const JobGroup& group, const NodeMask& nodes);
+  [[nodiscard]] bool may_preempt(const JobGroup& group, const RunningJob& victim) const;
+
+  // backfill_pass.cpp
+  bool find_hopeful(core::Time now);
+  bool has_hopeful(core::Time now);
+  void begin_plan(core::Time now);
+  void run_backfill(Pass& pass);
+  bool backfill_job(Pass& pass, JobGroup& group, JobSlot slot);
+  core::Time will_run(const JobShape& shape, core::Time now, core::Time latest);
+  [[nodiscard]] core::Time rounded(core::Time time) const;
+
+  EngineState& state_;
+  std::shared_ptr<const core::Site> site_;
+  core::SlurmSettings settings_;
+  core::BatchClass unrestricted_;  ///< stands for class 0
+
+  bool nodes_are_stale_ = true;
+  bool has_unseen_change_ = false;     ///< one that was reported without its time
+  std::vector<SlurmNodeState> nodes_;  ///< by ID, as are the next two
+  std::vector<core::Resources> capacities_;
+  std::vector<core::Resources> free_;
+  std::uint64_t cluster_nodes_ = 0;
+  std::uint64_t cluster_cpus_ = 0;
+  NodeMask up_;
+  NodeMask with_free_cores_;
+  std::vector<NodeMask> partition_nodes_;
+  std::vector<NodeMask> reservation_nodes_;
+
+  JobGroups groups_;
+  std::map<JobSlot, core::Time> accrues_from_;         ///< of the jobs in `groups_`
+  std::set<std::pair<core::Time, JobSlot>> requeued_;  ///< not yet eligible again
+  std::map<JobSlot, RunningJob> running_;
+  std::vector<Holding> holdings_;    ///< by end
+  std::vector<std::uint64_t> used_;  ///< by limit
+
+  FairShare fair_share_;
+  AgeTerm age_;
+  core::Time next_calculation_{};
+  Timer backfill_;
+  Timer full_pass_;
+  core::Time main_due_ = core::never;
+  core::Time last_triggered_;
+  core::Time last_end_ = core::never;
+
+  // Of the current pass, and kept for their memory:
+  PriorityOrder order_;
+  NodeSelector selector_;
+  Selection selection_;
+  BackfillPlan plan_;
+  NodeMask allowed_;
+  NodeMask scratch_;
+  std::vector<core::Resources> future_;
+  std::vector<JobGroup*> hopeful_;  ///< groups that may still start a job in this cycle
+  std::vector<JobSlot> started_;
+};
+
+}  // namespace nexa::scheduler

@@ -1,0 +1,47 @@
+// The page of `nexa sim compare`.
+
+import { caption, h } from './dom.js';
+import { start } from './start.js';
+import { provenance } from './summary.js';
+import { textTable, type TextTable } from './tables.ts';
+
+interface Variant {
+  name: string;
+  policy: string;
+  tables: TextTable[];
+}
+
+interface Comparison {
+  title: string;
+  provenance: { label: string; value: string }[];
+  variants: Variant[];
+}
+
+function variantPart({ name, policy, tables }: Variant): Element {
+  return h(
+    'figure',
+    { class: 'variant' },
+    h('h3', {}, `${name} (${policy})`),
+    tables.map(textTable),
+    caption(
+      'A group gains or loses if the 95 % confidence interval of its change in mean wait ' +
+        'excludes zero. Waits are paired by job; other metrics are paired by seed.',
+    ),
+  );
+}
+
+function show(text: string): void {
+  const data: Comparison = JSON.parse(text);
+  document.title = `${data.title} – nexapod`;
+  document.getElementById('title')?.replaceChildren(data.title);
+  const overview = textTable({
+    title: 'Mean wait of all jobs',
+    head: ['variant', ...data.variants[0].tables[0].head.slice(1)],
+    rows: data.variants.map(({ name, tables }) => [name, ...tables[0].rows[0].slice(1)]),
+    intervals: [],
+  });
+  document.getElementById('summary-body')?.append(overview, provenance(data.provenance) ?? '');
+  document.getElementById('variants-body')?.append(...data.variants.map(variantPart));
+}
+
+start('comparison', show);
