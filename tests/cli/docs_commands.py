@@ -92,6 +92,9 @@ class Documents(CommandTest):
         platform, scenario = self.blocks(document, "yaml")
         self.check(document, 8, [("lab.yaml", platform), ("lab-scenario.yaml", scenario)])
 
+    def test_your_site(self):
+        self.check("docs/tuning/your-site.md", 6)
+
     def test_compare_policies(self):
         self.check("docs/tuning/compare-policies.md", 4)
 
