@@ -15,10 +15,10 @@ scenario:
   policy:
     backfill:
       name: slurm
-      weight_age: {tune: {from: 0, to: 20000}}
-      weight_fairshare: {tune: {from: 0, to: 20000}}
-      weight_job_size: {tune: {from: 0, to: 20000}}
-      bf_interval: {tune: {from: 5, to: 60}}
+      weight_age: {tune: {from: 0, to: 20000, step: 500}}
+      weight_fairshare: {tune: {from: 0, to: 20000, step: 500}}
+      weight_job_size: {tune: {from: 0, to: 20000, step: 500}}
+      bf_interval: {tune: {from: 5, to: 60, step: 5}}
 
 baselines:
   slurm.conf: {policy: slurm}

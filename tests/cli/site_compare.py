@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import statistics
 from unittest import mock
 
@@ -110,6 +111,16 @@ search: {runs: 40}
 
 
 class Tune(SiteTest):
+    def test_the_example_study_runs(self):
+        shutil.copytree(common.SOURCES / "configs/sites", self.folder / "sites")
+        text = (common.SOURCES / "configs/studies/campus-priorities.yaml").read_text("utf-8")
+        self.write("study.yaml", text.replace("../", "").replace("runs: 600", "runs: 40"))
+        done = self.nexa("tune", "study.yaml")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("failed", done.stderr)
+        self.assertRegex(self.succeeds("tune", "apply", "study.yaml"),
+                         r"(?m)^SchedulerParameters=.*bf_interval=\d+$")
+
     def test_a_study_prints_lines_for_slurm_conf(self):
         # The mean wait is lower if the short job, which has the higher QOS, goes first.
         jobs = [job(0, 600), job(60, 3000), job(120, 60, QOS="high")]
