@@ -48,7 +48,9 @@ class BillingTest(ScriptTest):
                       for line in lines if line["what"] == what)
 
     def sacct(self):
-        lines = self.slurm("sacct", "-aXDnP", "-A", self.account, "-o", "JobIDRaw,ElapsedRaw")
+        # Without states, sacct hides a run that was requeued with a begin time in the future.
+        lines = self.slurm("sacct", "-aXDnP", "-A", self.account, "-o", "JobIDRaw,ElapsedRaw",
+                           "-Snow-1hour", "-Enow", "--state=CD,RQ,F,CA,NF,TO")
         runs = [tuple(map(int, line.split("|"))) for line in lines.splitlines()]
         return sorted(run for run in runs if run[1] > 0)
 
@@ -59,8 +61,7 @@ class BillingTest(ScriptTest):
         with contextlib.suppress(AssertionError):
             wait_until(lambda: booked() == self.sacct() != [])
             return
-        self.fail(f"booked {booked()}, but sacct has\n" + self.slurm(
-            "sacct", "-aXDP", "-A", self.account, "-o", "JobIDRaw,ElapsedRaw,State,Start,End"))
+        self.assertEqual(booked(), self.sacct() or "no job")
 
     def exhaust(self):
         self.finish(self.run_job("sleep 1", "--nodelist=n3", "--gres=gpu:2"))
