@@ -234,9 +234,9 @@ void set_number(YamlNode& mapping, const char* key, std::uint64_t value, YamlDoc
 bool depends_on_seed(const ScenarioSpec& spec) {
   const std::vector<TierRule>& rules = spec.workload.tiers;
   // The phases of Slurm's timers are drawn, and that policy is the default for a slurm.conf.
-  const bool has_timers = spec.policy.text.empty()
-                              ? spec.platform.value.ends_with(".conf")
-                              : spec.policy.text.find("slurm") != std::string::npos;
+  const bool has_timers = spec.keys.contains("policy")
+                              ? spec.policy.text.find("slurm") != std::string::npos
+                              : spec.platform.value.ends_with(".conf");
   return has_timers || spec.workload.synthetic || spec.validation || spec.economy ||
          !spec.requesters.empty() || !spec.availability.empty() ||
          std::any_of(rules.begin(), rules.end(),

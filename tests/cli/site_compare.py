@@ -111,6 +111,20 @@ search: {runs: 40}
 
 
 class Tune(SiteTest):
+    def test_the_default_policy_of_a_site_may_have_several_seeds(self):
+        self.site(nodes(1), [job(0, 600)])
+        self.write("later.txt", sacct([job(0, 60)]))
+        self.write("study.yaml", """name: seeds
+scenario:
+  platform: slurm.conf
+  site: {settings: [{tune: [PriorityWeightAge=0, PriorityWeightAge=1000]}]}
+baselines: {today: {site: {settings: [PriorityWeightAge=0]}}}
+training: [{name: t, workload: {file: sacct.txt}, seeds: 4}]
+holdout: [{name: h, workload: {file: later.txt}, seeds: 4}]
+objectives: [{minimize: wait_s.mean}]
+""")
+        self.succeeds("tune", "study.yaml", "--check")
+
     def test_the_example_study_runs(self):
         shutil.copytree(common.SOURCES / "configs/sites", self.folder / "sites")
         text = (common.SOURCES / "configs/studies/campus-priorities.yaml").read_text("utf-8")
