@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
@@ -15,6 +16,7 @@
 #include "io/native/view.hpp"
 #include "io/os/atomic_file.hpp"
 #include "io/os/posix_file.hpp"
+#include "io/os/run_on_threads.hpp"
 
 namespace nexa::io::native {
 namespace {
@@ -162,6 +164,28 @@ class Snapshot {
   FileList origin_;
 };
 
+/// Deleting a file that has been written out waits for the disk or the file server, so many
+/// deletions at once take little longer than one.
+void unlink_files(const std::string& directory) {
+  constexpr std::size_t most_threads = 16;
+  constexpr std::size_t batch = 64;
+  namespace fs = std::filesystem;
+  std::vector<std::string> files;
+  std::error_code error;
+  for (fs::recursive_directory_iterator at(directory, error), end; !error && at != end;
+       at.increment(error)) {
+    if (at->is_regular_file(error)) files.push_back(at->path());
+    error.clear();
+  }
+  std::atomic<std::size_t> next = 0;
+  run_on_threads(std::min(most_threads, files.size() / batch), [&] {
+    for (std::size_t first = 0; (first = next.fetch_add(batch)) < files.size();) {
+      const std::size_t last = std::min(first + batch, files.size());
+      for (std::size_t i = first; i < last; ++i) ::unlink(files[i].c_str());
+    }
+  });
+}
+
 std::string stages_of(const Stage& stage) {
   return stage.directory() + '/' + std::string(stages_name);
 }
@@ -213,6 +237,7 @@ Result<void> prepare_replica(const Stage& stage, std::uint32_t replica, bool has
 }
 
 void remove_stage(const Stage& stage) {
+  unlink_files(stage.snapshot());
   remove_tree(stage.path());
   ::rmdir(stages_of(stage).c_str());
 }

@@ -10,6 +10,7 @@
 
 #include "core/big_endian.hpp"
 #include "io/crypto/sha256.hpp"
+#include "io/os/run_on_threads.hpp"
 #include "io/tree/file_digest.hpp"
 #include "io/tree/tree_walk.hpp"
 
@@ -46,16 +47,7 @@ class TreeHashing {
         1 + std::max(bytes_ / bytes_per_thread, files_.size() / files_per_thread);
     const std::uint64_t threads =
         std::min<std::uint64_t>({std::max(most_threads, 1U), useful, files_.size()});
-    std::vector<std::thread> helpers;
-    for (std::uint64_t i = 1; i < threads; ++i) {
-      try {
-        helpers.emplace_back([this] { work(); });
-      } catch (const std::system_error&) {
-        break;  // no more threads are to be had; those that are will do
-      }
-    }
-    work();
-    for (std::thread& helper : helpers) helper.join();
+    run_on_threads(threads, [this] { work(); });
     if (failure_) return *failure_;
     return {};
   }

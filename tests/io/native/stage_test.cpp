@@ -98,6 +98,17 @@ TEST_F(NativeStage, GivesEachReplicaACopyOfItsOwn) {
   EXPECT_EQ(tree_of(home_.path()), tree);
 }
 
+TEST_F(NativeStage, RemovesAStageOfManyFilesAndNothingThatItLinksTo) {
+  const testing::Scratch elsewhere;
+  put(elsewhere.path(), {{"data", "kept"}});
+  Tree tree{{"folder", "->" + elsewhere.path()}, {"file", "->" + elsewhere.file("data")}};
+  for (int i = 0; i < 500; ++i) tree[std::to_string(i % 7) + '/' + std::to_string(i)] = "x";
+  start(tree);
+  remove_stage(stage_);
+  EXPECT_EQ(tree_of(home_.path()), tree);
+  EXPECT_EQ(tree_of(elsewhere.path()), (Tree{{"data", "kept"}}));
+}
+
 TEST_F(NativeStage, SharesLargeDirectoriesUnlessTheyAreWritable) {
   start({{"big/1", "x"}, {"big/2", "x"}, {"out/1", "x"}, {"out/2", "x"}, {"small/1", "x"}},
         {.writable = {"out"}, .limits = {.entries = 1}});
