@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from pathlib import Path
 
@@ -28,6 +29,11 @@ NOBODY = 65534
 VERIFY = "--nexa-redundancy=2"
 EVENT = re.compile(r"(?m)^\[(\S+)\] .*(?:(?:Allocate|Started) JobId=(\d+)|"
                    r"_job_complete: JobId=(\d+) done)")
+
+
+def digest(path: Path) -> str:
+    with open(path, "rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()
 
 
 class Bench:
@@ -84,8 +90,8 @@ class Bench:
         directory = self.directory()
         plain, _ = self.run(directory, script)
         begin = time.perf_counter()
-        with open(directory / "out", "rb") as file:
-            hashlib.file_digest(file, "sha256")
+        with ThreadPoolExecutor() as pool:  # the two replicas hash at once, too
+            list(pool.map(digest, [directory / "out"] * 2))
         hashing = time.perf_counter() - begin
         shutil.rmtree(directory)
         replica, _ = self.run(self.directory(), script, VERIFY)
