@@ -88,7 +88,7 @@ class ConfFiles {
 
   // NOLINTNEXTLINE(misc-no-recursion)
   Result<void> follow(std::string path, const core::SourcePos& where) {
-    constexpr std::size_t most_files = 256;
+    constexpr std::size_t most_included = 256;
     std::erase(path, '"');
     if (const std::size_t at = path.find("%c"); at != std::string::npos)
       path.replace(at, 2, cluster_);
@@ -105,9 +105,9 @@ class ConfFiles {
                               "copy it into the directory of slurm.conf", where);
     }
     for (const std::string& file : found) {
-      if (files_.size() == most_files) {
+      if (files_.size() == most_included) {
         return core::make_error(core::ErrorCode::limit_exceeded,
-                                fmt::format("more than {} files are included", most_files),
+                                fmt::format("more than {} files are included", most_included),
                                 "does a file include itself?", where);
       }
       files_.push_back(file);
