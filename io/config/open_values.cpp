@@ -210,18 +210,19 @@ void OpenValues::set_range(const Cursor& at, OpenValue& open) {
 }
 
 void OpenValues::take_range_of_policy(const Cursor& owner, const YamlEntry& entry) {
-  if (entry.value->entries.front().value->kind != YamlKind::null) return;
   const auto parameter = parameter_of(owner.node(), *entry.value);
+  OpenValue& open = values_[index_.at(entry.value)];
+  const bool is_integer = parameter && parameter->kind == core::FieldKind::integer;
+  if (is_integer && open.choices.empty() && open.step == 0) open.step = 1;
+  if (entry.value->entries.front().value->kind != YamlKind::null) return;
   if (!parameter || parameter->minimum >= parameter->maximum) {
     const Cursor below = owner.entry(entry);
     below.error(fmt::format("{} has no default range", in_quotes(below.path())),
                 "write {tune: {from: ..., to: ...}} or {tune: [...]}");
     return;
   }
-  OpenValue& open = values_[index_.at(entry.value)];
   open.from = parameter->minimum;
   open.to = parameter->maximum;
-  open.step = parameter->kind == core::FieldKind::integer ? 1 : 0;
 }
 
 const YamlNode& OpenValues::close(const YamlNode& node, std::span<const double> places,

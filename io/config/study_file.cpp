@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <numbers>
 #include <utility>
 
 #include "io/config/field_helpers.hpp"
@@ -507,6 +508,11 @@ void Study::check_all(Diagnostics& diagnostics) const {
           values[i].choices.empty() ? static_cast<double>(choice) : place_of(i, choice);
       check(setting, training_.front(), diagnostics);
     }
+    // A key that takes integers may accept both ends of a range, and little between them.
+    const bool is_wide = values[i].to - values[i].from > 1;
+    if (!is_wide || values[i].step != 0 || !diagnostics.ok()) continue;
+    setting.places[i] = std::numbers::inv_pi;
+    check(setting, training_.front(), diagnostics);
   }
 }
 

@@ -67,6 +67,32 @@ TEST(StudyFile, FillsInWhatIsOpen) {
   EXPECT_EQ(policy_of(study, {.baseline = 1, .places = {}}, block), "sjf+easy");
 }
 
+constexpr const char* without_policy = R"(name: study
+scenario:
+  workload: {synthetic: {jobs: 100}}
+  platform: cores:10
+)";
+
+TEST(StudyFile, SearchesAnIntegerParameterOfAPolicyInWholeSteps) {
+  const Loaded loaded(std::string(without_policy) +
+                      "  policy: {backfill: {name: easy, depth: {tune: {from: 1, to: 10}}}}\n" +
+                      rest);
+  ASSERT_TRUE(loaded.study) << loaded.diagnostics.to_text();
+  EXPECT_EQ(policy_of(*loaded.study, at({0.3}), loaded.study->training().front()), "easy:depth=4");
+}
+
+TEST(StudyFile, RefusesAnIntegerKeyWithoutAStepBeforeAnyRun) {
+  const Loaded loaded(std::string(without_policy) +
+                      "  validation: {policy: adaptive, distinct: [machine],\n"
+                      "               newcomer_results: {tune: {from: 1, to: 10}}}\n"
+                      "baselines: {twice: {validation: {policy: fixed, distinct: [machine]}}}\n"
+                      "training: [{name: a}]\nholdout: [{name: b}]\n"
+                      "objectives: [{minimize: wait_s.mean}]\n");
+  ASSERT_FALSE(loaded.study);
+  EXPECT_NE(loaded.diagnostics.to_text().find("3.865"), std::string::npos)
+      << loaded.diagnostics.to_text();
+}
+
 TEST(StudyFile, KnowsWhatHasNoSay) {
   const Loaded loaded(std::string(scenario) + rest);
   ASSERT_TRUE(loaded.study) << loaded.diagnostics.to_text();
