@@ -80,7 +80,7 @@ class Gateway:
                          and members.get("how") != "cancelling"), None)
         with self.changed:
             if not self.changed.wait_for(lambda: find() is not None, seconds):
-                raise AssertionError(f"{key} is not {words}: {self.reports[-20:]} {self.notes}")
+                raise AssertionError(f"{key} is not {words}: {self.about(key)} {self.notes}")
         return find()
 
     def end(self):
@@ -247,7 +247,9 @@ class GatewayTest(unittest.TestCase):
     def test_each_replica_becomes_one_job_while_the_controller_is_killed(self):
         keys = [f"7.{number}.0" for number in range(120)]
         for number, key in enumerate(keys):
-            self.gateway.submit(key)
+            # If the controller dies before it has sent a launch, the job holds its node until its
+            # time limit, which must therefore be well within the wait below.
+            self.gateway.submit(key, time_limit_min=1)
             if number % 20 == 10:
                 time.sleep(number / 50)
                 self.lab.kill("slurmctld")
