@@ -44,6 +44,7 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
       numbers_per_tier(config.policies.numbers_per_tier),
+      pins_by_domain(config.policies.spreads_work),
       engine(std::move(config.policies)),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
@@ -264,8 +265,9 @@ void Coordinator::State::list_domains_to_avoid(const validator::SendReplica& sen
   if (send.other_than != core::HostClassId{}) {
     insert_sorted(avoid, core::FaultDomain::of(send.other_than));
   }
-  if (send.only_node) {
-    // There is no request for a single node, and the same one is asked for so seldom.
+  if (send.only_node && pins_by_domain) {
+    avoid.push_back(core::FaultDomain::all_but(*send.only_node));
+  } else if (send.only_node) {
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
       if (nodes_[node].known && core::NodeId{node} != *send.only_node) {
         insert_sorted(avoid, core::FaultDomain::of(core::NodeId{node}));

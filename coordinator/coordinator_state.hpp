@@ -90,6 +90,8 @@ struct Coordinator::State {
 
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
   std::uint32_t numbers_per_tier;           ///< see `PolicySet`
+  /// Otherwise a replica for one node lists all others, as stored histories of nexad have it.
+  bool pins_by_domain;
   scheduler::Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;

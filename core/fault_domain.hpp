@@ -10,8 +10,9 @@
 namespace nexa::core {
 
 /// The kinds of things whose failure, or whose dishonesty, hits all nodes that share one.
-enum class DomainKind : std::uint8_t { owner, site, rack, node, host_class };
-inline constexpr unsigned domain_kinds = 5;
+/// `other_nodes` is all nodes but one: a job that avoids them is pinned to that node.
+enum class DomainKind : std::uint8_t { owner, site, rack, node, host_class, other_nodes };
+inline constexpr unsigned domain_kinds = 6;
 
 /// One fault domain: an owner, a site, a rack, a single node, or a kind of machine. Replicas of a
 /// job that have to be independent of each other run in different ones. Rack zero is that of all
@@ -26,6 +27,9 @@ struct FaultDomain {
   static constexpr FaultDomain of(NodeId node) { return {DomainKind::node, node.value}; }
   static constexpr FaultDomain of(HostClassId host_class) {
     return {DomainKind::host_class, host_class.value};
+  }
+  static constexpr FaultDomain all_but(NodeId node) {
+    return {DomainKind::other_nodes, node.value};
   }
 
   /// By kind, then by number.

@@ -41,6 +41,7 @@ enum class RandomStream : std::uint32_t {
   coordinator_faults = 35,
   slurm_timers = 36,
   bootstrap = 37,
+  placement = 38,
   // Points that a tuner looks at.
   sampler = 48,
   test = 0xffff,

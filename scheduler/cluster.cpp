@@ -1,6 +1,7 @@
 #include "scheduler/cluster.hpp"
 
 #include <algorithm>
+#include <bit>
 
 #include "core/assert.hpp"
 #include "scheduler/scored_classes.hpp"
@@ -8,69 +9,12 @@
 
 namespace nexa::scheduler {
 
-void Cluster::drop_known_arrivals() {
-  const auto earlier = [](const auto& a, const auto& b) { return a.id < b.id; };
-  if (!std::is_sorted(arrivals_.begin(), arrivals_.end(), earlier)) {
-    std::stable_sort(arrivals_.begin(), arrivals_.end(), earlier);
-  }
-  const auto same = [](const Arrival& a, const Arrival& b) { return a.id == b.id; };
-  arrivals_.erase(std::unique(arrivals_.begin(), arrivals_.end(), same), arrivals_.end());
-  if (locations_.empty()) return;
-  std::erase_if(arrivals_, [&](const Arrival& arrival) {
-    return std::binary_search(locations_.begin(), locations_.end(), Location{arrival.id}, earlier);
-  });
-}
-
-std::vector<core::Interval> Cluster::runs_of_arrivals() const {
-  std::vector<core::Interval> runs;
-  for (std::uint32_t index = 0; index < arrivals_.size(); ++index) {
-    if (index != 0 && arrivals_[index].spec == arrivals_[index - 1].spec) {
-      runs.back().last = index;
-    } else {
-      runs.push_back({index, index});
-    }
-  }
-  std::stable_sort(runs.begin(), runs.end(), [&](core::Interval a, core::Interval b) {
-    return arrivals_[a.first].spec < arrivals_[b.first].spec;
-  });
-  return runs;
-}
-
-void Cluster::settle_nodes() {
-  ++releases_;
-  ++changes_;
-  if (!arrivals_.empty()) settle_arrivals();
-  views_.clear();
-  for (std::uint32_t index = 0; index < classes_.size(); ++index) {
-    views_.push_back({classes_[index].spec(), classes_[index].node_count()});
-    note_change(index);
-  }
-  index_domains();
-  assess_all();
-  nodes_changed_ = false;
-}
-
-void Cluster::settle_arrivals() {
-  drop_known_arrivals();
-  const auto known = static_cast<std::ptrdiff_t>(locations_.size());
-  locations_.resize(locations_.size() + arrivals_.size());
-  for (const core::Interval run : runs_of_arrivals()) {
-    const core::NodeSpec& spec = arrivals_[run.first].spec;
-    const std::uint32_t index = class_of(spec);
-    for (std::uint32_t i = run.first; i <= run.last; ++i) {
-      const core::NodeId id = arrivals_[i].id;
-      locations_[static_cast<std::size_t>(known) + i] = {id, index, classes_[index].add_node(id)};
-    }
-    free_cores_ += std::uint64_t{spec.capacity.cores} * run.size();
-  }
-  arrivals_.clear();
-  std::inplace_merge(locations_.begin(), locations_.begin() + known, locations_.end(),
-                     [](const Location& a, const Location& b) { return a.id < b.id; });
-}
-
 void Cluster::assess_all() {
   forget_unused_apart();
   for (const auto& [request, index] : request_class_of_) assess(request_classes_[index]);
+  ++layout_;
+  has_lost_slack_ = true;
+  if (pools()) return;
   for (const auto& [key, index] : apart_of_) set_apart(request_classes_[index]);
 }
 
@@ -93,6 +37,12 @@ std::uint32_t Cluster::find_or_add(const core::Request& request) {
   RequestClass& added = request_classes_[last_interned_];
   added = RequestClass{};
   added.request = key;
+  added.kind = RequestClass::mixed_kind;
+  if (spreads() && base_of_kind_.size() < RequestClass::mixed_kind) {
+    added.kind = static_cast<std::uint32_t>(base_of_kind_.size());
+    base_of_kind_.push_back(last_interned_);
+    ++added.jobs;  // so that it is never forgotten
+  }
   assess(added);
   return last_interned_;
 }
@@ -158,6 +108,7 @@ void Cluster::assess(RequestClass& request_class) const {
                       scores_more)) {
     std::stable_sort(request_class.candidates.begin(), request_class.candidates.end(), scores_more);
   }
+  if (spreads()) find_ties(request_class, scores);
   request_class.candidate_of.assign(count, RequestClass::no_candidate);
   for (std::uint32_t i = 0; i < request_class.candidates.size(); ++i) {
     request_class.candidate_of[request_class.candidates[i].node_class] = i;
@@ -199,6 +150,16 @@ std::uint64_t Cluster::available(RequestClass& request_class) {
   request_class.sum_changes = changes_;
   request_class.sum_releases = releases_;
   return request_class.slots_free = total;
+}
+
+std::uint64_t Cluster::kinds_with_room(std::uint64_t kinds) {
+  for (std::uint64_t rest = kinds; rest != 0; rest &= rest - 1) {
+    const auto kind = static_cast<std::size_t>(std::countr_zero(rest));
+    if (kind < base_of_kind_.size() && !can_host(request_classes_[base_of_kind_[kind]], 1)) {
+      kinds &= ~(std::uint64_t{1} << kind);
+    }
+  }
+  return kinds;
 }
 
 namespace {
@@ -269,16 +230,17 @@ std::uint32_t take_from_level(const NodeClass& node_class, const Level& level,
 }  // namespace
 
 void Cluster::place(const RequestClass& request_class, std::uint32_t slots, Pieces& out) const {
-  for (const Candidate& candidate : terms_of(request_class).candidates) {
+  for_each_candidate(request_class, [&](const Candidate& candidate) {
     slots -= place_on(candidate, request_class, slots, out);
-    if (slots == 0) return;
-  }
+    return slots != 0;
+  });
   NEXA_ASSERT(slots == 0, "a placement was asked for that is not available");
 }
 
 std::uint32_t Cluster::place_on_levels(std::uint32_t class_index, const RequestClass& request_class,
                                        std::uint32_t slots, Pieces& out) const {
   if (request_class.avoids(class_index)) return 0;
+  if (spreads()) return place_in_turn(class_index, request_class, slots, out);
   const NodeClass& node_class = classes_[class_index];
   const std::span<const AvoidedNodes> avoided = request_class.avoided_in(class_index);
   if (request_class.whole_nodes()) {
@@ -312,6 +274,7 @@ void Cluster::place_on_idle_nodes(std::uint32_t class_index, const RequestClass&
 
 void Cluster::allocate(std::span<const Piece> pieces, const RequestClass& request_class) {
   ++changes_;
+  if (spreads()) advance_turns(pieces, request_class);
   for (const Piece& piece : pieces) {
     NodeClass& node_class = classes_[piece.node_class];
     free_cores_ -= node_class.free_cores();
@@ -378,7 +341,9 @@ void Cluster::check() const {
     offline += node_class.offline_count();
   }
   if (arrivals_.empty() && !nodes_changed_) {
-    for (const auto& [key, index] : apart_of_) check_apart(request_classes_[index]);
+    for (const auto& [key, index] : apart_of_) {
+      if (request_classes_[index].layout == layout_) check_apart(request_classes_[index]);
+    }
   }
   NEXA_ASSERT(free_cores == free_cores_, "the cluster miscounts its free cores");
   NEXA_ASSERT(offline == offline_nodes_, "the cluster miscounts its offline nodes");

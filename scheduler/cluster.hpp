@@ -17,6 +17,8 @@
 #include "scheduler/node_preference.hpp"
 #include "scheduler/policy.hpp"
 #include "scheduler/request_class.hpp"
+#include "scheduler/scored_classes.hpp"
+#include "scheduler/small_domains.hpp"
 
 namespace nexa::scheduler {
 
@@ -40,11 +42,22 @@ struct NodeMove {
 /// Changes the pieces of a job that may run on a node that went to another class.
 void relocate(Pieces& pieces, const NodeMove& move);
 
+/// How a cluster groups nodes and chooses among equal ones.
+enum class NodeChoice : std::uint8_t {
+  packed,  ///< the fullest nodes first, then the lowest numbers
+  spread,  ///< in turn
+  pooled,  ///< in turn, and small owners, sites and racks share classes; see `SmallDomains`
+};
+
 /// All nodes, by class, and what is free on them; and which classes may host which requests.
 class Cluster {
  public:
-  explicit Cluster(NodePreference preference, std::shared_ptr<const core::Site> site = nullptr)
-      : preference_(std::move(preference)), site_(std::move(site)) {}
+  explicit Cluster(NodePreference preference, std::shared_ptr<const core::Site> site = nullptr,
+                   NodeChoice choice = NodeChoice::packed)
+      : preference_(std::move(preference)), site_(std::move(site)), choice_(choice) {}
+
+  [[nodiscard]] bool spreads() const { return choice_ != NodeChoice::packed; }
+  [[nodiscard]] bool pools() const { return choice_ == NodeChoice::pooled; }
 
   /// Announces a node; it can be used after `settle()`. A node that is known already is ignored.
   void add_node(core::NodeId id, const core::NodeSpec& spec) { arrivals_.push_back({id, spec}); }
@@ -88,8 +101,15 @@ class Cluster {
     return request_class.keeps_apart() ? request_classes_[request_class.base] : request_class;
   }
   /// Why a job of this class with that many slots can never run; `none` if it can.
-  [[nodiscard]] RejectCode hopelessness(const RequestClass& request_class,
-                                        std::uint64_t slots) const;
+  [[nodiscard]] RejectCode hopelessness(RequestClass& request_class, std::uint64_t slots);
+  /// A job that can run and is not pinned waits. See `has_lost_slack`.
+  void note_waiting(RequestClass& request_class, std::uint64_t slots);
+  /// Whether so many nodes have left their classes that such a job may have become hopeless. The
+  /// caller then notes all waiting jobs again, after `reset_slack`. Only where nodes are pooled.
+  [[nodiscard]] bool has_lost_slack() const { return has_lost_slack_; }
+  void reset_slack();
+  /// Bit k: a slot of the base of kind k could start now. Only the bits of `kinds` are computed.
+  std::uint64_t kinds_with_room(std::uint64_t kinds);
 
   /// Slots that could start now, over all candidates. Costs a step per candidate class, plus a
   /// step per level of the classes that changed since the last call for this request class.
@@ -102,11 +122,28 @@ class Cluster {
   /// too and nothing has been released since.
   bool can_host(RequestClass& request_class, std::uint64_t slots) {
     if (request_class.sum_releases == releases_ && request_class.slots_free < slots) return false;
+    if (request_class.keeps_apart() && available(request_classes_[request_class.base]) < slots) {
+      return false;
+    }
     return available(request_class) >= slots;
   }
 
+  /// Calls `visit(candidate)` in the order of preference until it returns false. Of tied
+  /// candidates, each comes first in proportion to its free slots. Must follow `available`.
+  template <class Visit>
+  void for_each_candidate(const RequestClass& request_class, Visit visit) const {
+    for (std::span<const Candidate> rest = terms_of(request_class).candidates; !rest.empty();) {
+      const std::size_t tied = rest.front().tied;
+      const std::size_t first = tied == 1 ? 0 : first_of_tied(rest.first(tied));
+      for (std::size_t i = first; i < first + tied; ++i) {
+        if (!visit(rest[i < tied ? i : i - tied])) return;
+      }
+      rest = rest.subspan(tied);
+    }
+  }
+
   /// Chooses nodes for `slots` slots, which must be available: candidates in order of preference,
-  /// in a class the nodes with least free first, then the lowest numbers.
+  /// and in a class as `NodeChoice` says.
   void place(const RequestClass& request_class, std::uint32_t slots, Pieces& out) const;
 
   /// The part of `place` that is about one candidate: chooses nodes for up to `slots` slots there
@@ -159,6 +196,10 @@ class Cluster {
     if (found == locations_.end()) return std::nullopt;
     return Piece{found->node_class, {found->node, found->node}, 0};
   }
+  /// The IDs of all nodes, ascending.
+  [[nodiscard]] std::vector<core::NodeId> node_ids() const;
+  /// Of a node that is known. Unlike that of its class, it names small domains too.
+  [[nodiscard]] core::NodeSpec spec_of(core::NodeId id) const;
 
   [[nodiscard]] std::span<const NodeClass> classes() const { return classes_; }
   [[nodiscard]] std::uint64_t free_cores() const { return free_cores_; }
@@ -169,14 +210,13 @@ class Cluster {
   void check() const;
 
  private:
-  struct Arrival {
-    core::NodeId id;
-    core::NodeSpec spec;
-  };
   struct Location {
+    static constexpr std::uint32_t removed = UINT32_MAX;
+
     core::NodeId id;
-    std::uint32_t node_class = 0;
+    std::uint32_t node_class = 0;  ///< or `removed`, which keeps the others at their positions
     std::uint32_t node = 0;
+    NodeDomains domains{};
   };
 
   using DomainsOfClass = std::array<core::FaultDomain, 4>;
@@ -187,6 +227,10 @@ class Cluster {
 
   void settle_nodes();
   void settle_arrivals();
+  /// Updates capacities if classes have only grown or shrunk; false if they must be assessed anew.
+  bool follow_counts();
+  /// The spec of the class that a node with other properties belongs to.
+  core::NodeSpec class_spec_after_change(Location& place, const core::NodeSpec& spec);
   [[nodiscard]] std::vector<Location>::iterator location_of(core::NodeId id);
   /// The same, constant.
   [[nodiscard]] std::vector<Location>::const_iterator find_location(core::NodeId id) const;
@@ -203,9 +247,22 @@ class Cluster {
   std::uint32_t place_on_levels(std::uint32_t node_class, const RequestClass& request_class,
                                 std::uint32_t slots, Pieces& out) const;
   std::uint32_t find_or_add(const core::Request& request);
+  std::uint32_t place_in_turn(std::uint32_t class_index, const RequestClass& request_class,
+                              std::uint32_t slots, Pieces& out) const;
+  void advance_turns(std::span<const Piece> pieces, const RequestClass& request_class);
+  void find_ties(RequestClass& request_class, std::span<const NodeScore> scores) const;
+  [[nodiscard]] std::size_t first_of_tied(std::span<const Candidate> tied) const;
+  [[nodiscard]] bool starts_at_random(std::uint32_t class_index,
+                                      const RequestClass& request_class) const;
+  [[nodiscard]] std::uint64_t draw_below(std::uint64_t bound, std::uint32_t purpose) const;
   void assess_all();
   void assess(RequestClass& request_class) const;
   void set_apart(RequestClass& request_class);
+  /// Where nodes are pooled, avoided nodes are looked up again only when they are needed.
+  void refresh(RequestClass& request_class) {
+    if (request_class.keeps_apart() && request_class.layout != layout_) set_apart(request_class);
+  }
+  void pin(RequestClass& pinned) const;
   void avoid_nodes(RequestClass& request_class) const;
   void index_domains();
   std::uint32_t new_request_class();
@@ -218,7 +275,9 @@ class Cluster {
 
   NodePreference preference_;
   std::shared_ptr<const core::Site> site_;
-  std::vector<Arrival> arrivals_;
+  NodeChoice choice_;
+  SmallDomains small_domains_;
+  std::vector<NodeArrival> arrivals_;
   bool nodes_changed_ = false;  ///< since filters and scores were asked
   std::vector<NodeClass> classes_;
   /// Of the classes, side by side: most candidates are looked at only to see that nothing has
@@ -243,6 +302,10 @@ class Cluster {
   std::uint64_t releases_ = 0;
   std::uint64_t changes_ = 1;  ///< grows with every change of what is free
   std::uint32_t offline_nodes_ = 0;
+  std::uint64_t layout_ = 1;  ///< grows when nodes come, go or change their class
+  std::uint64_t allocations_ = 0;
+  std::vector<std::uint32_t> base_of_kind_;
+  bool has_lost_slack_ = false;
 };
 
 /// Slots of `request_class` on one node that has `free` left.

@@ -4,6 +4,7 @@
 
 #include "core/assert.hpp"
 #include "scheduler/cluster.hpp"
+#include "scheduler/suitability.hpp"
 
 namespace nexa::scheduler {
 namespace {
@@ -51,7 +52,10 @@ std::uint32_t Cluster::intern(const core::Request& request,
   base_of_key = base;
   domains.assign(avoid.begin(), avoid.end());
   core::canonicalise(domains);
-  if (const auto known = apart_of_.find(apart_key_); known != apart_of_.end()) return known->second;
+  if (const auto known = apart_of_.find(apart_key_); known != apart_of_.end()) {
+    refresh(request_classes_[known->second]);
+    return known->second;
+  }
   // Counted at once, so that the base is not among what is forgotten.
   ++request_classes_[base].jobs;
   if (apart_of_.size() >= sweep_apart_at_) {
@@ -65,6 +69,7 @@ std::uint32_t Cluster::intern(const core::Request& request,
   added.base = base;
   added.domains = domains;
   added.jobs = 0;
+  added.kind = request_classes_[base].kind;
   set_apart(added);
   return index;
 }
@@ -111,6 +116,8 @@ void Cluster::set_apart(RequestClass& apart) {
   apart.slots_free = apart.sum_changes = apart.sum_releases = 0;
   apart.avoided_classes.clear();
   apart.avoided_nodes.clear();
+  apart.layout = layout_;
+  if (apart.is_pinned()) return pin(apart);
   auto entry = classes_in_.cbegin();
   for (const core::FaultDomain& domain : apart.domains) {
     // Both are sorted, and neighbours here are often neighbours there.
@@ -138,19 +145,42 @@ void Cluster::set_apart(RequestClass& apart) {
   }
 }
 
+/// Avoids all but one node, and that too if it lies in another of the domains.
+void Cluster::pin(RequestClass& pinned) const {
+  const RequestClass& base = request_classes_[pinned.base];
+  const core::NodeId id{pinned.domains.back().id};
+  const auto place = find_location(id);
+  const bool is_usable = place != locations_.end() && !lies_in(id, spec_of(id), pinned.domains);
+  pinned.capacity_slots = is_usable ? base.slots_per_idle_node[place->node_class] : 0;
+  for (const Candidate& candidate : base.candidates) {
+    if (pinned.capacity_slots != 0 && candidate.node_class == place->node_class) continue;
+    pinned.avoided_classes.push_back(candidate.node_class);
+  }
+  std::sort(pinned.avoided_classes.begin(), pinned.avoided_classes.end());
+  if (pinned.capacity_slots == 0) return;
+  const std::uint32_t last = classes_[place->node_class].size() - 1;
+  if (place->node != 0) pinned.avoided_nodes.push_back({place->node_class, {0, place->node - 1}});
+  if (place->node != last) {
+    pinned.avoided_nodes.push_back({place->node_class, {place->node + 1, last}});
+  }
+}
+
 /// Finds the single nodes among the domains. A class of which none is left is avoided as a whole.
 void Cluster::avoid_nodes(RequestClass& apart) const {
   const RequestClass& base = request_classes_[apart.base];
   std::vector<AvoidedNodes>& runs = apart.avoided_nodes;
-  for (const core::FaultDomain& domain : apart.domains) {
-    if (domain.kind != core::DomainKind::node) continue;
-    const auto place = find_location(core::NodeId{domain.id});
-    if (place == locations_.end()) continue;
-    if (base.slots_per_idle_node[place->node_class] == 0) continue;
-    if (apart.avoids(place->node_class)) continue;
+  const auto avoid = [&](core::NodeId node) {
+    const auto place = find_location(node);
+    if (place == locations_.end() || base.slots_per_idle_node[place->node_class] == 0) return;
+    if (apart.avoids(place->node_class)) return;
     runs.push_back({place->node_class, {place->node, place->node}});
+  };
+  for (const core::FaultDomain& domain : apart.domains) {
+    if (domain.kind == core::DomainKind::node) avoid(core::NodeId{domain.id});
+    for (const SmallDomains::Member& member : small_domains_.members(domain)) avoid(member.node);
   }
   std::sort(runs.begin(), runs.end());
+  runs.erase(std::unique(runs.begin(), runs.end()), runs.end());
   merge_runs(runs);
   for (std::size_t i = 0; i < runs.size();) {
     const std::uint32_t node_class = runs[i].node_class;
@@ -166,7 +196,8 @@ void Cluster::avoid_nodes(RequestClass& apart) const {
   std::sort(apart.avoided_classes.begin(), apart.avoided_classes.end());
 }
 
-RejectCode Cluster::hopelessness(const RequestClass& request_class, std::uint64_t slots) const {
+RejectCode Cluster::hopelessness(RequestClass& request_class, std::uint64_t slots) {
+  refresh(request_class);
   if (request_class.capacity_slots >= slots) return RejectCode::none;
   return terms_of(request_class).capacity_slots >= slots ? RejectCode::too_few_domains
                                                          : RejectCode::cluster_too_small;
@@ -187,7 +218,18 @@ std::uint64_t Cluster::slots_avoided(const RequestClass& request_class, std::uin
 
 std::uint64_t Cluster::available_apart(RequestClass& apart) {
   RequestClass& base = request_classes_[apart.base];
+  refresh(apart);
   std::uint64_t total = available(base);
+  apart.sum_changes = changes_;
+  apart.sum_releases = releases_;
+  if (apart.is_pinned()) {
+    if (apart.capacity_slots == 0) return apart.slots_free = 0;
+    const auto place = find_location(core::NodeId{apart.domains.back().id});
+    const NodeClass& node_class = classes_[place->node_class];
+    const Level& level = node_class.level_of(place->node);
+    return apart.slots_free =
+               level.offline ? 0 : slots_on_node(apart, node_class.spec().capacity, level.free);
+  }
   for (const std::uint32_t index : apart.avoided_classes) {
     total -= base.candidates[base.candidate_of[index]].slots_free;
   }
@@ -196,8 +238,6 @@ std::uint64_t Cluster::available_apart(RequestClass& apart) {
     total -= slots_avoided(apart, index);
     i += apart.avoided_in(index).size();
   }
-  apart.sum_changes = changes_;
-  apart.sum_releases = releases_;
   return apart.slots_free = total;
 }
 
@@ -227,27 +267,16 @@ std::uint32_t Cluster::avoided_online(std::uint32_t index,
 
 void Cluster::check_apart(const RequestClass& apart) const {
   const RequestClass& base = request_classes_[apart.base];
-  const auto is_domain = [&](core::FaultDomain domain) {
-    return std::binary_search(apart.domains.begin(), apart.domains.end(), domain);
-  };
   std::uint64_t capacity = 0;
-  for (std::uint32_t index = 0; index < classes_.size(); ++index) {
-    const std::uint32_t slots = base.slots_per_idle_node[index];
+  for (const Location& place : locations_) {
+    if (place.node_class == Location::removed) continue;
+    const std::uint32_t slots = base.slots_per_idle_node[place.node_class];
     if (slots == 0) continue;
-    const core::NodeSpec& spec = classes_[index].spec();
-    const bool as_a_whole = is_domain(core::FaultDomain::of(spec.owner)) ||
-                            is_domain(core::FaultDomain::of(spec.site)) ||
-                            is_domain(core::FaultDomain::of(spec.rack)) ||
-                            is_domain(core::FaultDomain::of(spec.host_class));
-    const std::span<const AvoidedNodes> avoided = apart.avoided_in(index);
-    for (std::uint32_t node = 0; node < classes_[index].size(); ++node) {
-      if (!classes_[index].has_node(node)) continue;
-      const core::NodeId id = classes_[index].id_of(node);
-      const bool expected = as_a_whole || is_domain(core::FaultDomain::of(id));
-      NEXA_ASSERT(expected == (apart.avoids(index) || is_avoided(node, avoided)),
-                  "a request class avoids other nodes than it must");
-      if (!expected) capacity += slots;
-    }
+    const bool expected = lies_in(place.id, spec_of(place.id), apart.domains);
+    NEXA_ASSERT(expected == (apart.avoids(place.node_class) ||
+                             is_avoided(place.node, apart.avoided_in(place.node_class))),
+                "a request class avoids other nodes than it must");
+    if (!expected) capacity += slots;
   }
   NEXA_ASSERT(capacity == apart.capacity_slots, "a request class miscounts its nodes");
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "scheduler/engine_image.hpp"
 #include "scheduler/engine_state.hpp"
 #include "scheduler/pass.hpp"
 
@@ -99,7 +100,7 @@ void Engine::on(const JobCancelled& fact, core::Time /*now*/) {
 void Engine::on(const NodeAdded& fact, core::Time /*now*/) {
   NEXA_ASSERT(fact.spec.capacity.cores > 0, "a node has at least one core");
   state_->cluster.add_node(fact.node, fact.spec);
-  some_may_be_hopeless_ = true;  // filters are asked anew
+  nodes_have_changed_ = true;  // filters are asked anew
   if (state_->slurm) state_->slurm->note_other_nodes();
   if (state_->plan) state_->plan->invalidate();
 }
@@ -113,8 +114,15 @@ void Engine::on(const NodeStateChanged& fact, core::Time /*now*/) {
 void Engine::on(const NodeChanged& fact, core::Time /*now*/) {
   const auto move = state_->cluster.change_node(fact.node, fact.spec);
   if (!move) return;
-  for (JobSlot slot = 0; move->is_busy && slot < state_->jobs.slot_limit(); ++slot) {
-    if (state_->jobs[slot].phase == Phase::running) relocate(state_->jobs[slot].pieces, *move);
+  if (state_->jobs_by_node) {
+    state_->jobs_by_node->follow(*move);
+    for (const JobSlot slot : state_->jobs_by_node->on(move->to_class, move->to_node)) {
+      relocate(state_->jobs[slot].pieces, *move);
+    }
+  } else if (move->is_busy) {
+    for (JobSlot slot = 0; slot < state_->jobs.slot_limit(); ++slot) {
+      if (state_->jobs[slot].phase == Phase::running) relocate(state_->jobs[slot].pieces, *move);
+    }
   }
   note_other_nodes();
 }
@@ -126,7 +134,7 @@ void Engine::on(const NodeRemoved& fact, core::Time /*now*/) {
 /// What was promised counted on the nodes as they were.
 void Engine::note_other_nodes() {
   if (state_->slurm) state_->slurm->note_other_nodes();
-  some_may_be_hopeless_ = true;
+  nodes_have_changed_ = true;
   state_->reservation.reset();
   if (state_->plan) state_->plan->invalidate();
 }
@@ -211,20 +219,45 @@ void Engine::change_limit(JobSlot slot, core::Duration limit) {
 void Engine::on(const PolicyReloaded& fact, core::Time now) {
   auto policies = parse_policy_set(fact.policies);
   NEXA_ASSERT(policies.has_value(), "a host checks the policies that it reloads");
-  state_->reload(std::move(*policies), now);
+  policies->numbers_per_tier = state_->policies.numbers_per_tier;
+  policies->site = state_->policies.site;
+  policies->spreads_work = state_->policies.spreads_work;
+  if (state_->can_reload(*policies)) {
+    state_->reload(std::move(*policies), now);
+  } else {
+    const EngineImage before = image_now();
+    state_->policies = std::move(*policies);
+    restore(before);
+  }
   some_may_be_hopeless_ = true;
 }
 
 void Engine::reject_hopeless() {
-  some_may_be_hopeless_ = false;
-  std::vector<std::pair<JobSlot, RejectCode>> hopeless;
-  state_->queue.entries().for_each([&](const QueueEntry& entry) {
-    const RequestClass& request_class = state_->cluster.request_class(entry.request_class);
-    const RejectCode why = state_->cluster.hopelessness(request_class, entry.slots);
-    if (why != RejectCode::none) hopeless.emplace_back(entry.job, why);
-    return true;
-  });
-  for (const auto& [slot, why] : hopeless) {
+  Cluster& cluster = state_->cluster;
+  std::vector<JobSlot> suspects;
+  if (some_may_be_hopeless_ || !cluster.pools() || cluster.has_lost_slack()) {
+    cluster.reset_slack();
+    state_->queue.entries().for_each([&](const QueueEntry& entry) {
+      suspects.push_back(entry.job);
+      return true;
+    });
+  } else {
+    suspects = state_->pinned_jobs;
+  }
+  some_may_be_hopeless_ = nodes_have_changed_ = false;
+  reject_if_hopeless(suspects);
+}
+
+void Engine::reject_if_hopeless(std::span<const JobSlot> slots) {
+  Cluster& cluster = state_->cluster;
+  for (const JobSlot slot : slots) {
+    const QueueEntry& entry = state_->queue.entry(slot);
+    RequestClass& request_class = cluster.request_class(entry.request_class);
+    const RejectCode why = cluster.hopelessness(request_class, entry.slots);
+    if (why == RejectCode::none) {
+      if (!request_class.is_pinned()) cluster.note_waiting(request_class, entry.slots);
+      continue;
+    }
     rejections_.push_back({state_->jobs[slot].job.id, why});
     state_->dequeue(slot);
     if (state_->plan) state_->plan->withdraw(slot);
@@ -236,6 +269,7 @@ void Engine::stop_running(JobSlot slot, core::Time now) {
   JobRecord& record = state_->jobs[slot];
   state_->cluster.release(record.pieces, state_->cluster.request_class(record.request_class));
   state_->running.erase({record.planned_end, slot, record.cores});
+  if (state_->jobs_by_node) state_->jobs_by_node->remove(slot, record.pieces);
   record.pieces.clear();
   record.limit_enforced = false;
   if (state_->plan) state_->plan->note_end(slot);
@@ -278,7 +312,7 @@ std::span<const Command> Engine::step(core::Time now) {
   advance_to(now);
   state_->commands.clear();
   state_->cluster.settle();
-  if (some_may_be_hopeless_) reject_hopeless();
+  if (some_may_be_hopeless_ || nodes_have_changed_) reject_hopeless();
   for (const RejectJob& rejection : rejections_) state_->commands.add(rejection);
   rejections_.clear();
   pass_due_ = issue_cancellations(now);
@@ -354,9 +388,11 @@ void Engine::check() const {
     const JobRecord& record = state_->jobs[slot];
     if (record.phase == Phase::waiting) {
       ++waiting;
-      const RequestClass& request_class = state_->cluster.request_class(record.request_class);
-      const bool can_run = request_class.capacity_slots >= record.job.request.slots;
-      NEXA_ASSERT(can_run || some_may_be_hopeless_, "a waiting job can never run");
+      RequestClass& request_class = state_->cluster.request_class(record.request_class);
+      const bool can_run =
+          some_may_be_hopeless_ || nodes_have_changed_ ||
+          state_->cluster.hopelessness(request_class, record.job.request.slots) == RejectCode::none;
+      NEXA_ASSERT(can_run, "a waiting job can never run");
     }
     if (record.phase != Phase::running) continue;
     ++running;

@@ -72,6 +72,8 @@ class Engine {
   friend struct core::Stored;
 
   [[nodiscard]] EngineImage image();
+  /// The same between steps; rejections and cancellations that are due are not in it.
+  [[nodiscard]] EngineImage image_now();
   void restore(const EngineImage& image);
   void advance_to(core::Time time);
   void on(const JobSubmitted& fact, core::Time now);
@@ -91,6 +93,7 @@ class Engine {
   void change_waiting(std::uint32_t slot, const core::Job& job, core::Time now);
   void change_limit(std::uint32_t slot, core::Duration limit);
   void reject_hopeless();
+  void reject_if_hopeless(std::span<const std::uint32_t> slots);
   void forget(std::uint32_t slot);
   void stop_running(std::uint32_t slot, core::Time now);
   void requeue(std::uint32_t slot, core::Time now);
@@ -103,6 +106,7 @@ class Engine {
   core::Time last_time_{};
   bool pass_due_ = false;
   bool some_may_be_hopeless_ = false;  ///< the nodes for a waiting job may have become too few
+  bool nodes_have_changed_ = false;    ///< since the last step
 };
 
 }  // namespace nexa::scheduler

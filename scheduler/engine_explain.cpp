@@ -54,6 +54,10 @@ void count_nodes(Cluster& cluster, RequestClass& request_class, Explanation& out
     const NodeClass& node_class = cluster.classes()[index];
     std::uint64_t avoided = request_class.avoids(index) ? node_class.node_count() : 0;
     for (const AvoidedNodes& run : request_class.avoided_in(index)) avoided += run.nodes.size();
+    // The runs of a pinned job span the numbers of nodes that have left.
+    if (request_class.is_pinned() && !request_class.avoids(index)) {
+      avoided = node_class.node_count() - 1;
+    }
     count(RejectCode::kept_apart, avoided);
     const std::uint64_t suitable = node_class.node_count() - avoided;
     out.nodes_suitable += suitable;

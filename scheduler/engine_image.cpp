@@ -1,7 +1,6 @@
 #include "scheduler/engine_image.hpp"
 
 #include <algorithm>
-#include <map>
 #include <memory>
 #include <utility>
 
@@ -10,31 +9,20 @@
 #include "scheduler/engine_state.hpp"
 
 namespace nexa::scheduler {
-namespace {
-
-/// Each node by its id, as a piece without slots.
-std::map<core::NodeId, Piece> pieces_of_nodes(const Cluster& cluster) {
-  std::map<core::NodeId, Piece> pieces;
-  for (std::uint32_t index = 0; index < cluster.classes().size(); ++index) {
-    const NodeClass& node_class = cluster.classes()[index];
-    for (std::uint32_t node = 0; node < node_class.size(); ++node) {
-      if (node_class.has_node(node)) pieces[node_class.id_of(node)] = {index, {node, node}, 0};
-    }
-  }
-  return pieces;
-}
-
-}  // namespace
-
 EngineImage Engine::image() {
   NEXA_ASSERT(rejections_.empty() && cancellations_.empty(), "the engine has taken a step");
+  return image_now();
+}
+
+EngineImage Engine::image_now() {
   Cluster& cluster = state_->cluster;
   cluster.settle();
   EngineImage made{
       .nodes = {}, .jobs = {}, .next_arrival = state_->next_arrival, .time = last_time_};
-  for (const auto& [id, piece] : pieces_of_nodes(cluster)) {
-    const NodeClass& node_class = cluster.classes()[piece.node_class];
-    made.nodes.push_back({id, node_class.spec(), node_class.level_of(piece.nodes.first).offline});
+  for (const core::NodeId id : cluster.node_ids()) {
+    const Piece piece = *cluster.piece_of(id);
+    const Level& level = cluster.classes()[piece.node_class].level_of(piece.nodes.first);
+    made.nodes.push_back({id, cluster.spec_of(id), level.offline});
   }
   for (JobSlot slot = 0; slot < state_->jobs.slot_limit(); ++slot) {
     const JobRecord& record = state_->jobs[slot];
@@ -56,7 +44,6 @@ void Engine::restore(const EngineImage& from) {
   Cluster& cluster = state_->cluster;
   for (const EngineImage::Node& node : from.nodes) cluster.add_node(node.id, node.spec);
   cluster.settle();
-  const std::map<core::NodeId, Piece> nodes = pieces_of_nodes(cluster);
 
   for (const EngineImage::Job& job : from.jobs) {
     const JobSlot slot = state_->jobs.add(job.record.job.id);
@@ -66,11 +53,12 @@ void Engine::restore(const EngineImage& from) {
     if (record.phase != Phase::running) continue;
     for (const NodeShare& share : job.shares) {
       for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
-        record.pieces.push_back(nodes.at(core::NodeId{node}));
+        record.pieces.push_back(cluster.piece_of(core::NodeId{node}).value());
         record.pieces.back().slots_per_node = share.slots_per_node;
       }
     }
     cluster.allocate(record.pieces, cluster.request_class(record.request_class));
+    if (state_->jobs_by_node) state_->jobs_by_node->add(slot, record.pieces);
     state_->running.insert({record.planned_end, slot, record.cores});
   }
   for (const EngineImage::Node& node : from.nodes) {

@@ -1,19 +1,38 @@
 #include "scheduler/engine_state.hpp"
 
+#include <algorithm>
+
 namespace nexa::scheduler {
+namespace {
+
+NodeChoice node_choice_of(const PolicySet& set) {
+  const bool chooses_nodes = set.backfill->plans_reservations() || set.backfill->slurm_settings();
+  if (!set.spreads_work || chooses_nodes) return NodeChoice::packed;
+  const auto ignore_domains = [](const auto& policies) {
+    return std::all_of(policies.begin(), policies.end(),
+                       [](const auto& policy) { return policy->ignores_domains(); });
+  };
+  return ignore_domains(set.filters) && ignore_domains(set.scores) ? NodeChoice::pooled
+                                                                   : NodeChoice::spread;
+}
+
+}  // namespace
+
+bool EngineState::can_reload(const PolicySet& set) const {
+  return node_choice_of(set) == node_choice_of(policies);
+}
 
 EngineState::EngineState(PolicySet set)
     : policies(std::move(set)),
-      cluster(preference_of(policies), policies.site),
+      cluster(preference_of(policies), policies.site, node_choice_of(policies)),
       queue(*policies.order) {
+  if (cluster.spreads()) jobs_by_node.emplace();
   if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);
   if (policies.backfill->plans_reservations()) plan = std::make_unique<Plan>(cluster, jobs);
   if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
 }
 
 void EngineState::reload(PolicySet set, core::Time now) {
-  set.numbers_per_tier = policies.numbers_per_tier;
-  set.site = policies.site;
   policies = std::move(set);
   cluster.prefer(preference_of(policies));
   queue = OrderedQueue(*policies.order);
@@ -25,6 +44,7 @@ void EngineState::reload(PolicySet set, core::Time now) {
   if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
   reservation.reset();
   fresh_jobs.clear();
+  pinned_jobs.clear();
   for (JobSlot slot = 0; slot < jobs.slot_limit(); ++slot) {
     if (jobs[slot].phase == Phase::waiting) enqueue(slot, now);
     if (slurm && jobs[slot].phase == Phase::running) slurm->note_running(slot, now);
@@ -32,14 +52,23 @@ void EngineState::reload(PolicySet set, core::Time now) {
 }
 
 void EngineState::enqueue(JobSlot slot, core::Time now) {
-  queue.insert(slot, jobs[slot], now);
-  if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now);
+  RequestClass& request_class = cluster.request_class(jobs[slot].request_class);
+  queue.insert(slot, jobs[slot], now, request_class.kind);
+  if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now, request_class.kind);
+  if (request_class.is_pinned()) {
+    pinned_jobs.push_back(slot);
+  } else if (cluster.pools()) {
+    cluster.note_waiting(request_class, jobs[slot].job.request.slots);
+  }
   fresh_jobs.push_back(slot);
   if (slurm) slurm->add(slot, now);
 }
 
 void EngineState::dequeue(JobSlot slot) {
   queue.erase(slot);
+  if (!pinned_jobs.empty() && cluster.request_class(jobs[slot].request_class).is_pinned()) {
+    std::erase(pinned_jobs, slot);
+  }
   if (backfill_queue) backfill_queue->erase(slot);
   if (slurm) slurm->remove(slot);
 }

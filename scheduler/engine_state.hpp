@@ -10,6 +10,7 @@
 #include "scheduler/command.hpp"
 #include "scheduler/head_reservation.hpp"
 #include "scheduler/job_table.hpp"
+#include "scheduler/jobs_by_node.hpp"
 #include "scheduler/ordered_queue.hpp"
 #include "scheduler/plan.hpp"
 #include "scheduler/policy_set.hpp"
@@ -54,6 +55,8 @@ struct EngineState {
   OrderedQueue queue;
   std::optional<OrderedQueue> backfill_queue;  ///< where the backfill pass has an order of its own
   RunningJobs running;
+  std::optional<JobsByNode> jobs_by_node;  ///< where work is spread
+  std::vector<JobSlot> pinned_jobs;        ///< that wait
   ProjectedNodes projected;
   std::optional<HeadReservation> reservation;  ///< of EASY, kept from pass to pass while current
   /// While the reservation is current, jobs that were refused a start would be refused again, so
@@ -72,6 +75,8 @@ struct EngineState {
   [[nodiscard]] const OrderedQueue& backfill_order() const {
     return backfill_queue ? *backfill_queue : queue;
   }
+  /// False if the policies need the nodes in other classes.
+  [[nodiscard]] bool can_reload(const PolicySet& set) const;
   /// Takes other policies. Costs a sort of the queue, and asks filters and scores anew.
   void reload(PolicySet set, core::Time now);
   void enqueue(JobSlot slot, core::Time now);

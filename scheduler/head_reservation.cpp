@@ -14,7 +14,8 @@ bool fills_nodes(const core::Resources& amount, const NodeClass& node_class) {
 }  // namespace
 
 HeadReservation::HeadReservation(Cluster& cluster, const JobTable& jobs, const RunningJobs& running,
-                                 const QueueEntry& head, ProjectedNodes& projected)
+                                 const QueueEntry& head, ProjectedNodes& projected,
+                                 JobsByNode* jobs_by_node)
     : cluster_(cluster),
       jobs_(jobs),
       head_class_(head.request_class),
@@ -26,7 +27,21 @@ HeadReservation::HeadReservation(Cluster& cluster, const JobTable& jobs, const R
   projected_.begin_pass();
   all_cores_count_ = counts_cores_ && !keeps_apart_ && !cluster.any_offline() &&
                      this->head().candidates.size() == cluster.classes().size();
-  find_shadow(head.slots, running);
+  if (jobs_by_node != nullptr && this->head().is_pinned()) {
+    find_shadow(head.slots, jobs_on_pinned_node(*jobs_by_node));
+  } else {
+    find_shadow(head.slots, running);
+  }
+}
+
+RunningJobs HeadReservation::jobs_on_pinned_node(JobsByNode& jobs_by_node) const {
+  RunningJobs running;
+  const auto node = cluster_.piece_of(core::NodeId{head().domains.back().id});
+  if (!node) return running;
+  for (const JobSlot slot : jobs_by_node.on(node->node_class, node->nodes.first)) {
+    running.insert({jobs_[slot].planned_end, slot, jobs_[slot].cores});
+  }
+  return running;
 }
 
 void HeadReservation::find_shadow(std::uint64_t needed_slots, const RunningJobs& running) {
@@ -104,14 +119,13 @@ bool HeadReservation::place(const RequestClass& request_class, std::uint32_t slo
     return true;
   }
   std::uint64_t lost = 0;
-  for (const Candidate& candidate : cluster_.terms_of(request_class).candidates) {
+  cluster_.for_each_candidate(request_class, [&](const Candidate& candidate) {
     const std::size_t placed = out.size();
     slots -= cluster_.place_on(candidate, request_class, slots, out);
-    if (out.size() == placed) continue;
-    lost += slots_lost(std::span(out).subspan(placed), request_class);
-    if (lost > spare_slots_) return false;
-    if (slots == 0) break;
-  }
+    if (out.size() != placed) lost += slots_lost(std::span(out).subspan(placed), request_class);
+    return lost <= spare_slots_ && slots != 0;
+  });
+  if (lost > spare_slots_) return false;
   NEXA_ASSERT(slots == 0, "a placement was asked for that is not available");
   spare_slots_ -= lost;
   subtract_projection(out, request_class);

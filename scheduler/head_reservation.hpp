@@ -7,6 +7,7 @@
 #include "core/time.hpp"
 #include "scheduler/cluster.hpp"
 #include "scheduler/job_table.hpp"
+#include "scheduler/jobs_by_node.hpp"
 #include "scheduler/ordered_queue.hpp"
 #include "scheduler/projected_nodes.hpp"
 #include "scheduler/running_jobs.hpp"
@@ -21,8 +22,10 @@ namespace nexa::scheduler {
 /// time, and a few for nodes that jobs share, if the head needs more than single cores.
 class HeadReservation {
  public:
+  /// `jobs_by_node` may be null; it spares a pinned head the walk over all running jobs.
   HeadReservation(Cluster& cluster, const JobTable& jobs, const RunningJobs& running,
-                  const QueueEntry& head, ProjectedNodes& projected);
+                  const QueueEntry& head, ProjectedNodes& projected,
+                  JobsByNode* jobs_by_node = nullptr);
 
   /// False once the reservation may be out of date: another job is at the head of the queue, or
   /// something was released. Jobs that were admitted, and the passing of time, do not matter; who
@@ -51,6 +54,7 @@ class HeadReservation {
 
  private:
   void find_shadow(std::uint64_t needed_slots, const RunningJobs& running);
+  [[nodiscard]] RunningJobs jobs_on_pinned_node(JobsByNode& jobs_by_node) const;
   /// Calls `visit(piece)` for the parts of a piece that are not avoided by the head.
   template <class Visit>
   void for_parts_of_head(const Piece& piece, Visit visit) const;

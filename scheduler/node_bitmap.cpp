@@ -37,4 +37,14 @@ void NodeBitmap::erase(core::Interval interval) {
   words_[last] &= ~bits_between(0, interval.last % 64);
 }
 
+std::uint32_t NodeBitmap::first_in(std::uint32_t from, std::uint32_t limit) const {
+  std::uint64_t mask = bits_between(from % 64, 63);
+  for (std::uint32_t word = from / 64; word * 64 < limit; ++word, mask = ~std::uint64_t{0}) {
+    const std::uint64_t members = words_[word] & mask;
+    if (members == 0) continue;
+    return std::min(limit, word * 64 + static_cast<std::uint32_t>(std::countr_zero(members)));
+  }
+  return limit;
+}
+
 }  // namespace nexa::scheduler

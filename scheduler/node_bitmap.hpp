@@ -30,6 +30,8 @@ class NodeBitmap {
     return static_cast<std::uint32_t>(64 * first_word_) +
            static_cast<std::uint32_t>(std::countr_zero(words_[first_word_]));
   }
+  /// The lowest member that is at least `from` and below `limit`; `limit` if there is none.
+  [[nodiscard]] std::uint32_t first_in(std::uint32_t from, std::uint32_t limit) const;
   /// Calls `visit(interval)` for the maximal intervals that the `count` lowest members form. The
   /// set must have them.
   template <class Visit>

@@ -43,6 +43,17 @@ class NodeClass {
 
   void set_offline(std::uint32_t node, bool offline);
 
+  /// The node at which the search for room begins, where work is spread.
+  [[nodiscard]] std::uint32_t turn() const { return turn_; }
+  /// A node has got work. The turn stays there until it has got as many cores as it has.
+  void serve(std::uint32_t node, std::uint32_t cores) {
+    served_cores_ = cores + (node == turn_ ? served_cores_ : 0);
+    turn_ = node;
+    if (served_cores_ < spec_.capacity.cores) return;
+    turn_ = node + 1 == size() ? 0 : node + 1;
+    served_cores_ = 0;
+  }
+
   [[nodiscard]] const core::NodeSpec& spec() const { return spec_; }
   /// Whether whatever runs on a node takes all of it.
   [[nodiscard]] bool is_taken_whole() const { return taken_whole_; }
@@ -72,6 +83,10 @@ class NodeClass {
 
   [[nodiscard]] const Level& level_of(std::uint32_t node) const {
     return levels_[taken_whole_ ? whole_level_of(node) : runs_.value_at(node)];
+  }
+  /// Nodes at the beginning of `nodes` that are at one level.
+  [[nodiscard]] core::Interval first_run(core::Interval nodes) const {
+    return taken_whole_ ? core::Interval{nodes.first, nodes.first} : runs_.first_run(nodes).nodes;
   }
   /// Calls `visit(nodes, level)` for the runs of nodes at one level that make up `nodes`.
   template <class Visit>
@@ -144,6 +159,8 @@ class NodeClass {
   std::uint64_t memory_per_core_;             ///< of the capacity
   std::uint32_t levels_short_of_memory_ = 0;  ///< in `order_`: less than that per free core
   std::uint32_t offline_count_ = 0;
+  std::uint32_t turn_ = 0;
+  std::uint32_t served_cores_ = 0;  ///< to that node, in its turn
   bool ids_are_consecutive_ = true;
   bool taken_whole_ = false;
 };

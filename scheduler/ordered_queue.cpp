@@ -12,17 +12,15 @@ double OrderedQueue::key_of(const JobView& view, core::Time now) const {
   return key;
 }
 
-void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now) {
+void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now,
+                          std::uint32_t kind) {
   const core::Job& job = record.job;
   const JobView view{job.submit, job.time_limit, record.cores, job.request.slots, job.user};
   if (slot >= entry_of_.size()) entry_of_.resize(std::size_t{slot} + 1);
-  const QueueEntry entry{key_of(view, now),
-                         record.arrival,
-                         job.time_limit,
-                         record.cores,
-                         job.request.slots,
-                         record.request_class,
-                         slot};
+  const QueueEntry entry{key_of(view, now), record.arrival,       job.time_limit, record.cores,
+                         job.request.slots, record.request_class, slot,           kind};
+  ++kind_counts_[kind];
+  kinds_ |= std::uint64_t{1} << kind;
   entry_of_[slot] = entry;
   entries_.insert(entry);
   if (!keys_depend_on_time_) return;
@@ -31,6 +29,8 @@ void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now)
 }
 
 void OrderedQueue::erase(JobSlot slot) {
+  const std::uint32_t kind = entry_of_[slot].kind;
+  if (--kind_counts_[kind] == 0) kinds_ &= ~(std::uint64_t{1} << kind);
   // Most jobs leave from the front, which needs no search.
   if (front().job == slot) return entries_.pop_front();
   entries_.erase(entry_of_[slot]);

@@ -35,6 +35,8 @@ void Pass::backfill_around_head(std::uint64_t depth) {
   if (!current) state_.reservation.reset();
   if (current && depth == 0 && state_.refusals_stand) {
     scan_fresh_jobs(head, started);
+  } else if (depth == 0 && state_.cluster.spreads()) {
+    scan_kinds_with_room(head, started);
   } else {
     // The head is passed over in the scan and does not count, wherever the backfill order puts it.
     const bool passes_head = depth != 0 && state_.backfill_order().position(head.job) < depth;
@@ -67,6 +69,27 @@ void Pass::scan_queue(const QueueEntry& head, std::uint64_t depth, std::vector<J
   }
 }
 
+/// Where one tier is full and another is idle, the free cores of the cluster rule out no job.
+void Pass::scan_kinds_with_room(const QueueEntry& head, std::vector<JobSlot>& started) {
+  const OrderedQueue& queue = state_.backfill_order();
+  std::uint64_t kinds = state_.cluster.kinds_with_room(queue.kinds());
+  if (kinds == 0) return;
+  OrderedQueue::KindCounts unseen = queue.kind_counts();
+  for (const auto& chunk : queue.entries().chunks()) {
+    if ((chunk->summary().kinds & kinds) == 0) continue;
+    for (const QueueEntry& entry : chunk->items()) {
+      const std::uint64_t kind = std::uint64_t{1} << entry.kind;
+      if ((kinds & kind) == 0) continue;
+      if (--unseen[entry.kind] == 0) kinds &= ~kind;
+      if (entry.job != head.job && try_backfill(entry, head)) {
+        started.push_back(entry.job);
+        kinds = state_.cluster.kinds_with_room(kinds);
+      }
+      if (kinds == 0) return;
+    }
+  }
+}
+
 void Pass::scan_fresh_jobs(const QueueEntry& head, std::vector<JobSlot>& started) {
   const OrderedQueue& queue = state_.backfill_order();
   std::vector<JobSlot>& fresh = state_.fresh_jobs;
@@ -84,7 +107,8 @@ bool Pass::try_backfill(const QueueEntry& entry, const QueueEntry& head) {
   if (!fits(entry)) return false;
   std::optional<HeadReservation>& reservation = state_.reservation;
   if (!reservation) {
-    reservation.emplace(state_.cluster, state_.jobs, state_.running, head, state_.projected);
+    reservation.emplace(state_.cluster, state_.jobs, state_.running, head, state_.projected,
+                        state_.jobs_by_node ? &*state_.jobs_by_node : nullptr);
   }
   const core::Time end = now_ + entry.time_limit;
   if (end > reservation->shadow() && !reservation->may_spare(entry.cores)) return false;
@@ -116,6 +140,7 @@ void Pass::start(JobSlot slot, Pieces& pieces, core::SelectedBy selected_by) {
   const RequestClass& request_class = state_.cluster.request_class(record.request_class);
   state_.cluster.allocate(pieces, request_class);
   std::swap(record.pieces, pieces);
+  if (state_.jobs_by_node) state_.jobs_by_node->add(slot, record.pieces);
   record.phase = Phase::running;
   record.replica = core::ReplicaId{record.replica.value + 1};
   record.selected_by = selected_by;

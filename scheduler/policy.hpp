@@ -40,6 +40,10 @@ struct RequestView {
 
 using NodeClasses = std::span<const NodeClassView>;
 
+// A filter or score policy that reads neither `nodes` nor the owner, site and rack of a class says
+// so with `static constexpr bool ignores_domains = true`. The nodes of many small owners can then
+// share a class, which validated simulations of thousands of owners need to be fast.
+
 /// order: `double key(const JobView&, core::Time now) const`. The queue is sorted by key,
 /// ascending; ties keep the order of submission. A policy whose keys change while a job waits says
 /// so with `static constexpr bool key_depends_on_time = true` and pays for a sort per pass.

@@ -28,6 +28,8 @@ class Policy {
                       std::span<bool> accepted) const = 0;
   virtual void score(const RequestView& request, NodeClasses classes,
                      std::span<double> scores) const = 0;
+  /// True if filter and score read neither owner, site and rack nor the number of nodes.
+  [[nodiscard]] virtual bool ignores_domains() const { return false; }
   virtual void run(Pass& pass) const = 0;
   /// The order of the backfill pass; empty: the order of the queue.
   [[nodiscard]] virtual std::string_view backfill_order() const = 0;
@@ -95,6 +97,10 @@ class PolicyModel final : public Policy {
   void score(const RequestView& request, NodeClasses classes,
              std::span<double> scores) const override {
     if constexpr (ScoresNodes<P>) policy_.score(request, classes, scores);
+  }
+  bool ignores_domains() const override {
+    if constexpr (requires { P::ignores_domains; }) return P::ignores_domains;
+    return false;
   }
   void run(Pass& pass) const override {
     if constexpr (Backfills<P>) policy_.run(pass);

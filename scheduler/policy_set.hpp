@@ -25,6 +25,9 @@ struct PolicySet {
   /// What `Request::batch_class` and `NodeSpec::group` refer to; may be null. It outlasts
   /// `PolicyReloaded` too.
   std::shared_ptr<const core::Site> site;
+  /// Equal nodes get work in turn, unless the backfill policy chooses nodes itself. It outlasts
+  /// `PolicyReloaded` too.
+  bool spreads_work = false;
 };
 
 /// Reads `sjf+easy:order=saf,depth=100+fastest_first`: components joined by `+`, each the name of

@@ -15,6 +15,8 @@ namespace nexa::scheduler {
 /// A node class that can host slots of a request class.
 struct Candidate {
   std::uint32_t node_class = 0;
+  /// Where work is spread: the candidates, from this one on, with equal hardware and scores.
+  std::uint32_t tied = 1;
   /// Slots that the class could host at the time of `stamp`, a version of the node class.
   std::uint64_t stamp = 0;
   std::uint64_t slots_free = 0;
@@ -38,6 +40,8 @@ struct AvoidedNodes {
 struct RequestClass {
   static constexpr std::uint32_t no_base = UINT32_MAX;
   static constexpr std::uint32_t no_candidate = UINT32_MAX;
+  /// The first bases have a `kind` each, and all later ones share this one.
+  static constexpr std::uint32_t mixed_kind = 63;
 
   core::Request request;                           ///< `slots` is zero
   core::Resources per_node;                        ///< held beside the slots; see `BatchClass`
@@ -56,9 +60,17 @@ struct RequestClass {
   std::uint64_t slots_free = 0;
   std::uint64_t sum_changes = 0;
   std::uint64_t sum_releases = 0;
-  std::uint32_t jobs = 0;  ///< known jobs that use it, and request classes whose base it is
+  std::uint32_t jobs = 0;    ///< known jobs that use it, and request classes whose base it is
+  std::uint32_t kind = 0;    ///< of the base, so that a pass can skip jobs that have no room
+  std::uint64_t layout = 0;  ///< the cluster's counter when the avoided nodes were looked up
+  /// Of a base: its nodes may lose so many slots before one of its waiting jobs can never run.
+  std::int64_t slack = INT64_MAX;
 
   [[nodiscard]] bool keeps_apart() const { return base != no_base; }
+  /// Whether it may use one node only.
+  [[nodiscard]] bool is_pinned() const {
+    return !domains.empty() && domains.back().kind == core::DomainKind::other_nodes;
+  }
   /// Whether all nodes of a candidate of the base are avoided.
   [[nodiscard]] bool avoids(std::uint32_t node_class) const {
     return !avoided_classes.empty() &&

@@ -24,8 +24,9 @@ bool lies_in(core::NodeId node, const core::NodeSpec& spec,
   const std::array own{core::FaultDomain::of(spec.owner), core::FaultDomain::of(spec.site),
                        core::FaultDomain::of(spec.rack), core::FaultDomain::of(spec.host_class),
                        core::FaultDomain::of(node)};
-  return std::any_of(own.begin(), own.end(), [&](core::FaultDomain domain) {
-    return std::find(domains.begin(), domains.end(), domain) != domains.end();
+  return std::any_of(domains.begin(), domains.end(), [&](core::FaultDomain domain) {
+    if (domain.kind == core::DomainKind::other_nodes) return domain.id != node.value;
+    return std::find(own.begin(), own.end(), domain) != own.end();
   });
 }
 

@@ -41,6 +41,8 @@ std::string_view name_of(core::DomainKind kind) {
       return "node";
     case core::DomainKind::host_class:
       return "host_class";
+    case core::DomainKind::other_nodes:
+      return "all nodes but";
   }
   return "unknown";
 }

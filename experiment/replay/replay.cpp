@@ -150,6 +150,7 @@ Result<ReplayResult> replay(const std::string& path, ReplayWatcher* watcher) {
     return error;
   }
   policies->site = log->header().site;
+  policies->spreads_work = log->header().spreads_work;
   Replayer replayer(path, std::move(*policies), watcher);
   while (true) {
     const auto record = log->next();

@@ -78,6 +78,14 @@ class Loader {
     check_sections(inputs_.spec, flags_, diagnostics_);
     if (!diagnostics_.ok() || !read_workload() || !read_failures()) return std::nullopt;
     apply_requesters();
+    // Plain runs pack, so that their results stay those of other simulators. With this many
+    // owners, only shared node classes are fast enough.
+    constexpr std::size_t most_packed_owners = 10'000;
+    const auto& groups = inputs_.platform.groups;
+    inputs_.policies.spreads_work =
+        inputs_.spec.validation || std::any_of(groups.begin(), groups.end(), [](const auto& group) {
+          return group.owners > most_packed_owners;
+        });
     judge_misfits();
     if (!diagnostics_.ok()) return std::nullopt;
     return std::move(inputs_);

@@ -88,7 +88,8 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (path.empty()) return {};
   if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = io::EventLogWriter::create(
-      path, meta_, inputs_.policies.site ? io::site_json(*inputs_.policies.site) : "");
+      path, meta_, inputs_.policies.site ? io::site_json(*inputs_.policies.site) : "",
+      inputs_.policies.spreads_work);
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
   files_.push_back(path);

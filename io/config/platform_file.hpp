@@ -21,7 +21,7 @@ struct PlatformLimits {
   static constexpr std::int64_t gpus_per_node = 1'024;
   static constexpr std::uint64_t memory_kib_per_node = std::uint64_t{1} << 40;  ///< 1 PiB
   static constexpr std::int64_t speed_permille = 1'000'000;
-  static constexpr std::int64_t owners = 10'000;            ///< of one group; each is a node class
+  static constexpr std::int64_t owners = 1'000'000;         ///< of one group
   static constexpr std::int64_t price_credits = 1'000'000;  ///< per core hour
 };
 

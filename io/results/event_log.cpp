@@ -114,7 +114,7 @@ void put_time(std::string& out, core::Time time) {
   EventFields(out).add("t", time.time_since_epoch().count());
 }
 
-std::string header_line(const RunMeta& meta, const std::string& site_json) {
+std::string header_line(const RunMeta& meta, const std::string& site_json, bool spreads_work) {
   nlohmann::ordered_json header{{"schema", event_log_schema},
                                 {"policy", meta.policy},
                                 {"seed", meta.seed},
@@ -131,6 +131,7 @@ std::string header_line(const RunMeta& meta, const std::string& site_json) {
         {{"path", input.path}, {"sha256", input.sha256}, {"bytes", input.bytes}});
   }
   if (!site_json.empty()) header["site"] = nlohmann::ordered_json::parse(site_json);
+  if (spreads_work) header["spread"] = true;
   return header.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
@@ -150,12 +151,12 @@ EventLogWriter::EventLogWriter(AtomicFile file) : file_(std::move(file)) {
 }
 
 Result<EventLogWriter> EventLogWriter::create(const std::string& path, const RunMeta& meta,
-                                              const std::string& site_json) {
+                                              const std::string& site_json, bool spreads_work) {
   Result<AtomicFile> file = AtomicFile::create(path);
   if (!file) return std::move(file).error();
   EventLogWriter writer(std::move(*file));
   // The header is on disk at once, so that even a log of a run that died says what it is of.
-  if (auto status = writer.file_.write(header_line(meta, site_json)); !status)
+  if (auto status = writer.file_.write(header_line(meta, site_json, spreads_work)); !status)
     return status.error();
   return writer;
 }

@@ -31,7 +31,8 @@ class EventLogWriter {
  public:
   /// Errors: as `AtomicFile::create` and `AtomicFile::write`.
   static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta,
-                                             const std::string& site_json = {});
+                                             const std::string& site_json = {},
+                                             bool spreads_work = false);
 
   core::Result<void> add(const scheduler::Event& event);
   core::Result<void> add_step(core::Time now, std::span<const scheduler::Command> commands);

@@ -262,6 +262,7 @@ Result<void> EventLogReader::read_header() {
     header_.commit = text_at(*header, "commit");
     if (header->contains("platform")) header_.platform = text_at(*header, "platform");
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
+    header_.spreads_work = header->value("spread", ParsedJson()) == true;
     if (header->contains("site")) {
       header_.site = site_of(member(*header, "site"));
       if (!header_.site) throw BadValue{"'site' is incomplete or has a value out of range", {}};

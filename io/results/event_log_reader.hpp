@@ -22,6 +22,7 @@ struct EventLogHeader {
   std::string platform;
   std::string workload;
   std::shared_ptr<const core::Site> site;  ///< may be null
+  bool spreads_work = false;               ///< see `scheduler::PolicySet`
 };
 
 /// A step as it was logged.

@@ -25,7 +25,7 @@ inline constexpr std::array<std::string_view, 2> sharing_names{"shared", "whole_
 inline constexpr std::array<std::string_view, 3> availability_names{"up", "draining", "down"};
 /// The domains that a job has to avoid, by kind.
 inline constexpr std::array<std::string_view, core::domain_kinds> domain_names{
-    "owners", "sites", "racks", "nodes", "host_classes"};
+    "owners", "sites", "racks", "nodes", "host_classes", "all_nodes_but"};
 inline constexpr std::array<std::string_view, 4> replica_end_names{"completed", "killed",
                                                                    "node_failed", "preempted"};
 

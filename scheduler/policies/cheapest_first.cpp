@@ -5,6 +5,8 @@ namespace {
 
 /// One point less per credit that a core costs in an hour.
 struct CheapestFirst {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     double weight = 1;
     static constexpr auto fields() {

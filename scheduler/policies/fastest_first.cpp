@@ -5,6 +5,8 @@ namespace {
 
 /// One point per unit of speed, where a reference node has speed 1.
 struct FastestFirst {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     double weight = 1;
     static constexpr auto fields() {

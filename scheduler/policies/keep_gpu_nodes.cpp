@@ -7,6 +7,8 @@ namespace {
 /// for. Nodes with few GPUs may be left to all jobs. Cost: one step per node class, when a kind of
 /// request is new or nodes arrive.
 struct KeepGpuNodes {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     std::int64_t gpus = 1;
     static constexpr auto fields() {

@@ -5,6 +5,8 @@ namespace {
 
 /// One point less per step up in the tier catalogue.
 struct LowestTier {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     double weight = 1;
     static constexpr auto fields() {

@@ -6,6 +6,8 @@ namespace {
 /// For clusters whose jobs are not validated one by one. A job may demand more by its own request.
 /// Cost: one step per node class, when a kind of request is new or nodes change.
 struct MinTrust {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     std::int64_t bucket = 1;
     static constexpr auto fields() {

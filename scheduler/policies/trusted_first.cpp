@@ -7,6 +7,8 @@ namespace {
 /// engine when a node goes from one to another. Cost: one step per node class, when a kind of
 /// request is new or nodes change.
 struct TrustedFirst {
+  static constexpr bool ignores_domains = true;
+
   struct Params {
     double weight = 1;
     static constexpr auto fields() {
