@@ -104,6 +104,19 @@ void Paymaster::start(const scheduler::StartReplica& start, core::Time now) {
       now);
 }
 
+void Paymaster::add_partners(core::JobId job, core::ReplicaId replica,
+                             std::vector<ledger::Partner> partners, core::Time now) {
+  Pay* pay = find(job);
+  const Copy* copy = pay == nullptr ? nullptr : find(*pay, replica);
+  if (copy == nullptr || !copy->is_paid_by_job()) return;
+  book(
+      [this, job, replica, partners = std::move(partners)](core::Time when) -> core::Result<void> {
+        if (!is_assigned(job, replica)) return {};
+        return money_.add_partners(job, replica, partners, when);
+      },
+      now);
+}
+
 void Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                               core::Time now) {
   Pay* pay = find(job);

@@ -67,6 +67,10 @@ class Paymaster {
     return money_.dispute(job, by, now);
   }
 
+  /// A replica that the last step has started also runs on nodes of other owners.
+  void add_partners(core::JobId job, core::ReplicaId replica, std::vector<ledger::Partner> partners,
+                    core::Time now);
+
   /// A replica has left its nodes; to be told before the step that follows.
   void replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                      core::Time now);

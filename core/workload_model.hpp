@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "core/request.hpp"
 #include "core/time.hpp"
@@ -19,6 +20,16 @@ enum class WorkloadKind : std::uint8_t {
   parallel
 };
 
+/// One size of independent job in a mix.
+struct JobShape {
+  std::uint32_t weight_ppm = 1'000'000;  ///< shapes are drawn in proportion to it
+  std::uint32_t slots = 1;
+  Resources per_slot{1, 0, 0};
+  TierMask tiers = all_tiers;
+
+  friend constexpr bool operator==(const JobShape&, const JobShape&) = default;
+};
+
 /// A workload that is drawn instead of read.
 struct WorkloadModel {
   WorkloadKind kind = WorkloadKind::independent;
@@ -29,11 +40,12 @@ struct WorkloadModel {
   std::uint32_t limit_permille = 2000;
   /// Part of the cores that the jobs keep busy if each is run once. The rate of arrival follows.
   std::uint32_t load_permille = 600;
-  std::uint32_t cores = 1;     ///< of each independent job, on one node
-  TierMask tiers = all_tiers;  ///< jobs run on these; the load is that of their cores
-  std::uint32_t users = 10;    ///< drawn per job, equally likely
+  std::uint32_t cores = 1;      ///< of each independent job, on one node
+  TierMask tiers = all_tiers;   ///< jobs run on these; the load is that of their cores
+  std::uint32_t users = 10;     ///< drawn per job, equally likely
+  std::vector<JobShape> mix{};  ///< of independent jobs, in place of `cores`
 
-  friend constexpr bool operator==(const WorkloadModel&, const WorkloadModel&) = default;
+  friend bool operator==(const WorkloadModel&, const WorkloadModel&) = default;
 };
 
 }  // namespace nexa::core

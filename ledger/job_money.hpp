@@ -67,6 +67,11 @@ class JobMoney {
   core::Result<void> assign(core::JobId job, core::ReplicaId replica, core::NodeId node,
                             core::Time now);
 
+  /// An assigned replica that has earned nothing yet also runs on nodes of other owners. Errors:
+  /// `not_found`; `limit_exceeded` beyond `most_partners`; those of the bank.
+  core::Result<void> add_partners(core::JobId job, core::ReplicaId replica,
+                                  std::vector<Partner> partners, core::Time now);
+
   /// The requester withdraws a job that has not started: everything goes back. Errors: `conflict`
   /// once a replica was assigned; then it is settled, with replicas that were `cancelled`.
   core::Result<void> cancel(core::JobId job, core::Time now);
@@ -240,6 +245,12 @@ class JobMoney {
   void pay_fees(std::span<const Charge> charges, JobRecord& next, core::Time now);
   void pay_bounties(JobRecord& next, core::Time now);
   void unlock(core::ReplicaId replica, const JobRecord& next);
+
+  // Partners.
+  /// The replica's node has been paid `amount`.
+  void pay_partners(core::ReplicaId replica, Amount amount, JobRecord& next);
+  /// Takes back their shares of `amount`, as far as they have them.
+  void claw_back_from_partners(core::ReplicaId replica, Amount amount, JobRecord& next);
 
   // Arbitrations.
   static Amount cost_of(std::span<const Arbitration> arbitrations);

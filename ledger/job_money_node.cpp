@@ -45,6 +45,7 @@ void JobMoney::void_reward(RewardHandle handle) {
     ReplicaMoney& money = record.replicas.at(reward.replica);
     money.pending -= reward.amount;
     money.reward = no_reward;
+    pay_partners(reward.replica, reward.amount, current);
   }
   owed_.insert(reward.job);
   vesting_.remove(handle);

@@ -17,6 +17,7 @@ void JobMoney::take_back(core::ReplicaId replica, JobRecord& next) {
     money.pending = 0;
     money.reward = no_reward;
   }
+  claw_back_from_partners(replica, money.paid, next);
   money.paid -= claw_back(nodes_.at(money.node).account, money.paid,
                           next.key(MoneyKind::claw_back, replica.value), next);
   // What the node has spent already comes out of the stake that it lost.

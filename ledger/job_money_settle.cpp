@@ -24,6 +24,7 @@ void JobMoney::end_stream(ReplicaMoney& money, const Charge& charge, JobRecord& 
   void_stream_of(next, replica, money);
   draft_.effects.emplace_back(effect::StreamOver{&node, {next.id(), replica}});
   if (money.paid > charge.reward()) {
+    claw_back_from_partners(replica, money.paid - charge.reward(), next);
     money.paid -= claw_back(node.account, money.paid - charge.reward(),
                             next.key(MoneyKind::claw_back, replica.value), next);
   }
@@ -56,6 +57,7 @@ void JobMoney::pay_replica(const Charge& charge, JobRecord& next, core::Time now
     why->node = money.node;
     why->policy = next.terms->reward->name();
     why->factors = charge.factors;
+    if (money.partners.has_value()) why->partners = *money.partners;
   }
 }
 

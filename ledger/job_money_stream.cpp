@@ -86,6 +86,7 @@ void JobMoney::pay_due(JobRecord& next, core::ReplicaId replica, Amount charge, 
   draft_.move(id, next.escrow, nodes_.at(money.node).account, reward - money.paid, Reason::stream);
   draft_.move(next.key(MoneyKind::stream_fee, replica.value), next.escrow, house_->fee,
               fee - money.fee, Reason::fee);
+  pay_partners(replica, reward - money.paid, next);
   if (reward != money.paid) tell(next, id, Reason::stream, reward - money.paid, now);
   money.paid = reward;
   money.fee = fee;

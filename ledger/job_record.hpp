@@ -9,6 +9,7 @@
 #include "ledger/flat_map.hpp"
 #include "ledger/job_terms.hpp"
 #include "ledger/money_id.hpp"
+#include "ledger/payment.hpp"
 #include "ledger/purses.hpp"
 #include "ledger/stream.hpp"
 
@@ -27,6 +28,7 @@ struct ReplicaMoney {
   Amount paid = 0;                 ///< the node's for good, less what was taken back
   Amount fee = 0;                  ///< the platform's, likewise
   std::optional<ReplicaReport> report;
+  Boxed<std::vector<Partner>> partners;  ///< `pending` and `paid` include their shares
   [[nodiscard]] Amount earned() const { return pending + paid; }
 };
 

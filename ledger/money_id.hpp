@@ -43,6 +43,8 @@ enum class MoneyKind : std::uint8_t {
   bond_end,
   compensation,      ///< of a copy after the verdict, from the slashed stakes
   compensation_fee,  ///< or from the platform's fees
+  share,             ///< of a partner; the lowest 16 bits number the partners
+  share_back,
 };
 
 /// Bounties are numbered with this bit where replicas are numbered too, so replicas have none with

@@ -186,7 +186,8 @@ bool can_pack(const JobRecord& job) {
   if (!job.resolved() || !job.bounties.empty()) return false;
   if (job.verdict.has_value() && job.verdict->more.has_value()) return false;
   return std::none_of(job.replicas.begin(), job.replicas.end(), [](const auto& entry) {
-    return entry.second.stream.has_value() || entry.second.forfeited;
+    return entry.second.stream.has_value() || entry.second.forfeited ||
+           entry.second.partners.has_value();
   });
 }
 

@@ -1,10 +1,13 @@
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string_view>
 #include <vector>
 
 #include "core/ids.hpp"
 #include "core/time.hpp"
+#include "ledger/fixed_point.hpp"
 #include "ledger/transfer.hpp"
 
 namespace nexa::ledger {
@@ -33,6 +36,23 @@ class Factors {
   std::vector<Factor>* list_ = nullptr;
 };
 
+/// Another owner's node in a replica that spans several. The node that the replica is assigned to
+/// passes its share on as soon as the reward is paid.
+struct Partner {
+  core::NodeId node{};
+  std::uint32_t slots = 0;      ///< on all nodes of that owner
+  std::uint32_t all_slots = 1;  ///< of the replica
+  Amount paid = 0;              ///< passed on, less what was taken back
+
+  /// Rounded down, so that the remainder stays with the assigned node.
+  [[nodiscard]] Amount share_of(Amount amount) const {
+    return multiply_divide(amount, slots, all_slots);
+  }
+};
+
+/// A replica's partners are paid in one linked group, whose size is limited.
+inline constexpr std::size_t most_partners = 2000;
+
 /// Why an amount was moved, with everything that it was computed from.
 struct Payment {
   TransferId id{};
@@ -44,6 +64,7 @@ struct Payment {
   core::Time at{};
   std::string_view policy;  ///< which price or reward policy, empty where none was asked
   std::vector<Factor> factors;
+  std::vector<Partner> partners{};  ///< who share in a reward
 };
 
 /// Who wants to know: a statement, a table, a test. Called after the ledger has accepted.

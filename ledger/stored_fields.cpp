@@ -107,8 +107,9 @@ NEXA_STORED(ledger::Arbitration, cost, arbiter);
 NEXA_STORED(ledger::StreamRate, micro_credits, seconds);
 NEXA_STORED(ledger::Stream::Terms, rate, most, grace);
 NEXA_STORED(ledger::Stream, terms_, start_, last_tick_, end_);
+NEXA_STORED(ledger::Partner, node, slots, all_slots, paid);
 NEXA_STORED(ledger::ReplicaMoney, node, reward, stream, stream_round, vouched, forfeited,
-            in_verdict, pending, paid, fee, report);
+            in_verdict, pending, paid, fee, report, partners);
 NEXA_STORED(ledger::BountyMoney, account, hold, held, posted, reward, node, pending, paid,
             returned);
 NEXA_STORED(ledger::Dispute, by, bond, amount, deadline);

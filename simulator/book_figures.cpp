@@ -93,7 +93,18 @@ void Books::sum_jobs(const Population& population, std::span<const core::Request
       flows.add(from, std::string(population.label_of(machine)), amount);
     };
     for (const auto& [replica, of_replica] : job->replicas) {
-      earns(of_replica.node, of_replica.earned(), of_replica.pending);
+      Amount earned = of_replica.earned();
+      Amount pending = of_replica.pending;
+      if (of_replica.partners.has_value()) {
+        for (const ledger::Partner& partner : *of_replica.partners) {
+          const Amount due = partner.share_of(of_replica.pending);
+          const Amount share = std::min(earned, partner.paid + due);
+          earns(partner.node, share, due);
+          earned -= share;
+          pending -= due;
+        }
+      }
+      earns(of_replica.node, earned, pending);
     }
     for (const ledger::BountyMoney& bounty : job->bounties) {
       figures_.held += credits_of(bounty.in_escrow());

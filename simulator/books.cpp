@@ -37,7 +37,7 @@ Books::Books(const ValidationSetup& setup, const core::Platform& platform,
       platform_(platform),
       workload_(workload),
       requesters_(requesters),
-      paymaster_(bank_, paymaster_config(setup_), &till_),
+      paymaster_(bank_, paymaster_config(setup_), setup_.economy ? &till_ : nullptr),
       machines_(platform.node_count()) {
   if (results != nullptr) journals_.add(&recorder_.emplace(ledger_, *results));
   journals_.add(journal);
@@ -142,7 +142,8 @@ bool Books::dispute(core::JobId job, core::Time now) {
 
 void Books::add_node(core::NodeId node, const NodeOwnership& ownership) {
   NEXA_ASSERT(node.value == nodes_.size(), "nodes are numbered without gaps");
-  nodes_.push_back({.machine = ownership.machine, .trusted = ownership.trusted});
+  nodes_.push_back(
+      {.machine = ownership.machine, .owner = ownership.owner, .trusted = ownership.trusted});
   paymaster_.add_node(node, ownership.trusted);
   machines_[ownership.machine.value].name = node;
 }
@@ -211,14 +212,45 @@ Amount Books::lost_stake(core::NodeId node) const {
 
 // --- replicas
 
-void Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId node,
-                          const coordinator::ReplicaUse& use, bool computed, core::Time now) {
-  const NodeMoney& money = nodes_[node.value];
-  Machine& machine = machines_[money.machine.value];
-  if (computed) machine.computed += use.usage.core_time;
-  if (providers_ && machine.name == node) {
-    providers_->on_result(money.machine, use.usage.core_time, computed);
+std::vector<ledger::Partner> Books::partners_in(
+    std::span<const scheduler::NodeShare> shares) const {
+  const core::OwnerId first_owner = nodes_[shares.front().nodes.first].owner;
+  std::map<core::OwnerId, ledger::Partner> others;
+  std::uint32_t all_slots = 0;
+  for (const scheduler::NodeShare& share : shares) {
+    for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
+      all_slots += share.slots_per_node;
+      if (nodes_[node].owner == first_owner) continue;
+      const auto entry =
+          others.try_emplace(nodes_[node].owner, ledger::Partner{core::NodeId{node}});
+      entry.first->second.slots += share.slots_per_node;
+    }
   }
+  std::vector<ledger::Partner> partners;
+  if (others.size() > ledger::most_partners) return partners;
+  for (const auto& [owner, partner] : others) {
+    partners.push_back({partner.node, partner.slots, all_slots});
+  }
+  return partners;
+}
+
+void Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
+                          const coordinator::ReplicaUse& use, bool computed, core::Time now) {
+  const auto note_work = [&](core::NodeId node, core::Duration core_time) {
+    const core::NodeId number = nodes_[node.value].machine;
+    Machine& machine = machines_[number.value];
+    if (computed) machine.computed += core_time;
+    if (providers_ && machine.name == node) providers_->on_result(number, core_time, computed);
+  };
+  core::Duration rest = use.usage.core_time;
+  if (const auto entry = partners_.extract({job, replica})) {
+    for (const ledger::Partner& partner : entry.mapped()) {
+      const core::Duration share = use.usage.core_time / partner.all_slots * partner.slots;
+      note_work(partner.node, share);
+      rest -= share;
+    }
+  }
+  note_work(first_node, rest);
   paymaster_.replica_ended(job, replica, use, now);
 }
 
@@ -231,9 +263,17 @@ void Books::pay_provider(const ledger::Payment& payment) {
   const bool is_for_work =
       payment.reason == ledger::Reason::reward || payment.reason == ledger::Reason::bounty;
   if (!providers_ || !is_for_work) return;
-  const core::NodeId machine = nodes_[payment.node.value].machine;
-  if (machines_[machine.value].name != payment.node) return;
-  providers_->on_pay(machine, credits_of(payment.amount), vests_by_word_);
+  const auto pay = [&](core::NodeId node, Amount amount) {
+    const core::NodeId machine = nodes_[node.value].machine;
+    if (machines_[machine.value].name != node) return;
+    providers_->on_pay(machine, credits_of(amount), vests_by_word_);
+  };
+  Amount rest = payment.amount;
+  for (const ledger::Partner& partner : payment.partners) {
+    pay(partner.node, partner.share_of(payment.amount));
+    rest -= partner.share_of(payment.amount);
+  }
+  pay(payment.node, rest);
 }
 
 void Books::note_withheld(core::NodeId machine) {
@@ -263,6 +303,14 @@ std::span<const coordinator::RefusedStart> Books::take(
     }
   }
   const auto refused = paymaster_.take(commands, validator, now);
+  for (const coordinator::CoordinatorCommand& command : commands) {
+    const auto* start = std::get_if<scheduler::StartReplica>(&command);
+    if (start == nullptr || nodes_[start->nodes.front().nodes.first].trusted) continue;
+    std::vector<ledger::Partner> partners = partners_in(start->nodes);
+    if (partners.empty()) continue;
+    paymaster_.add_partners(start->job, start->replica, partners, now);
+    partners_.emplace(ledger::ReplicaKey{start->job, start->replica}, std::move(partners));
+  }
   for (const auto& [node, before] : lost_before) {
     const core::NodeId machine = nodes_[node.value].machine;
     if (machines_[machine.value].name != node) continue;

@@ -30,6 +30,7 @@ namespace nexa::simulator {
 struct NodeOwnership {
   core::NodeId machine;  ///< by which the platform and the providers know it
   bool trusted = false;
+  core::OwnerId owner{};
 };
 
 /// The money of a simulated cluster: the ledger, what users have, what jobs cost, what providers
@@ -74,8 +75,8 @@ class Books {
   [[nodiscard]] bool locks_stakes() const { return setup_.stake_per_replica.micro() > 0; }
   [[nodiscard]] bool can_answer_for_more(core::NodeId node) const;
 
-  /// A replica has left its nodes; `node` is the first of them.
-  void replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId node,
+  /// A replica has left its nodes.
+  void replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
                      const coordinator::ReplicaUse& use, bool computed, core::Time now);
   /// A result of the node was compared with another.
   void result_checked(core::NodeId node);
@@ -130,6 +131,7 @@ class Books {
   };
   struct NodeMoney {
     core::NodeId machine;
+    core::OwnerId owner;
     bool trusted = false;
     bool joined = false;
     ledger::Amount staked = 0;
@@ -147,6 +149,9 @@ class Books {
   [[nodiscard]] ledger::Amount free_stake(core::NodeId node) const;
   /// Slashed of the node's stake so far.
   [[nodiscard]] ledger::Amount lost_stake(core::NodeId node) const;
+  /// One for each owner but that of the first node. None beyond `ledger::most_partners`.
+  [[nodiscard]] std::vector<ledger::Partner> partners_in(
+      std::span<const scheduler::NodeShare> shares) const;
   void pay_provider(const ledger::Payment& payment);
   /// Brings what a provider knows of its withheld pay up to date.
   void note_withheld(core::NodeId machine);
@@ -190,6 +195,7 @@ class Books {
   std::vector<NodeMoney> nodes_;   ///< by node number
   std::uint32_t widest_node_ = 1;  ///< cores
   std::uint64_t moves_ = 0;
+  std::map<ledger::ReplicaKey, std::vector<ledger::Partner>> partners_;  ///< of running replicas
   std::uint32_t stakings_ = 0;
   CreditFigures figures_;
 };

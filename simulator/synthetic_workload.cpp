@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <cmath>
+#include <span>
+#include <vector>
 
 #include "core/assert.hpp"
 #include "core/rng.hpp"
@@ -15,6 +17,37 @@ namespace {
 constexpr std::uint32_t gap_draw = 0;
 constexpr std::uint32_t run_time_draw = 1;
 constexpr std::uint32_t user_draw = 2;
+constexpr std::uint32_t shape_draw = 3;
+
+std::vector<core::JobShape> shapes_of(const core::WorkloadModel& model) {
+  if (!model.mix.empty()) return model.mix;
+  return {{.per_slot = {model.cores, 0, 0}}};
+}
+
+std::uint64_t weight_of(std::span<const core::JobShape> shapes) {
+  std::uint64_t sum = 0;
+  for (const core::JobShape& shape : shapes) sum += shape.weight_ppm;
+  return sum;
+}
+
+double mean_cores(std::span<const core::JobShape> shapes) {
+  const auto total = static_cast<double>(weight_of(shapes));
+  double cores = 0;
+  for (const core::JobShape& shape : shapes) {
+    cores += shape.weight_ppm / total * shape.slots * shape.per_slot.cores;
+  }
+  return cores;
+}
+
+std::uint32_t draw_shape(std::span<const core::JobShape> shapes, const core::DrawKey& key) {
+  if (shapes.size() == 1) return 0;
+  std::uint32_t index = 0;
+  for (std::uint64_t drawn = core::random_below(key, weight_of(shapes));
+       drawn >= shapes[index].weight_ppm; ++index) {
+    drawn -= shapes[index].weight_ppm;
+  }
+  return index;
+}
 
 /// The cores that jobs may run on, in cores of reference speed.
 double capacity_of(const core::Platform& platform, core::TierMask tiers) {
@@ -38,7 +71,8 @@ double mean_between(core::Duration low, core::Duration high) {
 core::Duration mean_gap(const core::WorkloadModel& model, const core::Platform& platform) {
   const double capacity = capacity_of(platform, model.tiers);
   NEXA_ASSERT(capacity > 0, "some node can run the jobs");
-  const double work = mean_between(model.min_run_time, model.max_run_time) * model.cores;
+  const double work =
+      mean_between(model.min_run_time, model.max_run_time) * mean_cores(shapes_of(model));
   const double gap = work / (capacity * model.load_permille / 1000);
   return core::Duration{std::max<std::int64_t>(1, std::llround(gap))};
 }
@@ -72,10 +106,11 @@ core::Workload draw_workload(const core::WorkloadModel& model, const core::Platf
                                   capacity_of(platform, model.tiers), seed);
   }
   core::Workload workload;
-  core::Request request;
-  request.per_slot.cores = model.cores;
-  request.tiers = model.tiers;
-  workload.request_classes.push_back(request);
+  const std::vector<core::JobShape> shapes = shapes_of(model);
+  for (const core::JobShape& shape : shapes) {
+    workload.request_classes.push_back(
+        {.per_slot = shape.per_slot, .tiers = shape.tiers & model.tiers});
+  }
   workload.jobs.reserve(model.jobs);
   const core::Duration gap = mean_gap(model, platform);
   core::Time submit{};
@@ -89,6 +124,8 @@ core::Workload draw_workload(const core::WorkloadModel& model, const core::Platf
     job.run_time = draw_run_time(model, key(run_time_draw));
     job.time_limit = times_permille(job.run_time, model.limit_permille);
     job.user = 1 + static_cast<std::uint32_t>(core::random_below(key(user_draw), model.users));
+    job.request_class = draw_shape(shapes, key(shape_draw));
+    job.slots = shapes[job.request_class].slots;
     job.number = i + 1;
     workload.jobs.push_back(job);
   }

@@ -153,7 +153,7 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
   const validator::MachineId fingerprint{setup_.recognises_machines ? machine.value + 1ULL : 0};
   coordinator_.add_node(node, spec, fingerprint, now);
   if (books_) {
-    books_->add_node(node, {machine, is_trusted(node)});
+    books_->add_node(node, {machine, is_trusted(node), owner});
     absent_[machine.value] = is_new && !books_->takes_part_at_first(machine);
     if (absent_[machine.value]) {
       coordinator_.set_availability(node, core::NodeAvailability::down, now);

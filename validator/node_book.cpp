@@ -49,6 +49,7 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
   MachineRecord& machine = machines_[index];
   nodes_.push_back({fact.node, fact.owner, fact.site, fact.rack, fact.host_class, index,
                     fact.trusted, true, false, fact.tier});
+  if (same_machine && nodes_[machine.nodes.back()].tier != fact.tier) breaker_closed_until_.clear();
   count(machine, -1);
   machine.nodes.push_back(slot);
   if (machine.owner != fact.owner) {  // what the last owner earned is not for sale
@@ -90,6 +91,7 @@ void NodeBook::admit(MachineRecord& machine, bool is_new_owner, core::Time now) 
 }
 
 void NodeBook::follow_config() {
+  breaker_closed_until_.clear();
   for (MachineRecord& machine : machines_) {
     machine.earned_needed = config_.newcomer_results * (1 + machine.owner_history);
     rebucket(machine);
@@ -331,6 +333,7 @@ bool NodeBook::strike(MachineRecord& machine, NodeSlot node, Strike strike, core
       return machine.judged - old.at_result >= memory;
     });
     machine.strikes.push_back(strike);
+    if (machine.expelled) ++setbacks_;
   }
   const std::uint32_t count_now = strikes_that_count(machine);
   const bool expelled_now = convicted && !machine.expelled && count_now >= config_.strikes_to_expel;
@@ -365,6 +368,7 @@ void NodeBook::quarantine(MachineRecord& machine, core::Time until, QuarantineRe
   if (machine.quarantined_until && *machine.quarantined_until >= until) return;
   machine.quarantined_until = until;
   machine.quarantined_for = why;
+  ++setbacks_;
   if (until != core::never) {
     releases_.emplace_back(until, static_cast<std::uint32_t>(&machine - machines_.data()));
     std::push_heap(releases_.begin(), releases_.end(), std::greater<>{});

@@ -161,7 +161,8 @@ class NodeBook {
   bool count_failure(MachineRecord& machine, FailureKind how);
   /// Quarantines the machine for errors or for being late, twice as long as last time.
   void back_off(MachineRecord& machine, FailureKind how, core::Time now);
-  /// Whether the machine may be quarantined automatically. Costs a pass over all machines.
+  /// Whether the machine may be quarantined automatically. Costs a pass over all machines, but
+  /// none while the last pass has left a margin.
   [[nodiscard]] bool breaker_allows(const MachineRecord& machine, core::Time now) const;
   /// To be called after `machine.suspicion` has changed.
   void follow_suspicion(MachineRecord& machine) { rebucket(machine); }
@@ -208,6 +209,10 @@ class NodeBook {
   std::vector<std::pair<core::Time, std::uint32_t>> releases_;  ///< heap of times and machines
   NodeCounts counts_;
   std::uint32_t most_established_ = 0;  ///< since they became the majority; 0: they are not
+  /// Grows whenever one more machine may count as out for the circuit breaker.
+  std::uint64_t setbacks_ = 0;
+  /// By tier: the breaker is closed while `setbacks_` is below this.
+  mutable std::map<std::uint32_t, std::uint64_t> breaker_closed_until_;
 };
 
 }  // namespace nexa::validator

@@ -50,6 +50,8 @@ bool NodeBook::breaker_allows(const MachineRecord& machine, core::Time now) cons
   };
   if (is_out(machine)) return true;
   const auto tier_of = [this](const MachineRecord& one) { return nodes_[one.nodes.back()].tier; };
+  std::uint64_t& closed_until = breaker_closed_until_[tier_of(machine)];
+  if (setbacks_ < closed_until) return true;
   std::uint64_t size = 0;
   std::uint64_t out = 0;
   for (const MachineRecord& other : machines_) {
@@ -61,7 +63,10 @@ bool NodeBook::breaker_allows(const MachineRecord& machine, core::Time now) cons
     ++size;
     if (is_out(other)) ++out;
   }
-  return out < std::max<std::uint64_t>(1, size * config_.breaker_ppm / 1'000'000);
+  const auto most = std::max<std::uint64_t>(1, size * config_.breaker_ppm / 1'000'000);
+  if (out >= most) return false;
+  closed_until = setbacks_ + most - out;
+  return true;
 }
 
 bool NodeBook::is_demoted(const MachineRecord& machine) const {

@@ -124,9 +124,10 @@ NEXA_STORED_BY_HAND(validator::CrowdBlame) {
 }
 
 NEXA_STORED_BY_HAND(validator::NodeBook) {
-  NEXA_STORE_ALL_BUT((config_, out_, by_id_), crowds_, nodes_, machines_, by_fingerprint_, owners_,
-                     releases_, counts_, most_established_);
+  NEXA_STORE_ALL_BUT((config_, out_, by_id_, setbacks_, breaker_closed_until_), crowds_, nodes_,
+                     machines_, by_fingerprint_, owners_, releases_, counts_, most_established_);
   if (!serializer.is_reading()) return;
+  stored.breaker_closed_until_.clear();
   for (validator::NodeSlot slot = 0; slot < stored.nodes_.size(); ++slot) {
     stored.by_id_.put(stored.nodes_[slot].id.value, slot);
   }

@@ -53,6 +53,9 @@ void add_scenario_overrides(CLI::App& command, experiment::SimFlags& flags) {
       ->type_name("SHARE");
   command.add_option("--catalog", flags.catalog, "Tier catalogue (default: built-in)")
       ->type_name("FILE");
+  command.add_option("--workers", flags.workers, "Runs at once (default: one per core)")
+      ->check(whole_number(1, 4096))
+      ->type_name("N");
 }
 
 }  // namespace nexa::cli

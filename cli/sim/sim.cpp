@@ -15,10 +15,12 @@ namespace nexa::cli {
 namespace {
 
 void add_inputs(CLI::App& run, std::vector<std::string>& scenarios, experiment::SimFlags& flags) {
-  run.add_option("scenario", scenarios,
-                 "Scenarios to run in order; the options below override them")
+  run.add_option("scenario", scenarios, "Scenarios to run; the options below override them")
       ->type_name("SCENARIO.yaml");
   add_scenario_overrides(run, flags);
+  run.add_option("--seeds", flags.seeds, "Run N seeds; print means with confidence intervals")
+      ->check(whole_number(1, 10'000))
+      ->type_name("N");
 }
 
 void add_outputs(CLI::App& run, experiment::SimFlags& flags) {
@@ -56,7 +58,7 @@ void add_sim_commands(CLI::App& root, CommandContext& context, std::string comma
   run->footer(
       "Examples:\n"
       "  nexa sim run configs/scenarios/demo.yaml --report demo.html\n"
-      "  nexa sim run configs/attacks/*.yaml --policy sjf+easy --json");
+      "  nexa sim run configs/attacks/*.yaml --seeds 10 --json");
   run->callback([scenarios, flags, &context] {
     context.exit_code = run_simulations(*scenarios, *flags, context.options);
   });

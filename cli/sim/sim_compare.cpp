@@ -12,6 +12,7 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "experiment/compare/comparison_outputs.hpp"
+#include "experiment/run/run_pool.hpp"
 #include "io/os/atomic_file.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/text/loose_text.hpp"
@@ -79,6 +80,7 @@ int run_comparison(const SimCompareArguments& given, const GlobalOptions& option
   }
   io::Diagnostics diagnostics;
   const auto comparison = experiment::compare_variants(variants, given.seeds, diagnostics);
+  if (experiment::RunPool::is_helper()) return exit_done;
   if (!comparison) return report_errors(diagnostics, options);
   for (const std::string& note : comparison->notes) {
     if (!options.quiet) io::print_note("note", note);

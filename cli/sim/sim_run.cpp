@@ -64,7 +64,7 @@ class SimRun {
         read_s_(seconds_since(begin)),
         meta_(describe(inputs_, flags)) {}
 
-  int run() {
+  core::Result<int> run() {
     StopSignals::install();
     // These two carry the digests at their front, so the digests are waited for. Other outputs
     // have them at the end, and by then they are ready.
@@ -72,7 +72,7 @@ class SimRun {
       meta_.inputs = inputs_.digests();
     }
     auto outputs = experiment::SimOutputs::open(inputs_, flags_, meta_, StopSignals::stop_wanted());
-    if (!outputs) return report_error(outputs.error(), options_);
+    if (!outputs) return outputs.error();
     ProgressMeter progress(flags_.progress, options_, inputs_.workload.jobs.back().submit);
     const simulator::SimulationResult result = simulate(**outputs, progress);
     progress.next_phase("writing results");
@@ -95,7 +95,8 @@ class SimRun {
     return result;
   }
 
-  int conclude(const simulator::SimulationResult& result, experiment::SimOutputs& outputs) {
+  core::Result<int> conclude(const simulator::SimulationResult& result,
+                             experiment::SimOutputs& outputs) {
     const double wall_s = seconds_since(begin_);
     if (meta_.inputs.empty()) meta_.inputs = inputs_.digests();
     const Clock::time_point before_writing = Clock::now();
@@ -110,9 +111,7 @@ class SimRun {
                                          .files = outputs.files(),
                                          .complete = !result.stopped_early,
                                          .inputs = &inputs_};
-    if (auto status = outputs.finish(summary); !status) {
-      return report_error(status.error(), options_);
-    }
+    if (auto status = outputs.finish(summary); !status) return status.error();
     if (options_.verbose > 0) {
       fmt::print(stderr, "read {:.3f} s, simulated {:.3f} s, wrote {:.3f} s\n", read_s_,
                  simulate_s_, seconds_since(before_writing));
@@ -170,6 +169,22 @@ int run_simulation(const experiment::SimFlags& flags, const GlobalOptions& optio
   std::optional<experiment::SimInputs> inputs = experiment::load_sim_inputs(flags, diagnostics);
   if (!inputs) return report_errors(diagnostics, options);
   print_notes(*inputs, options);
+  const auto code = SimRun(std::move(*inputs), flags, options, show, begin).run();
+  return code ? *code : report_error(code.error(), options);
+}
+
+core::Result<int> run_one_of_several(experiment::SimFlags flags, bool is_first_seed,
+                                     const GlobalOptions& options, const ShowSummary& show) {
+  const Clock::time_point begin = Clock::now();
+  if (!is_first_seed) flags.out = flags.csv = flags.report = flags.ledger = flags.event_log = "";
+  io::Diagnostics diagnostics;
+  std::optional<experiment::SimInputs> inputs = experiment::load_sim_inputs(flags, diagnostics);
+  if (!inputs) return diagnostics.first_error();
+  if (is_first_seed) {
+    print_notes(*inputs, options);
+  } else {
+    inputs->spec.outputs = {};
+  }
   return SimRun(std::move(*inputs), flags, options, show, begin).run();
 }
 

@@ -24,4 +24,9 @@ void print_notes(const experiment::SimInputs& inputs, const GlobalOptions& optio
 /// What `--check` prints of inputs that are good.
 std::string check_text(const experiment::SimInputs& inputs, bool as_json);
 
+/// The same, but an error is returned instead of printed. Only a scenario's first seed prints notes
+/// and writes files.
+core::Result<int> run_one_of_several(experiment::SimFlags flags, bool is_first_seed,
+                                     const GlobalOptions& options, const ShowSummary& show);
+
 }  // namespace nexa::cli

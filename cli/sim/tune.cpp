@@ -20,7 +20,7 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/study_text.hpp"
 #include "core/build_info.hpp"
-#include "experiment/study/rank_workers.hpp"
+#include "experiment/run/rank_workers.hpp"
 #include "experiment/study/study_evaluator.hpp"
 #include "experiment/study/study_page.hpp"
 #include "experiment/study/study_schedule.hpp"

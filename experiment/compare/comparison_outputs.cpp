@@ -22,6 +22,9 @@ std::string metric_text(std::string_view metric, double value, bool has_sign) {
   const std::string_view sign = value < 0 ? "-" : has_sign ? "+" : "";
   const double size = std::abs(value);
   if (metric.ends_with("utilization")) return fmt::format("{}{:.1f} %", sign, 100 * size);
+  if (metric.starts_with("validation.") || metric.starts_with("credits.")) {
+    return fmt::format("{}{:.{}f}", sign, size, metric.ends_with("accepted") ? 1 : 4);
+  }
   if (metric.find("_s") != std::string_view::npos && metric != "bounded_slowdown.mean") {
     return std::string(sign) + (size < 60 ? fmt::format("{:.1f}s", size) : rough_duration(size));
   }
@@ -52,7 +55,10 @@ std::vector<io::ReportTable> tables_of(const VariantResult& variant) {
       {"gpu_utilization", "GPU utilization"},
       {"memory_utilization", "memory utilization"},
       {"jobs_finished", "jobs finished"},
-      {"replicas", "runs started"}};
+      {"replicas", "runs started"},
+      {"validation.copies_per_job", "replicas per job"},
+      {"validation.wrong_accepted", "wrong results accepted"},
+      {"credits.cost_per_valid_result", "cost per valid result"}};
   std::vector<io::ReportTable> tables{
       {"All jobs", {"", "baseline", "variant", "difference", "95 % interval"}, {}}};
   for (const PairedDifference& metric : variant.metrics) {

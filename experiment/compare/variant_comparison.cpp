@@ -4,12 +4,14 @@
 
 #include <algorithm>
 #include <cmath>
-#include <deque>
+#include <cstring>
 #include <functional>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "core/rng.hpp"
 #include "experiment/run/job_groups.hpp"
+#include "experiment/run/run_pool.hpp"
 #include "experiment/run/simulate.hpp"
 #include "experiment/run/workload_cache.hpp"
 #include "tuner/comparison.hpp"
@@ -68,9 +70,12 @@ PairedDifference difference_of(std::string name, PairedSamples samples, std::uin
   return result;
 }
 
-std::vector<std::pair<std::string, std::optional<double>>> metrics_of(
-    const simulator::SimulationResult& result) {
+using NamedMetrics = std::vector<std::pair<std::string, std::optional<double>>>;
+
+NamedMetrics metrics_of(const simulator::SimulationResult& result) {
   const simulator::JobStatistics& jobs = result.jobs;
+  const auto& validation = result.validation;
+  const std::optional<double> none;
   return {{"wait_s.p95", jobs.wait_s.p95},
           {"turnaround_s.mean", jobs.turnaround_s.mean},
           {"bounded_slowdown.mean", jobs.bounded_slowdown.mean},
@@ -79,8 +84,43 @@ std::vector<std::pair<std::string, std::optional<double>>> metrics_of(
           {"gpu_utilization", jobs.gpu_utilization},
           {"memory_utilization", jobs.memory_utilization},
           {"jobs_finished", static_cast<double>(jobs.finished)},
-          {"replicas", static_cast<double>(result.replicas_started)}};
+          {"replicas", static_cast<double>(result.replicas_started)},
+          {"validation.copies_per_job", validation ? validation->copies_per_job : none},
+          {"validation.wrong_accepted",
+           validation ? static_cast<double>(validation->wrong_accepted) : none},
+          {"credits.cost_per_valid_result",
+           result.credits ? static_cast<double>(result.credits->cost_per_valid_result.micro()) / 1e6
+                          : none}};
 }
+
+/// What a comparison needs of one run, and its form on the way from a worker.
+struct RunSample {
+  NamedMetrics metrics;
+  std::vector<float> wait_s;
+
+  /// A line of JSON with the metrics, and then the bytes of the waits.
+  [[nodiscard]] std::string encode() const {
+    nlohmann::json list = nlohmann::json::array();
+    for (const auto& [name, value] : metrics) {
+      list.push_back(
+          nlohmann::json::array({name, value ? nlohmann::json(*value) : nlohmann::json()}));
+    }
+    std::string bytes = list.dump() + '\n';
+    return bytes.append(reinterpret_cast<const char*>(wait_s.data()),
+                        wait_s.size() * sizeof(float));
+  }
+
+  static RunSample decode(const std::string& bytes) {
+    const std::size_t start = bytes.find('\n') + 1;
+    RunSample sample{{}, std::vector<float>((bytes.size() - start) / sizeof(float))};
+    for (const nlohmann::json& entry : nlohmann::json::parse(bytes.substr(0, start))) {
+      auto& value = sample.metrics.emplace_back(entry[0].get<std::string>(), std::nullopt).second;
+      if (entry[1].is_number()) value = entry[1].get<double>();
+    }
+    std::memcpy(sample.wait_s.data(), bytes.data() + start, bytes.size() - start);
+    return sample;
+  }
+};
 
 /// What is collected of one variant over all seeds.
 class VariantSamples {
@@ -91,8 +131,7 @@ class VariantSamples {
       groups_.emplace_back(grouping.labels.names.size(), all_);
   }
 
-  void add(const simulator::SimulationResult& baseline,
-           const simulator::SimulationResult& variant) {
+  void add(const RunSample& baseline, const RunSample& variant) {
     for (std::size_t job = 0; job < baseline.wait_s.size(); ++job) {
       const double before = double{baseline.wait_s[job]};
       const double after = double{variant.wait_s[job]};
@@ -103,8 +142,8 @@ class VariantSamples {
         groups_[index][groupings_[index].labels.of_job[job]][batch].add(before, after);
       }
     }
-    const auto before = metrics_of(baseline);
-    const auto after = metrics_of(variant);
+    const NamedMetrics& before = baseline.metrics;
+    const NamedMetrics& after = variant.metrics;
     metrics_.resize(before.size());
     for (std::size_t index = 0; index < before.size(); ++index) {
       metrics_[index].first = before[index].first;
@@ -160,60 +199,121 @@ void describe_baseline(const SimInputs& inputs, VariantComparison& comparison) {
   if (recorded.count != 0) comparison.recorded_wait_s = recorded.baseline / recorded.count;
 }
 
+/// Run k is variant k % variants with the seed k / variants.
+class VariantRuns {
+ public:
+  VariantRuns(std::span<const SimVariant> variants, std::uint64_t seeds, io::Diagnostics& errors)
+      : variants_(variants), diagnostics_(errors), first_seed_(variants.front().flags.seed) {
+    comparison_.baseline = variants.front().name;
+    comparison_.seeds = seeds;
+  }
+
+  std::optional<VariantComparison> compare() {
+    if (!check_variants()) return std::nullopt;
+    const auto pool =
+        RunPool::start(variants_.front().flags.workers, variants_.size() * comparison_.seeds,
+                       [this](std::size_t k) { return simulate_run(k); });
+    if (!pool) {
+      diagnostics_.add(pool.error());
+      return std::nullopt;
+    }
+    if (RunPool::is_helper()) {
+      (*pool)->serve();
+      return comparison_;
+    }
+    (*pool)->run_all([this](std::size_t k, const auto& result) { return take(k, result); });
+    if (!diagnostics_.ok()) return std::nullopt;
+    for (std::size_t index = 0; index < samples_.size(); ++index) {
+      samples_[index].summarise(comparison_.seeds, comparison_.variants[index]);
+    }
+    return comparison_;
+  }
+
+ private:
+  std::optional<SimInputs> inputs_of(std::size_t k, io::Diagnostics& diagnostics) {
+    SimFlags flags = variants_[k % variants_.size()].flags;
+    if (first_seed_) flags.seed = *first_seed_ + k / variants_.size();
+    return load_sim_inputs(flags, std::ref(cache_), diagnostics);
+  }
+
+  bool check_variants() {
+    const auto baseline = inputs_of(0, diagnostics_);
+    if (!baseline) return false;
+    first_seed_ = baseline->spec.seed;
+    is_synthetic_ = baseline->spec.workload.synthetic.has_value();
+    describe_baseline(*baseline, comparison_);
+    groupings_ = groupings_of(baseline->workload, baseline->policies.site.get(), !is_synthetic_);
+    add_notes(variants_.front().name, baseline->notes, {});
+    for (std::size_t index = 1; index < variants_.size(); ++index) {
+      const std::string& name = variants_[index].name;
+      const auto inputs = inputs_of(index, diagnostics_);
+      if (!inputs) return false;
+      if (!have_same_jobs(baseline->workload, inputs->workload)) {
+        diagnostics_.add(core::make_error(
+            core::ErrorCode::invalid_argument,
+            fmt::format("'{}' has other jobs than the baseline", name),
+            "variants must have the same workload; a platform cores:N drops larger jobs"));
+        return false;
+      }
+      add_notes(name, inputs->notes, baseline->notes);
+      comparison_.variants.push_back({name, inputs->policies.text, {}, {}});
+      samples_.emplace_back(groupings_);
+    }
+    return true;
+  }
+
+  void add_notes(const std::string& name, const std::vector<std::string>& notes,
+                 const std::vector<std::string>& known) {
+    for (const std::string& note : notes) {
+      const bool is_news = std::count(known.begin(), known.end(), note) == 0;
+      if (is_news && note.find("repair") == std::string::npos) {
+        comparison_.notes.push_back(name + ": " + note);
+      }
+    }
+  }
+
+  core::Result<std::string> simulate_run(std::size_t k) {
+    io::Diagnostics diagnostics;
+    const auto inputs = inputs_of(k, diagnostics);
+    if (!inputs) return diagnostics.first_error();
+    simulator::SimulationOptions options;
+    options.record_waits = true;
+    simulator::SimulationResult result = simulate(*inputs, options);
+    return RunSample{metrics_of(result), std::move(result.wait_s)}.encode();
+  }
+
+  bool take(std::size_t k, const core::Result<std::string>& result) {
+    if (diagnostics_.ok() && !result) diagnostics_.add(result.error());
+    if (!diagnostics_.ok()) return false;
+    if (const std::size_t index = k % variants_.size(); index != 0) {
+      samples_[index - 1].add(baseline_, RunSample::decode(*result));
+      return true;
+    }
+    baseline_ = RunSample::decode(*result);
+    if (k == 0 || !is_synthetic_) return true;
+    // A synthetic workload has other users and sizes with each seed.
+    const auto inputs = inputs_of(k, diagnostics_);
+    if (inputs) groupings_ = groupings_of(inputs->workload, inputs->policies.site.get(), false);
+    return inputs.has_value();
+  }
+
+  std::span<const SimVariant> variants_;
+  io::Diagnostics& diagnostics_;
+  std::optional<std::uint64_t> first_seed_;
+  bool is_synthetic_ = false;
+  WorkloadCache cache_;
+  VariantComparison comparison_;
+  std::vector<JobGrouping> groupings_;
+  std::vector<VariantSamples> samples_;
+  RunSample baseline_;  ///< of the seed whose runs are being taken
+};
+
 }  // namespace
 
 std::optional<VariantComparison> compare_variants(std::span<const SimVariant> variants,
                                                   std::uint64_t seeds,
                                                   io::Diagnostics& diagnostics) {
-  VariantComparison comparison;
-  comparison.baseline = variants.front().name;
-  comparison.seeds = seeds;
-  comparison.variants.resize(variants.size() - 1);
-  WorkloadCache cache;
-  std::vector<JobGrouping> groupings;
-  std::vector<VariantSamples> samples;
-  std::optional<std::uint64_t> seed = variants.front().flags.seed;
-  for (std::uint64_t round = 0; round < seeds; ++round, seed = *seed + 1) {
-    std::deque<SimInputs> inputs;
-    for (const SimVariant& variant : variants) {
-      SimFlags flags = variant.flags;
-      flags.seed = seed;
-      auto loaded = load_sim_inputs(flags, std::ref(cache), diagnostics);
-      if (!loaded) return std::nullopt;
-      seed = loaded->spec.seed;
-      inputs.push_back(std::move(*loaded));
-      if (!have_same_jobs(inputs.front().workload, inputs.back().workload)) {
-        diagnostics.add(core::make_error(
-            core::ErrorCode::invalid_argument,
-            fmt::format("'{}' has other jobs than the baseline", variant.name),
-            "variants must have the same workload; a platform cores:N drops larger jobs"));
-        return std::nullopt;
-      }
-      for (const std::string& note : inputs.back().notes) {
-        const bool is_news =
-            inputs.size() == 1 ||
-            std::count(inputs.front().notes.begin(), inputs.front().notes.end(), note) == 0;
-        if (round == 0 && is_news && note.find("repair") == std::string::npos)
-          comparison.notes.push_back(variant.name + ": " + note);
-      }
-    }
-    // A synthetic workload has other users and sizes with each seed.
-    groupings = groupings_of(inputs.front().workload, inputs.front().policies.site.get(),
-                             !inputs.front().spec.workload.synthetic);
-    if (round == 0) describe_baseline(inputs.front(), comparison);
-    while (samples.size() + 1 < variants.size()) samples.emplace_back(groupings);
-    simulator::SimulationOptions options;
-    options.record_waits = true;
-    const simulator::SimulationResult baseline = simulate(inputs.front(), options);
-    for (std::size_t index = 0; index < samples.size(); ++index) {
-      samples[index].add(baseline, simulate(inputs[index + 1], options));
-      comparison.variants[index].name = variants[index + 1].name;
-      comparison.variants[index].policy = inputs[index + 1].policies.text;
-    }
-  }
-  for (std::size_t index = 0; index < samples.size(); ++index)
-    samples[index].summarise(seeds, comparison.variants[index]);
-  return comparison;
+  return VariantRuns(variants, seeds, diagnostics).compare();
 }
 
 }  // namespace nexa::experiment

@@ -48,6 +48,7 @@ struct VariantComparison {
 
 /// Simulates each variant with the same `seeds` seeds, from that of the first, which is the
 /// baseline. All must have the same jobs. Errors go to `diagnostics`; nothing is returned then.
+/// The runs are made by a `RunPool`; a rank that only helps gets a comparison without results.
 ///
 /// Waits are paired by job, over the jobs that finish in both runs. Their intervals are from a
 /// bootstrap over batches of jobs that were submitted one after another, so they cover the

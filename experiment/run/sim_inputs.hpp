@@ -44,6 +44,8 @@ struct SimFlags {
   std::string ledger;
   bool check = false;
   std::string progress = "auto";
+  std::uint64_t seeds = 0;  ///< 0: one run, without intervals
+  std::size_t workers = 0;  ///< 0: one per core
 
   std::string command_line;
 };

@@ -263,6 +263,14 @@ ScenarioSpec to_spec(ScenarioFields fields, std::span<const std::string> tiers,
     if (!source.tier.value.empty()) {
       source.model.tiers = tier_mask(source.tier, false, tiers, diagnostics);
     }
+    for (const ShapeSource& shape : source.mix) {
+      source.model.mix.push_back({shape.share_ppm,
+                                  shape.slots,
+                                  {shape.cores, shape.gpus, shape.memory_kib},
+                                  shape.tier.value.empty()
+                                      ? core::all_tiers
+                                      : tier_mask(shape.tier, false, tiers, diagnostics)});
+    }
   }
   spec.workload.strict = fields.workload.strict;
   spec.workload.skip = fields.workload.skip;

@@ -16,7 +16,8 @@ constexpr std::int64_t largest_factor = 1'000'000;
 void check_kind(const Cursor& at, const core::WorkloadModel& model) {
   if (model.kind != core::WorkloadKind::parallel) return;
   for (const YamlEntry& entry : at.node().entries) {
-    if (entry.key != "min_run_time" && entry.key != "max_run_time" && entry.key != "cores") {
+    if (entry.key != "min_run_time" && entry.key != "max_run_time" && entry.key != "cores" &&
+        entry.key != "mix") {
       continue;
     }
     const Cursor below = at.entry(entry);
@@ -28,7 +29,28 @@ void check_kind(const Cursor& at, const core::WorkloadModel& model) {
 /// The fields as a table wants them.
 struct SyntheticFields : core::WorkloadModel {
   Located<std::string> tier;
+  std::vector<ShapeSource> shapes;
 };
+
+Codec<std::vector<ShapeSource>> mix_codec() {
+  constexpr std::int64_t most_slots = 1'000'000;
+  constexpr std::size_t most_shapes = 60;
+  Table<ShapeSource> table("a mapping that describes a kind of job");
+  table
+      .optional("share", &ShapeSource::share_ppm, as<std::uint32_t>(decimal(6, {1, 1'000'000'000})),
+                "frequency of this kind, relative to the others")
+      .optional("slots", &ShapeSource::slots, as<std::uint32_t>(integer({1, most_slots})),
+                "number of equal parts that start together, on any nodes")
+      .optional("cores", &ShapeSource::cores,
+                as<std::uint32_t>(integer({1, PlatformLimits::cores_per_node})), "cores per slot")
+      .optional("gpus", &ShapeSource::gpus,
+                as<std::uint32_t>(integer({0, PlatformLimits::gpus_per_node})), "GPUs per slot")
+      .optional("memory", &ShapeSource::memory_kib,
+                memory_kib({0, PlatformLimits::memory_kib_per_node}), "memory per slot")
+      .optional("tier", &ShapeSource::tier, located(name()),
+                "tier on which these jobs run; default: all tiers");
+  return list_of(table.codec(), "a list of kinds of job", {0, most_shapes});
+}
 
 Table<SyntheticFields> synthetic_table() {
   using Model = core::WorkloadModel;
@@ -59,7 +81,12 @@ Table<SyntheticFields> synthetic_table() {
                 "number of users, who submit at equal rates")
       .optional("tier", &SyntheticFields::tier, located(name()),
                 "tier on which the jobs run and to whose cores 'load' refers; default: all tiers")
+      .optional("mix", &SyntheticFields::shapes, mix_codec(),
+                "kinds of job of different sizes, in place of 'cores'")
       .check([](const Cursor& at, SyntheticFields& fields) {
+        if (!fields.shapes.empty() && fields.cores != 1) {
+          at.error("'cores' has no effect beside 'mix'", "set 'cores' in each entry of 'mix'");
+        }
         if (fields.min_run_time > fields.max_run_time) {
           at.error("min_run_time is longer than max_run_time");
         }
@@ -77,12 +104,13 @@ Codec<SyntheticSource> synthetic_codec() {
     SyntheticFields fields;
     table.decode(at, fields);
     const core::WorkloadModel& model = fields;
-    out = {model, fields.tier};
+    out = {model, fields.tier, fields.shapes};
   };
   codec.write = [table = synthetic_table()](const SyntheticSource& source) {
     SyntheticFields fields;
     static_cast<core::WorkloadModel&>(fields) = source.model;
     fields.tier = source.tier;
+    fields.shapes = source.mix;
     return table.write(fields);
   };
   return codec;

@@ -21,6 +21,35 @@ using core::Result;
 
 constexpr std::size_t longest_message = std::size_t{128} << 10;
 
+/// Each part begins with one of these.
+constexpr char more_follows = '+';
+constexpr char last_part = '.';
+
+bool send_in_parts(int socket, std::string_view text) {
+  do {
+    const std::string_view part = text.substr(0, longest_message - 1);
+    text.remove_prefix(part.size());
+    const std::string message = (text.empty() ? last_part : more_follows) + std::string(part);
+    if (::send(socket, message.data(), message.size(), MSG_NOSIGNAL) != std::ssize(message)) {
+      return false;
+    }
+  } while (!text.empty());
+  return true;
+}
+
+/// Nothing if the other end has closed the socket first.
+std::optional<std::string> receive_parts(int socket) {
+  std::string text;
+  std::string buffer(longest_message, more_follows);
+  while (buffer.front() == more_follows) {
+    const ssize_t size = ::recv(socket, buffer.data(), buffer.size(), 0);
+    if (size < 0 && errno == EINTR) continue;
+    if (size <= 0) return std::nullopt;
+    text.append(buffer, 1, static_cast<std::size_t>(size) - 1);
+  }
+  return text;
+}
+
 /// Waits for a process that has closed its socket, and says how it ended.
 std::string end_of(const Subprocess& process) {
   const int status = process.wait();
@@ -92,7 +121,7 @@ void WorkerProcesses::serve(int socket) const {
     if (size < 0 && errno == EINTR) continue;
     if (size <= 0) break;
     const std::string answer = handler_({buffer.data(), static_cast<std::size_t>(size)});
-    if (::send(socket, answer.data(), answer.size(), MSG_NOSIGNAL) != std::ssize(answer)) break;
+    if (!send_in_parts(socket, answer)) break;
   }
 }
 
@@ -108,6 +137,12 @@ Result<void> WorkerProcesses::ask(std::uint64_t id, const std::string& request) 
   return {};
 }
 
+void WorkerProcesses::signal_busy(int number) const {
+  for (const Worker& worker : workers_) {
+    if (worker.busy_with) worker.process->signal(number);
+  }
+}
+
 std::vector<Workforce::Answer> WorkerProcesses::wait(std::chrono::microseconds most) {
   std::vector<pollfd> polled;
   std::vector<Worker*> asked;
@@ -119,16 +154,14 @@ std::vector<Workforce::Answer> WorkerProcesses::wait(std::chrono::microseconds m
   std::vector<Answer> answers;
   const timespec longest{most.count() / 1'000'000, most.count() % 1'000'000 * 1000};
   if (::ppoll(polled.data(), polled.size(), &longest, nullptr) <= 0) return answers;
-  std::string buffer(longest_message, '\0');
   for (std::size_t i = 0; i < polled.size(); ++i) {
     if (polled[i].revents == 0) continue;
     Worker& worker = *asked[i];
     Answer& answer = answers.emplace_back();
     answer.id = *worker.busy_with;
     worker.busy_with.reset();
-    const ssize_t size = ::recv(worker.socket.get(), buffer.data(), buffer.size(), 0);
-    if (size > 0) {
-      answer.text = buffer.substr(0, static_cast<std::size_t>(size));
+    if (auto text = receive_parts(worker.socket.get())) {
+      answer.text = std::move(*text);
       continue;
     }
     answer.problem = end_of(*worker.process);

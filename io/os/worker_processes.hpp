@@ -29,6 +29,8 @@ class WorkerProcesses final : public Workforce {
 
   /// Starts all of them now, not when they are needed. Errors: `io`.
   core::Result<void> start_all();
+  /// Sends a signal to those that work on a request.
+  void signal_busy(int number) const;
 
   [[nodiscard]] std::size_t idle() const override;
   core::Result<void> ask(std::uint64_t id, const std::string& request) override;

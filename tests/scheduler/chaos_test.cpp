@@ -23,11 +23,12 @@ using core::Time;
 
 class HostFromHell {
  public:
-  HostFromHell(std::uint64_t seed, test::Kind kind, std::string_view policies)
-      : source_(test::random_case(seed, kind)),
+  HostFromHell(std::uint64_t seed, test::Kind kind, std::string_view policies, bool spreads)
+      : source_(spreads ? test::with_small_owners(test::random_case(seed, kind), seed)
+                        : test::random_case(seed, kind)),
         jobs_(source_.jobs),
         draws_(seed + 77),
-        engine_(parse_policy_set(policies).value()) {
+        engine_(test::policies_of(policies, spreads)) {
     for (const core::NodeSpec& spec : source_.node_specs()) {
       tell(NodeAdded{core::NodeId{static_cast<std::uint32_t>(nodes_.size())}, spec});
       nodes_.push_back({spec, spec.capacity, NodeAvailability::up, true});
@@ -234,6 +235,7 @@ class HostFromHell {
           ASSERT_NE(domain, core::FaultDomain::of(node.spec.site));
           ASSERT_NE(domain, core::FaultDomain::of(node.spec.rack));
           ASSERT_NE(domain, core::FaultDomain::of(core::NodeId{id}));
+          ASSERT_TRUE(domain.kind != core::DomainKind::other_nodes || domain.id == id);
         }
         ASSERT_FALSE(filters_ && request.per_slot.gpus == 0 && node.spec.capacity.gpus >= 2);
         node.free -= amount;
@@ -301,7 +303,8 @@ TEST_P(Chaos, does_not_confuse_the_engine) {
     for (std::uint64_t seed = 0; seed < test::fewer_if_slow(80); ++seed) {
       what_runs = "seed " + std::to_string(seed) + " of " + std::string(test::name_of(kind));
       SCOPED_TRACE(what_runs);
-      HostFromHell(seed, kind, GetParam()).run();
+      HostFromHell(seed, kind, GetParam(), false).run();
+      if (seed % 2 == 0) HostFromHell(seed, kind, GetParam(), true).run();
       if (HasFailure()) return;
     }
   }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "scheduler/engine.hpp"
+#include "tests/scheduler/random_case.hpp"
 
 namespace nexa::test {
 
@@ -12,8 +13,8 @@ namespace nexa::test {
 /// come as text.
 class EngineDesk {
  public:
-  explicit EngineDesk(std::string_view policies)
-      : engine(scheduler::parse_policy_set(policies).value()) {}
+  explicit EngineDesk(std::string_view policies, bool spreads_work = false)
+      : engine(policies_of(policies, spreads_work)) {}
 
   void at(std::int64_t seconds) { now = core::at_seconds(seconds); }
   void tell(scheduler::Fact fact) { engine.apply({now, std::move(fact)}); }

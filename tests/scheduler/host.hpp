@@ -19,12 +19,12 @@ class Host {
  public:
   using Look = std::function<void(const scheduler::Engine& engine, core::Time now)>;
 
-  Host(const Case& source, std::string_view policies)
+  Host(const Case& source, std::string_view policies, bool spreads_work = false)
       : source_(source),
         specs_(source.node_specs()),
         ids_(specs_.size()),
         arrival_order_(specs_.size()),
-        engine_(scheduler::parse_policy_set(policies).value()),
+        engine_(policies_of(policies, spreads_work)),
         results_(source.jobs.size()) {
     std::iota(ids_.begin(), ids_.end(), 0U);
     std::iota(arrival_order_.begin(), arrival_order_.end(), 0U);

@@ -12,6 +12,7 @@
 #include "core/platform.hpp"
 #include "core/rng.hpp"
 #include "core/workload.hpp"
+#include "scheduler/policy_set.hpp"
 #include "tests/oracle/oracle.hpp"
 
 /// Small random clusters and workloads, and their translation for the oracle and the simulator.
@@ -121,7 +122,8 @@ inline void demand_separation(Draws& draws, CaseJob& job, std::uint32_t nodes, b
   }
   if (draws.one_in(4)) return;
   for (std::uint32_t count = draws.number(1, 4); count > 0; --count) {
-    const auto kind = static_cast<core::DomainKind>(draws.below(core::domain_kinds));
+    const auto kind =
+        static_cast<core::DomainKind>(draws.below(core::domain_kinds - 1));  // no pins
     const std::uint32_t last = kind == core::DomainKind::node ? nodes : 4;
     // Most name a node, since that is what costs a scheduler most care.
     if (draws.one_in(2)) {
@@ -244,6 +246,32 @@ inline Case random_case(std::uint64_t seed, Kind kind) {
   return made;
 }
 
+/// The same with a group per node, most of which have an owner to themselves or with few others,
+/// and with jobs that avoid such owners or are pinned to a node.
+inline Case with_small_owners(Case source, std::uint64_t seed) {
+  Draws draws(seed + 4711);
+  const std::vector<core::NodeSpec> specs = source.node_specs();
+  const auto last = static_cast<std::uint32_t>(specs.size() - 1);
+  source.groups.clear();
+  for (core::NodeSpec spec : specs) {
+    if (!draws.one_in(4)) spec.owner = core::OwnerId{draws.number(0, last)};
+    source.groups.push_back({.name = "n", .count = 1, .spec = spec});
+  }
+  for (CaseJob& job : source.jobs) {
+    if (draws.one_in(2)) job.avoid.push_back({core::DomainKind::owner, draws.number(0, last)});
+    if (!draws.one_in(8)) continue;
+    job.avoid.push_back(core::FaultDomain::all_but(core::NodeId{draws.number(0, last)}));
+    job.request.slots = 1;
+  }
+  return source;
+}
+
+inline scheduler::PolicySet policies_of(std::string_view text, bool spreads_work) {
+  scheduler::PolicySet policies = scheduler::parse_policy_set(text).value();
+  policies.spreads_work = spreads_work;
+  return policies;
+}
+
 /// A case in the terms of the oracle. Classes are in the order of preference of `lowest_tier`: by
 /// tier, then by spec, which is the order of specs.
 struct OracleInput {
@@ -253,7 +281,7 @@ struct OracleInput {
   std::vector<oracle::JobSpec> jobs;
 };
 
-inline oracle::JobSpec oracle_job(const CaseJob& job, std::size_t id) {
+inline oracle::JobSpec oracle_job(const CaseJob& job, std::size_t id, std::size_t nodes = 0) {
   oracle::JobSpec spec;
   spec.id = static_cast<int>(id);
   spec.submit_us = job.submit.time_since_epoch().count();
@@ -269,11 +297,16 @@ inline oracle::JobSpec oracle_job(const CaseJob& job, std::size_t id) {
   spec.min_trust = job.request.min_trust;
   spec.host_class = job.request.host_class.value;
   spec.place = static_cast<long>(job.place);
-  std::array<std::set<long>*, core::domain_kinds> sets = {&spec.avoid_owners, &spec.avoid_sites,
-                                                          &spec.avoid_racks, &spec.avoid_nodes,
-                                                          &spec.avoid_host_classes};
+  const std::array sets = {&spec.avoid_owners, &spec.avoid_sites, &spec.avoid_racks,
+                           &spec.avoid_nodes, &spec.avoid_host_classes};
   for (const core::FaultDomain& domain : job.avoid) {
-    sets[static_cast<std::size_t>(domain.kind)]->insert(domain.id);
+    if (domain.kind != core::DomainKind::other_nodes) {
+      sets[static_cast<std::size_t>(domain.kind)]->insert(domain.id);
+      continue;
+    }
+    for (std::uint32_t node = 0; node < nodes; ++node) {
+      if (node != domain.id) spec.avoid_nodes.insert(node);
+    }
   }
   return spec;
 }
@@ -304,7 +337,7 @@ inline OracleInput oracle_input(const Case& source) {
                            .gpu_type = spec.gpu_type.value});
   }
   for (std::size_t i = 0; i < source.jobs.size(); ++i) {
-    input.jobs.push_back(oracle_job(source.jobs[i], i));
+    input.jobs.push_back(oracle_job(source.jobs[i], i, by_node.size()));
   }
   return input;
 }
@@ -363,7 +396,7 @@ inline std::string to_text(const Case& source) {
             ", avoids";
     for (const core::FaultDomain& domain : job.avoid) {
       constexpr std::array<std::string_view, core::domain_kinds> kinds = {
-          " owner ", " site ", " rack ", " node ", " host class "};
+          " owner ", " site ", " rack ", " node ", " host class ", " all nodes but "};
       text += std::string(kinds[static_cast<std::size_t>(domain.kind)]) + std::to_string(domain.id);
     }
     text += "\n";

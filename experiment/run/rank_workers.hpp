@@ -41,6 +41,8 @@ class RankWorkers final : public io::Workforce {
   struct Remote {
     std::optional<std::uint64_t> busy_with;
     Clock::time_point since;
+    Clock::time_point heard;
+    std::string answer;  ///< so far
     bool is_lost = false;
   };
 
@@ -55,7 +57,6 @@ class RankWorkers final : public io::Workforce {
   const NexaRanks& ranks_;
   std::unique_ptr<io::WorkerProcesses> own_;
   std::vector<Remote> remotes_;  ///< of rank 0; by rank, the first one unused
-  Clock::duration longest_{};    ///< that a remote took to answer
   Clock::duration typical_{};    ///< of late
   std::vector<Answer> undelivered_;
   std::string buffer_;

@@ -1,4 +1,4 @@
-#include "experiment/study/rank_workers.hpp"
+#include "experiment/run/rank_workers.hpp"
 
 #include <dlfcn.h>
 #include <fmt/format.h>
@@ -24,10 +24,13 @@ constexpr std::size_t longest_rank_message = std::size_t{128} << 10;
 constexpr microseconds shortest_interval{200};
 constexpr microseconds longest_interval{10'000};
 constexpr int looks_per_run = 50;
-/// A rank that takes so much longer than any has taken is gone.
-constexpr int patience_factor = 20;
-constexpr std::chrono::seconds least_patience{60};
+/// A busy rank says so often that it is still there, and is given up after so long a silence.
+constexpr std::chrono::seconds heartbeat_interval{5};
+constexpr std::chrono::seconds patience{60};
 constexpr std::uint64_t let_go = UINT64_MAX;
+constexpr std::uint64_t heartbeat = UINT64_MAX - 1;
+/// An answer ends with the first part that is shorter.
+constexpr std::size_t part_bytes = longest_rank_message - sizeof(std::uint64_t);
 
 /// Beside the program, as it was built, or where it is installed.
 Result<const NexaRanks*> load_module() {
@@ -118,6 +121,7 @@ microseconds RankWorkers::look_interval() const {
 void RankWorkers::serve() {
   std::deque<std::pair<std::uint64_t, std::string>> waiting;
   Clock::time_point begin;
+  Clock::time_point last_beat;
   while (true) {
     int from = 0;
     std::uint64_t id = 0;
@@ -129,12 +133,18 @@ void RankWorkers::serve() {
     if (!waiting.empty() && own_->idle() > 0) {
       if (!own_->ask(waiting.front().first, waiting.front().second)) return;
       waiting.pop_front();
-      begin = Clock::now();
+      last_beat = begin = Clock::now();
+    }
+    if (own_->idle() == 0 && Clock::now() - last_beat > heartbeat_interval) {
+      send(0, heartbeat, {});
+      last_beat = Clock::now();
     }
     for (const Answer& answer : own_->wait(look_interval())) {
       learn(Clock::now() - begin);
       // A crash is told as an answer without text, and its reason is lost on the way.
-      send(0, answer.id, answer.text);
+      for (std::size_t at = 0; at <= answer.text.size(); at += part_bytes) {
+        send(0, answer.id, answer.text.substr(at, part_bytes));
+      }
     }
   }
 }
@@ -152,7 +162,8 @@ Result<void> RankWorkers::ask(std::uint64_t id, const std::string& request) {
     if (remote.busy_with || remote.is_lost) continue;
     if (send(static_cast<int>(rank), id, request)) {
       remote.busy_with = id;
-      remote.since = Clock::now();
+      remote.heard = remote.since = Clock::now();
+      remote.answer.clear();
       return {};
     }
     remote.is_lost = true;
@@ -173,12 +184,14 @@ std::vector<io::Workforce::Answer> RankWorkers::wait(microseconds most) {
     std::string text;
     while (receive(from, id, text)) {
       Remote& remote = remotes_[static_cast<std::size_t>(from)];
-      if (remote.busy_with != id) continue;  // it was given up
-      longest_ = std::max(longest_, Clock::now() - remote.since);
+      remote.heard = Clock::now();
+      if (remote.busy_with != id) continue;  // a heartbeat, or it was given up
+      remote.answer += text;
+      if (text.size() == part_bytes) continue;
       learn(Clock::now() - remote.since);
       remote.busy_with.reset();
       remote.is_lost = false;
-      answers.push_back({id, text, text.empty() ? "its process died" : ""});
+      answers.push_back({id, remote.answer, remote.answer.empty() ? "its process died" : ""});
     }
     give_up_lost(answers);
     if (!answers.empty() || Clock::now() >= end) return answers;
@@ -186,10 +199,9 @@ std::vector<io::Workforce::Answer> RankWorkers::wait(microseconds most) {
 }
 
 void RankWorkers::give_up_lost(std::vector<Answer>& answers) {
-  const auto patience = std::max<Clock::duration>(least_patience, patience_factor * longest_);
   for (std::size_t rank = 1; rank < remotes_.size(); ++rank) {
     Remote& remote = remotes_[rank];
-    if (!remote.busy_with || Clock::now() - remote.since < patience) continue;
+    if (!remote.busy_with || Clock::now() - remote.heard < patience) continue;
     answers.push_back({*remote.busy_with, {}, fmt::format("rank {} is not responding", rank)});
     remote.busy_with.reset();
     remote.is_lost = true;
