@@ -13,13 +13,14 @@ help: ## list the targets
 	@echo "usage: make TARGET [JOBS=n]"
 	@sed -n 's/^\([a-z-]*\):.*## /  \1\t/p' $(MAKEFILE_LIST) | expand -t 14
 
-demo: setup ## install what is missing, build nexa, run a real trace, write a report
+demo: setup ## install what is missing, build nexa, simulate a real trace and a mesh, write reports
 	cmake --preset release
 	cmake --build --preset release --parallel $(JOBS) --target nexa
 	@mkdir -p out
 	$(nexa) sim run $(DEMO) --report out/demo.html --out out/demo.h5 --csv out/demo
+	$(nexa) sim run configs/scenarios/mesh.yaml --report out/mesh.html
 	cmake --build --preset release --parallel $(JOBS) --target nexad
-	@echo "The report is out/demo.html"
+	@echo "The reports are out/demo.html and out/mesh.html"
 
 test: setup-test setup-slurm ## install what is missing, build, run all tests but the long ones
 	JOBS=$(JOBS) tests/run.sh

@@ -27,7 +27,7 @@ NEXA_STORED(scheduler::EngineImage, nodes, jobs, next_arrival, time);
 
 NEXA_STORED_BY_HAND(scheduler::Engine) {
   NEXA_MEMBERS_ARE(state_, rejections_, cancellations_, last_time_, pass_due_,
-                   some_may_be_hopeless_);
+                   some_may_be_hopeless_, nodes_have_changed_);
   scheduler::EngineImage image = stored.image();
   Stored<scheduler::EngineImage>::fields(serializer, image);
   if (serializer.is_reading() && serializer.is_good()) stored.restore(image);

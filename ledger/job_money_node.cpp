@@ -45,7 +45,6 @@ void JobMoney::void_reward(RewardHandle handle) {
     ReplicaMoney& money = record.replicas.at(reward.replica);
     money.pending -= reward.amount;
     money.reward = no_reward;
-    pay_partners(reward.replica, reward.amount, current);
   }
   owed_.insert(reward.job);
   vesting_.remove(handle);
@@ -131,6 +130,7 @@ core::Result<void> JobMoney::release(RewardHandle handle, core::Time now) {
     money.paid += reward.amount;
     money.pending -= reward.amount;
     money.reward = no_reward;
+    pay_partners(reward.replica, reward.amount, current);
   }
   draft_.effects.emplace_back(effect::RewardOver{handle});
   return step.book(now);

@@ -13,6 +13,8 @@ namespace {
 
 constexpr std::uint64_t steps_between_reports = 256;
 constexpr int reputation_samples = 100;
+/// The mean reputation of a larger mesh is that of an evenly spaced sample of its nodes.
+constexpr std::size_t most_sampled_nodes = 2000;
 
 }  // namespace
 
@@ -368,7 +370,8 @@ void ValidatedSimulation::sample_reputation(core::Time now) {
   while (next_sample_ <= now) next_sample_ += between_samples_;
   double sum[2] = {0, 0};
   double count[2] = {0, 0};
-  for (std::uint32_t node = 0; node < identities_.size(); ++node) {
+  const auto stride = static_cast<std::uint32_t>(1 + identities_.size() / most_sampled_nodes);
+  for (std::uint32_t node = 0; node < identities_.size(); node += stride) {
     if (is_trusted(core::NodeId{node})) continue;
     const auto reputation = coordinator_.validator().reputation(core::NodeId{node});
     if (!reputation) continue;

@@ -72,6 +72,9 @@ constexpr PolicyKind filter{.name = "filter",
                               "slower nodes are not used; 1000 is the reference speed")};
     })",
                             .members = R"(
+  /// Remove this if the policy reads the owner, site, rack or number of nodes of a class.
+  static constexpr bool ignores_domains = true;
+
   /// Clears the entries of the classes that must not be used; all entries start as true. Equal
   /// requests get equal answers: the answer may depend on the arguments and params alone. A job
   /// for which no class is left can never run, and is rejected.
@@ -92,6 +95,9 @@ constexpr PolicyKind score{.name = "score",
           field("weight", &Params::weight, Range{0, 1000}, "weight relative to other scores")};
     })",
                            .members = R"(
+  /// Remove this if the policy reads the owner, site, rack or number of nodes of a class.
+  static constexpr bool ignores_domains = true;
+
   /// Adds to the entries; the class with the highest sum is filled first. Equal requests get equal
   /// answers: the answer may depend on the arguments and params alone.
   void score(const RequestView& /*request*/, NodeClasses classes,

@@ -1,6 +1,7 @@
 # A scenario whose jobs are paid for.
 name: credits
-workload: {synthetic: {jobs: 50, tier: cpu}}
+workload:
+  synthetic: {jobs: 50, tier: cpu, mix: [{share: 3}, {slots: 2, cores: 1, gpus: 0, memory: 1 KiB, tier: cpu}]}
 platform: cores:4
 validation: {policy: adaptive, target_nresults: 1}
 credits:

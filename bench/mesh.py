@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Measures validated simulations with credits on meshes in which each volunteer has one node.
+
+    mesh.py BUILD_DIR [--quick]
+"""
+# `inputs` and `measure` have no type annotations.
+# mypy: allow-untyped-calls
+
+import json
+from pathlib import Path
+from typing import Any
+
+import inputs
+import measure
+
+LIARS = "behaviours: [{kind: saboteur, share: 0.1, rate: 0.1, whitewash_after: 1}]"
+
+
+class Mesh:
+    def __init__(self, build: str) -> None:
+        self.nexa = measure.nexa_of(build)
+        self.folder = Path(build, "bench", "data")
+        self.folder.mkdir(parents=True, exist_ok=True)
+
+    def scenario(self, nodes: int, jobs: int, load: float) -> Path:
+        cpu, gpu = nodes * 70 // 100, nodes * 28 // 100
+        (self.folder / "mesh-platform.yaml").write_text(
+            "name: mesh\ngroups:\n"
+            f"  - {{name: cpu, count: {cpu}, owners: {cpu}, tier: cpu, cores: 4,\n"
+            f"     memory: 16 GiB, {LIARS}}}\n"
+            f"  - {{name: gpu, count: {gpu}, owners: {gpu}, tier: consumer_gpu, cores: 8,\n"
+            f"     memory: 32 GiB, gpus: {{type: rtx4090, count: 1}}, {LIARS}}}\n"
+            f"  - {{name: hpc, count: {nodes // 50}, owner: centre, tier: hpc, cores: 64,\n"
+            "     memory: 256 GiB}\n")
+        path = self.folder / "mesh.yaml"
+        path.write_text(
+            f"name: mesh\nworkload: {{synthetic: {{jobs: {jobs}, load: {load}}}}}\n"
+            "platform: mesh-platform.yaml\nseed: 3\n"
+            "validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}\n"
+            "credits: {price: flat_per_tier, fee: 0.025}\n")
+        return path
+
+    def run(self, nodes: int, jobs: int, load: float = 0.3, policy: str = "easy") -> dict[str, Any]:
+        """The summary of a run, and `cpu_s`."""
+        cost = measure.run(measure.sim_run(self.nexa, self.scenario(nodes, jobs, load),
+                                           "--policy", policy))
+        return {**json.loads(cost.output), "cpu_s": cost.cpu}
+
+    def speedup(self, jobs: int) -> float:
+        command = measure.sim_run(self.nexa, self.scenario(3000, jobs, 0.3), "--seeds", 8)
+        one, two = (measure.run(["mpirun", "--allow-run-as-root", "--oversubscribe", "--bind-to",
+                                 "none", "-n", ranks, *command]).wall for ranks in "12")
+        return float(one / two)
+
+
+def per_replica(run: dict[str, Any]) -> float:
+    return float(1e6 * run["cpu_s"] / run["replicas"])
+
+
+def ratio_row(what: str, base: dict[str, Any], run: dict[str, Any], target: str) -> list[str]:
+    return [what, f"{per_replica(base):.1f} µs", f"{per_replica(run):.1f} µs",
+            f"**{per_replica(run) / per_replica(base):.2f}x**", target]
+
+
+def main() -> None:
+    arguments = measure.parser(__doc__).parse_args()
+    mesh = Mesh(arguments.build)
+    facts = measure.machine(mesh.nexa)
+    jobs = 5_000 if arguments.quick else 100_000
+    rows = []
+    for policy in ("easy", "easy+trusted_first", "easy+cheapest_first"):
+        small = mesh.run(300, jobs, policy=policy)
+        rows += [ratio_row(f"per replica, {nodes:,} nodes to 300, `{policy}`", small,
+                           mesh.run(nodes, jobs, policy=policy), "1.5x")
+                 for nodes in (10_000, 100_000)]
+    rows += [ratio_row(f"per replica, load 0.8 to 0.3, {nodes:,} nodes", mesh.run(nodes, jobs),
+                       mesh.run(nodes, jobs, 0.8), "2x") for nodes in (300, 3000)]
+    reference = measure.run([measure.program(arguments.build, "bench", "reference_easy"),
+                             inputs.kth_repeated(10 * jobs, str(mesh.folder)), "100"]).cpu
+    large = mesh.run(100_000, 10 * jobs)
+    rows += [[f"{10 * jobs:,} jobs on 100,000 nodes, to the baseline", measure.seconds(reference),
+              measure.seconds(large["cpu_s"]), f"**{large['cpu_s'] / reference:.0f}x**", "40x"],
+             ["its peak memory", "", "", f"**{large['peak_rss_mib'] / 1024:.2f} GiB**", "1 GiB"],
+             ["8 seeds on two ranks, to one", "", "", f"**{mesh.speedup(jobs):.2f}x**", "1.85x"]]
+    table = measure.table(["", "base", "measured", "result", "target"], rows)
+    measure.publish("mesh", f"Machine: {measure.machine_line(facts)}.\n\n{table}", arguments.quick)
+
+
+if __name__ == "__main__":
+    measure.run_main(main)
