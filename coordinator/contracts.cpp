@@ -18,44 +18,35 @@ Task* Contract::find(core::ReplicaId replica) {
 }
 
 void Contracts::add(const core::Job& job, std::uint8_t distinct) {
-  if (job.id.value >= slot_of_job_.size()) slot_of_job_.resize(job.id.value + 1, none);
-  NEXA_ASSERT(slot_of_job_[job.id.value] == none, "a job id is in use");
-  if (spare_.empty()) {
-    spare_.push_back(contracts_.size());
-    contracts_.grow();
-  }
-  const std::uint32_t slot = spare_.back();
-  spare_.pop_back();
-  slot_of_job_[job.id.value] = slot;
-  Contract& contract = contracts_[slot];
+  NEXA_ASSERT(!contracts_.contains(job.id.value), "a job id is in use");
+  Contract& contract = contracts_.recycle(job.id.value);
+  contract.wanted.clear();
+  contract.tasks.clear();
+  contract.placed.clear();
   contract.job = job;
   contract.arrival = ++arrivals_;
   contract.distinct = distinct;
 }
 
 Contract* Contracts::find(core::JobId job) {
-  if (job.value >= slot_of_job_.size() || slot_of_job_[job.value] == none) return nullptr;
-  return &contracts_[slot_of_job_[job.value]];
+  return contracts_.find(job.value);
 }
 
 void Contracts::forget(core::JobId job) {
   Contract* contract = find(job);
   NEXA_ASSERT(contract != nullptr && contract->tasks.empty() && contract->wanted.empty(),
               "nothing of the job is left");
-  contract->placed.clear();  // and keeps its memory for the next
-  spare_.push_back(std::exchange(slot_of_job_[job.value], none));
+  contracts_.erase(job.value);
 }
 
 std::vector<core::JobId> Contracts::known_jobs() const {
   std::vector<core::JobId> jobs;
-  for (std::uint32_t job = 0; job < slot_of_job_.size(); ++job) {
-    if (slot_of_job_[job] != none) jobs.emplace_back(job);
-  }
+  for (const std::uint32_t job : contracts_.ids()) jobs.emplace_back(job);
   return jobs;
 }
 
 core::JobId Contracts::new_task(Contract& contract, const WantedReplica& wanted) {
-  const core::JobId task{static_cast<std::uint32_t>(tasks_.size())};
+  const core::JobId task{tasks_.size()};
   tasks_.push_back({contract.job.id, wanted.replica});
   contract.tasks.push_back({task, wanted.replica, false, wanted.purpose});
   return task;
@@ -83,9 +74,8 @@ bool Contracts::withdraw_wanted(Contract& contract, core::ReplicaId replica) {
 
 void Contracts::check() const {
   std::size_t held_back = 0;
-  for (const std::uint32_t slot : slot_of_job_) {
-    if (slot == none) continue;
-    const Contract& contract = contracts_[slot];
+  for (const std::uint32_t job : contracts_.ids()) {
+    const Contract& contract = contracts_.at(job);
     held_back += contract.wanted.size();
     NEXA_ASSERT(contract.wanted.empty() || contract.has_waiting_task(),
                 "a wanted replica waits for nothing");

@@ -7,6 +7,7 @@
 #include "core/chunks.hpp"
 #include "core/fault_domain.hpp"
 #include "core/interval_set.hpp"
+#include "core/packed_table.hpp"
 #include "core/request.hpp"
 #include "core/short_list.hpp"
 #include "core/stored.hpp"
@@ -53,7 +54,8 @@ struct Contract {
 };
 
 /// The jobs of a coordinator, and which replica each task of its engine is. Look-ups are two array
-/// accesses: 4 bytes are spent per job id and 8 per task, and a contract while a job is known.
+/// accesses: 8 bytes are spent per task, and a contract while a job is known. References to
+/// contracts are valid until `trim`.
 class Contracts {
  public:
   /// The id must be new.
@@ -63,7 +65,9 @@ class Contracts {
   /// Forgets a job of which nothing runs, waits or is wanted.
   void forget(core::JobId job);
   /// Jobs that are known.
-  [[nodiscard]] std::size_t size() const { return contracts_.size() - spare_.size(); }
+  [[nodiscard]] std::size_t size() const { return contracts_.size(); }
+  void trim() { contracts_.trim(); }
+  void set_packing_threshold(std::size_t jobs) { contracts_.set_packing_threshold(jobs); }
   /// All of them, for checks.
   [[nodiscard]] std::vector<core::JobId> known_jobs() const;
 
@@ -89,18 +93,17 @@ class Contracts {
   template <class>
   friend struct core::Stored;
 
-  static constexpr std::uint32_t none = UINT32_MAX;
   struct TaskName {
     core::JobId job;
     core::ReplicaId replica;
   };
 
-  core::Chunks<Contract, 64> contracts_;
-  std::vector<std::uint32_t> spare_;
-  std::vector<std::uint32_t> slot_of_job_;
-  std::vector<TaskName> tasks_;
+  mutable core::PackedTable<Contract> contracts_;
+  core::Chunks<TaskName, 1024> tasks_;
   std::size_t held_back_ = 0;
   std::uint64_t arrivals_ = 0;
 };
 
 }  // namespace nexa::coordinator
+
+extern template struct nexa::core::RecordCodec<nexa::coordinator::Contract>;

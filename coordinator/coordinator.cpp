@@ -46,6 +46,11 @@ void Coordinator::reload(const validator::ValidatorConfig& validation) {
   state_->validator.reload(validation);
 }
 
+void Coordinator::set_packing_threshold(std::size_t jobs) {
+  state_->jobs.set_packing_threshold(jobs);
+  state_->validator.set_packing_threshold(jobs);
+}
+
 void Coordinator::add_node(core::NodeId node, const core::NodeSpec& spec,
                            validator::MachineId machine, core::Time now) {
   state_->add_node(node, spec, machine, now);
@@ -115,6 +120,7 @@ std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
   // A verdict may ask for replicas, and placing one lets the next of its job into the queue.
   while (state_->decide(now) || state_->place(now)) {
   }
+  state_->jobs.trim();
   return state_->commands.list();
 }
 

@@ -85,7 +85,7 @@ struct CoordinatorConfig {
 /// (ADR 0008). A state machine like the engine: facts, then a step, at times that never decrease.
 ///
 /// Costs what engine and validator cost, and constant time per replica. Keeps about 200 bytes per
-/// job until the validator forgets it, and 8 bytes per job and task for ever.
+/// job until the validator forgets it, and 8 bytes per task for ever.
 class Coordinator {
  public:
   explicit Coordinator(CoordinatorConfig config);
@@ -105,6 +105,8 @@ class Coordinator {
   void reload(std::string_view policies, core::Time now);
   /// Validates by other parameters from now on, see `Validator::reload`.
   void reload(const validator::ValidatorConfig& validation);
+  /// See `core::PackedTable`.
+  void set_packing_threshold(std::size_t jobs);
   /// A node comes, goes, or is drained by its owner. What the validator keeps from it is added; of
   /// a node that the validator has expelled nothing changes.
   void set_availability(core::NodeId node, core::NodeAvailability availability, core::Time now);

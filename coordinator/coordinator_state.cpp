@@ -148,10 +148,10 @@ void Coordinator::State::remove_task(Contract& contract, core::ReplicaId replica
 }
 
 void Coordinator::State::forget_if_over(core::JobId job) {
-  const Contract* contract = jobs.find(job);
-  if (contract == nullptr || !contract->tasks.empty() || !contract->wanted.empty()) return;
   // As long as the validator knows it, a conviction or a dispute may ask for another replica.
-  if (!validator.knows(job)) jobs.forget(job);
+  if (validator.knows(job)) return;
+  const Contract* contract = jobs.find(job);
+  if (contract != nullptr && contract->tasks.empty() && contract->wanted.empty()) jobs.forget(job);
 }
 
 /// The engine is given one replica of a job after the other, each with the places of those before

@@ -36,8 +36,7 @@ Paymaster::Node& Paymaster::node(core::NodeId id) {
 }
 
 Paymaster::Pay* Paymaster::find(core::JobId job) {
-  const auto found = jobs_.find(job);
-  return found == jobs_.end() ? nullptr : &found->second;
+  return jobs_.find(job.value);
 }
 
 Paymaster::Copy* Paymaster::find(Pay& pay, core::ReplicaId replica) {
@@ -48,22 +47,15 @@ Paymaster::Copy* Paymaster::find(Pay& pay, core::ReplicaId replica) {
 
 // --- booking
 
-bool Paymaster::try_to_book(const Booking& booking, core::Time now) {
-  const auto done = booking(now);
+bool Paymaster::is_answered(const core::Result<void>& done) {
   if (done) return true;
   if (is_passing(done.error().code)) return false;
   failures_.push_back(done.error());
   return true;
 }
 
-void Paymaster::book(Booking booking, core::Time now) {
-  // What came first is booked first, or a verdict could be settled before its replicas are known.
-  if (waiting_.empty() && try_to_book(booking, now)) return;
-  waiting_.push_back(std::move(booking));
-}
-
 void Paymaster::advance(core::Time now) {
-  while (!waiting_.empty() && try_to_book(waiting_.front(), now)) waiting_.pop_front();
+  while (!waiting_.empty() && is_answered(waiting_.front()(now))) waiting_.pop_front();
   if (!waiting_.empty()) return;
   const auto done = money_.advance(now);
   if (!done && !is_passing(done.error().code)) failures_.push_back(done.error());
@@ -75,7 +67,7 @@ core::Time Paymaster::next_event() const {
 
 core::Result<void> Paymaster::submit(const ledger::JobTerms& terms, core::Time now) {
   auto done = money_.submit(terms, now);
-  if (done) jobs_.try_emplace(terms.about.job);
+  if (done && !follows(terms.about.job)) jobs_.add(terms.about.job.value);
   return done;
 }
 
@@ -344,24 +336,22 @@ void Paymaster::forfeit(const validator::Forfeited& forfeited, core::Time now) {
 
 void Paymaster::forget_what_is_over(std::span<const CoordinatorCommand> commands,
                                     const validator::Validator& validator) {
-  const auto is_over = [&](core::JobId job, const Pay& pay) {
-    return pay.decision && !validator.knows(job) &&
-           std::all_of(pay.copies.begin(), pay.copies.end(),
-                       [](const Copy& copy) { return copy.use.has_value(); });
+  const auto forget_if_over = [&](core::JobId job) {
+    const Pay* pay = validator.knows(job) ? nullptr : find(job);
+    const auto has_ended = [](const Copy& copy) { return copy.use.has_value(); };
+    if (pay == nullptr || !pay->decision) return;
+    if (std::all_of(pay->copies.begin(), pay->copies.end(), has_ended)) jobs_.erase(job.value);
   };
   for (const CoordinatorCommand& command : commands) {
     std::visit(
         [&](const auto& it) {
-          if constexpr (requires { it.job; }) {
-            const Pay* pay = find(it.job);
-            if (pay != nullptr && is_over(it.job, *pay)) jobs_.erase(it.job);
-          }
+          if constexpr (requires { it.job; }) forget_if_over(it.job);
         },
         command);
   }
   // The validator does not say when it forgets a job; see `Coordinator`.
   if (jobs_.size() < sweep_at_) return;
-  std::erase_if(jobs_, [&](const auto& job) { return is_over(job.first, job.second); });
+  for (const std::uint32_t job : jobs_.ids()) forget_if_over(core::JobId{job});
   sweep_at_ = std::max(least_job_sweep, 2 * jobs_.size());
 }
 
@@ -382,6 +372,8 @@ std::span<const RefusedStart> Paymaster::take(std::span<const CoordinatorCommand
   for_each<validator::Forfeited>(commands, [&](const auto& it) { forfeit(it, now); });
   for_each<validator::Vested>(commands, [&](const auto& it) { vest(it, now); });
   forget_what_is_over(commands, validator);
+  jobs_.trim();
+  money_.tidy();
   return refused_;
 }
 

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
-#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -11,6 +10,7 @@
 #include <vector>
 
 #include "coordinator/coordinator.hpp"
+#include "coordinator/paid_job.hpp"
 #include "coordinator/replica_use.hpp"
 #include "core/stored.hpp"
 #include "ledger/job_money.hpp"
@@ -43,7 +43,7 @@ struct RefusedStart {
 /// A bank that does not answer holds nothing up: what is to be booked waits in its order for the
 /// next `advance`. Only a submission is refused at once, since nobody may start what is not paid.
 ///
-/// Costs what `JobMoney` costs, and logarithmic time per replica. Keeps about 200 bytes per job
+/// Costs what `JobMoney` costs, and constant time per replica. Keeps about 200 bytes per job
 /// until the validator forgets it.
 class Paymaster {
  public:
@@ -92,6 +92,12 @@ class Paymaster {
   [[nodiscard]] bool is_final(core::JobId job, core::Time now) const;
   /// Drops the records of such jobs, which are sorted. See `JobMoney::forget`.
   void forget(std::span<const core::JobId> jobs);
+  /// Likewise, see `JobMoney::drop`.
+  void drop(std::span<const core::JobId> jobs);
+  /// Whether a verdict or the end of a replica may still lead to a booking for the job.
+  [[nodiscard]] bool follows(core::JobId job) const { return jobs_.contains(job.value); }
+  /// See `core::PackedTable`.
+  void set_packing_threshold(std::size_t jobs);
 
   [[nodiscard]] ledger::JobMoney& money() { return money_; }
   [[nodiscard]] const ledger::JobMoney& money() const { return money_; }
@@ -106,22 +112,8 @@ class Paymaster {
   template <class>
   friend struct core::Stored;
 
-  /// A replica that was started.
-  struct Copy {
-    core::ReplicaId replica;
-    core::NodeId node;
-    bool trusted = false;
-    bool after_verdict = false;
-    bool booked = false;  ///< its outcome was reported, or its arbitration paid
-    validator::ReplicaState state = validator::ReplicaState::assigned;
-    std::optional<ReplicaUse> use;  ///< once it has ended
-    [[nodiscard]] bool is_paid_by_job() const { return !trusted && !after_verdict; }
-  };
-  struct Pay {
-    std::vector<Copy> copies;
-    std::optional<JobDecision> decision;
-    core::ReplicaId canonical;
-  };
+  using Copy = PaidCopy;
+  using Pay = PaidJob;
   struct Node {
     bool trusted = false;
     std::uint32_t valid = 0;
@@ -170,13 +162,18 @@ class Paymaster {
   [[nodiscard]] ledger::Verdict assigned_part(core::JobId job, ledger::Verdict verdict) const;
 
   /// Books now, or once the bank answers, after all that waits already.
-  void book(Booking booking, core::Time now);
-  /// False if the bank does not answer.
-  bool try_to_book(const Booking& booking, core::Time now);
+  template <class AnyBooking>
+  void book(AnyBooking booking, core::Time now) {
+    // What came first is booked first, or a verdict could be settled before its replicas are known.
+    if (waiting_.empty() && is_answered(booking(now))) return;
+    waiting_.emplace_back(std::move(booking));
+  }
+  /// False if the bank does not answer. Notes other failures.
+  bool is_answered(const core::Result<void>& done);
 
   PaymasterConfig config_;
   ledger::JobMoney money_;
-  std::map<core::JobId, Pay> jobs_;
+  core::PackedTable<Pay> jobs_;
   std::vector<Node> nodes_;                                     ///< by id
   std::vector<std::pair<core::JobId, core::ReplicaId>> ended_;  ///< since the last step
   std::vector<RefusedStart> refused_;

@@ -2,6 +2,7 @@
 
 #include "coordinator/stored_fields.hpp"
 
+#include <map>
 #include <vector>
 
 #include "coordinator/coordinator_state.hpp"
@@ -53,7 +54,7 @@ NEXA_STORED(coordinator::Place, replica, nodes, came_to_nothing);
 NEXA_STORED(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed);
 
 NEXA_STORED_BY_HAND(coordinator::Contracts) {
-  NEXA_STORE_ALL_BUT((contracts_, spare_, slot_of_job_, tasks_), held_back_, arrivals_);
+  NEXA_STORE_ALL_BUT((contracts_, tasks_), held_back_, arrivals_);
   std::vector<coordinator::Contract> known;
   for (const JobId job : stored.known_jobs()) known.push_back(*stored.find(job));
   std::size_t tasks = stored.tasks_.size();
@@ -61,15 +62,13 @@ NEXA_STORED_BY_HAND(coordinator::Contracts) {
   serializer.field("tasks", tasks);
   if (!serializer.is_reading() || !serializer.is_good()) return;
 
-  stored.tasks_.resize(tasks);
+  while (stored.tasks_.size() < tasks) stored.tasks_.push_back({});
   for (coordinator::Contract& contract : known) {
     const JobId job = contract.job.id;
     for (const coordinator::Task& task : contract.tasks) {
       stored.tasks_[task.id.value] = {job, task.replica};
     }
-    stored.slot_of_job_.resize(job.value + std::size_t{1}, coordinator::Contracts::none);
-    stored.slot_of_job_[job.value] = stored.contracts_.size();
-    stored.contracts_.push_back(std::move(contract));
+    stored.contracts_.add(job.value, std::move(contract));
   }
 }
 
@@ -94,15 +93,19 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator) {
 
 NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work);
 NEXA_STORED(coordinator::JobDecision, outcome, why);
-NEXA_STORED(coordinator::Paymaster::Copy, replica, node, trusted, after_verdict, booked, state,
-            use);
-NEXA_STORED(coordinator::Paymaster::Pay, copies, decision, canonical);
+NEXA_STORED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use);
+NEXA_STORED(coordinator::PaidJob, copies, decision, canonical);
 NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation);
 
 NEXA_STORED_BY_HAND(coordinator::Paymaster) {
   NEXA_ASSERT(stored.waiting_.empty(), "the bank has answered before a snapshot");
-  NEXA_STORE_ALL_BUT((config_, refused_, waiting_, failures_), money_, jobs_, nodes_, ended_,
+  NEXA_STORE_ALL_BUT((config_, refused_, waiting_, failures_, jobs_), money_, nodes_, ended_,
                      sweep_at_, unassigned_, unpaid_);
+  std::map<JobId, coordinator::PaidJob> jobs;
+  for (const std::uint32_t id : stored.jobs_.ids()) jobs[JobId{id}] = *stored.jobs_.peek(id);
+  serializer.field("jobs", jobs);
+  if (!serializer.is_reading()) return;
+  for (auto& [id, pay] : jobs) stored.jobs_.add(id.value, std::move(pay));
 }
 
 NEXA_STORED(ledger::Note, type, body);

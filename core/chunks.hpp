@@ -26,6 +26,11 @@ class Chunks {
   void push_back(const Record& record) { grow() = record; }
   Record& push_back(Record&& record) { return grow() = std::move(record); }
   void pop_back() { --size_; }
+  /// Keeps the first records, and frees the chunks behind them.
+  void truncate(std::uint32_t size) {
+    size_ = size;
+    chunks_.resize((std::size_t{size} + in_chunk - 1) / in_chunk);
+  }
   /// A record more, at the end: a fresh one, or what was left there by `pop_back`.
   Record& grow() {
     NEXA_ASSERT(size_ < UINT32_MAX - 1, "there are less than 2^32 records");

@@ -11,4 +11,8 @@ struct Stored {
   static void fields(Serializer& serializer, T& stored);
 };
 
+/// The list of the members of `T` for a `PackedTable`; see `core/packed_fields.hpp`.
+template <class T>
+struct Packed;
+
 }  // namespace nexa::core

@@ -205,9 +205,14 @@ std::vector<Books::OpenPending> Books::open_pendings() const {
   return open;
 }
 
-void Books::start_from(std::span<const OpenPending> open) {
-  for (Account& sums : accounts_) sums.debits_pending = sums.credits_pending = 0;
+void Books::carry_sums_forward() {
   carried_ = accounts_;
+  for (Account& sums : carried_) sums.debits_pending = sums.credits_pending = 0;
+}
+
+void Books::start_from(std::span<const OpenPending> open) {
+  carry_sums_forward();
+  accounts_ = carried_;
   records_ = {};
   places_ = {};
   pendings_ = PendingBook(key_);
@@ -219,30 +224,43 @@ void Books::start_from(std::span<const OpenPending> open) {
   settle(0);
 }
 
-void Books::compact(std::span<const AccountId> finished) {
-  const std::vector<OpenPending> open = open_pendings();
-  std::vector<AccountId> named;
-  for (const OpenPending& one : open) {
-    named.insert(named.end(), {one.transfer.debit, one.transfer.credit});
-  }
-  std::sort(named.begin(), named.end());
+void Books::keep_open_pendings() {
+  // In place, because a large simulation has millions of them.
+  pendings_.keep_open([this](std::uint32_t from, std::uint32_t to) {
+    records_[to] = records_[from];
+    records_[to].link = to;
+  });
+  records_.truncate(pendings_.size());
+  places_.rebuild(records_.size(),
+                  [&](std::uint32_t place) { return hash_of(records_[place].id.value, key_); });
+}
 
-  std::vector<AccountId> kept;
-  std::vector<Account> accounts;
-  std::vector<Flags> kept_flags;
-  for (std::uint32_t place = 0; place < names_.count(); ++place) {
-    const AccountId id = names_.at_place(place);
-    const bool is_empty = accounts_[place].balance() == Balance{} &&
-                          !std::binary_search(named.begin(), named.end(), id);
-    if (is_empty && std::binary_search(finished.begin(), finished.end(), id)) continue;
-    kept.push_back(id);
-    accounts.push_back(accounts_[place]);
-    kept_flags.push_back(flags_[place]);
+void Books::drop_accounts(std::span<const AccountId> finished) {
+  std::vector<bool> stays(names_.count(), true);
+  for (const AccountId id : finished) {
+    if (names_.contains(id)) stays[names_.place_of(id)] = account(id).balance() != Balance{};
   }
+  for (std::uint32_t place = 0; place < records_.size(); ++place) {
+    stays[names_.place_of(records_[place].debit)] = true;
+    stays[names_.place_of(records_[place].credit)] = true;
+  }
+  std::vector<AccountId> kept;
+  for (std::uint32_t place = 0; place < names_.count(); ++place) {
+    if (!stays[place]) continue;
+    accounts_[kept.size()] = accounts_[place];
+    flags_[kept.size()] = flags_[place];
+    kept.push_back(names_.at_place(place));
+  }
+  accounts_.resize(kept.size());
+  flags_.resize(kept.size());
+  if (2 * accounts_.size() < accounts_.capacity()) accounts_.shrink_to_fit();
   names_.keep_only(kept);
-  accounts_ = std::move(accounts);
-  flags_ = std::move(kept_flags);
-  start_from(open);
+}
+
+void Books::compact(std::span<const AccountId> finished) {
+  keep_open_pendings();
+  if (!finished.empty()) drop_accounts(finished);
+  carry_sums_forward();
 }
 
 Account Books::carried(AccountId id) const {

@@ -119,6 +119,9 @@ class Books {
   [[nodiscard]] std::vector<OpenPending> open_pendings() const;
   /// Makes them the only records; the posted sums of the accounts stay.
   void start_from(std::span<const OpenPending> open);
+  void keep_open_pendings();
+  void drop_accounts(std::span<const AccountId> finished);
+  void carry_sums_forward();
   void add(const Record& record);
   void reserve_amount(const Record& record);
   void release_amount(const Record& record);

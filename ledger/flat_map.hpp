@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/assert.hpp"
+#include "core/stored.hpp"
 
 namespace nexa::ledger {
 
@@ -60,6 +61,9 @@ class FlatMap {
   void clear() { entries_.clear(); }
 
  private:
+  template <class>
+  friend struct core::Packed;
+
   template <class Entries>
   static auto place(Entries& entries, const Key& key) {
     return std::lower_bound(entries.begin(), entries.end(), key,

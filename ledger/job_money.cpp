@@ -154,25 +154,29 @@ const JobRecord* JobMoney::find(core::JobId job) const {
   return jobs_.find(job);
 }
 
-std::optional<JobTotals> JobMoney::totals(core::JobId id) const {
-  const JobRecord* const job = jobs_.peek(id);
-  if (job == nullptr) return std::nullopt;
+JobTotals totals_of(const JobRecord& job) {
   JobTotals totals;
-  totals.held = job->purses.held();
-  totals.reward = job->rewards();
-  totals.fee = job->fees();
-  totals.arbitration = job->arbitration;
-  totals.in_escrow = job->unspent();
-  const bool holds_open = !job->funded && job->state != JobRecord::State::dropped;
-  if (!holds_open) totals.refund = totals.held - job->purses.posted() + job->purses.returned();
-  for (const auto& [replica, money] : job->replicas) totals.pending += money.pending;
-  for (const BountyMoney& bounty : job->bounties) {
+  totals.held = job.purses.held();
+  totals.reward = job.rewards();
+  totals.fee = job.fees();
+  totals.arbitration = job.arbitration;
+  totals.in_escrow = job.unspent();
+  const bool holds_open = !job.funded && job.state != JobRecord::State::dropped;
+  if (!holds_open) totals.refund = totals.held - job.purses.posted() + job.purses.returned();
+  for (const auto& [replica, money] : job.replicas) totals.pending += money.pending;
+  for (const BountyMoney& bounty : job.bounties) {
     totals.bounty_held += bounty.held;
     totals.bounty_paid += bounty.pending + bounty.paid;
     totals.bounty_returned += bounty.returned;
   }
-  totals.resolved = job->resolved();
+  totals.resolved = job.resolved();
   return totals;
+}
+
+std::optional<JobTotals> JobMoney::totals(core::JobId id) const {
+  const JobRecord* const job = jobs_.peek(id);
+  if (job == nullptr) return std::nullopt;
+  return totals_of(*job);
 }
 
 Amount JobMoney::locked_stake(core::NodeId id) const {

@@ -37,6 +37,8 @@ struct JobTotals {
   bool resolved = false;  ///< nothing will move any more, but for a revised verdict
 };
 
+JobTotals totals_of(const JobRecord& job);
+
 /// The life of the money of jobs: escrow at submission, streams, settlement at the verdict,
 /// vesting, stakes, bounties, disputes and revised verdicts. Each step is one linked group of
 /// transfers that the bank books whole or not at all; a step that fails changes nothing. Steps are
@@ -158,13 +160,23 @@ class JobMoney {
   /// Whether nothing of a job moves any more unless its verdict is revised, and nobody can dispute
   /// it. True of a job that is not known.
   [[nodiscard]] bool is_final(core::JobId job, core::Time now) const;
-  /// Drops the records of such jobs, which are sorted; they must never be named again. Takes linear
-  /// time in the jobs that are known.
+  /// Drops the records of such jobs, which are sorted; they must never be named again. Their
+  /// memory is kept for later jobs.
+  void drop(std::span<const core::JobId> jobs);
+  /// Like `drop`, but gives the memory back. Takes linear time in the jobs that are known.
   void forget(std::span<const core::JobId> jobs);
+  /// Packs records, as `advance` does.
+  void tidy() { jobs_.tidy(); }
+  void set_packing_threshold(std::size_t jobs) { jobs_.set_packing_threshold(jobs); }
 
   /// Null for a job that was never submitted with success. The record stays where it is until the
-  /// next `advance`, which packs those of resolved jobs; `totals` costs less for them.
+  /// next `advance` or `tidy`.
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
+  /// Like `find`, but unpacks nothing for good. Valid until the next call of any member.
+  [[nodiscard]] const JobRecord* peek(core::JobId job) const { return jobs_.peek(job); }
+  /// Ascending.
+  [[nodiscard]] std::vector<core::JobId> known_jobs() const { return jobs_.ids(); }
+  [[nodiscard]] std::size_t job_count() const { return jobs_.size(); }
   [[nodiscard]] std::optional<JobTotals> totals(core::JobId job) const;
   /// How many jobs have records of some 600 bytes; those of others are packed.
   [[nodiscard]] std::size_t unpacked_jobs() const { return jobs_.unpacked(); }

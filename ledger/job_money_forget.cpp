@@ -15,10 +15,17 @@ bool JobMoney::is_final(core::JobId id, core::Time now) const {
          now >= record->settled_at + record->terms->vesting.dispute_window;
 }
 
-void JobMoney::forget(std::span<const core::JobId> jobs) {
+void JobMoney::drop(std::span<const core::JobId> jobs) {
   const auto goes = [&](core::JobId id) {
     return std::binary_search(jobs.begin(), jobs.end(), id);
   };
+  for (const core::JobId id : jobs) jobs_.erase(id);
+  std::erase_if(failed_rounds_, [&](const auto& failed) { return goes(failed.first); });
+  std::erase_if(compensated_, [&](const auto& paid) { return goes(paid.first.first); });
+}
+
+void JobMoney::forget(std::span<const core::JobId> jobs) {
+  drop(jobs);
   const std::vector<RewardHandle> handles = vesting_.compact();
   const auto renumber = [&](RewardHandle& reward) {
     if (reward != no_reward) reward = handles[reward];
@@ -26,7 +33,6 @@ void JobMoney::forget(std::span<const core::JobId> jobs) {
 
   JobStore kept;
   for (const core::JobId id : jobs_.ids()) {
-    if (goes(id)) continue;
     JobRecord record = *jobs_.peek(id);
     for (auto& [replica, money] : record.replicas) renumber(money.reward);
     for (BountyMoney& bounty : record.bounties) renumber(bounty.reward);
@@ -34,8 +40,6 @@ void JobMoney::forget(std::span<const core::JobId> jobs) {
     kept.add(std::move(record), terms);
   }
   jobs_ = std::move(kept);
-  std::erase_if(failed_rounds_, [&](const auto& failed) { return goes(failed.first); });
-  std::erase_if(compensated_, [&](const auto& paid) { return goes(paid.first.first); });
 }
 
 }  // namespace nexa::ledger

@@ -104,7 +104,7 @@ struct JobProgress {
 };
 
 /// Everything that is known of a job's money: about 600 bytes for a job of one replica, of which
-/// `JobStore` keeps a hundred once nothing moves any more.
+/// `JobStore` keeps a hundred while it is packed.
 struct JobRecord : JobPlan, JobProgress {
   [[nodiscard]] core::JobId id() const { return about.job; }
   [[nodiscard]] TransferId key(MoneyKind kind, std::uint32_t part = 0) const {

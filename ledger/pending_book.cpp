@@ -1,6 +1,7 @@
 #include "ledger/pending_book.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace nexa::ledger {
 
@@ -118,6 +119,36 @@ void PendingBook::tidy() {
     pop_front();
     --resolved_in_queue_;
   }
+}
+
+void PendingBook::keep_open(
+    const std::function<void(std::uint32_t from, std::uint32_t to)>& move_record) {
+  const core::Chunks<Group> old_groups = std::exchange(groups_, {});
+  std::vector<std::uint32_t> new_group(old_groups.size(), no_place);
+  queue_.clear();
+  resolved_in_queue_ = 0;
+  std::uint32_t kept = 0;
+  for (std::uint32_t place = 0; place < pendings_.size(); ++place) {
+    const Pending old = pendings_[place];
+    if (old.state != PendingState::open) continue;
+    move_record(old.record, kept);
+    Pending& pending = pendings_[kept];
+    pending = {old.due, kept, no_place, no_place, no_place, no_place, old.state, false, false};
+    if (old.group != no_place) {
+      if (new_group[old.group] == no_place) {
+        new_group[old.group] = groups_.size();
+        groups_.push_back({old_groups[old.group].id, no_place, no_place});
+      }
+      pending.group = new_group[old.group];
+      pending.previous = groups_[pending.group].last;
+    }
+    relink(kept);
+    if (old.queued) enqueue(kept);
+    ++kept;
+  }
+  pendings_.truncate(kept);
+  group_places_.rebuild(
+      groups_.size(), [&](std::uint32_t place) { return hash_of(groups_[place].id.value, key_); });
 }
 
 }  // namespace nexa::ledger

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <vector>
 
@@ -86,6 +87,10 @@ class PendingBook {
   /// Must follow changes before `next_due` and `dequeue` are called: drops resolved pendings from
   /// the queue.
   void tidy();
+
+  /// Drops the resolved pendings and the groups without open ones, and renumbers the rest. The
+  /// records get the same numbers: `move_record` is called with the old and new place of each.
+  void keep_open(const std::function<void(std::uint32_t from, std::uint32_t to)>& move_record);
 
   /// How many open pendings stand in the queue.
   [[nodiscard]] std::size_t queued() const { return queue_.size() - resolved_in_queue_; }

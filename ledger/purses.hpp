@@ -47,6 +47,8 @@ class Purses {
  private:
   template <class>
   friend struct core::Stored;
+  template <class>
+  friend struct core::Packed;
 
   std::vector<PurseShare> shares_;
 };

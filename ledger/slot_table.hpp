@@ -40,15 +40,13 @@ class SlotTable {
   void reserve(std::size_t keys, HashOf hash_of) {
     // Linear probing looks at 4 slots for an absent key if 5 of 8 are taken.
     if (keys * 8 <= slots_.size() * 5) return;
-    std::size_t size = slots_.empty() ? 64 : slots_.size();
-    while (keys * 8 > size * 5) size *= 2;
-    slots_.assign(size, Slot{});
-    const std::uint32_t used = used_;
-    used_ = 0;
-    for (std::uint32_t place = 0; place < used; ++place) {
-      if (place + 16 < used) prefetch(hash_of(place + 16));
-      add(hash_of(place));
-    }
+    refill(keys, used_, hash_of);
+  }
+
+  /// Holds the keys at the first `keys` places, whatever it held before.
+  template <class HashOf>
+  void rebuild(std::uint32_t keys, HashOf hash_of) {
+    refill(std::size_t{keys} + keys / 2, keys, hash_of);
   }
 
   /// The key at the next place. There must be room.
@@ -74,6 +72,19 @@ class SlotTable {
     std::uint32_t tag = 0;
     std::uint32_t place = none;
   };
+
+  template <class HashOf>
+  void refill(std::size_t room, std::uint32_t keys, HashOf hash_of) {
+    std::size_t size = 64;
+    while (room * 8 > size * 5) size *= 2;
+    if (size != slots_.size()) slots_ = std::vector<Slot>();
+    slots_.assign(size, Slot{});
+    used_ = 0;
+    for (std::uint32_t place = 0; place < keys; ++place) {
+      if (place + 16 < keys) prefetch(hash_of(place + 16));
+      add(hash_of(place));
+    }
+  }
 
   [[nodiscard]] std::size_t mask() const { return slots_.size() - 1; }
   static std::uint32_t tag_of(std::uint64_t hash) { return static_cast<std::uint32_t>(hash >> 32); }

@@ -130,7 +130,7 @@ NEXA_STORED_BY_HAND(ledger::JobRecord) {
 }
 
 NEXA_STORED_BY_HAND(ledger::JobStore) {
-  NEXA_MEMBERS_ARE(contracts_, places_, open_, free_, unpacked_, chunks_, used_, packed_, shown_);
+  NEXA_MEMBERS_ARE(contracts_, records_, resolved_);
   std::map<std::uint32_t, ledger::Contract> contracts;
   std::vector<ledger::JobRecord> jobs;
   for (const JobId id : stored.ids()) {

@@ -68,6 +68,8 @@ class Stream {
  private:
   template <class>
   friend struct core::Stored;
+  template <class>
+  friend struct core::Packed;
 
   Terms terms_;
   core::Time start_;

@@ -1,6 +1,5 @@
 // What the books of a run come to: by behaviour, and who paid whom.
 #include <algorithm>
-#include <map>
 #include <numeric>
 #include <string>
 
@@ -38,7 +37,7 @@ class Flows {
  public:
   explicit Flows(std::vector<MoneyFlow>& flows) : flows_(flows) {}
 
-  void add(const std::string& from, const std::string& to, Amount amount) {
+  void add(std::string_view from, std::string_view to, Amount amount) {
     if (amount == 0) return;
     const auto known = std::find_if(flows_.begin(), flows_.end(), [&](const MoneyFlow& flow) {
       return flow.from == from && flow.to == to;
@@ -46,7 +45,7 @@ class Flows {
     if (known != flows_.end()) {
       known->amount += credits_of(amount);
     } else {
-      flows_.push_back({from, to, credits_of(amount)});
+      flows_.push_back({std::string(from), std::string(to), credits_of(amount)});
     }
   }
 
@@ -65,69 +64,62 @@ bool pays_for_arbitration(const ledger::Record& record) {
 
 }  // namespace
 
-std::string Books::payer_of(core::JobId job, std::span<const core::RequesterGroup> groups) const {
+std::string_view Books::payer_of(core::JobId job,
+                                 std::span<const core::RequesterGroup> groups) const {
   const auto group = requesters_.group_of(workload_.jobs[job.value].user);
-  return group ? groups[*group].name : "users";
+  return group ? std::string_view(groups[*group].name) : "users";
 }
 
-void Books::sum_jobs(const Population& population, std::span<const core::RequesterGroup> groups) {
+void Books::sum_job(const ledger::JobRecord& job, const Population& population,
+                    std::span<const core::RequesterGroup> groups) {
   Flows flows(figures_.flows);
-  const ledger::JobMoney& money = paymaster_.money();
-  for (std::uint32_t number = 0; number < workload_.jobs.size(); ++number) {
-    const ledger::JobRecord* job = money.find(core::JobId{number});
-    if (job == nullptr) continue;
-    const std::string from = payer_of(core::JobId{number}, groups);
-    const ledger::JobTotals totals = *money.totals(core::JobId{number});
-    figures_.paid += credits_of(totals.reward + totals.bounty_paid);
-    figures_.fees += credits_of(totals.fee);
-    figures_.arbitration += credits_of(totals.arbitration);
-    figures_.unvested += credits_of(totals.pending);
-    figures_.held += credits_of(totals.in_escrow);
-    if (job->state == ledger::JobRecord::State::held) {
-      figures_.held += credits_of(totals.held + totals.bounty_held);
-    }
-    const auto earns = [&](core::NodeId node, Amount amount, Amount pending) {
-      const core::NodeId machine = nodes_[node.value].machine;
-      machines_[machine.value].earned += credits_of(amount);
-      machines_[machine.value].withheld += credits_of(pending);
-      flows.add(from, std::string(population.label_of(machine)), amount);
-    };
-    for (const auto& [replica, of_replica] : job->replicas) {
-      Amount earned = of_replica.earned();
-      Amount pending = of_replica.pending;
-      if (of_replica.partners.has_value()) {
-        for (const ledger::Partner& partner : *of_replica.partners) {
-          const Amount due = partner.share_of(of_replica.pending);
-          const Amount share = std::min(earned, partner.paid + due);
-          earns(partner.node, share, due);
-          earned -= share;
-          pending -= due;
-        }
-      }
-      earns(of_replica.node, earned, pending);
-    }
-    for (const ledger::BountyMoney& bounty : job->bounties) {
-      figures_.held += credits_of(bounty.in_escrow());
-      if (bounty.node) earns(*bounty.node, bounty.pending + bounty.paid, bounty.pending);
-      figures_.unvested += credits_of(bounty.pending);
-    }
-    figures_.bounties += credits_of(totals.bounty_paid);
-    flows.add(from, "platform fee", totals.fee);
-    flows.add(from, "arbitration", totals.arbitration);
+  const std::string_view from = payer_of(job.id(), groups);
+  const ledger::JobTotals totals = ledger::totals_of(job);
+  figures_.paid += credits_of(totals.reward + totals.bounty_paid);
+  figures_.fees += credits_of(totals.fee);
+  figures_.arbitration += credits_of(totals.arbitration);
+  figures_.unvested += credits_of(totals.pending);
+  figures_.held += credits_of(totals.in_escrow);
+  if (job.state == ledger::JobRecord::State::held) {
+    figures_.held += credits_of(totals.held + totals.bounty_held);
   }
+  const auto earns = [&](core::NodeId node, Amount amount, Amount pending) {
+    const core::NodeId machine = nodes_[node.value].machine;
+    machines_[machine.value].earned += credits_of(amount);
+    machines_[machine.value].withheld += credits_of(pending);
+    flows.add(from, population.label_of(machine), amount);
+  };
+  for (const auto& [replica, of_replica] : job.replicas) {
+    Amount earned = of_replica.earned();
+    Amount pending = of_replica.pending;
+    if (of_replica.partners.has_value()) {
+      for (const ledger::Partner& partner : *of_replica.partners) {
+        const Amount due = partner.share_of(of_replica.pending);
+        const Amount share = std::min(earned, partner.paid + due);
+        earns(partner.node, share, due);
+        earned -= share;
+        pending -= due;
+      }
+    }
+    earns(of_replica.node, earned, pending);
+  }
+  for (const ledger::BountyMoney& bounty : job.bounties) {
+    figures_.held += credits_of(bounty.in_escrow());
+    if (bounty.node) earns(*bounty.node, bounty.pending + bounty.paid, bounty.pending);
+    figures_.unvested += credits_of(bounty.pending);
+  }
+  figures_.bounties += credits_of(totals.bounty_paid);
+  flows.add(from, "platform fee", totals.fee);
+  flows.add(from, "arbitration", totals.arbitration);
 }
 
 void Books::sum_arbitrations(const Population& population,
                              std::span<const core::RequesterGroup> groups) {
-  std::map<ledger::AccountId, core::NodeId> nodes;
-  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
-    const auto account = ledger_.names().find("node:" + std::to_string(node));
-    if (account) nodes.emplace(*account, core::NodeId{node});
-  }
-  const auto payee_of = [&](ledger::AccountId account) -> std::string {
-    const auto node = nodes.find(account);
-    if (node == nodes.end() || nodes_[node->second.value].trusted) return "arbitration";
-    return std::string(population.label_of(nodes_[node->second.value].machine));
+  const auto payee_of = [&](ledger::AccountId account) -> std::string_view {
+    const ledger::AccountName name = ledger::parse_account_name(ledger_.names()[account]).value();
+    if (name.kind != ledger::AccountKind::node) return "arbitration";
+    const NodeMoney& node = nodes_[std::stoul(std::string(name.rest))];
+    return node.trusted ? "arbitration" : population.label_of(node.machine);
   };
   Flows flows(figures_.flows);
   const ledger::Books& books = ledger_.books();
@@ -196,12 +188,13 @@ CreditFigures Books::summarise(const Population& population,
                                const ValidationFigures& validation, core::Time end) {
   // Whatever was not booked is missing from the figures, so none are better than wrong ones.
   NEXA_ASSERT(paymaster_.failures().empty(), "something could not be booked");
-  sum_jobs(population, groups);
+  const ledger::JobMoney& money = paymaster_.money();
+  for (const core::JobId job : money.known_jobs()) sum_job(*money.peek(job), population, groups);
   sum_arbitrations(population, groups);
   sum_behaviours(population, end);
   figures_.minted = credits_of(ledger::totals(ledger_).minted.magnitude);
   figures_.unpaid = credits_of(paymaster_.unpaid());
-  figures_.transfers = ledger_.books().size();
+  figures_.transfers += ledger_.books().size();
   const std::uint64_t right = validation.jobs_accepted - validation.wrong_accepted;
   const core::Credits spent = figures_.paid + figures_.fees + figures_.arbitration;
   if (right > 0) {

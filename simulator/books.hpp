@@ -36,8 +36,7 @@ struct NodeOwnership {
 /// The money of a simulated cluster: the ledger, what users have, what jobs cost, what providers
 /// earn and reckon. Users without a budget are granted what they lack when they submit.
 ///
-/// The workload, platform and requesters must outlive it. Costs what the ledger keeps of each
-/// transfer, some 8 transfers per job.
+/// The workload, platform and requesters must outlive it.
 class Books {
  public:
   /// `setup` has credits. `results` is told of accounts and transfers, `journal` of all entries,
@@ -88,6 +87,11 @@ class Books {
 
   /// Vesting, expiry, and what waited for the bank.
   void advance(core::Time now);
+  /// See `SimulationOptions::packing_threshold`. Must precede the first job.
+  void set_packing_threshold(std::size_t jobs);
+  /// In a large run, adds final jobs and settled transfers to the figures, and forgets them.
+  void save_memory(const Population& population, std::span<const core::RequesterGroup> groups,
+                   core::Time now);
   /// Nothing will be decided any more: ends the record of what was, if the bank is there.
   void close(core::Time now);
   [[nodiscard]] bool bank_is_up() const { return bank_.is_up(); }
@@ -156,9 +160,12 @@ class Books {
   /// Brings what a provider knows of its withheld pay up to date.
   void note_withheld(core::NodeId machine);
   /// The name of whoever has paid for a job, as it stands in `MoneyFlow`.
-  [[nodiscard]] std::string payer_of(core::JobId job,
-                                     std::span<const core::RequesterGroup> groups) const;
-  void sum_jobs(const Population& population, std::span<const core::RequesterGroup> groups);
+  [[nodiscard]] std::string_view payer_of(core::JobId job,
+                                          std::span<const core::RequesterGroup> groups) const;
+  void sum_job(const ledger::JobRecord& job, const Population& population,
+               std::span<const core::RequesterGroup> groups);
+  void drop_final_jobs(const Population& population, std::span<const core::RequesterGroup> groups,
+                       core::Time now);
   /// What was paid for copies of arbiters beside the escrows of jobs, as it stands in the ledger.
   void sum_arbitrations(const Population& population, std::span<const core::RequesterGroup> groups);
   void sum_behaviours(const Population& population, core::Time end);
@@ -198,6 +205,11 @@ class Books {
   std::map<ledger::ReplicaKey, std::vector<ledger::Partner>> partners_;  ///< of running replicas
   std::uint32_t stakings_ = 0;
   CreditFigures figures_;
+
+  std::size_t packing_threshold_ = core::default_packing_threshold;
+  std::size_t sweep_at_ = 0;    ///< jobs with a record
+  std::size_t compact_at_ = 0;  ///< records of the ledger
+  std::vector<ledger::AccountId> finished_escrows_;
 };
 
 }  // namespace nexa::simulator

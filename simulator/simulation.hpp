@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/digest.hpp"
+#include "core/packed_table.hpp"
 #include "core/platform.hpp"
 #include "core/workload.hpp"
 #include "ledger/journal.hpp"
@@ -50,6 +51,8 @@ struct SimulationOptions {
   ValidationObserver* observer = nullptr;   ///< of runs that are validated; may be null
   bool check_invariants = false;            ///< Engine::check after every step; slow
   bool record_waits = false;                ///< keep `SimulationResult::wait_s`
+  /// A validated run with more jobs packs and drops records. That changes none of its figures.
+  std::size_t packing_threshold = core::default_packing_threshold;
 };
 
 struct SimulationResult {

@@ -11,10 +11,13 @@ class SwitchedBank final : public ledger::Bank {
 
   void set_up(bool up) { up_ = up; }
   [[nodiscard]] bool is_up() const { return up_; }
+  /// All jobs use one escrow account, which saves an account per job.
+  void share_escrow(bool is_shared) { shares_escrow_ = is_shared; }
+  [[nodiscard]] bool shares_escrow() const { return shares_escrow_; }
 
   core::Result<ledger::AccountId> open(std::string_view name, core::Time now) override {
     if (!up_) return away();
-    return bank_.open(name, now);
+    return bank_.open(shares_escrow_ && name.starts_with("escrow:") ? "escrow:all" : name, now);
   }
   core::Result<void> book(std::span<const ledger::Transfer> chain, core::Time now) override {
     if (!up_) return away();
@@ -33,6 +36,7 @@ class SwitchedBank final : public ledger::Bank {
   }
   ledger::LedgerBank bank_;
   bool up_ = true;
+  bool shares_escrow_ = false;
 };
 
 }  // namespace nexa::simulator

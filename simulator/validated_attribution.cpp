@@ -15,20 +15,20 @@ constexpr core::WorkloadJob control_job{.run_time = core::seconds(60),
 
 const core::WorkloadJob& ValidatedSimulation::job_of(core::JobId job) const {
   if (!is_control(job)) return workload_.jobs[job.value];
-  return jobs_[job.value].screened_cores != 0 ? screening_job_ : control_job;
+  return jobs_.at(job.value).screened_cores != 0 ? screening_job_ : control_job;
 }
 
 core::Request ValidatedSimulation::request_of(core::JobId job) const {
   if (!is_control(job)) return workload_.request_of(workload_.jobs[job.value]);
   core::Request request;
-  request.per_slot.cores = std::max(request.per_slot.cores, jobs_[job.value].screened_cores);
+  request.per_slot.cores = std::max(request.per_slot.cores, jobs_.at(job.value).screened_cores);
   return request;
 }
 
 void ValidatedSimulation::submit_control(core::NodeId node, core::Time now) {
-  const core::JobId id{static_cast<std::uint32_t>(jobs_.size())};
-  jobs_.emplace_back();
-  if (auto wanted = screenings_wanted_.extract(node)) jobs_.back().screened_cores = wanted.mapped();
+  const core::JobId id{next_control_++};
+  Job& job = jobs_.add(id.value);
+  if (auto wanted = screenings_wanted_.extract(node)) job.screened_cores = wanted.mapped();
   core::Request request = request_of(id);
   request.tiers = core::TierMask{1} << spec_of(node).tier.value;
   coordinator_.submit({.job = {.id = id,
@@ -77,7 +77,7 @@ Report ValidatedSimulation::report_of(const Run& run, core::NodeId node,
   Assignment task = assignment(run, node, now);
   Report report = population_.finish(task, disclosure);
   const core::Intent intent = population_.intent_of(identities_[node.value].machine);
-  if (jobs_[run.job.value].screened_cores == 0 || intent != core::Intent::faulty) return report;
+  if (jobs_.at(run.job.value).screened_cores == 0 || intent != core::Intent::faulty) return report;
   const std::int64_t rounds =
       std::min(screening_job_.run_time / sweep_round_time, most_sweep_rounds);
   for (std::int64_t round = 1; round < rounds && !is_wrong(report.answer); ++round) {
@@ -89,7 +89,7 @@ Report ValidatedSimulation::report_of(const Run& run, core::NodeId node,
 
 void ValidatedSimulation::end_control(const validator::Verdict& verdict, core::Time now) {
   const Given* const given = find_given(verdict.job, core::ReplicaId{1});
-  if (const std::uint32_t cores = jobs_[verdict.job.value].screened_cores;
+  if (const std::uint32_t cores = jobs_.at(verdict.job.value).screened_cores;
       cores != 0 && given != nullptr) {
     ++screening_.jobs;
     screening_.core_s += core::to_seconds(std::min(given->end, now) - given->start) * cores;

@@ -73,7 +73,7 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
 void ValidatedSimulation::consider_dispute(core::JobId job, core::Time now) {
   const std::uint32_t user = workload_.jobs[job.value].user;
   if (requesters_.rating_after(job, user)) books_->note_rating_refused();
-  if (!requesters_.disputes(job, user, jobs_[job.value].wrong)) return;
+  if (!requesters_.disputes(job, user, jobs_.at(job.value).wrong)) return;
   foresee(now + books_->dispute_window() / 2, Happening::verdict_disputed, job.value);
   ++open_disputes_;
 }

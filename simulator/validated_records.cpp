@@ -52,13 +52,13 @@ coordinator::ReplicaRecord ValidatedSimulation::record_of(core::JobId job,
 }
 
 void ValidatedSimulation::record_replicas(core::JobId job) {
-  for (const Given& given : jobs_[job.value].given) {
+  for (const Given& given : jobs_.peek(job.value)->given) {
     options_.results->add_replica(record_of(job, given));
   }
 }
 
 void ValidatedSimulation::record_verdict(const validator::Verdict& verdict, core::Time now) {
-  const Job& job = jobs_[verdict.job.value];
+  const Job& job = jobs_.at(verdict.job.value);
   options_.results->add_verdict({.job = verdict.job,
                                  .time = now,
                                  .outcome = verdict.outcome,
@@ -73,7 +73,7 @@ void ValidatedSimulation::record_verdict(const validator::Verdict& verdict, core
 
 void ValidatedSimulation::record_revision(const validator::VerdictRevised& revised,
                                           core::Time now) {
-  const Job& job = jobs_[revised.job.value];
+  const Job& job = jobs_.at(revised.job.value);
   options_.results->add_verdict(
       {.job = revised.job,
        .time = now,
@@ -111,7 +111,9 @@ coordinator::IdentityRecord ValidatedSimulation::record_of(core::NodeId node) co
 }
 
 void ValidatedSimulation::record_rest() {
-  for (std::uint32_t job = 0; job < next_job_; ++job) record_replicas(core::JobId{job});
+  for (const std::uint32_t job : jobs_.ids()) {
+    if (!is_control(core::JobId{job})) record_replicas(core::JobId{job});
+  }
   for (std::uint32_t node = 0; node < identities_.size(); ++node) {
     options_.results->add_identity(record_of(core::NodeId{node}));
   }

@@ -63,7 +63,7 @@ ReplicaFate fate_of(validator::ReplicaState state) {
 
 ValidatedSimulation::Given* ValidatedSimulation::find_given(core::JobId job,
                                                             core::ReplicaId replica) {
-  std::vector<Given>& given = jobs_[job.value].given;
+  std::vector<Given>& given = jobs_.at(job.value).given;
   const auto found = std::find_if(given.begin(), given.end(),
                                   [&](const Given& one) { return one.replica == replica; });
   return found == given.end() ? nullptr : &*found;
@@ -90,7 +90,7 @@ void ValidatedSimulation::on(const scheduler::CancelReplica& cancel, core::Time 
   } else {
     // A node that computes says that it was stopped; one that hoards says nothing.
     run.ending = run.overlong ? Ending::crash : Ending::no_reply;
-    if (run.overlong) jobs_[cancel.job.value].overlong = true;
+    if (run.overlong) jobs_.at(cancel.job.value).overlong = true;
   }
   killed_.push_back(number);
 }
@@ -136,6 +136,9 @@ void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
     resources_.add(request_of(run.job), run.nodes.size(), now - run.start);
   for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, -cores);
   run.tiers.clear();
+  for (const core::NodeId node : run.nodes) {
+    if (node.value < runs_on_node_.size()) std::erase(runs_on_node_[node.value], number);
+  }
   run.active = false;
   spare_runs_.push_back(number);
 }
@@ -174,7 +177,7 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
   std::uint32_t resends = 0;
   if (!population_.all_honest()) {
     scratch_answers_.clear();
-    for (const Given& other : jobs_[run.job.value].given) {
+    for (const Given& other : jobs_.at(run.job.value).given) {
       if (other.handed_in) scratch_answers_.push_back(other.answer);
     }
     const Disclosure disclosure{setup_.defences.commit_reveal, scratch_answers_};
@@ -218,7 +221,7 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
 void ValidatedSimulation::tell_result(const Run& run, const Answer& answer, std::uint32_t times,
                                       core::Time now) {
   scratch_comparisons_.clear();
-  for (const Given& other : jobs_[run.job.value].given) {
+  for (const Given& other : jobs_.at(run.job.value).given) {
     if (!other.handed_in || other.replica == run.replica) continue;
     scratch_comparisons_.push_back({.other = other.replica,
                                     .equal = agree(answer, other.answer, comparison_),
@@ -265,7 +268,7 @@ void ValidatedSimulation::judge(core::JobId job, const validator::ReplicaVerdict
 
 void ValidatedSimulation::on(const validator::Verdict& verdict, core::Time now) {
   if (is_control(verdict.job)) return end_control(verdict, now);
-  Job& job = jobs_[verdict.job.value];
+  Job& job = jobs_.at(verdict.job.value);
   job.decided = true;
   --undecided_;
   const bool checked = verdict.replicas.size() > 1 || verdict.confirmed;
@@ -295,7 +298,7 @@ void ValidatedSimulation::on(const validator::Verdict& verdict, core::Time now) 
 }
 
 void ValidatedSimulation::on(const validator::VerdictRevised& revised, core::Time now) {
-  Job& job = jobs_[revised.job.value];
+  Job& job = jobs_.at(revised.job.value);
   for (const validator::ReplicaVerdict& replica : revised.replicas) {
     judge(revised.job, replica, true, now);
   }
@@ -320,15 +323,6 @@ void ValidatedSimulation::on(const validator::Leaning& leaning, core::Time /*now
   if (leaning.leans) collector_.leaned(leaning.node);
 }
 
-void ValidatedSimulation::on(const validator::Vested& vested, core::Time /*now*/) {
-  // Of a job that ran once nothing can be asked any more, so what was handed in need not be kept.
-  Job& job = jobs_[vested.job.value];
-  if (job.given.size() != 1 || is_control(vested.job)) return;
-  if (options_.record_replicas) record_replicas(vested.job);
-  job.given.clear();
-  spare_given_.push_back(std::exchange(job.given, {}));
-}
-
 void ValidatedSimulation::on(const validator::SeedCommitted& committed, core::Time /*now*/) {
   if (insider_) insider_->on(committed);
 }
@@ -338,7 +332,7 @@ void ValidatedSimulation::on(const validator::SeedRevealed& revealed, core::Time
 }
 
 const ValidatedSimulation::Given* ValidatedSimulation::shown_replica(core::JobId job) const {
-  const std::vector<Given>& given = jobs_[job.value].given;
+  const std::vector<Given>& given = jobs_.at(job.value).given;
   const auto valid = std::find_if(given.begin(), given.end(), [](const Given& one) {
     return one.fate == ReplicaFate::valid && !one.nodes.empty();
   });
@@ -348,8 +342,9 @@ const ValidatedSimulation::Given* ValidatedSimulation::shown_replica(core::JobId
 
 void ValidatedSimulation::note_job(core::JobId id, core::JobState state, core::Time now) {
   const core::WorkloadJob& job = workload_.jobs[id.value];
-  const core::Time start = jobs_[id.value].first_start;
+  const core::Time start = jobs_.at(id.value).first_start;
   statistics_.add(state);
+  ++ended_jobs_;
   if (start != core::never && state != core::JobState::cancelled) {
     statistics_.add_finished(start - job.submit, now - start, 0, now);
     if (options_.record_waits)
@@ -360,7 +355,7 @@ void ValidatedSimulation::note_job(core::JobId id, core::JobState state, core::T
   core::JobOutcome outcome{.id = id,
                            .workload_index = id.value,
                            .state = state,
-                           .selected_by = jobs_[id.value].selected_by,
+                           .selected_by = jobs_.at(id.value).selected_by,
                            .submit = job.submit,
                            .start = start,
                            .end = now,

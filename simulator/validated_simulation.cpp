@@ -39,7 +39,8 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
                     .trusted_tiers = setup_.trusted_tiers,
                     .sha256 = setup_.sha256}),
       next_owner_(static_cast<std::uint32_t>(platform.owners.size())),
-      jobs_(workload.jobs.size()),
+      sweep_at_(options_.packing_threshold),
+      next_control_(static_cast<std::uint32_t>(workload.jobs.size())),
       collector_(workload.jobs.size()),
       load_(platform.tiers.size()) {
   absent_.resize(platform.node_count());
@@ -47,7 +48,10 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
     books_ = std::make_unique<Books>(setup_, platform, workload, requesters_, seed,
                                      options_.record_replicas ? options_.results : nullptr,
                                      options_.journal, insider_ ? insider_->journal() : nullptr);
+    books_->set_packing_threshold(options_.packing_threshold);
   }
+  coordinator_.set_packing_threshold(options_.packing_threshold);
+  jobs_.set_packing_threshold(options_.packing_threshold);
   statistics_.reserve(workload.jobs.size());
   if (options_.record_waits) result_.wait_s.assign(workload.jobs.size(), -1);
   coordinator_.attach(options_.recorder);
@@ -93,6 +97,7 @@ SimulationResult ValidatedSimulation::run() {
       for (const std::uint32_t run : std::exchange(killed_, {})) end_run(run, now);
       step(now);
     }
+    save_memory(now);
     if (now >= next_sample_) sample_reputation(now);
     if (options_.progress && result_.steps % steps_between_reports == 0) {
       options_.progress({now, next_job_, workload_.jobs.size(), coordinator_.engine_events(),
@@ -144,6 +149,7 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
   NEXA_ASSERT(node.value == identities_.size(), "identities are numbered without gaps");
   const core::Intent intent = population_.intent_of(machine);
   identities_.push_back({machine, owner, intent == core::Intent::hostile, now});
+  if (availability_.next_time() != core::never) runs_on_node_.resize(identities_.size());
   if (is_new) {
     name_of_machine_.push_back(node);
   } else {
@@ -216,11 +222,10 @@ void ValidatedSimulation::change_nodes(core::Time now) {
 }
 
 void ValidatedSimulation::lose_replicas(core::NodeId node, core::Time now) {
-  for (std::uint32_t number = 0; number < runs_.size(); ++number) {
+  std::vector<std::uint32_t> lost = runs_on_node_[node.value];
+  std::sort(lost.begin(), lost.end());
+  for (const std::uint32_t number : lost) {
     const Run& run = runs_[number];
-    if (!run.active || std::find(run.nodes.begin(), run.nodes.end(), node) == run.nodes.end()) {
-      continue;
-    }
     runs_[number].ended = coordinator::ReplicaEnding::node_lost;
     fail(run, validator::FailureKind::node_lost, ReplicaFate::not_needed, now);
     leave(number, now);
@@ -302,11 +307,12 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
         without_bank_.push_back(id);
         return;
       case Books::Admission::refused:
-        jobs_[id.value].decided = true;
+        jobs_.add(id.value).decided = true;
         note_job(id, core::JobState::rejected, now);
         return;
     }
   }
+  jobs_.add(id.value);
   ++undecided_;
   if (!requesters_.is_reproducible(job.user)) collector_.is_irreproducible(id.value);
   coordinator_.submit({.job = {.id = id,
@@ -342,6 +348,22 @@ void ValidatedSimulation::step(core::Time now) {
   if (!options_.check_invariants) return;
   coordinator_.check();
   if (books_) books_->check();
+}
+
+void ValidatedSimulation::save_memory(core::Time now) {
+  jobs_.trim();
+  if (books_) books_->save_memory(population_, setup_.requesters, now);
+  if (jobs_.size() <= sweep_at_) return;
+  const auto has_left = [](const Given& given) { return given.end != core::never; };
+  for (const std::uint32_t number : jobs_.ids()) {
+    const core::JobId id{number};
+    if (coordinator_.validator().knows(id)) continue;
+    const std::vector<Given>& given = jobs_.peek(number)->given;
+    if (!std::all_of(given.begin(), given.end(), has_left)) continue;
+    if (options_.record_replicas && !is_control(id)) record_replicas(id);
+    jobs_.erase(number);
+  }
+  sweep_at_ = std::max(options_.packing_threshold, jobs_.size() + jobs_.size() / 4);
 }
 
 core::Credits ValidatedSimulation::value_of(const core::WorkloadJob& job) const {
@@ -384,8 +406,8 @@ void ValidatedSimulation::sample_reputation(core::Time now) {
 }
 
 void ValidatedSimulation::report_unfinished() {
-  for (std::uint32_t job = 0; job < next_job_; ++job) {
-    if (!jobs_[job].decided) statistics_.add(core::JobState::unfinished);
+  for (std::uint32_t job = ended_jobs_; job < next_job_; ++job) {
+    statistics_.add(core::JobState::unfinished);
   }
 }
 

@@ -17,6 +17,7 @@
 #include "simulator/platform_index.hpp"
 #include "simulator/population.hpp"
 #include "simulator/requesters.hpp"
+#include "simulator/simulated_job.hpp"
 #include "simulator/simulation.hpp"
 #include "simulator/validation_collector.hpp"
 #include "simulator/validation_setup.hpp"
@@ -32,7 +33,8 @@ namespace nexa::simulator {
 /// A node that comes back under a new identity gets a new number and, unless the setup knows
 /// machines, a clean record.
 ///
-/// Both inputs must outlive the simulation. Memory: about 250 bytes per job.
+/// Both inputs must outlive the simulation. A job keeps its records until nothing can change its
+/// verdict or its pay, and 32 bytes after that.
 class ValidatedSimulation {
  public:
   ValidatedSimulation(const core::Platform& platform, const core::Workload& workload,
@@ -88,31 +90,8 @@ class ValidatedSimulation {
     bool crashes = false;   ///< by the fault of its job, and not on every node
   };
 
-  /// What a replica handed in; kept while its verdict may be looked at again.
-  struct Given {
-    core::ReplicaId replica;
-    core::NodeId node;      ///< to whom it is attributed
-    std::uint32_t run = 0;  ///< index into `runs_` while it runs
-    Answer answer{};
-    ReplicaFate fate = ReplicaFate::inconclusive;
-    bool handed_in = false;
-    bool judged = false;
-    validator::Purpose purpose = validator::Purpose::work;  ///< only if replicas are recorded
-    core::Time start{};
-    core::Time end = core::never;               ///< when it left its nodes
-    std::vector<scheduler::NodeShare> nodes{};  ///< machines; only if results are wanted
-  };
-
-  struct Job {
-    core::Time first_start = core::never;
-    std::vector<Given> given;
-    core::SelectedBy selected_by = core::SelectedBy::order;
-    bool accepted = false;
-    bool decided = false;
-    bool wrong = false;
-    bool overlong = false;  ///< a replica was stopped at its time limit while it computed
-    std::uint32_t screened_cores = 0;  ///< of a periodic screening
-  };
+  using Given = SimulatedReplica;
+  using Job = SimulatedJob;
 
   /// Who a node number stands for.
   struct Identity {
@@ -136,6 +115,8 @@ class ValidatedSimulation {
   void submit(core::JobId job, core::Time now);
   [[nodiscard]] core::TierMask tiers_of(const core::Request& request) const;
   void step(core::Time now);
+  /// Packs idle records, and drops those of jobs that are over.
+  void save_memory(core::Time now);
 
   void tell(const validator::Fact& fact, core::Time now);
 
@@ -145,7 +126,6 @@ class ValidatedSimulation {
   void on(const validator::VerdictRevised& revised, core::Time now);
   void on(const validator::Convict& convict, core::Time now);
   void on(const validator::Leaning& leaning, core::Time now);
-  void on(const validator::Vested& vested, core::Time now);
   void on(const validator::SeedCommitted& committed, core::Time now);
   void on(const validator::SeedRevealed& revealed, core::Time now);
   void on(const validator::DisputeDecided& decided, core::Time now);
@@ -168,8 +148,6 @@ class ValidatedSimulation {
   std::uint32_t begin_run(const scheduler::StartReplica& start, core::Time now);
   /// How a replica will end, and on which of its nodes that depends.
   Conduct conduct_of(const Run& run, core::Time now, core::NodeId& responsible);
-  /// A record more of what a job's replicas hand in.
-  Given& give_to(Job& record);
   /// Whether the run is about to end because it was cancelled.
   [[nodiscard]] bool is_killed(std::uint32_t run) const;
   void end_run(std::uint32_t number, core::Time now);
@@ -267,13 +245,17 @@ class ValidatedSimulation {
   std::vector<Run> runs_;
   std::vector<std::uint32_t> spare_runs_;
   std::vector<std::uint32_t> killed_;
-  std::vector<Job> jobs_;
+  mutable core::PackedTable<Job> jobs_;  ///< submitted, and not yet swept
+  std::size_t sweep_at_ = 0;             ///< size of `jobs_`
+  std::uint32_t next_control_ = 0;
+  std::uint32_t ended_jobs_ = 0;  ///< of the workload
+  /// By node number. Empty unless nodes can fail.
+  std::vector<std::vector<std::uint32_t>> runs_on_node_;
   std::vector<core::NodeId> controls_wanted_;
   core::WorkloadJob screening_job_;
   std::vector<core::Time> screening_due_;                    ///< by machine
   std::map<core::NodeId, std::uint32_t> screenings_wanted_;  ///< and the cores that they take
   ScreeningFigures screening_;
-  std::vector<std::vector<Given>> spare_given_;  ///< of jobs that are over, for their memory
   std::vector<scheduler::NodeShare> scratch_shares_;
   std::vector<core::Interval> scratch_intervals_;
   std::vector<Answer> scratch_answers_;

@@ -67,6 +67,7 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
   for (const scheduler::NodeShare& share : start.nodes) {
     for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
       run.nodes.emplace_back(node);
+      if (node < runs_on_node_.size()) runs_on_node_[node].push_back(number);
       const std::uint32_t machine = identities_[node].machine.value;
       scratch_shares_.push_back({{machine, machine}, share.slots_per_node});
     }
@@ -96,14 +97,6 @@ Conduct ValidatedSimulation::conduct_of(const Run& run, core::Time now, core::No
   return conduct;
 }
 
-ValidatedSimulation::Given& ValidatedSimulation::give_to(Job& record) {
-  if (record.given.capacity() == 0 && !spare_given_.empty()) {
-    record.given = std::move(spare_given_.back());
-    spare_given_.pop_back();
-  }
-  return record.given.emplace_back();
-}
-
 void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time now) {
   const std::uint32_t number = begin_run(start, now);
   Run& run = runs_[number];
@@ -111,8 +104,8 @@ void ValidatedSimulation::on(const scheduler::StartReplica& start, core::Time no
   const Conduct conduct = conduct_of(run, now, responsible);
   run.ending = conduct.ending;
   const core::WorkloadJob& job = job_of(start.job);
-  Job& record = jobs_[start.job.value];
-  Given& given = give_to(record);
+  Job& record = jobs_.at(start.job.value);
+  Given& given = record.given.emplace_back();
   given = {.replica = start.replica, .node = responsible, .run = number, .start = now};
   if (options_.results != nullptr) given.nodes = merged(scratch_shares_);
   if (options_.record_replicas) {

@@ -17,22 +17,23 @@ void JobRecord::start_anew(core::JobId new_id) {
 JobSlot JobBook::add(core::JobId id) {
   JobSlot slot = 0;
   if (spare_.empty()) {
-    slot = records_.size();
-    records_.grow();
+    slot = static_cast<JobSlot>(holds_.size());
     holds_.emplace_back();
   } else {
     slot = spare_.back();
     spare_.pop_back();
+    records_.erase(slot);
   }
   by_id_.put(id.value, slot);
-  records_[slot].start_anew(id);
+  records_.recycle(slot).start_anew(id);
   return slot;
 }
 
 void JobBook::remove(JobSlot slot) {
   // The rest is overwritten when the slot is used again, and may be far from the cache now.
-  records_[slot].phase = JobPhase::gone;
-  by_id_.erase(records_[slot].id.value);
+  JobRecord& record = records_.at(slot);
+  record.phase = JobPhase::gone;
+  by_id_.erase(record.id.value);
   holds_[slot] = {};
   spare_.push_back(slot);
 }

@@ -6,15 +6,17 @@
 #include <utility>
 #include <vector>
 
-#include "core/chunks.hpp"
+#include "core/id_table.hpp"
+#include "core/packed_table.hpp"
 #include "core/short_list.hpp"
 #include "core/stored.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
-#include "validator/id_table.hpp"
 
 namespace nexa::validator {
 
+using core::IdTable;
+using core::no_slot;
 using NodeSlot = std::uint32_t;
 using JobSlot = std::uint32_t;
 
@@ -147,15 +149,17 @@ constexpr core::ReplicaId replica_id(std::size_t index) {
   return core::ReplicaId{static_cast<std::uint32_t>(index + 1)};
 }
 
-/// The jobs in memory, found by id.
+/// The jobs in memory, found by id. References to records are valid until `trim`.
 class JobBook {
  public:
   /// A fresh record; the id must be new.
   JobSlot add(core::JobId id);
   void remove(JobSlot slot);
   [[nodiscard]] JobSlot find(core::JobId id) const { return by_id_.find(id.value); }
-  JobRecord& operator[](JobSlot slot) { return records_[slot]; }
-  const JobRecord& operator[](JobSlot slot) const { return records_[slot]; }
+  JobRecord& operator[](JobSlot slot) { return records_.at(slot); }
+  const JobRecord& operator[](JobSlot slot) const { return records_.at(slot); }
+  void trim() { records_.trim(); }
+  void set_packing_threshold(std::size_t jobs) { records_.set_packing_threshold(jobs); }
   JobHold& hold(JobSlot slot) { return holds_[slot]; }
   [[nodiscard]] const JobHold& hold(JobSlot slot) const { return holds_[slot]; }
   [[nodiscard]] std::size_t size() const { return records_.size() - spare_.size(); }
@@ -165,10 +169,12 @@ class JobBook {
   template <class>
   friend struct core::Stored;
 
-  core::Chunks<JobRecord, 64> records_;
+  mutable core::PackedTable<JobRecord> records_;  ///< by slot
   std::vector<JobHold> holds_;
   std::vector<JobSlot> spare_;
   IdTable by_id_;
 };
 
 }  // namespace nexa::validator
+
+extern template struct nexa::core::RecordCodec<nexa::validator::JobRecord>;

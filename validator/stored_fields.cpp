@@ -50,9 +50,9 @@ NEXA_STORED_BY_HAND(validator::JobBook) {
   }
   serializer.field("jobs", jobs);
   for (auto& [slot, job] : jobs) {
-    while (stored.records_.size() <= slot) {
-      if (stored.records_.size() < slot) stored.spare_.push_back(stored.records_.size());
-      stored.records_.grow();
+    for (auto next = static_cast<validator::JobSlot>(stored.holds_.size()); next <= slot; ++next) {
+      if (next < slot) stored.spare_.push_back(next);
+      stored.records_.add(next);
       stored.holds_.emplace_back();
     }
     stored[slot] = std::move(job.first);

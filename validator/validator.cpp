@@ -26,6 +26,10 @@ void Validator::reload(const ValidatorConfig& config) {
   state_->is_reloaded = true;
 }
 
+void Validator::set_packing_threshold(std::size_t jobs) {
+  state_->jobs.set_packing_threshold(jobs);
+}
+
 void Validator::apply(const Fact& fact, core::Time now) {
   state_->now = std::max(state_->now, now);
   std::visit([this](const auto& known) { state_->on(known); }, fact);
@@ -59,6 +63,7 @@ std::span<const Decision> Validator::decide(core::Time now) {
     for (const JobSlot slot : batch) state.consider(slot);
   }
   state.drop_old_deadlines();
+  state.jobs.trim();
   state.shown.clear();
   state.shown.swap(state.building);
   return state.shown;

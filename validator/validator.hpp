@@ -43,6 +43,8 @@ class Validator {
   /// and quarantines end when they would have. The secret of the lottery, its tamperer and
   /// `replicas_wait_together` stay as they are. `config` has passed `check`.
   void reload(const ValidatorConfig& config);
+  /// See `core::PackedTable`.
+  void set_packing_threshold(std::size_t jobs);
 
   /// Updates state, never decides. Costs a look-up; a result, a step per result of its job.
   void apply(const Fact& fact, core::Time now);

@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-namespace nexa::validator {
+namespace nexa::core {
 
 inline constexpr std::uint32_t no_slot = UINT32_MAX;
 
@@ -29,10 +29,26 @@ class IdTable {
   }
 
   /// The id must have a slot.
+  void replace(std::uint32_t id, std::uint32_t slot) {
+    blocks_[id / ids_per_block]->slots[id % ids_per_block] = slot;
+  }
+
+  /// The id must have a slot.
   void erase(std::uint32_t id) {
     std::unique_ptr<Block>& block = blocks_[id / ids_per_block];
     block->slots[id % ids_per_block] = no_slot;
     if (--block->used == 0) block.reset();
+  }
+
+  /// Those that have a slot, ascending.
+  [[nodiscard]] std::vector<std::uint32_t> ids() const {
+    std::vector<std::uint32_t> all;
+    for (std::uint32_t block = 0; block < blocks_.size(); ++block) {
+      for (std::uint32_t i = 0; blocks_[block] && i < ids_per_block; ++i) {
+        if (blocks_[block]->slots[i] != no_slot) all.push_back(block * ids_per_block + i);
+      }
+    }
+    return all;
   }
 
  private:
@@ -45,4 +61,4 @@ class IdTable {
   std::vector<std::unique_ptr<Block>> blocks_;
 };
 
-}  // namespace nexa::validator
+}  // namespace nexa::core
