@@ -18,8 +18,8 @@ namespace nexa::core {
 NEXA_STORED(scheduler::NodeShare, nodes, slots_per_node);
 
 NEXA_STORED_BY_HAND(scheduler::JobRecord) {
-  NEXA_STORE_ALL_BUT((request_class, pieces), job, arrival, cores, replica, phase, selected_by,
-                     cancel_wanted, refused_by_host, limit_enforced, planned_end);
+  NEXA_STORE_ALL_BUT((request_class, pieces, avoid), job, arrival, cores, replica, phase,
+                     selected_by, cancel_wanted, refused_by_host, limit_enforced, planned_end);
 }
 
 NEXA_STORED(scheduler::EngineImage::Node, id, spec, offline);

@@ -138,7 +138,7 @@ core::Result<void> JobMoney::advance(core::Time now) {
                           &JobMoney::release_rewards, &JobMoney::return_voided}) {
     if (auto status = (this->*step)(now); !status) return status;
   }
-  jobs_.tidy();
+  tidy();
   return {};
 }
 

@@ -166,8 +166,8 @@ class JobMoney {
   /// Like `drop`, but gives the memory back. Takes linear time in the jobs that are known.
   void forget(std::span<const core::JobId> jobs);
   /// Packs records, as `advance` does.
-  void tidy() { jobs_.tidy(); }
-  void set_packing_threshold(std::size_t jobs) { jobs_.set_packing_threshold(jobs); }
+  void tidy();
+  void set_packing_threshold(std::size_t records);
 
   /// Null for a job that was never submitted with success. The record stays where it is until the
   /// next `advance` or `tidy`.

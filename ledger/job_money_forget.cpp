@@ -42,4 +42,14 @@ void JobMoney::forget(std::span<const core::JobId> jobs) {
   jobs_ = std::move(kept);
 }
 
+void JobMoney::tidy() {
+  jobs_.tidy();
+  vesting_.trim();
+}
+
+void JobMoney::set_packing_threshold(std::size_t records) {
+  jobs_.set_packing_threshold(records);
+  vesting_.set_packing_threshold(records);
+}
+
 }  // namespace nexa::ledger

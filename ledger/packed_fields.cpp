@@ -43,4 +43,9 @@ struct Packed<ledger::JobRecord> {
 };
 NEXA_PACKABLE(ledger::JobRecord);
 
+NEXA_PACKED(ledger::PendingReward, id, job, replica, node, amount, bounty);
+NEXA_PACKED(ledger::VestingEntry, reward, latest, valid_needed, serial, next, previous, in_ready,
+            state, needs_word);
+NEXA_PACKABLE(ledger::VestingEntry);
+
 }  // namespace nexa::core

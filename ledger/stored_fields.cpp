@@ -154,14 +154,22 @@ NEXA_STORED(ledger::NodeMoney, node, account, stake, convictions, round, locks, 
 NEXA_STORED(ledger::SponsorTerms, per_user, per_job, expiry);
 NEXA_STORED(ledger::Sponsors, terms_, committed_);
 NEXA_STORED(ledger::PendingReward, id, job, replica, node, amount, bounty);
-NEXA_STORED(ledger::Vesting::Entry, reward, latest, valid_needed, serial, next, previous, in_ready,
+NEXA_STORED(ledger::VestingEntry, reward, latest, valid_needed, serial, next, previous, in_ready,
             state, needs_word);
 NEXA_STORED(ledger::Vesting::Node::Waiting, valid_needed, reward, serial);
 NEXA_STORED(ledger::Vesting::Node, node, first, pending, valid, waiting);
 NEXA_STORED(ledger::Vesting::Timer, at, reward, serial);
 
 NEXA_STORED_BY_HAND(ledger::Vesting) {
-  NEXA_STORE_ALL_BUT((nodes_), entries_, first_free_, serials_, timers_, ready_, frozen_);
+  NEXA_STORE_ALL_BUT((nodes_, entries_), first_free_, serials_, timers_, ready_, frozen_);
+  std::vector<ledger::VestingEntry> entries;
+  for (const std::uint32_t handle : stored.entries_.ids()) {
+    entries.push_back(*stored.entries_.peek(handle));
+  }
+  serializer.field("entries", entries);
+  for (std::uint32_t handle = 0; serializer.is_reading() && handle < entries.size(); ++handle) {
+    stored.entries_.add(handle, entries[handle]);
+  }
   store_table(serializer, "nodes", stored.nodes_);
 }
 

@@ -25,12 +25,12 @@ Vesting::Node& Vesting::node(core::NodeId id) {
 }
 
 bool Vesting::waits(RewardHandle reward, std::uint32_t serial) const {
-  const Entry& entry = entries_[reward];
+  const Entry& entry = entries_.at(reward);
   return entry.serial == serial && (entry.state == State::open || entry.state == State::waiting);
 }
 
 void Vesting::set_timer(core::Time at, RewardHandle reward) {
-  timers_.push_back({at, reward, entries_[reward].serial});
+  timers_.push_back({at, reward, entries_.at(reward).serial});
   std::push_heap(timers_.begin(), timers_.end(), later);
 }
 
@@ -47,10 +47,10 @@ RewardHandle Vesting::add(const PendingReward& reward, const VestingRules& rules
                           core::Time now) {
   RewardHandle handle = first_free_;
   if (handle == no_reward) {
-    handle = entries_.size();
-    entries_.push_back(Entry{});
+    handle = static_cast<RewardHandle>(entries_.size());
+    entries_.add(handle);
   }
-  Entry& entry = entries_[handle];
+  Entry& entry = entries_.at(handle);
   first_free_ = std::exchange(entry.next, no_reward);
 
   Node& of = node(reward.node);
@@ -64,23 +64,23 @@ RewardHandle Vesting::add(const PendingReward& reward, const VestingRules& rules
   entry.needs_word = rules.by_word && !vouched;
   entry.previous = no_reward;
   entry.next = std::exchange(of.first, handle);
-  if (entry.next != no_reward) entries_[entry.next].previous = handle;
+  if (entry.next != no_reward) entries_.at(entry.next).previous = handle;
   of.pending += reward.amount;
   set_timer(now + rules.dispute_window, handle);
   return handle;
 }
 
 void Vesting::make_ready(RewardHandle reward) {
-  Entry& entry = entries_[reward];
+  Entry& entry = entries_.at(reward);
   entry.state = State::ready;
   entry.in_ready = static_cast<std::uint32_t>(ready_.size());
   ready_.push_back(reward);
 }
 
 void Vesting::vouch(RewardHandle reward) {
-  if (reward == no_reward || !entries_[reward].needs_word) return;
-  entries_[reward].needs_word = false;
-  if (entries_[reward].state != State::waiting) return;
+  if (reward == no_reward || !entries_.at(reward).needs_word) return;
+  entries_.at(reward).needs_word = false;
+  if (entries_.at(reward).state != State::waiting) return;
   make_ready(reward);
   drop_dead_timers();
 }
@@ -98,7 +98,7 @@ void Vesting::count_valid(core::NodeId id) {
 }
 
 void Vesting::look_at(RewardHandle reward) {
-  Entry& entry = entries_[reward];
+  Entry& entry = entries_.at(reward);
   if (entry.state == State::waiting) {
     make_ready(reward);
     return;
@@ -125,24 +125,24 @@ std::vector<RewardHandle> Vesting::due(core::Time now) {
   drop_dead_timers();
   std::vector<RewardHandle> rewards;
   for (const RewardHandle reward : ready_) {
-    if (!frozen_.contains(entries_[reward].reward.job)) rewards.push_back(reward);
+    if (!frozen_.contains(entries_.at(reward).reward.job)) rewards.push_back(reward);
   }
   sort_by_id(rewards);
   return rewards;
 }
 
 void Vesting::remove(RewardHandle reward) {
-  Entry& entry = entries_[reward];
+  Entry& entry = entries_.at(reward);
   NEXA_ASSERT(entry.state != State::free, "the reward is pending");
   if (entry.state == State::ready) {
-    entries_[ready_.back()].in_ready = entry.in_ready;
+    entries_.at(ready_.back()).in_ready = entry.in_ready;
     ready_[entry.in_ready] = ready_.back();
     ready_.pop_back();
   }
   Node& of = node(entry.reward.node);
   of.pending -= entry.reward.amount;
-  (entry.previous == no_reward ? of.first : entries_[entry.previous].next) = entry.next;
-  if (entry.next != no_reward) entries_[entry.next].previous = entry.previous;
+  (entry.previous == no_reward ? of.first : entries_.at(entry.previous).next) = entry.next;
+  if (entry.next != no_reward) entries_.at(entry.next).previous = entry.previous;
   entry.state = State::free;
   entry.next = std::exchange(first_free_, reward);
   drop_dead_timers();
@@ -161,9 +161,9 @@ std::vector<RewardHandle> Vesting::compact() {
   std::vector<RewardHandle> handles(entries_.size(), no_reward);
   decltype(entries_) kept;
   for (RewardHandle old = 0; old < entries_.size(); ++old) {
-    if (entries_[old].state == State::free) continue;
-    handles[old] = kept.size();
-    kept.push_back(entries_[old]);
+    if (entries_.at(old).state == State::free) continue;
+    handles[old] = static_cast<RewardHandle>(kept.size());
+    kept.add(handles[old], entries_.at(old));
   }
   entries_ = std::move(kept);
   first_free_ = no_reward;
@@ -172,8 +172,8 @@ std::vector<RewardHandle> Vesting::compact() {
     if (reward != no_reward) reward = handles[reward];
   };
   for (RewardHandle reward = 0; reward < entries_.size(); ++reward) {
-    renumber(entries_[reward].next);
-    renumber(entries_[reward].previous);
+    renumber(entries_.at(reward).next);
+    renumber(entries_.at(reward).previous);
   }
   for (Timer& timer : timers_) renumber(timer.reward);
   for (RewardHandle& reward : ready_) renumber(reward);
@@ -185,13 +185,13 @@ std::vector<RewardHandle> Vesting::compact() {
 }
 
 const PendingReward& Vesting::at(RewardHandle reward) const {
-  NEXA_ASSERT(entries_[reward].state != State::free, "the reward is pending");
-  return entries_[reward].reward;
+  NEXA_ASSERT(entries_.at(reward).state != State::free, "the reward is pending");
+  return entries_.at(reward).reward;
 }
 
 void Vesting::sort_by_id(std::vector<RewardHandle>& rewards) const {
   std::sort(rewards.begin(), rewards.end(), [this](RewardHandle a, RewardHandle b) {
-    return entries_[a].reward.id < entries_[b].reward.id;
+    return entries_.at(a).reward.id < entries_.at(b).reward.id;
   });
 }
 
@@ -199,7 +199,8 @@ std::vector<RewardHandle> Vesting::of_node(core::NodeId id) const {
   std::vector<RewardHandle> rewards;
   const Node* const of = nodes_.find(id);
   if (of == nullptr) return rewards;
-  for (RewardHandle at = of->first; at != no_reward; at = entries_[at].next) rewards.push_back(at);
+  for (RewardHandle at = of->first; at != no_reward; at = entries_.at(at).next)
+    rewards.push_back(at);
   sort_by_id(rewards);
   return rewards;
 }
@@ -211,7 +212,7 @@ Amount Vesting::pending(core::NodeId id) const {
 
 core::Time Vesting::next_event() const {
   for (const RewardHandle reward : ready_) {
-    if (!frozen_.contains(entries_[reward].reward.job)) return core::Time{};
+    if (!frozen_.contains(entries_.at(reward).reward.job)) return core::Time{};
   }
   return timers_.empty() ? core::never : timers_.front().at;
 }

@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
-#include "core/chunks.hpp"
 #include "core/ids.hpp"
+#include "core/packed_table.hpp"
 #include "core/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/id_table.hpp"
@@ -38,6 +38,23 @@ struct PendingReward {
 /// Names a pending reward as long as it is pending; after that it may name another.
 using RewardHandle = std::uint32_t;
 inline constexpr RewardHandle no_reward = UINT32_MAX;
+
+/// What `Vesting` keeps of a reward.
+struct VestingEntry {
+  /// An entry's window is open, or it waits for results of its node, for the word or for its latest
+  /// time, or it may be released.
+  enum class State : std::uint8_t { free, open, waiting, ready };
+
+  PendingReward reward;
+  core::Time latest{};
+  std::uint64_t valid_needed = 0;     // of its node
+  std::uint32_t serial = 0;           // tells the entries apart that have had this place
+  RewardHandle next = no_reward;      // of its node, or of the free ones
+  RewardHandle previous = no_reward;  // of its node
+  std::uint32_t in_ready = 0;         // its place there
+  State state = State::free;
+  bool needs_word = false;
+};
 
 /// Keeps all pending rewards, by node for convictions and by time for their release. Decides when,
 /// books nothing. Cost: constant for each but for its time, which costs logarithmic time in the
@@ -73,6 +90,10 @@ class Vesting {
   /// `core::never` if nothing is pending, or only what waits for a word and has no latest time.
   [[nodiscard]] core::Time next_event() const;
 
+  /// See `core::PackedTable`. `trim` ends the life of references to rewards.
+  void trim() { entries_.trim(); }
+  void set_packing_threshold(std::size_t rewards) { entries_.set_packing_threshold(rewards); }
+
   /// Gives back the memory of rewards that are gone. Returns the new handles, by the old ones.
   [[nodiscard]] std::vector<RewardHandle> compact();
 
@@ -80,20 +101,8 @@ class Vesting {
   template <class>
   friend struct core::Stored;
 
-  /// An entry's window is open, or it waits for results of its node, for the word or for its latest
-  /// time, or it may be released.
-  enum class State : std::uint8_t { free, open, waiting, ready };
-  struct Entry {
-    PendingReward reward;
-    core::Time latest{};
-    std::uint64_t valid_needed = 0;     // of its node
-    std::uint32_t serial = 0;           // tells the entries apart that have had this place
-    RewardHandle next = no_reward;      // of its node, or of the free ones
-    RewardHandle previous = no_reward;  // of its node
-    std::uint32_t in_ready = 0;         // its place there
-    State state = State::free;
-    bool needs_word = false;
-  };
+  using Entry = VestingEntry;
+  using State = VestingEntry::State;
   struct Node {
     core::NodeId node{};
     RewardHandle first = no_reward;
@@ -123,7 +132,7 @@ class Vesting {
   [[nodiscard]] bool waits(RewardHandle reward, std::uint32_t serial) const;
   void sort_by_id(std::vector<RewardHandle>& rewards) const;
 
-  core::Chunks<Entry, 256> entries_;
+  mutable core::PackedTable<Entry> entries_;  // by handle; free ones stay
   RewardHandle first_free_ = no_reward;
   std::uint32_t serials_ = 0;
   std::vector<Timer> timers_;  // a heap, the earliest first, which is that of a waiting entry
@@ -133,3 +142,5 @@ class Vesting {
 };
 
 }  // namespace nexa::ledger
+
+extern template struct nexa::core::RecordCodec<nexa::ledger::VestingEntry>;

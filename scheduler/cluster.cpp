@@ -21,7 +21,7 @@ void Cluster::assess_all() {
 void Cluster::prefer(NodePreference preference) {
   settle();
   preference_ = std::move(preference);
-  ++releases_;
+  last_node_change_ = ++releases_;
   assess_all();
 }
 
@@ -291,6 +291,9 @@ void Cluster::release(std::span<const Piece> pieces, const RequestClass& request
     NodeClass& node_class = classes_[piece.node_class];
     free_cores_ -= node_class.free_cores();
     node_class.release(piece.nodes, amount_per_node(piece, request_class));
+    for (std::uint32_t node = piece.nodes.first; pools() && node <= piece.nodes.last; ++node) {
+      last_release_[node_class.id_of(node).value % last_release_.size()] = releases_;
+    }
     note_change(piece.node_class);
     free_cores_ += node_class.free_cores();
   }

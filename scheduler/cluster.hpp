@@ -122,9 +122,7 @@ class Cluster {
   /// too and nothing has been released since.
   bool can_host(RequestClass& request_class, std::uint64_t slots) {
     if (request_class.sum_releases == releases_ && request_class.slots_free < slots) return false;
-    if (request_class.keeps_apart() && available(request_classes_[request_class.base]) < slots) {
-      return false;
-    }
+    if (request_class.keeps_apart() && is_refused_quickly(request_class, slots)) return false;
     return available(request_class) >= slots;
   }
 
@@ -268,6 +266,7 @@ class Cluster {
   std::uint32_t new_request_class();
   void forget_unused_request_classes();
   void forget_unused_apart();
+  [[nodiscard]] bool is_refused_quickly(const RequestClass& apart, std::uint64_t slots);
   std::uint64_t available_apart(RequestClass& request_class);
   void check_apart(const RequestClass& request_class) const;
   [[nodiscard]] std::uint64_t slots_free(const RequestClass& request_class,
@@ -300,6 +299,9 @@ class Cluster {
   std::vector<DomainsOfClass> domains_of_;  ///< by node class, as `classes_in_` has them
   std::uint64_t free_cores_ = 0;
   std::uint64_t releases_ = 0;
+  std::uint64_t last_node_change_ = 0;  ///< `releases_` at its last cause other than a release
+  /// Where nodes are pooled: `releases_` at the last release on a node, by its ID modulo the size.
+  std::vector<std::uint64_t> last_release_ = std::vector<std::uint64_t>(pools() ? 4096 : 0);
   std::uint64_t changes_ = 1;  ///< grows with every change of what is free
   std::uint32_t offline_nodes_ = 0;
   std::uint64_t layout_ = 1;  ///< grows when nodes come, go or change their class

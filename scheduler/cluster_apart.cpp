@@ -216,6 +216,15 @@ std::uint64_t Cluster::slots_avoided(const RequestClass& request_class, std::uin
   return slots;
 }
 
+/// Many control jobs may wait for their nodes, and every pass asks for each of them.
+bool Cluster::is_refused_quickly(const RequestClass& apart, std::uint64_t slots) {
+  if (pools() && apart.is_pinned() && apart.slots_free < slots) {
+    const std::uint64_t release = last_release_[apart.domains.back().id % last_release_.size()];
+    if (std::max(release, last_node_change_) <= apart.sum_releases) return true;
+  }
+  return available(request_classes_[apart.base]) < slots;
+}
+
 std::uint64_t Cluster::available_apart(RequestClass& apart) {
   RequestClass& base = request_classes_[apart.base];
   refresh(apart);

@@ -51,7 +51,7 @@ std::vector<core::Interval> Cluster::runs_of_arrivals() const {
 }
 
 void Cluster::settle_nodes() {
-  ++releases_;
+  last_node_change_ = ++releases_;
   ++changes_;
   ++layout_;
   if (!arrivals_.empty()) settle_arrivals();
@@ -163,7 +163,7 @@ bool Cluster::set_offline(core::NodeId id, bool offline) {
   if (!arrivals_.empty()) settle();
   const auto place = location_of(id);
   if (place == locations_.end()) return false;
-  ++releases_;
+  last_node_change_ = ++releases_;
   ++changes_;
   NodeClass& node_class = classes_[place->node_class];
   free_cores_ -= node_class.free_cores();

@@ -72,6 +72,13 @@ void Engine::requeue(JobSlot slot, core::Time now) {
   JobRecord& record = state_->jobs[slot];
   record.phase = Phase::waiting;
   record.cores = record.job.request.cores();
+  if (!record.avoid.empty()) {
+    Cluster& cluster = state_->cluster;
+    cluster.settle();
+    const std::uint32_t apart = cluster.intern(record.job.request, std::exchange(record.avoid, {}));
+    ++cluster.request_class(apart).jobs;
+    --cluster.request_class(std::exchange(record.request_class, apart)).jobs;
+  }
   state_->enqueue(slot, now);
   if (state_->plan) state_->plan->note_arrival(slot);
   if (record.replica == core::ReplicaId{0}) return;

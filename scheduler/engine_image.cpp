@@ -30,7 +30,8 @@ EngineImage Engine::image_now() {
     EngineImage::Job& job = made.jobs.emplace_back();
     job.record = record;
     job.record.pieces.clear();
-    job.avoid = cluster.request_class(record.request_class).domains;
+    job.avoid = record.avoid.empty() ? cluster.request_class(record.request_class).domains
+                                     : std::exchange(job.record.avoid, {});
     cluster.append_shares(record.pieces, job.shares);
     std::sort(job.shares.begin(), job.shares.end());
   }

@@ -66,9 +66,7 @@ void EngineState::enqueue(JobSlot slot, core::Time now) {
 
 void EngineState::dequeue(JobSlot slot) {
   queue.erase(slot);
-  if (!pinned_jobs.empty() && cluster.request_class(jobs[slot].request_class).is_pinned()) {
-    std::erase(pinned_jobs, slot);
-  }
+  std::erase(pinned_jobs, slot);
   if (backfill_queue) backfill_queue->erase(slot);
   if (slurm) slurm->remove(slot);
 }

@@ -31,6 +31,9 @@ struct JobRecord {
   bool limit_enforced = false;   ///< running: the host was told to end it at its time limit
   core::Time planned_end{};      ///< running: when its time limit is over
   Pieces pieces;                 ///< running: where
+  /// Running, where nodes are pooled: the domains that it keeps away from. Its request class is
+  /// then the base, so that only waiting jobs need classes of their own.
+  std::vector<core::FaultDomain> avoid;
 };
 
 /// The live jobs, found by id at the cost of two array accesses. Memory is one record per live

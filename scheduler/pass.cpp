@@ -149,6 +149,12 @@ void Pass::start(JobSlot slot, Pieces& pieces, core::SelectedBy selected_by) {
   if (request_class.whole_nodes()) {
     record.cores = state_.cluster.cores_held(record.pieces, request_class);
   }
+  if (request_class.keeps_apart() && state_.cluster.pools()) {
+    record.avoid = request_class.domains;
+    --state_.cluster.request_class(record.request_class).jobs;
+    record.request_class = request_class.base;
+    ++state_.cluster.request_class(record.request_class).jobs;
+  }
   state_.running.insert({record.planned_end, slot, record.cores});
   std::vector<NodeShare>& shares = state_.commands.next_shares();
   state_.cluster.append_shares(record.pieces, shares);

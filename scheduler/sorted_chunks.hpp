@@ -90,6 +90,7 @@ class SortedChunks {
 
   void clear() {
     chunks_.clear();
+    bounds_.clear();
     size_ = 0;
   }
 
@@ -98,9 +99,11 @@ class SortedChunks {
     const std::size_t wanted = (items.size() + chunk_capacity - 1) / chunk_capacity;
     while (chunks_.size() < wanted) chunks_.push_back(make_chunk());
     chunks_.resize(wanted);
+    bounds_.clear();
     for (std::size_t at = 0; at < wanted; ++at) {
       const auto part = items.subspan(at * chunk_capacity,
                                       std::min(chunk_capacity, items.size() - at * chunk_capacity));
+      bounds_.push_back(part.front());
       chunks_[at]->clear();
       chunks_[at]->items_.append(part.data(), part.data() + part.size());
       chunks_[at]->summary_is_stale_ = true;
@@ -122,6 +125,7 @@ class SortedChunks {
   void append(const T& item) {
     if (chunks_.empty() || !chunks_.back()->items_.can_append_cheaply()) {
       chunks_.push_back(make_chunk());
+      bounds_.push_back(item);
     }
     Chunk& last = *chunks_.back();
     last.items_.push_back(item);
@@ -146,15 +150,13 @@ class SortedChunks {
     spare_ = std::move(chunks_[at]);
     spare_->clear();
     chunks_.erase(chunks_.begin() + static_cast<std::ptrdiff_t>(at));
+    bounds_.erase(bounds_.begin() + static_cast<std::ptrdiff_t>(at));
   }
 
-  /// The last chunk whose first element is not after `item`, or the first chunk.
+  /// The last chunk whose bound is not after `item`, or the first chunk.
   std::size_t chunk_for(const T& item) const {
-    if (chunks_.size() == 1) return 0;
-    const auto after = std::upper_bound(
-        chunks_.begin(), chunks_.end(), item,
-        [](const T& value, const auto& chunk) { return Less{}(value, chunk->items_.front()); });
-    return after == chunks_.begin() ? 0 : static_cast<std::size_t>(after - chunks_.begin()) - 1;
+    const auto after = std::upper_bound(bounds_.begin() + 1, bounds_.end(), item, Less{});
+    return static_cast<std::size_t>(after - bounds_.begin()) - 1;
   }
 
   /// Keeps chunks from thinning out: two neighbours that fill half a chunk become one.
@@ -176,11 +178,14 @@ class SortedChunks {
     full.items_.truncate(chunk_capacity / 2);
     full.summary_is_stale_ = added->summary_is_stale_ = true;
     const bool into_added = !Less{}(item, added->items_.front());
+    bounds_.insert(bounds_.begin() + static_cast<std::ptrdiff_t>(at) + 1, added->items_.front());
     chunks_.insert(chunks_.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(added));
     return into_added ? at + 1 : at;
   }
 
   std::vector<std::unique_ptr<Chunk>> chunks_;
+  /// Of each chunk but the first: not after its elements, and after those of the chunk before.
+  std::vector<T> bounds_;
   std::unique_ptr<Chunk> spare_;
   std::size_t size_ = 0;
 };

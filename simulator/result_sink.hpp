@@ -20,9 +20,9 @@ class ResultSink {
 
   virtual void add(const core::JobOutcome& outcome) = 0;
 
-  /// Each replica that was started comes once, when nothing can change what became of it: of a job
-  /// that needed a single one when its reward has vested, of others at the end of the run, in the
-  /// order of jobs and replicas. Those of a job come one after another.
+  /// Each replica that was started comes once, when nothing can change what became of it. That is
+  /// at the end of the run, in the order of jobs, or in a large run some time after the validator
+  /// has forgotten the job. Those of a job come one after another.
   virtual void add_replica(const coordinator::ReplicaRecord& /*replica*/) {}
   /// Verdicts and revisions, in the order in which they are made.
   virtual void add_verdict(const coordinator::VerdictRecord& /*verdict*/) {}

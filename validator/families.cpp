@@ -84,12 +84,13 @@ void ValidatorState::label_if_earned(core::UserId submitter, ProgramId program, 
   family.nondeterministic_until = later(now, config.nondeterministic_for);
   if (!is_new) return;
   building.emplace_back(FamilyLabelled{job, submitter, family.nondeterministic_until});
-  for (std::uint32_t number = 0; number < nodes.machines().size(); ++number) {
-    MachineRecord& machine = nodes.machine(number);
+  for (auto loser = losers.begin(); loser != losers.end();) {
+    MachineRecord& machine = nodes.machine(*loser);
     const auto dropped = std::erase_if(machine.suspicion.losses, [&](const Loss& loss) {
       return loss.submitter == submitter && loss.program == program;
     });
     if (dropped > 0) review(machine);
+    loser = machine.suspicion.losses.empty() ? losers.erase(loser) : std::next(loser);
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -248,6 +249,7 @@ struct ValidatorState {
   std::vector<Decision> shown;     ///< what the last one returned
   NodeBook nodes;
   FamilyBook families;
+  std::set<std::uint32_t> losers;  ///< all machines that have losses, and some that had
   JobBook jobs;
   std::vector<core::JobId> forgotten;  ///< in the last `decide`; no fact makes a job forgotten
   std::vector<JobSlot> dirty;

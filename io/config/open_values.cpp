@@ -46,7 +46,8 @@ const Table<RangeFields>& range_table() {
         .optional("scale", &RangeFields::scale, choice<Scale>({"linear", "log"}),
                   "scale on which the range is searched")
         .optional("step", &RangeFields::step, real(),
-                  "step between values; 1: integers; 0: any value, to four digits")
+                  "step between values; 0: 1 for an integer parameter of a policy, else any value, "
+                  "to four digits")
         .optional("unit", &RangeFields::unit, text("a unit"), "unit appended to the number")
         .check(check_range);
     return made;

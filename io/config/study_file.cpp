@@ -511,8 +511,11 @@ void Study::check_all(Diagnostics& diagnostics) const {
     // A key that takes integers may accept both ends of a range, and little between them.
     const bool is_wide = values[i].to - values[i].from > 1;
     if (!is_wide || values[i].step != 0 || !diagnostics.ok()) continue;
-    setting.places[i] = std::numbers::inv_pi;
-    check(setting, training_.front(), diagnostics);
+    // Values have four digits, so only the low ones of a wide range are fractions.
+    for (const double part : {1.0, 1 / (values[i].to - values[i].from)}) {
+      setting.places[i] = std::numbers::inv_pi * part;
+      if (diagnostics.ok()) check(setting, training_.front(), diagnostics);
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 // Records of jobs that are resolved are packed, and nobody can tell.
 #include <map>
 
-#include "ledger/packed_job.hpp"
+#include "ledger/job_store.hpp"
 #include "tests/ledger/money_desk.hpp"
 
 namespace nexa::ledger::job_store_test {
@@ -101,40 +101,41 @@ void expect_equal(const JobRecord& a, const JobRecord& b) {
   }
 }
 
-TEST(PackedJob, holds_numbers_of_all_sizes) {
-  Contracts contracts;
-  JobRecord job = extreme_record();
-  job.contract = contracts.share({});
-  job.terms = contracts.at(job.contract);
-  ASSERT_TRUE(can_pack(job));
-  std::vector<std::uint8_t> bytes{1, 2, 3};
-  pack(job, bytes);
-  const JobRecord again = unpack(bytes.data() + 3, contracts);
-  expect_equal(job, again);
-  EXPECT_EQ(again.terms, job.terms);
+const JobRecord& packed_in(JobStore& store, const JobRecord& job) {
+  Contract contract;
+  contract.fee = 17;
+  store.add(JobRecord(job), contract);
+  store.note_resolved(job.id());
+  store.tidy();
+  EXPECT_EQ(store.unpacked(), 0U);
+  return store.at(job.id());
 }
 
-TEST(PackedJob, is_one_that_rests_and_had_nothing_special) {
-  const auto refuses = [](auto change) {
-    JobRecord job = extreme_record();
-    change(job);
-    EXPECT_FALSE(can_pack(job));
-  };
-  ASSERT_TRUE(can_pack(extreme_record()));
-  refuses([](JobRecord& job) { job.state = State::running; });
-  refuses([](JobRecord& job) { job.dispute.emplace(); });
-  refuses([](JobRecord& job) { job.bounties.emplace_back(); });
-  refuses([](JobRecord& job) { job.verdict->more.emplace(); });
-  refuses([](JobRecord& job) { job.replicas.at(ReplicaId(0)).report.reset(); });
-  refuses([](JobRecord& job) { job.replicas.at(ReplicaId(0)).forfeited = true; });
-  refuses([](JobRecord& job) { job.purses.shares()[0].returned = 50; });
-  refuses([](JobRecord& job) {
-    job.replicas.at(ReplicaId(0)).stream.emplace(Stream::Terms{}, core::Time{});
-  });
-  refuses([](JobRecord& job) {
-    job.replicas.at(ReplicaId(200)).pending = 1;
-    job.replicas.at(ReplicaId(200)).paid = 599;
-  });
+TEST(PackedJob, holds_numbers_of_all_sizes) {
+  JobStore store;
+  const JobRecord& again = packed_in(store, extreme_record());
+  expect_equal(extreme_record(), again);
+  EXPECT_EQ(again.terms->fee, 17U);
+}
+
+TEST(PackedJob, holds_what_still_moves) {
+  JobRecord job = extreme_record();
+  job.state = State::running;
+  job.dispute.emplace().amount = 3;
+  job.bounties.emplace_back().node = NodeId(4);
+  job.verdict->more.emplace().arbitrations = {{.cost = 5, .arbiter = NodeId(6)}};
+  ReplicaMoney& money = job.replicas.at(ReplicaId(0));
+  money.pending = 7;
+  money.stream.emplace(Stream::Terms{.rate = {}, .most = 8}, core::Time{});
+  money.partners.emplace().push_back({.node = NodeId(9)});
+  JobStore store;
+  const JobRecord& again = packed_in(store, job);
+  expect_equal(job, again);
+  EXPECT_EQ(again.dispute->amount, 3U);
+  EXPECT_EQ(again.bounties.at(0).node, NodeId(4));
+  EXPECT_EQ(again.verdict->more->arbitrations, job.verdict->more->arbitrations);
+  EXPECT_EQ(again.replicas.at(ReplicaId(0)).stream->terms().most, 8U);
+  EXPECT_EQ(again.replicas.at(ReplicaId(0)).partners->at(0).node, NodeId(9));
 }
 
 TEST(Contracts, keep_one_of_those_that_are_equal) {

@@ -247,8 +247,8 @@ class GatewayTest(unittest.TestCase):
     def test_each_replica_becomes_one_job_while_the_controller_is_killed(self):
         keys = [f"7.{number}.0" for number in range(120)]
         for number, key in enumerate(keys):
-            # If the controller dies before it has sent a launch, the job holds its node until its
-            # time limit, which must therefore be well within the wait below.
+            # Slurm ends a job whose launch was lost at its time limit at the latest, so the limit
+            # must be well within the wait below.
             self.gateway.submit(key, time_limit_min=1)
             if number % 20 == 10:
                 time.sleep(number / 50)

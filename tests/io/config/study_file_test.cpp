@@ -93,6 +93,18 @@ TEST(StudyFile, RefusesAnIntegerKeyWithoutAStepBeforeAnyRun) {
       << loaded.diagnostics.to_text();
 }
 
+TEST(StudyFile, RefusesAWideIntegerRangeWithoutAStepToo) {
+  const Loaded loaded(std::string(without_policy) +
+                      "  validation: {policy: adaptive, distinct: [machine],\n"
+                      "               vest_results: {tune: {from: 0, to: 20000}}}\n"
+                      "baselines: {twice: {validation: {policy: fixed, distinct: [machine]}}}\n"
+                      "training: [{name: a}]\nholdout: [{name: b}]\n"
+                      "objectives: [{minimize: wait_s.mean}]\n");
+  ASSERT_FALSE(loaded.study);
+  EXPECT_NE(loaded.diagnostics.to_text().find("0.3183"), std::string::npos)
+      << loaded.diagnostics.to_text();
+}
+
 TEST(StudyFile, KnowsWhatHasNoSay) {
   const Loaded loaded(std::string(scenario) + rest);
   ASSERT_TRUE(loaded.study) << loaded.diagnostics.to_text();
