@@ -46,6 +46,13 @@ class Mesh:
                                            "--policy", policy))
         return {**json.loads(cost.output), "cpu_s": cost.cpu}
 
+    def streamed_peak_mib(self, nodes: int, jobs: int) -> float:
+        results = self.folder / "mesh.h5"
+        cost = measure.run(measure.sim_run(self.nexa, self.scenario(nodes, jobs, 0.3),
+                                           "--out", results))
+        results.unlink()
+        return float(json.loads(cost.output)["peak_rss_mib"])
+
     def speedup(self, jobs: int) -> float:
         command = measure.sim_run(self.nexa, self.scenario(3000, jobs, 0.3), "--seeds", 8)
         one, two = (measure.run(["mpirun", "--allow-run-as-root", "--oversubscribe", "--bind-to",
@@ -81,6 +88,8 @@ def main() -> None:
     rows += [[f"{10 * jobs:,} jobs on 100,000 nodes, to the baseline", measure.seconds(reference),
               measure.seconds(large["cpu_s"]), f"**{large['cpu_s'] / reference:.0f}x**", "40x"],
              ["its peak memory", "", "", f"**{large['peak_rss_mib'] / 1024:.2f} GiB**", "1 GiB"],
+             [f"peak memory of {100 * jobs:,} jobs on 3,000 nodes, with HDF5 results", "", "",
+              f"**{mesh.streamed_peak_mib(3000, 100 * jobs) / 1024:.2f} GiB**", "2 GiB"],
              ["8 seeds on two ranks, to one", "", "", f"**{mesh.speedup(jobs):.2f}x**", "1.85x"]]
     table = measure.table(["", "base", "measured", "result", "target"], rows)
     measure.publish("mesh", f"Machine: {measure.machine_line(facts)}.\n\n{table}", arguments.quick)

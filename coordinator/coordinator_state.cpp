@@ -44,7 +44,7 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
       numbers_per_tier(config.policies.numbers_per_tier),
-      pins_by_domain(config.policies.spreads_work),
+      spreads_work(config.policies.spreads_work),
       engine(std::move(config.policies)),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
@@ -173,12 +173,22 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
   core::Job task = contract.job;
   task.id = jobs.new_task(contract, wanted);
   task.request = wanted.request;
+  if (spreads_work) admit_newcomers_if_needed(contract, task.request);
   std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
   if (wanted.purpose == validator::Purpose::control) {  // it must not wait behind a long queue
     task.submit = {};
     place = contract.arrival;
   }
   tell_engine(scheduler::JobSubmitted{.job = task, .place = place, .avoid = wanted.avoid}, now);
+}
+
+void Coordinator::State::admit_newcomers_if_needed(const Contract& contract,
+                                                   core::Request& request) {
+  if (request.min_trust != bucket_number(validator::TrustBucket::established)) return;
+  core::Request open = request;
+  open.min_trust = contract.job.request.min_trust;
+  if (!majority_.holds(open, engine.capacity_for(request), engine.capacity_for(open)))
+    request = open;
 }
 
 void Coordinator::State::avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted) {
@@ -265,7 +275,7 @@ void Coordinator::State::list_domains_to_avoid(const validator::SendReplica& sen
   if (send.other_than != core::HostClassId{}) {
     insert_sorted(avoid, core::FaultDomain::of(send.other_than));
   }
-  if (send.only_node && pins_by_domain) {
+  if (send.only_node && spreads_work) {
     avoid.push_back(core::FaultDomain::all_but(*send.only_node));
   } else if (send.only_node) {
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) {

@@ -10,6 +10,7 @@
 #include "coordinator/contracts.hpp"
 #include "coordinator/coordinator.hpp"
 #include "coordinator/delegated_queue.hpp"
+#include "coordinator/established_majority.hpp"
 #include "core/digest.hpp"
 #include "scheduler/engine.hpp"
 
@@ -90,8 +91,9 @@ struct Coordinator::State {
 
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
   std::uint32_t numbers_per_tier;           ///< see `PolicySet`
-  /// Otherwise a replica for one node lists all others, as stored histories of nexad have it.
-  bool pins_by_domain;
+  /// Only in simulations. Otherwise a replica for one node lists all others, and
+  /// `EstablishedMajority` is not asked, as the stored histories of nexad require.
+  bool spreads_work;
   scheduler::Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;
@@ -129,6 +131,7 @@ struct Coordinator::State {
   void tell_what_waits();
   void submit_next(Contract& contract, core::Time now);
   void submit(Contract& contract, WantedReplica& wanted, core::Time now);
+  void admit_newcomers_if_needed(const Contract& contract, core::Request& request);
   void avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted);
   void remove_task(Contract& contract, core::ReplicaId replica, core::Time now);
   [[nodiscard]] core::Request request_of(const Contract& contract,
@@ -160,6 +163,7 @@ struct Coordinator::State {
   std::vector<core::NodeId> scratch_nodes_;
   std::vector<core::FaultDomain> scratch_domains_;
   WantedReplica scratch_wanted_;  ///< what is submitted at once, kept for its memory
+  EstablishedMajority majority_;
   bool engine_was_told_ = false;
 };
 

@@ -93,9 +93,15 @@ class PackedTable {
     free_.insert(free_.end(), erased_.begin(), erased_.end());
     erased_.clear();
     if (size_ <= threshold_) return;
-    for (std::uint32_t left = open_.size(); left > 0 && unpacked_ > threshold_ / 8; --left) {
+    const bool has_grown = open_.size() > threshold_ / 2;
+    const std::size_t kept = has_grown ? 0 : threshold_ / 8;
+    for (std::uint32_t left = open_.size(); left > 0 && unpacked_ > kept; --left) {
       if (++hand_ >= open_.size()) hand_ = 0;
       if (open_[hand_].is_used) pack_slot(hand_);
+    }
+    if (has_grown && unpacked_ == 0) {
+      open_ = {};
+      free_.clear();
     }
   }
 
@@ -131,15 +137,12 @@ class PackedTable {
     return open_[slot].record;
   }
   void pack_slot(std::uint32_t slot) {
-    constexpr std::size_t warm_objects = 64;
     Slot& open = open_[slot];
     const auto handle = bytes_.add(RecordCodec<Record>::pack(open.record, buffer_));
     if (!handle) return;
     places_.replace(open.id, *handle);
     open.is_used = false;
     --unpacked_;
-    // Only the objects that are reused soon keep their memory.
-    if (unpacked_ > threshold_ / 8 + warm_objects) open.record = Record{};
     free_.push_back(slot);
   }
 

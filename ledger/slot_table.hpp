@@ -46,7 +46,7 @@ class SlotTable {
   /// Holds the keys at the first `keys` places, whatever it held before.
   template <class HashOf>
   void rebuild(std::uint32_t keys, HashOf hash_of) {
-    refill(std::size_t{keys} + keys / 2, keys, hash_of);
+    refill(keys, keys, hash_of);
   }
 
   /// The key at the next place. There must be room.

@@ -366,6 +366,11 @@ std::size_t Engine::queue_length() const {
 std::size_t Engine::running_jobs() const {
   return state_->running.size();
 }
+std::uint64_t Engine::capacity_for(const core::Request& request) {
+  Cluster& cluster = state_->cluster;
+  cluster.settle();
+  return cluster.request_class(cluster.intern(request)).capacity_slots;
+}
 bool Engine::is_idle(core::NodeId node) const {
   return state_->cluster.is_idle(node);
 }

@@ -58,6 +58,8 @@ class Engine {
   [[nodiscard]] std::size_t running_jobs() const;
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;
+  /// The slots of such a request that the idle cluster could host.
+  [[nodiscard]] std::uint64_t capacity_for(const core::Request& request);
 
   /// Builds all data structures again from the nodes and jobs, as restoring a snapshot does: both
   /// engines then decide alike. Reservations are made again at the next step, which is due at once.

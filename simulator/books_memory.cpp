@@ -46,7 +46,7 @@ void Books::save_memory(const Population& population, std::span<const core::Requ
   finished_escrows_.clear();
   figures_.transfers -= books.size();
   compact_at_ = books.size() + std::max<std::size_t>(transfers_per_job * packing_threshold_,
-                                                     (books.size() + books.names().count()) / 4);
+                                                     (books.size() + books.names().count()) / 6);
 }
 
 }  // namespace nexa::simulator

@@ -389,7 +389,9 @@ bool ValidatedSimulation::is_trusted(core::NodeId node) const {
 }
 
 void ValidatedSimulation::sample_reputation(core::Time now) {
-  while (next_sample_ <= now) next_sample_ += between_samples_;
+  next_sample_ += ((now - next_sample_) / between_samples_ + 1) * between_samples_;
+  // The run may go on for much longer than its submissions.
+  if (next_job_ == workload_.jobs.size()) between_samples_ += between_samples_ / 8;
   double sum[2] = {0, 0};
   double count[2] = {0, 0};
   const auto stride = static_cast<std::uint32_t>(1 + identities_.size() / most_sampled_nodes);

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
 # Which matching, checking and rewards give the cheapest valid result on a mesh of 10,000 nodes,
-# without more wrong results or slower jobs? Judged on other liars and other seeds.
+# without more wrong results, slower jobs or providers who leave?
+# Judged on other liars and other seeds.
 
 name: mesh
 seed: 1
@@ -33,6 +34,7 @@ scenario:
     fee: 0.025
     not_needed: {tune: {from: 0, to: 1, step: 0.05}}
     inconclusive: {tune: {from: 0, to: 1, step: 0.05}}
+  economy: {cost: 0.5, review_every: 10m}
 
 baselines:
   default:
@@ -52,5 +54,6 @@ objectives:
 constraints:
   - {figure: wrong_accepted, times_default: 1}
   - {figure: turnaround_s.mean, times_default: 1.1}
+  - {figure: credits.providers.left, at_most: 100}
 
 search: {runs: 90}

@@ -83,9 +83,9 @@ class Loader {
     constexpr std::size_t most_packed_owners = 10'000;
     const auto& groups = inputs_.platform.groups;
     inputs_.policies.spreads_work =
-        inputs_.spec.validation || std::any_of(groups.begin(), groups.end(), [](const auto& group) {
-          return group.owners > most_packed_owners;
-        });
+        inputs_.spec.validation ||
+        std::any_of(groups.begin(), groups.end(),
+                    [](const core::NodeGroup& group) { return group.owners > most_packed_owners; });
     judge_misfits();
     if (!diagnostics_.ok()) return std::nullopt;
     return std::move(inputs_);

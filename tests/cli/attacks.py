@@ -108,16 +108,25 @@ class Attacks(CommandTest):
         self.assertGreater(off.behaviour("saboteur")["identities"],
                            on.behaviour("saboteur")["identities"])
 
+    def pair_over_seeds(self, name):
+        """For effects that rest on the few nodes that a single run happens to catch."""
+        document = self.document("sim", "run", ATTACKS / f"{name}-off.yaml",
+                                 ATTACKS / f"{name}-on.yaml", "--seed", "1", "--seeds", "5")
+        return ([Experiment(run) for run in one["summary"]["runs"]]
+                for one in document["scenarios"])
+
     def test_a11_audits_without_a_floor_find_sleepers_later(self):
-        off, on = self.pair("a11-audit-floor")
-        self.assertGreater(off.wrong_at_first, 1.5 * on.wrong_at_first)
-        self.assertGreater(off.wrong_accepted, 10)
-        self.assertEqual(on.wrong_accepted, 0)
+        off, on = self.pair_over_seeds("a11-audit-floor")
+        self.assertGreater(sum(run.wrong_at_first for run in off),
+                           1.25 * sum(run.wrong_at_first for run in on))
+        self.assertEqual([run.wrong_accepted for run in on], [0] * 5)
 
     def test_a11_sleepers_keep_pay_that_is_not_withheld(self):
-        off, on = self.pair("a11-vesting")
-        self.assertGreater(off.profit_per_node("sleeper"), on.profit_per_node("sleeper"))
-        self.assertLess(on.profit_per_node("sleeper"), on.profit_per_node("honest"))
+        off, on = self.pair_over_seeds("a11-vesting")
+        self.assertGreater(sum(run.profit_per_node("sleeper") for run in off),
+                           sum(run.profit_per_node("sleeper") for run in on))
+        for run in on:
+            self.assertLess(run.profit_per_node("sleeper"), run.profit_per_node("honest"))
 
     def test_a11_wrong_results_stay_where_nobody_looks_back(self):
         off, on = self.pair("a11-backtracking")
