@@ -56,7 +56,7 @@ TEST(Spreading, backfills_like_a_scan_of_the_whole_queue) {
 
 /// Nodes of four cores, each with an owner of its own.
 class Volunteers : public testing::Test {
- protected:
+ public:
   static constexpr std::uint32_t nodes = 40;
 
   Volunteers() {

@@ -124,8 +124,8 @@ TEST(PlatformFile, RefusesMoreOwnersThanNodes) {
                    "cannot distribute 2 nodes among 3 owners",
                    "cannot have more owners than nodes");
   expect_one_error(errors_with("count: 2\n", "count: 2\n    owners: 0\n"), 11, 13, "found '0'");
-  expect_one_error(errors_with("count: 60", "count: 60\n    owners: 10001"), 5, 13,
-                   "from 1 to 10000");
+  expect_one_error(errors_with("count: 60", "count: 60\n    owners: 1000001"), 5, 13,
+                   "from 1 to 1000000");
 }
 
 TEST(PlatformFile, NumbersRacksAndHostClassesFromOne) {
