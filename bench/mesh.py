@@ -44,7 +44,12 @@ class Mesh:
         """The summary of a run, and `cpu_s`."""
         cost = measure.run(measure.sim_run(self.nexa, self.scenario(nodes, jobs, load),
                                            "--policy", policy))
-        return {**json.loads(cost.output), "cpu_s": cost.cpu}
+        summary = json.loads(cost.output)
+        found = summary["validation"]
+        print(f"{nodes:,} nodes, {jobs:,} jobs, load {load}, {policy}: "
+              f"{found['wrong_share']:.1e} wrong, {found['copies_per_job']:.2f} replicas per job, "
+              f"{found['copies_per_job_steady']:.2f} in the second half", flush=True)
+        return {**summary, "cpu_s": cost.cpu}
 
     def streamed_peak_mib(self, nodes: int, jobs: int) -> float:
         results = self.folder / "mesh.h5"
