@@ -166,22 +166,20 @@ void CountPlan::note_steps_freed(core::Duration length) {
   }
 }
 
-// Old and new starts both rise, and most new ones are old ones of the job before.
+// Where more jobs of the line run than an instant before, so many more start; where fewer, fewer.
 void CountPlan::move_starts(std::uint32_t number) {
-  const std::uint32_t nodes = groups_[number].shape.nodes;
-  const auto moves = sweep_.moves();
-  auto taken = moves.begin();
-  auto left = moves.begin();
-  while (taken != moves.end() || left != moves.end()) {
-    if (taken != moves.end() && left != moves.end() && taken->to == left->from) {
-      ++taken;
-      ++left;
-    } else if (left == moves.end() || (taken != moves.end() && taken->to < left->from)) {
-      starts_.add((taken++)->to, number, nodes);
-    } else {
-      starts_.remove((left++)->from, number);
-    }
+  const auto change = [&](core::Time start, std::int64_t jobs) {
+    if (jobs < 0) return starts_.remove(start, number, static_cast<std::uint32_t>(-jobs));
+    starts_.add(start, number, groups_[number].shape.nodes, static_cast<std::uint32_t>(jobs));
+  };
+  SlideSweep::Step last = sweep_.steps().front();
+  change(last.from, last.jobs);
+  for (const SlideSweep::Step& step : sweep_.steps().subspan(1)) {
+    if (step.from != last.to) change(last.to, -std::exchange(last.jobs, 0));
+    change(step.from, step.jobs - last.jobs);
+    last = step;
   }
+  change(last.to, -last.jobs);
 }
 
 }  // namespace nexa::scheduler

@@ -6,6 +6,20 @@
 
 namespace nexa::scheduler {
 
+namespace {
+
+bool is_not_after(QueueRank a, QueueRank b) {
+  if (a.key != b.key) return a.key < b.key;
+  return a.arrival <= b.arrival;
+}
+
+}  // namespace
+
+std::uint32_t EqualJobs::Chunk::count_up_to(QueueRank rank) const {
+  return static_cast<std::uint32_t>(
+      hint.last_where(size + 1, [&](std::size_t at) { return is_not_after(ranks[at - 1], rank); }));
+}
+
 void EqualJobs::Chunk::summarise() {
   const auto [low, high] = std::minmax_element(starts.begin(), starts.begin() + size);
   earliest = *low;
@@ -28,9 +42,8 @@ void EqualJobs::Chunk::move_range(std::uint32_t first, std::uint32_t last, std::
 
 // The last chunk whose first job is not after `rank`, or the first chunk.
 std::size_t EqualJobs::chunk_for(QueueRank rank) const {
-  const auto after = std::upper_bound(first_ranks_.begin(), first_ranks_.end(), rank);
-  return after == first_ranks_.begin() ? 0
-                                       : static_cast<std::size_t>(after - first_ranks_.begin()) - 1;
+  return hint_.last_where(first_ranks_.size(),
+                          [&](std::size_t at) { return is_not_after(first_ranks_[at], rank); });
 }
 
 std::size_t EqualJobs::split(std::size_t full, QueueRank rank) {
@@ -61,9 +74,7 @@ void EqualJobs::insert(QueueRank rank, JobSlot job, core::Time start) {
   std::size_t number = chunk_for(rank);
   if (chunks_[number]->size == chunk_capacity) number = split(number, rank);
   Chunk& chunk = *chunks_[number];
-  const auto ranks_end = chunk.ranks.begin() + chunk.size;
-  const auto index = static_cast<std::uint32_t>(
-      std::upper_bound(chunk.ranks.begin(), ranks_end, rank) - chunk.ranks.begin());
+  const std::uint32_t index = chunk.count_up_to(rank);
   chunk.move_range(index, chunk.size, index + 1);
   chunk.ranks[index] = rank;
   first_ranks_[number] = chunk.ranks[0];
@@ -115,21 +126,17 @@ void EqualJobs::join_with_next(std::size_t number) {
 EqualJobs::Place EqualJobs::find(QueueRank rank) const {
   const std::size_t number = chunk_for(rank);
   NEXA_ASSERT(number < chunks_.size(), "a waiting job is missing in the plan");
-  const Chunk& chunk = *chunks_[number];
-  const auto ranks_end = chunk.ranks.begin() + chunk.size;
-  const auto place = std::lower_bound(chunk.ranks.begin(), ranks_end, rank);
-  NEXA_ASSERT(place != ranks_end && *place == rank, "a waiting job is missing in the plan");
-  return {number, static_cast<std::uint32_t>(place - chunk.ranks.begin())};
+  const std::uint32_t count = chunks_[number]->count_up_to(rank);
+  NEXA_ASSERT(count > 0 && chunks_[number]->ranks[count - 1] == rank,
+              "a waiting job is missing in the plan");
+  return {number, count - 1};
 }
 
 EqualJobs::Place EqualJobs::first_after(QueueRank rank) const {
   if (chunks_.empty()) return {0, 0};
   const std::size_t number = chunk_for(rank);
-  const Chunk& chunk = *chunks_[number];
-  const auto ranks_end = chunk.ranks.begin() + chunk.size;
-  const auto place = std::upper_bound(chunk.ranks.begin(), ranks_end, rank);
-  if (place == ranks_end) return {number + 1, 0};
-  return {number, static_cast<std::uint32_t>(place - chunk.ranks.begin())};
+  const std::uint32_t count = chunks_[number]->count_up_to(rank);
+  return count == chunks_[number]->size ? Place{number + 1, 0} : Place{number, count};
 }
 
 EqualJobs::Place EqualJobs::next(Place place) const {

@@ -10,6 +10,7 @@
 #include "core/time.hpp"
 #include "scheduler/job_table.hpp"
 #include "scheduler/queue_rank.hpp"
+#include "scheduler/sorted_search.hpp"
 
 namespace nexa::scheduler {
 
@@ -49,7 +50,7 @@ class EqualJobs {
   /// The first job after a rank whose start is in [from, to].
   std::optional<Place> first_starting_in(QueueRank after, core::Time from, core::Time to);
 
-  /// Calls `visit(place, rank, start)` for the jobs from `place` on until it returns false.
+  /// Calls `visit(place, start)` for the jobs from `place` on until it returns false.
   /// `skip(earliest, latest)` says that jobs that start in that range need not be visited.
   template <class Skip, class Visit>
   void for_each_from(Place place, Skip skip, Visit visit) const {
@@ -57,7 +58,7 @@ class EqualJobs {
       const Chunk& chunk = *chunks_[place.chunk];
       if (skip(chunk.earliest, chunk.latest)) continue;
       for (; place.index < chunk.size; ++place.index) {
-        if (!visit(place, chunk.ranks[place.index], chunk.starts[place.index])) return;
+        if (!visit(place, chunk.starts[place.index])) return;
       }
     }
   }
@@ -65,7 +66,7 @@ class EqualJobs {
   template <class Skip, class Accept>
   std::optional<Place> first_of(Place place, Skip skip, Accept accept) const {
     std::optional<Place> found;
-    for_each_from(place, skip, [&](Place at, QueueRank /*rank*/, core::Time start) {
+    for_each_from(place, skip, [&](Place at, core::Time start) {
       if (accept(start)) found = at;
       return !found;
     });
@@ -82,8 +83,11 @@ class EqualJobs {
     std::uint32_t size = 0;
     core::Time earliest{};  ///< no job starts before it; it may be too early
     core::Time latest{};    ///< no job starts after it; it may be too late
+    SearchHints<1> hint;
 
     void summarise();
+    /// The number of jobs that are not after `rank`.
+    [[nodiscard]] std::uint32_t count_up_to(QueueRank rank) const;
     void move_range(std::uint32_t first, std::uint32_t last, std::uint32_t to);
   };
 
@@ -96,6 +100,7 @@ class EqualJobs {
 
   std::vector<std::unique_ptr<Chunk>> chunks_;
   std::vector<QueueRank> first_ranks_;  ///< of the chunks, side by side for the search
+  SearchHints<1> hint_;
   std::size_t size_ = 0;
   core::Time latest_{core::Duration::min()};
 };

@@ -1,8 +1,10 @@
 #include "scheduler/node_class.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/assert.hpp"
+#include "scheduler/sorted_search.hpp"
 
 namespace nexa::scheduler {
 namespace {
@@ -126,45 +128,51 @@ void NodeClass::shift(core::Interval nodes, NewFree new_free) {
   }
 }
 
-NodeClass::LevelList::const_iterator NodeClass::place_of(const core::Resources& free,
-                                                         const LevelList& list) const {
-  return std::lower_bound(list.begin(), list.end(), free,
-                          [this](std::uint32_t index, const core::Resources& value) {
-                            return levels_[index].free < value;
-                          });
+std::size_t NodeClass::place_of(const core::Resources& free, const LevelList& list) const {
+  return last_where(list.size() + 1,
+                    [&](std::size_t at) { return levels_[list[at - 1]].free < free; });
 }
 
 std::uint32_t NodeClass::find_or_make_level(const core::Resources& free, bool offline) {
   const LevelList& list = list_for(free, offline);
-  const auto place = place_of(free, list);
-  if (place != list.end() && levels_[*place].free == free) return *place;
-  std::uint32_t index = static_cast<std::uint32_t>(levels_.size());
-  if (spare_levels_.empty()) {
-    levels_.emplace_back();
-    levels_.back().nodes.grow(size());
-  } else {
-    // Its set of nodes is empty already.
-    index = spare_levels_.back();
-    spare_levels_.pop_back();
-  }
-  enlist(index, free, offline);
+  const std::size_t place = place_of(free, list);
+  if (place < list.size() && levels_[list[place]].free == free) return list[place];
+  const std::uint32_t index = new_level();
+  enlist(index, place, free, offline);
   return index;
 }
 
-void NodeClass::enlist(std::uint32_t index, const core::Resources& free, bool offline) {
+std::uint32_t NodeClass::new_level() {
+  if (spare_levels_.empty()) {
+    levels_.emplace_back().nodes.grow(size());
+    return static_cast<std::uint32_t>(levels_.size() - 1);
+  }
+  // Its set of nodes is empty already.
+  const std::uint32_t index = spare_levels_.back();
+  spare_levels_.pop_back();
+  return index;
+}
+
+// The lists are short, so these two move elements in the loop that would otherwise call `memmove`.
+void NodeClass::enlist(std::uint32_t index, std::size_t place, const core::Resources& free,
+                       bool offline) {
   Level& level = levels_[index];
   level.free = free;
   level.offline = offline;
   LevelList& list = list_for(free, offline);
-  list.insert(place_of(free, list), index);
+  for (; place < list.size(); ++place) std::swap(list[place], index);
+  list.push_back(index);
   if (&list == &order_ && is_short_of_memory(level)) ++levels_short_of_memory_;
 }
 
-void NodeClass::delist(std::uint32_t index) {
+std::size_t NodeClass::delist(std::uint32_t index) {
   const Level& level = levels_[index];
   LevelList& list = list_for(level.free, level.offline);
-  list.erase(std::find(list.begin(), list.end(), index));
+  std::size_t place = list.size() - 1;
+  for (std::uint32_t moved = list[place]; moved != index;) std::swap(moved, list[--place]);
+  list.pop_back();
   if (&list == &order_ && is_short_of_memory(level)) --levels_short_of_memory_;
+  return place;
 }
 
 void NodeClass::change(const NodeRuns::Run& run, const core::Resources& free, bool offline) {
@@ -173,25 +181,14 @@ void NodeClass::change(const NodeRuns::Run& run, const core::Resources& free, bo
   const Level& source = levels_[run.value];
   if (!source.offline) free_cores_ -= std::uint64_t{source.free.cores} * count;
   if (!offline) free_cores_ += std::uint64_t{free.cores} * count;
-  if (source.count == count && rename(run.value, free, offline)) return;
-  move(run, find_or_make_level(free, offline));
-}
-
-bool NodeClass::rename(std::uint32_t index, const core::Resources& free, bool offline) {
-  Level& level = levels_[index];
-  LevelList& from = list_for(level.free, level.offline);
-  LevelList& to = list_for(free, offline);
-  const auto place = place_of(free, to);
-  if (place != to.end() && levels_[*place].free == free) return false;
-  if (&from == &to && from.size() == 1) {
-    if (&to == &order_) levels_short_of_memory_ -= is_short_of_memory(level) ? 1 : 0;
-    level.free = free;
-    if (&to == &order_) levels_short_of_memory_ += is_short_of_memory(level) ? 1 : 0;
-    return true;
-  }
-  delist(index);
-  enlist(index, free, offline);
-  return true;
+  if (source.count != count) return move(run, find_or_make_level(free, offline));
+  const LevelList& list = list_for(free, offline);
+  std::size_t place = place_of(free, list);
+  if (place < list.size() && levels_[list[place]].free == free) return move(run, list[place]);
+  // All nodes of the level change, so it takes the new amounts and they stay where they are.
+  const bool stays_in_list = &list == &list_for(source.free, source.offline);
+  if (delist(run.value) < place && stays_in_list) --place;
+  enlist(run.value, place, free, offline);
 }
 
 void NodeClass::move(const NodeRuns::Run& run, std::uint32_t to) {

@@ -125,19 +125,17 @@ class NodeClass {
   [[nodiscard]] LevelList& list_for(const core::Resources& free, bool offline) {
     return offline ? offline_ : free.cores == 0 ? full_ : order_;
   }
-  [[nodiscard]] LevelList::const_iterator place_of(const core::Resources& free,
-                                                   const LevelList& list) const;
+  [[nodiscard]] std::size_t place_of(const core::Resources& free, const LevelList& list) const;
   std::uint32_t find_or_make_level(const core::Resources& free, bool offline);
-  void enlist(std::uint32_t index, const core::Resources& free, bool offline);
-  void delist(std::uint32_t index);
+  std::uint32_t new_level();
+  void enlist(std::uint32_t index, std::size_t place, const core::Resources& free, bool offline);
+  /// Returns the place that the level had in its list.
+  std::size_t delist(std::uint32_t index);
   [[nodiscard]] bool is_short_of_memory(const Level& level) const {
     return level.free.memory_kib < memory_per_core_ * level.free.cores;
   }
   /// Gives a run of nodes at one level other amounts.
   void change(const NodeRuns::Run& run, const core::Resources& free, bool offline);
-  /// Gives all nodes of a level other amounts, whereby they stay where they are; false if there
-  /// is a level with those amounts already.
-  bool rename(std::uint32_t index, const core::Resources& free, bool offline);
   void move(const NodeRuns::Run& run, std::uint32_t to);
   [[nodiscard]] std::uint32_t whole_level_of(std::uint32_t node) const;
   void move_whole(core::Interval nodes, std::uint32_t from, std::uint32_t to);

@@ -9,19 +9,18 @@ namespace nexa::scheduler {
 // A chunk may begin within a run of equal starts, so a search for the first of them begins in the
 // last chunk that begins earlier.
 PromisedStarts::Place PromisedStarts::lower_bound(core::Time start, std::uint32_t group) const {
-  const auto not_earlier = std::lower_bound(first_starts_.begin(), first_starts_.end(), start);
-  std::size_t number = not_earlier == first_starts_.begin()
-                           ? 0
-                           : static_cast<std::size_t>(not_earlier - first_starts_.begin()) - 1;
+  std::size_t number = hints_.last_where(first_starts_.size(),
+                                         [&](std::size_t at) { return first_starts_[at] < start; });
   for (; number < chunks_.size(); ++number) {
     const Chunk& chunk = *chunks_[number];
-    const auto end = chunk.entries.begin() + chunk.size;
-    const auto place = std::lower_bound(
-        chunk.entries.begin(), end, start, [&](const Entry& entry, core::Time wanted) {
-          return entry.start != wanted ? entry.start < wanted : entry.group < group;
-        });
-    if (place != end || number + 1 == chunks_.size() || first_starts_[number + 1] > start) {
-      return {number, static_cast<std::uint32_t>(place - chunk.entries.begin())};
+    const auto& entries = chunk.entries;
+    auto index = static_cast<std::uint32_t>(chunk.hint.last_where(
+        chunk.size + 1, [&](std::size_t at) { return entries[at - 1].start < start; }));
+    while (index < chunk.size && entries[index].start == start && entries[index].group < group) {
+      ++index;
+    }
+    if (index < chunk.size || number + 1 == chunks_.size() || first_starts_[number + 1] > start) {
+      return {number, index};
     }
   }
   return {number, 0};
@@ -37,12 +36,13 @@ bool PromisedStarts::holds(Place place, core::Time start, std::uint32_t group) c
   return entry.start == start && entry.group == group;
 }
 
-void PromisedStarts::add(core::Time start, std::uint32_t group, std::uint32_t nodes) {
+void PromisedStarts::add(core::Time start, std::uint32_t group, std::uint32_t nodes,
+                         std::uint32_t jobs) {
   const Place place = lower_bound(start, group);
   if (holds(place, start, group)) {
-    ++chunks_[place.chunk]->entries[place.index].jobs;
+    chunks_[place.chunk]->entries[place.index].jobs += jobs;
   } else {
-    insert(place, {start, group, nodes, 1});
+    insert(place, {start, group, nodes, jobs});
   }
 }
 
@@ -74,12 +74,13 @@ void PromisedStarts::insert(Place before, const Entry& entry) {
   first_starts_[before.chunk] = chunk->entries[0].start;
 }
 
-void PromisedStarts::remove(core::Time start, std::uint32_t group) {
+void PromisedStarts::remove(core::Time start, std::uint32_t group, std::uint32_t jobs) {
   const Place place = lower_bound(start, group);
   NEXA_ASSERT(holds(place, start, group), "a promised start is missing");
   Chunk& chunk = *chunks_[place.chunk];
   const auto entry = chunk.entries.begin() + place.index;
-  if (--entry->jobs > 0) return;
+  entry->jobs -= jobs;
+  if (entry->jobs > 0) return;
   std::copy(entry + 1, chunk.entries.begin() + chunk.size, entry);
   --chunk.size;
   if (chunk.size == 0) return drop_chunk(place.chunk);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/time.hpp"
+#include "scheduler/sorted_search.hpp"
 
 namespace nexa::scheduler {
 
@@ -24,9 +25,9 @@ class PromisedStarts {
   };
 
   [[nodiscard]] bool empty() const { return chunks_.empty(); }
-  void add(core::Time start, std::uint32_t group, std::uint32_t nodes);
-  /// There must be such a job.
-  void remove(core::Time start, std::uint32_t group);
+  void add(core::Time start, std::uint32_t group, std::uint32_t nodes, std::uint32_t jobs = 1);
+  /// There must be that many such jobs.
+  void remove(core::Time start, std::uint32_t group, std::uint32_t jobs = 1);
 
   /// Calls `visit(entry)` in the order of starts until it returns false.
   template <class Visit>
@@ -49,6 +50,7 @@ class PromisedStarts {
   struct Chunk {
     std::array<Entry, chunk_capacity> entries;
     std::uint32_t size = 0;
+    SearchHints<1> hint;
   };
 
   template <class Visit>
@@ -68,6 +70,7 @@ class PromisedStarts {
 
   std::vector<std::unique_ptr<Chunk>> chunks_;
   std::vector<core::Time> first_starts_;  ///< of the chunks, side by side for the search
+  SearchHints<2> hints_;
 };
 
 }  // namespace nexa::scheduler

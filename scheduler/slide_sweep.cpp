@@ -17,30 +17,41 @@ void SlideSweep::find(const Line& line) {
   const core::Time first_start = line.jobs.start(line.first);
   look_ahead(line, first_start);
   move(line.first, line.jobs.rank(line.first), first_start);
+  Starts passed;
   line.jobs.for_each_from(
       line.jobs.next(line.first),
       [&](core::Time earliest, core::Time latest) {
-        return earliest > seen_ && latest <= full_to_;
+        return passed.contains(earliest) && passed.contains(latest);
       },
-      [&](EqualJobs::Place place, QueueRank rank, core::Time start) {
-        // Most jobs start behind a stretch without room.
-        if (start > seen_ && start <= full_to_) return true;
-        return rank < line.limit && visit(line, place, rank, start);
+      [&](EqualJobs::Place place, core::Time start) {
+        return passed.contains(start) || visit(line, place, start, passed);
       });
   find_steps();
 }
 
-// Moves a job if it can slide; false if the line ends before it.
-bool SlideSweep::visit(const Line& line, EqualJobs::Place place, QueueRank rank, core::Time start) {
-  if (moves_.size() == line.most_moves) return false;
+// Moves a job if it can slide; false if the line ends before it. `passed` becomes a range of
+// starts with which the next jobs cannot slide either.
+bool SlideSweep::visit(const Line& line, EqualJobs::Place place, core::Time start, Starts& passed) {
+  const QueueRank rank = line.jobs.rank(place);
+  if (moves_.size() == line.most_moves || !(rank < line.limit)) return false;
   if (start < seen_) {
     if (start <= line.now) return true;
-    if (start > line.begin) return all_used_up_;
-    return line.free.value(line.free.place_before(start)) < line.shape.nodes;
+    if (start > line.begin) {
+      passed = {line.begin, seen_ - core::Duration{1}};
+      return all_used_up_;
+    }
+    const StepProfile::Place before = line.free.place_before(start);
+    passed = {line.free.begin(before), std::min(line.free.end(before), line.begin)};
+    return line.free.value(before) < line.shape.nodes;
   }
-  if (start > line.begin + line.shape.length || start > line.latest) return false;
-  look_ahead(line, start);
-  if (gap_begin_ < start && seen_ == start) move(place, rank, start);
+  if (start == seen_ || start > full_to_) {
+    if (start > line.begin + line.shape.length || start > line.latest) return false;
+    look_ahead(line, start);
+    if (seen_ == start && gap_begin_ < start) move(place, rank, start);
+  }
+  const bool is_used_up = seen_ == start && gap_begin_ >= start;
+  passed = {is_used_up ? seen_ - core::Duration{1} : seen_, std::max(seen_, full_to_)};
+  if (all_used_up_ && gap_begin_ >= seen_) passed.after = line.begin;
   return true;
 }
 
@@ -48,9 +59,14 @@ bool SlideSweep::visit(const Line& line, EqualJobs::Place place, QueueRank rank,
 void SlideSweep::look_ahead(const Line& line, core::Time to) {
   const auto moved = static_cast<std::int64_t>(moves_.size());
   while (seen_ < to) {
-    const std::int64_t room = line.free.value(at_) / line.shape.nodes;
+    const std::int64_t free = line.free.value(at_);
+    // Most stretches have room for no job or one, and a division is slow.
+    std::int64_t room = free < line.shape.nodes ? 0 : 1;
+    if (free >= 2 * std::int64_t{line.shape.nodes}) {
+      room = static_cast<std::uint32_t>(free) / line.shape.nodes;
+    }
     const core::Time end = line.free.end(at_);
-    if (room <= 0) {
+    if (room == 0) {
       // What was left before a stretch without room is of no use to those who start behind it.
       if (gap_begin_ < seen_) all_used_up_ = false;
       next_stretch_ = stretches_.size();

@@ -70,7 +70,14 @@ class SlideSweep {
     core::Time end;
   };
 
-  bool visit(const Line& line, EqualJobs::Place place, QueueRank rank, core::Time start);
+  struct Starts {
+    core::Time after{};
+    core::Time last{};
+
+    [[nodiscard]] bool contains(core::Time start) const { return start > after && start <= last; }
+  };
+
+  bool visit(const Line& line, EqualJobs::Place place, core::Time start, Starts& passed);
   void look_ahead(const Line& line, core::Time to);
   void move(EqualJobs::Place place, QueueRank rank, core::Time start);
   void find_steps();

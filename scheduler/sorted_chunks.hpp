@@ -8,6 +8,7 @@
 
 #include "core/assert.hpp"
 #include "scheduler/chunk_items.hpp"
+#include "scheduler/sorted_search.hpp"
 
 namespace nexa::scheduler {
 
@@ -64,7 +65,7 @@ class SortedChunks {
     if (chunks_[at]->items_.full()) at = split(at, item);
     Chunk& chunk = *chunks_[at];
     const auto& items = chunk.items_;
-    const T* const place = std::upper_bound(items.begin(), items.end(), item, Less{});
+    const T* const place = first_after(chunk, item);
     NEXA_ASSERT(place == items.begin() || Less{}(*(place - 1), item),
                 "two elements have one place in the order");
     chunk.items_.insert(place, item);
@@ -74,10 +75,11 @@ class SortedChunks {
   /// Removes the element equivalent to `item`, which must be there.
   void erase(const T& item) {
     const std::size_t at = chunk_for(item);
-    const auto& items = chunks_[at]->items_;
-    const T* const place = std::lower_bound(items.begin(), items.end(), item, Less{});
-    NEXA_ASSERT(place != items.end() && !Less{}(item, *place), "an element to erase is missing");
-    chunks_[at]->items_.erase(place);
+    auto& items = chunks_[at]->items_;
+    const T* const after = first_after(*chunks_[at], item);
+    NEXA_ASSERT(after != items.begin() && !Less{}(after[-1], item),
+                "an element to erase is missing");
+    items.erase(after - 1);
     note_removal(at, item);
   }
 
@@ -155,8 +157,13 @@ class SortedChunks {
 
   /// The last chunk whose bound is not after `item`, or the first chunk.
   std::size_t chunk_for(const T& item) const {
-    const auto after = std::upper_bound(bounds_.begin() + 1, bounds_.end(), item, Less{});
-    return static_cast<std::size_t>(after - bounds_.begin()) - 1;
+    return last_where(bounds_.size(), [&](std::size_t at) { return !Less{}(item, bounds_[at]); });
+  }
+
+  static const T* first_after(const Chunk& chunk, const T& item) {
+    const T* const items = chunk.items_.begin();
+    return items + last_where(chunk.items_.size() + 1,
+                              [&](std::size_t at) { return !Less{}(item, items[at - 1]); });
   }
 
   /// Keeps chunks from thinning out: two neighbours that fill half a chunk become one.
