@@ -46,7 +46,10 @@ Comparison compare(std::span<const double> values, std::span<const double> refer
 }
 
 double student_quantile(double probability, double degrees_of_freedom) {
-  return quantile(boost::math::students_t(degrees_of_freedom), probability);
+  // With `long double`, Boost's static initializers abort the program under Valgrind.
+  using InDouble = boost::math::policies::policy<boost::math::policies::promote_double<false>>;
+  return quantile(boost::math::students_t_distribution<double, InDouble>(degrees_of_freedom),
+                  probability);
 }
 
 }  // namespace nexa::tuner
