@@ -120,11 +120,11 @@ def conservative(bench):
         return {"absent": "RICC-2010-2"}
     print("RICC, conservative ...", flush=True)
     try:
-        costs, outputs = bench.series([bench.nexa_on_cores(path, 8192, "conservative")],
-                                      check_all_ran)
+        costs, outputs = bench.series([bench.nexa_on_cores(path, 8192, policy)
+                                       for policy in ("conservative", "easy")], check_all_ran)
     except TimedOut as stopped:
         return {"timed_out": str(stopped)}
-    return {"runs": len(costs[0].runs), "nexa": costs[0].as_json(),
+    return {"runs": len(costs[0].runs), "nexa": costs[0].as_json(), "to_easy": ratio(*costs),
             "mean_wait": outputs[0]["wait_s"]["mean"],
             "mean_bounded_slowdown": outputs[0]["bounded_slowdown"]["mean"],
             "longest_queue": outputs[0]["longest_queue"]}
@@ -218,7 +218,8 @@ def page_section(results):
              replay_table(results), tiered_table(results)]
     if "nexa" in slow:
         parts.append(f"RICC under conservative backfill: {seconds(slow['nexa']['wall']['median'])} "
-                     f"(median of {slow['runs']}), longest queue {slow['longest_queue']:,}, mean "
+                     f"(median of {slow['runs']}), **{slow['to_easy']:.0f}x** the time of EASY. "
+                     f"Longest queue {slow['longest_queue']:,}, mean "
                      f"wait {slow['mean_wait']:.3f} s, mean bounded slowdown "
                      f"{slow['mean_bounded_slowdown']:.4f}.")
     else:

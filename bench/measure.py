@@ -141,6 +141,23 @@ def total_memory_gib():
     return os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
 
 
+def busy_cores():
+    """Cores in use during the next second. The load average would count the previous benchmark."""
+    def busy_ticks():
+        with open("/proc/stat", encoding="ascii") as stat:
+            user, nice, system = map(int, stat.readline().split()[1:4])
+        return user + nice + system
+    before = busy_ticks()
+    time.sleep(1)
+    return (busy_ticks() - before) / os.sysconf("SC_CLK_TCK")
+
+
+def tree_commit():
+    """Changes to the docs do not make the tree dirty, because the benchmarks write them."""
+    changed = first_line(["git", "status", "--porcelain", "-uno", "--", ".", ":!docs"])
+    return first_line(["git", "rev-parse", "--short=12", "HEAD"]) + ("-dirty" if changed else "")
+
+
 def machine(nexa):
     """What a reader needs to judge figures: the machine, the build, the commit, and the load."""
     return {
@@ -149,15 +166,15 @@ def machine(nexa):
         "memory_gib": round(total_memory_gib(), 1),
         "system": f"{platform.system()} {platform.release()}",
         "build": first_line([nexa, "--version"]),
-        "commit": first_line(["git", "describe", "--always", "--dirty", "--abbrev=12"]),
-        "load_before": round(os.getloadavg()[0], 2),
+        "commit": tree_commit(),
+        "load_before": round(busy_cores(), 2),
     }
 
 
 def machine_line(facts):
     text = (f"{facts['cpu']}, {facts['cores']} cores, {facts['memory_gib']} GiB, "
             f"{facts['system']}; {facts['build']}; tree {facts['commit']}")
-    if facts["load_before"] > 0.5:
+    if facts["load_before"] > 0.2:
         text += f"; the machine was not idle before the run (load {facts['load_before']})"
     return text
 

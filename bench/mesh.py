@@ -7,6 +7,7 @@
 # mypy: allow-untyped-calls
 
 import json
+import statistics
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,9 @@ import inputs
 import measure
 
 LIARS = "behaviours: [{kind: saboteur, share: 0.1, rate: 0.1, whitewash_after: 1}]"
+ROUNDS = 2
+
+Case = tuple[int, float, str]  # nodes, load and policy
 
 
 class Mesh:
@@ -65,13 +69,15 @@ class Mesh:
         return float(one / two)
 
 
-def per_replica(run: dict[str, Any]) -> float:
-    return float(1e6 * run["cpu_s"] / run["replicas"])
-
-
-def ratio_row(what: str, base: dict[str, Any], run: dict[str, Any], target: str) -> list[str]:
-    return [what, f"{per_replica(base):.1f} µs", f"{per_replica(run):.1f} µs",
-            f"**{per_replica(run) / per_replica(base):.2f}x**", target]
+def ratio_rows(mesh: Mesh, jobs: int, target: str, cases: dict[str, Case]) -> list[list[str]]:
+    """The time per replica of each case but the first, to that of the first."""
+    rounds = [[mesh.run(nodes, jobs, load, policy) for nodes, load, policy in cases.values()]
+              for _ in range(ROUNDS)]
+    base, *others = (min(1e6 * run["cpu_s"] / run["replicas"] for run in runs)
+                     for runs in zip(*rounds, strict=True))
+    return [[f"per replica, {name}", f"{base:.1f} µs", f"{time:.1f} µs",
+             f"**{time / base:.2f}x**", target]
+            for name, time in zip(list(cases)[1:], others, strict=True)]
 
 
 def main() -> None:
@@ -81,14 +87,15 @@ def main() -> None:
     jobs = 5_000 if arguments.quick else 100_000
     rows = []
     for policy in ("easy", "easy+trusted_first", "easy+cheapest_first"):
-        small = mesh.run(300, jobs, policy=policy)
-        rows += [ratio_row(f"per replica, {nodes:,} nodes to 300, `{policy}`", small,
-                           mesh.run(nodes, jobs, policy=policy), "1.5x")
-                 for nodes in (10_000, 100_000)]
-    rows += [ratio_row(f"per replica, load 0.8 to 0.3, {nodes:,} nodes", mesh.run(nodes, jobs),
-                       mesh.run(nodes, jobs, 0.8), "2x") for nodes in (300, 3000)]
-    reference = measure.run([measure.program(arguments.build, "bench", "reference_easy"),
-                             inputs.kth_repeated(10 * jobs, str(mesh.folder)), "100"]).cpu
+        rows += ratio_rows(mesh, jobs, "1.5x", {
+            f"{nodes:,} nodes to 300, `{policy}`": (nodes, 0.3, policy)
+            for nodes in (300, 10_000, 100_000)})
+    for nodes in (300, 3000):
+        rows += ratio_rows(mesh, jobs, "2x", {
+            f"load {load} to 0.3, {nodes:,} nodes": (nodes, load, "easy") for load in (0.3, 0.8)})
+    baseline = [measure.program(arguments.build, "bench", "reference_easy"),
+                inputs.kth_repeated(10 * jobs, str(mesh.folder)), "100"]
+    reference = statistics.median(measure.run(baseline).cpu for _ in range(5))
     large = mesh.run(100_000, 10 * jobs)
     rows += [[f"{10 * jobs:,} jobs on 100,000 nodes, to the baseline", measure.seconds(reference),
               measure.seconds(large["cpu_s"]), f"**{large['cpu_s'] / reference:.0f}x**", "40x"],
