@@ -38,7 +38,7 @@ class Growth:
     def __init__(self, build, quick):
         self.nexa = measure.nexa_of(build)
         self.quick = quick
-        self.limit = 5 if quick else 20
+        self.limit = 5 if quick else 40
         self.folder = os.path.join(build, "bench", "data", "growth")
         os.makedirs(self.folder, exist_ok=True)
         self.jobs = repeat_swf.read_jobs(inputs.KTH)

@@ -142,11 +142,12 @@ def total_memory_gib():
 
 
 def busy_cores():
-    """Cores in use during the next second. The load average would count the previous benchmark."""
+    """Cores in use during the next second, including waits for I/O and time stolen by the host.
+    The load average would count the previous benchmark."""
     def busy_ticks():
         with open("/proc/stat", encoding="ascii") as stat:
-            user, nice, system = map(int, stat.readline().split()[1:4])
-        return user + nice + system
+            user, nice, system, _idle, *others = map(int, stat.readline().split()[1:9])
+        return user + nice + system + sum(others)
     before = busy_ticks()
     time.sleep(1)
     return (busy_ticks() - before) / os.sysconf("SC_CLK_TCK")

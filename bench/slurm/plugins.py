@@ -26,6 +26,7 @@ import measure  # noqa: E402
 from cluster import SPANK_PLUGIN, Cluster, ClusterError  # noqa: E402
 
 ROUNDS = 5
+SIDE_BY_SIDE_ROUNDS = 3  # these are slow, and their ratios vary little
 TIMED_RUNS = 3
 REPLICAS_OF_A_JOB = 3
 PLACED = re.compile(r"^\[(\S+)\] .*\b(?:Allocate|[Ss]tarted) JobId=")
@@ -218,7 +219,7 @@ class Plugins:
             os.sched_setaffinity(0, {core})  # of this thread, and of what it starts
             return kind(meet=barrier.wait)
         found = {name: [] for name in kinds}
-        for number in range(self.rounds):
+        for number in range(min(self.rounds, SIDE_BY_SIDE_ROUNDS)):
             with ThreadPoolExecutor(len(kinds)) as pool:
                 for name, figures in zip(kinds, pool.map(run, kinds.values())):
                     found[name].append(figures)
