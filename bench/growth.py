@@ -4,7 +4,8 @@
     growth.py BUILD_DIR [--quick]
 
 Renews the growth section of docs/benchmarks/performance.md and docs/images/growth.svg. The time is
-that of the simulation proper (`simulate_s`), without start and reading; of three runs the least.
+that of the simulation proper (`simulate_s`), without start and reading. Each point is the best of
+several sweeps over its panel, so that a slow minute of the machine does not bend a curve.
 """
 
 import json
@@ -21,6 +22,8 @@ from measure import Failure, TimedOut
 POLICIES = ("fcfs+none", "fcfs+easy", "fcfs+easy:order=sjf", "sjf+easy", "wfp3+easy",
             "fcfs+conservative")
 NODES, CORES_PER_NODE = 960, 16
+SWEEPS = 8
+LONG_RUN_SECONDS = 4  # a run that takes longer is not repeated
 
 # Growth per job, from the code: r running jobs, q waiting jobs, c candidate classes, b steps of
 # the plan. docs/benchmarks/performance.md explains them.
@@ -42,24 +45,24 @@ class Growth:
         self.folder = os.path.join(build, "bench", "data", "growth")
         os.makedirs(self.folder, exist_ok=True)
         self.jobs = repeat_swf.read_jobs(inputs.KTH)
+        self.runs = {}  # by command: its runs so far, or None after a timeout
 
     def time(self, path, platform, policy):
-        """(seconds per job, mean queue length), or None if it takes too long."""
-        command = measure.replay(self.nexa, path, platform, policy)
-        best = None
-        for _ in range(3):
+        """(least seconds per job so far, mean queue length), or None if it takes too long."""
+        command = tuple(measure.replay(self.nexa, path, platform, policy))
+        runs = self.runs.setdefault(command, [])
+        if runs is not None and all(run.wall < LONG_RUN_SECONDS for run in runs):
             try:
-                cost = measure.run(command, self.limit)
+                runs.append(measure.run(command, self.limit))
             except TimedOut:
-                break
-            out = json.loads(cost.output)
-            if out["jobs_finished"] != out["jobs"]:
-                raise Failure(f"{policy}: not all jobs ran")
-            best = min(best or math.inf, out["simulate_s"] / out["jobs"])
-            queue = out["jobs"] * out["wait_s"]["mean"] / out["makespan_s"]
-            if cost.wall > self.limit / 4:
-                break
-        return None if best is None else (best, queue)
+                runs = self.runs[command] = None
+        if runs is None:
+            return None
+        out = min((json.loads(run.output) for run in runs), key=lambda out: out["simulate_s"])
+        if out["jobs_finished"] != out["jobs"]:
+            raise Failure(f"{policy}: not all jobs ran")
+        return (out["simulate_s"] / out["jobs"],
+                out["jobs"] * out["wait_s"]["mean"] / out["makespan_s"])
 
     def write(self, name, jobs):
         """Jobs as (submit, processors, run time, limit)."""
@@ -175,7 +178,8 @@ def main():
     panels = []
     for what in (growth.by_jobs, growth.by_queue, growth.by_classes):
         print(f"growth {what.__name__.replace('_', ' ')} ...", flush=True)
-        panels.append(what())
+        sweeps = [what() for _ in range(1 if growth.quick else SWEEPS)]
+        panels.append(sweeps[-1])
     measure.keep(arguments.build, "growth", {"machine": facts, "by_jobs": panels[0],
                                              "by_queue": panels[1], "by_classes": panels[2]})
     folder = (arguments.build, "bench") if growth.quick else (measure.ROOT, "docs", "images")
