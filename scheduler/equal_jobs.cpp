@@ -6,18 +6,9 @@
 
 namespace nexa::scheduler {
 
-namespace {
-
-bool is_not_after(QueueRank a, QueueRank b) {
-  if (a.key != b.key) return a.key < b.key;
-  return a.arrival <= b.arrival;
-}
-
-}  // namespace
-
 std::uint32_t EqualJobs::Chunk::count_up_to(QueueRank rank) const {
   return static_cast<std::uint32_t>(
-      hint.last_where(size + 1, [&](std::size_t at) { return is_not_after(ranks[at - 1], rank); }));
+      hint.last_where(size + 1, [&](std::size_t at) { return !(rank < ranks[at - 1]); }));
 }
 
 void EqualJobs::Chunk::summarise() {
@@ -43,7 +34,7 @@ void EqualJobs::Chunk::move_range(std::uint32_t first, std::uint32_t last, std::
 // The last chunk whose first job is not after `rank`, or the first chunk.
 std::size_t EqualJobs::chunk_for(QueueRank rank) const {
   return hint_.last_where(first_ranks_.size(),
-                          [&](std::size_t at) { return is_not_after(first_ranks_[at], rank); });
+                          [&](std::size_t at) { return !(rank < first_ranks_[at]); });
 }
 
 std::size_t EqualJobs::split(std::size_t full, QueueRank rank) {

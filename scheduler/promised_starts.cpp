@@ -79,6 +79,7 @@ void PromisedStarts::remove(core::Time start, std::uint32_t group, std::uint32_t
   NEXA_ASSERT(holds(place, start, group), "a promised start is missing");
   Chunk& chunk = *chunks_[place.chunk];
   const auto entry = chunk.entries.begin() + place.index;
+  NEXA_ASSERT(entry->jobs >= jobs, "more starts are withdrawn than were promised");
   entry->jobs -= jobs;
   if (entry->jobs > 0) return;
   std::copy(entry + 1, chunk.entries.begin() + chunk.size, entry);
