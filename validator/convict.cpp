@@ -92,9 +92,10 @@ void ValidatorState::withdraw(MachineRecord& machine) {
   const std::vector<ActiveEntry> entries = machine.active;
   for (const ActiveEntry& entry : entries) {
     JobRecord& job = jobs[entry.job];
-    if (!job.undecided()) continue;
+    // A stored state may have entries of a forgotten job, whose slot another job has taken.
+    if (!job.undecided() || entry.replica >= job.replicas.size()) continue;
     ReplicaRecord& replica = job.replicas[entry.replica];
-    if (!replica.votes && !replica.judges) continue;
+    if (!is_expelled(replica) || (!replica.votes && !replica.judges)) continue;
     const bool was_found_wrong = replica.state == ReplicaState::invalid;
     if (was_found_wrong) continue;
     replica.votes = false;

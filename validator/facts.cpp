@@ -101,8 +101,9 @@ void ValidatorState::on(const ReplicaPlaced& fact) {
     ++job.arbiter_failures;
   }
   const auto index = static_cast<std::uint32_t>(replica - job.replicas.data());
-  for_each_machine(*replica, [this, slot, index](MachineRecord& machine, NodeSlot) {
-    nodes.begin(machine, {slot, index});
+  for_each_machine(*replica, [&](MachineRecord& machine, NodeSlot) {
+    nodes.begin(machine);
+    if (job.undecided()) machine.active.push_back({slot, index});  // until the verdict
   });
   if (is_expelled(*replica)) replica->votes = replica->judges = false;
   if (job.rules.host_class != HostClassRule::none && job.host_class.value == 0 && replica->votes) {

@@ -161,9 +161,8 @@ void NodeBook::follow_majority() {
   }
 }
 
-void NodeBook::begin(MachineRecord& machine, ActiveEntry entry) {
+void NodeBook::begin(MachineRecord& machine) {
   ++machine.in_flight;
-  machine.active.push_back(entry);
   recap(machine);
 }
 

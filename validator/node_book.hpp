@@ -35,7 +35,7 @@ struct NodeRecord {
   std::uint32_t tier = 0;
 };
 
-/// A replica that a machine runs, or whose job is undecided.
+/// A replica of an undecided job that a machine runs or has run.
 struct ActiveEntry {
   JobSlot job = no_slot;
   std::uint32_t replica = 0;  ///< index
@@ -124,7 +124,7 @@ class NodeBook {
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
 
   /// A replica begins or ends on a machine.
-  void begin(MachineRecord& machine, ActiveEntry entry);
+  void begin(MachineRecord& machine);
   void end(MachineRecord& machine);
   void forget_active(MachineRecord& machine, JobSlot job);
 

@@ -361,6 +361,29 @@ TEST(Conviction, ARerunTellsDefectsThatComeAndGo) {
   }
 }
 
+// A rerun is placed after its job's verdict. The next job takes the forgotten job's memory.
+TEST(Conviction, AnExpulsionLeavesTheReplicasOfOtherNodesAlone) {
+  ValidatorConfig config = test::by_strikes(quiet());
+  config.rerun_after_strike = true;
+  config.vest_results = 0;
+  Office desk(config);
+  desk.work(0, 1, 5);
+  ASSERT_EQ(desk.wishes.back().send.purpose, Purpose::rerun);
+  ASSERT_EQ(desk.forgotten, std::vector<std::uint32_t>{0});
+  desk.now += core::seconds(100'000);
+
+  desk.submit(1, rules_of(RedundancyPolicy::fixed, 5, 3));
+  desk.submit(2, arbitrated);
+  desk.step();
+  for (std::uint32_t replica = 1; replica <= 5; ++replica) desk.place(1, replica, {1 + replica});
+  desk.place(2, 1, {1});
+  desk.fail(2, 1, FailureKind::bad_proof);
+  desk.cancelled.clear();
+  desk.step();
+  ASSERT_TRUE(desk.convicts.back().expelled);
+  EXPECT_EQ(desk.cancelled, decltype(desk.cancelled){});
+}
+
 TEST(Conviction, ValuableJobsAreAuditedMore) {
   ValidatorConfig config = quiet();
   config.audit_min_ppm = 50'000;
