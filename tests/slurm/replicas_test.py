@@ -230,6 +230,10 @@ class Outcomes(ReplicasTest):
             self.assertEqual(verdict["digest"], replicas["n3"]["digest"])
             flips = self.draw(number, replicas["n4"]["replica"], "n4") < 500_000
             self.assertEqual(replicas["n4"]["state"], "invalid" if flips else "valid")
+        # A control job that is under way would convict it during the next test.
+        self.let_nodes_behave()
+        wait_until(lambda: self.document("node", "show", "n4")["assessment"]["status"] != "suspect",
+                   120)
 
     @staticmethod
     def draw(number, replica, node):
