@@ -63,82 +63,22 @@ capabilities:
       - name: x86-64-v4
         all_of: {x86_64_level: 4}
 
-# GPU models by name: words of "vendor model", any case; a word ending in * may go on. The lists
-# are tried in this order. Chips that only drive a screen are not counted as GPUs.
+# GPU classes. A pattern is a PCI ID, or words of "vendor model" in any case; a word that ends in *
+# is a prefix. The lists are tried in this order. Display-only chips are not counted as GPUs.
+# To class a single model, leave the lists out and write
+#   gpu_overrides: [{model: "10de:2bb5", class: datacenter}]
 gpu_models:
-  datacenter:
-    - Tesla*
-    - A100*
-    - A800*
-    - A30
-    - A40
-    - A10
-    - A10G
-    - A2
-    - A16
-    - H100*
-    - H200*
-    - H800*
-    - H20
-    - GH200*
-    - B100*
-    - B200*
-    - B300*
-    - GB200*
-    - GB300*
-    - V100*
-    - P100*
-    - P40
-    - P4
-    - K80*
-    - K40*
-    - T4
-    - L4
-    - L40*
-    - Instinct*
-    - MI25*
-    - MI50*
-    - MI60*
-    - MI100*
-    - MI210*
-    - MI250*
-    - MI300*
-    - MI325*
-    - MI350*
-    - MI355*
-    - Data Center GPU*
-    - Ponte Vecchio
-  display_only:
-    - ASPEED*
-    - Matrox*
-    - Cirrus*
-    - Bochs*
-    - QEMU*
-    - QXL*
-    - Virtio*
-    - VMware*
-    - VirtualBox*
-    - Hyper-V
-    - UHD Graphics
-    - HD Graphics
-    - Iris
-    - Arc Graphics
-    - Radeon Graphics
-    - Radeon Vega
-    - Radeon 610M
-    - Radeon 660M
-    - Radeon 680M
-    - Radeon 740M
-    - Radeon 760M
-    - Radeon 780M
-    - Radeon 880M
-    - Radeon 890M
-  consumer:
-    - GeForce*
-    - RTX*
-    - GTX*
-    - Quadro*
-    - TITAN*
-    - Radeon*
-    - FirePro*
-    - Arc
+  datacenter: [
+    Tesla*, GRID, Server Edition, A100, A100X, A100L, A1004*, A1008*, A800*, AX800, A30, A30X,
+    A40, A10, A10G, A10M, A2, A16, H100*, H200*, H800*, H20, H20B, GH200*, B100*, B200*, B300*,
+    GB200*, GB300*, V100*, P100, P40, P4, K80*, K40, K40m, T4, T4G, L2, L4, L16, L20, L30, L40*,
+    Instinct*, MI25*, MI50*, MI60*, MI100*, MI210*, MI250*, MI300*, MI308*, MI325*, MI350*,
+    MI355*, V520, V620, V710, Data Center GPU*, Ponte Vecchio]
+  display_only: [
+    ASPEED*, Matrox*, Huawei, iBMC, Silicon Motion, XGI, ES1000, Amazon, Cirrus*, Bochs*, QEMU*,
+    QXL*, Virtio*, VMware*, VirtualBox*, Hyper-V, Microsoft, UHD Graphics, HD Graphics, Iris,
+    Arc Graphics, Raphael, Radeon Graphics, Radeon Vega, Radeon 610M, Radeon 660M, Radeon 680M,
+    Radeon 740M, Radeon 760M, Radeon 780M, Radeon 880M, Radeon 890M]
+  consumer: [
+    GeForce*, RTX*, GTX*, Quadro*, TITAN*, T400*, T550, T600, T1000, T1200, GB10, Radeon*, Navi,
+    FirePro*, Arc, Battlemage]

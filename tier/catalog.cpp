@@ -39,6 +39,10 @@ constexpr std::array<FigureInfo, figure_count> figure_table{{
      "speed of the fastest network link, in Mbit/s"},
     {Figure::x86_64_level, "x86_64_level", "x86-64 level", FigureUnit::level,
      "the N of x86-64-vN; 0 on other architectures"},
+    {Figure::gflops, "gflops", "GFLOP/s", FigureUnit::count,
+     "floating-point rate of all cores, in GFLOP/s, as measured by --bench"},
+    {Figure::memory_bandwidth, "memory_bandwidth", "memory bandwidth in GB/s", FigureUnit::count,
+     "memory bandwidth of all cores, in GB/s, as measured by --bench"},
 }};
 
 constexpr bool table_follows_enumeration() {

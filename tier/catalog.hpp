@@ -27,8 +27,10 @@ enum class Figure : std::uint8_t {
   rdma_networks,
   network_mbit,
   x86_64_level,
+  gflops,
+  memory_bandwidth,
 };
-inline constexpr std::size_t figure_count = 12;
+inline constexpr std::size_t figure_count = 14;
 
 enum class FigureUnit : std::uint8_t {
   count,  ///< a plain number
@@ -90,10 +92,21 @@ struct Capability {
   friend bool operator==(const Capability&, const Capability&) = default;
 };
 
+enum class GpuClass : std::uint8_t { unknown, datacenter, consumer, display_only };
+
+/// The class of the GPUs that match a pattern.
+struct GpuOverride {
+  std::string model;
+  GpuClass gpu_class = GpuClass::unknown;
+  friend bool operator==(const GpuOverride&, const GpuOverride&) = default;
+};
+
 /// Tells GPU models apart by name. A pattern is one or more words that stand next to each other in
 /// "vendor model", whatever their case; a word that ends with `*` may go on: `MI250*` is found in
-/// `Instinct MI250X`, `T4` is not found in `T400`. The lists are tried in this order.
+/// `Instinct MI250X`, `T4` is not found in `T400`. A PCI ID such as `10de:20b0` is a pattern too.
+/// The lists are tried in this order.
 struct GpuModels {
+  std::vector<GpuOverride> overrides;
   std::vector<std::string> datacenter;
   std::vector<std::string> display_only;  ///< drives a screen; not counted as a GPU at all
   std::vector<std::string> consumer;

@@ -58,22 +58,38 @@ std::vector<Capability> default_capabilities() {
 
 GpuModels default_gpu_models() {
   GpuModels models;
-  models.datacenter = {"Tesla*",       "A100*",  "A800*",  "A30",       "A40",
-                       "A10",          "A10G",   "A2",     "A16",       "H100*",
-                       "H200*",        "H800*",  "H20",    "GH200*",    "B100*",
-                       "B200*",        "B300*",  "GB200*", "GB300*",    "V100*",
-                       "P100*",        "P40",    "P4",     "K80*",      "K40*",
-                       "T4",           "L4",     "L40*",   "Instinct*", "MI25*",
-                       "MI50*",        "MI60*",  "MI100*", "MI210*",    "MI250*",
-                       "MI300*",       "MI325*", "MI350*", "MI355*",    "Data Center GPU*",
+  models.datacenter = {"Tesla*",       "GRID",   "Server Edition",
+                       "A100",         "A100X",  "A100L",
+                       "A1004*",       "A1008*", "A800*",
+                       "AX800",        "A30",    "A30X",
+                       "A40",          "A10",    "A10G",
+                       "A10M",         "A2",     "A16",
+                       "H100*",        "H200*",  "H800*",
+                       "H20",          "H20B",   "GH200*",
+                       "B100*",        "B200*",  "B300*",
+                       "GB200*",       "GB300*", "V100*",
+                       "P100",         "P40",    "P4",
+                       "K80*",         "K40",    "K40m",
+                       "T4",           "T4G",    "L2",
+                       "L4",           "L16",    "L20",
+                       "L30",          "L40*",   "Instinct*",
+                       "MI25*",        "MI50*",  "MI60*",
+                       "MI100*",       "MI210*", "MI250*",
+                       "MI300*",       "MI308*", "MI325*",
+                       "MI350*",       "MI355*", "V520",
+                       "V620",         "V710",   "Data Center GPU*",
                        "Ponte Vecchio"};
-  models.display_only = {"ASPEED*",     "Matrox*",      "Cirrus*",         "Bochs*",
-                         "QEMU*",       "QXL*",         "Virtio*",         "VMware*",
-                         "VirtualBox*", "Hyper-V",      "UHD Graphics",    "HD Graphics",
-                         "Iris",        "Arc Graphics", "Radeon Graphics", "Radeon Vega",
-                         "Radeon 610M", "Radeon 660M",  "Radeon 680M",     "Radeon 740M",
-                         "Radeon 760M", "Radeon 780M",  "Radeon 880M",     "Radeon 890M"};
-  models.consumer = {"GeForce*", "RTX*", "GTX*", "Quadro*", "TITAN*", "Radeon*", "FirePro*", "Arc"};
+  models.display_only = {"ASPEED*",        "Matrox*",      "Huawei",          "iBMC",
+                         "Silicon Motion", "XGI",          "ES1000",          "Amazon",
+                         "Cirrus*",        "Bochs*",       "QEMU*",           "QXL*",
+                         "Virtio*",        "VMware*",      "VirtualBox*",     "Hyper-V",
+                         "Microsoft",      "UHD Graphics", "HD Graphics",     "Iris",
+                         "Arc Graphics",   "Raphael",      "Radeon Graphics", "Radeon Vega",
+                         "Radeon 610M",    "Radeon 660M",  "Radeon 680M",     "Radeon 740M",
+                         "Radeon 760M",    "Radeon 780M",  "Radeon 880M",     "Radeon 890M"};
+  models.consumer = {"GeForce*", "RTX*",     "GTX*",  "Quadro*",   "TITAN*", "T400*",
+                     "T550",     "T600",     "T1000", "T1200",     "GB10",   "Radeon*",
+                     "Navi",     "FirePro*", "Arc",   "Battlemage"};
   return models;
 }
 

@@ -65,6 +65,8 @@ Figures measure(const GpuModels& models, const Profile& profile) {
   figures.set(Figure::numa_nodes, profile.numa_nodes);
   figures.set(Figure::memory, static_cast<std::int64_t>(profile.memory_kib));
   if (profile.x86_64_level) figures.set(Figure::x86_64_level, *profile.x86_64_level);
+  figures.set(Figure::gflops, profile.gflops);
+  figures.set(Figure::memory_bandwidth, profile.memory_bandwidth);
   measure_gpus(figures, models, profile.gpus);
   measure_networks(figures, profile.networks);
   return figures;

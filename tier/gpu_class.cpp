@@ -66,12 +66,19 @@ const char* to_string(GpuClass gpu_class) {
 
 GpuClass gpu_class(const GpuModels& models, const Gpu& gpu) {
   const std::string name = gpu.vendor + ' ' + gpu.model;
-  const auto listed = [&name](const std::vector<std::string>& patterns) {
-    return std::any_of(patterns.begin(), patterns.end(),
-                       [&name](const std::string& p) { return matches_model(p, name); });
+  const auto matches = [&](const std::string& pattern) {
+    const bool is_id = pattern.find(':') != std::string::npos;
+    return matches_model(pattern, name) || (is_id && matches_model(pattern, gpu.pci_id));
   };
+  const auto listed = [&](const std::vector<std::string>& patterns) {
+    return std::any_of(patterns.begin(), patterns.end(), matches);
+  };
+  for (const GpuOverride& entry : models.overrides) {
+    if (matches(entry.model)) return entry.gpu_class;
+  }
   if (listed(models.datacenter)) return GpuClass::datacenter;
-  if (listed(models.display_only)) return GpuClass::display_only;
+  if (gpu.form == GpuForm::integrated) return GpuClass::display_only;
+  if (gpu.form != GpuForm::card && listed(models.display_only)) return GpuClass::display_only;
   if (listed(models.consumer)) return GpuClass::consumer;
   return GpuClass::unknown;
 }

@@ -33,12 +33,20 @@ struct Cache {
   friend bool operator==(const Cache&, const Cache&) = default;
 };
 
+/// What the PCI IDs say about a graphics chip, whatever its name.
+enum class GpuForm : std::uint8_t { unknown, integrated, card };
+
+/// A GPU, or one MIG instance of it.
 struct Gpu {
   std::string vendor;
   std::string model;    ///< the name, or the PCI id `10de:20b0` where no name is known
   std::string backend;  ///< who reported it: `CUDA`, `NVML`, `RSMI`, `LevelZero`, `OpenCL`, `PCI`
   std::string pci_address;                  ///< `0000:17:00.0`; may be empty
   std::optional<std::uint64_t> memory_kib;  ///< only some backends know it
+  std::string pci_id{};                     ///< `10de:20b0`; may be empty
+  std::string mig_profile{};                ///< `3g.20gb`; empty for a whole GPU
+  GpuForm form = GpuForm::unknown;
+  bool has_generic_driver_name = false;  ///< such as `AMD Radeon Graphics`; `model` is more exact
   friend bool operator==(const Gpu&, const Gpu&) = default;
 };
 
@@ -88,6 +96,8 @@ struct Profile {
   std::vector<std::string> isa_features;  ///< `avx2`, `avx512f`, `neon`, `sve` …, sorted
   /// N of `x86-64-vN`; 0 on other architectures; absent where the features were not reported.
   std::optional<std::uint32_t> x86_64_level;
+  std::optional<std::int64_t> gflops;            ///< measured on all cores
+  std::optional<std::int64_t> memory_bandwidth;  ///< measured on all cores, in GB/s
   /// Measured speed of one core, per mille of the reference core: the unit of
   /// `core::NodeSpec::speed_permille`. It can lower a tier, never raise it.
   std::optional<std::int64_t> benchmark;

@@ -3,18 +3,17 @@
 #include <CLI/CLI.hpp>
 #include <iostream>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "cli/common/errors.hpp"
 #include "cli/node/node_cluster.hpp"
 #include "cli/node/node_fault_report.hpp"
 #include "cli/node/node_join.hpp"
+#include "cli/node/node_measure.hpp"
 #include "cli/node/node_report.hpp"
 #include "cli/node/node_screen.hpp"
 #include "cli/node/node_show.hpp"
 #include "cli/node/node_slurm.hpp"
-#include "io/config/tier_file.hpp"
 #include "io/hardware/hwloc_probe.hpp"
 
 namespace nexa::cli {
@@ -23,27 +22,17 @@ namespace {
 
 struct ProfileOptions {
   std::string hwloc_xml;
-  std::string catalog;
+  MeasureOptions measure;
   std::string name;
   bool slurm = false;
 };
 
-/// Nothing where the catalogue is wrong; its errors have been reported then.
-std::optional<tier::Catalog> load_catalog(const ProfileOptions& options, CommandContext& context) {
-  if (options.catalog.empty()) return tier::default_catalog();
-  io::Diagnostics diagnostics;
-  auto catalog = io::load_tiers(options.catalog, diagnostics);
-  if (catalog) return std::move(*catalog);
-  context.exit_code = diagnostics.ok() ? report_error(catalog.error(), context.options)
-                                       : report_errors(diagnostics, context.options);
-  return std::nullopt;
-}
-
 core::Result<NodeReport> measure_node(const ProfileOptions& options, tier::Catalog catalog) {
-  auto profile = options.hwloc_xml.empty() ? io::probe_this_machine()
+  auto profile = options.hwloc_xml.empty() ? measure_this_machine(options.measure)
                                            : io::profile_from_hwloc_xml(options.hwloc_xml);
   if (!profile) return profile.error();
   if (!options.name.empty()) profile->hostname = options.name;
+  warn_of_unknown_gpus(*profile, catalog);
   tier::Classification verdict = classify(catalog, *profile);
   return NodeReport{options.hwloc_xml.empty() ? "this machine" : options.hwloc_xml,
                     std::move(catalog), std::move(*profile), std::move(verdict)};
@@ -77,7 +66,7 @@ int print_profile(const NodeReport& report, const GlobalOptions& global) {
 }
 
 void run_profile(const ProfileOptions& options, CommandContext& context) {
-  auto catalog = load_catalog(options, context);
+  auto catalog = load_catalog(options.measure, context);
   if (!catalog) return;
   const auto report = measure_node(options, std::move(*catalog));
   if (!report) {
@@ -102,14 +91,14 @@ void add_node_commands(CLI::App& root, CommandContext& context) {
       ->add_option("--hwloc-xml", options->hwloc_xml,
                    "Read an hwloc XML export instead of probing this machine")
       ->type_name("FILE");
-  profile->add_option("--catalog", options->catalog, "Tier catalogue (default: the built-in one)")
-      ->type_name("FILE");
+  add_measure_options(*profile, options->measure);
+  profile->get_option("--bench")->excludes("--hwloc-xml");
   profile->add_option("--name", options->name, "Name of the node (default: its host name)")
       ->type_name("NAME");
   profile->add_flag("--slurm", options->slurm, "Print the node's line for slurm.conf");
   profile->footer(
       "Examples:\n"
-      "  nexa node profile\n"
+      "  nexa node profile --bench\n"
       "  nexa node profile --hwloc-xml node17.xml --slurm");
   profile->callback([options, &context] { run_profile(*options, context); });
   add_node_join_command(*node, context);

@@ -21,10 +21,10 @@
 #include "cli/doctor/doctor_plugin.hpp"
 #include "cli/ledger/signing.hpp"
 #include "cli/node/node_join_registration.hpp"
+#include "cli/node/node_measure.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "io/config/node_link_file.hpp"
 #include "io/crypto/key_file.hpp"
-#include "io/hardware/hwloc_probe.hpp"
 #include "io/os/atomic_file.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/text/values.hpp"
@@ -47,6 +47,7 @@ struct JoinArguments {
   std::string price = "1";
   std::string stake = "0";
   NodeClaims claims;
+  MeasureOptions measure;
 };
 
 /// The settings of the node, and their text where they have still to be written.
@@ -193,7 +194,7 @@ bool is_cluster_name(const std::string& name) {
   }
 }
 
-Result<NodeRegistration> measure(JoinArguments& arguments) {
+Result<NodeRegistration> measure(JoinArguments& arguments, const tier::Catalog& catalog) {
   if (!is_cluster_name(arguments.cluster)) {
     return make_error(ErrorCode::invalid_argument,
                       "'" + arguments.cluster + "' is not a valid cluster name",
@@ -205,13 +206,17 @@ Result<NodeRegistration> measure(JoinArguments& arguments) {
   if (!stake) return stake.error();
   arguments.claims.price = *price;
   arguments.claims.stake = *stake;
-  const auto profile = io::probe_this_machine();
+  const auto profile = measure_this_machine(arguments.measure);
   if (!profile) return profile.error();
-  return register_node(arguments.claims, *profile, tier::default_catalog());
+  warn_of_unknown_gpus(*profile, catalog);
+  return register_node(arguments.claims, *profile, catalog);
 }
 
-int join_node(JoinArguments arguments, const GlobalOptions& options) {
-  const auto node = measure(arguments);
+int join_node(JoinArguments arguments, CommandContext& context) {
+  const GlobalOptions& options = context.options;
+  const auto catalog = load_catalog(arguments.measure, context);
+  if (!catalog) return context.exit_code;
+  const auto node = measure(arguments, *catalog);
   if (!node) return report_error(node.error(), options);
   const auto key = make_files(arguments, node->name, options);
   if (!key) return report_error(key.error(), options);
@@ -248,7 +253,8 @@ void add_node_join_command(CLI::App& node, CommandContext& context) {
       ->capture_default_str();
   add("--config", given->settings, "Node settings file", "FILE")->capture_default_str();
   add("--key", given->key, "Private key file (default: /etc/nexapod/node.key)", "FILE");
-  join->callback([given, &context] { context.exit_code = join_node(*given, context.options); });
+  add_measure_options(*join, given->measure);
+  join->callback([given, &context] { context.exit_code = join_node(*given, context); });
 }
 
 }  // namespace nexa::cli

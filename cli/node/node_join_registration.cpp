@@ -39,7 +39,7 @@ Result<void> check_names(const std::string& node, const NodeClaims& claims) {
 Json gpus_json(const tier::Profile& profile, const tier::GpuModels& models) {
   std::map<std::string, int> counts;
   for (const tier::Gpu& gpu : profile.gpus) {
-    if (gpu_class(models, gpu) != tier::GpuClass::display_only) ++counts[slurm_gpu_type(gpu.model)];
+    if (gpu_class(models, gpu) != tier::GpuClass::display_only) ++counts[slurm_gpu_type(gpu)];
   }
   std::pair<std::string, int> most;
   for (const auto& [type, count] : counts) {
@@ -101,6 +101,7 @@ Result<NodeRegistration> register_node(const NodeClaims& claims, const tier::Pro
   const std::string gres = node->gres.empty() ? "" : "Gres=" + node->gres + ' ';
   Json entry =
       entry_of(claims, tier, *node, measured.capabilities, gpus_json(profile, catalog.gpu_models));
+  if (profile.benchmark) entry["speed"] = Json::parse(io::decimal_text(*profile.benchmark, 3));
   return NodeRegistration{
       .name = node->name,
       .tier = std::move(tier),

@@ -91,7 +91,9 @@ Json gpus_json(const NodeReport& report) {
                     {"class", to_string(gpu_class(report.catalog.gpu_models, gpu))},
                     {"memory_kib", or_null(gpu.memory_kib)},
                     {"backend", gpu.backend},
-                    {"pci_address", gpu.pci_address}});
+                    {"pci_address", gpu.pci_address},
+                    {"pci_id", gpu.pci_id},
+                    {"mig_profile", gpu.mig_profile}});
   }
   return gpus;
 }
@@ -129,6 +131,8 @@ nlohmann::ordered_json to_json(const NodeReport& report) {
           {"isa_features", profile.isa_features},
           {"x86_64_level", or_null(profile.x86_64_level)},
           {"benchmark", or_null(profile.benchmark)},
+          {"gflops", or_null(profile.gflops)},
+          {"memory_bandwidth", or_null(profile.memory_bandwidth)},
           {"capabilities", report.classification.capabilities},
           {"tier", to_json(report.classification)}};
 }

@@ -97,11 +97,13 @@ std::string cache_row(const tier::Profile& profile) {
 std::string gpu_rows(const NodeReport& report) {
   std::string text;
   const auto same = [](const tier::Gpu& a, const tier::Gpu& b) {
-    return a.vendor == b.vendor && a.model == b.model && a.memory_kib == b.memory_kib;
+    return a.vendor == b.vendor && a.model == b.model && a.memory_kib == b.memory_kib &&
+           a.mig_profile == b.mig_profile;
   };
   for (const auto& [gpu, count] : runs(report.profile.gpus, same)) {
     const GpuClass found = gpu_class(report.catalog.gpu_models, gpu);
     std::string line = fmt::format("{} x {} {}", count, gpu.vendor, gpu.model);
+    if (!gpu.mig_profile.empty()) line += " MIG " + gpu.mig_profile;
     if (gpu.memory_kib) line += ", " + size_text(*gpu.memory_kib);
     if (found == GpuClass::display_only) {
       line += " (display only, not counted)";
@@ -152,6 +154,11 @@ std::string to_text(const NodeReport& report) {
   text += gpu_rows(report);
   text += network_rows(profile);
   text += isa_row(profile);
+  if (profile.benchmark && profile.gflops && profile.memory_bandwidth) {
+    text += row("benchmark", fmt::format("speed {:.2f}; all cores: {} GFLOP/s, memory {} GB/s",
+                                         static_cast<double>(*profile.benchmark) / 1000,
+                                         *profile.gflops, *profile.memory_bandwidth));
+  }
   const std::vector<std::string>& capabilities = report.classification.capabilities;
   text += capabilities.empty() ? row("capabilities", "none") : row("capabilities", capabilities);
   text += verdict_text(report.classification) + '\n';

@@ -45,12 +45,16 @@ std::uint32_t fewest_cores(const std::vector<tier::Package>& packages) {
   return std::max(packages.empty() ? 1U : fewest, 1U);
 }
 
-/// Types in alphabetical order, as a map gives them.
+/// Types in alphabetical order, as a map gives them. Slurm refuses typed and untyped GPUs together.
 std::string gres_of(const tier::Profile& profile, const tier::GpuModels& models) {
   std::map<std::string, int> counts;
+  int total = 0;
   for (const tier::Gpu& gpu : profile.gpus) {
-    if (gpu_class(models, gpu) != tier::GpuClass::display_only) ++counts[slurm_gpu_type(gpu.model)];
+    if (gpu_class(models, gpu) == tier::GpuClass::display_only) continue;
+    ++counts[slurm_gpu_type(gpu)];
+    ++total;
   }
+  if (counts.contains("")) counts = {{"", total}};
   std::string gres;
   for (const auto& [type, count] : counts) {
     if (!gres.empty()) gres += ',';
@@ -83,6 +87,11 @@ std::string slurm_gpu_type(const std::string& model) {
     }
   }
   return {};
+}
+
+std::string slurm_gpu_type(const tier::Gpu& gpu) {
+  if (!gpu.mig_profile.empty()) return gpu.mig_profile.substr(0, gpu.mig_profile.find('+'));
+  return gpu.has_generic_driver_name ? "" : slurm_gpu_type(gpu.model);
 }
 
 core::Result<SlurmNode> slurm_node(const tier::Profile& profile, const tier::Catalog& catalog,

@@ -43,5 +43,7 @@ std::string slurm_line(const SlurmNode& node);
 /// `GeForce RTX 3090` gives `rtx_3090`. AutoDetect ignores a GPU whose type is not a substring of
 /// the driver's name for it, so this keeps only the model number. Empty if there is none.
 std::string slurm_gpu_type(const std::string& model);
+/// The same for a GPU. A MIG instance gets its profile, such as `3g.20gb`.
+std::string slurm_gpu_type(const tier::Gpu& gpu);
 
 }  // namespace nexa::cli

@@ -19,6 +19,7 @@ struct CatalogFields {
   std::vector<tier::Tier> tiers;
   std::optional<std::vector<tier::Capability>> capabilities;
   std::optional<tier::GpuModels> gpu_models;
+  std::vector<tier::GpuOverride> gpu_overrides;
 };
 
 Codec<std::int64_t> figure_codec(tier::FigureUnit unit) {
@@ -110,6 +111,19 @@ Table<tier::GpuModels> gpu_models_table() {
   return table;
 }
 
+Codec<tier::GpuClass> gpu_class_codec() {
+  return choice<tier::GpuClass>({"unknown", "datacenter", "consumer", "display_only"});
+}
+
+Table<tier::GpuOverride> gpu_override_table() {
+  Table<tier::GpuOverride> table("a mapping with 'model' and 'class'");
+  table
+      .required("model", &tier::GpuOverride::model, text("words of a GPU's name, or a PCI ID"),
+                "the GPUs that this entry applies to")
+      .required("class", &tier::GpuOverride::gpu_class, gpu_class_codec(), "their class");
+  return table;
+}
+
 Table<CatalogFields> catalog_table() {
   Table<CatalogFields> table("a mapping that describes a tier catalogue");
   table
@@ -121,7 +135,10 @@ Table<CatalogFields> catalog_table() {
           list_of(capability_table().codec(), "a list of capabilities", {0, most_tier_entries}),
           "capabilities that jobs can request, independent of the tier; default: the built-in ones")
       .optional("gpu_models", &CatalogFields::gpu_models, gpu_models_table().codec(),
-                "GPU classes, matched by words in the model name; default: the built-in lists");
+                "GPU classes, matched by words in the model name; default: the built-in lists")
+      .optional("gpu_overrides", &CatalogFields::gpu_overrides,
+                list_of(gpu_override_table().codec(), "a list of GPUs", {0, most_tier_entries}),
+                "classes of single GPU models, which take precedence over gpu_models");
   return table;
 }
 
@@ -142,6 +159,7 @@ core::Result<tier::Catalog> decode_tiers(const SourcePtr& source, Diagnostics& d
   catalog.tiers = std::move(fields.tiers);
   if (fields.capabilities) catalog.capabilities = std::move(*fields.capabilities);
   if (fields.gpu_models) catalog.gpu_models = std::move(*fields.gpu_models);
+  catalog.gpu_models.overrides = std::move(fields.gpu_overrides);
   for (const tier::CatalogProblem& problem : tier::problems(catalog)) {
     diagnostics.add(place_at_pointer(root, problem.pointer), problem.message, problem.hint);
   }

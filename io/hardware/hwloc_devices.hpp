@@ -10,10 +10,14 @@ struct hwloc_topology;
 
 namespace nexa::io {
 
-/// The GPUs of a topology: those that a GPU library reported (CUDA, NVML, RSMI, LevelZero, OpenCL)
-/// and the PCI display controllers that none reported. One entry per PCI function, in the order of
-/// PCI addresses. `pci_ids` names devices that the topology does not name; see `pci_name`.
-std::vector<tier::Gpu> find_gpus(hwloc_topology* topology, std::string_view pci_ids);
+/// The GPUs of a topology, in the order of PCI addresses: those that a GPU library reported (CUDA,
+/// NVML, RSMI, LevelZero, OpenCL), and the other PCI display controllers. There is one entry per
+/// PCI function or MIG instance.
+///
+/// A GPU gets the first name that these have: `from_drivers`, the topology, the built-in models,
+/// `pci_ids` (see `pci_name`), the built-in families.
+std::vector<tier::Gpu> find_gpus(hwloc_topology* topology, std::string_view pci_ids,
+                                 const std::vector<tier::Gpu>& from_drivers);
 
 /// The network interfaces and RDMA devices of a topology, by PCI address. Their speeds are left
 /// open: a topology does not hold them.

@@ -37,6 +37,7 @@ NetworkKind kind_of_rdma(const Function& function) {
   constexpr unsigned infiniband_controller = 0x0207;
   constexpr unsigned infiniband_serial_bus = 0x0c06;
   const std::string& device = function.rdma_devices.front();
+  if (begins(device, "cxi")) return NetworkKind::slingshot;
   if (begins(device, "hfi1") || begins(device, "opa")) return NetworkKind::omni_path;
   if (begins(device, "bxi") || begins(device, "efa") || begins(device, "usnic")) {
     return NetworkKind::other_rdma;
@@ -125,7 +126,9 @@ std::vector<NetworkCard> find_networks(hwloc_topology* topology, std::string_vie
     Function& function =
         functions[pci == nullptr ? std::string("~") + device->name : pci_address(*pci)];
     function.pci = pci;
-    (is_interface ? function.interfaces : function.rdma_devices).emplace_back(device->name);
+    // hwloc lists Slingshot's RDMA devices as interfaces.
+    const bool is_rdma = !is_interface || begins(device->name, "cxi");
+    (is_rdma ? function.rdma_devices : function.interfaces).emplace_back(device->name);
   }
   std::vector<NetworkCard> cards;
   for (const auto& [address, function] : functions) append_cards(cards, function, pci_ids);

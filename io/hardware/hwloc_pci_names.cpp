@@ -13,7 +13,7 @@ namespace nexa::io {
 namespace {
 
 /// Makers of GPUs and network cards, so that a machine without `pci.ids` still names them.
-constexpr std::array<std::pair<std::uint16_t, std::string_view>, 19> known_vendors{{
+constexpr std::array<std::pair<std::uint16_t, std::string_view>, 22> known_vendors{{
     {0x1002, "AMD"},
     {0x1013, "Cirrus Logic"},
     {0x102b, "Matrox"},
@@ -26,6 +26,9 @@ constexpr std::array<std::pair<std::uint16_t, std::string_view>, 19> known_vendo
     {0x15b3, "Mellanox"},
     {0x1077, "QLogic"},
     {0x17db, "Cray"},
+    {0x126f, "Silicon Motion"},
+    {0x18ca, "XGI"},
+    {0x19e5, "Huawei"},
     {0x1a03, "ASPEED"},
     {0x1af4, "Virtio"},
     {0x1b36, "QEMU"},

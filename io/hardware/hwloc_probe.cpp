@@ -7,6 +7,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "io/hardware/gpu_drivers.hpp"
 #include "io/hardware/hwloc_devices.hpp"
 #include "io/hardware/hwloc_isa.hpp"
 #include "io/hardware/hwloc_pci_names.hpp"
@@ -140,7 +141,19 @@ std::string processor_flags(hwloc_topology_t topology) {
   return info_value(*packages.front(), "CPUFlags");
 }
 
-Profile measure(hwloc_topology_t topology, const std::string& flags) {
+std::vector<tier::Gpu> gpus_from_drivers() {
+  std::vector<tier::Gpu> gpus = gpus_from_libraries();
+  for (tier::Gpu& gpu : gpus_from_proc()) {
+    const auto is_same = [&](const tier::Gpu& other) {
+      return other.pci_address == gpu.pci_address;
+    };
+    if (std::none_of(gpus.begin(), gpus.end(), is_same)) gpus.push_back(std::move(gpu));
+  }
+  return gpus;
+}
+
+Profile measure(hwloc_topology_t topology, const std::string& flags,
+                const std::vector<tier::Gpu>& from_drivers = {}) {
   const hwloc_obj& root = *hwloc_get_root_obj(topology);
   Profile profile;
   profile.hostname = info_value(root, "HostName");
@@ -150,7 +163,7 @@ Profile measure(hwloc_topology_t topology, const std::string& flags) {
   measure_core_kinds(topology, profile);
   measure_memory(topology, profile);
   measure_caches(topology, profile);
-  profile.gpus = find_gpus(topology, system_pci_ids());
+  profile.gpus = find_gpus(topology, system_pci_ids(), from_drivers);
   profile.networks = find_networks(topology, system_pci_ids());
   IsaSummary isa = summarise_isa(profile.architecture, flags);
   profile.isa_features = std::move(isa.features);
@@ -194,7 +207,8 @@ core::Error trial_error(Trial trial, const std::string& path) {
 core::Result<Profile> probe_this_machine() {
   const auto topology = load_this_machine();
   if (!topology) return topology.error();
-  Profile profile = measure(topology->get(), std::string(cpuinfo_flags(read_cpuinfo())));
+  Profile profile =
+      measure(topology->get(), std::string(cpuinfo_flags(read_cpuinfo())), gpus_from_drivers());
   measure_speeds(profile.networks);
   return profile;
 }
@@ -203,7 +217,10 @@ core::Result<Profile> profile_from_hwloc_xml(const std::string& path) {
   const auto xml = read_hwloc_xml(path);
   if (!xml) return xml.error();
   const Trial trial = try_in_child([&xml] { return profile_of(*xml).has_value(); });
-  if (trial != Trial::passed) return trial_error(trial, path);
+  if (trial != Trial::passed) {
+    const auto version = check_xml_version(path, *xml);
+    return version ? trial_error(trial, path) : version.error();
+  }
   auto profile = profile_of(*xml);
   if (!profile) return trial_error(Trial::failed, path);
   return std::move(*profile);

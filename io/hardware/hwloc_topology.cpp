@@ -2,6 +2,7 @@
 
 #include <hwloc.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -164,6 +165,21 @@ core::Result<std::string> read_hwloc_xml(const std::string& path) {
   if (!xml) return xml;
   if (const auto shape = check_shape(path, *xml); !shape) return shape.error();
   return xml;
+}
+
+core::Result<void> check_xml_version(const std::string& path, const std::string& xml) {
+  constexpr std::string_view key = "version=";
+  std::string_view tag = skip_prolog(xml);
+  tag = tag.substr(0, tag.find('>'));
+  const std::size_t at = tag.find(key);
+  if (at == std::string_view::npos) return {};
+  tag.remove_prefix(std::min(at + key.size() + 1, tag.size()));
+  const std::string version(tag.substr(0, std::min<std::size_t>(tag.find_first_of("\"'"), 8)));
+  if (std::strtol(version.c_str(), nullptr, 10) <= 2) return {};
+  return topology_error(ErrorCode::corrupt, path,
+                        "the topology has XML version " + version +
+                            ", but hwloc " HWLOC_VERSION " reads only 1 and 2",
+                        "export it in the older format: lstopo --export-xml-flags v2 machine.xml");
 }
 
 Topology parse_hwloc_xml(const std::string& xml) {

@@ -26,6 +26,9 @@ core::Result<Topology> load_this_machine();
 /// cut off, not XML, or not an hwloc topology.
 core::Result<std::string> read_hwloc_xml(const std::string& path);
 
+/// Errors: `corrupt` if the export is of a newer format than version 2.
+core::Result<void> check_xml_version(const std::string& path, const std::string& xml);
+
 /// The topology that the text of an XML export describes; null where hwloc cannot make one of it.
 /// hwloc may crash on damaged text: see `try_in_child`.
 Topology parse_hwloc_xml(const std::string& xml);

@@ -65,6 +65,16 @@ TEST(GpuClass, ScreenOnlyChipsAreNotGpus) {
             GpuClass::display_only);
 }
 
+TEST(GpuClass, SimilarNumbersAreNotConfused) {
+  for (const char* model : {"NVIDIA RTX A1000", "Quadro P1000", "Quadro K4000", "NVIDIA T400",
+                            "NVIDIA RTX PRO 6000 Blackwell Workstation Edition"}) {
+    EXPECT_EQ(class_of("NVIDIA", model), GpuClass::consumer) << model;
+  }
+  for (const char* model : {"NVIDIA L20", "NVIDIA RTX PRO 6000 Blackwell Server Edition"}) {
+    EXPECT_EQ(class_of("NVIDIA", model), GpuClass::datacenter) << model;
+  }
+}
+
 TEST(GpuClass, OtherModelsAreUnknown) {
   EXPECT_EQ(class_of("NVIDIA", "10de:2204"), GpuClass::unknown);
   EXPECT_EQ(class_of("", ""), GpuClass::unknown);

@@ -73,8 +73,9 @@ TEST(HwlocProbe, CachesAreCountedBySizeAndSharing) {
 TEST(HwlocProbe, ThreeLibrariesReportOneGeForceAndItIsCountedOnce) {
   const Profile profile = profile_of("workstation_geforce.xml");
   ASSERT_EQ(profile.gpus.size(), 1U);
-  EXPECT_EQ(profile.gpus[0], (tier::Gpu{"NVIDIA Corporation", "NVIDIA GeForce RTX 3090", "NVML",
-                                        "0000:0b:00.0", 25447424U}));
+  EXPECT_EQ(profile.gpus[0],
+            (tier::Gpu{"NVIDIA Corporation", "NVIDIA GeForce RTX 3090", "NVML", "0000:0b:00.0",
+                       25447424U, "10de:2204", "", tier::GpuForm::card}));
   EXPECT_EQ(profile.hardware_threads, 32U);
   EXPECT_EQ(profile.min_threads_per_core, 2U);
   EXPECT_EQ(verdict_on(profile),
