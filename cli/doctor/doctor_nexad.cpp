@@ -4,31 +4,26 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
 #include "cli/common/daemon_link.hpp"
 #include "cli/doctor/doctor_features.hpp"
+#include "cli/doctor/doctor_sandbox.hpp"
 #include "cli/doctor/doctor_screening.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/run_program.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
 #include "tier/catalog.hpp"
-#include "worker/sandbox_trial.hpp"
 
 namespace nexa::cli {
 namespace {
 
-namespace fs = std::filesystem;
 using core::ErrorCode;
 using core::make_error;
 using core::Result;
 
 constexpr core::Duration longest_greeting = core::seconds(3);
-constexpr core::Duration longest_trial = core::seconds(10);
 
 Finding look_at_cluster_file(const Machine& machine) {
   const auto cluster = cluster_of(machine);
@@ -76,28 +71,6 @@ Finding look_at_gateway(const std::string& gateway) {
           "install nexapod with its Slurm plugins on this machine"};
 }
 
-/// Does what nexad does before it takes its first job.
-Finding look_at_sandbox() {
-  std::error_code ignored;
-  const fs::path nexad = fs::read_symlink("/proc/self/exe", ignored).parent_path() / "nexad";
-  std::string folder = (fs::temp_directory_path(ignored) / "nexa-doctor-XXXXXX").string();
-  if (::mkdtemp(folder.data()) == nullptr) {
-    return problem_of(io::system_error("create the directory", folder, errno));
-  }
-  // Where it fails it prints what is wrong, and in the next line what to do.
-  const auto report =
-      io::run_program({.words = {"/bin/sh", "-c", R"("$0" "$1" "$2" 2>&1 || echo "it has failed")",
-                                 nexad.string(), std::string(worker::try_sandbox_mode), folder},
-                       .folder = "",
-                       .longest = longest_trial});
-  fs::remove_all(folder, ignored);
-  if (!report) return problem_of(report.error());
-  if (report->empty()) return {Health::ok, "jobs can run in a sandbox", ""};
-  const std::vector<std::string> lines = items_of(*report, '\n');
-  return {Health::problem, "jobs cannot run in a sandbox: " + lines.front(),
-          lines.size() > 2 ? lines[1] : ""};
-}
-
 }  // namespace
 
 Result<io::ClusterFile> cluster_of(const Machine& machine) {
@@ -140,7 +113,7 @@ std::vector<Check> nexad_checks(const Machine& machine) {
          }});
   }
   if (!machine.slurm || machine.is_node || machine.has_nexad) {
-    checks.push_back({"sandbox", look_at_sandbox});
+    for (Check& check : sandbox_checks()) checks.push_back(std::move(check));
   }
   return checks;
 }

@@ -26,9 +26,7 @@ namespace {
 using core::Result;
 using SteadyClock = std::chrono::steady_clock;
 
-/// The descriptors of a job's bubblewrap behind those of all sandboxes.
 constexpr int arguments_fd = sandbox_first_free_fd;
-constexpr int filter_fd = sandbox_first_free_fd + 1;
 
 void set_variable(std::vector<std::string>& words, const std::string& name,
                   const std::string& value) {
@@ -67,7 +65,6 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
     words.insert(words.end(), more.begin(), more.end());
   };
   if (run.network) add({"--share-net"});
-  add({"--seccomp", std::to_string(filter_fd)});
   add({"--clearenv"});
   set_variable(words, "PATH", job_search_path(stage));
   for (const auto& [name, value] : default_job_environment()) set_variable(words, name, value);
@@ -378,7 +375,7 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
   const std::string words = joined(job_arguments(run, *stage));
   const FileDescriptor arguments = memory_file(core::bytes_of(words));
   if (!arguments.is_open()) return system_error("create pipes for", "bwrap", errno);
-  const auto filter = job_call_filter();
+  const auto filter = job_call_filter(run.network);
   if (!filter) return filter.error();
   SandboxLaunch launch{.arguments = {"--args", std::to_string(arguments_fd), "--"},
                        .readable = {},

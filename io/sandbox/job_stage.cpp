@@ -1,9 +1,7 @@
 #include "io/sandbox/job_stage.hpp"
 
 #include <fcntl.h>
-#include <sched.h>
 #include <sys/mount.h>
-#include <sys/prctl.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -22,7 +20,9 @@
 #include "io/job/software_rules.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
+#include "io/sandbox/private_mounts.hpp"
 #include "io/sandbox/sandbox_process.hpp"
+#include "io/sandbox/sandbox_support.hpp"
 #include "io/sandbox/system_files.hpp"
 
 namespace nexa::io {
@@ -33,10 +33,9 @@ using core::Result;
 constexpr std::uint64_t page_bytes = 4096;
 
 core::Error stage_forbidden(const std::string& what, int error_number) {
-  return sandbox_unsupported(
-      "cannot set up the sandbox: " + system_error(what, "its files", error_number).message,
-      "the kernel must allow user and mount namespaces (user.max_user_namespaces, "
-      "user.max_mnt_namespaces, kernel.unprivileged_userns_clone); containers often forbid them");
+  const std::string error = system_error(what, "its files", error_number).message;
+  return sandbox_unsupported("cannot set up the sandbox: " + error,
+                             sandbox_hint(sandbox_support(), error));
 }
 
 /// Writes a short file that is there, or makes it. False with errno.
@@ -44,42 +43,6 @@ bool write_short(const std::string& path, std::string_view text, mode_t mode = 0
   const FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, mode));
   if (!file.is_open() || !write_all(file.get(), text)) return false;
   return ::fchmod(file.get(), mode) == 0 || errno == EPERM;
-}
-
-/// The user and group of this process keep their numbers in its new user namespace.
-bool map_own_user(uid_t user, gid_t group) {
-  // The files of a process that may not be dumped belong to root.
-  const int dumpable = ::prctl(PR_GET_DUMPABLE);
-  if (dumpable == 0 && ::prctl(PR_SET_DUMPABLE, 1) != 0) return false;
-  const std::string users = std::to_string(user);
-  const std::string groups = std::to_string(group);
-  const auto write_map = [](const char* path, const std::string& text) {
-    const FileDescriptor file(::open(path, O_WRONLY | O_CLOEXEC));
-    return file.is_open() && ::write(file.get(), text.data(), text.size()) == std::ssize(text);
-  };
-  const bool is_done = write_map("/proc/self/setgroups", "deny") &&
-                       write_map("/proc/self/uid_map", users + ' ' + users + " 1") &&
-                       write_map("/proc/self/gid_map", groups + ' ' + groups + " 1");
-  const int reason = errno;
-  if (dumpable == 0) ::prctl(PR_SET_DUMPABLE, 0);
-  errno = reason;
-  return is_done;
-}
-
-Result<void> become_private() {
-  const uid_t user = ::geteuid();
-  const gid_t group = ::getegid();
-  if (user == 0) {
-    if (::unshare(CLONE_NEWNS) != 0) return stage_forbidden("mount", errno);
-  } else {
-    if (::unshare(CLONE_NEWUSER | CLONE_NEWNS) != 0) return stage_forbidden("mount", errno);
-    if (!map_own_user(user, group)) return stage_forbidden("map the user of", errno);
-  }
-  // Nothing that is mounted here may be seen by others.
-  if (::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) {
-    return stage_forbidden("hide", errno);
-  }
-  return {};
 }
 
 std::string real_path(const std::string& path) {
@@ -190,7 +153,8 @@ class PublicUmask {
 }  // namespace
 
 Result<JobStage> JobStage::enter(const StagePlan& plan) {
-  if (auto done = become_private(); !done) return done.error();
+  sandbox_support();
+  if (!enter_private_mounts()) return stage_forbidden("mount", errno);
   auto trees = take_inputs(plan.inputs);
   if (!trees) return std::move(trees).error();
   const auto software = take_software(plan);

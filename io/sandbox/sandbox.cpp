@@ -12,6 +12,8 @@
 #include "io/os/process_family.hpp"
 #include "io/sandbox/sandbox_arguments.hpp"
 #include "io/sandbox/sandbox_process.hpp"
+#include "io/sandbox/sandbox_support.hpp"
+#include "io/sandbox/system_call_filter.hpp"
 
 namespace nexa::io {
 
@@ -129,14 +131,17 @@ Result<SandboxOutcome> run_sandboxed(const SandboxRun& run) {
   if (!looks_executable(run.program)) return not_executable({});
   const FileDescriptor program = memory_file(run.program);
   if (!program.is_open()) return system_error("create pipes for", "bwrap", errno);
+  const auto filter = checker_call_filter();
+  if (!filter) return filter.error();
   SandboxLaunch launch{.arguments = sandbox_arguments(run),
                        .readable = {},
-                       .passed = {program.get()},
+                       .passed = {program.get(), filter->get()},
                        .limits = {.cpu_s = run.limits.cpu_s,
                                   .address_bytes = run.limits.memory_bytes,
                                   .file_bytes = run.limits.disk_bytes,
                                   .open_files = run.limits.open_files,
                                   .processes = run.limits.processes}};
+  if (!sandbox_support().has_recent_bwrap) launch.spare_tmpfs_bytes = run.limits.disk_bytes;
   for (const SandboxInput& input : run.inputs) launch.readable.push_back(input.path);
   const Clock::time_point deadline = Clock::now() + run.limits.wall;
   auto sandbox = SandboxProcess::start(launch);

@@ -4,6 +4,7 @@
 #include <system_error>
 #include <utility>
 
+#include "io/sandbox/sandbox_support.hpp"
 #include "io/sandbox/system_files.hpp"
 
 namespace nexa::io {
@@ -53,9 +54,12 @@ std::vector<std::string> system_folder_arguments() {
 
 std::vector<std::string> isolation_arguments() {
   Arguments arguments;
-  arguments.add({"--unshare-all", "--unshare-user", "--disable-userns", "--die-with-parent",
-                 "--new-session", "--cap-drop", "ALL", "--uid", nobody_inside, "--gid",
-                 nobody_inside, "--hostname", "sandbox"});
+  arguments.add({"--unshare-all", "--unshare-user", "--die-with-parent", "--new-session",
+                 "--cap-drop", "ALL", "--uid", nobody_inside, "--gid", nobody_inside, "--hostname",
+                 "sandbox"});
+  if (sandbox_support().has_recent_bwrap) arguments.add({"--disable-userns"});
+  if (!sandbox_support().has_network_namespaces) arguments.add({"--share-net"});
+  arguments.add({"--seccomp", std::to_string(sandbox_filter_fd)});
   arguments.add({"--json-status-fd", std::to_string(sandbox_status_fd), "--block-fd",
                  std::to_string(sandbox_block_fd)});
   return arguments.take();
@@ -73,8 +77,12 @@ std::vector<std::string> sandbox_arguments(const SandboxRun& run) {
   for (const std::string& name : software_config_in("/etc")) {
     arguments.add({"--ro-bind-try", "/etc/" + name, "/etc/" + name});
   }
-  arguments.add({"--proc", "/proc", "--dev", "/dev", "--size",
-                 std::to_string(run.limits.disk_bytes), "--tmpfs", "/tmp"});
+  arguments.add({"--proc", "/proc", "--dev", "/dev"});
+  if (sandbox_support().has_recent_bwrap) {
+    arguments.add({"--size", std::to_string(run.limits.disk_bytes), "--tmpfs", "/tmp"});
+  } else {
+    arguments.add({"--bind", sandbox_spare_tmpfs, "/tmp"});
+  }
   for (const SandboxInput& input : run.inputs) {
     arguments.add({"--ro-bind", input.path, input.inside});
   }

@@ -10,6 +10,8 @@ namespace nexa::io {
 
 /// Where bubblewrap finds the program.
 inline constexpr int sandbox_program_fd = sandbox_first_free_fd;
+/// Where it finds the seccomp filter, in every sandbox.
+inline constexpr int sandbox_filter_fd = sandbox_first_free_fd + 1;
 
 /// By it the program is started. It exits with 126 or 127 where that fails, while bubblewrap exits
 /// with 1, which a checker may mean as a verdict.

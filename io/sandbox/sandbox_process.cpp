@@ -1,9 +1,9 @@
 #include "io/sandbox/sandbox_process.hpp"
-#include "io/os/run_program.hpp"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/mman.h>
+#include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -16,6 +16,10 @@
 #include <charconv>
 #include <cstdlib>
 #include <utility>
+
+#include "io/os/run_program.hpp"
+#include "io/sandbox/private_mounts.hpp"
+#include "io/sandbox/sandbox_support.hpp"
 
 namespace nexa::io {
 namespace {
@@ -41,6 +45,13 @@ bool become_nobody() {
   return ::syscall(SYS_setgroups, 0, nullptr) == 0 &&
          ::syscall(SYS_setresgid, sandbox_user, sandbox_user, sandbox_user) == 0 &&
          ::syscall(SYS_setresuid, sandbox_user, sandbox_user, sandbox_user) == 0;
+}
+
+bool mount_spare_tmpfs(std::uint64_t bytes) {
+  const std::string options = "mode=1777,size=" + std::to_string(bytes);
+  const auto flags = static_cast<unsigned long>(MS_NOSUID) | MS_NODEV;
+  return enter_private_mounts() &&
+         ::mount("nexa", sandbox_spare_tmpfs, "tmpfs", flags, options.c_str()) == 0;
 }
 
 /// The number behind a key of bubblewrap's status.
@@ -166,6 +177,9 @@ void SandboxProcess::become(const SandboxLaunch& launch, const std::string& comm
     if (::dup2(from, next++) < 0) ::_exit(exit_not_prepared);
   }
   ::syscall(SYS_close_range, static_cast<unsigned>(next), ~0U, 0U);
+  if (launch.spare_tmpfs_bytes != 0 && !mount_spare_tmpfs(launch.spare_tmpfs_bytes)) {
+    ::_exit(exit_not_prepared);
+  }
   if (drop_root_ && !become_nobody()) ::_exit(exit_not_prepared);
   // Bubblewrap asks for the same, but it has first to get there.
   if (::prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || ::getppid() != parent) ::_exit(exit_not_prepared);
@@ -197,7 +211,8 @@ Result<SandboxProcess> SandboxProcess::start(const SandboxLaunch& launch) {
   if (auto done = sandbox.prepare(launch); !done) return done.error();
   const pid_t parent = ::getpid();
   // A copy of the memory's page tables, as fork() makes one, takes longer than all of this.
-  const pid_t process = ::vfork();  // NOLINT(clang-analyzer-security.insecureAPI.vfork)
+  // NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork)
+  const pid_t process = launch.spare_tmpfs_bytes == 0 ? ::vfork() : ::fork();
   if (process == 0) sandbox.become(launch, command, pointers.data(), parent);
   if (process < 0) return system_error("start", command, errno);
   sandbox.process_ = process;
@@ -278,8 +293,7 @@ Error SandboxProcess::not_started(const std::string& said, const std::string& wh
   std::string line = said.substr(0, said.find('\n'));
   if (line.empty()) line = "bubblewrap exited without an error message";
   return sandbox_unsupported("cannot set up the sandbox: " + line,
-                             "the kernel must allow user namespaces (user.max_user_namespaces, "
-                             "kernel.unprivileged_userns_clone); containers often forbid them");
+                             sandbox_hint(sandbox_support(), line));
 }
 
 }  // namespace nexa::io

@@ -27,6 +27,10 @@ inline constexpr int sandbox_status_fd = 3;
 inline constexpr int sandbox_block_fd = 4;
 inline constexpr int sandbox_first_free_fd = 5;
 
+/// Where a tmpfs is mounted for a bubblewrap that cannot limit the size of its own. No input lies
+/// there, and the mount is private to that bubblewrap.
+inline constexpr const char* sandbox_spare_tmpfs = "/dev/pts";
+
 /// Limits of each process of a sandbox, but for `processes`, which counts all of them.
 struct ProcessLimits {
   static constexpr rlim_t none = RLIM_INFINITY;
@@ -43,6 +47,7 @@ struct SandboxLaunch {
   std::vector<std::string> readable;   ///< paths that the sandbox's user must be able to read
   std::vector<int> passed;  ///< descriptors, as `sandbox_first_free_fd` and the ones behind it
   ProcessLimits limits;
+  std::uint64_t spare_tmpfs_bytes = 0;  ///< if not zero, `sandbox_spare_tmpfs` gets this size
 };
 
 core::Error sandbox_unsupported(std::string message, std::string hint);

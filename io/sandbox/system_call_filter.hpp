@@ -12,7 +12,11 @@ namespace nexa::io {
 /// namespaces, files by handle, and memory that no limit of the sandbox would count (`memfd_create`
 /// and System V shared memory and messages; POSIX shared memory lies in `/dev/shm`). Calls of
 /// another architecture, such as 32-bit ones, are refused as a whole. `prctl(PR_SET_PDEATHSIG)` has
-/// no effect.
-core::Result<FileDescriptor> job_call_filter();
+/// no effect. It also has the rules of `checker_call_filter`, but for sockets if `may_use_network`.
+core::Result<FileDescriptor> job_call_filter(bool may_use_network);
+
+/// The filter of a checker's sandbox. It replaces what `sandbox_support()` lacks, by denying
+/// sockets or new user namespaces.
+core::Result<FileDescriptor> checker_call_filter();
 
 }  // namespace nexa::io

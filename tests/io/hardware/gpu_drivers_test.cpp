@@ -16,12 +16,12 @@ namespace {
 
 TEST(GpuDrivers, ProcNamesEachGpuByItsAddress) {
   const testing::Scratch scratch;
-  const std::string gpu = scratch.path("driver/nvidia/gpus/0000:17:00.0");
+  const std::string gpu = scratch.file("driver/nvidia/gpus/0000:17:00.0");
   std::filesystem::create_directories(gpu);
   std::ofstream(gpu + "/information") << "Model: \t\t NVIDIA H200\nIRQ:   \t\t 18\n";
   const std::vector<tier::Gpu> expected{{"NVIDIA", "NVIDIA H200", "proc", "0000:17:00.0", {}}};
-  EXPECT_EQ(gpus_from_proc(scratch.path(".")), expected);
-  EXPECT_TRUE(gpus_from_proc(scratch.path("nothing")).empty());
+  EXPECT_EQ(gpus_from_proc(scratch.path()), expected);
+  EXPECT_TRUE(gpus_from_proc(scratch.file("nothing")).empty());
 }
 
 TEST(GpuDrivers, MigInstancesReplaceTheirGpuInTheTopology) {
