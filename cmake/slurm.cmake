@@ -13,9 +13,19 @@ set_property(CACHE NEXA_SLURM PROPERTY STRINGS AUTO ON OFF)
 set(NEXA_SLURM_SOURCE_DIR "${PROJECT_SOURCE_DIR}/build/slurm-src" CACHE PATH
   "Sources of the installed Slurm, with config.h: packaging/slurm-sources.sh fetches them")
 
-find_path(NEXA_SLURM_INCLUDE_DIR slurm/slurm_version.h)
-find_library(NEXA_SLURM_LIBRARY slurm)
-find_library(NEXA_SLURM_SELECT_PLUGIN select_cons_tres.so PATH_SUFFIXES slurm-wlm slurm)
+# By default, the Slurm whose commands are in PATH.
+find_program(NEXA_SLURM_SINFO sinfo)
+file(REAL_PATH "${NEXA_SLURM_SINFO}" sinfo)
+get_filename_component(prefix_of_sinfo "${sinfo}/../.." ABSOLUTE)
+if(NOT NEXA_SLURM_SINFO)
+  set(prefix_of_sinfo "")
+endif()
+set(NEXA_SLURM_PREFIX "${prefix_of_sinfo}" CACHE PATH "Where Slurm is installed")
+set(slurm_libraries "${NEXA_SLURM_PREFIX}/lib64" "${NEXA_SLURM_PREFIX}/lib")
+find_path(NEXA_SLURM_INCLUDE_DIR slurm/slurm_version.h HINTS "${NEXA_SLURM_PREFIX}/include")
+find_library(NEXA_SLURM_LIBRARY slurm HINTS ${slurm_libraries})
+find_library(NEXA_SLURM_SELECT_PLUGIN select_cons_tres.so HINTS ${slurm_libraries}
+  PATH_SUFFIXES slurm-wlm slurm)
 mark_as_advanced(NEXA_SLURM_INCLUDE_DIR NEXA_SLURM_LIBRARY NEXA_SLURM_SELECT_PLUGIN)
 
 # nexa_slurm_version(RESULT FILE EXPRESSION): what a line of the file says, or nothing.
@@ -52,7 +62,9 @@ elseif(NEXA_SANITIZE_THREAD OR NEXA_FUZZERS
   set(NEXA_SLURM_MISSING "Slurm's daemons cannot load what is built with these sanitizers")
 elseif(NOT number OR NOT NEXA_SLURM_LIBRARY)
   set(NEXA_SLURM_MISSING "Slurm was not found: install Debian's package 'libslurm-dev' \
-${all_at_once}")
+${all_at_once}, or set NEXA_SLURM_PREFIX")
+elseif(installed_version VERSION_LESS 22.05)
+  set(NEXA_SLURM_MISSING "Slurm is ${installed_version}, and 22.05 or newer is needed")
 endif()
 
 set(NEXA_SLURMCTLD_MISSING "")

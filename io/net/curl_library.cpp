@@ -10,8 +10,7 @@ namespace {
 using core::ErrorCode;
 using core::Result;
 
-// CURLOPT_PROTOCOLS_STR, which says which protocols are spoken, came with 7.85.
-constexpr unsigned least_version = 0x075500;
+constexpr unsigned least_version = 0x073d00;
 constexpr const char* hint_to_install = "install the Debian package 'libcurl4'";
 
 Result<CurlLibrary> load_library() {
@@ -29,6 +28,7 @@ Result<CurlLibrary> load_library() {
                         library->find("curl_easy_getinfo", curl.get) &&
                         library->find("curl_easy_cleanup", curl.cleanup) &&
                         library->find("curl_easy_strerror", curl.text_of) &&
+                        library->find("curl_getdate", curl.parse_date) &&
                         library->find("curl_slist_append", curl.append) &&
                         library->find("curl_slist_free_all", curl.free_list);
   if (!complete || global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
@@ -39,8 +39,9 @@ Result<CurlLibrary> load_library() {
     return core::make_error(
         ErrorCode::unsupported,
         std::string("libcurl ") + version.version + " is too old or lacks TLS support",
-        "install libcurl 7.85 or newer");
+        "install libcurl 7.61 or newer");
   }
+  curl.version = version.version_num;
   return curl;
 }
 

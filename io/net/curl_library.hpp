@@ -6,6 +6,13 @@
 
 namespace nexa::io {
 
+// By number, because the headers of libcurl 7.61 lack them, or newer ones deprecate them.
+inline constexpr auto curl_protocols = static_cast<CURLoption>(181);
+inline constexpr auto curl_redirect_protocols = static_cast<CURLoption>(182);
+inline constexpr auto curl_http09_allowed = static_cast<CURLoption>(285);
+inline constexpr auto curl_aws_sigv4 = static_cast<CURLoption>(10305);
+inline constexpr auto curl_proxy_failed = static_cast<CURLcode>(97);
+
 /// The functions of libcurl that are used here.
 ///
 /// It is loaded when something is fetched, and not linked, for two reasons. With it come thirty
@@ -21,6 +28,11 @@ struct CurlLibrary {
   decltype(&::curl_easy_strerror) text_of = nullptr;
   decltype(&::curl_slist_append) append = nullptr;
   decltype(&::curl_slist_free_all) free_list = nullptr;
+  decltype(&::curl_getdate) parse_date = nullptr;
+  unsigned version = 0;  ///< 0xXXYYZZ
+
+  /// Before 7.87, libcurl's signatures ignore the payload header that S3 requires.
+  [[nodiscard]] bool signs_for_s3() const { return version >= 0x075700; }
 
   /// Loads it once for the process; may be called by several threads. Errors: `unsupported` where
   /// it is not installed, too old, or cannot speak TLS.

@@ -76,6 +76,16 @@ std::optional<std::uint64_t> number_after(char mark, std::string_view text) {
   return read.ec == std::errc{} ? std::optional(number) : std::nullopt;
 }
 
+/// A `Retry-After` header holds seconds or a date.
+Duration wait_of(const std::string& header, const CurlLibrary& curl) {
+  std::int64_t seconds = 0;
+  const char* const end = header.data() + header.size();
+  if (std::from_chars(header.data(), end, seconds).ptr != end) {
+    seconds = curl.parse_date(header.c_str(), nullptr) - std::time(nullptr);
+  }
+  return core::seconds(std::clamp<std::int64_t>(seconds, 0, INT32_MAX));
+}
+
 bool is_temporary_code(CURLcode code) {
   switch (code) {
     case CURLE_COULDNT_CONNECT:
@@ -122,7 +132,8 @@ bool FetchSession::set_up() {
   bool done = option(CURLOPT_NOSIGNAL, 1L) && option(CURLOPT_ERRORBUFFER, detail_.data()) &&
               option(CURLOPT_USERAGENT, "nexa");
   // libcurl follows no redirect by itself: each redirect is looked at first.
-  done = done && option(CURLOPT_REDIR_PROTOCOLS_STR, "https") && option(CURLOPT_FOLLOWLOCATION, 0L);
+  done = done && option(curl_redirect_protocols, long{CURLPROTO_HTTPS}) &&
+         option(CURLOPT_FOLLOWLOCATION, 0L);
   done = done && option(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2)) &&
          option(CURLOPT_SSL_VERIFYPEER, 1L) && option(CURLOPT_SSL_VERIFYHOST, 2L);
   if (!limits_.ca_file.empty()) {
@@ -136,7 +147,8 @@ bool FetchSession::set_up() {
   done = done && option(CURLOPT_NOPROXY, "") && option(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L) &&
          option(CURLOPT_NETRC, static_cast<long>(CURL_NETRC_IGNORED));
   // What is hashed is what was sent.
-  done = done && option(CURLOPT_HTTP_CONTENT_DECODING, 0L) && option(CURLOPT_HTTP09_ALLOWED, 0L);
+  done = done && option(CURLOPT_HTTP_CONTENT_DECODING, 0L);
+  option(curl_http09_allowed, 0L);  // since 7.64
   done = done && option(CURLOPT_LOW_SPEED_LIMIT, static_cast<long>(limits_.least_rate)) &&
          option(CURLOPT_LOW_SPEED_TIME, whole_seconds(limits_.stall)) &&
          option(CURLOPT_MAXFILESIZE_LARGE,
@@ -161,7 +173,7 @@ bool FetchSession::sign_requests(bool sign) {
   const S3Keys& keys = limits_.s3_keys;
   if (!sign || keys.id.empty()) {
     return option(CURLOPT_HTTPHEADER, static_cast<curl_slist*>(nullptr)) &&
-           option(CURLOPT_AWS_SIGV4, static_cast<char*>(nullptr)) &&
+           (!curl_.signs_for_s3() || option(curl_aws_sigv4, static_cast<char*>(nullptr))) &&
            option(CURLOPT_USERNAME, static_cast<char*>(nullptr)) &&
            option(CURLOPT_PASSWORD, static_cast<char*>(nullptr));
   }
@@ -174,7 +186,7 @@ bool FetchSession::sign_requests(bool sign) {
     if (curl_.append(headers_, token.c_str()) == nullptr) return false;
   }
   const std::string provider = "aws:amz:" + keys.region + ":s3";
-  return option(CURLOPT_HTTPHEADER, headers_) && option(CURLOPT_AWS_SIGV4, provider.c_str()) &&
+  return option(CURLOPT_HTTPHEADER, headers_) && option(curl_aws_sigv4, provider.c_str()) &&
          option(CURLOPT_USERNAME, keys.id.c_str()) && option(CURLOPT_PASSWORD, keys.secret.c_str());
 }
 
@@ -196,7 +208,7 @@ Result<void> FetchSession::choose_route(const std::string& url) {
     if (!forbidden_.empty()) return error_of(CURLE_COULDNT_CONNECT, url);
   }
   if (option(CURLOPT_PROXY, is_proxied_ ? limits_.proxy.c_str() : "") &&
-      option(CURLOPT_PROTOCOLS_STR, is_plain ? "http" : "https")) {
+      option(curl_protocols, is_plain ? long{CURLPROTO_HTTP} : long{CURLPROTO_HTTPS})) {
     return {};
   }
   return core::make_error(ErrorCode::io, "cannot set up the request for '" + url + "'");
@@ -213,6 +225,12 @@ Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration tim
   body_is_file_.reset();
   content_range_.clear();
   s3_region_.clear();
+  retry_after_.clear();
+  if (sign && !limits_.s3_keys.id.empty() && !curl_.signs_for_s3()) {
+    return core::make_error(ErrorCode::unsupported,
+                            "S3 with access keys needs libcurl 7.87 or newer",
+                            "use a presigned https URL, or a public bucket without keys");
+  }
   detail_.assign(CURL_ERROR_SIZE, '\0');
   if (const Result<void> routed = choose_route(url); !routed) return routed.error();
   const std::string rest = std::to_string(writer.bytes()) + '-';
@@ -232,12 +250,10 @@ Result<Answer> FetchSession::answer_of(CURLcode code, const std::string& url) {
   answer.is_file = code == CURLE_OK && begin_body();
   if (failure_) return *failure_;
   const char* redirect = nullptr;
-  curl_off_t retry_after = 0;
   curl_.get(handle_, CURLINFO_RESPONSE_CODE, &answer.status);
   curl_.get(handle_, CURLINFO_REDIRECT_URL, &redirect);
-  curl_.get(handle_, CURLINFO_RETRY_AFTER, &retry_after);
   if (redirect != nullptr) answer.redirect = redirect;
-  answer.retry_after = core::seconds(std::clamp<curl_off_t>(retry_after, 0, INT32_MAX));
+  answer.retry_after = wait_of(retry_after_, curl_);
   answer.s3_region = s3_region_;
   // A server may answer with a shorter range than was asked for.
   if (answer.is_file && writer_->bytes() < file_size_) code = CURLE_PARTIAL_FILE;
@@ -260,6 +276,7 @@ void FetchSession::take_header(std::string_view line) {
   };
   take("content-range:", content_range_);
   take("x-amz-bucket-region:", s3_region_);
+  take("retry-after:", retry_after_);
 }
 
 /// Whether the body of this answer goes into the file. Prepares the writer on the first call.

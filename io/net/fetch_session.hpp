@@ -89,6 +89,7 @@ class FetchSession {
   std::optional<bool> body_is_file_;  ///< known once the headers have come
   std::string content_range_;
   std::string s3_region_;
+  std::string retry_after_;
   std::uint64_t header_bytes_ = 0;
   std::uint64_t unused_bytes_ = 0;      ///< of bodies that are not the file
   std::string forbidden_;               ///< an address that was refused

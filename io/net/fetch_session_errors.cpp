@@ -12,6 +12,14 @@ namespace nexa::io {
 using core::Error;
 using core::ErrorCode;
 
+namespace {
+
+// Two errors in libcurl 7.61, which later releases report as the second.
+constexpr auto wrong_host_name = static_cast<CURLcode>(51);
+constexpr auto untrusted_certificate = static_cast<CURLcode>(60);
+
+}  // namespace
+
 std::string FetchSession::detail() const {
   std::string text = detail_.substr(0, detail_.find('\0'));
   // libcurl quotes a proxy that it cannot use, password included, and may cut the quote short.
@@ -20,7 +28,8 @@ std::string FetchSession::detail() const {
 
 Error FetchSession::tls_error_of(CURLcode code, const std::string& host) const {
   switch (code) {
-    case CURLE_PEER_FAILED_VERIFICATION:
+    case wrong_host_name:
+    case untrusted_certificate:
       return core::make_error(
           ErrorCode::refused, "the certificate of '" + host + "' is not trusted: " + detail(),
           "check the URL and this machine's clock; to trust a private CA, add its certificate to "
@@ -71,7 +80,8 @@ Error FetchSession::error_of(CURLcode code, const std::string& url) const {
           ErrorCode::io, "'" + host + "' ended the transfer before the end of the file: " + reason,
           "try again");
     case CURLE_SSL_CONNECT_ERROR:
-    case CURLE_PEER_FAILED_VERIFICATION:
+    case wrong_host_name:
+    case untrusted_certificate:
     case CURLE_SSL_CACERT_BADFILE:
       return tls_error_of(code, host);
     default:
@@ -96,7 +106,8 @@ std::optional<Error> FetchSession::proxy_error_of(CURLcode code, const std::stri
         status == authentication_required ? "set https_proxy=http://USER:PASSWORD@HOST:PORT"
                                           : hint);
   }
-  if (code != CURLE_COULDNT_CONNECT && code != CURLE_COULDNT_RESOLVE_PROXY && code != CURLE_PROXY) {
+  if (code != CURLE_COULDNT_CONNECT && code != CURLE_COULDNT_RESOLVE_PROXY &&
+      code != curl_proxy_failed) {
     return std::nullopt;
   }
   const std::string said = detail();

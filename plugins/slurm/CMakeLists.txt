@@ -75,6 +75,7 @@ endif()
 
 add_executable(nexa-slurm ${slurm_sources})
 target_link_libraries(nexa-slurm PRIVATE nexa_slurm_gateway nexa_slurm_library nexa_compiler)
+set_target_properties(nexa-slurm PROPERTIES INSTALL_RPATH_USE_LINK_PATH ON)  # Slurm under a prefix
 
 set(exports "${CMAKE_CURRENT_SOURCE_DIR}/plugins/exports.map")
 get_filename_component(slurm_plugin_folder "${NEXA_SLURM_SELECT_PLUGIN}" DIRECTORY)
