@@ -19,6 +19,7 @@
 #include "cli/ledger/attest.hpp"
 #include "cli/ledger/key.hpp"
 #include "cli/ledger/ledger.hpp"
+#include "cli/manual/manual.hpp"
 #include "cli/node/cluster_init.hpp"
 #include "cli/node/node.hpp"
 #include "cli/result/result.hpp"
@@ -213,6 +214,7 @@ int run_app(int argc, char** argv) {
   add_ledger_commands(root, context);
   add_schema_command(root, context);
   add_doctor_command(root, context);
+  add_manual_commands(root, context);
   add_slurm_job_command(root, context);
   add_slurm_step_command(root, context);
   root.footer(

@@ -11,6 +11,7 @@
 #include "daemon/daemon.hpp"
 #include "daemon/log_format.hpp"
 #include "daemon/store/state_check.hpp"
+#include "io/text/man_page.hpp"
 #include "io/text/plain_text.hpp"
 #include "worker/fork_server.hpp"
 #include "worker/node_replica.hpp"
@@ -61,6 +62,13 @@ int run_check(const std::string& state) {
   return 0;
 }
 
+int print_manual(const CLI::App& app) {
+  const std::string page =
+      nexa::io::command_man_page(nexa::io::describe_command(app, "nexad"), 8,
+                                 nexa::core::build_version(), "nexa(1), nexapod-cluster(5)");
+  return std::fputs(page.c_str(), stdout) < 0 ? exit_failed : 0;
+}
+
 int run(int argc, char** argv) {
   if (argc == 3) {
     const std::string_view mode = argv[1];
@@ -97,6 +105,8 @@ int run(int argc, char** argv) {
   app.add_flag("--check", check, "verify the state directory without changing it, and exit");
   app.add_flag("--replace-lost-keys", options.replace_lost_keys,
                "replace missing keys instead of refusing to start");
+  bool manual = false;
+  app.add_flag("--manual", manual)->group("");  // for the build
   app.footer(
       "SIGHUP reloads the cluster file. SIGTERM stops the daemon; running replicas continue.\n\n"
       "Examples:\n"
@@ -104,6 +114,7 @@ int run(int argc, char** argv) {
       "  nexad --check --state ~/nexad\n"
       "  nexa queue --socket ~/nexad/socket");
   CLI11_PARSE(app, argc, argv);
+  if (manual) return print_manual(app);
   nexa::daemon::start_log();
   if (check) return run_check(options.state);
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();

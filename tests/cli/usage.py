@@ -14,7 +14,7 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "credit balance", "credit statement", "credit grant", "credit transfer", "dispute",
             "dispute open", "dispute list", "node join", "doctor", "slurm-job", "tune",
             "tune apply", "tune evaluate", "slurm-check", "slurm-step", "sim compare", "site",
-            "site export"]
+            "site export", "completion"]
 
 
 class Help(CommandTest):
