@@ -79,6 +79,7 @@ void add_manual_commands(CLI::App& root, CommandContext& context) {
                                      "Examples:\n"
                                      "  nexa completion bash >> ~/.bash_completion\n"
                                      "  nexa completion zsh > ~/.zfunc/_nexa");
+  completion->group("");  // `nexa --help` must fit on a screen
   completion->add_option("shell", *word, "The shell")
       ->check(CLI::IsMember({"bash", "zsh"}))
       ->type_name("SHELL")

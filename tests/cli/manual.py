@@ -48,7 +48,7 @@ class Completion(common.CommandTest):
     CASES = [("nexa si", ["sim", "site"]), ("nexa --json sim ", ["run", "compare"]),
              ("nexa sim run --see", ["--seed", "--seeds"]), ("nexa sim run --js", ["--json"]),
              ("nexa --color never node pro", ["profile"]),
-             ("nexa queue --color a", ["auto", "always"]), ("nexa completion z", ["zsh"]),
+             ("nexa queue --color a", ["auto", "always"]),
              ("nexa sim run --workload ", []), ("nexa run ", [])]
 
     def check(self, shell, driver):
