@@ -56,6 +56,10 @@ void Coordinator::add_node(core::NodeId node, const core::NodeSpec& spec,
   state_->add_node(node, spec, machine, now);
 }
 
+void Coordinator::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now) {
+  state_->set_gpu_memory(node, mib, now);
+}
+
 void Coordinator::set_availability(core::NodeId node, core::NodeAvailability availability,
                                    core::Time now) {
   state_->set_availability(node, availability, now);

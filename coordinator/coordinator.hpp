@@ -101,6 +101,7 @@ class Coordinator {
   /// was expelled under this number, nothing changes.
   void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
                 core::Time now);
+  void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
   /// Decides by other policies from now on, see `PolicyReloaded`.
   void reload(std::string_view policies, core::Time now);
   /// Validates by other parameters from now on, see `Validator::reload`.

@@ -88,6 +88,12 @@ void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
       now);
 }
 
+void Coordinator::State::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now) {
+  Node& changed = nodes_[node.value];
+  changed.spec.gpu_memory_mib = mib;
+  if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
+}
+
 void Coordinator::State::set_availability(core::NodeId node, core::NodeAvailability wanted,
                                           core::Time now) {
   if (node.value >= nodes_.size()) return;

@@ -73,6 +73,7 @@ struct Coordinator::State {
   void reload(std::string_view policies, core::Time now);
   void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
                 core::Time now);
+  void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
   void set_availability(core::NodeId node, core::NodeAvailability wanted, core::Time now);
   void replica_left(core::JobId job, core::ReplicaId replica, core::Time now);
   /// It has left no result, and leaves its owner, site and rack to others.

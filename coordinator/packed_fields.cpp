@@ -7,7 +7,8 @@ namespace nexa::core {
 
 NEXA_PACKED(FaultDomain, kind, id);
 NEXA_PACKED(Resources, cores, gpus, memory_kib);
-NEXA_PACKED(Request, slots, per_slot, tiers, gpu_type, sharing, min_trust, host_class, batch_class);
+NEXA_PACKED(Request, slots, per_slot, tiers, gpu_type, sharing, min_trust, host_class, batch_class,
+            gpu_memory_mib);
 NEXA_PACKED(Job, id, user, submit, time_limit, request);
 NEXA_PACKED(coordinator::WantedReplica, replica, request, avoid, purpose);
 NEXA_PACKED(coordinator::Task, id, replica, running, purpose);

@@ -54,6 +54,7 @@ struct VirtualNode {
   std::string host_class;
   Resources capacity{1, 0, 0};
   std::string gpu_type;
+  std::uint32_t gpu_memory_mib = 0;  ///< of each GPU; zero: unknown
   std::uint32_t speed_permille = 1000;
   Credits price_per_core_hour = Credits::whole(1);
   Credits stake{};

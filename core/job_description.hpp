@@ -20,6 +20,7 @@ struct JobResources {
   std::uint32_t cores = 1;
   std::uint32_t gpus = 0;
   std::string gpu_type;                                 ///< empty: any model
+  std::uint64_t gpu_memory_kib = 0;                     ///< that each GPU must have
   std::uint64_t memory_kib = std::uint64_t{512} << 10;  ///< of all its processes together
   std::uint64_t disk_kib = std::uint64_t{256} << 10;    ///< of its working folder, in memory
   std::uint32_t processes = 256;                        ///< and threads, at a time

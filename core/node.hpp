@@ -20,7 +20,8 @@ struct NodeSpec {
   std::uint8_t trust_bucket = 0;  ///< higher is better; the host says what a bucket stands for
   HostClassId host_class{};
   RackId rack{};
-  std::uint16_t group = 0;  ///< for the lists of a `Site`, from 1
+  std::uint16_t group = 0;           ///< for the lists of a `Site`, from 1
+  std::uint32_t gpu_memory_mib = 0;  ///< of each GPU; zero: unknown
 
   friend constexpr auto operator<=>(const NodeSpec&, const NodeSpec&) = default;
 };

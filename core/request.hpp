@@ -26,9 +26,10 @@ struct Request {
   TierMask tiers = all_tiers;
   GpuTypeId gpu_type{};  ///< zero: any model
   Sharing sharing = Sharing::shared;
-  std::uint8_t min_trust = 0;     ///< the least `NodeSpec::trust_bucket` that will do
-  HostClassId host_class{};       ///< zero: any
-  std::uint32_t batch_class = 0;  ///< in `Site::classes`
+  std::uint8_t min_trust = 0;        ///< the least `NodeSpec::trust_bucket` that will do
+  HostClassId host_class{};          ///< zero: any
+  std::uint32_t batch_class = 0;     ///< in `Site::classes`
+  std::uint32_t gpu_memory_mib = 0;  ///< that each GPU must have
 
   friend constexpr auto operator<=>(const Request&, const Request&) = default;
 
@@ -36,7 +37,8 @@ struct Request {
   [[nodiscard]] constexpr bool differs_in_slots_only(const Request& other) const {
     return per_slot == other.per_slot && tiers == other.tiers && gpu_type == other.gpu_type &&
            sharing == other.sharing && min_trust == other.min_trust &&
-           host_class == other.host_class && batch_class == other.batch_class;
+           host_class == other.host_class && batch_class == other.batch_class &&
+           gpu_memory_mib == other.gpu_memory_mib;
   }
   /// The cores that the slots take at the least (a whole node may have more).
   [[nodiscard]] constexpr std::uint64_t cores() const {

@@ -53,6 +53,7 @@ constexpr std::array<RejectInfo, reject_code_count> table{{
     {"awaits_scheduler",
      "the job fits, and waits for a backfill cycle in which it delays no other job", false,
      anything},
+    {"too_little_gpu_memory", "the GPUs have too little memory", true, Wakes::node_change},
 }};
 
 }  // namespace

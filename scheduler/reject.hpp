@@ -39,8 +39,9 @@ enum class RejectCode : std::uint8_t {
   limit_reached,    ///< not at this moment; the next two likewise
   nodes_reserved,
   awaits_scheduler,
+  too_little_gpu_memory,  ///< a node class can never host a slot of the job
 };
-inline constexpr std::size_t reject_code_count = 26;
+inline constexpr std::size_t reject_code_count = 27;
 
 /// The kinds of facts that may turn a "not now" into a "yes".
 enum class Wakes : std::uint8_t {

@@ -15,6 +15,7 @@ RejectCode suitability(const core::Request& request, const core::NodeSpec& spec)
   if (spec.capacity.gpus < need.gpus) return RejectCode::too_few_gpus_per_node;
   const bool picky = need.gpus != 0 && request.gpu_type != core::GpuTypeId{};
   if (picky && request.gpu_type != spec.gpu_type) return RejectCode::wrong_gpu_type;
+  if (spec.gpu_memory_mib < request.gpu_memory_mib) return RejectCode::too_little_gpu_memory;
   if (spec.capacity.memory_kib < need.memory_kib) return RejectCode::too_little_memory_per_node;
   return RejectCode::none;
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <map>
 #include <utility>
@@ -37,15 +38,21 @@ Result<void> check_names(const std::string& node, const NodeClaims& claims) {
 
 /// The GPUs of the commonest type: an entry of the cluster file has one.
 Json gpus_json(const tier::Profile& profile, const tier::GpuModels& models) {
-  std::map<std::string, int> counts;
+  std::map<std::string, std::vector<std::uint64_t>> sizes;
   for (const tier::Gpu& gpu : profile.gpus) {
-    if (gpu_class(models, gpu) != tier::GpuClass::display_only) ++counts[slurm_gpu_type(gpu)];
+    if (gpu_class(models, gpu) == tier::GpuClass::display_only) continue;
+    sizes[slurm_gpu_type(gpu)].push_back(gpu.memory_kib.value_or(0));
   }
-  std::pair<std::string, int> most;
-  for (const auto& [type, count] : counts) {
-    if (count > most.second) most = {type.empty() ? "gpu" : type, count};
-  }
-  return most.second == 0 ? Json() : Json{{"type", most.first}, {"count", most.second}};
+  const auto most = std::max_element(sizes.begin(), sizes.end(), [](const auto& a, const auto& b) {
+    return a.second.size() < b.second.size();
+  });
+  if (most == sizes.end()) return {};
+  Json gpus{{"type", most->first.empty() ? "gpu" : most->first}, {"count", most->second.size()}};
+  // Drivers report a little less than the nominal size, which is what jobs ask for.
+  constexpr std::uint64_t gib = 1 << 20;
+  const std::uint64_t least = *std::min_element(most->second.begin(), most->second.end());
+  if (least != 0) gpus["memory"] = io::memory_text((least + gib - 1) / gib * gib);
+  return gpus;
 }
 
 /// Cores and memory are those of Slurm's line, since Slurm gives them to replicas.

@@ -351,6 +351,7 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
   json["rack"] = node.node.rack;
   json["host_class"] = node.node.host_class;
   json["capabilities"] = node.node.capabilities;
+  if (node.node.gpu_memory_mib != 0) json["gpu_memory_kib"] = node.node.gpu_memory_mib * 1024ULL;
   if (node.quarantine) {
     json["quarantine"] = {{"why", validator::to_text(node.quarantine->why)}};
     if (node.quarantine->until != core::never) {

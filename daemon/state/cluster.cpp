@@ -261,6 +261,7 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
     for (core::VirtualNode node : other->nodes) {
       if (node.name != known.node.name) continue;
       node.misbehaviour = known.node.misbehaviour;
+      node.gpu_memory_mib = known.node.gpu_memory_mib;
       if (node == known.node) continue;
       return core::make_error(
           core::ErrorCode::unsupported,

@@ -34,7 +34,8 @@ Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node) {
                       .speed_permille = node.speed_permille,
                       .owner = intern(owners_, node.owner),
                       .site = intern(sites_, node.site),
-                      .price_per_core_hour = node.price_per_core_hour};
+                      .price_per_core_hour = node.price_per_core_hour,
+                      .gpu_memory_mib = node.gpu_memory_mib};
   // Zero stands for "none is named".
   if (!node.rack.empty()) spec.rack = intern(racks_, node.site + '/' + node.rack);
   if (!node.host_class.empty()) spec.host_class = intern(host_classes_, node.host_class);
@@ -120,6 +121,10 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
     if (!known.removed) {
       // What a node is cannot change under its number; how it misbehaves is no part of that.
       known.node.misbehaviour = still->misbehaviour;
+      if (known.node.gpu_memory_mib != still->gpu_memory_mib) {
+        known.spec.gpu_memory_mib = known.node.gpu_memory_mib = still->gpu_memory_mib;
+        coordinator_->set_gpu_memory(known.id, still->gpu_memory_mib, now);
+      }
     }
     if (known.removed != was_removed) tell_availability(known, now);
   }

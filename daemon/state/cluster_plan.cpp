@@ -45,7 +45,7 @@ core::Credits value_of(core::Credits per_core_hour, const core::Request& request
 bool offers(const core::NodeSpec& node, const core::Request& request) {
   const bool right_gpu = request.gpu_type == core::GpuTypeId{} || request.gpu_type == node.gpu_type;
   return (request.tiers >> node.tier.value & 1) != 0 && right_gpu &&
-         node.capacity.contains(request.per_slot);
+         node.capacity.contains(request.per_slot) && node.gpu_memory_mib >= request.gpu_memory_mib;
 }
 
 /// What two replicas may not share, of one kind, counted over nodes.
@@ -93,15 +93,24 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
   DomainCount domains;
   std::size_t suitable = 0;
   core::Resources largest{};
+  std::uint32_t most_gpu_mib = 0;
   for (const NodeRecord& node : nodes_) {
     const bool of_tier = (plan.request.tiers >> node.spec.tier.value & 1) != 0;
     if (node.removed || !of_tier) continue;
     largest.cores = std::max(largest.cores, node.spec.capacity.cores);
     largest.gpus = std::max(largest.gpus, node.spec.capacity.gpus);
     largest.memory_kib = std::max(largest.memory_kib, node.spec.capacity.memory_kib);
+    most_gpu_mib = std::max(most_gpu_mib, node.spec.gpu_memory_mib);
     if (!offers(node.spec, plan.request)) continue;
     ++suitable;
     domains.add(node);
+  }
+  if (plan.request.gpu_memory_mib > most_gpu_mib) {
+    return blame(core::ErrorCode::unsatisfiable, "/resources/gpu_memory",
+                 "no node has a GPU with that much memory",
+                 most_gpu_mib == 0
+                     ? "the cluster file gives no node a 'gpus.memory'"
+                     : "the largest GPUs have " + io::memory_text(most_gpu_mib * 1024ULL));
   }
   if (suitable == 0) {
     const core::Resources& wanted = plan.request.per_slot;

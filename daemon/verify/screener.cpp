@@ -65,6 +65,7 @@ bool fits_node(const core::JobDescription& job, const NodeRecord& node, const Ti
   const std::string& gpu_type = job.resources.gpu_type;
   return allowed && (*allowed >> node.spec.tier.value & 1U) != 0 &&
          node.spec.capacity.contains(request_of(job).per_slot) &&
+         node.spec.gpu_memory_mib >= request_of(job).gpu_memory_mib &&
          (gpu_type.empty() || gpu_type == node.node.gpu_type);
 }
 

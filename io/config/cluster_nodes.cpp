@@ -123,7 +123,7 @@ Table<ClusterNodesEntry> nodes_table() {
                 "cores per node")
       .required("memory", &ClusterNodesEntry::memory_kib,
                 memory_kib({1024, PlatformLimits::memory_kib_per_node}), "memory per node")
-      .optional("gpus", &ClusterNodesEntry::gpus, gpus_codec(),
+      .optional("gpus", &ClusterNodesEntry::gpus, gpus_codec(true),
                 "GPUs per node; omit for nodes without GPUs")
       .optional("speed", &ClusterNodesEntry::speed_permille,
                 as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
@@ -193,6 +193,7 @@ VirtualNode common_part(const ClusterNodesEntry& entry) {
   node.host_class = entry.host_class;
   node.capacity = {entry.cores, entry.gpus ? entry.gpus->count : 0, entry.memory_kib};
   if (entry.gpus) node.gpu_type = entry.gpus->type;
+  if (entry.gpus) node.gpu_memory_mib = static_cast<std::uint32_t>(entry.gpus->memory_kib / 1024);
   node.speed_permille = entry.speed_permille;
   node.price_per_core_hour = entry.price;
   node.stake = entry.stake;

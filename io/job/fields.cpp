@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "io/config/field_helpers.hpp"
+#include "io/config/gpus_field.hpp"
 #include "io/config/platform_file.hpp"
 #include "io/job/output_rules.hpp"
 #include "io/job/rules.hpp"
@@ -68,6 +69,8 @@ Table<core::JobResources> resources_table() {
       .optional("gpus", &R::gpus, number({0, PlatformLimits::gpus_per_node}),
                 "number of GPUs, all on one node; per task if there are several")
       .optional("gpu_type", &R::gpu_type, name(), "GPU model; default: any")
+      .optional("gpu_memory", &R::gpu_memory_kib, memory_kib({0, most_gpu_memory_kib}),
+                "memory that each GPU must have at least")
       .optional("processes", &R::processes, number({1, most_processes}),
                 "maximum number of concurrent processes and threads")
       .optional("files", &R::files, number({1, most_job_files}),

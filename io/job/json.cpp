@@ -38,6 +38,7 @@ Json resources_json(const core::JobResources& resources) {
   object["disk"] = memory_text(resources.disk_kib);
   object["gpus"] = resources.gpus;
   if (!resources.gpu_type.empty()) object["gpu_type"] = resources.gpu_type;
+  if (resources.gpu_memory_kib != 0) object["gpu_memory"] = memory_text(resources.gpu_memory_kib);
   object["processes"] = resources.processes;
   object["files"] = resources.files;
   if (resources.nodes != 0) object["nodes"] = resources.nodes;

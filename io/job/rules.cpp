@@ -94,10 +94,14 @@ void check_container(const JobDescription& job, Problems& found) {
 }
 
 void check_gpus(const JobDescription& job, Problems& found) {
-  if (job.resources.gpu_type.empty() || job.resources.gpus > 0) return;
-  found.push_back({{"/resources/gpu_type", "/resources/gpus"},
-                   "gpu_type needs gpus",
-                   "specify how many GPUs each replica needs"});
+  if (job.resources.gpus > 0) return;
+  const auto refuse = [&](const std::string& key) {
+    found.push_back({{"/resources/" + key, "/resources/gpus"},
+                     key + " needs gpus",
+                     "specify how many GPUs each replica needs"});
+  };
+  if (!job.resources.gpu_type.empty()) refuse("gpu_type");
+  if (job.resources.gpu_memory_kib != 0) refuse("gpu_memory");
 }
 
 void check_sandboxed(const JobDescription& job, Problems& found) {

@@ -31,6 +31,7 @@ void visit_fields(Visitor& json, core::Job& job) {
   json.field_unless_zero("min_trust", request.min_trust);
   json.field_unless_zero("host_class", request.host_class.value);
   json.field_unless_zero("batch_class", request.batch_class);
+  json.field_unless_zero("gpu_memory_mib", request.gpu_memory_mib);
 }
 
 template <class Visitor>
@@ -46,6 +47,7 @@ void visit_fields(Visitor& json, core::NodeSpec& spec) {
   json.field_unless_zero("host_class", spec.host_class.value);
   json.field_unless_zero("rack", spec.rack.value);
   json.field_unless_zero("group", spec.group);
+  json.field_unless_zero("gpu_memory_mib", spec.gpu_memory_mib);
 }
 
 /// Any alternative of `scheduler::Fact`. Not `JobSubmitted::avoid`, whose storage is the caller's.
