@@ -5,8 +5,8 @@ DEMO ?= configs/scenarios/demo.yaml
 nexa := build/release/cli/nexa
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all build slurm slurm-demo bench fuzz format install setup setup-test \
-  setup-slurm clean
+.PHONY: help demo test test-all build slurm slurm-demo bench fuzz format install package setup \
+  setup-test setup-slurm clean
 .NOTPARALLEL: # what installs packages does so alone; builds are parallel by themselves
 
 help: ## list the targets
@@ -58,6 +58,12 @@ format: ## format the sources in place
 
 install: build ## install below PREFIX (/usr/local)
 	umask 022; cmake --install build/release --prefix $(or $(PREFIX),/usr/local)
+
+package: setup setup-slurm ## build .deb and .rpm files and a relocatable tarball in out/packages
+	@packaging/setup.sh package
+	$(MAKE) build
+	rm -rf out/packages
+	packaging/package.sh build/release out/packages
 
 setup: # what a build needs
 	@packaging/setup.sh build

@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# Runs a command in this source tree on Debian 13, which has Slurm 24.11 and HDF5 1.14.
+# Runs a command in this source tree on another Debian: bookworm is 12, and trixie 13.
 #
-# usage: packaging/debian13.sh COMMAND...
+# usage: packaging/debian-root.sh [--fresh] SUITE COMMAND...
 #
-# Needs root. The first call installs Debian 13 into the user's cache directory, from the mirror
-# that this machine uses.
+# Needs root. The first call installs the system into the user's cache directory, from the mirror
+# that this machine uses. With --fresh, the command runs in a copy of a minimal system, which is
+# deleted afterwards.
 set -euo pipefail
 
 sources=$(cd "$(dirname "$0")/.." && pwd)
-readonly sources system=${XDG_CACHE_HOME:-$HOME/.cache}/nexapod/debian13
+readonly sources cache=${XDG_CACHE_HOME:-$HOME/.cache}/nexapod
 
 install_system() {
   local mirror
@@ -16,7 +17,7 @@ install_system() {
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | head -n 1)
   rm -rf "$system"
   mkdir -p "$system"
-  debootstrap --variant=minbase trixie "$system" "$mirror" >/dev/null
+  debootstrap --variant=minbase "$1" "$system" "$mirror" >/dev/null
   apt-config dump | grep -E '^Acquire::(Check-|https?::Proxy)' \
     >"$system/etc/apt/apt.conf.d/90host" || true
   # Packages must not start daemons.
@@ -36,7 +37,8 @@ enter() {
   # With the client library of MariaDB 11.8.9, slurmdbd does not start: every query fails with
   # error 5027. This machine's library has the same ABI.
   for library in /usr/lib/*/libmariadb.so.3; do
-    [[ ! -e $library ]] || cp --no-clobber "$library" "$system/usr/local/lib" || true
+    [[ ! -e $library || $system != */trixie ]] ||
+      cp --no-clobber "$library" "$system/usr/local/lib" || true
   done
   ldconfig -r "$system"
   cd "$system"
@@ -46,11 +48,25 @@ enter() {
   exec env PATH=/usr/sbin:/usr/bin LANG=C.UTF-8 "$@"
 }
 
-if [[ $# -eq 0 ]]; then
-  echo "usage: packaging/debian13.sh COMMAND..." >&2
-  exit 2
-elif [[ $1 == --inside ]]; then
-  enter "${@:2}"
+if [[ ${1:-} == --inside ]]; then
+  system=$2
+  enter "${@:3}"
 fi
-[[ -e $system/.installed ]] || install_system
-exec unshare --mount --propagation private "$0" --inside "$@"
+variant=
+if [[ ${1:-} == --fresh ]]; then
+  variant=-minimal
+  shift
+fi
+if [[ $# -lt 2 || ! $1 =~ ^[a-z]+$ ]]; then
+  echo "usage: packaging/debian-root.sh [--fresh] SUITE COMMAND..." >&2
+  exit 2
+fi
+system=$cache/$1$variant
+[[ -e $system/.installed ]] || install_system "$1"
+if [[ -n $variant ]]; then
+  copy=$(mktemp -d "$cache/copy.XXXXXX")
+  trap 'rm -rf --one-file-system "$copy"' EXIT
+  cp -a "$system/." "$copy"
+  system=$copy
+fi
+unshare --mount --propagation private "$0" --inside "$system" "${@:2}"
