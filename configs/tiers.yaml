@@ -32,6 +32,8 @@ tiers:
         all_of: {physical_cores: 32, memory: 60 GiB, rdma_networks: 1}
       - name: large shared memory
         all_of: {memory: 500 GiB, physical_cores: 64}
+      - name: several data-centre GPUs
+        all_of: {datacenter_gpus: 4, memory: 120 GiB}
 
 # What a job may ask for by name, whatever the tier.
 capabilities:

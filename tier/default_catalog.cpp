@@ -32,7 +32,9 @@ std::vector<Tier> default_tiers() {
                    {at_least(Figure::physical_cores, 32), at_least(Figure::memory, 60 * gib),
                     at_least(Figure::rdma_networks, 1)}},
                   {"large shared memory",
-                   {at_least(Figure::memory, 500 * gib), at_least(Figure::physical_cores, 64)}}},
+                   {at_least(Figure::memory, 500 * gib), at_least(Figure::physical_cores, 64)}},
+                  {"several data-centre GPUs",
+                   {at_least(Figure::datacenter_gpus, 4), at_least(Figure::memory, 120 * gib)}}},
                  500};
   return {cpu, consumer_gpu, hpc};
 }

@@ -37,6 +37,11 @@ core::Result<tier::Profile> measure_this_machine(const MeasureOptions& options) 
   return profile;
 }
 
+std::string gpu_name(const tier::Gpu& gpu) {
+  const std::string maker = gpu.vendor.substr(0, gpu.vendor.find(' '));
+  return gpu.model.starts_with(maker) ? gpu.model : gpu.vendor + ' ' + gpu.model;
+}
+
 void warn_of_unknown_gpus(const tier::Profile& profile, const tier::Catalog& catalog) {
   std::set<std::string> seen;
   for (const tier::Gpu& gpu : profile.gpus) {
@@ -46,8 +51,7 @@ void warn_of_unknown_gpus(const tier::Profile& profile, const tier::Catalog& cat
         "nexa: warning: unknown GPU '{}'; the tier may be too low\n"
         "     = help: add this to a copy of tiers.yaml, and pass it with --catalog:\n"
         "             gpu_overrides: [{{model: \"{}\", class: datacenter}}]  # or consumer\n",
-        io::plain_line(gpu.vendor.empty() ? gpu.model : gpu.vendor + ' ' + gpu.model),
-        io::plain_line(gpu.pci_id.empty() ? gpu.model : gpu.pci_id));
+        io::plain_line(gpu_name(gpu)), io::plain_line(gpu.pci_id.empty() ? gpu.model : gpu.pci_id));
   }
 }
 

@@ -25,6 +25,9 @@ std::optional<tier::Catalog> load_catalog(const MeasureOptions& options, Command
 
 core::Result<tier::Profile> measure_this_machine(const MeasureOptions& options);
 
+/// Vendor and model. Drivers often put the vendor into the model already.
+std::string gpu_name(const tier::Gpu& gpu);
+
 /// Prints a warning per GPU model that the catalogue cannot class.
 void warn_of_unknown_gpus(const tier::Profile& profile, const tier::Catalog& catalog);
 

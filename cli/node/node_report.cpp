@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/node/node_measure.hpp"
 #include "io/text/words.hpp"
 #include "tier/gpu_class.hpp"
 
@@ -102,7 +103,7 @@ std::string gpu_rows(const NodeReport& report) {
   };
   for (const auto& [gpu, count] : runs(report.profile.gpus, same)) {
     const GpuClass found = gpu_class(report.catalog.gpu_models, gpu);
-    std::string line = fmt::format("{} x {} {}", count, gpu.vendor, gpu.model);
+    std::string line = fmt::format("{} x {}", count, gpu_name(gpu));
     if (!gpu.mig_profile.empty()) line += " MIG " + gpu.mig_profile;
     if (gpu.memory_kib) line += ", " + size_text(*gpu.memory_kib);
     if (found == GpuClass::display_only) {

@@ -5,6 +5,7 @@
 #include <barrier>
 #include <chrono>
 #include <cmath>
+#include <ctime>
 #include <numeric>
 #include <thread>
 #include <vector>
@@ -49,6 +50,12 @@ class Triad {
   Eigen::VectorXd a_, b_, c_;
 };
 
+double thread_seconds() {
+  timespec used{};
+  ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
+}
+
 /// Work per second of all threads together. Each thread allocates its own data, so that it lies on
 /// the thread's NUMA node.
 template <class Kernel>
@@ -61,9 +68,12 @@ double best_rate(std::uint32_t threads, Eigen::Index size) {
     for (std::vector<double>& round : rates) {
       start.arrive_and_wait();
       const Stopwatch::time_point begin = Stopwatch::now();
+      const double used_before = thread_seconds();
       double done = 0;
       while (Stopwatch::now() - begin < benchmark_round) done += kernel();
-      round[thread] = done / std::chrono::duration<double>(Stopwatch::now() - begin).count();
+      const double elapsed = std::chrono::duration<double>(Stopwatch::now() - begin).count();
+      // One core's rate is by processor time, so that other programs do not lower a node's tier.
+      round[thread] = done / (threads == 1 ? thread_seconds() - used_before : elapsed);
     }
   };
   std::vector<std::thread> pool;

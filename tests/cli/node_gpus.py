@@ -60,10 +60,10 @@ def os_device(name, kind, **values):
 
 
 class Profiles(common.CommandTest):
-    def export(self, devices, version="2.0"):
-        """A machine with 16 cores and 128 GiB."""
+    def export(self, devices, version="2.0", cores=16):
+        """A machine with 128 GiB."""
         threads = "".join(f'<object type="PU" os_index="{i}" '
-                          f'{SETS.replace("0xffff", hex(1 << i))}/>' for i in range(16))
+                          f'{SETS.replace("0xffff", hex(1 << i))}/>' for i in range(cores))
         return self.write("node.xml", (
             f'<?xml version="1.0" encoding="UTF-8"?>\n<topology version="{version}">'
             f'<object type="Machine" os_index="0" {SETS} allowed_cpuset="0xffff" '
@@ -91,6 +91,11 @@ class Profiles(common.CommandTest):
                 found = self.profile(device(pci_id))
                 self.assertEqual((found["gpus"][0]["class"], found["tier"]["name"]), expected,
                                  found["gpus"])
+
+    def test_a_gpu_server_is_hpc_also_with_few_cores(self):
+        gpus = "".join(device("10de:1db8", address=f"0000:{bus:02x}:00.0") for bus in range(1, 5))
+        found = self.document("node", "profile", "--hwloc-xml", self.export(gpus, cores=4))
+        self.assertEqual(found["tier"]["name"], "hpc")
 
     def test_graphics_inside_an_intel_processor_do_not_count(self):
         found = self.profile(device("8086:b080", info(PCIDevice="Panther Lake [Arc B390]"),

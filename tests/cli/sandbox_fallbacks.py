@@ -89,7 +89,9 @@ class Fallbacks(common.CommandTest):
         self.probe(False)
         self.write("job.yaml", "name: probe\ninputs: [probe]\noutputs: [found]\n"
                                "script: python3 /input/probe > found\n")
-        done = self.call("run", "job.yaml", "--output", "result", limit=limit)
+        shutil.copy(common.SOURCES / "configs/local.yaml", self.folder)
+        done = self.call("run", "job.yaml", "--cluster", "local.yaml", "--output", "result",
+                         limit=limit)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertEqual((self.folder / "result/found").read_text(), "works: pipe tmp end\n")
         self.probe(True)

@@ -41,6 +41,7 @@ TEST(Classify, APlainMachineIsOfTheLowestTierAndLearnsWhy) {
       "not hpc: rule 'many cores with a fast network' (physical cores 4 < 32; memory 16 GiB < 60 "
       "GiB; RDMA network links 0 < 1)",
       "not hpc: rule 'large shared memory' (memory 16 GiB < 500 GiB; physical cores 4 < 64)",
+      "not hpc: rule 'several data-centre GPUs' (data-centre GPUs 0 < 4; memory 16 GiB < 120 GiB)",
       "not consumer_gpu: rule 'consumer graphics card' (consumer GPUs 0 < 1)",
       "not consumer_gpu: rule 'data-centre GPU in a small machine' (data-centre GPUs 0 < 1)"};
   EXPECT_EQ(why_not_higher(found), expected);

@@ -52,7 +52,7 @@ TEST(NodeProfile, EndsWithTheTierAndWhyItIsNotAHigherOne) {
   const Outcome run = profile_of("workstation_geforce.xml");
   EXPECT_EQ(run.exit_code, exit_done);
   EXPECT_EQ(run.err, "");
-  EXPECT_NE(run.out.find("GPUs          1 x NVIDIA Corporation NVIDIA GeForce RTX 3090, 24.2 GiB "
+  EXPECT_NE(run.out.find("GPUs          1 x NVIDIA GeForce RTX 3090, 24.2 GiB "
                          "(consumer, by NVML)\n"),
             std::string::npos)
       << run.out;
@@ -61,7 +61,9 @@ TEST(NodeProfile, EndsWithTheTierAndWhyItIsNotAHigherOne) {
       "  not hpc: rule 'data-centre GPUs' (data-centre GPUs 0 < 1)\n"
       "  not hpc: rule 'many cores with a fast network' (physical cores 16 < 32; RDMA network "
       "links 0 < 1)\n"
-      "  not hpc: rule 'large shared memory' (memory 62.5 GiB < 500 GiB; physical cores 16 < 64)\n";
+      "  not hpc: rule 'large shared memory' (memory 62.5 GiB < 500 GiB; physical cores 16 < 64)\n"
+      "  not hpc: rule 'several data-centre GPUs' (data-centre GPUs 0 < 4; memory 62.5 GiB < 120 "
+      "GiB)\n";
   ASSERT_GE(run.out.size(), ending.size());
   EXPECT_EQ(run.out.substr(run.out.size() - ending.size()), ending);
 }
