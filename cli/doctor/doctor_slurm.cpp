@@ -1,6 +1,7 @@
 #include "cli/doctor/doctor_slurm.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>

@@ -1,6 +1,7 @@
 #include "cli/job/submit.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "cli/node/cluster_init.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include <CLI/CLI.hpp>

@@ -1,6 +1,7 @@
 #include "cli/node/node_join_registration.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

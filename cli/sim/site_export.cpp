@@ -1,6 +1,7 @@
 #include "cli/sim/site_export.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdlib>
 #include <filesystem>

@@ -1,6 +1,7 @@
 #include "daemon/api/job_sources.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include <algorithm>

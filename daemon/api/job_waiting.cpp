@@ -1,6 +1,7 @@
 #include "daemon/api/job_waiting.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string_view>

@@ -1,6 +1,7 @@
 #include "daemon/backend/slurm_accounting.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

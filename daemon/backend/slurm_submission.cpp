@@ -10,6 +10,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include "daemon/backend/slurm_accounting.hpp"
 #include "io/slurm/slurm_values.hpp"
 #include "io/text/name_list.hpp"

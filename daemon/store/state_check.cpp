@@ -1,6 +1,7 @@
 #include "daemon/store/state_check.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <optional>

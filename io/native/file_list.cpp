@@ -1,7 +1,6 @@
 #include "io/native/file_list.hpp"
 
 #include <fcntl.h>
-#include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
@@ -36,7 +35,9 @@ Result<void> copy_regular(const std::string& from, const std::string& to, const 
   if (!source.is_open()) return system_error("read", from, errno);
   const FileDescriptor copy(::open(to.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
   if (!copy.is_open()) return system_error("create", to, errno);
-  if (::ioctl(copy.get(), FICLONE, source.get()) != 0) {
+  // FICLONE of <linux/fs.h>, which conflicts with <sys/mount.h> in a unity build before glibc 2.37.
+  constexpr unsigned long clone_file = _IOW(0x94, 9, int);
+  if (::ioctl(copy.get(), clone_file, source.get()) != 0) {
     if (only_reflink) return core::make_error(core::ErrorCode::unsupported, "no reflinks");
     constexpr std::size_t most_at_once = std::size_t{1} << 30;
     for (ssize_t sent = 1; sent != 0;) {

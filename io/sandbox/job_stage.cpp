@@ -108,8 +108,7 @@ bool needs_copy(const StageInput& input, const struct stat& status) {
 Result<InputTrees> take_inputs(const std::vector<StageInput>& inputs) {
   InputTrees trees;
   for (const StageInput& input : inputs) {
-    trees.owned.emplace_back(
-        ::open_tree(AT_FDCWD, input.path.c_str(), OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+    trees.owned.emplace_back(copy_mount(AT_FDCWD, input.path.c_str(), false));
     const int tree = trees.owned.back().get();
     struct stat status {};
     if (tree < 0 || ::fstat(tree, &status) != 0) return system_error("read", input.path, errno);
@@ -129,9 +128,7 @@ Result<std::vector<OpenSoftware>> take_software(const StagePlan& plan) {
   for (const SoftwareDirectory& software : plan.software) {
     auto opened = open_software(software, plan.secrets);
     if (!opened) return std::move(opened).error();
-    opened->directory = FileDescriptor(
-        ::open_tree(opened->directory.get(), "",
-                    OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | AT_EMPTY_PATH | AT_RECURSIVE));
+    opened->directory = FileDescriptor(copy_mount(opened->directory.get(), "", true));
     if (!opened->directory.is_open()) return stage_forbidden("mount", errno);
     trees.push_back(std::move(*opened));
   }
@@ -160,8 +157,7 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   const auto software = take_software(plan);
   if (!software) return software.error();
   const FileDescriptor root(plan.root.empty() ? -1
-                                              : ::open_tree(AT_FDCWD, plan.root.c_str(),
-                                                            OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC));
+                                              : copy_mount(AT_FDCWD, plan.root.c_str(), false));
   if (!plan.root.empty() && !root.is_open()) return system_error("read", plan.root, errno);
   JobStage stage(place_of_stage(plan.used));
   if (stage.folder_.empty()) {
@@ -287,8 +283,7 @@ Result<void> JobStage::make_software_config() {
 Result<void> JobStage::place_software(const std::string& path, const OpenSoftware& tree) {
   const std::string source = folder_ + "/software-" + std::to_string(software_.size());
   if (::mkdir(source.c_str(), 0755) != 0) return stage_forbidden("create", errno);
-  if (::move_mount(tree.directory.get(), "", AT_FDCWD, source.c_str(), MOVE_MOUNT_F_EMPTY_PATH) !=
-      0) {
+  if (!attach_mount(tree.directory.get(), source.c_str())) {
     return stage_forbidden("mount", errno);
   }
   // Bubblewrap cannot create a mount point in the read-only /etc. It reports what is missing.
@@ -307,7 +302,7 @@ Result<void> JobStage::place_software(const std::string& path, const OpenSoftwar
 Result<void> JobStage::place_root(int tree) {
   root_ = folder_ + "/root";
   if (::mkdir(root_.c_str(), 0755) != 0) return stage_forbidden("create", errno);
-  if (::move_mount(tree, "", AT_FDCWD, root_.c_str(), MOVE_MOUNT_F_EMPTY_PATH) != 0) {
+  if (!attach_mount(tree, root_.c_str())) {
     return stage_forbidden("mount", errno);
   }
   return {};
@@ -325,7 +320,7 @@ Result<void> JobStage::place_input(const StageInput& input, int tree, const std:
   const bool is_made =
       S_ISDIR(status.st_mode) ? ::mkdir(target.c_str(), 0755) == 0 : write_short(target, "");
   if (!is_made) return stage_forbidden("create", errno);
-  if (::move_mount(tree, "", AT_FDCWD, target.c_str(), MOVE_MOUNT_F_EMPTY_PATH) != 0) {
+  if (!attach_mount(tree, target.c_str())) {
     return stage_forbidden("mount", errno);
   }
   return {};

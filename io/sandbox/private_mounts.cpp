@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -42,6 +43,20 @@ bool enter_private_mounts() {
   if (::unshare(user == 0 ? CLONE_NEWNS : CLONE_NEWUSER | CLONE_NEWNS) != 0) return false;
   if (user != 0 && !map_own_user(user, group)) return false;
   return ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+}
+
+// glibc has these calls and their flags only from 2.36.
+int copy_mount(int directory, const char* path, bool with_submounts) {
+  constexpr unsigned clone = 1;
+  constexpr unsigned recursive = 0x8000;
+  const unsigned flags =
+      clone | O_CLOEXEC | (*path == '\0' ? AT_EMPTY_PATH : 0U) | (with_submounts ? recursive : 0U);
+  return static_cast<int>(::syscall(SYS_open_tree, directory, path, flags));
+}
+
+bool attach_mount(int copy, const char* target) {
+  constexpr unsigned from_empty_path = 4;
+  return ::syscall(SYS_move_mount, copy, "", AT_FDCWD, target, from_empty_path) == 0;
 }
 
 }  // namespace nexa::io

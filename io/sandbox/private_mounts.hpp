@@ -7,4 +7,11 @@ namespace nexa::io {
 /// False with errno.
 bool enter_private_mounts();
 
+/// A descriptor of a detached copy of the mount at `path`, or at `directory` if that is empty; -1
+/// with errno.
+int copy_mount(int directory, const char* path, bool with_submounts);
+
+/// Mounts such a copy. False with errno.
+bool attach_mount(int copy, const char* target);
+
 }  // namespace nexa::io

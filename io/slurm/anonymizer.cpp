@@ -1,6 +1,7 @@
 #include "io/slurm/anonymizer.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <vector>
 

@@ -1,5 +1,6 @@
 #include "io/slurm/conf_values.hpp"
 
+#include <fmt/ranges.h>
 #include <algorithm>
 
 namespace nexa::io {

@@ -1,6 +1,7 @@
 #include "io/text/words.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>

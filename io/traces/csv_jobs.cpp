@@ -1,6 +1,7 @@
 #include "io/traces/csv_jobs.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
