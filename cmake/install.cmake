@@ -40,7 +40,8 @@ install(CODE "
 install(DIRECTORY "${nexa_generated}/man/" DESTINATION "${CMAKE_INSTALL_MANDIR}" COMPONENT client)
 nexa_install_output(nexa "completion bash" nexa
   "${CMAKE_INSTALL_DATADIR}/bash-completion/completions" client)
-nexa_install_output(nexa "completion zsh" _nexa "${CMAKE_INSTALL_DATADIR}/zsh/site-functions" client)
+nexa_install_output(nexa "completion zsh" _nexa
+  "${CMAKE_INSTALL_DATADIR}/zsh/site-functions" client)
 
 if(TARGET nexa_mpi)
   install(TARGETS nexa_mpi LIBRARY DESTINATION lib/nexapod COMPONENT mpi)

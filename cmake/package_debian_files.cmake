@@ -13,7 +13,8 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
   file(WRITE "${share}/doc/${name}/copyright" "Copyright the nexapod developers\n\n${notice}
 The licences are in /usr/share/common-licenses/Apache-2.0 and /usr/share/common-licenses/GPL-3.\n")
   file(WRITE "${share}/doc/${name}/changelog" "${name} (${CPACK_PACKAGE_VERSION}) unstable; \
-urgency=medium\n\n  * See /usr/share/doc/nexapod/CHANGELOG.md.\n\n -- ${CPACK_PACKAGE_CONTACT}  ${date}\n")
+urgency=medium\n\n  * See /usr/share/doc/nexapod/CHANGELOG.md.\n\n\
+ -- ${CPACK_PACKAGE_CONTACT}  ${date}\n")
   file(GLOB pages "${share}/man/man?/*")
   execute_process(COMMAND gzip -9n "${share}/doc/${name}/changelog" ${pages}
     COMMAND_ERROR_IS_FATAL ANY)

@@ -53,7 +53,7 @@ macro(nexa_package component name description)
 endmacro()
 
 nexa_package(client nexapod "The command nexa, with the simulator, examples and documentation.")
-nexa_package(node nexapod-node "The program nexad, which runs replicas on a node, and for nexa run.")
+nexa_package(node nexapod-node "The program nexad, which runs replicas on nodes and for nexa run.")
 nexa_package(daemon nexapod-daemon "The system service nexad, which validates and settles jobs.")
 if(TARGET nexa_mpi)
   nexa_package(mpi nexapod-mpi "Lets simulations and studies use the ranks of mpirun.")

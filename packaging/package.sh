@@ -45,8 +45,8 @@ tarball() {
   for library in $(ldd "$build/cli/nexa" | awk '$3 ~ /^\// { print $3 }'); do
     [[ ! $library =~ /(lib(c|m|dl|rt|pthread|resolv)\.so|ld-linux) ]] || continue
     cp "$library" "$work/$name/lib"
-    package=$(dpkg-query --search "*/$(basename "$library")" 2>/dev/null | cut -d: -f1 | head -n 1) ||
-      continue
+    package=$(dpkg-query --search "*/$(basename "$library")" 2>/dev/null) || continue
+    package=${package%%:*}
     cp "/usr/share/doc/$package/copyright" "$work/$name/share/doc/libraries/$package" || true
   done
   # shellcheck disable=SC2016  # the loader expands it

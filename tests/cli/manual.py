@@ -56,7 +56,8 @@ class Completion(common.CommandTest):
         for line, expected in self.CASES:
             done = subprocess.run([shell, "-c", driver, shell, *line.split(" ")], cwd=self.folder,
                                   capture_output=True, text=True, check=False)
-            self.assertEqual((sorted(done.stdout.split()), done.stderr), (sorted(expected), ""), line)
+            self.assertEqual((sorted(done.stdout.split()), done.stderr), (sorted(expected), ""),
+                             line)
 
     def test_bash(self):
         self.check("bash", '. ./script; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); _nexa; '

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How `nexa node profile` identifies GPUs: from exports, PCI IDs and mocks of drivers' libraries."""
+"""How `nexa node profile` identifies GPUs: from exports, PCI IDs and mocked drivers."""
 
 import os
 import subprocess

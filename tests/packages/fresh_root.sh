@@ -21,7 +21,7 @@ apt() { DEBIAN_FRONTEND=noninteractive apt-get --yes -qq --no-install-recommends
 echo "== the tarball simulates before any package is installed"
 as user tar -xzf /tmp/files/nexapod-*.tar.gz
 as user sh -ec 'mv nexapod-* "moved here"
-  "moved here/bin/nexa" sim run "moved here/share/nexapod/configs/scenarios/demo.yaml" -q --out a.h5'
+  cd "moved here"; bin/nexa sim run share/nexapod/configs/scenarios/demo.yaml -q --out a.h5'
 
 echo "== install"
 apt update

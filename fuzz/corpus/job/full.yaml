@@ -3,7 +3,8 @@ version: 1
 name: heat
 command: [python3, /input/heat.py, "0", ""]
 container: {image: "docker://docker.io/library/python@sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"}
-resources: {cores: 2, memory: 1 GiB, disk: 64 MiB, gpus: 1, gpu_type: a100, processes: 16, files: 1000}
+resources: {cores: 2, memory: 1 GiB, disk: 64 MiB, gpus: 1, gpu_type: a100, gpu_memory: 40 GiB,
+            processes: 16, files: 1000}
 tier: consumer_gpu
 capability: avx512
 time_limit: 1h 30m

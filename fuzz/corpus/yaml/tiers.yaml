@@ -142,3 +142,4 @@ gpu_models:
     - Radeon*
     - FirePro*
     - Arc
+gpu_overrides: [{model: "10de:2bb5", class: datacenter}]

@@ -169,7 +169,8 @@ TEST_P(HwlocProbeBadFile, IsExplainedWithoutHwlocsOwnMessages) {
   EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
   ASSERT_FALSE(profile);
   EXPECT_EQ(profile.error().code, GetParam().code);
-  EXPECT_EQ(profile.error().message, GetParam().message);
+  EXPECT_EQ(profile.error().message.substr(0, profile.error().message.find(", but hwloc")),
+            GetParam().message);  // what follows is the installed hwloc's version
   EXPECT_EQ(profile.error().where.file, data_file(GetParam().name));
 }
 
@@ -188,7 +189,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "the topology is truncated: it does not end with '</topology>'"},
         BadFile{"bad_no_machine.xml", core::ErrorCode::corrupt, "hwloc cannot load this topology"},
         BadFile{"bad_future_version.xml", core::ErrorCode::corrupt,
-                "hwloc cannot load this topology"}));
+                "the topology has XML version 3.0"}));
 
 TEST(HwlocProbe, ATopologyCutAnywhereIsAnErrorAndNeverACrash) {
   const std::string whole = text_of(data_file("edge_tesla.xml"));
