@@ -25,6 +25,6 @@ file(RENAME "${zsh}/site-functions" "${zsh}/vendor-completions")
 
 if(CPACK_NEXA_EXACT_SLURM)
   file(WRITE "${CPACK_TEMPORARY_DIRECTORY}/slurm/usr/share/lintian/overrides/nexapod-slurm"
-    "# select/nexapod extends Slurm's select_cons_tres.so, which lies in Slurm's plugin directory.
-nexapod-slurm: custom-library-search-path *select_nexapod.so*\n")
+    "# This plugin extends Slurm's own of the same name, which lies in Slurm's plugin directory.
+nexapod-slurm: custom-library-search-path *select_cons_tres.so*\n")
 endif()

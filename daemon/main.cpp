@@ -83,7 +83,7 @@ int run(int argc, char** argv) {
     return nexa::worker::run_node_delivery(argv[2], argv[3]);
   }
   CLI::App app(
-      "Runs a cluster of virtual nodes on this machine. It runs each job as replicas, compares\n"
+      "Verifies jobs on a Slurm cluster or on virtual nodes. It runs each as replicas, compares\n"
       "their results, issues a verdict and settles credits. 'nexa' is its client.");
   app.set_version_flag("--version", version_text());
   DaemonOptions options;

@@ -113,8 +113,9 @@ const JobRecord& packed_in(JobStore& store, const JobRecord& job) {
 
 TEST(PackedJob, holds_numbers_of_all_sizes) {
   JobStore store;
-  const JobRecord& again = packed_in(store, extreme_record());
-  expect_equal(extreme_record(), again);
+  const JobRecord job = extreme_record();
+  const JobRecord& again = packed_in(store, job);
+  expect_equal(job, again);
   EXPECT_EQ(again.terms->fee, 17U);
 }
 

@@ -58,7 +58,7 @@ as nexa nexad --check
 
 echo "== the plugins stay while Slurm needs them"
 if [[ -d /usr/lib/nexapod/slurm ]]; then
-  install -D /dev/stdin /etc/slurm/slurm.conf <<<"SelectType=select/nexapod"
+  install -D /dev/stdin /etc/slurm/slurm.conf <<<"PluginDir=/usr/lib/nexapod/slurm"
   if dpkg --remove nexapod-slurm; then false; fi
   test -e /usr/lib/nexapod/slurm/spank_nexapod.so
   rm /etc/slurm/slurm.conf
