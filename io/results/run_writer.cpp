@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -34,16 +35,24 @@ Error located_at(const Error& error, const std::string& path) {
                .where = {.file = path, .line = 0, .column = 0}};
 }
 
+/// The library would lock the file only after it has cut off what another process wrote. The caller
+/// holds a lock already.
+bool disable_locking([[maybe_unused]] const Handle& access) {
+#if H5_VERSION_GE(1, 12, 1) || (H5_VERS_MINOR == 10 && H5_VERS_RELEASE >= 7)
+  return H5Pset_file_locking(access.get(), false, true) >= 0;
+#else
+  return ::setenv("HDF5_USE_FILE_LOCKING", "FALSE", 1) == 0;
+#endif
+}
+
 Result<Handle> create_file(const std::string& path) {
   const Handle creation(H5Pcreate(H5P_FILE_CREATE));
   const Handle access(H5Pcreate(H5P_FILE_ACCESS));
   // The older file format has no room for an attribute of more than 64 KiB, such as a long
   // configuration.
-  // The library would lock the file only after it has cut off what another process wrote. The
-  // caller holds a lock already.
   const bool set = H5Pset_obj_track_times(creation.get(), false) >= 0 &&
                    H5Pset_libver_bounds(access.get(), H5F_LIBVER_V18, H5F_LIBVER_V18) >= 0 &&
-                   H5Pset_file_locking(access.get(), false, true) >= 0;
+                   disable_locking(access);
   if (!set) return last_error("set up the file");
   Handle file(H5Fcreate(path.c_str(), H5F_ACC_TRUNC, creation.get(), access.get()));
   if (!file.is_valid()) return last_error("create the file");

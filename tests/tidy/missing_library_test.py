@@ -69,8 +69,13 @@ def check(folder):
         wrong += expect_named(name, package, *configure(folder / "build", option))
     for name, package in PKG_CONFIG_FILES.items():
         environment = pkg_config_without(name, folder / name)
-        result = configure(folder / "build", environment=environment)
+        result = configure(folder / "build", "-DCMAKE_DISABLE_FIND_PACKAGE_HDF5=ON",
+                           environment=environment)
         wrong += expect_named(name, package, *result)
+    (folder / "hwloc/hwloc.pc").write_text("Name: hwloc\nDescription: old\nVersion: 1.11.13\n")
+    _, output = configure(folder / "build", environment=[f"PKG_CONFIG_LIBDIR={folder}/hwloc"])
+    if "hwloc 2.4 or newer" not in output:
+        wrong.append(f"hwloc is too old: expected its minimum version in: {output[-600:]}")
     listed = (tidy.ROOT / "packaging/debian-packages.txt").read_text(encoding="utf-8").split()
     for package in [*CMAKE_PACKAGES.values(), *PKG_CONFIG_FILES.values()]:
         if package not in listed:
