@@ -176,10 +176,10 @@ core::Result<void> check_xml_version(const std::string& path, const std::string&
   tag.remove_prefix(std::min(at + key.size() + 1, tag.size()));
   const std::string version(tag.substr(0, std::min<std::size_t>(tag.find_first_of("\"'"), 8)));
   if (std::strtol(version.c_str(), nullptr, 10) <= 2) return {};
-  return topology_error(ErrorCode::corrupt, path,
-                        "the topology has XML version " + version +
-                            ", but hwloc " HWLOC_VERSION " reads only 1 and 2",
-                        "export it in the older format: lstopo --export-xml-flags v2 machine.xml");
+  return topology_error(
+      ErrorCode::corrupt, path,
+      "the topology has XML version " + version + ", but hwloc " HWLOC_VERSION " cannot read it",
+      "export it in the older format: lstopo --export-xml-flags v2 machine.xml");
 }
 
 Topology parse_hwloc_xml(const std::string& xml) {

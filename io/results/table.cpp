@@ -68,7 +68,11 @@ Result<void> write_attribute(const Handle& object, const std::string& name, cons
 
 bool Handle::close() noexcept {
   if (id_ < 0) return true;
-  return H5Idec_ref(std::exchange(id_, -1)) >= 0;
+  const hid_t id = std::exchange(id_, -1);
+  // A dataset that cannot be written stays open, so that flushing its file reports the error. If
+  // closing it failed, HDF5 1.14 would free it and use it again.
+  if (H5Iget_type(id) == H5I_DATASET && H5Dflush(id) < 0) return false;
+  return H5Idec_ref(id) >= 0;
 }
 
 std::uint64_t rows_per_chunk(std::uint64_t rows) {

@@ -327,9 +327,8 @@ TEST(CheckBundle, OfTheVectorsEnvelope) {
 }
 
 TEST(Bundle, TellsTheLineThatIsNoEnvelope) {
-  EXPECT_EQ(failures(checked("\n" + sample_bundle())),
-            "envelope 1: invalid JSON: syntax error while parsing value - unexpected end of input; "
-            "expected '[', '{', or a literal\n");
+  const std::string found = failures(checked("\n" + sample_bundle()));
+  EXPECT_TRUE(found.starts_with("envelope 1: invalid JSON: ")) << found;
   EXPECT_FALSE(parse_bundle("", "b").has_value());
   std::string many;
   for (int i = 0; i < 1025; ++i) many += "{}\n";

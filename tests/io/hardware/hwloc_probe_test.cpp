@@ -189,7 +189,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "the topology is truncated: it does not end with '</topology>'"},
         BadFile{"bad_no_machine.xml", core::ErrorCode::corrupt, "hwloc cannot load this topology"},
         BadFile{"bad_future_version.xml", core::ErrorCode::corrupt,
-                "the topology has XML version 3.0"}));
+                "the topology has XML version 9.0"}));
 
 TEST(HwlocProbe, ATopologyCutAnywhereIsAnErrorAndNeverACrash) {
   const std::string whole = text_of(data_file("edge_tesla.xml"));

@@ -41,12 +41,14 @@ class Servers {
         "openssl req -x509 -key ca.key -subj /CN=authority -days 2 -out ca.crt\n"
         "openssl req -x509 -key stranger.key -subj /CN=stranger -days 2 -out stranger.crt"
         " -addext subjectAltName=IP:127.0.0.1\n"
-        "for name in good expired; do\n"
-        "  days=2; [ $name = good ] || days=-1\n"
-        "  openssl req -new -key $name.key -subj /CN=$name -out $name.csr\n"
-        "  openssl x509 -req -in $name.csr -CA ca.crt -CAkey ca.key -CAcreateserial -days $days"
-        " -extfile names -out $name.crt\n"
-        "done\n"
+        "sign() {\n"
+        "  openssl req -new -key $1.key -subj /CN=$1 -out $1.csr\n"
+        "  openssl x509 -req -in $1.csr -CA ca.crt -CAkey ca.key -CAcreateserial -extfile names"
+        " -out $1.crt $2\n"
+        "}\n"
+        "sign good '-days 2'\n"
+        "sign expired '-days -1' ||"  // which OpenSSL refuses from 3.4
+        " sign expired '-not_before 20200101000000Z -not_after 20200102000000Z'\n"
         "for name in good expired stranger; do cat $name.key $name.crt > $name.pem; done";
     const Foreign prepared = testing::run(prepare);
     EXPECT_EQ(prepared.status, 0) << prepared.output;
