@@ -24,7 +24,13 @@ Result<CurlLibrary> load_library() {
                         library->find("curl_version_info", version_info) &&
                         library->find("curl_easy_init", curl.init) &&
                         library->find("curl_easy_setopt", curl.set) &&
-                        library->find("curl_easy_perform", curl.perform) &&
+                        library->find("curl_multi_init", curl.multi_init) &&
+                        library->find("curl_multi_add_handle", curl.multi_add) &&
+                        library->find("curl_multi_perform", curl.multi_perform) &&
+                        library->find("curl_multi_wait", curl.multi_wait) &&
+                        library->find("curl_multi_info_read", curl.multi_read) &&
+                        library->find("curl_multi_remove_handle", curl.multi_remove) &&
+                        library->find("curl_multi_cleanup", curl.multi_cleanup) &&
                         library->find("curl_easy_getinfo", curl.get) &&
                         library->find("curl_easy_cleanup", curl.cleanup) &&
                         library->find("curl_easy_strerror", curl.text_of) &&

@@ -22,13 +22,19 @@ inline constexpr auto curl_proxy_failed = static_cast<CURLcode>(97);
 struct CurlLibrary {
   decltype(&::curl_easy_init) init = nullptr;
   decltype(&::curl_easy_setopt) set = nullptr;
-  decltype(&::curl_easy_perform) perform = nullptr;
   decltype(&::curl_easy_getinfo) get = nullptr;
   decltype(&::curl_easy_cleanup) cleanup = nullptr;
   decltype(&::curl_easy_strerror) text_of = nullptr;
   decltype(&::curl_slist_append) append = nullptr;
   decltype(&::curl_slist_free_all) free_list = nullptr;
   decltype(&::curl_getdate) parse_date = nullptr;
+  decltype(&::curl_multi_init) multi_init = nullptr;
+  decltype(&::curl_multi_add_handle) multi_add = nullptr;
+  decltype(&::curl_multi_perform) multi_perform = nullptr;
+  decltype(&::curl_multi_wait) multi_wait = nullptr;
+  decltype(&::curl_multi_info_read) multi_read = nullptr;
+  decltype(&::curl_multi_remove_handle) multi_remove = nullptr;
+  decltype(&::curl_multi_cleanup) multi_cleanup = nullptr;
   unsigned version = 0;  ///< 0xXXYYZZ
 
   /// Before 7.87, libcurl's signatures ignore the payload header that S3 requires.

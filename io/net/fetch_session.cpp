@@ -123,6 +123,7 @@ Result<std::unique_ptr<FetchSession>> FetchSession::make(const FetchLimits& limi
 
 FetchSession::~FetchSession() {
   curl_.cleanup(handle_);
+  if (multi_ != nullptr) curl_.multi_cleanup(multi_);
   curl_.free_list(headers_);
 }
 
@@ -224,6 +225,7 @@ Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration tim
   is_temporary_ = false;
   body_is_file_.reset();
   content_range_.clear();
+  location_.clear();
   s3_region_.clear();
   retry_after_.clear();
   if (sign && !limits_.s3_keys.id.empty() && !curl_.signs_for_s3()) {
@@ -241,7 +243,27 @@ Result<Answer> FetchSession::get(const std::string& url, bool sign, Duration tim
       option(CURLOPT_CONNECTTIMEOUT_MS, whole_milliseconds(std::min(time, limits_.stall)));
   if (!ready) return core::make_error(ErrorCode::io, "cannot set up the request for '" + url + "'");
   const NoPipeSignal guard;
-  return answer_of(curl_.perform(handle_), url);
+  return answer_of(perform(), url);
+}
+
+/// Like `curl_easy_perform`, which in newer versions cannot be interrupted during a TLS handshake.
+CURLcode FetchSession::perform() {
+  if (curl_.multi_add(multi_, handle_) != CURLM_OK) return CURLE_FAILED_INIT;
+  CURLcode code = CURLE_FAILED_INIT;
+  int running = 0;
+  while (curl_.multi_perform(multi_, &running) == CURLM_OK && running > 0) {
+    int ready = 0;
+    if (curl_.multi_wait(multi_, nullptr, 0, 1000, &ready) != CURLM_OK) break;
+    if (ready > 0) continue;
+    if (progress_ && on_progress(this, 0, 0, 0, 0) != 0) {
+      code = CURLE_ABORTED_BY_CALLBACK;
+      break;
+    }
+    ::usleep(1000);  // the wait returns at once while there is no socket
+  }
+  if (const CURLMsg* const end = curl_.multi_read(multi_, &running)) code = end->data.result;
+  curl_.multi_remove(multi_, handle_);
+  return code;
 }
 
 Result<Answer> FetchSession::answer_of(CURLcode code, const std::string& url) {
@@ -253,6 +275,11 @@ Result<Answer> FetchSession::answer_of(CURLcode code, const std::string& url) {
   curl_.get(handle_, CURLINFO_RESPONSE_CODE, &answer.status);
   curl_.get(handle_, CURLINFO_REDIRECT_URL, &redirect);
   if (redirect != nullptr) answer.redirect = redirect;
+  // Newer libcurl drops credentials from the target. It is to be refused, as with older ones.
+  if (location_.starts_with("https://") &&
+      location_.find('@') < location_.find_first_of("/?#", 8)) {
+    answer.redirect = location_;
+  }
   answer.retry_after = wait_of(retry_after_, curl_);
   answer.s3_region = s3_region_;
   // A server may answer with a shorter range than was asked for.
@@ -275,6 +302,7 @@ void FetchSession::take_header(std::string_view line) {
     value = text.substr(std::min(text.find_first_not_of(" \t", name.size()), text.size()));
   };
   take("content-range:", content_range_);
+  take("location:", location_);
   take("x-amz-bucket-region:", s3_region_);
   take("retry-after:", retry_after_);
 }

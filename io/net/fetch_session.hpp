@@ -48,11 +48,16 @@ class FetchSession {
  private:
   FetchSession(const CurlLibrary& curl, CURL* handle, const FetchLimits& limits,
                const OnFetchProgress& progress)
-      : curl_(curl), handle_(handle), limits_(limits), progress_(progress) {}
+      : curl_(curl),
+        handle_(handle),
+        multi_(curl.multi_init()),
+        limits_(limits),
+        progress_(progress) {}
 
   bool set_up();
   bool sign_requests(bool sign);
   core::Result<void> choose_route(const std::string& url);
+  CURLcode perform();
   core::Result<Answer> answer_of(CURLcode code, const std::string& url);
   void take_header(std::string_view line);
   bool begin_body();
@@ -75,6 +80,7 @@ class FetchSession {
 
   const CurlLibrary& curl_;
   CURL* handle_;
+  CURLM* multi_;  ///< keeps connections between requests
   const FetchLimits& limits_;
   const OnFetchProgress& progress_;
   curl_slist* headers_ = nullptr;
@@ -88,6 +94,7 @@ class FetchSession {
   bool is_temporary_ = false;
   std::optional<bool> body_is_file_;  ///< known once the headers have come
   std::string content_range_;
+  std::string location_;
   std::string s3_region_;
   std::string retry_after_;
   std::uint64_t header_bytes_ = 0;
