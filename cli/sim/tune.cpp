@@ -319,9 +319,6 @@ void add_tune_commands(CLI::App& root, CommandContext& context) {
                                "  nexa tune configs/studies/order-f1f4.yaml\n"
                                "  nexa tune study.yaml --resume");
   const auto flags = std::make_shared<TuneFlags>();
-  tune->add_option("study", flags->study,
-                   "Study file: parameters to tune, scenarios and objectives")
-      ->type_name("STUDY.yaml");
   tune->add_flag("--resume", flags->resume, "Resume from the runs in the study's journal");
   tune->add_flag("--accept-changes", flags->accept_changes, "Resume even if the study has changed");
   tune->add_flag("--check", flags->check, "Validate the inputs only; do not run or write anything");
@@ -342,6 +339,10 @@ void add_tune_commands(CLI::App& root, CommandContext& context) {
       ->type_name("HOW");
   add_apply(*tune, context);
   add_evaluate(*tune, context);
+  // Last, because newer CLI11 refuses a subcommand's argument that its parent has already.
+  tune->add_option("study", flags->study,
+                   "Study file: parameters to tune, scenarios and objectives")
+      ->type_name("STUDY.yaml");
   tune->callback([tune, flags, &context] {
     if (!tune->get_subcommands().empty()) return;
     if (flags->study.empty()) throw CLI::RequiredError("study");
