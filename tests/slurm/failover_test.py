@@ -8,6 +8,7 @@ A backup steps down only once here. At a second time Slurm 22.05 may hang, also 
 main_sched_fini() joins its thread again, whose handle may be that of another one by then.
 """
 
+import contextlib
 import json
 import os
 import signal
@@ -57,10 +58,22 @@ class WithBackfill(FailoverTest):
     def log_of(self, controller):
         return (self.lab.folder / f"log/{controller}.log").read_text(errors="replace")
 
+    def wait_until_saved(self):
+        """Slurm saves its jobs up to 5 s after a change, and later on a busy machine."""
+        mark = f"mark-{time.monotonic_ns()}"
+        self.slurm("sbatch", "--hold", f"--job-name={mark}", "--output=/dev/null", "--wrap=true")
+        saved = self.lab.folder / "state/job_state"
+
+        def has_mark():
+            with contextlib.suppress(FileNotFoundError):  # while Slurm replaces it
+                return mark.encode() in saved.read_bytes()
+            return False
+        wait_until(has_mark)
+
     def fail_over(self, then=lambda: None):
         """Kills the primary while a job runs, which must not notice, nor what happens `then`."""
         running, slurm_jobs = self.submit_running(job(25))
-        time.sleep(6)  # jobs are saved 5 s after a change
+        self.wait_until_saved()
         self.lab.end(["slurmctld"], signal.SIGKILL)
         self.check_three_results(self.submit(job(0)))
         then()
@@ -74,7 +87,7 @@ class WithBackfill(FailoverTest):
     def test_each_controller_takes_over_again(self):
         self.fail_over(then=self.fail_back)
         self.fail_over()
-        time.sleep(6)
+        self.wait_until_saved()
         self.lab.end(["backup"], signal.SIGKILL)
         self.lab.start("slurmctld")
         self.check_three_results(self.submit(job(0)))
