@@ -20,7 +20,7 @@ if(MPI_CXX_FOUND AND NOT NEXA_SANITIZE_ADDRESS AND NOT NEXA_SANITIZE_THREAD)
   add_library(nexa_mpi MODULE mpi/rank_module.cpp)
   # Debian's policy wants every library linked with the C library.
   target_link_libraries(nexa_mpi PRIVATE nexa_compiler MPI::MPI_CXX
-    -Wl,--no-as-needed -lc -Wl,--as-needed)
+    -Wl,--no-as-needed,-lc,--as-needed)
   target_include_directories(nexa_mpi PRIVATE "${PROJECT_SOURCE_DIR}")
   set_target_properties(nexa_mpi PROPERTIES
     LIBRARY_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/cli")
