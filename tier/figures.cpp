@@ -1,6 +1,8 @@
 #include "tier/figures.hpp"
 
 #include <algorithm>
+#include <set>
+#include <string_view>
 
 #include "tier/gpu_class.hpp"
 
@@ -19,13 +21,15 @@ void raise(Figures& figures, Figure figure, std::int64_t at_least) {
 void measure_gpus(Figures& figures, const GpuModels& models, const std::vector<Gpu>& gpus) {
   std::int64_t all = 0;
   std::int64_t datacenter = 0;
+  std::set<std::string_view> split_cards;
   std::int64_t consumer = 0;
   std::optional<std::int64_t> memory;
   for (const Gpu& gpu : gpus) {
     const GpuClass found = gpu_class(models, gpu);
     if (found == GpuClass::display_only) continue;
     ++all;
-    if (found == GpuClass::datacenter) ++datacenter;
+    const bool is_new_card = gpu.mig_profile.empty() || split_cards.insert(gpu.pci_address).second;
+    if (found == GpuClass::datacenter && is_new_card) ++datacenter;
     if (found == GpuClass::consumer) ++consumer;
     if (gpu.memory_kib) {
       memory = std::max(memory.value_or(0), static_cast<std::int64_t>(*gpu.memory_kib));

@@ -37,6 +37,15 @@ Result<void> check_names(const std::string& node, const NodeClaims& claims) {
   return {};
 }
 
+/// The size that a GPU is sold with, and that jobs ask for. Drivers report a little less, and
+/// cards of up to 48 GiB set a sixteenth aside for ECC.
+std::uint64_t nominal_gpu_kib(std::uint64_t reported) {
+  constexpr std::uint64_t gib = 1 << 20;
+  const std::uint64_t with_ecc = (reported + 8 * gib - 1) / (8 * gib) * 8 * gib;
+  if (with_ecc <= 48 * gib && reported + gib / 8 >= with_ecc / 16 * 15) return with_ecc;
+  return (reported + gib - 1) / gib * gib;
+}
+
 /// The GPUs of the commonest type: an entry of the cluster file has one.
 Json gpus_json(const tier::Profile& profile, const tier::GpuModels& models) {
   std::map<std::string, std::vector<std::uint64_t>> sizes;
@@ -49,10 +58,8 @@ Json gpus_json(const tier::Profile& profile, const tier::GpuModels& models) {
   });
   if (most == sizes.end()) return {};
   Json gpus{{"type", most->first.empty() ? "gpu" : most->first}, {"count", most->second.size()}};
-  // Drivers report a little less than the nominal size, which is what jobs ask for.
-  constexpr std::uint64_t gib = 1 << 20;
   const std::uint64_t least = *std::min_element(most->second.begin(), most->second.end());
-  if (least != 0) gpus["memory"] = io::memory_text((least + gib - 1) / gib * gib);
+  if (least != 0) gpus["memory"] = io::memory_text(nominal_gpu_kib(least));
   return gpus;
 }
 

@@ -140,13 +140,16 @@ class Profiles(common.CommandTest):
         self.fails(2, "node", "profile", "--hwloc-xml", self.export("", "4.1"),
                    says=["XML version 4.1", "--export-xml-flags v2"])
 
-    def with_library(self, name, source, init_status=0):
-        """The profile of this machine, with only the mock's GPUs."""
+    def mocked(self, name, source, init_status, *words):
         subprocess.run(["c++", "-shared", "-fPIC", f"-DINIT={init_status}", "-xc++", "-", "-o",
                         self.folder / name], input=source, text=True, check=True)
         path = f"{self.folder}:{os.environ.get('LD_LIBRARY_PATH', '')}"
         with mock.patch.dict(common.ENVIRONMENT, LD_LIBRARY_PATH=path):
-            found = self.document("node", "profile", "--slurm", "--name", "n1")
+            return self.document("node", *words)
+
+    def with_library(self, name, source, init_status=0):
+        """The profile of this machine, with only the mock's GPUs."""
+        found = self.mocked(name, source, init_status, "profile", "--slurm", "--name", "n1")
         return [(gpu["pci_address"], gpu["class"], gpu["memory_kib"] >> 20, gpu["mig_profile"])
                 for gpu in found["gpus"] if gpu["pci_address"].startswith("0009")], found
 
@@ -155,6 +158,23 @@ class Profiles(common.CommandTest):
         self.assertEqual(gpus, [("0009:01:00.0", "datacenter", 40, ""),
                                 *[("0009:02:00.0", "datacenter", 20, "3g.20gb")] * 2])
         self.assertIn("gpu:3g.20gb:2,gpu:a100:1", found["slurm"]["line"])
+
+    def test_the_instances_of_a_split_card_are_one_data_centre_gpu(self):
+        for count, tier in ((2, "two"), (3, "any")):
+            catalog = self.write("tiers.yaml", "tiers:\n" + "".join(
+                f"  - {{name: {name}, doc: x, any_of: [{{name: x, all_of: {{{rule}}}}}]}}\n"
+                for name, rule in (("any", "physical_cores: 1"),
+                                   ("two", f"datacenter_gpus: {count}"))))
+            found = self.mocked("libnvidia-ml.so.1", NVML, 0, "profile", "--catalog", catalog)
+            self.assertEqual(found["tier"]["name"], tier)
+
+    def test_a_node_joins_with_the_nominal_memory_of_its_gpus(self):
+        for mib, nominal in ((46068, 48), (23034, 24), (15360, 16), (11264, 11), (95830, 94)):
+            source = NVML.replace("(gpu < 10 ? 40ULL : 20ULL) << 30", f"{mib}ULL << 20")
+            found = self.mocked("libnvidia-ml.so.1", source, 0, "join", "--cluster=a.example/b",
+                                "--owner=o", "--nexad=head:7310", f"--key={self.folder}/n.key",
+                                f"--config={self.folder}/n.yaml")
+            self.assertEqual(found["entry"]["gpus"]["memory"], f"{nominal} GiB")
 
     def test_rocm_smi_reports_gpus(self):
         self.assertEqual(self.with_library("librocm_smi64.so", RSMI)[0],
