@@ -5,8 +5,8 @@ DEMO ?= configs/scenarios/demo.yaml
 nexa := build/release/cli/nexa
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test test-all build slurm slurm-demo bench fuzz format install package setup \
-  setup-test setup-slurm clean
+.PHONY: help demo test test-all build slurm slurm-demo mesh-demo bench fuzz format install package \
+  setup setup-test setup-slurm clean
 .NOTPARALLEL: # what installs packages does so alone; builds are parallel by themselves
 
 help: ## list the targets
@@ -44,6 +44,11 @@ slurm: setup ## build the Slurm plugins, after installing Slurm and fetching its
 slurm-demo: slurm ## install what is missing, build, run jobs on a Slurm of its own, as root
 	cmake --build --preset release --parallel $(JOBS) --target nexa nexad
 	python3 packaging/slurm/demo.py build/release
+
+mesh-demo: setup ## install what is missing, build, run jobs on five agents of which one lies
+	cmake --preset release
+	cmake --build --preset release --parallel $(JOBS) --target nexa nexad
+	python3 packaging/mesh/demo.py build/release
 
 bench: setup-test ## build and run the benchmarks; nothing else should run meanwhile
 	cmake --preset release

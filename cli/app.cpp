@@ -7,7 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/agent/agent_commands.hpp"
 #include "cli/common/command.hpp"
+#include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/doctor/doctor.hpp"
 #include "cli/job/credit.hpp"
@@ -16,6 +18,7 @@
 #include "cli/job/queue.hpp"
 #include "cli/job/run.hpp"
 #include "cli/job/submit.hpp"
+#include "cli/job/token.hpp"
 #include "cli/ledger/attest.hpp"
 #include "cli/ledger/key.hpp"
 #include "cli/ledger/ledger.hpp"
@@ -48,11 +51,17 @@ void add_global_options(CLI::App& root, GlobalOptions& options) {
   root.add_flag("--json", options.json, "Print one JSON document instead of text");
   root.add_flag("--parsable", options.parsable, "Separate table columns with '|'");
   root.add_flag("--no-header", options.no_header, "Omit table headers");
-  root.add_option("--color", options.color, "When to use colour")
+  root.add_option("--color", options.color, "When to use colour: auto, always or never")
       ->check(CLI::IsMember({"auto", "always", "never"}))
+      ->option_text("WHEN")
       ->type_name("WHEN");
   root.add_flag("-q,--quiet", options.quiet, "Suppress notes and progress");
   root.add_flag("-v,--verbose", options.verbose, "Print more detail to standard error");
+  protocol::ApiServer& server = server_options();
+  root.add_option("--server", server.url, "Use nexad's HTTP API, with $NEXA_TOKEN or --token")
+      ->type_name("URL");
+  root.add_option("--token", server.token)->group("");
+  root.add_option("--fingerprint", server.fingerprint)->group("");
 }
 
 /// Every page of help says what is understood everywhere.
@@ -207,6 +216,8 @@ int run_app(int argc, char** argv) {
   add_policy_commands(root, context);
   add_result_commands(root, context);
   add_node_commands(root, context);
+  add_agent_commands(root, context);
+  add_token_commands(root, context);
   add_cluster_commands(root, context);
   add_site_commands(root, context);
   add_attest_commands(root, context);

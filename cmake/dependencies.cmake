@@ -62,8 +62,8 @@ nexa_pkg_config(lzma 5.2 liblzma-dev liblzma)
 nexa_pkg_config(zstd 1.4 libzstd-dev libzstd)
 nexa_pkg_config(hwloc 2.4 libhwloc-dev hwloc)
 nexa_pkg_config(seccomp 2.5 libseccomp-dev libseccomp)
-# For SHA-256, which it computes five times as fast as libsodium.
-nexa_find(OpenSSL 3.0 OpenSSL::Crypto libssl-dev)
+# For TLS, and for SHA-256, which it computes five times as fast as libsodium.
+nexa_find(OpenSSL 3.0 OpenSSL::SSL libssl-dev)
 # For signatures, and what makes and keeps their keys.
 nexa_pkg_config(sodium 1.0.18 libsodium-dev libsodium)
 # Its headers only: the library is loaded when something is fetched (io/net/curl_library.hpp).
@@ -82,6 +82,11 @@ add_library(nexa_archive_headers INTERFACE)
 target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchive_INCLUDE_DIRS})
 # For the history of nexad.
 nexa_find(SQLite3 3.34 SQLite::SQLite3 libsqlite3-dev)
+# Its headers only: the library is loaded for `nexad --database` (io/sql/postgresql.cpp).
+nexa_pkg_config(libpq 12 libpq-dev libpq)
+add_library(nexa_libpq_headers INTERFACE)
+target_include_directories(nexa_libpq_headers SYSTEM INTERFACE ${NEXA_libpq_INCLUDE_DIRS})
+nexa_pkg_config(prometheus 1.0 prometheus-cpp-dev prometheus-cpp-core)
 # For users' regular expressions, which it matches in linear time.
 # Not by pkg-config, which takes minutes for the Abseil libraries that newer releases depend on.
 find_library(NEXA_RE2_LIBRARY re2)

@@ -60,6 +60,14 @@ void Coordinator::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Tim
   state_->set_gpu_memory(node, mib, now);
 }
 
+void Coordinator::change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now) {
+  state_->change_node(node, spec, now);
+}
+
+void Coordinator::assign(core::JobId job, core::NodeId node, core::Time now) {
+  state_->assign(job, node, now);
+}
+
 void Coordinator::set_availability(core::NodeId node, core::NodeAvailability availability,
                                    core::Time now) {
   state_->set_availability(node, availability, now);

@@ -102,6 +102,9 @@ class Coordinator {
   void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
                 core::Time now);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
+  /// Changes a node's tier, price and capacity. The capacity may change only while the node is
+  /// idle.
+  void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
   /// Decides by other policies from now on, see `PolicyReloaded`.
   void reload(std::string_view policies, core::Time now);
   /// Validates by other parameters from now on, see `Validator::reload`.
@@ -114,6 +117,8 @@ class Coordinator {
   /// The job ids of one coordinator are dense: about as many bytes are spent as the largest.
   void submit(const JobContracted& fact, core::Time now);
   void cancel(core::JobId job, core::Time now);
+  /// Restricts the first replica of a job to one node. No replica of the job may have started.
+  void assign(core::JobId job, core::NodeId node, core::Time now);
   /// A fact for the validator alone: results and failures of replicas, ends of epochs.
   void tell(const validator::Fact& fact, core::Time now);
   /// A replica has left its nodes: it ended by itself, was killed after a CancelReplica, or lost a

@@ -1,6 +1,7 @@
 #include "coordinator/coordinator_state.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "core/assert.hpp"
@@ -94,6 +95,61 @@ void Coordinator::State::set_gpu_memory(core::NodeId node, std::uint32_t mib, co
   if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
 }
 
+void Coordinator::State::change_node(core::NodeId node, const core::NodeSpec& spec,
+                                     core::Time now) {
+  Node& changed = nodes_[node.value];
+  const bool is_resized = changed.spec.capacity != spec.capacity;
+  changed.spec.tier = spec.tier;
+  changed.spec.price_per_core_hour = spec.price_per_core_hour;
+  changed.spec.capacity = spec.capacity;
+  if (!changed.known) return;
+  if (!is_resized) return tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
+  NEXA_ASSERT(is_idle(node), "only an idle node changes its capacity");
+  tell_engine(scheduler::NodeRemoved{node}, now);
+  tell_engine(scheduler::NodeAdded{node, changed.spec}, now);
+  tell_availability(node, now);
+}
+
+void Coordinator::State::assign(core::JobId job, core::NodeId node, core::Time now) {
+  Contract* contract = jobs.find(job);
+  if (contract == nullptr) return;
+  assigned_[job] = node;
+  const std::vector<Task> waiting(contract->tasks.begin(), contract->tasks.end());
+  for (const Task& task : waiting) {
+    WantedReplica wanted{
+        .replica = task.replica, .request = {}, .avoid = {}, .purpose = task.purpose};
+    if (delegated) {
+      const auto avoid = delegated->domains_to_avoid(task.id);
+      wanted.avoid.assign(avoid.begin(), avoid.end());
+      follow_assignment(*contract, wanted);
+      delegated->ask_again(task.id, std::move(wanted.avoid));
+      engine_was_told_ = true;
+      continue;
+    }
+    std::tie(wanted.request, wanted.avoid) = engine.wishes_of(task.id);
+    tell_engine(scheduler::JobCancelled{task.id}, now);
+    contract->tasks.erase_if([&](const Task& one) { return one.id == task.id; });
+    submit(*contract, wanted, now);
+  }
+}
+
+void Coordinator::State::follow_assignment(const Contract& contract, WantedReplica& wanted) const {
+  const auto assigned = assigned_.find(contract.job.id);
+  if (assigned == assigned_.end()) return;
+  const core::NodeId node = assigned->second;
+  if (wanted.replica == core::ReplicaId{1}) {
+    return insert_sorted(wanted.avoid, core::FaultDomain::all_but(node));
+  }
+  // In the host's queue the others may start first, and must leave the node's domains free.
+  if (!delegated || !contract.placed.empty()) return;
+  const core::NodeSpec& spec = nodes_[node.value].spec;
+  insert_sorted(wanted.avoid, core::FaultDomain::of(node));
+  if ((contract.distinct & validator::distinct_owner) != 0)
+    insert_sorted(wanted.avoid, core::FaultDomain::of(spec.owner));
+  if ((contract.distinct & validator::distinct_site) != 0)
+    insert_sorted(wanted.avoid, core::FaultDomain::of(spec.site));
+}
+
 void Coordinator::State::set_availability(core::NodeId node, core::NodeAvailability wanted,
                                           core::Time now) {
   if (node.value >= nodes_.size()) return;
@@ -157,7 +213,9 @@ void Coordinator::State::forget_if_over(core::JobId job) {
   // As long as the validator knows it, a conviction or a dispute may ask for another replica.
   if (validator.knows(job)) return;
   const Contract* contract = jobs.find(job);
-  if (contract != nullptr && contract->tasks.empty() && contract->wanted.empty()) jobs.forget(job);
+  if (contract == nullptr || !contract->tasks.empty() || !contract->wanted.empty()) return;
+  jobs.forget(job);
+  if (!assigned_.empty()) assigned_.erase(job);
 }
 
 /// The engine is given one replica of a job after the other, each with the places of those before
@@ -176,6 +234,7 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
   // A rerun is for the very node that another replica was on.
   const bool is_apart = delegated || wanted.purpose != validator::Purpose::rerun;
   if (is_apart && !contract.placed.empty()) avoid_domains_of_placed(contract, wanted);
+  if (!assigned_.empty()) follow_assignment(contract, wanted);
   core::Job task = contract.job;
   task.id = jobs.new_task(contract, wanted);
   task.request = wanted.request;

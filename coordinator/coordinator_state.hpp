@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -74,6 +75,8 @@ struct Coordinator::State {
   void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
                 core::Time now);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
+  void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  void assign(core::JobId job, core::NodeId node, core::Time now);
   void set_availability(core::NodeId node, core::NodeAvailability wanted, core::Time now);
   void replica_left(core::JobId job, core::ReplicaId replica, core::Time now);
   /// It has left no result, and leaves its owner, site and rack to others.
@@ -133,6 +136,7 @@ struct Coordinator::State {
   void submit_next(Contract& contract, core::Time now);
   void submit(Contract& contract, WantedReplica& wanted, core::Time now);
   void admit_newcomers_if_needed(const Contract& contract, core::Request& request);
+  void follow_assignment(const Contract& contract, WantedReplica& wanted) const;
   void avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted);
   void remove_task(Contract& contract, core::ReplicaId replica, core::Time now);
   [[nodiscard]] core::Request request_of(const Contract& contract,
@@ -166,6 +170,7 @@ struct Coordinator::State {
   WantedReplica scratch_wanted_;  ///< what is submitted at once, kept for its memory
   EstablishedMajority majority_;
   bool engine_was_told_ = false;
+  std::map<core::JobId, core::NodeId> assigned_;  ///< the node of each such job's first replica
 };
 
 }  // namespace nexa::coordinator

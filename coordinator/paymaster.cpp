@@ -109,6 +109,20 @@ void Paymaster::add_partners(core::JobId job, core::ReplicaId replica,
       now);
 }
 
+void Paymaster::tick(core::JobId job, core::ReplicaId replica, std::uint64_t seconds,
+                     core::Time now) {
+  Pay* pay = config_.streams ? find(job) : nullptr;
+  const Copy* copy = pay == nullptr ? nullptr : find(*pay, replica);
+  if (copy == nullptr || copy->use || !copy->is_paid_by_job()) return;
+  book(
+      [this, job, replica, seconds](core::Time when) -> core::Result<void> {
+        if (!is_assigned(job, replica)) return {};
+        if (auto done = money_.tick(job, replica, seconds, when); !done) return done;
+        return money_.pull(job, replica, when);
+      },
+      now);
+}
+
 void Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                               core::Time now) {
   Pay* pay = find(job);

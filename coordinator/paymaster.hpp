@@ -71,6 +71,9 @@ class Paymaster {
   void add_partners(core::JobId job, core::ReplicaId replica, std::vector<ledger::Partner> partners,
                     core::Time now);
 
+  /// A running replica has proven so many seconds of work. A stream pays them at once.
+  void tick(core::JobId job, core::ReplicaId replica, std::uint64_t seconds, core::Time now);
+
   /// A replica has left its nodes; to be told before the step that follows.
   void replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                      core::Time now);

@@ -80,7 +80,7 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
   NEXA_STORE_ALL_BUT((delegated, trusted_tiers, numbers_per_tier, spreads_work, majority_, commands,
                       recorder, scratch_nodes_, scratch_domains_, scratch_wanted_),
                      engine, validator, jobs, hash, events, steps, nodes_, leaving_,
-                     next_to_submit_, unplaceable_, engine_was_told_);
+                     next_to_submit_, unplaceable_, engine_was_told_, assigned_);
   if (stored.delegated) serializer.field("delegated", *stored.delegated);
 }
 

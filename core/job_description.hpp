@@ -173,6 +173,8 @@ struct JobDescription {
   std::vector<std::string> software{};  ///< absolute directories of the node, mounted read-only
   Isolation isolation = Isolation::sandbox;
   JobNative native{};
+  bool offsite = false;    ///< its data may leave the site, so that agents may run it
+  std::string provider{};  ///< the node that runs its first replica; empty: any
 
   [[nodiscard]] bool is_native() const { return isolation == Isolation::native; }
   friend bool operator==(const JobDescription&, const JobDescription&) = default;

@@ -93,7 +93,7 @@ int run_examiner(const std::string& folder) {
 }  // namespace
 
 std::optional<int> run_child(std::string_view mode, const std::string& folder) {
-  if (mode == execute_replica_mode) return worker::run_executor(folder);
+  if (mode == worker::execute_replica_mode) return worker::run_executor(folder);
   if (mode == examine_result_mode) return run_examiner(folder);
   if (mode == worker::try_sandbox_mode) return run_sandbox_trial(folder);
   if (mode == relay_mode) return run_relay(folder);

@@ -15,6 +15,7 @@
 #include "daemon/api/server.hpp"
 #include "daemon/backend/slurm_billing.hpp"
 #include "daemon/host.hpp"
+#include "daemon/http/http_gateway.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/store/retention.hpp"
 #include "daemon/verify/screener.hpp"
@@ -96,14 +97,7 @@ class Daemon {
     load_named_controls();
     retention_.emplace(*host_, *workers_);
     billing_.emplace(*host_, poller);
-    auto api = Api::create(poller, *host_, *workers_);
-    if (!api) return api.error();
-    api_ = std::move(*api);
-    auto server =
-        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, poller, *api_);
-    if (!server) return server.error();
-    server_ = std::move(*server);
-    relays_ = std::make_unique<Relays>(options_.program, poller, *server_);
+    if (auto opened = open_transports(poller); !opened) return opened;
     const auto added = poller.add(signals->descriptor(), [&](const io::Poller::Happened&) {
       for (int number = signals->take(); number != 0; number = signals->take()) on_signal(number);
     });
@@ -113,6 +107,7 @@ class Daemon {
     tell_service_manager("STOPPING=1");
     relays_.reset();
     server_.reset();
+    gateway_.reset();
     api_.reset();
     workers_.reset();
     screener_.reset();
@@ -124,6 +119,24 @@ class Daemon {
   }
 
  private:
+  Result<void> open_transports(io::Poller& poller) {
+    auto api =
+        Api::create(poller, *host_, *workers_, {options_.database, options_.rebuild_database});
+    if (!api) return api.error();
+    api_ = std::move(*api);
+    if (!options_.http.listen.empty()) {
+      auto gateway = HttpGateway::open(options_.http, options_.program, poller, *host_, *api_);
+      if (!gateway) return gateway.error();
+      gateway_ = std::move(*gateway);
+    }
+    auto server =
+        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, poller, *api_);
+    if (!server) return server.error();
+    server_ = std::move(*server);
+    relays_ = std::make_unique<Relays>(options_.program, poller, *server_);
+    return {};
+  }
+
   void greet() {
     if (host_->clock_was_behind() > core::Duration{}) {
       spdlog::warn(
@@ -195,7 +208,8 @@ class Daemon {
     while (!api_->is_asked_to_stop()) {
       std::optional<core::Duration> timeout = host_->until_next_event();
       for (const auto next : {retention_->until_next_event(), screener_->until_next_event(),
-                              billing_->until_next_event()}) {
+                              billing_->until_next_event(), api_->lists().until_next_event(),
+                              gateway_ ? gateway_->until_next_event() : std::nullopt}) {
         if (next) timeout = std::min(*next, timeout.value_or(*next));
       }
       if (auto waited = poller.wait(timeout); !waited) return waited;
@@ -217,10 +231,16 @@ class Daemon {
     if (auto done = host_->commit_ledger_if_due(); !done) return done;
     screener_->advance();
     if (auto done = host_->commit(); !done) return done;
-    server_->flush();
+    flush();
     if (auto done = host_->snapshot_if_due(); !done) return done;
-    server_->flush();
+    flush();
+    api_->lists().advance();
     return {};
+  }
+
+  void flush() {
+    server_->flush();
+    if (gateway_) gateway_->flush();
   }
 
   DaemonOptions options_;
@@ -233,6 +253,7 @@ class Daemon {
   std::optional<SlurmBilling> billing_;
   std::unique_ptr<io::Workers> workers_;
   std::unique_ptr<Api> api_;
+  std::unique_ptr<HttpGateway> gateway_;
   std::unique_ptr<Server> server_;
   std::unique_ptr<Relays> relays_;  ///< of users of other machines
 };

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "core/result.hpp"
+#include "daemon/http/http_options.hpp"
 
 namespace nexa::daemon {
 
@@ -13,6 +14,9 @@ struct DaemonOptions {
   bool for_one = false;  ///< of `nexa run`: for its own user alone, and no longer than that
   std::string program;   ///< nexad itself, for executors
   bool replace_lost_keys = false;
+  HttpOptions http{};
+  std::string database{};  ///< a PostgreSQL URI; empty: SQLite
+  bool rebuild_database = false;
 };
 
 /// All that is wrong with a cluster file, each with its place; empty where nothing is, or where the

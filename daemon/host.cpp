@@ -106,6 +106,7 @@ Result<void> Host::recover(const HostOptions& options, io::Poller& poller) {
 }
 
 Result<void> Host::open_backend(const HostOptions& options, io::Poller& poller) {
+  agents_ = std::make_unique<AgentBackend>(*this);
   if (!cluster_->setup().slurm) {
     backend_ = std::make_unique<LocalBackend>(*this, executors_);
     return {};
@@ -145,6 +146,7 @@ Result<void> Host::make_node_keys() {
     return {};
   }
   for (const NodeRecord& node : cluster_->nodes()) {
+    if (node.agent) continue;
     const std::string& name = node.node.name;
     const auto key = state_.key("nodes/" + name + ".key", node_name(cluster_->setup().name, name));
     if (!key) return key.error();
@@ -157,7 +159,8 @@ Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
   const auto key = node_keys_.find(node);
   if (key != node_keys_.end()) return key->second;
   const NodeRecord* const record = cluster_->find_node(node);
-  if (record != nullptr && !record->enrolled_key.empty() && !record->removed) {
+  // What an agent has uploaded before its key was revoked is still verified.
+  if (record != nullptr && !record->enrolled_key.empty() && (!record->removed || record->agent)) {
     return io::NoteKey::parse(record->enrolled_key);
   }
   return core::make_error(core::ErrorCode::not_found, "unknown node '" + node + '\'');
@@ -166,7 +169,11 @@ Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
 Result<void> Host::resume_replicas() {
   // Collected first, since what is told about one may change the records of others.
   std::vector<core::ReplicaAttempt> on_node;
+  std::vector<core::ReplicaAttempt> queued;
   for (const auto& [id, job] : cluster_->jobs()) {
+    for (const QueuedReplica& replica : job.queued) {
+      queued.push_back({id, replica.replica, replica.attempt});
+    }
     for (const ReplicaRecord& replica : job.replicas) {
       if (replica.phase == ReplicaPhase::on_node) {
         on_node.push_back({id, replica.replica, replica.attempt});
@@ -176,9 +183,12 @@ Result<void> Host::resume_replicas() {
   }
   for (const core::ReplicaAttempt& key : on_node) {
     // Its node may have a result already.
-    if (backend_->is_remote()) open_at_[key.job] = now() + Backend::upload_timeout;
-    backend_->resume(key);
+    Backend& backend = backend_of(*cluster_->find(key.job)->find(key.replica));
+    if (backend.is_remote()) open_at_[key.job] = now() + Backend::upload_timeout;
+    backend.resume(key);
   }
+  for (const core::ReplicaAttempt& key : queued) agents_->place(key);
+  agents_->remove_stale_uploads();
   return commit();
 }
 
@@ -212,7 +222,10 @@ Result<void> Host::commit() {
   // Deeds bring further facts, such as that an executor could not be started.
   while (true) {
     const bool had_facts = store_->log().has_uncommitted();
+    const core::Time began = now();
     if (auto done = store_->commit_events(); !done) return done;
+    if (had_facts) commit_times_.add(now() - began);
+    for (const core::ReplicaAttempt& key : std::exchange(to_unqueue_, {})) backend_->cancel(key);
     if (had_facts && !ledger_due_) ledger_due_ = now() + ledger_lag;
     delete_what_is_purged();
     const std::vector<ClusterEffect> effects = std::exchange(pending_, {});
@@ -287,7 +300,11 @@ Result<void> Host::change_setup(const io::ClusterText& setup) {
 Result<io::SignedCheckpoint> Host::sign_ledger() {
   if (auto done = commit(); !done) return done.error();
   if (auto done = commit_ledger(); !done) return done.error();
-  return store_->ledger().sign_checkpoint(ledger_key_, now());
+  if (last_signed_ && last_signed_->checkpoint.tree.size == committed_entries())
+    return *last_signed_;
+  auto checkpoint = store_->ledger().sign_checkpoint(ledger_key_, now());
+  if (checkpoint) last_signed_ = *checkpoint;
+  return checkpoint;
 }
 
 void Host::advance() {
@@ -296,6 +313,7 @@ void Host::advance() {
   const auto wakeup = cluster_->next_wakeup();
   if (wakeup && *wakeup <= time) static_cast<void>(tell(Woke{}).has_value());
   backend_->advance(time);
+  agents_->advance(time);
   for (auto* const waiting : {&examine_again_, &open_at_}) {
     std::erase_if(*waiting, [&](const auto& due) {
       if (due.second > time) return false;
@@ -311,6 +329,7 @@ std::optional<core::Duration> Host::until_next_event() const {
     if (time && (!next || *time < *next)) next = time;
   };
   consider(backend_->next_event());
+  consider(agents_->next_event());
   consider(ledger_due_);
   for (const auto* const waiting : {&examine_again_, &open_at_}) {
     for (const auto& [job, time] : *waiting) consider(time);

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "core/result.hpp"
+#include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/backend.hpp"
 #include "daemon/backend/executors.hpp"
+#include "daemon/histogram.hpp"
 #include "daemon/host_clock.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/store/state_folder.hpp"
@@ -76,6 +78,13 @@ class Host {
   core::Result<void> change_setup(const io::ClusterText& setup);
   /// Signs the ledger as it is. Errors: those of `io::LedgerJournal::sign_checkpoint`.
   core::Result<io::SignedCheckpoint> sign_ledger();
+  /// How many entries the ledger's file has.
+  [[nodiscard]] std::uint64_t committed_entries() const {
+    return store_->ledger().committed_entries();
+  }
+  /// How long it has taken to make events durable, and jobs to get their verdicts.
+  [[nodiscard]] const Histogram& commit_times() const { return commit_times_; }
+  [[nodiscard]] const Histogram& verdict_times() const { return verdict_times_; }
 
   /// Is told of each job whose record has changed, after the commit.
   void on_job_changed(std::function<void(core::JobId)> handler) {
@@ -86,6 +95,9 @@ class Host {
   [[nodiscard]] std::string folder_of(const JobRecord& job, const ReplicaRecord& replica) const;
 
   [[nodiscard]] Backend& backend() const { return *backend_; }
+  [[nodiscard]] AgentBackend& agents() const { return *agents_; }
+  /// Takes a replica out of Slurm's queue once the event that gave it to an agent is durable.
+  void unqueue_after_commit(const core::ReplicaAttempt& key) { to_unqueue_.push_back(key); }
   /// What a node needs to know to run a replica.
   [[nodiscard]] protocol::ReplicaTask task_of(const JobRecord& job,
                                               const ReplicaRecord& replica) const;
@@ -113,6 +125,7 @@ class Host {
   void delete_what_is_purged();
   core::Time next_time() const;
 
+  [[nodiscard]] Backend& backend_of(const ReplicaRecord& replica) const;
   void perform(const StartExecutor& effect);
   void perform(const StopExecutor& effect);
   void perform(const QueueReplica& effect);
@@ -139,6 +152,11 @@ class Host {
   std::optional<HostClock> clock_;
   Executors executors_;
   std::unique_ptr<Backend> backend_;
+  std::unique_ptr<AgentBackend> agents_;
+  std::vector<core::ReplicaAttempt> to_unqueue_;
+  std::optional<io::SignedCheckpoint> last_signed_;
+  Histogram commit_times_{{0.001, 0.004, 0.016, 0.064, 0.25, 1, 4}};
+  Histogram verdict_times_{{1, 10, 60, 600, 3600, 21'600, 86'400}};
   std::vector<ClusterEffect> pending_;
   std::set<core::JobId> changed_;
   std::set<core::JobId> to_reveal_;

@@ -12,6 +12,7 @@
 #include "daemon/verify/native_findings.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/job/job_source.hpp"
+#include "io/text/plain_text.hpp"
 #include "io/tree/output_tree.hpp"
 #include "validator/compare/comparator.hpp"
 #include "worker/result_statement.hpp"
@@ -23,7 +24,8 @@ using core::Result;
 
 constexpr std::string_view scheme = "https://";
 constexpr core::Duration examine_again_after = core::seconds(5);
-constexpr int most_examinations = 60;  ///< that fail in a row, of one job
+constexpr std::size_t longest_failure_message = 4096;  ///< a node chooses it
+constexpr int most_examinations = 60;                  ///< that fail in a row, of one job
 
 core::ReplicaAttempt key_of(const JobRecord& job, const ReplicaRecord& replica) {
   return {job.id, replica.replica, replica.attempt};
@@ -174,19 +176,25 @@ protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& r
   return task;
 }
 
+Backend& Host::backend_of(const ReplicaRecord& replica) const {
+  return cluster_->nodes()[replica.node.value].agent ? *agents_ : *backend_;
+}
+
 void Host::perform(const StartExecutor& effect) {
   const JobRecord* job = cluster_->find(effect.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(effect.replica);
   NEXA_ASSERT(replica != nullptr, "the cluster knows what it starts");
-  backend_->submit(key_of(*job, *replica));
+  backend_of(*replica).submit(key_of(*job, *replica));
   changed_.insert(effect.job);
 }
 
 void Host::perform(const QueueReplica& effect) {
   const JobRecord& job = *cluster_->find(effect.job);
   const QueuedReplica* replica = job.find_queued(effect.replica);
-  if (replica != nullptr) backend_->submit({job.id, replica->replica, replica->attempt});
   changed_.insert(effect.job);
+  if (replica == nullptr) return;
+  const core::ReplicaAttempt key{job.id, replica->replica, replica->attempt};
+  if (!agents_->place(key)) backend_->submit(key);
 }
 
 void Host::perform(const UnqueueReplica& effect) {
@@ -195,11 +203,14 @@ void Host::perform(const UnqueueReplica& effect) {
 
 void Host::perform(const StopExecutor& effect) {
   const JobRecord& job = *cluster_->find(effect.job);
-  backend_->cancel(key_of(job, *job.find(effect.replica)));
+  const ReplicaRecord& replica = *job.find(effect.replica);
+  backend_of(replica).cancel(key_of(job, replica));
 }
 
 void Host::perform(const JobWasDecided& effect) {
-  backend_->job_decided(*cluster_->find(effect.job));
+  const JobRecord& job = *cluster_->find(effect.job);
+  if (!job.control) verdict_times_.add(job.decided->time - job.submitted);
+  backend_->job_decided(job);
   changed_.insert(effect.job);
 }
 
@@ -212,9 +223,13 @@ void Host::replica_ended(const core::ReplicaAttempt& key) {
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
   if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
   if (replica->attempt != key.attempt) return;
-  const ClusterFact left = what_is_left(folder_of(*job, *replica), key, replica->stopped);
-  const auto* const lost = std::get_if<ReplicaLost>(&left);
-  if (lost == nullptr || !backend_->retry(key, *lost)) static_cast<void>(tell(left).has_value());
+  ClusterFact left = what_is_left(folder_of(*job, *replica), key, replica->stopped);
+  auto* const lost = std::get_if<ReplicaLost>(&left);
+  if (lost != nullptr && lost->message.size() > longest_failure_message) {
+    lost->message = io::plain_line(lost->message.substr(0, longest_failure_message));
+  }
+  if (lost == nullptr || !backend_of(*replica).retry(key, *lost))
+    static_cast<void>(tell(left).has_value());
 }
 
 // --- results
@@ -256,7 +271,7 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
   wanted.binding = {.contract = job.plan.contract_digest,
                     .nonce = replica.nonce,
                     .comparator = worker::bound_comparator(comparator_text(job.description))};
-  wanted.handed_in = backend_->is_remote();
+  wanted.handed_in = backend_of(replica).is_remote();
   wanted.exact = job.plan.comparator == validator::ComparatorKind::exact;
   wanted.files = job.description.resources.files;
   wanted.outputs = job.description.outputs;

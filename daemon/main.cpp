@@ -1,16 +1,20 @@
 #include <CLI/CLI.hpp>
+#include <cstdint>
 #include <cstdio>
 #include <exception>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/build_info.hpp"
 #include "daemon/child_main.hpp"
 #include "daemon/daemon.hpp"
+#include "daemon/http/http_front.hpp"
 #include "daemon/log_format.hpp"
 #include "daemon/store/state_check.hpp"
+#include "io/sql/database.hpp"
 #include "io/text/man_page.hpp"
 #include "io/text/plain_text.hpp"
 #include "worker/fork_server.hpp"
@@ -69,7 +73,57 @@ int print_manual(const CLI::App& app) {
   return std::fputs(page.c_str(), stdout) < 0 ? exit_failed : 0;
 }
 
-int run(int argc, char** argv) {
+void add_http_options(CLI::App& app, nexa::daemon::HttpOptions& http) {
+  const char* const group = "HTTP API";
+  app.add_option("--listen", http.listen, "serve the API; with TLS, except on loopback")
+      ->type_name("HOST:PORT")
+      ->envname("NEXAD_LISTEN")
+      ->group(group);
+  app.add_flag("--tls", http.tls, "use TLS on loopback too")->group(group);
+  CLI::Option* const certificate = app.add_option("--tls-cert", http.certificate_file,
+                                                  "PEM certificate chain (default: self-signed)")
+                                       ->type_name("FILE")
+                                       ->group(group);
+  certificate->needs(app.add_option("--tls-key", http.key_file, "its private key")
+                         ->type_name("FILE")
+                         ->needs(certificate)
+                         ->group(group));
+  const auto add_limit = [&](const char* name, std::uint32_t& value, const char* help) {
+    app.add_option(name, value, help)
+        ->check(CLI::Range(1U, 1'000'000U).description(""))
+        ->type_name("N")
+        ->capture_default_str()
+        ->group(group);
+  };
+  add_limit("--rate-limit", http.rate_limit, "requests per second of each user and agent");
+  add_limit("--max-connections", http.max_connections, "open connections");
+  add_limit("--request-timeout", http.timeout_s, "seconds for the head of a request");
+  app.add_option("--link-network", http.link_networks,
+                 "where Slurm nodes connect from (default: private networks)")
+      ->check([](const std::string& text) {
+        return nexa::daemon::is_in_network("", text) ? ""
+                                                     : "expected a network such as 10.1.0.0/16";
+      })
+      ->type_name("CIDR")
+      ->group(group);
+  app.add_option("--private-registry", http.private_registries,
+                 "allow image lookups in this private registry")
+      ->type_name("HOST:PORT")
+      ->group(group);
+}
+
+void add_database_options(CLI::App& app, DaemonOptions& options) {
+  app.add_option("--database", options.database,
+                 "PostgreSQL for lists and statements (default: SQLite)")
+      ->type_name("URI")
+      ->envname("NEXAD_DATABASE");
+  app.add_flag("--rebuild-database", options.rebuild_database,
+               "rebuild that database from the state directory");
+}
+
+/// The exit status, if nexad was started as one of its own helpers.
+std::optional<int> run_helper(int argc, char** argv) {
+  if (argc == 2 && argv[1] == nexa::daemon::http_front_mode) return nexa::daemon::HttpFront::run();
   if (argc == 3) {
     const std::string_view mode = argv[1];
     if (mode == nexa::worker::fork_server_mode)
@@ -82,6 +136,11 @@ int run(int argc, char** argv) {
   if (argc == 4 && argv[1] == nexa::worker::node_deliver_mode) {
     return nexa::worker::run_node_delivery(argv[2], argv[3]);
   }
+  return std::nullopt;
+}
+
+int run(int argc, char** argv) {
+  if (const auto status = run_helper(argc, argv)) return *status;
   CLI::App app(
       "Verifies jobs on a Slurm cluster or on virtual nodes. It runs each as replicas, compares\n"
       "their results, issues a verdict and settles credits. 'nexa' is its client.");
@@ -105,6 +164,8 @@ int run(int argc, char** argv) {
   app.add_flag("--check", check, "verify the state directory without changing it, and exit");
   app.add_flag("--replace-lost-keys", options.replace_lost_keys,
                "replace missing keys instead of refusing to start");
+  add_database_options(app, options);
+  add_http_options(app, options.http);
   bool manual = false;
   app.add_flag("--manual", manual)->group("");  // for the build
   app.footer(
@@ -117,6 +178,10 @@ int run(int argc, char** argv) {
   if (manual) return print_manual(app);
   nexa::daemon::start_log();
   if (check) return run_check(options.state);
+  if (!options.database.empty() && !nexa::io::is_postgresql_uri(options.database)) {
+    std::fputs("nexad: error: --database takes a URI that starts with postgresql://\n", stderr);
+    return exit_usage;
+  }
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();
   if (const std::string faults =
           nexa::daemon::faults_of_cluster_file(options.cluster, options.state);

@@ -1,1 +1,4 @@
-nexa_module(protocol DEPENDS core io LIBRARIES nlohmann_json::nlohmann_json fmt::fmt)
+nexa_module(protocol DEPENDS core validator io LIBRARIES nlohmann_json::nlohmann_json fmt::fmt)
+
+include(embed)
+nexa_embed(nexa_protocol protocol/openapi.yaml openapi_yaml)

@@ -55,12 +55,20 @@ Result<Client> Client::connect(const std::string& path) {
   return Client(*std::move(socket));
 }
 
+Result<Client> Client::connect(const ApiServer& server) {
+  auto api = ApiClient::create(server);
+  if (!api) return api.error();
+  Client client{io::FileDescriptor()};
+  client.api_ = std::move(*api);
+  return client;
+}
+
 Result<Client> Client::connect_remotely(const io::NodeLinkFile& nexad) {
   io::Munge munge(nexad.munge_socket);
   const UserIdentity identity{.user = ::geteuid(), .may_be_nexad = [&nexad](std::uint32_t user) {
                                 return is_trusted(user) || user == nexad.nexad_user;
                               }};
-  auto remote = RemoteClient::connect(nexad.nexad, munge, identity);
+  auto remote = RemoteClient::connect(nexad.nexad, munge, identity, nexad.fingerprint);
   if (!remote) return remote.error();
   Client client((*remote)->take_socket());
   client.remote_ = std::move(*remote);
@@ -108,6 +116,12 @@ Result<Answer> Client::stream(std::string_view name, Json with,
                               const std::function<void(const Json&)>& on_event,
                               io::FileDescriptor descriptor) {
   pointer_.clear();
+  if (api_) {
+    api_->set_tick(tick_);
+    auto answer = api_->call(name, std::move(with), descriptor, on_event);
+    pointer_ = api_->error_pointer();
+    return answer;
+  }
   const Request request{.id = ++last_id_, .call = std::string(name), .with = std::move(with)};
   if (auto queued = channel_.send(to_line(request), std::move(descriptor)); !queued) {
     return queued.error();

@@ -8,17 +8,12 @@
 
 #include "core/result.hpp"
 #include "io/os/posix_file.hpp"
+#include "protocol/api_client.hpp"
 #include "protocol/connection.hpp"
 #include "protocol/protocol.hpp"
 #include "protocol/remote_client.hpp"
 
 namespace nexa::protocol {
-
-/// What a call was answered with.
-struct Answer {
-  nlohmann::ordered_json result;
-  io::FileDescriptor descriptor;  ///< a file that came along; not open: none
-};
 
 /// The side of a connection that calls, one call at a time, and waits.
 class Client {
@@ -28,6 +23,9 @@ class Client {
   /// anybody who puts a socket somewhere. Errors: `unreachable`, `refused`; of another machine also
   /// those of `RemoteClient::connect`.
   static core::Result<Client> connect(const std::string& path);
+
+  /// Uses the HTTP API. Errors: those of `ApiClient::create`.
+  static core::Result<Client> connect(const ApiServer& server);
 
   /// Makes a client of a socket that is connected.
   explicit Client(io::FileDescriptor socket) : channel_(std::move(socket)) {}
@@ -56,6 +54,7 @@ class Client {
 
   std::unique_ptr<RemoteClient> remote_;  ///< what the channel leads to, if nexad is not here
   LineChannel channel_;
+  std::unique_ptr<ApiClient> api_;  ///< in place of the channel
   std::function<bool()> tick_;
   std::uint64_t last_id_ = 0;
   std::string pointer_;

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/digest.hpp"
@@ -37,7 +39,24 @@ std::optional<Sweep> sweep_of(const std::vector<std::string>& command);
 std::string wrong_core_line(unsigned core);
 std::optional<unsigned> wrong_core_in(std::string_view output);
 
-/// The seed in the command of a built-in control job or sweep; nothing for any other command.
+/// A built-in control job that takes a known amount of work and costs nexad none. Each of its
+/// puzzles is the start of the SHA-256 of the seed, the puzzle's index and a number to be found.
+struct TimedControl {
+  core::Digest seed;
+  std::uint64_t range = 0;  ///< the numbers are below this
+  std::vector<std::uint64_t> puzzles;
+};
+inline constexpr const char* timed_name = "tier-check";
+
+/// A job of about `hashes` hashes, and the digest of its correct result. `secret` must be random.
+std::pair<core::JobDescription, core::Digest> timed_control(const core::Digest& secret,
+                                                            std::uint64_t hashes);
+std::optional<TimedControl> timed_control_of(const std::vector<std::string>& command);
+std::uint64_t puzzle_of(const core::Digest& seed, std::uint64_t index, std::uint64_t number);
+/// The content of `control_output`.
+std::string solution_text(const std::vector<std::uint64_t>& numbers);
+
+/// The seed in the command of any built-in control job; nothing for any other command.
 std::optional<core::Digest> control_seed_of(const std::vector<std::string>& command);
 
 /// The digest of the correct result. Runs the kernels.

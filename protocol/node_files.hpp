@@ -14,6 +14,9 @@
 
 namespace nexa::protocol {
 
+/// The signed log of a replica that an agent has run; see `protocol/signed_log.hpp`.
+inline constexpr const char* job_log_file = "log.json";
+
 /// Sends what an executor has left in the folder of a replica and nexad wants of it: commit.json
 /// and reveal.json, or failed.json; stdout, stderr and outputs/. Holes of files are not sent.
 /// Errors: `io`, `not_found` for what cannot be read here; those of the stream.

@@ -201,7 +201,8 @@ class ReplicaReceiver {
     if (name == "commit.json") has_commit_ = true;
     if (name == "reveal.json") has_reveal_ = true;
     if (name == "failed.json") has_failure_ = true;
-    if (name == "commit.json" || name == "reveal.json" || name == "failed.json") {
+    if (name == "commit.json" || name == "reveal.json" || name == "failed.json" ||
+        name == job_log_file) {
       return most_record_bytes;
     }
     if (name.find('/') == std::string::npos)

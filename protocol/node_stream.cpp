@@ -5,6 +5,8 @@
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -15,6 +17,7 @@
 #include <system_error>
 #include <utility>
 
+#include "io/net/http_client.hpp"
 #include "io/os/chunk_bytes.hpp"
 
 namespace nexa::protocol {
@@ -85,6 +88,27 @@ int finish_connecting(const io::FileDescriptor& socket, const addrinfo& address,
 NodeStream::NodeStream(io::FileDescriptor socket, core::Duration patience)
     : socket_(std::move(socket)), patience_(patience), received_(first_room, '\0') {
   set_option(socket_.get(), IPPROTO_TCP, TCP_NODELAY, 1);
+  struct stat status {};
+  is_file_ = ::fstat(socket_.get(), &status) == 0 && S_ISREG(status.st_mode);
+}
+
+Result<void> NodeStream::start_tls(const std::string& host, const std::string& fingerprint) {
+  tls_ = std::make_unique<io::TlsClient>(host, fingerprint);
+  const auto until = deadline();
+  while (true) {
+    const auto is_done = tls_->handshake();
+    if (!is_done) return is_done.error();
+    if (*is_done) return {};
+    if (auto exchanged = exchange_records(until); !exchanged) return exchanged;
+  }
+}
+
+Result<void> NodeStream::exchange_records(Clock::time_point until) {
+  if (auto sent = send_raw(tls_->take_output()); !sent) return sent;
+  const auto count = receive_raw(until);
+  if (!count) return count.error();
+  tls_->add_input({received_.data(), *count});
+  return {};
 }
 
 Result<void> NodeStream::wait_for(short events, Clock::time_point until) const {
@@ -105,20 +129,27 @@ Result<void> NodeStream::fill(Clock::time_point until) {
   if (end_ == received_.size()) received_.resize(io::chunk_bytes);
   begin_ = end_ = 0;
   while (true) {
-    const ssize_t count = ::recv(socket_.get(), received_.data(), received_.size(), 0);
-    if (count > 0) {
-      end_ = static_cast<std::size_t>(count);
-      return {};
-    }
+    const auto count = tls_ ? tls_->read(received_) : receive_raw(until);
+    if (!count) return count.error();
+    end_ = *count;
+    if (end_ > 0) return {};
+    if (auto exchanged = exchange_records(until); !exchanged) return exchanged;
+  }
+}
+
+Result<std::size_t> NodeStream::receive_raw(Clock::time_point until) {
+  while (true) {
+    const ssize_t count = ::read(socket_.get(), received_.data(), received_.size());
+    if (count > 0) return static_cast<std::size_t>(count);
     if (count == 0) return lost_connection("closed by the peer");
     if (errno == EINTR) continue;
     if (errno != EAGAIN) return lost_connection(errno);
-    if (auto ready = wait_for(POLLIN, until); !ready) return ready;
+    if (auto ready = wait_for(POLLIN, until); !ready) return ready.error();
   }
 }
 
 bool NodeStream::is_at_end() {
-  if (begin_ != end_) return false;
+  if (has_more()) return false;
   char next = 0;
   return wait_for(POLLIN, deadline()).has_value() && ::recv(socket_.get(), &next, 1, MSG_PEEK) == 0;
 }
@@ -180,6 +211,16 @@ Result<void> NodeStream::flush() {
 }
 
 Result<void> NodeStream::send(std::string_view bytes) {
+  if (is_file_) {
+    if (io::write_all(socket_.get(), bytes)) return {};
+    return io::system_error("write", "the packed result", errno);
+  }
+  if (!tls_) return send_raw(bytes);
+  if (auto encrypted = tls_->write(bytes); !encrypted) return encrypted;
+  return send_raw(tls_->take_output());
+}
+
+Result<void> NodeStream::send_raw(std::string_view bytes) {
   auto until = deadline();
   std::uint64_t since = 0;
   while (!bytes.empty()) {
@@ -228,13 +269,15 @@ unsigned port_of(const io::FileDescriptor& listener) {
 }
 
 std::string address_of_nexad(const NodeStream& stream, int (*ask)(int, sockaddr*, socklen_t*)) {
+  // Through the HTTPS server, it is TLS that proves to which server the caller speaks.
+  if (stream.has_tls()) return "";
   sockaddr_storage address{};
   socklen_t size = sizeof address;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): how the interface wants it.
   auto* const generic = reinterpret_cast<sockaddr*>(&address);
   std::array<char, NI_MAXHOST> host{};
   std::array<char, NI_MAXSERV> port{};
-  if (ask(stream.descriptor(), generic, &size) != 0 ||
+  if (ask(stream.descriptor(), generic, &size) != 0 || address.ss_family == AF_UNIX ||
       ::getnameinfo(generic, size, host.data(), host.size(), port.data(), port.size(),
                     NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
     return "";
@@ -262,6 +305,41 @@ Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Du
   return make_error(ErrorCode::unreachable,
                     "cannot connect to nexad at '" + address + "': " + reason,
                     "check that nexad is running there and listening for nodes");
+}
+
+Result<NodeStream> open_link(const std::string& address, const std::string& fingerprint,
+                             core::Duration longest) {
+  const bool is_url = io::is_server_url(address);
+  const auto url = is_url ? io::parse_server_url(address) : io::ServerUrl{};
+  if (!url) return url.error();
+  if (!url->is_secure) {
+    return make_error(ErrorCode::invalid_argument, "the node link needs https://, not " + address,
+                      "on a loopback address, start nexad with --tls");
+  }
+  auto socket = connect_to_nexad(is_url ? url->authority : address, longest);
+  if (!socket) return socket.error();
+  NodeStream stream(std::move(*socket), longest);
+  if (!is_url) return stream;
+  auto done = stream.start_tls(url->host, fingerprint);
+  if (done) {
+    done = stream.write("GET " + url->prefix + "/api/v1/link HTTP/1.1\r\nHost: " + url->authority +
+                        "\r\nConnection: Upgrade\r\nUpgrade: " + std::string(link_upgrade) +
+                        "\r\n\r\n");
+  }
+  if (done) done = stream.flush();
+  if (!done) return done.error();
+  constexpr std::size_t longest_header = 4096;
+  const auto status = stream.read_line(longest_header);
+  for (auto line = status; !line || *line != "\r"; line = stream.read_line(longest_header)) {
+    if (!line) return line.error();
+  }
+  if (status->starts_with("HTTP/1.1 101")) return stream;
+  const bool may_pass = status->starts_with("HTTP/1.1 5") || status->starts_with("HTTP/1.1 429");
+  return make_error(
+      may_pass ? ErrorCode::unreachable : ErrorCode::refused,
+      address + " did not open the node link: " + status->substr(0, status->find('\r')),
+      "the cluster file needs a section 'slurm', and a caller with a public address "
+      "needs 'nexad --link-networks'");
 }
 
 }  // namespace nexa::protocol

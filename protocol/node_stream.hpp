@@ -6,11 +6,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "core/result.hpp"
 #include "core/time.hpp"
+#include "io/net/tls.hpp"
 #include "io/os/posix_file.hpp"
 
 namespace nexa::protocol {
@@ -22,8 +24,12 @@ namespace nexa::protocol {
 /// error the stream is of no more use. Errors are `unreachable` unless they say otherwise.
 class NodeStream {
  public:
-  /// `socket` must be one that does not block.
+  /// `socket` must be one that does not block, or a regular file.
   NodeStream(io::FileDescriptor socket, core::Duration patience);
+
+  /// Encrypts all that follows. Errors: also those of `io::TlsClient::handshake`.
+  core::Result<void> start_tls(const std::string& host, const std::string& fingerprint);
+  [[nodiscard]] bool has_tls() const { return tls_ != nullptr; }
 
   [[nodiscard]] int descriptor() const { return socket_.get(); }
   /// Gives the socket away. The stream is of no more use.
@@ -33,7 +39,7 @@ class NodeStream {
   /// Waits for more, and says whether the other side has ended the connection instead.
   [[nodiscard]] bool is_at_end();
   /// Whether some of what has come waits here to be read, where no `poll` sees it.
-  [[nodiscard]] bool has_more() const { return begin_ != end_; }
+  [[nodiscard]] bool has_more() const { return begin_ != end_ || (tls_ && tls_->has_input()); }
   /// The next line without its line break. Errors: also `limit_exceeded` for more than `most`
   /// bytes.
   core::Result<std::string> read_line(std::size_t most);
@@ -51,6 +57,9 @@ class NodeStream {
   [[nodiscard]] Clock::time_point deadline() const { return Clock::now() + patience_; }
   core::Result<void> fill(Clock::time_point until);
   core::Result<void> send(std::string_view bytes);
+  core::Result<std::size_t> receive_raw(Clock::time_point until);
+  core::Result<void> send_raw(std::string_view bytes);
+  core::Result<void> exchange_records(Clock::time_point until);
   core::Result<void> wait_for(short events, Clock::time_point until) const;
 
   io::FileDescriptor socket_;
@@ -59,6 +68,8 @@ class NodeStream {
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
   std::string to_send_;
+  std::unique_ptr<io::TlsClient> tls_;
+  bool is_file_ = false;
 };
 
 /// Listens at `host:port`; the host may be `[::]` or `0.0.0.0` for all addresses of this machine.
@@ -76,5 +87,12 @@ std::string address_of_nexad(const NodeStream& stream, int (*ask)(int, sockaddr*
 /// Connects to `host:port`. Errors: `invalid_argument` for another text; `unreachable`.
 core::Result<io::FileDescriptor> connect_to_nexad(const std::string& address,
                                                   core::Duration longest);
+
+/// Opens the node link at `host:port`, or through the HTTPS server at `https://host:port`. Errors:
+/// as above; `refused` for an untrusted server.
+core::Result<NodeStream> open_link(const std::string& address, const std::string& fingerprint,
+                                   core::Duration longest);
+/// The value of `Upgrade` in a request for that.
+inline constexpr std::string_view link_upgrade = "nexapod-link";
 
 }  // namespace nexa::protocol

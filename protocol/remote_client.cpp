@@ -48,10 +48,11 @@ RemoteClient::RemoteClient(NodeStream remote, io::FileDescriptor passed_on,
 
 Result<std::unique_ptr<RemoteClient>> RemoteClient::connect(const std::string& address,
                                                             io::CredentialService& credentials,
-                                                            const UserIdentity& identity) {
-  auto connected = connect_to_nexad(address, longest_greeting_of_nexad);
+                                                            const UserIdentity& identity,
+                                                            const std::string& fingerprint) {
+  auto connected = open_link(address, fingerprint, longest_greeting_of_nexad);
   if (!connected) return connected.error();
-  NodeStream remote(std::move(*connected), longest_greeting_of_nexad);
+  NodeStream remote = std::move(*connected);
   if (auto known = introduce_user(remote, credentials, identity); !known) return known.error();
   remote.set_patience(patience_with_relay);
   std::array<int, 2> ends{};

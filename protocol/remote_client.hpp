@@ -28,7 +28,8 @@ class RemoteClient {
   /// Errors: those of `connect_to_nexad` and `introduce_user`.
   static core::Result<std::unique_ptr<RemoteClient>> connect(const std::string& address,
                                                              io::CredentialService& credentials,
-                                                             const UserIdentity& identity);
+                                                             const UserIdentity& identity,
+                                                             const std::string& fingerprint = {});
   RemoteClient(const RemoteClient&) = delete;
   RemoteClient& operator=(const RemoteClient&) = delete;
   /// Ends the connection.

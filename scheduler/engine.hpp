@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "core/result.hpp"
 #include "core/stored.hpp"
@@ -55,6 +56,9 @@ class Engine {
   /// The ids of waiting jobs in the order of the queue.
   [[nodiscard]] std::vector<core::JobId> waiting() const;
   [[nodiscard]] std::size_t queue_length() const;
+  /// What a waiting job asks for, and the domains that it avoids.
+  [[nodiscard]] std::pair<core::Request, std::vector<core::FaultDomain>> wishes_of(
+      core::JobId job) const;
   [[nodiscard]] std::size_t running_jobs() const;
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;

@@ -164,4 +164,11 @@ std::string to_text(const Explanation& explanation, core::Time now) {
   return text;
 }
 
+std::pair<core::Request, std::vector<core::FaultDomain>> Engine::wishes_of(core::JobId job) const {
+  const auto slot = state_->jobs.find(job);
+  NEXA_ASSERT(slot.has_value(), "the job waits");
+  const JobRecord& record = state_->jobs[*slot];
+  return {record.job.request, state_->cluster.request_class(record.request_class).domains};
+}
+
 }  // namespace nexa::scheduler

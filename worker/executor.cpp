@@ -41,6 +41,7 @@
 #include "worker/replica_folder.hpp"
 #include "worker/result_statement.hpp"
 #include "worker/result_subjects.hpp"
+#include "worker/timed_puzzles.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -271,9 +272,14 @@ class Executor {
     io::SandboxedRun outcome;
     outcome.started = time_now();
     const auto sweep = protocol::sweep_of(task_.command);
-    const auto answer =
-        sweep ? sweep_cores(*sweep, task_, [this] { return cancellation_.within({}); })
-              : io::run_control_kernels(seed);
+    const auto timed = protocol::timed_control_of(task_.command);
+    const auto is_over = [&] {
+      return cancellation_.within({}) ||
+             (timed && time_now() - outcome.started > task_.limits.wall);
+    };
+    const auto answer = sweep   ? sweep_cores(*sweep, task_, is_over)
+                        : timed ? solve_puzzles(*timed, task_.limits.cores, is_over)
+                                : io::run_control_kernels(seed);
     if (!answer) return failure_by_cancellation();
     if (sweep && fault_ == VirtualFault::flips) fault_ = VirtualFault::none;  // drawn in each round
     const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});

@@ -21,10 +21,11 @@ constexpr std::uint64_t most_task_text = std::uint64_t{64} << 20;
 
 Result<NodeClient> NodeClient::connect(const std::string& address,
                                        const protocol::NodeIdentity& node,
-                                       io::CredentialService& credentials) {
-  auto socket = protocol::connect_to_nexad(address, longest_connecting);
-  if (!socket) return socket.error();
-  NodeClient client(protocol::NodeStream(std::move(*socket), longest_connecting));
+                                       io::CredentialService& credentials,
+                                       const std::string& fingerprint) {
+  auto stream = protocol::open_link(address, fingerprint, longest_connecting);
+  if (!stream) return stream.error();
+  NodeClient client(std::move(*stream));
   if (auto known = protocol::introduce_node(client.stream_, credentials, node); !known)
     return known.error();
   client.stream_.set_patience(patience_with_nexad);

@@ -21,7 +21,8 @@ class NodeClient {
   /// Connects to `host:port`, and proves who calls. Errors: also those of `introduce_node`.
   static core::Result<NodeClient> connect(const std::string& address,
                                           const protocol::NodeIdentity& node,
-                                          io::CredentialService& credentials);
+                                          io::CredentialService& credentials,
+                                          const std::string& fingerprint = {});
 
   /// The task of a replica, with its inputs as new files of an empty folder. Errors: also `io`.
   core::Result<protocol::ReplicaTask> fetch_task(const core::ReplicaAttempt& replica,

@@ -103,7 +103,7 @@ struct Node {
   [[nodiscard]] Result<NodeClient> connect() const {
     const protocol::NodeIdentity identity{
         .name = name, .key = key.signing_key(), .nexad_user = link.nexad_user};
-    return NodeClient::connect(link.nexad, identity, *credentials);
+    return NodeClient::connect(link.nexad, identity, *credentials, link.fingerprint);
   }
 };
 

@@ -1,10 +1,12 @@
 #include "worker/replica_folder.hpp"
+#include "io/os/read_file.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
 #include <cstdlib>
 #include <memory>
@@ -52,6 +54,34 @@ Result<void> write_record(const std::string& path, std::string_view text) {
   const int reason = errno;
   ::unlink(partial.c_str());
   return io::system_error("write", path, reason);
+}
+
+std::optional<pid_t> last_holder_of(const std::string& folder) {
+  const auto text = io::read_file(folder + "/lock", 64);
+  pid_t number = 0;
+  if (!text ||
+      std::from_chars(text->data(), text->data() + text->size(), number).ec != std::errc{}) {
+    return std::nullopt;
+  }
+  return number;
+}
+
+std::optional<io::Subprocess> holder_of(const std::string& folder) {
+  const std::string path = folder + "/lock";
+  const io::FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+  if (!lock.is_open()) return std::nullopt;
+  const auto is_held = [&] {
+    if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return true;
+    ::flock(lock.get(), LOCK_UN);
+    return false;
+  };
+  if (!is_held()) return std::nullopt;
+  const auto number = last_holder_of(folder);
+  if (!number) return std::nullopt;
+  auto process = io::Subprocess::find(*number);
+  // Only if it still holds the lock is the process of that number the one that wrote it.
+  if (!process || !is_held()) return std::nullopt;
+  return std::move(*process);
 }
 
 }  // namespace nexa::worker

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "core/result.hpp"
 #include "io/os/posix_file.hpp"
+#include "io/os/subprocess.hpp"
 
 namespace nexa::worker {
 
@@ -37,5 +39,10 @@ class ReplicaFolder {
   std::string path_;
   io::FileDescriptor lock_;
 };
+
+/// The process ID that an executor has left in the lock of its folder.
+std::optional<pid_t> last_holder_of(const std::string& folder);
+/// The executor that holds the lock of a folder; nothing where nobody does.
+std::optional<io::Subprocess> holder_of(const std::string& folder);
 
 }  // namespace nexa::worker

@@ -51,6 +51,19 @@ Result<DaemonLink> connect_to_state(const std::string& state) {
 
 }  // namespace
 
+protocol::ApiServer& server_options() {
+  static protocol::ApiServer options;
+  return options;
+}
+
+protocol::ApiServer api_server_at(std::string url) {
+  protocol::ApiServer server = server_options();
+  server.url = std::move(url);
+  if (server.token.empty()) server.token = environment_value("NEXA_TOKEN");
+  if (server.fingerprint.empty()) server.fingerprint = environment_value("NEXA_FINGERPRINT");
+  return server;
+}
+
 void add_socket_option(CLI::App& command, std::string& socket) {
   command
       .add_option("--socket", socket, "nexad's socket, or tcp:HOST:PORT (default: $NEXA_SOCKET, …)")
@@ -76,8 +89,20 @@ std::string socket_path(const std::string& given) {
   return runtime.empty() ? socket_of_machine : runtime + "/nexad/socket";
 }
 
+std::string server_url(const std::string& given) {
+  if (!given.empty()) return io::is_server_url(given) ? given : "";
+  if (!server_options().url.empty()) return server_options().url;
+  return environment_value("NEXA_SOCKET").empty() ? environment_value("NEXA_SERVER") : "";
+}
+
+Result<protocol::Client> connect_client(const std::string& given) {
+  const std::string url = server_url(given);
+  return url.empty() ? protocol::Client::connect(socket_path(given))
+                     : protocol::Client::connect(api_server_at(url));
+}
+
 Result<DaemonLink> connect_daemon(const std::string& given) {
-  auto client = protocol::Client::connect(socket_path(given));
+  auto client = connect_client(given);
   if (!client) return std::move(client).error();
   StopSignals::install();
   client->set_tick([] { return !StopSignals::stop_wanted(); });
@@ -99,7 +124,8 @@ Result<DaemonLink> connect_daemon(const DaemonChoice& choice, const GlobalOption
                       "specify the directory that was passed to 'nexa run --state'");
   }
   auto link = connect_daemon(choice.socket);
-  const bool is_named = !choice.socket.empty() || !environment_value("NEXA_SOCKET").empty();
+  const bool is_named = !choice.socket.empty() || !environment_value("NEXA_SOCKET").empty() ||
+                        !server_url({}).empty();
   if (link || link.error().code != ErrorCode::unreachable || is_named) return link;
   const std::string state = own_private_state("");
   if (!is_state_of_run(state)) return link;

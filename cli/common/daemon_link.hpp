@@ -20,6 +20,11 @@ struct DaemonChoice {
   std::string state;   ///< or a folder of `nexa run`, whose own nexad has ended
 };
 
+/// What `--server`, `--token` and `--fingerprint` say, which every command takes.
+protocol::ApiServer& server_options();
+/// The same for this URL, with $NEXA_TOKEN and $NEXA_FINGERPRINT for what they do not say.
+protocol::ApiServer api_server_at(std::string url);
+
 /// Adds `--socket PATH` to a command that speaks to nexad.
 void add_socket_option(CLI::App& command, std::string& socket);
 
@@ -30,6 +35,11 @@ void add_daemon_options(CLI::App& command, DaemonChoice& choice);
 /// $NEXA_SOCKET, else /run/nexad/socket or /etc/nexapod/client.yaml where one of them is there,
 /// else $XDG_RUNTIME_DIR/nexad/socket.
 std::string socket_path(const std::string& given);
+
+/// The URL that is given, else `--server`, else $NEXA_SERVER unless there is $NEXA_SOCKET. Empty:
+/// `socket_path` is to be used.
+std::string server_url(const std::string& given);
+core::Result<protocol::Client> connect_client(const std::string& given);
 
 /// What nexad says of itself and of who asks.
 struct DaemonLink {

@@ -78,11 +78,10 @@ Result<io::ClusterFile> cluster_of(const Machine& machine) {
   return io::load_cluster(machine.places.cluster, tier::default_catalog(), diagnostics);
 }
 
-Result<void> greet_nexad(const std::string& address) {
-  auto socket = protocol::connect_to_nexad(address, longest_greeting);
-  if (!socket) return socket.error();
-  protocol::NodeStream stream(std::move(*socket), longest_greeting);
-  const auto greeting = protocol::read_message(stream);
+Result<void> greet_nexad(const std::string& address, const std::string& fingerprint) {
+  auto stream = protocol::open_link(address, fingerprint, longest_greeting);
+  if (!stream) return stream.error();
+  const auto greeting = protocol::read_message(*stream);
   if (greeting && greeting->contains("nexad")) return {};
   return make_error(ErrorCode::corrupt,
                     fmt::format("the service listening on {} is not nexad", address));
@@ -101,7 +100,8 @@ std::vector<Check> nexad_checks(const Machine& machine) {
     const auto cluster = cluster_of(machine);
     if (cluster && cluster->slurm) {
       const io::SlurmSettings& slurm = *cluster->slurm;
-      checks.push_back({"port", [listen = slurm.listen] { return look_at_port(listen); }});
+      if (slurm.listen != "off")
+        checks.push_back({"port", [listen = slurm.listen] { return look_at_port(listen); }});
       checks.push_back({"gateway", [name = slurm.gateway] { return look_at_gateway(name); }});
       checks.push_back({"node features", [file = *cluster] { return look_at_features(file); }});
     }

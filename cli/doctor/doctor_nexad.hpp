@@ -19,6 +19,6 @@ core::Result<io::ClusterFile> cluster_of(const Machine& machine);
 
 /// Connects to where nexad should listen for nodes, and waits for its greeting. Errors:
 /// `unreachable`, `corrupt` for another program.
-core::Result<void> greet_nexad(const std::string& address);
+core::Result<void> greet_nexad(const std::string& address, const std::string& fingerprint = {});
 
 }  // namespace nexa::cli

@@ -158,7 +158,8 @@ Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
 /// Calls nexad as the node does, and asks for nothing.
 Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
   if (::geteuid() != 0) {
-    if (auto there = greet_nexad(link.nexad); !there) return problem_of(there.error());
+    if (auto there = greet_nexad(link.nexad, link.fingerprint); !there)
+      return problem_of(there.error());
     return {Health::ok, link.nexad + " responds; run as root to test this node's authentication",
             ""};
   }
@@ -168,7 +169,7 @@ Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
   io::Munge munge(link.munge_socket);
   const protocol::NodeIdentity identity{
       .name = machine.places.node, .key = signer->signing_key(), .nexad_user = link.nexad_user};
-  const auto client = worker::NodeClient::connect(link.nexad, identity, munge);
+  const auto client = worker::NodeClient::connect(link.nexad, identity, munge, link.fingerprint);
   if (!client) return problem_of(client.error());
   return {Health::ok, link.nexad + " authenticated this node", ""};
 }

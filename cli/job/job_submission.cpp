@@ -74,7 +74,9 @@ std::vector<std::size_t> inputs_of(const PreparedJob& job) {
 }  // namespace
 
 bool JobSubmission::load() {
-  auto file = io::load_job(path_, diagnostics_);
+  auto file = io::load_job(path_, diagnostics_, [](const std::string& image) {
+    return io::look_up_image(image, false);
+  });
   if (!file) {
     if (diagnostics_.ok()) diagnostics_.add(file.error());
     return false;

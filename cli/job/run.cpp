@@ -71,7 +71,8 @@ class RunCommand {
     const bool wants_own = !given_.own.state.empty() || !given_.own.cluster.empty();
     if (!wants_own || !given_.socket.empty()) {
       auto link = connect_daemon(given_.socket);
-      if (link || link.error().code != core::ErrorCode::unreachable || !given_.socket.empty()) {
+      if (link || link.error().code != core::ErrorCode::unreachable || !given_.socket.empty() ||
+          !server_url({}).empty()) {
         return link;
       }
     }
@@ -118,7 +119,7 @@ class RunCommand {
 
   /// The client's connection ended in the middle of a call, so this takes a new one.
   int cancel(const std::vector<std::uint32_t>& jobs) {
-    auto client = protocol::Client::connect(own_ ? own_->socket() : socket_path(given_.socket));
+    auto client = connect_client(own_ ? own_->socket() : given_.socket);
     std::size_t cancelled = 0;
     if (client) {
       for (const std::uint32_t job : jobs) {

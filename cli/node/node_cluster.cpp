@@ -108,6 +108,23 @@ int drain_node(const ClusterNodeArguments& given, const GlobalOptions& options) 
   return ask_daemon(given.daemon, question, options);
 }
 
+int revoke_agent(const ClusterNodeArguments& given, const GlobalOptions& options) {
+  const auto text = [&](const Answered& node) {
+    return options.quiet ? "" : "node " + cell(node, "name") + ": revoked\n";
+  };
+  return ask_daemon(given.daemon,
+                    {"node.revoke", {{"node", given.node}}, "nexa.node_revoke/1", {"name"}, text},
+                    options);
+}
+
+int withdraw_earnings(const ClusterNodeArguments& given, const GlobalOptions& options) {
+  const auto text = [](const Answered& node) { return members_text(member(node, "earnings"), ""); };
+  return ask_daemon(
+      given.daemon,
+      {"node.withdraw", {{"node", given.node}}, "nexa.node_withdraw/1", {"earnings"}, text},
+      options);
+}
+
 }  // namespace
 
 int show_cluster_node(const DaemonChoice& daemon, const std::string& name,
@@ -137,6 +154,22 @@ void add_cluster_node_commands(CLI::App& node, CommandContext& context) {
   drain->add_flag("--undo", given->undo, "Resume scheduling on the node");
   add_daemon_options(*drain, given->daemon);
   drain->callback([given, &context] { context.exit_code = drain_node(*given, context.options); });
+  CLI::App* revoke =
+      add_command(node, "revoke", "Revoke the key of an agent",
+                  "For its owner and administrators. Its replicas move to other nodes.\n\n"
+                  "Examples:\n  nexa node revoke laptop\n  nexa node revoke laptop --json");
+  revoke->callback(
+      [given, &context] { context.exit_code = revoke_agent(*given, context.options); });
+  CLI::App* withdraw =
+      add_command(node, "withdraw", "Move an agent's vested earnings to its owner",
+                  "The stake follows once the agent is revoked and all its rewards have vested.\n\n"
+                  "Examples:\n  nexa node withdraw laptop\n  nexa node withdraw laptop --json");
+  withdraw->callback(
+      [given, &context] { context.exit_code = withdraw_earnings(*given, context.options); });
+  for (CLI::App* command : {revoke, withdraw}) {
+    command->add_option("node", given->node, "Name of the agent")->required()->type_name("NODE");
+    add_socket_option(*command, given->daemon.socket);
+  }
 }
 
 }  // namespace nexa::cli

@@ -44,6 +44,7 @@ struct JoinArguments {
   std::string nexad;
   std::string settings = "/etc/nexapod/node.yaml";
   std::string key;
+  std::string fingerprint;
   std::string price = "1";
   std::string stake = "0";
   NodeClaims claims;
@@ -74,6 +75,8 @@ Result<Settings> wanted_settings(const JoinArguments& arguments, const std::stri
                             io::quoted_text(arguments.nexad.empty() ? nexad : arguments.nexad));
   if (!arguments.key.empty())
     wanted.text += fmt::format("key: {}\n", io::quoted_text(arguments.key));
+  if (!arguments.fingerprint.empty())
+    wanted.text += fmt::format("fingerprint: {}\n", io::quoted_text(arguments.fingerprint));
   auto link = decode_settings(wanted.text, node);
   if (!link) return link.error();
   wanted.link = std::move(*link);
@@ -88,7 +91,7 @@ Result<Settings> settle(const JoinArguments& arguments, const std::string& node)
     return make_error(
         ErrorCode::invalid_argument,
         "'" + file + "' does not exist, so the address of nexad is unknown",
-        "specify --nexad HOST:PORT, the value of 'slurm.listen' in nexad's cluster file");
+        "specify --nexad https://HOST:PORT, or HOST:PORT as in 'slurm.listen' of the cluster file");
   }
   io::Diagnostics diagnostics;
   auto known = io::load_node_link(file, node, diagnostics);
@@ -243,7 +246,9 @@ void add_node_join_command(CLI::App& node, CommandContext& context) {
   add("--cluster", given->cluster, "Cluster name ('name' in nexad's cluster file)", "NAME")
       ->required();
   add("--owner", given->claims.owner, "Owner of the node", "NAME")->required();
-  add("--nexad", given->nexad, "nexad's address for nodes (required the first time)", "HOST:PORT");
+  add("--nexad", given->nexad, "nexad's address for nodes (required the first time)", "ADDRESS");
+  add("--fingerprint", given->fingerprint, "Of nexad's certificate, for an https:// address",
+      "PIN");
   add("--name", given->claims.name, "Slurm node name (default: host name)", "NAME");
   add("--site", given->claims.site, "Site of the node", "NAME")->capture_default_str();
   add("--rack", given->claims.rack, "Rack of the node", "NAME");

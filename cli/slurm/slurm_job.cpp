@@ -76,7 +76,7 @@ class SlurmJobCommand {
 
  private:
   Result<int> go_on() {
-    auto link = connect_daemon("");
+    auto link = connect_daemon(socket_path(""));
     if (!link) return std::move(link).error();
     const auto verified = find_or_submit(link->client, job_, options_);
     if (!verified) return verified.error();

@@ -110,7 +110,7 @@ class SlurmStepCommand {
  private:
   /// The program's exit status, once its result has been brought.
   Result<std::optional<int>> ask_once() {
-    auto link = connect_daemon("");
+    auto link = connect_daemon(socket_path(""));
     if (!link) return std::move(link).error();
     has_reached_nexad_ = true;
     const auto verified = find_or_submit(link->client, job_, options_);

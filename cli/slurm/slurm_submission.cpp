@@ -209,7 +209,7 @@ Result<void> check_wishes(SlurmJob job) {
   if (auto possible = check_for_sbatch(lenient); !possible) return possible;
   if (const auto request = dry_run_of(lenient); !request) return request.error();
   if (auto room = check_submit_limit(job); !room) return room;
-  auto link = connect_daemon("");
+  auto link = connect_daemon(socket_path(""));
   if (!link) return core::make_error(core::ErrorCode::unreachable, link.error().message);
   const auto native = is_native(link->client, job);
   if (!native) return native.error();

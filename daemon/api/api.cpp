@@ -35,11 +35,14 @@ std::string user_name(uid_t user) {
 
 }  // namespace
 
-Api::Api(Host& host, io::Workers& workers, std::unique_ptr<InputCopies> input_copies)
-    : host_(host),
+Api::Api(io::Poller& poller, Host& host, io::Workers& workers,
+         std::unique_ptr<InputCopies> input_copies)
+    : poller_(poller),
+      host_(host),
       workers_(workers),
       input_copies_(std::move(input_copies)),
-      input_owners_(host.history()) {
+      input_owners_(host.history()),
+      own_user_(user_name(::geteuid())) {
   for (const auto& [id, job] : host_.cluster().jobs()) {
     for (const core::JobInput& input : job.description.inputs) {
       if (input.sha256) input_owners_.note(job.user, *input.sha256);
@@ -48,11 +51,23 @@ Api::Api(Host& host, io::Workers& workers, std::unique_ptr<InputCopies> input_co
   host.on_job_changed([this](core::JobId job) { job_changed(job); });
 }
 
-core::Result<std::unique_ptr<Api>> Api::create(io::Poller& poller, Host& host,
-                                               io::Workers& workers) {
+core::Result<std::unique_ptr<Api>> Api::create(io::Poller& poller, Host& host, io::Workers& workers,
+                                               const DatabaseOptions& database) {
   auto copies = InputCopies::create(poller, host.cache());
   if (!copies) return copies.error();
-  return std::unique_ptr<Api>(new Api(host, workers, std::move(*copies)));
+  auto lists = ListIndex::create(poller, host, workers, database);
+  if (!lists) return lists.error();
+  std::unique_ptr<Api> api(new Api(poller, host, workers, std::move(*copies)));
+  api->lists_ = std::move(*lists);
+  return api;
+}
+
+core::Result<AgentUploads*> Api::uploads() {
+  if (uploads_) return uploads_.get();
+  auto opened = AgentUploads::open(poller_, host_.state().uploads());
+  if (!opened) return opened.error();
+  uploads_ = std::move(*opened);
+  return uploads_.get();
 }
 
 Api::~Api() {
@@ -60,23 +75,28 @@ Api::~Api() {
 }
 
 void Api::serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
-                io::FileDescriptor body, std::shared_ptr<Responder> responder) {
+                io::FileDescriptor body, std::shared_ptr<Responder> responder, bool awaits_body) {
   serve_call(name, {.api = *this,
                     .host = host_,
                     .workers = workers_,
                     .caller = std::move(caller),
                     .params = std::move(params),
                     .body = std::move(body),
-                    .responder = std::move(responder)});
+                    .responder = std::move(responder),
+                    .awaits_body = awaits_body});
 }
 
 Caller Api::caller_of(std::uint32_t uid) const {
   Caller caller;
   caller.user = user_name(uid);
-  const auto& named = host_.cluster().setup().administrators;
-  caller.is_admin = uid == 0 || uid == ::geteuid() ||
-                    std::find(named.begin(), named.end(), caller.user) != named.end();
+  caller.is_admin = uid == 0 || uid == ::geteuid() || is_administrator(caller.user);
   return caller;
+}
+
+bool Api::is_administrator(const std::string& user) const {
+  const auto& named = host_.cluster().setup().administrators;
+  return user == "root" || user == own_user_ ||
+         std::find(named.begin(), named.end(), user) != named.end();
 }
 
 void Api::drop_disconnected() {
@@ -116,6 +136,8 @@ void Api::answer(const Waiting& waiting) {
 void Api::job_changed(core::JobId id) {
   const JobRecord* job = host_.cluster().find(id);
   if (job == nullptr) return;
+  lists_->job_changed(id);
+  if (job_changed_) job_changed_(*job);
   for (Waiting& waiting : waiting_) {
     if (!waiting.asked_for.contains(id)) continue;
     waiting.responder->send_event(progress_json(host_.cluster(), *job));

@@ -1,14 +1,18 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/result.hpp"
 #include "daemon/api/call.hpp"
+#include "daemon/api/list_index.hpp"
 #include "daemon/host.hpp"
+#include "daemon/store/agent_uploads.hpp"
 #include "daemon/store/input_copies.hpp"
 #include "daemon/store/input_owners.hpp"
 #include "io/os/poller.hpp"
@@ -22,15 +26,22 @@ class Api {
  public:
   /// All three must outlive the result. Errors: `io`.
   static core::Result<std::unique_ptr<Api>> create(io::Poller& poller, Host& host,
-                                                   io::Workers& workers);
+                                                   io::Workers& workers,
+                                                   const DatabaseOptions& database = {});
   Api(const Api&) = delete;
   Api& operator=(const Api&) = delete;
   ~Api();
 
   /// Runs the handler of a call. An unknown name is answered with the nearest known one.
   void serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
-             io::FileDescriptor body, std::shared_ptr<Responder> responder);
+             io::FileDescriptor body, std::shared_ptr<Responder> responder,
+             bool awaits_body = false);
   [[nodiscard]] Caller caller_of(std::uint32_t uid) const;
+  [[nodiscard]] bool is_administrator(const std::string& user) const;
+  /// Is told of each job whose record has changed, after the commit.
+  void on_job_changed(std::function<void(const JobRecord&)> handler) {
+    job_changed_ = std::move(handler);
+  }
   /// Drops the waiting calls of clients that have disconnected.
   void drop_disconnected();
 
@@ -42,6 +53,12 @@ class Api {
   void wait_for(const Call& call, std::vector<core::JobId> jobs);
   [[nodiscard]] InputCopies& input_copies() { return *input_copies_; }
   [[nodiscard]] InputOwners& input_owners() { return input_owners_; }
+  [[nodiscard]] ListIndex& lists() { return *lists_; }
+  /// Starts its threads when it is first needed. Errors: `io`.
+  core::Result<AgentUploads*> uploads();
+
+  /// Of nexad's self-signed certificate, which new tokens then carry; empty: it has none.
+  std::string fingerprint;
 
  private:
   struct Waiting {
@@ -51,14 +68,20 @@ class Api {
     std::set<core::JobId> undecided;  ///< of them
   };
 
-  Api(Host& host, io::Workers& workers, std::unique_ptr<InputCopies> input_copies);
+  Api(io::Poller& poller, Host& host, io::Workers& workers,
+      std::unique_ptr<InputCopies> input_copies);
   void job_changed(core::JobId id);
   void answer(const Waiting& waiting);
 
+  io::Poller& poller_;
   Host& host_;
   io::Workers& workers_;
   std::unique_ptr<InputCopies> input_copies_;
   InputOwners input_owners_;
+  std::unique_ptr<ListIndex> lists_;
+  std::unique_ptr<AgentUploads> uploads_;
+  std::function<void(const JobRecord&)> job_changed_;
+  std::string own_user_;
   std::vector<Waiting> waiting_;
   bool stop_ = false;
 };

@@ -2,10 +2,13 @@
 
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
 
+#include "core/ids.hpp"
+#include "daemon/state/token_record.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/workers.hpp"
 #include "protocol/protocol.hpp"
@@ -19,6 +22,12 @@ class Host;
 struct Caller {
   std::string user;
   bool is_admin = false;  ///< root, the user of the daemon, or one whom the cluster's file names
+  // Only over HTTP, with either a token or an agent's key:
+  std::string token{};  ///< its ID
+  TokenScope scope = TokenScope::admin;
+  std::optional<core::NodeId> agent{};
+
+  [[nodiscard]] bool is_over_http() const { return !token.empty() || agent.has_value(); }
 };
 
 /// What a call is answered with.
@@ -52,6 +61,8 @@ struct Call {
   nlohmann::ordered_json params;
   io::FileDescriptor body;  ///< an uploaded file; not open: none
   std::shared_ptr<Responder> responder;
+  /// The transport has not read the body yet, and asks whether to, and into which file.
+  bool awaits_body = false;
 
   /// Answers it, now or later; once.
   void answer(CallOutcome outcome) const { responder->answer(std::move(outcome)); }

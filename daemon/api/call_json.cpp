@@ -17,7 +17,7 @@ std::int64_t us(core::Time time) {
   return time.time_since_epoch().count();
 }
 
-const NodeRecord& node_of(const Cluster& cluster, const ReplicaRecord& replica) {
+const NodeRecord& node_of_replica(const Cluster& cluster, const ReplicaRecord& replica) {
   return cluster.nodes()[replica.node.value];
 }
 
@@ -38,7 +38,7 @@ Json usage_json(const ReplicaUsage& usage) {
 }
 
 Json where_json(const Cluster& cluster, const ReplicaRecord& replica) {
-  const core::VirtualNode& node = node_of(cluster, replica).node;
+  const core::VirtualNode& node = node_of_replica(cluster, replica).node;
   Json json{{"replica", replica.replica.value},
             {"node", node.name},
             {"owner", node.owner},
@@ -83,15 +83,6 @@ Json money_json(const Cluster& cluster, core::JobId job) {
           {"refund", credit_text(totals->refund)},
           {"in_escrow", credit_text(totals->in_escrow)},
           {"bounty_paid", credit_text(totals->bounty_paid)}};
-}
-
-std::string_view state_word(const NodeRecord& node) {
-  if (node.removed) return "removed";
-  if (node.quarantine) {
-    const bool for_ever = node.quarantine->why == validator::QuarantineReason::expelled;
-    return for_ever ? "expelled" : "quarantined";
-  }
-  return node.drained || node.without_stake ? "draining" : "up";
 }
 
 ledger::Amount stake_of(const Cluster& cluster, const NodeRecord& node) {
@@ -250,6 +241,8 @@ Json job_json(const Cluster& cluster, const JobRecord& job) {
   json["description"] = Json::parse(io::to_json(job.description));
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
+  if (!job.provider.empty()) json["provider"] = job.provider;
+  if (job.rating) json["rating"] = {{"stars", job.rating->stars}, {"comment", job.rating->comment}};
   if (job.control) json["control_of"] = cluster.nodes()[job.control->node.value].node.name;
   const Json money = money_json(cluster, job.id);
   if (!money.is_null()) json["money"] = money;
@@ -278,6 +271,18 @@ Json entry_json(const Cluster& cluster, core::JobId job, const JobEntry& entry) 
   };
   if (entry.from != ledger::AccountId{}) json["from"] = name_of(entry.from);
   if (entry.to != ledger::AccountId{}) json["to"] = name_of(entry.to);
+  return json;
+}
+
+Json escrow_json(const Cluster& cluster, const JobRecord& job) {
+  Json json{{"job", job.id.value},
+            {"state", to_text(job.phase())},
+            {"quote", quote_json(job.plan.quote)}};
+  if (Json money = money_json(cluster, job.id); !money.is_null()) json["money"] = std::move(money);
+  json["entries"] = Json::array();
+  for (const JobEntry& entry : cluster.entries_of(job.id)) {
+    json["entries"].push_back(entry_json(cluster, job.id, entry));
+  }
   return json;
 }
 
@@ -326,6 +331,36 @@ Json verdict_json(const Cluster& cluster, const JobRecord& job, const std::strin
   return json;
 }
 
+std::string_view state_word(const NodeRecord& node) {
+  if (node.removed) return node.agent ? "revoked" : "removed";
+  if (node.quarantine) {
+    const bool for_ever = node.quarantine->why == validator::QuarantineReason::expelled;
+    return for_ever ? "expelled" : "quarantined";
+  }
+  if (node.agent && !node.agent->online) return "offline";
+  if (node.agent && (node.agent->paused || node.agent->resting)) return "paused";
+  if (node.agent && node.agent->priced_out) return "priced_out";
+  if (node.agent && node.agent->changing) return "draining";
+  return node.drained || node.without_stake ? "draining" : "up";
+}
+
+ledger::Amount earned_by(const Cluster& cluster, const NodeRecord& node) {
+  const auto own = cluster.ledger().names().find("node:" + std::to_string(node.id.value));
+  const ledger::Amount received = own ? cluster.ledger().account(*own).credits_posted : 0;
+  const core::Credits staked = node.agent ? node.agent->not_earned : node.node.stake;
+  return received - std::min(received, static_cast<ledger::Amount>(staked.micro())) +
+         cluster.paymaster().money().pending_rewards(node.id);
+}
+
+Json earnings_json(const Cluster& cluster, const NodeRecord& node) {
+  const auto own = cluster.ledger().names().find("node:" + std::to_string(node.id.value));
+  return {
+      {"earned", credit_text(earned_by(cluster, node))},
+      {"unvested", credit_text(cluster.paymaster().money().pending_rewards(node.id))},
+      {"withdrawable", credit_text(own ? cluster.ledger().account(*own).available().magnitude : 0)},
+      {"stake", credit_text(stake_of(cluster, node))}};
+}
+
 Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
   Json json{{"name", node.node.name},
             {"tier", node.node.tier},
@@ -342,6 +377,16 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
     json["trust"] = validator::to_text(standing->bucket);
     json["reputation_ppm"] = standing->reputation_ppm;
   }
+  if (node.ratings != 0) {
+    json["rating"] = {
+        {"stars", static_cast<double>(node.rating_stars) / static_cast<double>(node.ratings)},
+        {"count", node.ratings}};
+  }
+  if (!node.agent) return json;
+  json["agent"] = {{"claimed_tier", node.agent->claimed_tier},
+                   {"containers", node.agent->offer.runs_containers},
+                   {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
+  if (node.agent->checked != core::Time{}) json["agent"]["checked_us"] = us(node.agent->checked);
   return json;
 }
 

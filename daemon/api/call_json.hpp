@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 #include <string>
+#include <string_view>
 
 #include "core/credits.hpp"
 #include "daemon/state/cluster.hpp"
@@ -21,6 +22,13 @@ nlohmann::ordered_json progress_json(const Cluster& cluster, const JobRecord& jo
 nlohmann::ordered_json verdict_json(const Cluster& cluster, const JobRecord& job,
                                     const std::string& journal);
 
+nlohmann::ordered_json escrow_json(const Cluster& cluster, const JobRecord& job);
+
+/// `up`, `draining`, `quarantined` …
+std::string_view state_word(const NodeRecord& node);
+/// A node's rewards, vested or not.
+ledger::Amount earned_by(const Cluster& cluster, const NodeRecord& node);
+nlohmann::ordered_json earnings_json(const Cluster& cluster, const NodeRecord& node);
 /// A row of `node.list`, and `node.show`.
 nlohmann::ordered_json node_row_json(const Cluster& cluster, const NodeRecord& node);
 nlohmann::ordered_json node_json(const Cluster& cluster, const NodeRecord& node);

@@ -1,51 +1,109 @@
 #include "daemon/api/calls.hpp"
 
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <utility>
 
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
+#include "io/text/json_record.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
+/// What a caller over HTTP needs. On the Unix socket, a user may make all calls but an agent's.
+/// Handlers then check whose job, node or account it is.
+enum class Access : std::uint8_t { read, submit, node, admin, agent, socket, anybody };
+
 struct NamedCall {
   std::string_view name;
   void (*serve)(Call&& call);
+  Access access;
 };
 
-constexpr std::array<NamedCall, 27> all_calls{{{"hello", call_hello},
-                                               {"input.put", call_input_put},
-                                               {"job.submit", call_job_submit},
-                                               {"job.find", call_job_find},
-                                               {"job.list", call_job_list},
-                                               {"job.show", call_job_show},
-                                               {"job.verdict", call_job_verdict},
-                                               {"job.result", call_job_result},
-                                               {"job.file", call_job_file},
-                                               {"job.log", call_job_log},
-                                               {"job.archive", call_job_archive},
-                                               {"job.cancel", call_job_cancel},
-                                               {"job.purge", call_job_purge},
-                                               {"job.wait", call_job_wait},
-                                               {"job.explain", call_job_explain},
-                                               {"node.list", call_node_list},
-                                               {"node.show", call_node_show},
-                                               {"node.drain", call_node_drain},
-                                               {"node.screen", call_node_screen},
-                                               {"node.pardon", call_node_pardon},
-                                               {"credit.balance", call_credit_balance},
-                                               {"credit.statement", call_credit_statement},
-                                               {"credit.grant", call_credit_grant},
-                                               {"credit.transfer", call_credit_transfer},
-                                               {"dispute.open", call_dispute_open},
-                                               {"dispute.list", call_dispute_list},
-                                               {"daemon.stop", call_stop}}};
+constexpr auto all_calls = std::to_array<NamedCall>({
+    {"hello", call_hello, Access::read},
+    {"health", call_health, Access::anybody},
+    {"metrics", call_metrics, Access::read},
+    {"link.open", call_link_open, Access::anybody},
+    {"event.follow", call_event_follow, Access::read},
+    {"input.put", call_input_put, Access::submit},
+    {"job.submit", call_job_submit, Access::submit},
+    {"job.find", call_job_find, Access::socket},
+    {"job.list", call_job_list, Access::read},
+    {"job.show", call_job_show, Access::read},
+    {"job.verdict", call_job_verdict, Access::read},
+    {"job.result", call_job_result, Access::read},
+    {"job.file", call_job_file, Access::read},
+    {"job.log", call_job_log, Access::read},
+    {"job.archive", call_job_archive, Access::read},
+    {"job.cancel", call_job_cancel, Access::submit},
+    {"job.purge", call_job_purge, Access::submit},
+    {"job.wait", call_job_wait, Access::read},
+    {"job.explain", call_job_explain, Access::read},
+    {"job.assign", call_job_assign, Access::submit},
+    {"job.rate", call_job_rate, Access::submit},
+    {"job.escrow", call_job_escrow, Access::read},
+    {"job.stream", call_job_stream, Access::read},
+    {"node.list", call_node_list, Access::read},
+    {"node.show", call_node_show, Access::read},
+    {"node.drain", call_node_drain, Access::admin},
+    {"node.screen", call_node_screen, Access::admin},
+    {"node.pardon", call_node_pardon, Access::admin},
+    {"node.register", call_node_register, Access::node},
+    {"node.revoke", call_node_revoke, Access::node},
+    {"node.availability", call_node_availability, Access::node},
+    {"node.withdraw", call_node_withdraw, Access::node},
+    {"node.statistics", call_node_statistics, Access::read},
+    {"agent.hello", call_agent_hello, Access::agent},
+    {"agent.heartbeat", call_agent_heartbeat, Access::agent},
+    {"agent.task", call_agent_task, Access::agent},
+    {"agent.input", call_agent_input, Access::agent},
+    {"agent.upload", call_agent_upload, Access::agent},
+    {"agent.finish", call_agent_finish, Access::agent},
+    {"credit.balance", call_credit_balance, Access::read},
+    {"credit.statement", call_credit_statement, Access::read},
+    {"credit.grant", call_credit_grant, Access::admin},
+    {"credit.transfer", call_credit_transfer, Access::submit},
+    {"dispute.open", call_dispute_open, Access::submit},
+    {"dispute.list", call_dispute_list, Access::read},
+    {"bounty.list", call_bounty_list, Access::read},
+    {"sponsor.list", call_sponsor_list, Access::read},
+    {"leaderboard", call_leaderboard, Access::read},
+    {"ledger.checkpoint", call_ledger_checkpoint, Access::read},
+    {"ledger.proof", call_ledger_proof, Access::read},
+    {"ledger.consistency", call_ledger_consistency, Access::read},
+    {"token.create", call_token_create, Access::admin},
+    {"token.list", call_token_list, Access::read},
+    {"token.revoke", call_token_revoke, Access::read},
+    {"daemon.stop", call_stop, Access::socket},
+});
+
+/// Why the caller may not make the call; empty: it may.
+std::string objection_to(const Call& call, Access access) {
+  const Caller& caller = call.caller;
+  if (access == Access::anybody) return {};
+  if (caller.agent || access == Access::agent) {
+    if (!caller.agent) return "this call requires an agent's key";
+    if (access != Access::agent) return "this call requires a token";
+    const auto node = call.params.find("node");
+    const std::string& own = call.host.cluster().nodes()[caller.agent->value].node.name;
+    return node != call.params.end() && *node == own ? "" : "the key belongs to another node";
+  }
+  if (!caller.is_over_http()) return {};
+  if (access == Access::socket) return "this call is not available over HTTP";
+  const auto needed = static_cast<TokenScope>(access);
+  if (needed == TokenScope::read || caller.scope == needed || caller.is_admin) return {};
+  return "this call requires a token with the scope '" +
+         std::string(token_scope_names.at(static_cast<std::size_t>(needed))) + '\'';
+}
 
 const Json* member_of(const Call& call, const char* name) {
   const auto found = call.params.find(name);
@@ -65,14 +123,25 @@ void serve_call(std::string_view name, Call&& call) {
   const auto found = std::find_if(all_calls.begin(), all_calls.end(),
                                   [&](const NamedCall& one) { return one.name == name; });
   if (found != all_calls.end()) {
-    found->serve(std::move(call));
-    return;
+    std::string objection = objection_to(call, found->access);
+    if (objection.empty()) return found->serve(std::move(call));
+    return refuse(call, core::ErrorCode::refused, std::move(objection));
   }
   std::array<std::string_view, all_calls.size()> names{};
   std::transform(all_calls.begin(), all_calls.end(), names.begin(),
                  [](const NamedCall& one) { return one.name; });
   refuse(call, core::ErrorCode::not_found, "unknown call '" + std::string(name) + '\'',
          core::suggestion(name, names));
+}
+
+bool needs_credentials(std::string_view name) {
+  return std::none_of(all_calls.begin(), all_calls.end(), [&](const NamedCall& one) {
+    return one.name == name && one.access == Access::anybody;
+  });
+}
+
+void answer_with(const Call& call, Json result, io::FileDescriptor file) {
+  call.answer(CallAnswer{std::move(result), std::move(file)});
 }
 
 void refuse(const Call& call, core::Error error, std::string pointer) {
@@ -118,6 +187,56 @@ std::optional<bool> flag_of(const Call& call, const char* name) {
   if (member->is_boolean()) return member->get<bool>();
   refuse_member(call, name, "true or false");
   return std::nullopt;
+}
+
+std::optional<Page> page_of(const Call& call) {
+  constexpr std::uint64_t most_rows = 5000;
+  Page page;
+  if (member_of(call, "limit") != nullptr) {
+    page.limit = number_of(call, "limit");
+    if (!page.limit) return std::nullopt;
+    if (*page.limit == 0 || *page.limit > most_rows) {
+      refuse_member(call, "limit", "between 1 and 5000");
+      return std::nullopt;
+    }
+  }
+  const auto cursor = optional_text_of(call, "cursor");
+  if (!cursor) return std::nullopt;
+  if (cursor->empty()) return page;
+  const auto number = io::parse_integer(*cursor);
+  if (!number || *number < 0 || *number > UINT32_MAX) {
+    refuse_member(call, "cursor", "the 'next_cursor' of an earlier page");
+    return std::nullopt;
+  }
+  page.cursor = static_cast<std::uint32_t>(*number);
+  return page;
+}
+
+void add_page(Json& result, const char* name, const Page& page, std::size_t count,
+              const std::function<Json(std::size_t)>& row_at) {
+  Json rows = Json::array();
+  std::size_t next = page.cursor.value_or(0);
+  for (; next < count && rows.size() < page.limit.value_or(SIZE_MAX); ++next) {
+    if (Json row = row_at(next); !row.is_null()) rows.push_back(std::move(row));
+  }
+  result[name] = std::move(rows);
+  if (next < count) result["next_cursor"] = std::to_string(next);
+}
+
+bool read_params(const Call& call, const std::function<void(io::JsonRecord&)>& fields) {
+  const auto read = io::read_json(call.params, "the request", fields);
+  if (!read) refuse(call, core::ErrorCode::invalid_argument, read.error().message);
+  return read.has_value();
+}
+
+const NodeRecord* node_of(const Call& call) {
+  const auto name = text_of(call, "node");
+  if (!name) return nullptr;
+  const NodeRecord* node = call.host.cluster().find_node(*name);
+  if (node != nullptr) return node;
+  refuse(call, core::ErrorCode::not_found, "unknown node '" + *name + '\'',
+         "'nexa node list' shows all nodes", "/node");
+  return nullptr;
 }
 
 bool may_see(const Caller& caller, const JobRecord& job) {
@@ -170,7 +289,38 @@ void call_hello(Call&& call) {
                    {"pid", ::getpid()},
                    {"state", call.host.state().path()},
                    {"now_us", call.host.now().time_since_epoch().count()}};
+  if (call.caller.is_over_http()) {
+    answer.result.erase("pid");
+    answer.result.erase("state");
+  }
   call.answer(std::move(answer));
+}
+
+void call_health(Call&& call) {
+  answer_with(call, {{"status", "ok"}});
+}
+
+/// The call stays open, so that it can be ended with its token. The HTTP server has the events.
+void call_event_follow(Call&& call) {
+  if (!call.caller.is_over_http()) {
+    return refuse(call, core::ErrorCode::unsupported, "events are only available over HTTP");
+  }
+  call.responder->send_event({{"user", call.caller.user}, {"admin", call.caller.is_admin}});
+}
+
+void call_link_open(Call&& call) {
+  if (!call.host.cluster().setup().slurm) {
+    return refuse(call, core::ErrorCode::not_found, "this nexad does not serve a Slurm cluster");
+  }
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
+    return refuse(call, io::system_error("create", "a socket", errno));
+  }
+  io::FileDescriptor theirs(ends[1]);
+  if (!call.host.backend().adopt_link(io::FileDescriptor(ends[0]))) {
+    return refuse(call, core::ErrorCode::unreachable, "the node link has too many connections");
+  }
+  answer_with(call, Json::object(), std::move(theirs));
 }
 
 void call_stop(Call&& call) {

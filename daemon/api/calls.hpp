@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,9 +15,14 @@ namespace nexa::daemon {
 /// Runs the handler of that name.
 void serve_call(std::string_view name, Call&& call);
 
-void call_hello(Call&& call);
-void call_stop(Call&& call);
+/// False for the few calls that anybody may make over HTTP.
+bool needs_credentials(std::string_view name);
 
+void call_hello(Call&& call);
+void call_health(Call&& call);
+void call_metrics(Call&& call);
+void call_link_open(Call&& call);
+void call_event_follow(Call&& call);
 void call_input_put(Call&& call);
 void call_job_submit(Call&& call);
 void call_job_find(Call&& call);
@@ -31,22 +37,46 @@ void call_job_cancel(Call&& call);
 void call_job_purge(Call&& call);
 void call_job_wait(Call&& call);
 void call_job_explain(Call&& call);
-
+void call_job_assign(Call&& call);
+void call_job_rate(Call&& call);
+void call_job_escrow(Call&& call);
+void call_job_stream(Call&& call);
 void call_node_list(Call&& call);
 void call_node_show(Call&& call);
 void call_node_drain(Call&& call);
 void call_node_screen(Call&& call);
 void call_node_pardon(Call&& call);
-
+void call_node_register(Call&& call);
+void call_node_revoke(Call&& call);
+void call_node_availability(Call&& call);
+void call_node_withdraw(Call&& call);
+void call_node_statistics(Call&& call);
+void call_agent_hello(Call&& call);
+void call_agent_heartbeat(Call&& call);
+void call_agent_task(Call&& call);
+void call_agent_input(Call&& call);
+void call_agent_upload(Call&& call);
+void call_agent_finish(Call&& call);
 void call_credit_balance(Call&& call);
 void call_credit_statement(Call&& call);
 void call_credit_grant(Call&& call);
 void call_credit_transfer(Call&& call);
 void call_dispute_open(Call&& call);
 void call_dispute_list(Call&& call);
+void call_bounty_list(Call&& call);
+void call_sponsor_list(Call&& call);
+void call_leaderboard(Call&& call);
+void call_ledger_checkpoint(Call&& call);
+void call_ledger_proof(Call&& call);
+void call_ledger_consistency(Call&& call);
+void call_token_create(Call&& call);
+void call_token_list(Call&& call);
+void call_token_revoke(Call&& call);
+void call_stop(Call&& call);
 
 // --- what calls have in common
 
+void answer_with(const Call& call, nlohmann::ordered_json result, io::FileDescriptor file = {});
 /// Answers with an error.
 void refuse(const Call& call, core::Error error, std::string pointer = {});
 void refuse(const Call& call, core::ErrorCode code, std::string message, std::string hint = {},
@@ -59,6 +89,27 @@ std::optional<std::string> text_of(const Call& call, const char* name);
 std::optional<std::string> optional_text_of(const Call& call, const char* name);
 std::optional<std::uint64_t> number_of(const Call& call, const char* name);
 std::optional<bool> flag_of(const Call& call, const char* name);
+
+/// Reads several members at once. False after an answer.
+bool read_params(const Call& call, const std::function<void(io::JsonRecord&)>& fields);
+
+/// The members `limit` and `cursor`.
+struct Page {
+  std::optional<std::size_t> limit;
+  std::optional<std::uint32_t> cursor;
+};
+std::optional<Page> page_of(const Call& call);
+/// Adds a page of `count` rows, and `next_cursor` if there are more. Null rows are left out.
+void add_page(nlohmann::ordered_json& result, const char* name, const Page& page, std::size_t count,
+              const std::function<nlohmann::ordered_json(std::size_t)>& row_at);
+
+/// The node that `node` names; null after an answer.
+const NodeRecord* node_of(const Call& call);
+/// A row of `node.list` as the caller may see it.
+nlohmann::ordered_json assessed_row(const Call& call, const NodeRecord& node);
+/// Tells a transport that `awaits_body` to write at most `bytes` into a file, and fewer if the disk
+/// is nearly full.
+void accept_body(const Call& call, io::FileDescriptor file, std::uint64_t bytes);
 
 /// The job that `job` names, if the caller may see it; otherwise null after an answer. What others
 /// have submitted is answered like what nobody has.

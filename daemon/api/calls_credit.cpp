@@ -79,13 +79,11 @@ Json line_json(const io::FileStatement& read, const ledger::StatementLine& line)
   return json;
 }
 
-Json statement_json(const std::string& account, const io::FileStatement& read) {
+Json statement_json(const std::string& account, const io::FileStatement& read, const Page& page) {
   const ledger::Statement& statement = read.statement;
   Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
-  json["lines"] = Json::array();
-  for (const ledger::StatementLine& line : statement.lines) {
-    json["lines"].push_back(line_json(read, line));
-  }
+  add_page(json, "lines", page, statement.lines.size(),
+           [&](std::size_t index) { return line_json(read, statement.lines[index]); });
   json["closing"] = balance_text(statement.closing.balance());
   json["held"] = credit_text(statement.closing.debits_pending);
   return json;
@@ -156,23 +154,13 @@ void call_credit_statement(Call&& call) {
   }
   // Only the ledger's file has all of its history.
   if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
-  const std::string path = call.host.state().ledger();
-  const std::uint64_t entries = call.host.cluster().entries();
+  const auto page = page_of(call);
+  if (!page) return;
   const auto asked = std::make_shared<Call>(std::move(call));
-  const auto answer = std::make_shared<core::Result<CallAnswer>>(CallAnswer{});
-  asked->workers.run(
-      [=] {
-        const auto read = io::read_statement(path, entries, *name, since);
-        if (read) {
-          (*answer)->result = statement_json(*name, *read);
-        } else {
-          *answer = read.error();
-        }
-      },
-      [asked, answer] {
-        if (!*answer) return refuse(*asked, answer->error());
-        asked->answer(std::move(**answer));
-      });
+  asked->api.lists().read_statement(*name, since, [=](const core::Result<io::FileStatement>& read) {
+    if (!read) return refuse(*asked, read.error());
+    answer_with(*asked, statement_json(*name, *read, *page));
+  });
 }
 
 void call_credit_grant(Call&& call) {

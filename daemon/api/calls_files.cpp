@@ -3,8 +3,10 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <memory>
@@ -19,6 +21,7 @@
 #include "daemon/verify/evidence_source.hpp"
 #include "io/job/output_patterns.hpp"
 #include "io/tree/output_tree.hpp"
+#include "protocol/node_files.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -147,7 +150,21 @@ Json result_json(const IntactResult& result, const std::vector<core::JobOutput>&
 
 }  // namespace
 
+void accept_body(const Call& call, io::FileDescriptor file, std::uint64_t bytes) {
+  struct statvfs disk {};
+  if (::fstatvfs(file.get(), &disk) == 0) {
+    const std::uint64_t free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
+    const std::uint64_t kept = io::bytes_kept_free(std::uint64_t{disk.f_blocks} * disk.f_frsize);
+    bytes = std::min(bytes, (free - std::min(free, kept)) / 2);  // it will be copied
+  }
+  answer_with(call, {{"room", bytes}}, std::move(file));
+}
+
 void call_input_put(Call&& call) {
+  if (call.awaits_body) {
+    auto file = io::make_unnamed_file(call.host.state().path());
+    return file ? accept_body(call, std::move(*file), UINT64_MAX) : refuse(call, file.error());
+  }
   if (!call.body.is_open()) {
     refuse(call, core::ErrorCode::invalid_argument,
            "the request has no file attached, or only the file's owner can access it",
@@ -221,9 +238,9 @@ void call_job_log(Call&& call) {
   if (!number) return;
   const auto stream = text_of(call, "stream");
   if (!stream) return;
-  if (*stream != "stdout" && *stream != "stderr") {
+  if (*stream != "stdout" && *stream != "stderr" && *stream != "signed") {
     refuse(call, core::ErrorCode::invalid_argument, "unknown stream '" + *stream + '\'',
-           "known: stdout, stderr", "/stream");
+           "known: stdout, stderr, signed", "/stream");
     return;
   }
   const JobRecord* job = decided_job_of(call);
@@ -235,7 +252,8 @@ void call_job_log(Call&& call) {
            {}, "/replica");
     return;
   }
-  answer_file(call, open_below(call.host.folder_of(*job, *job->find(replica)), *stream), *stream);
+  const std::string name = *stream == "signed" ? protocol::job_log_file : *stream;
+  answer_file(call, open_below(call.host.folder_of(*job, *job->find(replica)), name), name);
 }
 
 void call_job_archive(Call&& call) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <vector>
 
@@ -9,8 +10,10 @@
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/verify/result_findings.hpp"
+#include "io/attest/statement_names.hpp"
 #include "io/job/job_file.hpp"
 #include "io/job/job_source.hpp"
+#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -69,6 +72,11 @@ core::Result<void> check_rights(const Call& call, const core::JobDescription& jo
     return fault_at("/after", core::ErrorCode::not_found,
                     "job " + std::to_string(dependency.job) + " not found",
                     "'nexa queue --all' shows your jobs");
+  }
+  if (call.caller.is_over_http() && job.is_native()) {
+    return fault_at("/isolation", core::ErrorCode::refused,
+                    "a token cannot run native jobs, which have the rights of a Unix account",
+                    "submit the job on the cluster, or remove 'isolation: native'");
   }
   const bool is_of_folder = job.container && job.container->image.starts_with("oci:");
   if (!is_of_folder || call.caller.is_admin) return {};
@@ -147,6 +155,8 @@ void answer_again(const Call& call, const JobRecord& job) {
 }  // namespace
 
 void call_job_submit(Call&& call) {
+  if (call.awaits_body) return call.answer(CallAnswer{});
+  if (call.caller.is_over_http()) call.params.erase("batch_job");
   const auto dry_run = flag_of(call, "dry_run");
   if (!dry_run) return;
   std::optional<BatchJob> batch_job;
@@ -210,25 +220,37 @@ void call_job_list(Call&& call) {
   if (!all) return;
   const auto user = optional_text_of(call, "user");
   if (!user) return;
-  CallAnswer answer;
-  answer.result["jobs"] = Json::array();
-  const auto add = [&](const JobRecord& job) {
-    if (job.control || !may_see(call.caller, job)) return;
-    if (!user->empty() && job.user != *user) return;
-    if (!*all && job.decided) return;
-    Json row = row_json(call.host.cluster(), job);
-    if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
-      const QueuedReplica& first = job.queued.front();
-      row["reason"] = call.host.backend().pending_reason({job.id, first.replica, first.attempt});
-    }
-    answer.result["jobs"].push_back(std::move(row));
-  };
-  if (*all) {
-    call.host.cluster().for_each_job(add);
-  } else {
-    for (const auto& [id, job] : call.host.cluster().jobs()) add(job);
+  const auto page = page_of(call);
+  if (!page) return;
+  JobFilter filter{.user = *user,
+                   .state = {},
+                   .name = {},
+                   .includes_finished = *all,
+                   .after = page->cursor,
+                   .limit = page->limit};
+  if (!read_params(call, [&](io::JsonRecord& json) {
+        JobPhase phase{};
+        constexpr std::array<std::string_view, 6> states{"held",     "waiting", "running",
+                                                         "accepted", "failed",  "cancelled"};
+        if (json.has("state")) json.choice("state", phase, states);
+        if (json.has("state")) filter.state = to_text(phase);
+        if (json.has("name")) json.field("name", filter.name);
+        if (json.has("newest_first")) json.field("newest_first", filter.newest_first);
+      })) {
+    return;
   }
-  call.answer(std::move(answer));
+  if (!call.caller.is_admin) {
+    if (!user->empty() && *user != call.caller.user)
+      return answer_with(call, {{"jobs", Json::array()}});
+    filter.user = call.caller.user;
+  }
+  call.api.lists().list_jobs(
+      filter, [responder = call.responder](Json rows, std::optional<std::uint32_t> next) {
+        CallAnswer answer;
+        answer.result["jobs"] = std::move(rows);
+        if (next) answer.result["next_cursor"] = std::to_string(*next);
+        responder->answer(std::move(answer));
+      });
 }
 
 void call_job_show(Call&& call) {
@@ -248,7 +270,9 @@ void call_job_verdict(Call&& call) {
     return;
   }
   CallAnswer answer;
-  answer.result = verdict_json(call.host.cluster(), *job, call.host.state().ledger());
+  answer.result =
+      verdict_json(call.host.cluster(), *job,
+                   call.caller.is_over_http() ? "ledger.jsonl" : call.host.state().ledger());
   add_findings(answer.result, call.host, *job);
   call.answer(std::move(answer));
 }
@@ -261,6 +285,32 @@ void call_job_cancel(Call&& call) {
   CallAnswer answer;
   answer.result = {{"job", id.value}, {"state", to_text(call.host.cluster().find(id)->phase())}};
   call.answer(std::move(answer));
+}
+
+void call_job_assign(Call&& call) {
+  const JobRecord* job = job_of(call);
+  if (job == nullptr) return;
+  const core::JobId id = job->id;
+  const auto node = text_of(call, "node");
+  if (!node || !tell(call, JobAssigned{.job = id, .node = *node})) return;
+  answer_with(call, job_json(call.host.cluster(), *call.host.cluster().find(id)));
+}
+
+void call_job_rate(Call&& call) {
+  const JobRecord* job = decided_job_of(call);
+  if (job == nullptr) return;
+  if (job->user != call.caller.user) {
+    return refuse(call, core::ErrorCode::refused, "only its submitter can rate a job");
+  }
+  JobRated rated{.job = job->id, .stars = 0, .comment = {}};
+  const bool is_valid = read_params(call, [&](io::JsonRecord& json) {
+    json.field("stars", rated.stars, 1, 5);
+    if (json.has("comment")) json.field("comment", rated.comment);
+    json.require(rated.comment.empty() || io::is_short_text(rated.comment), "comment",
+                 "one line of at most 1024 bytes");
+  });
+  if (!is_valid || !tell(call, rated)) return;
+  answer_with(call, job_json(call.host.cluster(), *call.host.cluster().find(rated.job)));
 }
 
 void call_job_wait(Call&& call) {

@@ -9,6 +9,7 @@
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "io/attest/statement_names.hpp"
+#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -25,10 +26,6 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   json.update(assessment_json(call.host.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
   return json;
-}
-
-Json assessed_row(const Call& call, const NodeRecord& node) {
-  return with_assessment(node_row_json(call.host.cluster(), node), call, node);
 }
 
 /// Null after an answer.
@@ -71,6 +68,9 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
   if (node.removed || node.drained) {
     row["result"] = "skipped";
     row["detail"] = node.removed ? "removed from the cluster file" : "drained";
+  } else if (node.agent && !node.quarantine && !node.agent->takes_work()) {
+    row["result"] = "skipped";
+    row["detail"] = known["state"];
   } else if (node.quarantine && !is_retest) {
     row["result"] = known["state"];
     row["detail"] = known["assessment"]["evidence"];
@@ -86,24 +86,42 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
 
 }  // namespace
 
+Json assessed_row(const Call& call, const NodeRecord& node) {
+  return with_assessment(node_row_json(call.host.cluster(), node), call, node);
+}
+
 void call_node_list(Call&& call) {
-  CallAnswer answer;
-  answer.result["nodes"] = nlohmann::ordered_json::array();
-  for (const NodeRecord& node : call.host.cluster().nodes()) {
-    answer.result["nodes"].push_back(assessed_row(call, node));
+  const auto page = page_of(call);
+  bool available = false;
+  std::string tier;
+  std::string owner;
+  if (!page || !read_params(call, [&](io::JsonRecord& json) {
+        if (json.has("available")) json.field("available", available);
+        if (json.has("tier")) json.field("tier", tier);
+        if (json.has("owner")) json.field("owner", owner);
+      })) {
+    return;
   }
+  const auto nodes = call.host.cluster().nodes();
+  CallAnswer answer;
+  add_page(answer.result, "nodes", *page, nodes.size(), [&](std::size_t index) {
+    const NodeRecord& node = nodes[index];
+    if (!tier.empty() && node.node.tier != tier) return Json();
+    if (!owner.empty() && node.node.owner != owner) return Json();
+    Json row = assessed_row(call, node);
+    return available && row["state"] != "up" ? Json() : row;
+  });
   call.answer(std::move(answer));
 }
 
 void call_node_show(Call&& call) {
-  const auto name = text_of(call, "node");
-  if (!name) return;
-  const NodeRecord* node = node_called(call, *name, "/node");
+  const NodeRecord* node = node_of(call);
   if (node == nullptr) return;
   CallAnswer answer;
   answer.result = with_assessment(node_json(call.host.cluster(), *node), call, *node);
   // The public key, which whoever checks an attestation of the node needs.
-  if (const auto key = call.host.node_note_key(*name)) answer.result["key"] = key->to_text();
+  if (const auto key = call.host.node_note_key(node->node.name))
+    answer.result["key"] = key->to_text();
   call.answer(std::move(answer));
 }
 
@@ -149,9 +167,7 @@ void call_node_screen(Call&& call) {
 
 void call_node_pardon(Call&& call) {
   if (!demand_admin(call)) return;
-  const auto name = text_of(call, "node");
-  if (!name) return;
-  const NodeRecord* node = node_called(call, *name, "/node");
+  const NodeRecord* node = node_of(call);
   if (node == nullptr) return;
   const auto reason = text_of(call, "reason");
   if (!reason) return;
@@ -160,7 +176,9 @@ void call_node_pardon(Call&& call) {
            "the reason must be one line of at most 1024 bytes", {}, "/reason");
     return;
   }
-  if (!tell(call, PardonGranted{.node = *name, .reason = *reason, .by = call.caller.user})) return;
+  if (!tell(call,
+            PardonGranted{.node = node->node.name, .reason = *reason, .by = call.caller.user}))
+    return;
   // The administrator will look for the refund in the ledger's file.
   if (const auto done = call.host.commit(); !done) return refuse(call, done.error());
   if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());

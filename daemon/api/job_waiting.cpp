@@ -14,22 +14,6 @@ namespace {
 
 using scheduler::RejectCode;
 
-/// Whether the job's rules keep its next replica off this node.
-bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRecord& node) {
-  const auto shares = [&](validator::Distinct kind, auto domain, auto other) {
-    return (job.plan.rules.distinct & kind) != 0 && domain == other && domain.value != 0;
-  };
-  const bool is_trusted = node.node.tier == cluster.setup().trusted_tier;
-  return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
-    if (replica.node == node.id) return true;
-    if (is_trusted || replica.has_failed()) return false;
-    const core::NodeSpec& used = cluster.nodes()[replica.node.value].spec;
-    return shares(validator::distinct_owner, used.owner, node.spec.owner) ||
-           shares(validator::distinct_rack, used.rack, node.spec.rack) ||
-           shares(validator::distinct_site, used.site, node.spec.site);
-  });
-}
-
 std::string some_node_names(const std::vector<std::string_view>& names) {
   constexpr std::size_t most = 4;
   std::string text;
@@ -46,6 +30,7 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   std::vector<std::string_view> quarantined;
   std::vector<std::string_view> drained;
   std::vector<std::string_view> without_stake;
+  std::vector<std::string_view> away;
   core::Time release = core::never;
   for (const NodeRecord& node : cluster.nodes()) {
     const bool is_expelled = node.quarantine && node.quarantine->until == core::never;
@@ -60,6 +45,8 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
       release = std::min(release, node.quarantine->until);
     } else if (node.without_stake) {
       without_stake.emplace_back(node.node.name);
+    } else if (node.agent && !node.agent->takes_work()) {
+      away.emplace_back(node.node.name);
     }
   }
   std::vector<std::string> parts;
@@ -73,6 +60,7 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   if (!without_stake.empty()) {
     parts.push_back(some_node_names(without_stake) + " without free stake until other jobs settle");
   }
+  if (!away.empty()) parts.push_back(some_node_names(away) + " offline, paused or too expensive");
   if (parts.empty()) return std::nullopt;
   Wait wait{.reason = fmt::format("no suitable node is available: {}", fmt::join(parts, "; ")),
             .until = std::nullopt,
@@ -84,7 +72,8 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
 std::optional<Wait> wait_in_slurm(const Cluster& cluster, const JobRecord& job) {
   const auto nodes = cluster.nodes();
   const bool all_available = std::none_of(nodes.begin(), nodes.end(), [](const NodeRecord& node) {
-    return node.quarantine || node.drained || node.without_stake;
+    return node.quarantine || node.drained || node.without_stake ||
+           (node.agent && !node.agent->takes_work());
   });
   if (all_available) return std::nullopt;
   for (const QueuedReplica& replica : job.queued) {
@@ -108,6 +97,21 @@ bool finds_no_available_node(const scheduler::Explanation& why) {
 }
 
 }  // namespace
+
+bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRecord& node) {
+  const auto shares = [&](validator::Distinct kind, auto domain, auto other) {
+    return (job.plan.rules.distinct & kind) != 0 && domain == other && domain.value != 0;
+  };
+  const bool is_trusted = node.node.tier == cluster.setup().trusted_tier;
+  return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
+    if (replica.node == node.id) return true;
+    if (is_trusted || replica.has_failed()) return false;
+    const core::NodeSpec& used = cluster.nodes()[replica.node.value].spec;
+    return shares(validator::distinct_owner, used.owner, node.spec.owner) ||
+           shares(validator::distinct_rack, used.rack, node.spec.rack) ||
+           shares(validator::distinct_site, used.site, node.spec.site);
+  });
+}
 
 std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
   if (job.decided || job.held) return std::nullopt;

@@ -19,4 +19,7 @@ struct Wait {
 /// Nothing if no replica waits, or if only Slurm knows why. Costs a pass over queue and nodes.
 std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job);
 
+/// Whether the job's rules keep its next replica off this node.
+bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRecord& node);
+
 }  // namespace nexa::daemon

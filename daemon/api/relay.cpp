@@ -32,17 +32,14 @@ Result<void> hand_over(const io::FileDescriptor& to, io::FileDescriptor connecti
   return sent ? channel.flush() : sent;
 }
 
-/// Gives up what root may do, which is everything also without a capability: its files are those of
-/// the system, and MUNGE says that it is root. The process opens nothing but a file for itself, so
-/// that it needs no groups.
+}  // namespace
+
 bool become(uid_t user) {
   if (::geteuid() != 0 || user == 0) return true;
   return ::setgroups(0, nullptr) == 0 &&
          ::setresgid(group_of_nobody, group_of_nobody, group_of_nobody) == 0 &&
          ::setresuid(user, user, user) == 0;
 }
-
-}  // namespace
 
 Relays::~Relays() {
   for (const auto& [number, relay] : processes_) poller_.remove(relay.process.handle());

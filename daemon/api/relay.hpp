@@ -56,6 +56,10 @@ class Relays {
   std::map<pid_t, Relay> processes_;
 };
 
+/// Gives up root, if this process is root, for a user without groups. Root may do everything even
+/// without capabilities: it owns the system's files, and MUNGE vouches for it.
+bool become(uid_t user);
+
 /// What the process does. The exit status.
 int run_relay(const std::string& user);
 

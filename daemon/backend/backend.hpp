@@ -8,6 +8,7 @@
 #include "core/time.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/job_record.hpp"
+#include "io/os/posix_file.hpp"
 
 namespace nexa::daemon {
 
@@ -55,6 +56,8 @@ class Backend {
     return false;
   }
   virtual void job_decided(const JobRecord& /*job*/) {}
+  /// Serves the node link on a connection that came through the HTTPS server. False: it does not.
+  virtual bool adopt_link(io::FileDescriptor /*socket*/) { return false; }
 };
 
 }  // namespace nexa::daemon

@@ -3,11 +3,10 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <thread>
 #include <utility>
 
@@ -15,6 +14,7 @@
 #include "io/os/posix_file.hpp"
 #include "io/os/process_family.hpp"
 #include "io/os/read_file.hpp"
+#include "worker/executor.hpp"
 #include "worker/replica_folder.hpp"
 
 namespace nexa::daemon {
@@ -33,20 +33,9 @@ std::size_t most_examined_at_once() {
   return most;
 }
 
-/// The number that an executor has left in the lock of its folder.
-std::optional<pid_t> last_holder_of(const std::string& folder) {
-  const auto text = io::read_file(folder + "/lock", 64);
-  pid_t number = 0;
-  if (!text ||
-      std::from_chars(text->data(), text->data() + text->size(), number).ec != std::errc{}) {
-    return std::nullopt;
-  }
-  return number;
-}
-
 /// Ends the bubblewrap that a killed executor has left.
 void end_session_of(const std::string& folder) {
-  const auto session = last_holder_of(folder);
+  const auto session = worker::last_holder_of(folder);
   if (!session || *session <= 1) return;
   // One of that number that has not ended is another process; one that has may still be listed.
   if (const auto leader = io::Subprocess::find(*session)) {
@@ -56,33 +45,15 @@ void end_session_of(const std::string& folder) {
   io::kill_in_session(*session, "bwrap");
 }
 
-/// The executor that holds the lock of a folder; nothing where nobody does.
-std::optional<io::Subprocess> holder_of(const std::string& folder) {
-  const std::string path = folder + "/lock";
-  const io::FileDescriptor lock(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-  if (!lock.is_open()) return std::nullopt;
-  const auto is_held = [&] {
-    if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return true;
-    ::flock(lock.get(), LOCK_UN);
-    return false;
-  };
-  if (!is_held()) return std::nullopt;
-  const auto number = last_holder_of(folder);
-  if (!number) return std::nullopt;
-  auto process = io::Subprocess::find(*number);
-  // Only if it still holds the lock is the process of that number the one that wrote it.
-  if (!process || !is_held()) return std::nullopt;
-  return std::move(*process);
-}
-
 bool exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
 }
 
 ReplicaUsage usage_of_record(const io::Usage& usage) {
-  return {.wall = core::Duration{static_cast<std::int64_t>(usage.wall_us)},
-          .core_time = core::Duration{static_cast<std::int64_t>(usage.core_us)},
-          .memory_peak_kib = usage.memory_peak_kib};
+  constexpr std::uint64_t most = std::uint64_t{1} << 52;  // a node may claim anything
+  return {.wall = core::Duration{static_cast<std::int64_t>(std::min(usage.wall_us, most))},
+          .core_time = core::Duration{static_cast<std::int64_t>(std::min(usage.core_us, most))},
+          .memory_peak_kib = std::min(usage.memory_peak_kib, most)};
 }
 
 }  // namespace
@@ -148,7 +119,7 @@ void Executors::ended(const Key& key) {
   replicas_.erase(found);
   // Two daemons, one after the other, may each have started an executor, of which one had to go.
   const std::string folder = folder_of(key);
-  if (auto other = holder_of(folder)) {
+  if (auto other = worker::holder_of(folder)) {
     if (watch(key, std::move(*other))) return;
   }
   replica_ended_(key);
@@ -160,13 +131,13 @@ Result<void> Executors::start(const Key& key, const protocol::ReplicaTask& task)
   if (auto made = io::make_folder(folder); !made) return made;
   // An executor takes its lock before it does anything else.
   if (exists(folder + "/lock")) {
-    if (auto process = holder_of(folder)) return watch(key, std::move(*process));
+    if (auto process = worker::holder_of(folder)) return watch(key, std::move(*process));
     replica_ended_(key);
     return {};
   }
   if (auto written = worker::write_record(folder + "/task.json", to_json(task)); !written)
     return written;
-  auto process = fork_server_.start(execute_replica_mode, folder, folder + "/executor.log");
+  auto process = fork_server_.start(worker::execute_replica_mode, folder, folder + "/executor.log");
   if (!process) return process.error();
   return watch(key, std::move(*process));
 }

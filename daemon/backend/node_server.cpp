@@ -95,15 +95,16 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(Options options, io::Poller
   std::unique_ptr<NodeServer> server(
       new NodeServer(std::move(options), poller, std::move(handlers)));
   if (auto emptied = empty_folder(server->options_.receiving); !emptied) return emptied.error();
-  auto listener = protocol::listen_for_nodes(server->options_.address);
-  if (!listener) return listener.error();
-  server->listener_ = std::move(*listener);
   auto main = io::MainThread::open(poller, server->handlers_.commit);
   if (!main) return main.error();
   server->main_ = std::move(*main);
   auto places = io::GroupCommit::open(server->options_.receiving);
   if (!places) return places.error();
   server->places_ = std::move(*places);
+  if (server->options_.address.empty()) return server;
+  auto listener = protocol::listen_for_nodes(server->options_.address);
+  if (!listener) return listener.error();
+  server->listener_ = std::move(*listener);
   const auto added =
       poller.add(server->listener_.get(),
                  [self = server.get()](const io::Poller::Happened&) { self->accept(); });
@@ -139,8 +140,14 @@ void NodeServer::accept() {
       return;
     }
     // One too many sees its connection end, and comes again.
-    if (sessions_.size() < options_.most_connections) begin(std::move(socket));
+    adopt(std::move(socket));
   }
+}
+
+bool NodeServer::adopt(io::FileDescriptor socket) {
+  if (sessions_.size() >= options_.most_connections) return false;
+  begin(std::move(socket));
+  return true;
 }
 
 void NodeServer::begin(io::FileDescriptor socket) {

@@ -69,7 +69,7 @@ struct NodeHandlers {
 class NodeServer {
  public:
   struct Options {
-    std::string address;  ///< `host:port`
+    std::string address;  ///< `host:port`; empty: it serves only what it adopts
     /// Folder for what has not come whole yet, which is made or emptied. It must be on the file
     /// system of all places.
     std::string receiving;
@@ -88,6 +88,9 @@ class NodeServer {
   NodeServer& operator=(const NodeServer&) = delete;
   /// Ends all connections; nodes will come again.
   ~NodeServer();
+
+  /// Serves a connected socket that does not block. False: there are too many connections.
+  bool adopt(io::FileDescriptor socket);
 
   [[nodiscard]] unsigned port() const { return protocol::port_of(listener_); }
   [[nodiscard]] std::size_t connections() const { return sessions_.size(); }

@@ -80,7 +80,7 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
   seen_ = cluster.time();
   for (const NodeRecord& node : cluster.nodes()) {
     const SlurmNode* const known = gateway_.nodes().find(node.node.name);
-    if (known == nullptr || node.removed) continue;
+    if (known == nullptr || node.removed || node.agent) continue;
     // The standing of a node is expensive, and most nodes have never failed.
     if (node.quarantine || node.screening.failed != 0 ||
         node.screening.fence.stage != FenceStage::none) {
@@ -114,7 +114,7 @@ bool SlurmHealth::breaker_allows(const NodeRecord& node) const {
   std::uint64_t size = 0;
   std::uint64_t drained = 0;
   for (const NodeRecord& other : host_.cluster().nodes()) {
-    if (other.removed || other.node.tier != node.node.tier) continue;
+    if (other.removed || other.agent || other.node.tier != node.node.tier) continue;
     ++size;
     if (is_fenced_off(other)) ++drained;
   }

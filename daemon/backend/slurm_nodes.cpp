@@ -70,7 +70,8 @@ core::Result<void> fit_to_nodes(const Cluster& cluster, const SlurmNodes& nodes,
   const bool is_restricted = job.is_native() || !asked.partition.empty() ||
                              !asked.constraint.empty() || !asked.exclude.empty();
   // `Cluster::plan` reports what is wrong with the rules and the tier.
-  if (!is_restricted || nodes.by_name.empty() || !rules || !tiers || (*tiers & ~trusted) == 0) {
+  if (!is_restricted || job.offsite || nodes.by_name.empty() || !rules || !tiers ||
+      (*tiers & ~trusted) == 0) {
     return {};
   }
   // The partition may be newer than the gateway's last report. Slurm refuses one that is wrong.

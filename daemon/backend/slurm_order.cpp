@@ -58,7 +58,7 @@ std::map<std::string, double> reputations_of_owners(const Cluster& cluster) {
   std::map<std::string, Sum> sums;
   for (const NodeRecord& node : cluster.nodes()) {
     const auto reputation = cluster.coordinator().validator().reputation(node.id);
-    if (node.removed || !reputation) continue;
+    if (node.removed || node.agent || !reputation) continue;
     Sum& sum = sums[node.node.owner];
     sum.reputation_ppm += *reputation;
     ++sum.nodes;

@@ -81,6 +81,7 @@ std::set<core::ReplicaAttempt> open_attempts(const Cluster& cluster) {
   for (const auto& [id, job] : cluster.jobs()) {
     for (const QueuedReplica& replica : job.queued) keys.insert(key_of(job, replica));
     for (const ReplicaRecord& replica : job.replicas) {
+      if (cluster.nodes()[replica.node.value].agent) continue;
       if (replica.phase == ReplicaPhase::on_node || (!job.decided && was_interrupted(replica))) {
         keys.insert({id, replica.replica, replica.attempt});
       }
@@ -156,7 +157,7 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
   handlers.serve_user = std::move(serve_user);
   const io::SlurmSettings& settings = *host.cluster().setup().slurm;
   NodeServer::Options options;
-  options.address = settings.listen;
+  options.address = settings.listen == "off" ? "" : settings.listen;
   options.receiving = host.state().receiving();
   options.credentials = std::make_shared<io::Munge>(settings.munge_socket);
   auto nodes = NodeServer::open(std::move(options), poller, std::move(handlers));
@@ -267,7 +268,8 @@ const QueuedReplica* SlurmReplicas::find_queued(const core::ReplicaAttempt& key)
 const ReplicaRecord* SlurmReplicas::find_begun(const core::ReplicaAttempt& key) const {
   const JobRecord* job = host_.cluster().find(key.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
-  return replica != nullptr && replica->attempt == key.attempt ? replica : nullptr;
+  if (replica == nullptr || host_.cluster().nodes()[replica->node.value].agent) return nullptr;
+  return replica->attempt == key.attempt ? replica : nullptr;
 }
 
 // --- what Slurm says
@@ -400,8 +402,10 @@ std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const
   if (const auto refusal = refusals_.find(key); refusal != refusals_.end()) {
     return "waits until Slurm accepts it: " + refusal->second;
   }
-  std::string text = "waits in Slurm";
   const SlurmJob* job = find(key);
+  if (job == nullptr && host_.cluster().find(key.job)->description.offsite)
+    return "waits for a node";
+  std::string text = "waits in Slurm";
   if (job != nullptr && job->id != 0) text += " as job " + std::to_string(job->id);
   if (job != nullptr && !job->reason.empty()) text += ": " + job->reason;
   return text;

@@ -51,6 +51,8 @@ class SlurmReplicas final : public Backend {
     return gateway_.nodes().find(name);
   }
 
+  bool adopt_link(io::FileDescriptor socket) override { return nodes_->adopt(std::move(socket)); }
+
   /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
   void submit(const JobRecord& job, const QueuedReplica& replica);
   /// What Slurm said last of a replica that waits or runs; null if nothing.

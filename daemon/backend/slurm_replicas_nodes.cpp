@@ -33,7 +33,8 @@ void SlurmReplicas::enrol(const std::string& node, const io::PublicKey& key) {
   const Cluster& cluster = host_.cluster();
   const io::SlurmSettings& settings = *cluster.setup().slurm;
   const NodeRecord* const record = cluster.find_node(node);
-  if (!settings.enrol || settings.keys.contains(node) || record == nullptr || record->removed)
+  if (!settings.enrol || settings.keys.contains(node) || record == nullptr || record->removed ||
+      record->agent)
     return;
   const std::string text =
       io::NoteKey(node_name(cluster.setup().name, node), io::NoteAlgorithm::ed25519, key).to_text();

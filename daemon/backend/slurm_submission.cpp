@@ -1,5 +1,7 @@
 #include "daemon/backend/slurm_submission.hpp"
 
+#include <pwd.h>
+
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -24,6 +26,16 @@ constexpr core::ReplicaId first_replica{1};
 
 /// Slurm counts the time in which a node fetches the image of a container, if it has not got it.
 constexpr core::Duration time_for_image = core::seconds(600);
+
+/// True if that cannot be found out. `uid1234` stands for a user whose name is not plain.
+bool has_account(const std::string& user) {
+  if (user.starts_with("uid") && io::parse_integer(std::string_view(user).substr(3))) return true;
+  std::array<char, 4096> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  return ::getpwnam_r(user.c_str(), &entry, buffer.data(), buffer.size(), &found) != 0 ||
+         found != nullptr;
+}
 
 std::uint32_t whole_minutes(core::Duration time) {
   return static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::minutes>(time).count());
@@ -110,7 +122,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
   }
   if (slurm.by_name.empty()) {
     for (const NodeRecord& node : nodes) {
-      if (by_features && !tiers.contains("nexa_tier_" + node.node.tier)) continue;
+      if (node.agent || (by_features && !tiers.contains("nexa_tier_" + node.node.tier))) continue;
       if (!takes.contains(node.node.name)) closed.emplace_back(node.node.name);
     }
   }
@@ -196,6 +208,11 @@ std::string ranking_of(const NodeRanks& ranks, std::span<const NodeRecord> nodes
 std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const SlurmNodes& nodes,
                                              const JobRecord& job, const QueuedReplica& replica) {
   NodeRanks ranks = cluster.coordinator().ranked_nodes(replica.request, replica.avoid);
+  for (std::vector<core::NodeId>& rank : ranks) {
+    std::erase_if(rank,
+                  [&](core::NodeId node) { return cluster.nodes()[node.value].agent.has_value(); });
+  }
+  std::erase_if(ranks, [](const auto& rank) { return rank.empty(); });
   if (ranks.empty()) return std::nullopt;
   // If that leaves none, Slurm refuses the replica for good.
   remove_taken(ranks, cluster, job, replica);
@@ -209,7 +226,9 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
   for (const ReplicaRecord& one : job.replicas) {
     if (one.has_failed() || one.stopped) submission.failed.push_back(one.replica.value);
   }
-  submission.user = job.user;
+  // The holder of a token need not have an account on the cluster.
+  const bool is_guest = !job.description.is_native() && !job.batch_job && !has_account(job.user);
+  submission.user = is_guest ? cluster.setup().controls.user : job.user;
   describe_request(cluster, job, replica, submission);
   if (job.control) describe_control(cluster, nodes, job, submission);
   restrict_to(ranks, cluster.nodes(), nodes, submission);

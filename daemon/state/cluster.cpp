@@ -223,7 +223,8 @@ bool Cluster::take_commands(core::Time now) {
   const bool stakes_changed = watch_stakes(now) && rules_ != validator::RuleSet::strikes;
   const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
   for (const core::JobId job : decided) release_dependents(job, now);
-  return had_refused || stakes_changed || !decided.empty();
+  const bool offers_changed = follow_offers(now);
+  return had_refused || stakes_changed || offers_changed || !decided.empty();
 }
 
 void Cluster::check() const {
@@ -260,6 +261,11 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
   for (const NodeRecord& known : nodes_) {
     for (core::VirtualNode node : other->nodes) {
       if (node.name != known.node.name) continue;
+      if (known.agent) {
+        return core::make_error(core::ErrorCode::unsupported,
+                                "the node name '" + node.name + "' belongs to an agent",
+                                "give the new node another name");
+      }
       node.misbehaviour = known.node.misbehaviour;
       node.gpu_memory_mib = known.node.gpu_memory_mib;
       if (node == known.node) continue;

@@ -22,6 +22,7 @@
 #include "daemon/state/entry_index.hpp"
 #include "daemon/state/job_history.hpp"
 #include "daemon/state/job_record.hpp"
+#include "daemon/state/node_record.hpp"
 #include "daemon/state/tier_table.hpp"
 #include "io/config/cluster_file.hpp"
 #include "ledger/ledger.hpp"
@@ -29,22 +30,6 @@
 #include "ledger/money_id.hpp"
 
 namespace nexa::daemon {
-
-/// A node as people know it.
-struct NodeRecord {
-  core::VirtualNode node;
-  core::NodeId id;
-  core::NodeSpec spec;
-  bool removed = false;        ///< no longer in the cluster's file
-  bool drained = false;        ///< by an administrator
-  bool without_stake = false;  ///< cannot answer for another replica
-  std::optional<validator::Quarantine> quarantine;
-  std::uint32_t running = 0;
-  /// The last replica of which it has committed to a result.
-  std::optional<std::pair<core::JobId, core::ReplicaId>> last_result;
-  NodeScreening screening;
-  std::string enrolled_key{};  ///< empty: it has not enrolled
-};
 
 /// Somebody has contested a verdict.
 struct DisputeRecord {
@@ -126,6 +111,13 @@ class Cluster {
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
   [[nodiscard]] const ControlState& controls() const { return controls_; }
   [[nodiscard]] const BillingState& billing() const { return billing_; }
+  [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_; }
+  /// What the price policy charges for one core hour on a tier.
+  [[nodiscard]] core::Credits rate_of(const std::string& tier) const;
+  /// The tier of an agent that has passed no timed control job.
+  [[nodiscard]] const std::string& base_tier() const;
+  /// Counts `JobPurged`, the only event that changes the row of a final job.
+  [[nodiscard]] std::uint64_t purge_count() const { return purge_count_; }
   /// Empty for a number that no user has.
   [[nodiscard]] std::string submitter_name(core::UserId user) const;
   /// The last dispute about each job.
@@ -193,6 +185,17 @@ class Cluster {
   core::Result<void> on(const JobPurged& fact, core::Time now);
   core::Result<void> on(const Compacted& fact, core::Time now);
   core::Result<void> on(const Woke& fact, core::Time now);
+  core::Result<void> on(const TokenCreated& fact, core::Time now);
+  core::Result<void> on(const TokenRevoked& fact, core::Time now);
+  core::Result<void> on(const AgentJoined& fact, core::Time now);
+  core::Result<void> on(const AgentOffered& fact, core::Time now);
+  core::Result<void> on(const AgentSeen& fact, core::Time now);
+  core::Result<void> on(const AgentPaused& fact, core::Time now);
+  core::Result<void> on(const AgentRevoked& fact, core::Time now);
+  core::Result<void> on(const AgentPaidOut& fact, core::Time now);
+  core::Result<void> on(const ReplicaTicked& fact, core::Time now);
+  core::Result<void> on(const JobAssigned& fact, core::Time now);
+  core::Result<void> on(const JobRated& fact, core::Time now);
 
   void on(const scheduler::StartReplica& start, core::Time now);
   void on(const scheduler::CancelReplica& cancel, core::Time now);
@@ -215,8 +218,9 @@ class Cluster {
   void give_up_overdue(core::Time now);
 
   // Nodes.
-  core::Result<void> join(const core::VirtualNode& node, core::Time now);
-  core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node);
+  core::Result<void> join(const core::VirtualNode& node, core::Time now,
+                          const std::optional<AgentRecord>& agent = std::nullopt);
+  core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node, const AgentOffer* offer);
   void tell_availability(const NodeRecord& node, core::Time now);
   /// Whether a node's availability has changed.
   bool watch_stakes(core::Time now);
@@ -226,10 +230,22 @@ class Cluster {
                                   ledger::Reason reason = ledger::Reason::grant);
   [[nodiscard]] bool can_answer_for_more(core::NodeId node) const;
 
+  // Agents.
+  core::Result<NodeRecord*> agent_named(const std::string& name);
+  [[nodiscard]] core::Result<void> check_offer(const std::string& owner, const AgentOffer& offer,
+                                               core::Credits staked) const;
+  [[nodiscard]] core::Result<void> check_joining(const AgentJoined& fact) const;
+  core::Result<void> stake_from_owner(const NodeRecord& node, core::Time now);
+  /// Applies the offers and tiers of `changing_agents_` where possible. Whether any was applied.
+  bool follow_offers(core::Time now);
+  void judge_tier(const JobRecord& job, core::Time now);
+
   // Jobs.
   [[nodiscard]] core::Result<core::TierMask> tiers_for(const core::JobDescription& job) const;
   [[nodiscard]] core::Result<void> check_room(const core::JobDescription& job,
                                               const JobPlan& plan) const;
+  [[nodiscard]] core::Result<void> check_provider(const std::string& name, const std::string& user,
+                                                  const JobPlan& plan) const;
   /// Whether it may cost no more than the user allows.
   [[nodiscard]] static core::Result<void> check_price(const core::JobDescription& job,
                                                       const JobPlan& plan, ledger::Amount cost);
@@ -310,6 +326,9 @@ class Cluster {
   std::map<core::JobId, DisputeRecord> disputes_;
   ControlState controls_;
   BillingState billing_;
+  std::map<std::string, TokenRecord> tokens_;  ///< by ID
+  std::set<core::NodeId> changing_agents_;
+  std::uint64_t purge_count_ = 0;
   std::uint32_t last_job_ = 0;
   std::uint64_t moves_ = 0;
   std::uint32_t stakings_ = 0;

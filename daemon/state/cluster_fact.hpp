@@ -13,7 +13,9 @@
 #include "core/job_description.hpp"
 #include "core/time.hpp"
 #include "daemon/state/billing_record.hpp"
+#include "daemon/state/node_record.hpp"
 #include "daemon/state/screening_record.hpp"
+#include "daemon/state/token_record.hpp"
 #include "io/config/cluster_file.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
@@ -231,6 +233,71 @@ struct JobPurged {
   bool inputs = true;
 };
 
+struct TokenCreated {
+  std::string id;
+  TokenRecord token;
+};
+
+struct TokenRevoked {
+  std::string id;
+  std::string by;
+};
+
+/// A contributor registers a machine, or gives a revoked one a new key.
+struct AgentJoined {
+  core::VirtualNode node;  ///< name, owner, claimed tier and GPUs
+  AgentOffer offer;
+  std::string key;  ///< as `io::NoteKey::to_text` gives it
+};
+
+struct AgentOffered {
+  std::string node;
+  AgentOffer offer;
+};
+
+/// An agent's heartbeats have begun or stopped, or its owner's hours have.
+struct AgentSeen {
+  std::string node;
+  bool online = false;
+  bool resting = false;
+};
+
+struct AgentPaused {
+  std::string node;
+  bool paused = false;
+  std::string by;
+};
+
+struct AgentRevoked {
+  std::string node;
+  std::string by;
+};
+
+/// An agent's vested earnings move to its owner's account; after a revocation its stake does too.
+struct AgentPaidOut {
+  std::string node;
+};
+
+/// The last PayWord that an agent has disclosed for a replica. Each tick is a second of run time.
+struct ReplicaTicked {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::uint64_t tick = 0;
+  core::Digest word;
+};
+
+/// The first replica of a waiting job is to run on this node.
+struct JobAssigned {
+  core::JobId job;
+  std::string node;
+};
+
+struct JobRated {
+  core::JobId job;
+  std::uint32_t stars = 0;
+  std::string comment;
+};
+
 /// Final jobs move to the history, the ledger drops resolved transfers, and the engine is rebuilt.
 /// A cluster is then exactly what its snapshot restores, which is written right after this event.
 struct Compacted {};
@@ -244,7 +311,9 @@ using ClusterFact =
                  ResultRevealed, ReplicaLost, ReplicaRetried, ReplicaPlaced, ReplicaRefused,
                  NodeDrained, CreditGranted, CreditTransferred, DisputeOpened, Woke, RulesChanged,
                  ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted, NodeFenced,
-                 NodeEnrolled, SlurmJobsBilled, AccountRestricted>;
+                 NodeEnrolled, SlurmJobsBilled, AccountRestricted, TokenCreated, TokenRevoked,
+                 AgentJoined, AgentOffered, AgentSeen, AgentPaused, AgentRevoked, AgentPaidOut,
+                 ReplicaTicked, JobAssigned, JobRated>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

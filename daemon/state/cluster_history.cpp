@@ -162,6 +162,33 @@ Result<void> Cluster::on(const JobPurged& fact, core::Time now) {
     jobs_.at(fact.job).purged = std::move(purged);
   }
   purges_.push_back(fact.job);
+  ++purge_count_;
+  return {};
+}
+
+Result<void> Cluster::on(const JobRated& fact, core::Time /*now*/) {
+  const JobRecord* const job = find(fact.job);
+  if (job == nullptr || !job->decided) {
+    return core::make_error(core::ErrorCode::conflict, "only a finished job can be rated");
+  }
+  for (const core::NodeId node : job->rating ? job->rating->nodes : std::vector<core::NodeId>()) {
+    nodes_[node.value].rating_stars -= job->rating->stars;
+    --nodes_[node.value].ratings;
+  }
+  JobRating rating{.stars = fact.stars, .comment = fact.comment, .nodes = {}};
+  for (const ReplicaRecord& replica : job->replicas) {
+    if (replica.verdict.state != validator::ReplicaState::valid) continue;
+    rating.nodes.push_back(replica.node);
+    nodes_[replica.node.value].rating_stars += fact.stars;
+    ++nodes_[replica.node.value].ratings;
+  }
+  if (const FinalJob* const found = find_final(fact.job)) {
+    FinalJob changed = *found;
+    changed.record.rating = std::move(rating);
+    keep(std::move(changed));
+  } else {
+    jobs_.at(fact.job).rating = std::move(rating);
+  }
   return {};
 }
 

@@ -111,6 +111,7 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   job.array_first = fact.array_first;
   job.array_index = fact.array_index;
   job.batch_job = fact.batch_job;
+  job.provider = fact.description.provider;
   if (job.batch_job) batch_jobs_[{job.user, job.batch_job->id}].push_back(job.id);
   job.submitted = now;
   const std::optional<core::Time> deadline = job.deadline();
@@ -165,6 +166,7 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
                         .job_class = {},
                         .program = program_of(job.description)},
                        now);
+  if (!job.provider.empty()) coordinator_->assign(job.id, find_node(job.provider)->id, now);
   return {};
 }
 
@@ -229,6 +231,25 @@ Result<void> Cluster::on(const JobWithdrawn& fact, core::Time now) {
   } else {
     coordinator_->cancel(job.id, now);
   }
+  return {};
+}
+
+Result<void> Cluster::on(const JobAssigned& fact, core::Time now) {
+  const auto live = jobs_.find(fact.job);
+  if (live == jobs_.end() || live->second.decided || !live->second.replicas.empty() ||
+      !live->second.provider.empty() || live->second.control) {
+    return core::make_error(
+        core::ErrorCode::conflict,
+        "job " + std::to_string(fact.job.value) + " has started, ended or been assigned",
+        "to choose before the job can start, put 'provider: NODE' into the job file");
+  }
+  JobRecord& job = live->second;
+  if (auto fits = check_provider(fact.node, job.user, job.plan); !fits) return fits;
+  job.provider = fact.node;
+  for (const QueuedReplica& queued : job.queued) {
+    effects_.emplace_back(UnqueueReplica{job.id, queued.replica, queued.attempt});
+  }
+  if (!job.held) coordinator_->assign(job.id, find_node(job.provider)->id, now);
   return {};
 }
 

@@ -26,8 +26,11 @@ core::UserId Cluster::user_number(const std::string& user) {
   return intern(users_, user);
 }
 
-Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node) {
-  const auto tier = tiers_.number_of(node.tier, node.capabilities);
+Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node, const AgentOffer* offer) {
+  const auto tier =
+      offer == nullptr
+          ? tiers_.number_of(node.tier, node.capabilities)
+          : Result<core::TierId>(tiers_.agent_number(node.tier, offer->runs_containers));
   if (!tier) return tier.error();
   core::NodeSpec spec{.tier = *tier,
                       .capacity = node.capacity,
@@ -43,14 +46,16 @@ Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node) {
   return spec;
 }
 
-Result<void> Cluster::join(const core::VirtualNode& node, core::Time now) {
-  const auto spec = spec_of(node);
+Result<void> Cluster::join(const core::VirtualNode& node, core::Time now,
+                           const std::optional<AgentRecord>& agent) {
+  const auto spec = spec_of(node, agent ? &agent->offer : nullptr);
   if (!spec) return spec.error();
   const core::NodeId id{static_cast<std::uint32_t>(nodes_.size())};
   NodeRecord record;
   record.node = node;
   record.id = id;
   record.spec = *spec;
+  record.agent = agent;
   nodes_.push_back(std::move(record));
   // A machine of its own: a virtual node that comes back has its old number.
   coordinator_->add_node(id, *spec, validator::MachineId{id.value + std::uint64_t{1}}, now);
@@ -69,6 +74,9 @@ core::Credits Cluster::missing_stake(const NodeRecord& node) const {
 Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledger::Reason reason) {
   const core::Credits missing = missing_stake(node);
   if (missing.micro() == 0) return {};
+  // Only a pardon mints an agent's stake.
+  if (node.agent && reason != ledger::Reason::refund) return stake_from_owner(node, now);
+  if (node.agent) nodes_[node.id.value].agent->not_earned += missing;
   const auto own = ledger_.open("node:" + std::to_string(node.id.value), now);
   if (!own) return own.error();
   if (auto done = move(mint_, *own, missing, reason, now); !done) return done;
@@ -78,7 +86,8 @@ Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledge
 
 void Cluster::tell_availability(const NodeRecord& node, core::Time now) {
   core::NodeAvailability availability = core::NodeAvailability::up;
-  if (node.drained || node.without_stake || node.removed) {
+  if (node.drained || node.without_stake || node.removed ||
+      (node.agent && !node.agent->takes_work())) {
     availability = core::NodeAvailability::draining;
   }
   coordinator_->set_availability(node.id, availability, now);
@@ -113,6 +122,10 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   auto setup = io::decode_cluster(fact.setup, "cluster.yaml", tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
   for (NodeRecord& known : nodes_) {
+    if (known.agent) {
+      changing_agents_.insert(known.id);  // its tier may pay another rate now
+      continue;
+    }
     const auto still =
         std::find_if(setup->nodes.begin(), setup->nodes.end(),
                      [&](const core::VirtualNode& node) { return node.name == known.node.name; });

@@ -78,10 +78,18 @@ class DomainCount {
 }  // namespace
 
 Result<core::TierMask> Cluster::tiers_for(const JobDescription& job) const {
-  const auto mask = tiers_.numbers_for(job.tier, job.capability);
+  const auto mask = tiers_.numbers_for(job);
   if (!mask) return blame(job.tier.empty() ? "/capability" : "/tier", mask.error());
   const core::TierMask open = *mask & ~tiers_.numbers_of(setup_.trusted_tier);
   if (open == 0) {
+    const auto works = [&](const NodeRecord& node) {
+      return !node.agent && node.node.tier != setup_.trusted_tier;
+    };
+    if (!job.offsite && std::none_of(nodes_.begin(), nodes_.end(), works)) {
+      return blame(core::ErrorCode::unsatisfiable, "/offsite",
+                   "only contributors' agents compute here, and the job may not leave the site",
+                   "add 'offsite: true' if contributors may see the job and its data");
+    }
     return blame(core::ErrorCode::unsatisfiable, "/tier",
                  "the nodes of tier '" + setup_.trusted_tier + "' are reserved for arbitration",
                  "request a lower tier");
@@ -104,6 +112,12 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
     if (!offers(node.spec, plan.request)) continue;
     ++suitable;
     domains.add(node);
+  }
+  if (job.offsite && largest.cores == 0) {
+    return blame(core::ErrorCode::unsatisfiable, "/offsite",
+                 "no agent that could run the job has joined",
+                 job.container ? "a job with an image needs agents that have podman"
+                               : "'nexa node list' shows the nodes and their tiers");
   }
   if (plan.request.gpu_memory_mib > most_gpu_mib) {
     return blame(core::ErrorCode::unsatisfiable, "/resources/gpu_memory",
@@ -146,6 +160,12 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
     if (((plan.request.tiers | trusted) >> node.spec.tier.value & 1) == 0) continue;
     ranks |= core::TierMask{1} << tiers_.rank_of(node.spec.tier).value;
   }
+  // Agents of these tiers may join later.
+  const core::TierMask agents = plan.request.tiers & tiers_.agent_numbers();
+  for (std::uint8_t number = 0; number < core::max_tiers; ++number) {
+    if ((agents >> number & 1) != 0)
+      ranks |= core::TierMask{1} << tiers_.rank_of(core::TierId{number}).value;
+  }
   return coordinator::price_terms({.id = id,
                                    .request = plan.request,
                                    .cores_held = plan.request.cores(),
@@ -153,6 +173,37 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
                                    .tiers = ranks,
                                    .max_replicas = plan.rules.max_total_results},
                                   setup_.credits, price_, reward_);
+}
+
+Result<void> Cluster::check_provider(const std::string& name, const std::string& user,
+                                     const JobPlan& plan) const {
+  const auto refuse = [&](core::ErrorCode code, const std::string& why, std::string hint) {
+    return blame(code, "/provider", "cannot assign the job to '" + name + "': " + why,
+                 std::move(hint));
+  };
+  const NodeRecord* const node = find_node(name);
+  if (node == nullptr || node->removed) {
+    return refuse(core::ErrorCode::not_found, "unknown node", "'nexa node list' shows all nodes");
+  }
+  if (node->agent && (plan.request.tiers & tiers_.agent_numbers()) == 0) {
+    return refuse(core::ErrorCode::unsatisfiable, "it is a contributor's agent",
+                  "add 'offsite: true' if contributors may see the job and its data");
+  }
+  const auto standing = coordinator_->validator().standing(node->id);
+  const auto& kept_off = standing->attribution.kept_off;
+  const auto is_user = [&](core::UserId id) { return submitter_name(id) == user; };
+  if (!offers(node->spec, plan.request) || node->quarantine ||
+      std::any_of(kept_off.begin(), kept_off.end(), is_user)) {
+    return refuse(core::ErrorCode::unsatisfiable, "it cannot run this job",
+                  "'nexa node show " + name + "' shows its size, tier and state");
+  }
+  // Otherwise a node of the submitter's choice could decide the job alone.
+  if (plan.rules.policy == validator::RedundancyPolicy::adaptive ||
+      plan.rules.policy == validator::RedundancyPolicy::credibility) {
+    return refuse(core::ErrorCode::invalid_argument, "its result would not always be compared",
+                  "add 'redundancy: {policy: fixed, target_nresults: 2, min_quorum: 2}'");
+  }
+  return {};
 }
 
 Result<void> Cluster::check_dependencies(const JobDescription& job) const {
@@ -249,10 +300,14 @@ Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user
     plan.request.gpu_type = type->second;
   }
   plan.limit = job.time_limit + hand_over_time;
+  if (job.offsite) plan.limit += setup_.agents.transfer_time;
   plan.comparator = comparator_text(job) == "exact" ? validator::ComparatorKind::exact
                                                     : validator::ComparatorKind::tolerance;
   plan.value = value_of(setup_.validation.value_per_core_hour, plan.request, job.time_limit);
   if (auto room = check_room(job, plan); !room) return room.error();
+  if (!job.provider.empty()) {
+    if (auto fits = check_provider(job.provider, user, plan); !fits) return fits.error();
+  }
   if (auto earlier = check_dependencies(job); !earlier) return earlier.error();
   const auto quote = ledger::quote(terms_of(plan, next_job()));
   if (!quote) return blame("/time_limit", quote.error());

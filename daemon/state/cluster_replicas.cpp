@@ -13,6 +13,7 @@
 #include "daemon/state/job_family.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/hex.hpp"
+#include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -93,7 +94,8 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
   ++nodes_[replica.node.value].running;
   job.replicas.push_back(std::move(replica));
   // In a cluster with a scheduler of its own it runs already.
-  if (!setup_.slurm) effects_.emplace_back(StartExecutor{start.job, start.replica});
+  if (!setup_.slurm || nodes_[job.replicas.back().node.value].agent)
+    effects_.emplace_back(StartExecutor{start.job, start.replica});
 }
 
 void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
@@ -148,6 +150,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
   job.decided = std::move(decided);
   if (job.control) count_control(job);
+  if (job.control && job.description.name == protocol::timed_name) judge_tier(job, now);
   effects_.emplace_back(JobWasDecided{job.id});
   newly_decided_.push_back(job.id);
 }
@@ -182,7 +185,11 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
   --node.running;
   coordinator_->replica_left(job.id, replica.replica, now);
   // What counts for money is measured here, and not what a node says of itself.
-  const core::Duration elapsed = paid_until(job, replica, now) - replica.started;
+  core::Duration elapsed = paid_until(job, replica, now) - replica.started;
+  if (node.agent) {  // and only as far as its heartbeats prove that it ran
+    const auto seconds = static_cast<std::int64_t>(replica.word ? replica.tick + 1 : 0);
+    elapsed = std::min(elapsed, core::seconds(seconds));
+  }
   coordinator::ReplicaUse use{
       .tier = tiers_.rank_of(node.spec.tier),
       .usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
@@ -263,6 +270,19 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
                                                .comparisons = comparisons,
                                                .is_known_answer = is_known_answer},
                      now);
+  return {};
+}
+
+Result<void> Cluster::on(const ReplicaTicked& fact, core::Time now) {
+  const auto open = open_replica(fact.job, fact.replica);
+  if (!open) return open.error();
+  ReplicaRecord& replica = **open;
+  if (replica.phase != ReplicaPhase::on_node || fact.tick < replica.tick) {
+    return no_such_replica(fact.job, fact.replica);
+  }
+  replica.tick = fact.tick;
+  replica.word = fact.word;
+  if (!replica.stopped) paymaster_->tick(fact.job, fact.replica, fact.tick, now);
   return {};
 }
 

@@ -45,6 +45,8 @@ struct ReplicaRecord {
   ReplicaUsage usage;
   validator::ReplicaVerdict verdict;
   std::vector<core::NodeId> other_nodes{};  ///< besides `node`, which runs the script
+  std::uint64_t tick = 0;                   ///< on an agent: see `ReplicaTicked`
+  std::optional<core::Digest> word{};
 
   /// Whether it has ended without a result that could be looked at.
   [[nodiscard]] bool has_failed() const { return phase == ReplicaPhase::ended && !digest; }
@@ -93,6 +95,12 @@ struct PurgeRecord {
   bool inputs = false;
 };
 
+struct JobRating {
+  std::uint32_t stars = 0;
+  std::string comment;
+  std::vector<core::NodeId> nodes;  ///< in whose averages it counts
+};
+
 enum class JobPhase : std::uint8_t { held, waiting, running, accepted, failed, cancelled };
 
 /// A job that was taken. About 2 KiB and its description.
@@ -114,6 +122,8 @@ struct JobRecord {
   std::vector<JobRevised> revisions;
   std::optional<PurgeRecord> purged;
   std::optional<ControlRecord> control;  ///< none: a user's job
+  std::string provider{};                ///< the node of its first replica; empty: any
+  std::optional<JobRating> rating{};
 
   [[nodiscard]] JobPhase phase() const;
   /// Whether a replica is queued, runs, or has a result that was not examined yet.

@@ -36,16 +36,17 @@ NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, rea
 NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
-            other_nodes);
+            other_nodes, tick, word);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
             other_nodes);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);
 NEXA_STORED(daemon::ControlRecord, node, answer);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
+NEXA_STORED(daemon::JobRating, stars, comment, nodes);
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
-            purged);
+            purged, provider, rating);
 NEXA_STORED(daemon::DisputeRecord, by, opened, decided, upheld);
 NEXA_STORED(daemon::JobEntry, number, what, kind, amount, from, to);
 NEXA_STORED(daemon::FinalJob, record, totals, entries);
@@ -61,9 +62,14 @@ NEXA_STORED(daemon::NodeFence, stage, since, evidence, reason);
 NEXA_STORED(daemon::NodeScreening, passed, failed, inconclusive, last_problem, pardon,
             last_screening, last_clean, fence);
 NEXA_STORED(daemon::ControlState, wanted, confirmed);
+NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containers, is_listed,
+            revision);
+NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
+            resting, paused, changing, priced_out, not_earned);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
-            running, last_result, screening, enrolled_key);
-NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_);
+            running, last_result, screening, enrolled_key, agent, rating_stars, ratings);
+NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
+NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked);
 
 // --- billing
 
@@ -88,7 +94,8 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
                      entries_, ledger_, price_, reward_, mint_, nodes_, owners_, sites_, racks_,
                      host_classes_, gpu_types_, users_, welcomed_, jobs_, vesting_, batch_jobs_,
                      dependents_, deadlines_, disputes_, controls_, last_job_, moves_, stakings_,
-                     next_epoch_, time_, decisions_, newly_decided_, first_isolation_, billing_);
+                     next_epoch_, time_, decisions_, newly_decided_, first_isolation_, billing_,
+                     tokens_, changing_agents_, purge_count_);
   serializer.field("notes", *stored.notes_);
   serializer.field("coordinator", *stored.coordinator_);
   serializer.field("paymaster", *stored.paymaster_);

@@ -35,10 +35,11 @@ Result<TierId> TierTable::number_of(std::string_view tier,
   auto& sets = sets_[*position];
   auto found = std::find(sets.begin(), sets.end(), wanted);
   if (found == sets.end()) {
-    if (sets.size() == sets_per_tier_) {
+    const unsigned most = sets_per_tier_ - (has_agents_ ? 2 : 0);
+    if (sets.size() == most) {
       return core::make_error(core::ErrorCode::limit_exceeded,
                               "nodes of tier '" + std::string(tier) + "' have more than " +
-                                  std::to_string(sets_per_tier_) + " sets of capabilities",
+                                  std::to_string(most) + " sets of capabilities",
                               "give similar nodes the same capabilities");
     }
     found = sets.insert(sets.end(), wanted);
@@ -71,6 +72,42 @@ Result<TierMask> TierTable::numbers_for(std::string_view lowest,
   return core::make_error(
       core::ErrorCode::not_found, "no node has the capability '" + std::string(capability) + '\'',
       list.empty() ? "no node has any capabilities" : core::suggestion(capability, list));
+}
+
+bool TierTable::has_room_for_agents() const {
+  return std::all_of(sets_.begin(), sets_.end(),
+                     [&](const auto& sets) { return sets.size() + 2 <= sets_per_tier_; });
+}
+
+Result<void> TierTable::admit_agents() {
+  has_agents_ = has_room_for_agents();
+  if (has_agents_) return {};
+  return core::make_error(core::ErrorCode::limit_exceeded,
+                          "this cluster cannot take agents: the nodes of a tier have more than " +
+                              std::to_string(sets_per_tier_ - 2) + " sets of capabilities");
+}
+
+TierId TierTable::agent_number(std::string_view tier, bool runs_containers) const {
+  const std::size_t next_tier = (position_of(tier).value() + 1) * sets_per_tier_;
+  return TierId{static_cast<std::uint8_t>(next_tier - (runs_containers ? 1 : 2))};
+}
+
+TierMask TierTable::agent_numbers() const {
+  TierMask mask = 0;
+  if (!has_room_for_agents()) return mask;
+  for (const std::string& tier : tiers_) mask |= TierMask{3} << agent_number(tier, false).value;
+  return mask;
+}
+
+Result<TierMask> TierTable::numbers_for(const core::JobDescription& job) const {
+  auto mask = numbers_for(job.tier, job.capability);
+  // Agents have no capabilities, since nothing could verify them.
+  if (!mask || !job.offsite || !job.capability.empty() || !has_room_for_agents()) return mask;
+  for (std::size_t i = job.tier.empty() ? 0 : *position_of(job.tier); i < tiers_.size(); ++i) {
+    *mask |= TierMask{1} << agent_number(tiers_[i], true).value;
+    if (!job.container) *mask |= TierMask{1} << agent_number(tiers_[i], false).value;
+  }
+  return mask;
 }
 
 TierMask TierTable::numbers_of(std::string_view tier) const {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
+#include "core/job_description.hpp"
 #include "core/request.hpp"
 #include "core/result.hpp"
 #include "core/stored.hpp"
@@ -31,6 +32,16 @@ class TierTable {
   /// (empty: any). Errors: `not_found`, with what there is.
   [[nodiscard]] core::Result<core::TierMask> numbers_for(std::string_view lowest,
                                                          std::string_view capability) const;
+  /// Reserves the last two numbers of each tier for agents without and with containers. Errors:
+  /// `limit_exceeded` if the site's nodes use them.
+  core::Result<void> admit_agents();
+  /// The tier must exist.
+  [[nodiscard]] core::TierId agent_number(std::string_view tier, bool runs_containers) const;
+  /// The numbers of all agents, including those that have yet to join.
+  [[nodiscard]] core::TierMask agent_numbers() const;
+  /// `numbers_for` the job's tier and capability, and those of agents if they may run it.
+  [[nodiscard]] core::Result<core::TierMask> numbers_for(const core::JobDescription& job) const;
+  [[nodiscard]] const std::vector<std::string>& names() const { return tiers_; }
   /// All numbers of one tier; none for a name that is none.
   [[nodiscard]] core::TierMask numbers_of(std::string_view tier) const;
   /// How many numbers in a row each tier has.
@@ -49,10 +60,12 @@ class TierTable {
   friend struct core::Stored;
 
   [[nodiscard]] core::Result<std::size_t> position_of(std::string_view tier) const;
+  [[nodiscard]] bool has_room_for_agents() const;
 
   std::vector<std::string> tiers_;
   unsigned sets_per_tier_;
   std::vector<std::vector<std::set<std::string>>> sets_;  ///< by tier, in the order of arrival
+  bool has_agents_ = false;
 };
 
 }  // namespace nexa::daemon

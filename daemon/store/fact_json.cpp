@@ -19,13 +19,16 @@ constexpr std::array<std::string_view, 5> ending_words{"result", "error", "no_re
 
 // The words of the facts, in the order of the alternatives of `ClusterFact`.
 constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_words{
-    "founded",           "setup_changed",     "restarted",       "job_asked",
-    "job_withdrawn",     "committed",         "revealed",        "replica_lost",
-    "replica_retried",   "replica_placed",    "replica_refused", "node_drained",
-    "credit_granted",    "credit_moved",      "dispute_opened",  "woke",
-    "rules_changed",     "control_asked",     "screening_asked", "pardon_granted",
-    "job_purged",        "compacted",         "node_fenced",     "node_enrolled",
-    "slurm_jobs_billed", "account_restricted"};
+    "founded",           "setup_changed",      "restarted",       "job_asked",
+    "job_withdrawn",     "committed",          "revealed",        "replica_lost",
+    "replica_retried",   "replica_placed",     "replica_refused", "node_drained",
+    "credit_granted",    "credit_moved",       "dispute_opened",  "woke",
+    "rules_changed",     "control_asked",      "screening_asked", "pardon_granted",
+    "job_purged",        "compacted",          "node_fenced",     "node_enrolled",
+    "slurm_jobs_billed", "account_restricted", "token_created",   "token_revoked",
+    "agent_joined",      "agent_offered",      "agent_seen",      "agent_paused",
+    "agent_revoked",     "agent_paid_out",     "replica_ticked",  "job_assigned",
+    "job_rated"};
 
 using io::JsonRecord;
 
@@ -237,6 +240,78 @@ void fields(JsonRecord& json, JobPurged& fact) {
   json.field("outputs", fact.outputs);
   json.field("logs", fact.logs);
   json.field("inputs", fact.inputs);
+}
+
+void fields(JsonRecord& json, TokenCreated& fact) {
+  json.field("id", fact.id);
+  json.field("user", fact.token.user);
+  json.choice("scope", fact.token.scope, token_scope_names);
+  json.field("sha256", fact.token.hash);
+  json.field("label", fact.token.label);
+  json.field("by", fact.token.by);
+  if (!json.has("expires_us", fact.token.expires != core::never)) return;
+  core::Duration expires = fact.token.expires.time_since_epoch();
+  json.field("expires_us", expires);
+  if (json.is_reading()) fact.token.expires = core::Time{expires};
+}
+
+void fields(JsonRecord& json, TokenRevoked& fact) {
+  json.field("id", fact.id);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, AgentJoined& fact) {
+  json.field("node", fact.node.name);
+  json.field("owner", fact.node.owner);
+  json.field("tier", fact.node.tier);
+  json.field("gpus", fact.node.capacity.gpus);
+  json.field("gpu_type", fact.node.gpu_type);
+  json.field("gpu_memory_mib", fact.node.gpu_memory_mib);
+  json.field("key", fact.key);
+  protocol::offer_fields(json, fact.offer);
+}
+
+void fields(JsonRecord& json, AgentOffered& fact) {
+  json.field("node", fact.node);
+  protocol::offer_fields(json, fact.offer);
+}
+
+void fields(JsonRecord& json, AgentSeen& fact) {
+  json.field("node", fact.node);
+  json.field("online", fact.online);
+  json.field("resting", fact.resting);
+}
+
+void fields(JsonRecord& json, AgentPaused& fact) {
+  json.field("node", fact.node);
+  json.field("paused", fact.paused);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, AgentRevoked& fact) {
+  json.field("node", fact.node);
+  json.field("by", fact.by);
+}
+
+void fields(JsonRecord& json, AgentPaidOut& fact) {
+  json.field("node", fact.node);
+}
+
+void fields(JsonRecord& json, ReplicaTicked& fact) {
+  replica_fields(json, fact);
+  json.field("tick", fact.tick);
+  json.field("word", fact.word);
+}
+
+void fields(JsonRecord& json, JobAssigned& fact) {
+  json.field("job", fact.job.value);
+  json.field("node", fact.node);
+}
+
+void fields(JsonRecord& json, JobRated& fact) {
+  json.field("job", fact.job.value);
+  json.field("stars", fact.stars);
+  json.field("comment", fact.comment);
 }
 
 void fields(JsonRecord& /*json*/, Compacted& /*fact*/) {}

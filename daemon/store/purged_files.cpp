@@ -109,7 +109,7 @@ Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
   const bool outputs = job.purged->outputs && !needed.has_outputs_of(job.id);
   std::vector<const char*> names;
   if (outputs) names = {"/outputs"};
-  if (job.purged->logs) names.insert(names.end(), {"/stdout", "/stderr"});
+  if (job.purged->logs) names.insert(names.end(), {"/stdout", "/stderr", "/log.json"});
   for (const std::string& replica : entries_of_directory(state.job(job.id))) {
     for (const char* const name : names) {
       if (auto done = delete_tree(replica + name); !done) return done;

@@ -141,8 +141,8 @@ Result<void> check_keys(const StateFolder& state, const Cluster& cluster) {
   const std::string keys = state.path() + "/keys";
   std::vector<std::string> files{keys + "/coordinator.key", keys + "/ledger.key"};
   for (const NodeRecord& node : cluster.nodes()) {
-    // Slurm's nodes keep their own.
-    if (!cluster.setup().slurm) files.push_back(state.node_key_file(node.node.name));
+    // Slurm's nodes and agents keep their own.
+    if (!cluster.setup().slurm && !node.agent) files.push_back(state.node_key_file(node.node.name));
   }
   std::vector<std::string> missing;
   for (const std::string& file : files) {

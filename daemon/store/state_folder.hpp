@@ -15,6 +15,8 @@ namespace nexa::daemon {
 ///   ledger.jsonl   the ledger, derived from it
 ///   snapshot       the live state after some event
 ///   history.db     the jobs that can no longer change
+///   lists.db       an index for job lists and statements, unless PostgreSQL holds it
+///   uploads/       results that agents have not finished sending
 ///   attestations/  N.jsonl: what the nodes signed for job N, once its directory is purged
 ///   checkpoint     the last signed checkpoint of the ledger, beside what has been signed: signed/
 ///   keys/          coordinator.key, ledger.key, nodes/NAME.key
@@ -44,6 +46,8 @@ class StateFolder {
   [[nodiscard]] std::string images() const { return path_ + "/images"; }
   [[nodiscard]] std::string archives() const { return path_ + "/archives"; }
   [[nodiscard]] std::string receiving() const { return path_ + "/receiving"; }
+  [[nodiscard]] std::string uploads() const { return path_ + "/uploads"; }
+  [[nodiscard]] std::string lists() const { return path_ + "/lists.db"; }
   [[nodiscard]] std::string job(core::JobId job) const;
   [[nodiscard]] std::string replica(core::JobId job, core::ReplicaId replica,
                                     std::uint32_t attempt) const;

@@ -10,7 +10,9 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
+#include "io/crypto/secrets.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -60,8 +62,21 @@ Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& 
   return prepare_builtin(sweep);
 }
 
+io::NamedControl tier_check_for(const NodeRecord& node, const io::AgentSettings& settings) {
+  constexpr int patience = 60;  // a slow machine only loses the tier, and is not at fault
+  const std::uint64_t per_microsecond = node.agent->claimed_tier == "hpc"
+                                            ? settings.check_rates.hpc
+                                            : settings.check_rates.consumer_gpu;
+  auto [job, answer] = protocol::timed_control(
+      io::random_digest(),
+      per_microsecond * static_cast<std::uint64_t>(settings.check_time.count()));
+  job.resources.cores = node.spec.capacity.cores;
+  job.time_limit = std::max(job.time_limit, settings.check_time * patience);
+  return {.file = {}, .job = std::move(job), .answer = answer};
+}
+
 bool fits_node(const core::JobDescription& job, const NodeRecord& node, const TierTable& tiers) {
-  const auto allowed = tiers.numbers_for(job.tier, job.capability);
+  const auto allowed = tiers.numbers_for(job);
   const std::string& gpu_type = job.resources.gpu_type;
   return allowed && (*allowed >> node.spec.tier.value & 1U) != 0 &&
          node.spec.capacity.contains(request_of(job).per_slot) &&
@@ -96,6 +111,7 @@ std::optional<SweepPlan> Screener::sweep_for(const NodeRecord& node) {
   const bool is_periodic = setup.screening && setup.screening->is_periodic();
   const core::Duration full = is_periodic ? setup.screening->duration() : core::Duration{};
   const bool is_due = schedule_.take(node.id);
+  if (node.agent) return std::nullopt;  // a sweep would use cores that the owner has not offered
   if (node.screening.fence.stage == FenceStage::testing) {
     return SweepPlan{protocol::retest_name, is_periodic ? full : default_retest};
   }
@@ -118,8 +134,17 @@ void Screener::advance() {
   log_.update(cluster);
   schedule_.advance();
   if (is_preparing_ || cluster.controls().wanted.empty() || host_.now() < retry_at_) return;
-  is_preparing_ = true;
   const NodeRecord& node = cluster.nodes()[cluster.controls().wanted.front().value];
+  is_preparing_ = true;
+  if (is_tier_check_due(cluster, node, host_.now())) {
+    return workers_.run([] {},
+                        [this, id = node.id] {
+                          is_preparing_ = false;
+                          const NodeRecord& agent = host_.cluster().nodes()[id.value];
+                          submit(agent.node.name,
+                                 tier_check_for(agent, host_.cluster().setup().agents));
+                        });
+  }
   const auto prepared = std::make_shared<std::optional<Result<io::NamedControl>>>();
   const bool must_sweep =
       schedule_.is_due(node.id) || node.screening.fence.stage == FenceStage::testing;

@@ -70,6 +70,7 @@ std::set<core::NodeId> ScreeningSchedule::cancel_waiting_screenings(core::Durati
 void ScreeningSchedule::request_if_due(const NodeRecord& node,
                                        const io::ScreeningSettings& settings) {
   if (node.removed || node.drained || node.quarantine) return;
+  if (node.agent && !node.agent->takes_work()) return;
   const auto requested = requested_.find(node.id);
   const NodeFence& fence = node.screening.fence;
   const core::Time last =
@@ -79,7 +80,7 @@ void ScreeningSchedule::request_if_due(const NodeRecord& node,
   const core::Time first = started_ + settings.first_delay(node.id.value, nodes);
   if (host_.now() < std::max(last + settings.period, first)) return;
   const bool is_fenced = fence.stage == FenceStage::drained || fence.stage == FenceStage::testing;
-  if (host_.cluster().setup().slurm) {
+  if (host_.cluster().setup().slurm && !node.agent) {
     const SlurmNode* const known = host_.backend().slurm_node(node.node.name);
     if (known == nullptr || !is_in_any(*known, settings.partitions)) return;
     if (known->is_out_of_service() && !(is_fenced && known->is_drained_by_nexad())) return;

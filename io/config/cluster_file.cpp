@@ -47,6 +47,7 @@ struct ClusterFields {
   std::vector<std::string> software;
   Retention retention;
   std::optional<ScreeningSettings> screening;
+  std::optional<AgentSettings> agents;
 };
 
 /// The name of a ledger and of its checkpoints, which the URIs of nodes contain.
@@ -149,6 +150,8 @@ Table<ClusterFields> cluster_table() {
       .optional("slurm", &ClusterFields::slurm, slurm_codec(),
                 "Slurm cluster that the nodes belong to; default: virtual nodes on the machine "
                 "that runs nexad")
+      .optional("agents", &ClusterFields::agents, agents_codec(),
+                "rules for contributors' agents; with this section, 'nodes' may be only arbiters")
       .optional("retention", &ClusterFields::retention, retention_codec(),
                 "when the files of finished jobs are deleted; default: never")
       .refused("trusted_tier", "belongs under 'validation'",
@@ -311,6 +314,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
   cluster.retention = fields.retention;
   cluster.screening = std::move(fields.screening);
   cluster.software = std::move(fields.software);
+  cluster.agents = fields.agents.value_or(AgentSettings{});
   return cluster;
 }
 
@@ -358,7 +362,7 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
     if (fields.slurm && has_one_owner && !fields.validation.names_distinct) {
       fields.validation.distinct = validator::distinct_machine;
     }
-    check_distinct(fields, nodes, place_of_nodes(root), diagnostics);
+    if (!fields.agents) check_distinct(fields, nodes, place_of_nodes(root), diagnostics);
     check_stakes(fields, nodes, diagnostics);
   }
   auto slurm = slurm_settings(fields, nodes, diagnostics);

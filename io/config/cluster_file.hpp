@@ -7,6 +7,7 @@
 
 #include "core/cluster_setup.hpp"
 #include "core/result.hpp"
+#include "io/config/agent_fields.hpp"
 #include "io/config/cluster_controls.hpp"
 #include "io/config/cluster_slurm.hpp"
 #include "io/config/credit_fields.hpp"
@@ -35,6 +36,7 @@ struct ClusterFile {
   std::vector<std::string> software{};  ///< directories that jobs may mount, and those below
   Retention retention{};
   std::optional<ScreeningSettings> screening{};  ///< none: only suspects, and on request
+  AgentSettings agents{};
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have

@@ -36,7 +36,8 @@ Codec<SlurmFields> slurm_codec() {
   Table<SlurmFields> table("a mapping that describes the Slurm cluster");
   table
       .required("listen", &SlurmFields::listen, text("an address such as 0.0.0.0:7310"),
-                "address at which nodes fetch their tasks and upload results")
+                "unencrypted address at which nodes fetch their tasks and upload results; 'off' "
+                "once all nodes use the HTTPS address of 'nexad --listen'")
       .optional("keys", &SlurmFields::keys,
                 located(list_of(located(text("a public key as printed by 'nexa node join'")),
                                 "a list of keys", {1, most_keys})),

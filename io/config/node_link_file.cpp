@@ -94,7 +94,11 @@ Table<NodeLinkFile> node_link_table() {
   Table<NodeLinkFile> table("a mapping that describes how a node connects to nexad");
   table
       .required("nexad", &NodeLinkFile::nexad, address_codec(),
-                "address on which nexad listens for nodes, as host:port")
+                "https://host:port of 'nexad --listen', or the unencrypted host:port of "
+                "'slurm.listen'")
+      .optional("fingerprint", &NodeLinkFile::fingerprint, text("sha256//BASE64"),
+                "fingerprint of nexad's TLS key; default: verify its certificate with the "
+                "system's CAs")
       .optional(
           "key", &NodeLinkFile::key, path_codec(),
           "path of the node's private key, readable only by root; %n expands to the node name")

@@ -10,12 +10,13 @@ namespace nexa::io {
 
 /// How a node of a Slurm cluster reaches nexad: `/etc/nexapod/node.yaml`.
 struct NodeLinkFile {
-  std::string nexad;  ///< `host:port`
+  std::string nexad;  ///< `https://host:port`, or `host:port` without encryption
   std::string key = "/etc/nexapod/node.key";
   std::string spool = "/var/spool/nexapod";
   std::string munge_socket;      ///< empty: where munged listens by default
   std::uint32_t nexad_user = 0;  ///< that nexad runs as, besides root
   bool enrol = false;            ///< creates its key if it has none
+  std::string fingerprint{};     ///< of nexad's TLS key; empty: the system's CAs decide
 };
 
 /// Reads the file for a node, whose name stands where `%n` does in a path: one file does for all

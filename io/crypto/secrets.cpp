@@ -1,10 +1,15 @@
 #include "io/crypto/secrets.hpp"
+#include "io/os/posix_file.hpp"
 
+#include <fcntl.h>
 #include <sodium.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <system_error>
 
 namespace nexa::io {
@@ -35,6 +40,25 @@ validator::LogKey job_log_key(std::span<const std::uint8_t, 32> master, std::uin
   validator::LogKey key{};
   crypto_kdf_derive_from_key(key.data(), key.size(), job, "nexalog1", master.data());
   return key;
+}
+
+core::Digest random_digest() {
+  core::Digest digest;
+  ::randombytes_buf(digest.bytes.data(), digest.bytes.size());
+  return digest;
+}
+
+core::Result<void> write_private_file(const std::string& path, std::string_view bytes) {
+  std::string partial = path + ".XXXXXX";
+  const FileDescriptor file(::mkostemp(partial.data(), O_CLOEXEC));
+  if (!file.is_open()) return system_error("create", path, errno);
+  if (write_all(file.get(), bytes) && ::fsync(file.get()) == 0 &&
+      std::rename(partial.c_str(), path.c_str()) == 0) {
+    return {};
+  }
+  const int reason = errno;
+  ::unlink(partial.c_str());
+  return system_error("write", path, reason);
 }
 
 }  // namespace nexa::io

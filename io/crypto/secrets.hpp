@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "core/digest.hpp"
+#include "core/result.hpp"
 #include "validator/job_log.hpp"
 
 namespace nexa::io {
@@ -20,5 +23,11 @@ std::vector<std::string> protect_secrets();
 /// `job` of `master` in the context `nexalog1` of libsodium's crypto_kdf (BLAKE2b). The caller
 /// wipes both keys.
 validator::LogKey job_log_key(std::span<const std::uint8_t, 32> master, std::uint64_t job);
+
+/// 32 bytes from the system's random number generator.
+core::Digest random_digest();
+
+/// Replaces a file atomically with one that only its owner can read. Errors: `io`, `not_found`.
+core::Result<void> write_private_file(const std::string& path, std::string_view bytes);
 
 }  // namespace nexa::io

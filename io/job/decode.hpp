@@ -53,7 +53,8 @@ Imported decode_flux_jobspec(const Cursor& root);
 
 /// A descriptor of NexaPod 1.0, in its nested and its flat form.
 bool is_nexapod_descriptor(const YamlNode& root);
-Imported decode_nexapod_descriptor(const Cursor& root);
+/// `knows_images`: one that runs its image's own command need not list outputs.
+Imported decode_nexapod_descriptor(const Cursor& root, bool knows_images);
 
 /// Sets a tag, whether or not there is one of that name. Tags stay sorted.
 void put_tag(Fields& fields, std::string_view name, std::string_view value);

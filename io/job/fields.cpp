@@ -49,8 +49,8 @@ Codec<T> short_or_long(const Table<T>& table, std::string T::*member, Codec<std:
 Table<core::JobContainer> container_table() {
   Table<core::JobContainer> table("a mapping with 'image'");
   table.required("image", &core::JobContainer::image,
-                 text("docker://NAME@sha256:… or oci:DIRECTORY@sha256:…"),
-                 "image that the job runs in, with its digest");
+                 text("docker://NAME:TAG, docker://NAME@sha256:… or oci:DIRECTORY@sha256:…"),
+                 "image that the job runs in; a tag is pinned to its digest at submission");
   return table;
 }
 
@@ -224,7 +224,8 @@ void add_work(Table<Fields>& table, bool required) {
   add_key(table, required, "name", inherited<Fields>(&Fields::name), name(), "name of the job");
   table
       .optional("command", inherited<Fields>(&Fields::command), arguments(),
-                "program and its arguments; specify either this or 'script'")
+                "program and its arguments; specify either this or 'script'; default: the command "
+                "of the docker:// image")
       .optional("script", inherited<Fields>(&Fields::script), text("text of a script"),
                 "script to run; without a #! line it runs under bash -eu")
       .optional("container", inherited<Fields>(&Fields::container), container_table().codec(),
@@ -252,6 +253,11 @@ void add_work(Table<Fields>& table, bool required) {
           "files that the job produces and that are compared; [] compares only the exit status");
   table.optional("network", inherited<Fields>(&Fields::network), boolean(),
                  "whether the job may use the node's network");
+  table
+      .optional("offsite", inherited<Fields>(&Fields::offsite), boolean(),
+                "whether the job and its data may leave the site, to run on contributors' agents")
+      .optional("provider", inherited<Fields>(&Fields::provider), name(),
+                "node that runs the first replica; the scheduler places the others");
 }
 
 void add_terms(Table<Fields>& table) {

@@ -5,6 +5,7 @@
 
 #include "core/job_description.hpp"
 #include "core/result.hpp"
+#include "io/job/image_lookup.hpp"
 #include "io/yaml/diagnostics.hpp"
 
 namespace nexa::io {
@@ -20,9 +21,12 @@ struct JobFile {
 
 /// Reads a job: nexapod's YAML, a jobspec V1 of Flux (YAML or JSON), or a descriptor of NexaPod
 /// (JSON). Which it is, is seen from its keys. All errors go to `diagnostics`; the result repeats
-/// the first. Files that it names are not looked at.
-core::Result<JobFile> load_job(const std::string& file, Diagnostics& diagnostics);
-core::Result<JobFile> decode_job(const SourcePtr& source, Diagnostics& diagnostics);
+/// the first. Files that it names are not looked at. With `images`, a tag is pinned to its digest,
+/// and a job without a program runs that of its image.
+core::Result<JobFile> load_job(const std::string& file, Diagnostics& diagnostics,
+                               const ImageLookup& images = {});
+core::Result<JobFile> decode_job(const SourcePtr& source, Diagnostics& diagnostics,
+                                 const ImageLookup& images = {});
 
 /// The description as one JSON document without line breaks, the same bytes for the same
 /// description: what is sent to the daemon, kept in its journal, and hashed as the job's contract.

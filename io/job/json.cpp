@@ -135,6 +135,8 @@ Json job_json(const core::JobDescription& job) {
   object["inputs"] = inputs_json(job);
   object["outputs"] = outputs_json(job);
   object["network"] = job.network;
+  if (job.offsite) object["offsite"] = true;
+  if (!job.provider.empty()) object["provider"] = job.provider;
   object["redundancy"] = redundancy_json(job.redundancy);
   object["price"] = price_json(job.money);
   if (job.deadline) object["deadline"] = utc_text(*job.deadline);

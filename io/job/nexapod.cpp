@@ -380,7 +380,8 @@ void check_covered(const Cursor& root, const std::string& pointer,
   }
 }
 
-void take_addition(const Cursor& root, const Found<PodData>& data, Imported& job) {
+void take_addition(const Cursor& root, const Found<PodData>& data, bool needs_outputs,
+                   Imported& job) {
   const YamlEntry* addition = find_entry(root.node(), "nexa");
   const YamlNode empty;
   const YamlNode& node = addition == nullptr ? empty : *addition->value;
@@ -393,7 +394,7 @@ void take_addition(const Cursor& root, const Found<PodData>& data, Imported& job
   if (has_key(node, "outputs")) {
     check_covered(root, data.pointer + "/expected_outputs", data.values.expected_outputs,
                   job.fields.outputs, &core::JobOutput::path, "outputs");
-  } else if (data.values.expected_outputs.empty()) {
+  } else if (needs_outputs && data.values.expected_outputs.empty()) {
     root.diagnostics().add(root.place(), "the descriptor lists no outputs",
                            "list the files: data: {expected_outputs: [FILE]}");
   }
@@ -409,7 +410,7 @@ bool is_nexapod_descriptor(const YamlNode& root) {
   return false;
 }
 
-Imported decode_nexapod_descriptor(const Cursor& root) {
+Imported decode_nexapod_descriptor(const Cursor& root, bool knows_images) {
   PodDescriptor descriptor;
   descriptor_table().decode(root, descriptor);
   Imported job;
@@ -425,7 +426,8 @@ Imported decode_nexapod_descriptor(const Cursor& root) {
   take_data(data, validation.values, job);
   take_validation(validation, job);
   take_about(descriptor, job);
-  take_addition(root, data, job);
+  const bool runs_image = knows_images && job.fields.container && job.fields.command.empty();
+  take_addition(root, data, !runs_image, job);
   return job;
 }
 

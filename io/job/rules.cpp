@@ -143,6 +143,21 @@ void check_native(const JobDescription& job, Problems& found) {
   }
 }
 
+void check_offsite(const JobDescription& job, Problems& found) {
+  if (!job.offsite) return;
+  const bool is_local_image = job.container && job.container->image.starts_with("oci:");
+  for (const auto& [key, is_used] : {std::pair("/network", job.network),
+                                     {"/software", !job.software.empty()},
+                                     {"/isolation", job.is_native()},
+                                     {"/container", is_local_image}}) {
+    if (!is_used) continue;
+    found.push_back({{key, "/offsite"},
+                     fmt::format("'{}' would give an offsite job access to a contributor's {}",
+                                 last_part(key), job.network ? "network" : "files"),
+                     "remove it or 'offsite'; use inputs and a docker:// image instead"});
+  }
+}
+
 /// The rules with what is absent chosen such that the fewest faults remain: what is wrong then is
 /// wrong whatever the cluster has.
 validator::Redundancy most_lenient(const core::JobRedundancy& wish) {
@@ -211,6 +226,7 @@ std::vector<Problem> problems(const JobDescription& job) {
   check_software(job, found);
   check_gpus(job, found);
   check_native(job, found);
+  check_offsite(job, found);
   check_inputs(job, found);
   check_job_sources(job, found);
   check_outputs(job, found);

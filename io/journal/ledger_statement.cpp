@@ -140,4 +140,15 @@ core::Result<FileStatement> read_statement(const std::string& path, std::uint64_
   return reader.take();
 }
 
+core::Result<FileStatement> statement_of_lines(const std::vector<std::string>& lines,
+                                               const std::string& account, core::Time since) {
+  StatementReader reader(account, since);
+  LedgerLine parsed;
+  for (const std::string& line : lines) {
+    if (auto read = parse_ledger_line(line, parsed); !read) return read.error();
+    reader.add(parsed);
+  }
+  return reader.take();
+}
+
 }  // namespace nexa::io

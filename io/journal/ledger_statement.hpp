@@ -21,4 +21,8 @@ struct FileStatement {
 core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
                                            const std::string& account, core::Time since);
 
+/// The same from those lines of a ledger that concern the account, in their order.
+core::Result<FileStatement> statement_of_lines(const std::vector<std::string>& lines,
+                                               const std::string& account, core::Time since);
+
 }  // namespace nexa::io

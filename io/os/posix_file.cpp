@@ -1,10 +1,12 @@
 #include "io/os/posix_file.hpp"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <filesystem>
 #include <system_error>
 
@@ -75,6 +77,18 @@ core::Result<void> make_folders(const std::string& path) {
 
 core::Result<void> make_folder_of(const std::string& file) {
   return make_folders(std::filesystem::path(file).parent_path());
+}
+
+core::Result<FileDescriptor> make_unnamed_file(const std::string& folder) {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): no thread changes the environment.
+  const char* const named = std::getenv("TMPDIR");
+  const std::string fallback = named == nullptr || *named == '\0' ? "/var/tmp" : named;
+  const std::string& chosen = folder.empty() ? fallback : folder;
+  std::string path = chosen + "/nexa-XXXXXX";
+  FileDescriptor file(::mkostemp(path.data(), O_CLOEXEC));
+  if (!file.is_open()) return system_error("create a file in", chosen, errno);
+  ::unlink(path.c_str());
+  return file;
 }
 
 }  // namespace nexa::io

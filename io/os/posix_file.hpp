@@ -54,4 +54,7 @@ core::Result<void> make_folders(const std::string& path);
 /// The same for the directory of a file.
 core::Result<void> make_folder_of(const std::string& file);
 
+/// A new file without a name in a directory; empty: in $TMPDIR or /var/tmp. Errors: `io`.
+core::Result<FileDescriptor> make_unnamed_file(const std::string& folder = {});
+
 }  // namespace nexa::io

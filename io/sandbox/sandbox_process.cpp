@@ -209,7 +209,7 @@ Result<SandboxProcess> SandboxProcess::start(const SandboxLaunch& launch) {
   pointers.push_back(nullptr);
   SandboxProcess sandbox;
   if (auto done = sandbox.prepare(launch); !done) return done.error();
-  const pid_t parent = ::getpid();
+  const volatile pid_t parent = ::getpid();  // in memory, which vfork cannot clobber
   // A copy of the memory's page tables, as fork() makes one, takes longer than all of this.
   // NOLINTNEXTLINE(clang-analyzer-security.insecureAPI.vfork)
   const pid_t process = launch.spare_tmpfs_bytes == 0 ? ::vfork() : ::fork();

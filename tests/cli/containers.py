@@ -56,7 +56,7 @@ def layer():
     return packed.getvalue()
 
 
-def make_layout(folder):
+def make_layout(folder, program=None):
     """An image of one layer. The digest of its manifest."""
     blobs = folder / "blobs" / "sha256"
     blobs.mkdir(parents=True)
@@ -69,7 +69,7 @@ def make_layout(folder):
     plain = layer()
     config = {"architecture": "amd64", "os": "linux",
               "config": {"Env": ["PATH=/bin", "GREETING=hello", "HOME=/root"],
-                         "Entrypoint": ["/bin/false"]},
+                         **(program or {"Entrypoint": ["/bin/false"]})},
               "rootfs": {"type": "layers",
                          "diff_ids": ["sha256:" + hashlib.sha256(plain).hexdigest()]}}
     kind = "application/vnd.oci.image."

@@ -14,7 +14,9 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "credit balance", "credit statement", "credit grant", "credit transfer", "dispute",
             "dispute open", "dispute list", "node join", "doctor", "slurm-job", "tune",
             "tune apply", "tune evaluate", "slurm-check", "slurm-step", "sim compare", "site",
-            "site export", "completion"]
+            "site export", "completion", "token", "token create", "token list", "token revoke",
+            "agent", "agent join", "agent run", "agent set", "agent status", "agent pause",
+            "agent resume", "node revoke", "node withdraw"]
 
 
 class Help(CommandTest):

@@ -24,15 +24,15 @@ MODULES = {
     "tuner": PURE,
     "io": DECISIONS,
     "plugins": {"core", "validator", "scheduler", "io"},
-    "protocol": {"core", "io"},
-    "worker": {"core", "validator", "io", "protocol"},
+    "protocol": {"core", "validator", "io"},
+    "worker": {"core", "ledger", "validator", "io", "protocol"},
     "daemon": DECISIONS | {"io", "protocol", "worker"},
     "experiment": PURE | {"tuner", "io"},
     "cli": PURE | {"tuner", "io", "protocol", "worker", "daemon", "experiment"},
 }
 # daemon/state is pure too. Beyond the pure modules it may include only these, which do no I/O.
-STATE_INCLUDES = (r"daemon/state/.+|protocol/control_job\.hpp|io/(text/.+|crypto/sha256\.hpp"
-                  r"|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
+STATE_INCLUDES = (r"daemon/state/.+|protocol/(control_job|agent_messages)\.hpp"
+                  r"|io/(text/.+|crypto/sha256\.hpp|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
 # All their sources are in subdirectories.
 WITHOUT_LOOSE_FILES = ("io", "experiment")
 HOSTS = {"io", "protocol", "worker", "daemon", "experiment", "cli"}
@@ -55,7 +55,7 @@ LIBRARIES = [
     (r"fmt/.+", HOSTS | {"tuner"}),
     (r"spdlog/.+", {"cli", "daemon"}),
     (r"CLI/.+", {"cli", "daemon"}),
-    (r"httplib\.h", {"cli", "daemon"}),
+    (r"boost/beast/.+|prometheus/.+", {"daemon"}),
     (r"Eigen/.+", {"validator", "tuner", "io"}),
     (r"boost/lockfree/.+", {"plugins"}),
     (r"boost/.+", {"tuner"}),

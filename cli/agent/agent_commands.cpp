@@ -1,0 +1,212 @@
+#include "cli/agent/agent_commands.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cstdlib>
+#include <filesystem>
+#include <functional>
+#include <memory>
+
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/machine_nodes.hpp"
+#include "cli/common/subcommand.hpp"
+#include "cli/sim/scenario_options.hpp"
+#include "daemon/child_main.hpp"
+#include "io/text/values.hpp"
+#include "worker/executor.hpp"
+#include "worker/sandbox_trial.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+using AgentChange = std::function<Result<void>(worker::AgentConfig&)>;
+
+core::Error beyond_machine(const std::string& asked, const std::string& there) {
+  return core::make_error(core::ErrorCode::invalid_argument,
+                          fmt::format("cannot offer {}: this machine has {}", asked, there));
+}
+
+/// A running agent notices the change by itself.
+int change_agent(const std::string& state, const AgentChange& change,
+                 const GlobalOptions& options) {
+  const worker::AgentHome home = agent_home(state);
+  auto config = home.load();
+  Result<void> done = config ? change(*config) : config.error();
+  if (done) done = home.save(*config);
+  if (!done) return report_error(done.error(), options);
+  return options.quiet && !options.json ? exit_done : show_agent(home, false, options);
+}
+
+void add_limit_options(CLI::App& command, AgentArguments& given) {
+  command.add_option("--cores", given.cores, "Cores to offer")
+      ->check(whole_number(1, 4096))
+      ->type_name("N");
+  command.add_option("--memory", given.memory, "Memory to offer, such as 8G")->type_name("SIZE");
+  command.add_option("--hours", given.hours, "When to take work: always, or such as 22:00-06:00")
+      ->type_name("HOURS");
+  command.add_option("--price", given.price, "The least that a core hour must pay")
+      ->type_name("CREDITS");
+  command.add_option("--stake", given.stake, "Your credits that a wrong result can cost")
+      ->type_name("CREDITS");
+  command
+      .add_flag_function(
+          "--listed,!--unlisted", [&given](std::int64_t count) { given.is_listed = count > 0; },
+          "Show your name on the leaderboard, or not")
+      ->option_text(" ");
+}
+
+void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& given,
+                      CommandContext& context) {
+  CLI::App* join =
+      add_command(agent, "join", "Register this machine with a cluster",
+                  "By default it offers half of the cores and memory, at any hour and price.\n\n"
+                  "Examples:\n"
+                  "  nexa agent join https://nexa.example.org:7443 --token nexa_3f9a…\n"
+                  "  nexa agent join https://nexa.example.org:7443 --cores 4 --hours 22:00-06:00");
+  join->add_option("url", given->url, "Address of nexad")->required()->type_name("URL");
+  join->add_option("--token", server_options().token,
+                   "With the scope 'node' (default: $NEXA_TOKEN)")
+      ->type_name("TOKEN");
+  join->add_option("--fingerprint", server_options().fingerprint,
+                   "Of nexad's certificate (default: the token's)")
+      ->type_name("PIN");
+  join->add_option("--name", given->name, "Node name (default: host name)")->type_name("NAME");
+  join->add_option("--tier", given->tier, "Tier to claim (default: as measured)")
+      ->type_name("NAME");
+  add_limit_options(*join, *given);
+  join->callback([given, &context] { context.exit_code = join_agent(*given, context); });
+
+  CLI::App* set = add_command(
+      agent, "set", "Change what this machine offers",
+      "A running agent follows at once. Running replicas finish first.\n\n"
+      "Examples:\n  nexa agent set --cores 2 --memory 4G\n  nexa agent set --hours always");
+  add_limit_options(*set, *given);
+  set->callback([given, &context] {
+    context.exit_code = change_agent(
+        given->state,
+        [&](worker::AgentConfig& config) { return apply_agent_limits(*given, config); },
+        context.options);
+  });
+}
+
+}  // namespace
+
+worker::AgentHome agent_home(const std::string& given) {
+  const auto variable = [](const char* name) {
+    const char* const value = std::getenv(name);
+    return std::string(value == nullptr ? "" : value);
+  };
+  std::string path = given.empty() ? variable("NEXA_AGENT_STATE") : given;
+  const std::string base = variable("XDG_STATE_HOME");
+  if (path.empty())
+    path = (base.empty() ? variable("HOME") + "/.local/state" : base) + "/nexapod-agent";
+  return {std::filesystem::absolute(path).string()};
+}
+
+Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig& config) {
+  const core::Resources machine = machine_resources();
+  protocol::AgentOffer& offer = config.offer;
+  ++offer.revision;
+  if (given.cores > machine.cores)
+    return beyond_machine(fmt::format("{} cores", given.cores), std::to_string(machine.cores));
+  if (given.cores != 0) offer.cores = given.cores;
+  if (!given.memory.empty()) {
+    const auto kib = io::parse_memory_kib(given.memory);
+    if (!kib) return kib.error();
+    if (*kib > machine.memory_kib)
+      return beyond_machine(io::memory_text(*kib),
+                            fmt::format("{} MiB", machine.memory_kib >> 10U));
+    if (*kib < 1024)
+      return core::make_error(core::ErrorCode::invalid_argument, "--memory must be at least 1M");
+    offer.memory_kib = *kib;
+  }
+  for (const auto& [text, amount] :
+       {std::pair(&given.price, &offer.price), {&given.stake, &offer.stake}}) {
+    const auto credits = text->empty() ? *amount : io::parse_credits(*text);
+    if (!credits) return credits.error();
+    if (credits->micro() < 0 || *credits > core::Credits::whole(1'000'000'000)) {
+      return core::make_error(core::ErrorCode::invalid_argument,
+                              "'" + *text + "' is not between 0 and a billion credits");
+    }
+    *amount = *credits;
+  }
+  offer.is_listed = given.is_listed.value_or(offer.is_listed);
+  if (!given.hours.empty()) config.hours = given.hours;
+  const auto hours = worker::is_within_hours(config.hours, 0);
+  return hours ? Result<void>() : hours.error();
+}
+
+Result<void> try_agent_sandbox(const worker::AgentHome& home) {
+  worker::ForkServer forks(std::filesystem::read_symlink("/proc/self/exe").string());
+  return worker::SandboxTrial(home.path + "/trial").run(forks);
+}
+
+std::optional<int> run_agent_helper(int argc, char** argv) {
+  if (argc != 3) return std::nullopt;
+  if (argv[1] == worker::fork_server_mode)
+    return worker::serve_forks(argc, argv, daemon::run_child);
+  if (argv[1] != worker::execute_replica_mode) return std::nullopt;
+  ::closefrom(STDERR_FILENO + 1);  // libcurl's sockets
+  return worker::run_executor(argv[2]);
+}
+
+void add_agent_commands(CLI::App& root, CommandContext& context) {
+  CLI::App* agent = add_command(root, "agent", "Contribute this machine to a cluster",
+                                "Examples:\n  nexa agent join https://nexa.example.org:7443 "
+                                "--token nexa_3f9a…\n  nexa agent run");
+  agent->require_subcommand(1);
+  const auto given = std::make_shared<AgentArguments>();
+  add_join_and_set(*agent, given, context);
+
+  struct RunArguments {
+    std::string metrics_file;
+    std::string fault = "none";
+    bool as_metrics = false;
+  };
+  const auto more = std::make_shared<RunArguments>();
+  CLI::App* run = add_command(*agent, "run", "Run replicas until interrupted",
+                              "It needs no privileges, and makes only outbound connections.\n\n"
+                              "Examples:\n  nexa agent run\n  nexa agent run --metrics-file "
+                              "/var/lib/node_exporter/nexapod.prom");
+  run->add_option("--metrics-file", more->metrics_file, "Keep Prometheus metrics in this file")
+      ->type_name("FILE");
+  // For demonstrations and tests.
+  run->add_option("--misbehave", more->fault)
+      ->check(CLI::IsMember({"lies", "flips", "colludes"}))
+      ->group("");
+  run->callback([given, more, &context] {
+    context.exit_code =
+        run_agent(agent_home(given->state), more->metrics_file, more->fault, context.options);
+  });
+  CLI::App* status = add_command(*agent, "status", "Show the agent's state, settings and earnings",
+                                 "Examples:\n  nexa agent status\n  nexa agent status --metrics");
+  status->add_flag("--metrics", more->as_metrics, "Print Prometheus metrics instead");
+  status->callback([given, more, &context] {
+    context.exit_code = show_agent(agent_home(given->state), more->as_metrics, context.options);
+  });
+  CLI::App* pause = add_command(*agent, "pause", "Take no new replicas",
+                                "Running replicas finish. To stop them too, stop the agent.\n\n"
+                                "Examples:\n  nexa agent pause\n  nexa agent pause --quiet");
+  CLI::App* resume = add_command(*agent, "resume", "Take replicas again",
+                                 "Examples:\n  nexa agent resume\n  nexa agent resume --quiet");
+  for (CLI::App* command : {pause, resume}) {
+    command->callback([given, pauses = command == pause, &context] {
+      const auto change = [&](worker::AgentConfig& config) {
+        config.paused = pauses;
+        return Result<void>();
+      };
+      context.exit_code = change_agent(given->state, change, context.options);
+    });
+  }
+  for (CLI::App* command : agent->get_subcommands([](const CLI::App*) { return true; })) {
+    command
+        ->add_option("--state", given->state, "Directory (default: ~/.local/state/nexapod-agent)")
+        ->type_name("DIR");
+  }
+}
+
+}  // namespace nexa::cli

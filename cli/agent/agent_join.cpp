@@ -1,0 +1,142 @@
+// `nexa agent join`.
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/agent/agent_commands.hpp"
+#include "cli/common/answer.hpp"
+#include "cli/common/daemon_link.hpp"
+#include "cli/common/errors.hpp"
+#include "cli/common/machine_nodes.hpp"
+#include "cli/node/node_join_registration.hpp"
+#include "core/hex.hpp"
+#include "io/crypto/key_file.hpp"
+#include "io/os/run_program.hpp"
+#include "io/text/json_record.hpp"
+#include "io/text/values.hpp"
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+using core::Result;
+
+/// What is known from an earlier join, or else the defaults.
+Result<worker::AgentConfig> config_to_join_with(const worker::AgentHome& home,
+                                                const AgentArguments& given,
+                                                const std::string& host_name) {
+  const auto url = io::parse_server_url(given.url);
+  if (!url) return url.error();
+  auto config = home.load();
+  if (!config && config.error().code != core::ErrorCode::not_found) return config;
+  if (!config) {
+    const core::Resources machine = machine_resources();
+    config = worker::AgentConfig{};
+    config->name = given.name.empty() ? host_name : given.name;
+    config->offer.cores = std::max(machine.cores / 2, 1U);
+    config->offer.memory_kib = machine.memory_kib >> 11U << 10U;
+  }
+  if (!given.name.empty() && given.name != config->name) {
+    return core::make_error(core::ErrorCode::conflict,
+                            fmt::format("'{}' belongs to the agent '{}'", home.path, config->name),
+                            "give a second agent its own directory with --state");
+  }
+  config->server = url->text();
+  config->fingerprint = protocol::pin_of(api_server_at(given.url));
+  config->offer.runs_containers = !io::find_in_path("podman", io::PathFolders::absolute).empty();
+  if (auto applied = apply_agent_limits(given, *config); !applied) return applied.error();
+  return config;
+}
+
+Result<io::NoteSigner> own_or_new_key(const worker::AgentHome& home, const std::string& name) {
+  auto key = io::read_key_file(home.key_file());
+  if (key || key.error().code != core::ErrorCode::not_found) return key;
+  io::NoteSigner made("agent/" + name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
+  if (auto written = io::write_key_file(home.key_file(), made); !written) return written.error();
+  return made;
+}
+
+Answered registration_of(worker::AgentConfig& config, const NodeRegistration& measured,
+                         bool has_stake) {
+  Answered with{{"name", config.name}, {"tier", measured.tier}};
+  if (const Answered& gpus = member(measured.entry, "gpus"); gpus.is_object()) {
+    with["gpus"] = gpus["count"];
+    with["gpu_type"] = gpus["type"];
+    with["gpu_memory_mib"] = io::parse_memory_kib(text_in(gpus, "memory")).value_or(0) >> 10U;
+  }
+  io::JsonRecord(with).object(
+      "offer", [&](io::JsonRecord& json) { protocol::offer_fields(json, config.offer); });
+  if (!has_stake) with["offer"].erase("stake");  // nexad then takes the least that it allows
+  return with;
+}
+
+Result<Answered> register_agent(const worker::AgentHome& home, const std::string& url,
+                                Answered with) {
+  const auto client = protocol::ApiClient::create(api_server_at(url));
+  if (!client) return client.error();
+  for (bool is_first = true;; is_first = false) {
+    const auto key = own_or_new_key(home, text_in(with, "name"));
+    if (!key) return key.error();
+    with["key"] = core::to_hex(key->key().key().bytes);
+    auto joined = (*client)->request("node.register", with, {});
+    if (joined || !is_first || (*client)->error_pointer() != "/key") return joined;
+    ::unlink(home.key_file().c_str());  // it was revoked
+  }
+}
+
+Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& catalog) {
+  const auto profile = measure_this_machine(given.measure);
+  if (!profile) return profile.error();
+  warn_of_unknown_gpus(*profile, catalog);
+  NodeClaims claims;
+  claims.name = given.name;
+  claims.owner = "agent";  // nexad takes the owner from the token
+  claims.tier = given.tier;
+  const auto measured = register_node(claims, *profile, catalog);
+  if (!measured) return measured.error();
+  const worker::AgentHome home = agent_home(given.state);
+  auto config = config_to_join_with(home, given, measured->name);
+  if (!config) return config.error();
+  Result<void> done = io::make_folder_of(home.path);
+  if (done) done = io::make_folder(home.path);
+  if (done) done = try_agent_sandbox(home);
+  if (!done) return done.error();
+  const bool has_stake = !given.stake.empty() || config->offer.stake.micro() != 0;
+  auto joined = register_agent(home, given.url, registration_of(*config, *measured, has_stake));
+  if (!joined) return joined;
+  config->cluster = text_in(*joined, "cluster");
+  if (!has_stake)
+    config->offer.stake =
+        io::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
+  if (done = home.save(*config); !done) return done.error();
+  return joined;
+}
+
+}  // namespace
+
+int join_agent(const AgentArguments& given, CommandContext& context) {
+  const GlobalOptions& options = context.options;
+  const auto catalog = load_catalog(given.measure, context);
+  if (!catalog) return context.exit_code;
+  const auto joined = join_with(given, *catalog);
+  if (!joined) return report_error(joined.error(), options);
+  if (options.json) io::print(document_text(document_of("nexa.agent_join/1", *joined)));
+  if (options.json || options.quiet) return exit_done;
+  const Answered& node = member(*joined, "node");
+  const Answered& agent = member(node, "agent");
+  io::print(fmt::format("{} has joined {} for {}, as tier {} at {} credits per core hour\n",
+                        cell(node, "name"), cell(*joined, "cluster"), cell(node, "owner"),
+                        cell(node, "tier"), cell(agent, "rate")));
+  if (cell(agent, "claimed_tier") != cell(node, "tier")) {
+    io::print(fmt::format("it becomes tier {} when it passes a timed control job\n",
+                          cell(agent, "claimed_tier")));
+  }
+  io::print(fmt::format("start it with: nexa agent run{}\n",
+                        given.state.empty() ? "" : " --state " + shown(given.state)));
+  return exit_done;
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,125 @@
+"""Requests to nexad: TLS with a pinned key, the token, rate limits and errors."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import http.client
+import ipaddress
+import json
+import ssl
+import time
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from typing import Any, BinaryIO
+from urllib.parse import urlencode, urlsplit
+
+MOST_WAITS = 60
+
+
+class ApiError(Exception):
+    """An error response. `problem` is its whole document."""
+
+    def __init__(self, problem: Mapping[str, Any]) -> None:
+        self.problem = problem
+        self.status: int = problem.get("status", 0)
+        self.code: str = problem.get("code", "")
+        hint = f" ({problem['hint']})" if problem.get("hint") else ""
+        super().__init__(f"{problem.get('detail', f'HTTP {self.status}')}{hint}")
+
+
+def _der_elements(der: bytes) -> list[bytes]:
+    """The encoded elements of a DER sequence."""
+    def bounds(at: int) -> tuple[int, int]:
+        size, start = der[at + 1], at + 2
+        if size < 0x80:
+            return start, start + size
+        content = start + size - 0x80
+        return content, content + int.from_bytes(der[start:content], "big")
+
+    at, end = bounds(0)
+    elements = []
+    while at < end:
+        elements.append(der[at:bounds(at)[1]])
+        at = bounds(at)[1]
+    return elements
+
+
+def fingerprint_of(certificate: bytes) -> str:
+    """`sha256//BASE64` of the public key in a DER certificate."""
+    fields = _der_elements(_der_elements(certificate)[0])
+    has_version = fields[0][0] == 0xA0
+    return _pin(hashlib.sha256(fields[6 if has_version else 5]).digest())
+
+
+def _pin(digest: bytes) -> str:
+    return "sha256//" + base64.b64encode(digest).decode()
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+class Transport:
+    def __init__(self, url: str, token: str, fingerprint: str, timeout: float) -> None:
+        self._url = urlsplit(url)
+        self._host = self._url.hostname or ""
+        if self._url.scheme not in ("http", "https") or not self._host:
+            raise ValueError(f"'{url}' is not a URL such as https://nexa.example.org:7443")
+        if self._url.scheme == "http" and not _is_loopback(self._host):
+            raise ValueError("http:// would expose the token; use https://")
+        parts = token.split("_")
+        if not fingerprint and len(parts) == 4:
+            fingerprint = _pin(bytes.fromhex(parts[3]))
+        self._token, self._timeout = token, timeout
+        self._fingerprint = "" if fingerprint == "none" else fingerprint
+
+    def _connect(self) -> http.client.HTTPConnection:
+        if self._url.scheme == "http":
+            return http.client.HTTPConnection(self._host, self._url.port, timeout=self._timeout)
+        if self._fingerprint:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        else:
+            context = ssl.create_default_context()
+        connection = http.client.HTTPSConnection(self._host, self._url.port, context=context,
+                                                 timeout=self._timeout)
+        connection.connect()
+        connection.auto_open = 0  # another connection would not be checked
+        if self._fingerprint:
+            found = fingerprint_of(connection.sock.getpeercert(binary_form=True))
+            if found != self._fingerprint:
+                connection.close()
+                raise ssl.SSLCertVerificationError(
+                    f"the server's key is {found}, not {self._fingerprint}")
+        return connection
+
+    @contextmanager
+    def open(self, method: str, path: str, query: Mapping[str, Any] | None = None,
+             body: bytes | BinaryIO | None = None,
+             headers: Mapping[str, str] | None = None) -> Iterator[http.client.HTTPResponse]:
+        """A successful response. It waits while it is rate-limited. Raises `ApiError`."""
+        values = {name: json.dumps(value) if isinstance(value, bool) else value
+                  for name, value in (query or {}).items() if value is not None}
+        target = f"{self._url.path.rstrip('/')}/api/v1{path}?{urlencode(values)}"
+        for waits in range(MOST_WAITS + 1):
+            connection = self._connect()
+            try:
+                if body is not None and not isinstance(body, bytes):
+                    body.seek(0)
+                connection.request(method, target, body,
+                                   {"Authorization": f"Bearer {self._token}", **(headers or {})})
+                with connection.getresponse() as response:
+                    if response.status // 100 == 2:
+                        yield response
+                        return
+                    is_problem = "problem+json" in response.getheader("Content-Type", "")
+                    problem = json.load(response) if is_problem else {"status": response.status}
+            finally:
+                connection.close()
+            if response.status != 429 or waits == MOST_WAITS:
+                raise ApiError(problem)
+            time.sleep(1)

@@ -1,0 +1,227 @@
+// What agents call with their keys. `docs/reference/agent-protocol.md` describes the exchange.
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/hex.hpp"
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "io/crypto/secrets.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/json_record.hpp"
+#include "io/text/values.hpp"
+#include "protocol/control_job.hpp"
+#include "protocol/credentials.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+struct AssignedReplica {
+  core::ReplicaAttempt key;
+  AgentBackend::Running* running = nullptr;
+  const JobRecord* job = nullptr;
+  const ReplicaRecord* record = nullptr;
+};
+
+/// The replica that `replica` names, if it runs on the caller; nothing after an answer.
+std::optional<AssignedReplica> assigned_replica_of(const Call& call) {
+  const auto text = text_of(call, "replica");
+  if (!text) return std::nullopt;
+  const auto key = core::parse_replica_attempt(*text);
+  AgentBackend::Running* const running =
+      key ? call.host.agents().find(*key, *call.caller.agent) : nullptr;
+  const JobRecord* const job = running == nullptr ? nullptr : call.host.cluster().find(key->job);
+  // The scheduler gives an agent no other job; this guards against a defect there.
+  if (job != nullptr && (job->description.offsite ||
+                         (job->control && protocol::control_seed_of(job->description.command)))) {
+    return AssignedReplica{*key, running, job, job->find(key->replica)};
+  }
+  refuse(call, core::ErrorCode::not_found, "this replica is not assigned to the node", {},
+         "/replica");
+  return std::nullopt;
+}
+
+/// Ed25519 signatures are deterministic, so the key need not be stored.
+validator::LogKey log_key_of(const Host& host, const AssignedReplica& replica) {
+  const std::string purpose = "nexapod/job-log-key/v1 " + to_text(replica.key);
+  const io::Signature secret = host.coordinator_key().signing_key().sign(core::bytes_of(purpose));
+  const std::array<core::Bytes, 1> parts{secret.bytes};
+  return io::job_log_key(io::sha256_of_secrets(parts).bytes, replica.key.job.value);
+}
+
+std::uint64_t uploaded_bytes(const Host& host, const core::ReplicaAttempt& key) {
+  struct stat status {};
+  const bool exists = ::stat(host.agents().upload_file(key).c_str(), &status) == 0;
+  return exists ? static_cast<std::uint64_t>(status.st_size) : 0;
+}
+
+/// Outputs, two logs, a line for each file, and the signed records.
+std::uint64_t most_upload_bytes(const core::JobDescription& job) {
+  constexpr std::uint64_t line_bytes = 4096;
+  constexpr std::uint64_t record_bytes = std::uint64_t{32} << 20;
+  return (job.resources.disk_kib << 10U) + job.resources.files * line_bytes + record_bytes;
+}
+
+Json assignment_json(const Host& host, core::NodeId id) {
+  const Cluster& cluster = host.cluster();
+  const NodeRecord& node = cluster.nodes()[id.value];
+  Json json{{"replicas", Json::array()},
+            {"heartbeat_ms", cluster.setup().agents.heartbeat.count() / 1000},
+            {"revision", node.agent->offer.revision},
+            {"state", state_word(node)},
+            {"tier", node.node.tier},
+            {"rate", io::to_text(cluster.rate_of(node.node.tier))},
+            {"earnings", earnings_json(cluster, node)}};
+  for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
+    json["replicas"].push_back(
+        {{"replica", to_text(key)}, {"tick", host.agents().find(key, id)->tick}});
+  }
+  if (const std::string& error = host.agents().offer_error_of(id); !error.empty())
+    json["offer_error"] = error;
+  return json;
+}
+
+void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint64_t bytes,
+                   const core::Result<void>& unpacked) {
+  AgentBackend& agents = call.host.agents();
+  if (AgentBackend::Running* const running = agents.find(key, *call.caller.agent))
+    running->is_finishing = false;
+  if (unpacked) {
+    agents.handed_in(key);
+    return answer_with(call, {{"uploaded", bytes}});
+  }
+  const core::Error& error = unpacked.error();
+  if (error.code == core::ErrorCode::conflict) return refuse(call, error);
+  if (error.code == core::ErrorCode::io) {
+    return refuse(call, core::ErrorCode::unreachable, "nexad cannot store the result now",
+                  "try again later");
+  }
+  agents.lose(key, coordinator::ReplicaEnding::node_lost, "bad_upload",
+              "its agent's upload is invalid: " + error.message.substr(0, 1024));
+  refuse(call, core::ErrorCode::invalid_argument, "the upload is invalid: " + error.message);
+}
+
+}  // namespace
+
+void call_agent_hello(Call&& call) {
+  answer_with(call, {{"head", core::to_hex(call.host.agents().head_of(*call.caller.agent))}});
+}
+
+void call_agent_heartbeat(Call&& call) {
+  protocol::Heartbeat heartbeat;
+  if (!read_params(call,
+                   [&](io::JsonRecord& json) { protocol::heartbeat_fields(json, heartbeat); }))
+    return;
+  Host& host = call.host;
+  const core::NodeId node = *call.caller.agent;
+  const core::Digest digest = io::sha256(
+      protocol::signed_request(host.cluster().setup().name, "agent.heartbeat", call.params));
+  const auto taken = host.agents().take_heartbeat(
+      node, heartbeat, digest, [&host, node, responder = call.responder] {
+        responder->answer(CallAnswer{assignment_json(host, node), {}});
+      });
+  if (!taken) refuse(call, taken.error());
+}
+
+void call_agent_task(Call&& call) {
+  const auto replica = assigned_replica_of(call);
+  if (!replica) return;
+  protocol::ReplicaTask task = call.host.task_of(*replica->job, *replica->record);
+  // The agent puts in paths of its own machine.
+  task.node_key_file = task.images = "-";
+  replica->running->input_files.clear();
+  for (protocol::TaskInput& input : task.inputs) {
+    replica->running->input_files.push_back(std::exchange(input.path, "-"));
+  }
+  answer_with(call, {{"task", to_json(task)},
+                     {"ticks", replica->job->plan.limit / core::seconds(1)},
+                     {"log_key", core::to_hex(log_key_of(call.host, *replica))},
+                     {"uploaded", uploaded_bytes(call.host, replica->key)}});
+}
+
+void call_agent_input(Call&& call) {
+  const auto replica = assigned_replica_of(call);
+  const auto index = replica ? number_of(call, "index") : std::nullopt;
+  if (!index) return;
+  std::vector<std::string>& files = replica->running->input_files;
+  if (files.empty()) {
+    for (const protocol::TaskInput& input :
+         call.host.task_of(*replica->job, *replica->record).inputs) {
+      files.push_back(input.path);
+    }
+  }
+  io::FileDescriptor file(*index < files.size()
+                              ? ::open(files[*index].c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)
+                              : -1);
+  if (!file.is_open())
+    return refuse(call, core::ErrorCode::not_found, "the input is not stored", {}, "/index");
+  answer_with(call, Json::object(), std::move(file));
+}
+
+void call_agent_upload(Call&& call) {
+  const auto replica = assigned_replica_of(call);
+  const auto offset = replica ? number_of(call, "offset") : std::nullopt;
+  if (!offset) return;
+  const std::uint64_t uploaded = uploaded_bytes(call.host, replica->key);
+  if (!call.awaits_body) return answer_with(call, {{"uploaded", uploaded}});
+  if (*offset != uploaded || replica->running->is_finishing) {
+    return refuse(call, core::ErrorCode::conflict,
+                  "nexad has " + std::to_string(uploaded) + " bytes of the upload",
+                  "continue from there", "/offset");
+  }
+  if (const auto opened = call.api.uploads(); !opened) return refuse(call, opened.error());
+  const std::string path = call.host.agents().upload_file(replica->key);
+  // Not O_APPEND: a broken request that is still being written then only repeats the same bytes.
+  io::FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  if (!file.is_open() || ::lseek(file.get(), static_cast<off_t>(uploaded), SEEK_SET) < 0) {
+    return refuse(call, io::system_error("open", "the upload", errno));
+  }
+  const std::uint64_t most = most_upload_bytes(replica->job->description);
+  accept_body(call, std::move(file), most - std::min(most, uploaded));
+}
+
+void call_agent_finish(Call&& call) {
+  const auto replica = assigned_replica_of(call);
+  protocol::UploadEnd end;
+  if (!replica ||
+      !read_params(call, [&](io::JsonRecord& json) { protocol::upload_end_fields(json, end); }))
+    return;
+  if (replica->running->is_finishing) {
+    return refuse(call, core::ErrorCode::unreachable, "the upload is being unpacked",
+                  "try again later");
+  }
+  if (end.ticks) {
+    if (const auto taken = call.host.agents().take_ticks(replica->key, *end.ticks); !taken)
+      return refuse(call, taken.error());
+  }
+  const auto uploads = call.api.uploads();
+  if (!uploads) return refuse(call, uploads.error());
+  replica->running->is_finishing = true;
+  Host& host = call.host;
+  const std::string& name = host.cluster().nodes()[call.caller.agent->value].node.name;
+  AgentUploads::Upload upload{.key = replica->key,
+                              .file = host.agents().upload_file(replica->key),
+                              .sha256 = end.sha256,
+                              .folder = host.folder_of(*replica->job, *replica->record),
+                              .limits = host.task_of(*replica->job, *replica->record).limits,
+                              .log_key = log_key_of(host, *replica),
+                              .node_key = host.node_note_key(name)->key()};
+  (*uploads)->unpack(std::move(upload),
+                     [asked = std::make_shared<Call>(std::move(call)), key = replica->key,
+                      bytes = uploaded_bytes(host, replica->key)](const core::Result<void>& done) {
+                       finish_upload(*asked, key, bytes, done);
+                     });
+}
+
+}  // namespace nexa::daemon

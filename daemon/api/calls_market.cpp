@@ -1,0 +1,150 @@
+// What jobs pay and contributors earn.
+
+#include <algorithm>
+#include <map>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "coordinator/replica_use.hpp"
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// A replica's run time as far as it counts: on an agent, what its heartbeats prove.
+Json payment_json(const Host& host, const JobRecord& job, const ReplicaRecord& replica) {
+  const Cluster& cluster = host.cluster();
+  const NodeRecord& node = cluster.nodes()[replica.node.value];
+  core::Duration time = replica.left.value_or(host.now()) - replica.started;
+  Json json{{"replica", replica.replica.value},
+            {"node", node.node.name},
+            {"started_us", replica.started.time_since_epoch().count()}};
+  if (replica.left) json["ended_us"] = replica.left->time_since_epoch().count();
+  if (node.agent) {
+    const auto* const running =
+        host.agents().find({job.id, replica.replica, replica.attempt}, node.id);
+    time =
+        core::seconds(static_cast<std::int64_t>(running != nullptr ? running->tick : replica.tick));
+    if (const auto& word = running != nullptr ? running->word : replica.word)
+      json["word"] = core::to_hex(*word);
+  }
+  json["seconds"] = time / core::seconds(1);
+  const ledger::JobMoney& money = cluster.paymaster().money();
+  ledger::ReplicaReport use;
+  use.replica = replica.replica;
+  use.tier = cluster.tiers().rank_of(node.spec.tier);
+  use.usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), time);
+  use.work = coordinator::work_of(job.plan.request, time, node.node.speed_permille);
+  if (!job.decided) json["earned"] = credit_text(money.price_of(job.id, use));
+  json["held"] = credit_text(job.plan.quote.most);
+  return json;
+}
+
+struct Contributor {
+  std::string owner;
+  bool is_listed = false;
+  std::uint64_t nodes = 0;
+  std::uint64_t valid = 0;
+  ledger::Amount earned = 0;
+};
+
+std::vector<Contributor> ranked_contributors(const Cluster& cluster) {
+  std::map<std::string, Contributor> by_owner;
+  for (const NodeRecord& node : cluster.nodes()) {
+    if (!node.agent) continue;
+    Contributor& sum = by_owner[node.node.owner];
+    sum.owner = node.node.owner;
+    sum.is_listed = sum.is_listed || (node.agent->offer.is_listed && !node.removed);
+    sum.nodes += node.removed ? 0 : 1;
+    if (const auto standing = cluster.coordinator().validator().standing(node.id))
+      sum.valid += standing->valid;
+    sum.earned += earned_by(cluster, node);
+  }
+  std::vector<Contributor> ranked;
+  for (auto& [owner, sum] : by_owner) ranked.push_back(std::move(sum));
+  std::stable_sort(ranked.begin(), ranked.end(), [](const Contributor& a, const Contributor& b) {
+    return std::tie(a.earned, a.valid) > std::tie(b.earned, b.valid);
+  });
+  return ranked;
+}
+
+}  // namespace
+
+void call_job_escrow(Call&& call) {
+  if (const JobRecord* job = job_of(call))
+    answer_with(call, escrow_json(call.host.cluster(), *job));
+}
+
+void call_job_stream(Call&& call) {
+  const JobRecord* job = job_of(call);
+  if (job == nullptr) return;
+  const ledger::StreamMode mode = call.host.cluster().setup().credits.stream;
+  Json result{{"job", job->id.value},
+              {"mode", mode == ledger::StreamMode::none     ? "none"
+                       : mode == ledger::StreamMode::vested ? "vested"
+                                                            : "immediate"},
+              {"replicas", Json::array()}};
+  for (const ReplicaRecord& replica : job->replicas) {
+    result["replicas"].push_back(payment_json(call.host, *job, replica));
+  }
+  answer_with(call, std::move(result));
+}
+
+void call_bounty_list(Call&& call) {
+  const auto page = page_of(call);
+  if (!page) return;
+  const auto& jobs = call.host.cluster().jobs();
+  Json result;
+  add_page(result, "bounties", *page, call.host.cluster().next_job().value, [&](std::size_t id) {
+    const auto found = jobs.find(core::JobId{static_cast<std::uint32_t>(id)});
+    if (found == jobs.end() || found->second.decided) return Json();
+    const core::JobDescription& job = found->second.description;
+    if (job.money.bounty.micro() == 0) return Json();
+    return Json{{"job", id},
+                {"bounty", io::to_text(job.money.bounty)},
+                {"tier", job.tier},
+                {"cores", job.resources.cores},
+                {"offsite", job.offsite}};
+  });
+  answer_with(call, std::move(result));
+}
+
+void call_sponsor_list(Call&& call) {
+  const ledger::Ledger& ledger = call.host.cluster().ledger();
+  Json sponsors = Json::array();
+  for (const core::SponsorPurse& purse : call.host.cluster().setup().sponsors) {
+    const auto account = ledger.names().find("sponsor:" + purse.name);
+    sponsors.push_back(
+        {{"name", purse.name},
+         {"available", credit_text(account ? ledger.account(*account).available().magnitude : 0)},
+         {"per_job", io::to_text(purse.per_job)},
+         {"per_user", io::to_text(purse.per_user)}});
+  }
+  answer_with(call, {{"sponsors", std::move(sponsors)}});
+}
+
+void call_leaderboard(Call&& call) {
+  const auto page = page_of(call);
+  if (!page) return;
+  const std::vector<Contributor> ranked = ranked_contributors(call.host.cluster());
+  Json result;
+  add_page(result, "contributors", *page, ranked.size(), [&](std::size_t index) {
+    const Contributor& one = ranked[index];
+    Json row{{"rank", index + 1},
+             {"nodes", one.nodes},
+             {"valid_results", one.valid},
+             {"earned", credit_text(one.earned)}};
+    if (one.is_listed || one.owner == call.caller.user || call.caller.is_admin)
+      row["owner"] = one.owner;
+    return row;
+  });
+  answer_with(call, std::move(result));
+}
+
+}  // namespace nexa::daemon

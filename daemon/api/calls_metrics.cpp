@@ -1,0 +1,106 @@
+// `/metrics`. No label has the name of a job, a node or a user, so their number is bounded.
+
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include "core/build_info.hpp"
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "daemon/metric_sheet.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+template <class Number>
+double sample(Number number) {
+  return static_cast<double>(number);
+}
+
+void add_node_metrics(MetricSheet& sheet, const Cluster& cluster) {
+  for (const NodeRecord& node : cluster.nodes()) {
+    const MetricSheet::Labels kind{{"tier", node.node.tier},
+                                   {"kind", node.agent ? "agent" : "site"}};
+    const std::string state(state_word(node));
+    sheet.add("nodes", "Nodes by state.", 1, {kind[0], kind[1], {"state", state}});
+    const bool offers_cores = state == "up" || node.running > 0;
+    sheet.add("cores", "Cores of nodes that are up or busy.",
+              offers_cores ? node.spec.capacity.cores : 0, kind);
+    sheet.add("cores_busy", "Cores of running replicas.", 0, kind);
+    const char* const controls = "Control jobs by outcome.";
+    sheet.add("control_jobs_total", controls, sample(node.screening.passed),
+              {{"outcome", "passed"}});
+    sheet.add("control_jobs_total", controls, sample(node.screening.failed),
+              {{"outcome", "failed"}});
+    const auto standing = cluster.coordinator().validator().standing(node.id);
+    if (!standing) continue;
+    for (const auto& [outcome, count] : {std::pair("valid", standing->valid),
+                                         {"invalid", standing->invalid},
+                                         {"error", standing->errors.total},
+                                         {"late", standing->late.total}}) {
+      // A revised verdict moves a result between outcomes, so this is no counter.
+      sheet.add("results", "Results of replicas so far, by outcome.", sample(count),
+                {{"outcome", outcome}});
+    }
+  }
+}
+
+void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, core::Time now) {
+  std::array<double, 3> open{};  // held, waiting, running
+  core::Time oldest = now;
+  ledger::Amount held = 0;
+  for (const auto& [id, job] : cluster.jobs()) {
+    if (job.decided) continue;
+    for (const ReplicaRecord& replica : job.replicas) {
+      if (replica.phase != ReplicaPhase::on_node) continue;
+      const NodeRecord& node = cluster.nodes()[replica.node.value];
+      sheet.add("cores_busy", "", sample(job.plan.request.cores()),
+                {{"tier", node.node.tier}, {"kind", node.agent ? "agent" : "site"}});
+    }
+    if (job.control) continue;
+    ++open.at(static_cast<std::size_t>(job.phase()));
+    if (job.phase() == JobPhase::waiting) oldest = std::min(oldest, job.submitted);
+    held += job.plan.quote.job;
+  }
+  for (const JobPhase phase : {JobPhase::held, JobPhase::waiting, JobPhase::running}) {
+    sheet.add("jobs", "Jobs without a verdict.", open.at(static_cast<std::size_t>(phase)),
+              {{"state", std::string(to_text(phase))}});
+  }
+  sheet.add("jobs_submitted_total", "Jobs, including control jobs.", cluster.next_job().value - 1);
+  sheet.add("oldest_waiting_job_seconds", "Age of the oldest waiting job.",
+            sample((now - oldest).count()) / 1e6);
+  sheet.add("credits_held", "Credits held for jobs without a verdict.", sample(held) / 1e6);
+  const auto& disputes = cluster.disputes();
+  sheet.add("disputes_open", "Undecided disputes.",
+            sample(std::count_if(disputes.begin(), disputes.end(),
+                                 [](const auto& one) { return !one.second.decided; })));
+}
+
+}  // namespace
+
+void call_metrics(Call&& call) {
+  const Host& host = call.host;
+  MetricSheet sheet;
+  sheet.add("build_info", "The running version.", 1,
+            {{"version", std::string(core::build_version())}});
+  add_node_metrics(sheet, host.cluster());
+  add_job_metrics(sheet, host.cluster(), host.now());
+  sheet.add("verdict_seconds", "Time from submission to verdict.", host.verdict_times());
+  sheet.add("commit_seconds", "Time to make events durable.", host.commit_times());
+  sheet.add("ledger_entries_total", "Entries of the ledger.", sample(host.cluster().entries()));
+  sheet.add("database_up", "Whether the database of lists is usable.",
+            call.api.lists().is_up() ? 1 : 0);
+  sheet.add("database_lag_entries", "Ledger entries that the database lacks.",
+            sample(call.api.lists().lag()));
+  struct statvfs disk {};
+  if (::statvfs(host.state().path().c_str(), &disk) == 0) {
+    sheet.add("state_free_bytes", "Free space for the state directory.",
+              sample(disk.f_bavail) * sample(disk.f_frsize));
+  }
+  answer_with(call, {{"text", sheet.text()}});
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,120 @@
+// What contributors do with their agents.
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "daemon/api/call_json.hpp"
+#include "daemon/api/calls.hpp"
+#include "io/text/json_record.hpp"
+#include "io/yaml/codec.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// The agent that `node` names, if it is the caller's; null after an answer.
+const NodeRecord* own_agent_of(const Call& call) {
+  const NodeRecord* const node = node_of(call);
+  if (node == nullptr) return nullptr;
+  if (node->agent && (call.caller.is_admin || node->node.owner == call.caller.user)) return node;
+  refuse(call, core::ErrorCode::refused,
+         "'" + node->node.name + (node->agent ? "' is not your agent" : "' is not an agent"), {},
+         "/node");
+  return nullptr;
+}
+
+void registration_fields(io::JsonRecord& json, AgentJoined& joined, io::PublicKey& key) {
+  constexpr const char* a_name = "a name of up to 64 letters, digits, '.', '_' and '-'";
+  core::VirtualNode& node = joined.node;
+  json.field("name", node.name);
+  json.require(io::is_name(node.name), "name", a_name);
+  json.field("key", key.bytes);
+  json.require(io::is_valid_public_key(key), "key", "an Ed25519 public key");
+  if (json.has("tier")) json.field("tier", node.tier);
+  json.require(io::is_name(node.tier), "tier", a_name);
+  if (json.has("gpus")) json.field("gpus", node.capacity.gpus, 0, 64);
+  if (json.has("gpu_type")) json.field("gpu_type", node.gpu_type);
+  json.require(node.gpu_type.empty() || io::is_name(node.gpu_type), "gpu_type", a_name);
+  if (json.has("gpu_memory_mib")) json.field("gpu_memory_mib", node.gpu_memory_mib, 0, 1 << 20);
+  json.object("offer", [&](io::JsonRecord& part) { protocol::offer_fields(part, joined.offer); });
+}
+
+void answer_with_statistics(const Call& call, const NodeRecord& node) {
+  Json all = node_json(call.host.cluster(), node);
+  all.update(assessed_row(call, node));
+  Json result;
+  for (const char* const name :
+       {"name", "state", "running", "trust", "reputation_ppm", "results", "controls", "rating"}) {
+    if (all.contains(name)) result[name] = std::move(all[name]);
+  }
+  result["earnings"] = earnings_json(call.host.cluster(), node);
+  answer_with(call, std::move(result));
+}
+
+}  // namespace
+
+void call_node_register(Call&& call) {
+  // On the socket any user of the machine could otherwise add nodes.
+  if (!call.caller.is_over_http() && !demand_admin(call)) return;
+  const Cluster& cluster = call.host.cluster();
+  AgentJoined joined;
+  joined.node.owner = call.caller.user;
+  joined.node.tier = cluster.base_tier();
+  joined.offer.stake =
+      std::max(cluster.setup().agents.min_stake, cluster.setup().credits.stake_per_replica);
+  io::PublicKey key;
+  if (!read_params(call, [&](io::JsonRecord& json) { registration_fields(json, joined, key); }))
+    return;
+  const std::string& name = joined.node.name;
+  if (call.host.backend().slurm_node(name) != nullptr) {
+    return refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",
+                  "choose another name", "/name");
+  }
+  joined.key =
+      io::NoteKey(node_name(cluster.setup().name, name), io::NoteAlgorithm::ed25519, key).to_text();
+  const NodeRecord* const known = cluster.find_node(name);
+  const bool has_this_key = known != nullptr && known->agent && known->enrolled_key == joined.key &&
+                            known->node.owner == joined.node.owner;
+  if (has_this_key && known->removed) {
+    return refuse(call, core::ErrorCode::refused, "this key was revoked", "join with a new key",
+                  "/key");
+  }
+  // The response to an earlier request may have been lost.
+  if (!has_this_key && !tell(call, joined)) return;
+  answer_with(call, {{"cluster", cluster.setup().name},
+                     {"node", assessed_row(call, *cluster.find_node(name))}});
+}
+
+void call_node_revoke(Call&& call) {
+  const NodeRecord* const node = own_agent_of(call);
+  if (node == nullptr) return;
+  if (!node->removed && !tell(call, AgentRevoked{node->node.name, call.caller.user})) return;
+  call.host.agents().revoked(node->id);
+  answer_with(call, assessed_row(call, *node));
+}
+
+void call_node_availability(Call&& call) {
+  const NodeRecord* const node = own_agent_of(call);
+  bool paused = false;
+  if (node == nullptr ||
+      !read_params(call, [&](io::JsonRecord& json) { json.field("paused", paused); }))
+    return;
+  if (paused != node->agent->paused &&
+      !tell(call, AgentPaused{node->node.name, paused, call.caller.user}))
+    return;
+  answer_with(call, assessed_row(call, *node));
+}
+
+void call_node_withdraw(Call&& call) {
+  const NodeRecord* const node = own_agent_of(call);
+  if (node != nullptr && tell(call, AgentPaidOut{node->node.name}))
+    answer_with_statistics(call, *node);
+}
+
+void call_node_statistics(Call&& call) {
+  if (const NodeRecord* const node = node_of(call)) answer_with_statistics(call, *node);
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,246 @@
+#include "daemon/api/list_index.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/api/call_json.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+using Json = nlohmann::ordered_json;
+
+constexpr core::Duration between_batches = core::seconds(1);
+constexpr core::Duration between_connections = core::seconds(3);
+constexpr std::size_t jobs_per_batch = 500;
+/// Without the database, a page ends after so many jobs, even if few of them matched.
+constexpr std::size_t most_scanned = 20'000;
+
+ListedJob listed_job(const Cluster& cluster, std::uint32_t id) {
+  ListedJob listed;
+  listed.id = id;
+  const JobRecord* const job = cluster.find(core::JobId{id});
+  if (job == nullptr) return listed;
+  listed.user = job->control ? "" : job->user;
+  listed.name = job->description.name;
+  if (cluster.jobs().contains(job->id)) return listed;
+  listed.state = to_text(job->phase());
+  listed.json = row_json(cluster, *job).dump(-1, ' ', false, Json::error_handler_t::replace);
+  return listed;
+}
+
+bool passes_filter(const JobRecord& job, const JobFilter& filter) {
+  return !job.control && (filter.includes_finished || !job.decided) &&
+         (filter.user.empty() || job.user == filter.user) &&
+         (filter.state.empty() || to_text(job.phase()) == filter.state) &&
+         (filter.name.empty() || job.description.name == filter.name);
+}
+
+Json queue_row(const Host& host, const JobRecord& job) {
+  Json row = row_json(host.cluster(), job);
+  if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
+    const QueuedReplica& first = job.queued.front();
+    row["reason"] = host.backend().pending_reason({job.id, first.replica, first.attempt});
+  }
+  return row;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ListIndex>> ListIndex::create(io::Poller& poller, Host& host,
+                                                     io::Workers& workers,
+                                                     const DatabaseOptions& options) {
+  std::unique_ptr<ListIndex> index(new ListIndex(host, workers));
+  if (host.is_private()) return index;
+  auto thread = io::Workers::create(poller, 1);
+  if (!thread) return thread.error();
+  index->thread_ = std::move(*thread);
+  index->tables_ = std::make_unique<ListTables>(
+      ListTables::Source{.database = options.uri.empty() ? host.state().lists() : options.uri,
+                         .origin = host.coordinator_key().key().to_text(),
+                         .ledger = host.state().ledger()});
+  index->must_rebuild_ = options.rebuild;
+  return index;
+}
+
+// --- writing
+
+bool ListIndex::has_work() const {
+  return tables_ && !is_busy_ &&
+         (!is_up_ || is_behind_ || lag() > 0 || written_state_ != host_.cluster().time());
+}
+
+std::optional<core::Duration> ListIndex::until_next_event() const {
+  if (!has_work()) return std::nullopt;
+  return std::max(next_write_ - host_.now(), core::Duration{});
+}
+
+void ListIndex::advance() {
+  if (!has_work() || host_.now() < next_write_) return;
+  is_busy_ = true;
+  if (is_up_) return write_batch();
+  open();
+}
+
+void ListIndex::job_changed(core::JobId job) {
+  if (!tables_) return;
+  if (job.value <= last_job_) stale_.insert(job.value);
+  if (is_busy_) changed_in_batch_.insert(job.value);
+}
+
+void ListIndex::went_down(const core::Error& error) {
+  if (std::exchange(last_problem_, error.message) != error.message) {
+    spdlog::warn("cannot use the database, so lists and statements are slower: {}", error.message);
+  }
+  is_up_ = false;
+  next_write_ = host_.now() + between_connections;
+}
+
+void ListIndex::open() {
+  const auto opened = std::make_shared<Result<ListTables::Contents>>(ListTables::Contents{});
+  const ListTables::Expected expected{.last_job = host_.cluster().next_job().value - 1,
+                                      .purges = host_.cluster().purge_count(),
+                                      .rebuild = must_rebuild_};
+  thread_->run([this, opened, expected] { *opened = tables_->open(expected); },
+               [this, opened] {
+                 is_busy_ = false;
+                 const auto changed = std::exchange(changed_in_batch_, {});
+                 if (!*opened) return went_down(opened->error());
+                 if (!std::exchange(last_problem_, {}).empty())
+                   spdlog::info("the database is back");
+                 is_up_ = is_behind_ = true;
+                 must_rebuild_ = false;
+                 last_job_ = (*opened)->last_job;
+                 stale_ = {(*opened)->live_jobs.begin(), (*opened)->live_jobs.end()};
+                 stale_.insert(changed.begin(), changed.upper_bound(last_job_));
+                 entries_ = 0;
+               });
+}
+
+void ListIndex::write_batch() {
+  const Cluster& cluster = host_.cluster();
+  struct Batch {
+    std::vector<ListedJob> jobs;
+    Result<void> done;
+    std::uint64_t entries = 0;
+  };
+  const auto batch = std::make_shared<Batch>();
+  for (auto id = stale_.begin(); id != stale_.end() && batch->jobs.size() < jobs_per_batch; ++id) {
+    if (!cluster.jobs().contains(core::JobId{*id})) batch->jobs.push_back(listed_job(cluster, *id));
+  }
+  // Only tables that have all purges may say so, since they are trusted after a restart.
+  const auto purges =
+      batch->jobs.size() < jobs_per_batch ? std::optional(cluster.purge_count()) : std::nullopt;
+  for (std::uint32_t id = last_job_ + 1;
+       id < cluster.next_job().value && batch->jobs.size() < jobs_per_batch; ++id) {
+    batch->jobs.push_back(listed_job(cluster, id));
+  }
+  written_state_ = cluster.time();
+  const std::uint64_t entries = host_.committed_entries();
+  thread_->run(
+      [this, batch, purges, entries] {
+        batch->done = tables_->add(batch->jobs, purges, entries);
+        batch->entries = tables_->entries();
+      },
+      [this, batch, entries] {
+        is_busy_ = false;
+        const auto changed = std::exchange(changed_in_batch_, {});
+        if (!batch->done) return went_down(batch->done.error());
+        for (const ListedJob& job : batch->jobs) {
+          last_job_ = std::max(last_job_, job.id);
+          stale_.erase(job.id);
+          const bool is_live =
+              job.state.empty() && host_.cluster().find(core::JobId{job.id}) != nullptr;
+          if (is_live || changed.contains(job.id)) stale_.insert(job.id);
+        }
+        entries_ = batch->entries;
+        is_behind_ = batch->jobs.size() == jobs_per_batch || entries_ < entries;
+        next_write_ = host_.now() + (is_behind_ ? core::Duration{} : between_batches);
+      });
+}
+
+// --- reading
+
+/// `rows` are the database's, which is believed for jobs up to `last_job_` that are not stale.
+void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
+                      const JobPage& done) const {
+  const Cluster& cluster = host_.cluster();
+  const std::int64_t last = cluster.next_job().value - 1;
+  const std::int64_t step = filter.newest_first ? -1 : 1;
+  std::int64_t id = filter.after ? *filter.after + step : filter.newest_first ? last : 1;
+  if (filter.newest_first) id = std::min(id, last);
+  const std::size_t limit = filter.limit.value_or(SIZE_MAX);
+  const bool has_more_rows = rows && rows->size() > limit;
+  Json page = Json::array();
+  std::size_t next_row = 0;
+  std::size_t scanned = 0;
+  for (; id >= 1 && id <= last; id += step) {
+    const core::JobId job_id{static_cast<std::uint32_t>(id)};
+    const bool has_row = rows && next_row < rows->size() && (*rows)[next_row].first == id;
+    const bool is_indexed = rows && id <= last_job_ && !stale_.contains(job_id.value);
+    const bool is_live = !is_indexed && cluster.jobs().contains(job_id);
+    const bool is_read = is_live || (!is_indexed && filter.includes_finished);
+    const JobRecord* const job = is_read ? cluster.find(job_id) : nullptr;
+    const bool matches = is_indexed ? has_row : job != nullptr && passes_filter(*job, filter);
+    if (is_read && !is_live) ++scanned;
+    if ((matches && page.size() == limit) || (filter.limit && scanned > most_scanned) ||
+        (has_more_rows && next_row == rows->size())) {
+      return done(std::move(page), static_cast<std::uint32_t>(id - step));
+    }
+    if (matches)
+      page.push_back(is_indexed ? std::move((*rows)[next_row].second) : queue_row(host_, *job));
+    if (has_row) ++next_row;
+    if (is_read && !is_live) cluster.release_final_jobs();
+  }
+  done(std::move(page), std::nullopt);
+}
+
+void ListIndex::list_jobs(const JobFilter& filter, JobPage done) {
+  const bool has_final_jobs = host_.cluster().jobs().size() + 1 < host_.cluster().next_job().value;
+  if (!is_up_ || !filter.includes_finished || !has_final_jobs)
+    return merge(filter, std::nullopt, done);
+  const auto rows = std::make_shared<Result<FinalRows>>(FinalRows{});
+  thread_->run(
+      [this, rows, filter] {
+        const auto found = tables_->jobs(filter);
+        if (!found) *rows = found.error();
+        for (std::size_t i = 0; found && i < found->size(); ++i) {
+          (*rows)->emplace_back((*found)[i].id, Json::parse((*found)[i].json, nullptr, false));
+        }
+      },
+      [this, rows, filter, done = std::move(done)] {
+        if (!*rows) went_down(rows->error());
+        merge(filter, *rows ? std::optional(std::move(**rows)) : std::nullopt, done);
+      });
+}
+
+void ListIndex::read_from_file(const std::string& account, core::Time since, StatementRead done) {
+  const auto read = std::make_shared<Result<io::FileStatement>>(io::FileStatement{});
+  workers_.run(
+      [read, account, since, path = host_.state().ledger(), entries = host_.committed_entries()] {
+        *read = io::read_statement(path, entries, account, since);
+      },
+      [read, done = std::move(done)] { done(*read); });
+}
+
+void ListIndex::read_statement(const std::string& account, core::Time since, StatementRead done) {
+  constexpr std::uint64_t most_caught_up = 5000;
+  if (!is_up_ || lag() > most_caught_up) return read_from_file(account, since, std::move(done));
+  const auto read = std::make_shared<Result<io::FileStatement>>(io::FileStatement{});
+  thread_->run(
+      [this, read, account, since, entries = host_.committed_entries()] {
+        const auto added = tables_->add({}, std::nullopt, entries);
+        const auto lines = added ? tables_->lines_of(account) : added.error();
+        *read = lines ? io::statement_of_lines(*lines, account, since) : lines.error();
+      },
+      [this, read, account, since, done = std::move(done)] {
+        if (*read) return done(*read);
+        went_down(read->error());
+        read_from_file(account, since, done);
+      });
+}
+
+}  // namespace nexa::daemon

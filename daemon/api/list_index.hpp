@@ -1,0 +1,78 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "daemon/host.hpp"
+#include "daemon/store/list_tables.hpp"
+#include "io/journal/ledger_statement.hpp"
+#include "io/os/workers.hpp"
+
+namespace nexa::daemon {
+
+struct DatabaseOptions {
+  std::string uri;  ///< of PostgreSQL; empty: an SQLite file in the state directory
+  bool rebuild = false;
+};
+
+/// Job lists and account statements. A database indexes final jobs and the ledger for them.
+///
+/// It is derived and is written in a thread of its own, so that nothing waits for it. Whatever it
+/// lacks, because it is behind or down, is read from nexad's own state: answers are the same.
+class ListIndex {
+ public:
+  /// Receives the rows, and the cursor of the next page if there is one.
+  using JobPage = std::function<void(nlohmann::ordered_json, std::optional<std::uint32_t>)>;
+  using StatementRead = std::function<void(const core::Result<io::FileStatement>&)>;
+
+  /// `poller`, `host` and `workers` must outlive the result. A private nexad gets no database.
+  static core::Result<std::unique_ptr<ListIndex>> create(io::Poller& poller, Host& host,
+                                                         io::Workers& workers,
+                                                         const DatabaseOptions& options);
+
+  void list_jobs(const JobFilter& filter, JobPage done);
+  /// The ledger must be committed.
+  void read_statement(const std::string& account, core::Time since, StatementRead done);
+
+  void job_changed(core::JobId job);
+  void advance();
+  [[nodiscard]] std::optional<core::Duration> until_next_event() const;
+  [[nodiscard]] bool is_up() const { return is_up_; }
+  /// Ledger entries that the database does not have yet.
+  [[nodiscard]] std::uint64_t lag() const { return host_.committed_entries() - entries_; }
+
+ private:
+  using FinalRows = std::vector<std::pair<std::uint32_t, nlohmann::ordered_json>>;
+
+  ListIndex(Host& host, io::Workers& workers) : host_(host), workers_(workers) {}
+  [[nodiscard]] bool has_work() const;
+  void open();
+  void write_batch();
+  void went_down(const core::Error& error);
+  void merge(const JobFilter& filter, std::optional<FinalRows> rows, const JobPage& done) const;
+  void read_from_file(const std::string& account, core::Time since, StatementRead done);
+
+  Host& host_;
+  io::Workers& workers_;
+  std::unique_ptr<ListTables> tables_;  ///< used by `thread_` alone
+  std::unique_ptr<io::Workers> thread_;
+  bool must_rebuild_ = false;
+  bool is_up_ = false;
+  bool is_busy_ = false;
+  bool is_behind_ = false;
+  std::string last_problem_;
+  core::Time next_write_{};
+  core::Time written_state_{};     ///< the cluster's time at the last batch
+  std::uint32_t last_job_ = 0;     ///< the database has a row for all up to this
+  std::set<std::uint32_t> stale_;  ///< of those: live jobs, and final ones that have changed
+  std::set<std::uint32_t> changed_in_batch_;
+  std::uint64_t entries_ = 0;
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,89 @@
+#include "daemon/http/authentication.hpp"
+
+#include <utility>
+
+#include "io/crypto/sha256.hpp"
+#include "io/text/base64.hpp"
+#include "io/text/strict_json.hpp"
+#include "protocol/credentials.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+core::Error unauthenticated(std::string message,
+                            std::string hint = "'nexa token create' makes a new token") {
+  return core::make_error(core::ErrorCode::refused, std::move(message), std::move(hint));
+}
+
+core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& params) {
+  auto json = io::parse_strict_json(body, "the request", {.depth = 40, .values = 2'000'000});
+  if (!json || !json->is_object())
+    return core::make_error(core::ErrorCode::corrupt, "invalid parameters");
+  params = std::move(*json);
+  return {};
+}
+
+/// The key was checked when it was registered; `NoteKey::parse` would do that again, at the cost of
+/// a signature.
+io::PublicKey key_in_note(const std::string& text) {
+  const auto bytes = io::from_base64(std::string_view(text).substr(text.size() - 44)).value();
+  io::PublicKey key;
+  std::copy(bytes.begin() + 1, bytes.end(), key.bytes.begin());
+  return key;
+}
+
+}  // namespace
+
+core::Result<void> check_credentials(const Api& api, const Cluster& cluster, core::Time now,
+                                     const Caller& caller) {
+  if (caller.agent) {
+    if (!cluster.nodes()[caller.agent->value].removed) return {};
+    return unauthenticated("the node's key was revoked", "join again with a new key");
+  }
+  const auto token = cluster.tokens().find(caller.token);
+  if (token != cluster.tokens().end() && token->second.revoked)
+    return unauthenticated("the token was revoked");
+  if (token == cluster.tokens().end() || token->second.expires <= now)
+    return unauthenticated("the token has expired");
+  if (caller.is_admin && !api.is_administrator(caller.user)) {
+    return unauthenticated("the token's user is no longer an administrator");
+  }
+  return {};
+}
+
+core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::Time now,
+                                  std::string_view header, std::string_view call,
+                                  std::string_view body, nlohmann::ordered_json& params) {
+  Caller caller;
+  if (const auto signature = protocol::parse_node_authorization(header)) {
+    const NodeRecord* const node = cluster.find_node(signature->node);
+    const auto invalid = unauthenticated("the node's signature is not valid", "join again");
+    if (node == nullptr || !node->agent) return invalid;
+    if (auto parsed = parse_params(body, params); !parsed) return parsed.error();
+    const std::string message = protocol::signed_request(cluster.setup().name, call, params);
+    if (!io::verify(key_in_note(node->enrolled_key), core::bytes_of(message), signature->signature))
+      return invalid;
+    caller.agent = node->id;
+    caller.scope = TokenScope::read;
+  } else {
+    const bool is_bearer = header.starts_with("Bearer ") || header.starts_with("bearer ");
+    if (!is_bearer)
+      return unauthenticated("the request has no token",
+                             "send the header 'Authorization: Bearer TOKEN'");
+    const auto token = protocol::parse_token(header.substr(header.find(' ') + 1));
+    const auto known = token ? cluster.tokens().find(token->id) : cluster.tokens().end();
+    // Comparing hashes tells nothing about the secret, however long it takes.
+    if (known == cluster.tokens().end() || known->second.hash != io::sha256(token->secret)) {
+      return unauthenticated("the token is not valid");
+    }
+    if (auto parsed = parse_params(body, params); !parsed) return parsed.error();
+    caller.user = known->second.user;
+    caller.token = token->id;
+    caller.scope = known->second.scope;
+    caller.is_admin = caller.scope == TokenScope::admin;
+  }
+  if (auto valid = check_credentials(api, cluster, now, caller); !valid) return valid.error();
+  return caller;
+}
+
+}  // namespace nexa::daemon

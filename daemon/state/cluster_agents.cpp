@@ -1,0 +1,279 @@
+// Contributors' agents, and the tokens with which people reach the HTTP API.
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/state/cluster.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+
+core::Credits spendable(const ledger::Ledger& ledger, const std::string& account) {
+  const auto id = ledger.names().find(account);
+  const ledger::Amount amount = id ? ledger.account(*id).available().magnitude : 0;
+  return core::Credits::from_micro(
+      static_cast<std::int64_t>(std::min<ledger::Amount>(amount, INT64_MAX / 2)));
+}
+
+core::Error offer_error(ErrorCode code, const char* pointer, std::string message,
+                        std::string hint) {
+  return make_error(code, std::move(message), std::move(hint), {.file = pointer});
+}
+
+}  // namespace
+
+// --- tokens
+
+Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
+  constexpr core::Duration kept_after_expiry = core::seconds(std::int64_t{30} * 86'400);
+  std::erase_if(tokens_,
+                [&](const auto& known) { return known.second.expires < now - kept_after_expiry; });
+  const auto [token, is_new] = tokens_.emplace(fact.id, fact.token);
+  if (!is_new) return make_error(ErrorCode::conflict, "the token ID is in use", "try again");
+  token->second.created = now;
+  return {};
+}
+
+Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
+  const auto token = tokens_.find(fact.id);
+  if (token == tokens_.end()) return make_error(ErrorCode::not_found, "unknown token");
+  token->second.revoked = true;
+  token->second.expires = std::min(token->second.expires, now);
+  return {};
+}
+
+// --- offers
+
+const std::string& Cluster::base_tier() const {
+  return tiers_.names()[tiers_.names().front() == setup_.trusted_tier ? 1 : 0];
+}
+
+core::Credits Cluster::rate_of(const std::string& tier) const {
+  const core::Duration hour = core::seconds(3600);
+  const ledger::Amount price =
+      price_->price({.tier = tiers_.rank_of(tiers_.agent_number(tier, false)),
+                     .work = hour.count(),
+                     .usage = {.elapsed = hour, .core_time = hour}},
+                    {});
+  return core::Credits::from_micro(
+      static_cast<std::int64_t>(std::min<ledger::Amount>(price, INT64_MAX)));
+}
+
+Result<NodeRecord*> Cluster::agent_named(const std::string& name) {
+  const NodeRecord* const node = find_node(name);
+  if (node != nullptr && node->agent) return &nodes_[node->id.value];
+  return make_error(ErrorCode::not_found, "'" + name + "' is not an agent");
+}
+
+Result<void> Cluster::check_offer(const std::string& owner, const AgentOffer& offer,
+                                  core::Credits staked) const {
+  const core::Credits least = std::max(setup_.agents.min_stake, setup_.credits.stake_per_replica);
+  if (offer.stake < least) {
+    return offer_error(ErrorCode::refused, "/stake",
+                       fmt::format("a stake of {} credits is below this cluster's minimum of {}",
+                                   io::to_text(offer.stake), io::to_text(least)),
+                       "raise the stake");
+  }
+  const core::Credits own =
+      spendable(ledger_, "user:" + owner) + (is_welcome(owner) ? setup_.welcome : core::Credits{});
+  if (offer.stake <= staked + own) return {};
+  return offer_error(
+      ErrorCode::refused, "/stake",
+      fmt::format("{} has {} credits, too few for a stake of {}", owner, io::to_text(own),
+                  io::to_text(offer.stake)),
+      fmt::format("an administrator can grant credits: nexa credit grant {} AMOUNT", owner));
+}
+
+Result<void> Cluster::stake_from_owner(const NodeRecord& node, core::Time now) {
+  const auto account = welcome(node.node.owner, now);
+  if (!account) return account.error();
+  const core::Credits amount =
+      std::min(missing_stake(node), spendable(ledger_, "user:" + node.node.owner));
+  if (amount.micro() == 0 || node.removed) return {};
+  return paymaster_->money().stake(node.id, *account, static_cast<ledger::Amount>(amount.micro()),
+                                   ++stakings_, now);
+}
+
+Result<void> Cluster::on(const AgentOffered& fact, core::Time now) {
+  const auto found = agent_named(fact.node);
+  if (!found) return found.error();
+  NodeRecord& node = **found;
+  if (fact.offer.stake != node.node.stake) {
+    const core::Credits staked = node.node.stake - missing_stake(node);
+    if (auto fits = check_offer(node.node.owner, fact.offer, staked); !fits) return fits;
+  }
+  node.agent->offer = fact.offer;
+  node.node.stake = fact.offer.stake;
+  changing_agents_.insert(node.id);
+  return node.quarantine ? Result<void>() : put_up_stake(node, now);
+}
+
+bool Cluster::follow_offers(core::Time now) {
+  bool has_changed = false;
+  std::erase_if(changing_agents_, [&](core::NodeId id) {
+    NodeRecord& node = nodes_[id.value];
+    AgentRecord& agent = *node.agent;
+    core::VirtualNode wanted = node.node;
+    wanted.tier = agent.earned_tier;
+    wanted.capacity.cores = agent.offer.cores;
+    wanted.capacity.memory_kib = agent.offer.memory_kib;
+    wanted.price_per_core_hour = agent.offer.price;
+    // A running replica is priced by the tier that it started on.
+    const bool must_drain = node.running > 0 && (wanted.capacity != node.node.capacity ||
+                                                 wanted.tier != node.node.tier);
+    if (must_drain && agent.changing) return false;
+    agent.changing = must_drain;
+    if (!must_drain) {
+      node.spec = spec_of(wanted, &agent.offer).value();
+      node.node = std::move(wanted);
+      coordinator_->change_node(id, node.spec, now);
+      // It stays available for the control job that may raise its tier.
+      const bool is_unchecked = agent.checked == core::Time{};
+      agent.priced_out =
+          agent.offer.price > rate_of(is_unchecked ? agent.claimed_tier : node.node.tier);
+    }
+    tell_availability(node, now);
+    has_changed = true;
+    return !must_drain;
+  });
+  return has_changed;
+}
+
+void Cluster::judge_tier(const JobRecord& job, core::Time now) {
+  NodeRecord& node = nodes_[job.control->node.value];
+  if (!node.agent || job.phase() == JobPhase::cancelled) return;
+  AgentRecord& agent = *node.agent;
+  const ReplicaRecord* const replica = job.find(job.canonical());
+  agent.checked = now;
+  agent.check_took = replica == nullptr ? core::Duration{} : *replica->left - replica->started;
+  const bool has_passed = replica != nullptr && agent.check_took <= setup_.agents.check_time;
+  agent.earned_tier = has_passed ? agent.claimed_tier : base_tier();
+  changing_agents_.insert(node.id);
+}
+
+// --- joining and leaving
+
+Result<void> Cluster::check_joining(const AgentJoined& fact) const {
+  const std::string& name = fact.node.name;
+  if (const NodeRecord* const known = find_node(name)) {
+    if (!known->agent || known->node.owner != fact.node.owner || !known->removed) {
+      return offer_error(ErrorCode::conflict, "/name", "the node name '" + name + "' is taken",
+                         "choose another name; to replace the key of your own agent, first run "
+                         "'nexa node revoke " +
+                             name + '\'');
+    }
+    for (const auto& [id, job] : jobs_) {
+      for (const ReplicaRecord& replica : job.replicas) {
+        if (replica.node != known->id || replica.phase == ReplicaPhase::ended) continue;
+        return offer_error(
+            ErrorCode::conflict, "/name",
+            "results that '" + name + "' signed with its old key are not verified yet",
+            "try again later");
+      }
+    }
+    return check_offer(fact.node.owner, fact.offer, known->node.stake - missing_stake(*known));
+  }
+  std::uint32_t all = 0;
+  std::uint32_t of_owner = 0;
+  for (const NodeRecord& node : nodes_) {
+    all += node.agent && !node.removed ? 1 : 0;
+    // Revoked ones count, or an owner could create identities without end.
+    of_owner += node.agent && node.node.owner == fact.node.owner ? 1 : 0;
+  }
+  if (all >= setup_.agents.max_nodes || of_owner >= setup_.agents.max_per_owner) {
+    return make_error(ErrorCode::refused,
+                      fmt::format("this cluster takes at most {} agents, and {} of each owner",
+                                  setup_.agents.max_nodes, setup_.agents.max_per_owner),
+                      "an administrator can raise the limits under 'agents' in the cluster file");
+  }
+  return check_offer(fact.node.owner, fact.offer, {});
+}
+
+Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
+  if (auto fits = check_joining(fact); !fits) return fits;
+  const auto& tiers = tiers_.names();
+  auto claimed = std::find(tiers.begin(), tiers.end(), fact.node.tier);
+  if (claimed == tiers.end()) {
+    return offer_error(ErrorCode::not_found, "/tier", "unknown tier '" + fact.node.tier + '\'', {});
+  }
+  // Agents never arbitrate.
+  if (*claimed == setup_.trusted_tier)
+    claimed = claimed == tiers.begin() ? claimed + 1 : claimed - 1;
+  if (auto admitted = tiers_.admit_agents(); !admitted) return admitted;
+  const AgentRecord agent{
+      .offer = fact.offer, .claimed_tier = *claimed, .earned_tier = base_tier()};
+  if (find_node(fact.node.name) == nullptr) {
+    core::VirtualNode node = fact.node;
+    node.tier = base_tier();
+    node.site = node.owner;
+    node.capacity.cores = fact.offer.cores;
+    node.capacity.memory_kib = fact.offer.memory_kib;
+    if (auto joined = join(node, now, agent); !joined) return joined;
+  }
+  NodeRecord& node = **agent_named(fact.node.name);
+  const core::Credits not_earned = node.agent->not_earned;
+  node.agent = agent;
+  node.agent->not_earned = not_earned;
+  node.removed = false;
+  node.node.stake = fact.offer.stake;
+  changing_agents_.insert(node.id);
+  tell_availability(node, now);
+  if (auto enrolled = on(NodeEnrolled{fact.node.name, fact.key}, now); !enrolled) return enrolled;
+  return node.quarantine ? Result<void>() : put_up_stake(node, now);
+}
+
+Result<void> Cluster::on(const AgentSeen& fact, core::Time now) {
+  const auto node = agent_named(fact.node);
+  if (!node) return node.error();
+  (*node)->agent->online = fact.online;
+  (*node)->agent->resting = fact.resting;
+  tell_availability(**node, now);
+  return {};
+}
+
+Result<void> Cluster::on(const AgentPaused& fact, core::Time now) {
+  const auto node = agent_named(fact.node);
+  if (!node) return node.error();
+  (*node)->agent->paused = fact.paused;
+  tell_availability(**node, now);
+  return {};
+}
+
+Result<void> Cluster::on(const AgentRevoked& fact, core::Time now) {
+  const auto node = agent_named(fact.node);
+  if (!node) return node.error();
+  (*node)->removed = true;
+  (*node)->agent->online = false;
+  tell_availability(**node, now);
+  return {};
+}
+
+Result<void> Cluster::on(const AgentPaidOut& fact, core::Time now) {
+  const auto found = agent_named(fact.node);
+  if (!found) return found.error();
+  NodeRecord& node = **found;
+  const std::string number = std::to_string(node.id.value);
+  ledger::JobMoney& money = paymaster_->money();
+  // The stake answers for every result that can still be disputed or audited.
+  const bool is_clear = node.removed && !node.quarantine && money.pending_rewards(node.id) == 0 &&
+                        money.locked_stake(node.id) == 0;
+  const auto stake = static_cast<ledger::Amount>(spendable(ledger_, "stake:" + number).micro());
+  if (is_clear && stake > 0) {
+    if (auto done = money.unstake(node.id, stake, ++stakings_, now); !done) return done;
+    node.agent->not_earned += core::Credits::from_micro(static_cast<std::int64_t>(stake));
+  }
+  const auto from = ledger_.names().find("node:" + number);
+  const auto to = welcome(node.node.owner, now);
+  if (!to) return to.error();
+  if (!from) return {};
+  return move(*from, *to, spendable(ledger_, "node:" + number), ledger::Reason::grant, now);
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,57 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/cluster_setup.hpp"
+#include "core/node.hpp"
+#include "daemon/state/screening_record.hpp"
+#include "protocol/agent_messages.hpp"
+#include "validator/decision.hpp"
+
+namespace nexa::daemon {
+
+using protocol::AgentOffer;
+
+/// What a node has besides if it is a contributor's agent.
+struct AgentRecord {
+  AgentOffer offer;
+  std::string claimed_tier;
+  std::string earned_tier;  ///< by its last timed control job
+  core::Time checked{};     ///< when that job ended
+  core::Duration check_took{};
+  bool online = false;
+  bool resting = false;        ///< paused on its machine, or outside its hours
+  bool paused = false;         ///< through the API
+  bool changing = false;       ///< it drains, so that its offer or tier can change
+  bool priced_out = false;     ///< its price is above what its tier pays
+  core::Credits not_earned{};  ///< stake that has passed through its own account
+
+  [[nodiscard]] bool takes_work() const {
+    return online && !resting && !paused && !changing && !priced_out;
+  }
+};
+
+/// A node as people know it.
+struct NodeRecord {
+  core::VirtualNode node;
+  core::NodeId id;
+  core::NodeSpec spec;
+  bool removed = false;        ///< no longer in the cluster's file, or revoked
+  bool drained = false;        ///< by an administrator
+  bool without_stake = false;  ///< cannot answer for another replica
+  std::optional<validator::Quarantine> quarantine;
+  std::uint32_t running = 0;
+  /// The last replica of which it has committed to a result.
+  std::optional<std::pair<core::JobId, core::ReplicaId>> last_result;
+  NodeScreening screening;
+  std::string enrolled_key{};  ///< empty: it has not enrolled
+  std::optional<AgentRecord> agent{};
+  // By submitters. Ratings are shown, and have no effect on trust.
+  std::uint64_t rating_stars = 0;
+  std::uint64_t ratings = 0;
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,81 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+#include "io/sql/database.hpp"
+
+namespace nexa::daemon {
+
+struct JobFilter {
+  std::string user;  ///< empty: any; likewise the next two
+  std::string state;
+  std::string name;
+  bool includes_finished = true;
+  bool newest_first = false;
+  std::optional<std::uint32_t> after;  ///< the last ID of the previous page
+  std::optional<std::size_t> limit;
+};
+
+/// A row of `nexa_jobs`.
+struct ListedJob {
+  std::uint32_t id = 0;
+  std::string user;   ///< empty for a control job, which no list shows
+  std::string state;  ///< empty while the job is live
+  std::string name;
+  std::string json;
+};
+
+/// The SQL of `ListIndex`, the same for SQLite and PostgreSQL. All calls block.
+class ListTables {
+ public:
+  struct Source {
+    std::string database;  ///< a PostgreSQL URI, or the path of an SQLite file
+    std::string origin;    ///< identifies the state directory
+    std::string ledger;    ///< path of the ledger's file
+  };
+  /// What nexad's state has; the tables are emptied if they do not fit it.
+  struct Expected {
+    std::uint32_t last_job = 0;
+    std::uint64_t purges = 0;
+    bool rebuild = false;
+  };
+  struct Contents {
+    std::uint32_t last_job = 0;
+    std::vector<std::uint32_t> live_jobs;
+  };
+
+  explicit ListTables(Source source) : source_(std::move(source)) {}
+
+  /// Errors: `conflict` for tables of another cluster; those of the database. After any error the
+  /// tables are closed, and a transaction is rolled back.
+  core::Result<Contents> open(const Expected& expected);
+  /// Writes the jobs, and a batch of the ledger's first `entries` lines, in one transaction.
+  core::Result<void> add(const std::vector<ListedJob>& jobs, std::optional<std::uint64_t> purges,
+                         std::uint64_t entries);
+  /// Final jobs only, with `id` and `json`.
+  core::Result<std::vector<ListedJob>> jobs(const JobFilter& filter);
+  /// The lines of the ledger that concern an account.
+  core::Result<std::vector<std::string>> lines_of(const std::string& account);
+  [[nodiscard]] std::uint64_t entries() const { return entries_; }
+
+ private:
+  using Rows = std::vector<io::Database::Row>;
+  core::Result<Rows> run(const std::string& sql, const io::Database::Row& parameters = {});
+  core::Result<Contents> connect(const Expected& expected);
+  core::Result<void> create();
+  core::Result<void> set(const char* key, const std::string& value);
+  core::Result<bool> continues_ledger();
+  core::Result<void> add_entries(std::uint64_t entries);
+
+  Source source_;
+  std::unique_ptr<io::Database> database_;
+  std::uint64_t entries_ = 0;
+  std::uint64_t ledger_bytes_ = 0;
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,34 @@
+#include "io/config/agent_fields.hpp"
+
+#include "io/config/field_helpers.hpp"
+#include "io/yaml/table.hpp"
+
+namespace nexa::io {
+
+Codec<AgentSettings> agents_codec() {
+  Table<TierRates> rates("a mapping of tiers to millions of hashes per second");
+  rates
+      .optional("consumer_gpu", &TierRates::consumer_gpu, number({1, 10'000}),
+                "rate required for the tier consumer_gpu")
+      .optional("hpc", &TierRates::hpc, number({1, 10'000}), "rate required for the tier hpc");
+  using A = AgentSettings;
+  Table<A> table("a mapping of rules for agents");
+  table.optional("max_nodes", &A::max_nodes, number({0, 100'000}), "maximum number of agents")
+      .optional("max_per_owner", &A::max_per_owner, number({1, 100'000}),
+                "maximum number of agents of one owner")
+      .optional("min_stake", &A::min_stake, credit_amount(),
+                "credits that the owner must stake on each agent")
+      .optional("heartbeat", &A::heartbeat, duration({core::Duration{100'000}, core::seconds(30)}),
+                "interval of heartbeats; an agent that misses three gets no new replicas")
+      .optional("lost_after", &A::lost_after, time_span(core::seconds(1)),
+                "time without a heartbeat after which an agent's replicas are given to others")
+      .optional("transfer_time", &A::transfer_time, time_span(),
+                "time beyond its time limit that an offsite replica has for downloads and uploads")
+      .optional("check_time", &A::check_time, duration({core::seconds(1), core::seconds(60)}),
+                "time in which an agent must finish the control job that checks its tier")
+      .optional("check_rates", &A::check_rates, rates.codec(),
+                "size of that job, in millions of SHA-256 hashes per second of check_time");
+  return table.codec();
+}
+
+}  // namespace nexa::io

@@ -1,0 +1,67 @@
+#include "protocol/agent_messages.hpp"
+
+#include <string>
+
+#include "io/text/json_record.hpp"
+#include "io/text/values.hpp"
+
+namespace nexa::protocol {
+namespace {
+
+void credits_field(io::JsonRecord& json, const char* name, core::Credits& value) {
+  if (!json.has(name)) return;
+  std::string text = io::to_text(value);
+  json.field(name, text);
+  const auto read = io::parse_credits(text);
+  const bool is_valid = read && read->micro() >= 0 && *read <= core::Credits::whole(1'000'000'000);
+  json.require(is_valid, name, "an amount of credits such as \"1.5\"");
+  if (json.is_reading() && is_valid) value = *read;
+}
+
+void ticks_field(io::JsonRecord& json, std::optional<Ticks>& ticks) {
+  if (!json.has("ticks", ticks.has_value())) return;
+  Ticks& value = ticks ? *ticks : ticks.emplace();
+  json.object("ticks", [&](io::JsonRecord& part) {
+    part.field("anchor", value.anchor);
+    part.field("tick", value.tick);
+    part.field("word", value.word);
+  });
+}
+
+}  // namespace
+
+void offer_fields(io::JsonRecord& json, AgentOffer& offer) {
+  json.field("cores", offer.cores, 1, 4096);
+  json.field("memory_kib", offer.memory_kib, 1024, std::uint64_t{1} << 36);
+  credits_field(json, "price", offer.price);
+  credits_field(json, "stake", offer.stake);
+  if (json.has("containers")) json.field("containers", offer.runs_containers);
+  if (json.has("listed")) json.field("listed", offer.is_listed);
+  if (json.has("revision")) json.field("revision", offer.revision);
+}
+
+void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat) {
+  json.field("previous", heartbeat.previous);
+  if (json.has("resting", heartbeat.resting)) json.field("resting", heartbeat.resting);
+  if (json.has("leaving", heartbeat.leaving)) json.field("leaving", heartbeat.leaving);
+  if (json.has("wait", !heartbeat.waits)) json.field("wait", heartbeat.waits);
+  if (json.has("offer", heartbeat.offer.has_value())) {
+    AgentOffer& offer = heartbeat.offer ? *heartbeat.offer : heartbeat.offer.emplace();
+    json.object("offer", [&](io::JsonRecord& part) { offer_fields(part, offer); });
+  }
+  json.list("replicas", heartbeat.replicas, [](io::JsonRecord& item, HeldReplica& replica) {
+    std::string text = to_text(replica.key);
+    item.field("replica", text);
+    const auto key = core::parse_replica_attempt(text);
+    item.require(key.has_value(), "replica", "a replica ID such as 12.1.0");
+    if (item.is_reading() && key) replica.key = *key;
+    ticks_field(item, replica.ticks);
+  });
+}
+
+void upload_end_fields(io::JsonRecord& json, UploadEnd& end) {
+  json.field("sha256", end.sha256);
+  ticks_field(json, end.ticks);
+}
+
+}  // namespace nexa::protocol

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "core/credits.hpp"
+#include "core/digest.hpp"
+#include "core/replica_attempt.hpp"
+
+// What an agent sends to nexad. `docs/reference/agent-protocol.md` describes the exchange.
+
+namespace nexa::io {
+class JsonRecord;
+}
+
+namespace nexa::protocol {
+
+/// What the owner of an agent offers.
+struct AgentOffer {
+  std::uint32_t cores = 1;
+  std::uint64_t memory_kib = 0;
+  core::Credits price{};  ///< the least that a core hour must pay
+  core::Credits stake{};
+  bool runs_containers = false;
+  bool is_listed = false;      ///< the owner's name may appear on the leaderboard
+  std::uint64_t revision = 0;  ///< counts the changes made on the agent's machine
+};
+
+/// Proves that a replica has run for `tick` seconds: hashing `word` so often gives `anchor`.
+struct Ticks {
+  core::Digest anchor;
+  std::uint64_t tick = 0;
+  core::Digest word;
+};
+/// By so many ticks one message may advance, which bounds the cost of a forged word.
+inline constexpr std::uint64_t most_ticks_at_once = 3600;
+
+struct HeldReplica {
+  core::ReplicaAttempt key;
+  std::optional<Ticks> ticks;  ///< none before it has started
+};
+
+struct Heartbeat {
+  core::Digest previous;  ///< SHA-256 of the last heartbeat as it was signed
+  bool resting = false;
+  bool leaving = false;
+  bool waits = true;  ///< the response may be delayed until there is news
+  std::optional<AgentOffer> offer;
+  std::vector<HeldReplica> replicas;
+};
+
+/// The end of an upload.
+struct UploadEnd {
+  core::Digest sha256;
+  std::optional<Ticks> ticks;
+};
+
+void offer_fields(io::JsonRecord& json, AgentOffer& offer);
+void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat);
+void upload_end_fields(io::JsonRecord& json, UploadEnd& end);
+
+}  // namespace nexa::protocol

@@ -1,0 +1,247 @@
+#include "protocol/api_client.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cctype>
+#include <cerrno>
+#include <chrono>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "core/error_names.hpp"
+#include "io/net/tls.hpp"
+#include "io/text/strict_json.hpp"
+#include "protocol/credentials.hpp"
+
+namespace nexa::protocol {
+namespace {
+
+using core::ErrorCode;
+using core::make_error;
+using core::Result;
+using Json = nlohmann::ordered_json;
+
+constexpr io::JsonLimits reply_limits{.depth = 32, .values = 20'000'000};
+
+std::string percent_encoded(const Json& value) {
+  std::string text;
+  for (const char c : value.is_string() ? value.get<std::string>() : value.dump()) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain =
+        (byte < 128 && std::isalnum(byte) != 0) || c == '.' || c == '-' || c == '_';
+    text += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return text;
+}
+
+/// Puts the parameters into the path, the query and the body.
+void address_request(const Route& route, Json with, io::HttpExchange& exchange) {
+  exchange.method = route.method;
+  exchange.target = route.path;
+  std::string query;
+  for (const RouteParameter& parameter : route.parameters) {
+    const auto value = with.find(parameter.name);
+    if (value == with.end()) continue;
+    if (parameter.is_in_path) {
+      exchange.target.replace(exchange.target.find('{' + parameter.name + '}'),
+                              parameter.name.size() + 2, percent_encoded(*value));
+    } else {
+      query += (query.empty() ? '?' : '&') + parameter.name + '=' + percent_encoded(*value);
+    }
+    with.erase(value);
+  }
+  exchange.target += query;
+  if (route.body == Route::Body::file) {
+    exchange.headers.emplace_back("Content-Type: application/octet-stream");
+  } else if (route.body != Route::Body::none) {
+    exchange.body = with.dump(-1, ' ', false, Json::error_handler_t::replace);
+    exchange.headers.emplace_back("Content-Type: application/json");
+  }
+}
+
+Result<Json> object_in(std::string_view text) {
+  auto json = io::parse_strict_json(text, "the response", reply_limits);
+  if (json && json->is_object()) return json;
+  return make_error(ErrorCode::corrupt, "invalid response from nexad: it is not a JSON object",
+                    "check that the URL is that of nexad");
+}
+
+std::uint64_t size_of_file(int file) {
+  struct stat status {};
+  return ::fstat(file, &status) == 0 ? static_cast<std::uint64_t>(status.st_size) : 0;
+}
+
+}  // namespace
+
+std::string pin_of(const ApiServer& server) {
+  if (!server.fingerprint.empty()) return server.fingerprint == "none" ? "" : server.fingerprint;
+  const auto token = parse_token(server.token);
+  return token ? token->fingerprint : "";
+}
+
+Result<std::unique_ptr<ApiClient>> ApiClient::create(const ApiServer& server, Authorize authorize) {
+  auto url = io::parse_server_url(server.url);
+  if (!url) return url.error();
+  if (!authorize && !parse_token(server.token)) {
+    return make_error(
+        ErrorCode::refused,
+        server.token.empty() ? "no token for " + url->text() : "the token is malformed",
+        "set $NEXA_TOKEN to what 'nexa token create' prints on nexad's machine");
+  }
+  const std::string pin = pin_of(server);
+  if (const auto valid = pin.empty() ? Result<void>() : io::check_fingerprint(pin); !valid) {
+    return valid.error();
+  }
+  auto http = io::HttpClient::create(std::move(*url), pin);
+  if (!http) return http.error();
+  if (!authorize) {
+    authorize = [token = server.token](std::string_view, const Json&) { return "Bearer " + token; };
+  }
+  return std::unique_ptr<ApiClient>(new ApiClient(std::move(*http), std::move(authorize)));
+}
+
+core::Error ApiClient::error_in(const Json& problem) {
+  const auto text = [&](const char* name) {
+    const auto found = problem.find(name);
+    return found != problem.end() && found->is_string() ? found->get<std::string>() : std::string();
+  };
+  pointer_ = text("pointer");
+  if (const auto code = core::error_code_of(text("code"))) {
+    return make_error(*code, text("detail"), text("hint"));
+  }
+  return make_error(ErrorCode::unreachable, fmt::format("the server answered HTTP {}", status_),
+                    "check that the URL is that of nexad");
+}
+
+Result<Json> ApiClient::request(std::string_view name, const Json& with,
+                                io::HttpExchange exchange) {
+  constexpr int most_waits = 300;
+  pointer_.clear();
+  status_ = 0;
+  const Route* const route = route_of_call(name);
+  if (route == nullptr) {
+    return make_error(ErrorCode::unsupported, "this command is not available over HTTP",
+                      "run it on nexad's machine");
+  }
+  address_request(*route, with, exchange);
+  exchange.headers.push_back("Authorization: " + authorize_(name, with));
+  for (int waits = 0;; ++waits) {
+    auto reply = http_->send(exchange, tick_);
+    if (!reply) return reply.error();
+    status_ = reply->status;
+    if (status_ == 429 && waits < most_waits && (!tick_ || tick_())) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(200));
+      continue;
+    }
+    if (status_ / 100 != 2) return error_in(object_in(reply->body).value_or(Json::object()));
+    if (route->reply == Route::Reply::stream) return Json::object();
+    return object_in(route->reply == Route::Reply::file ? reply->headers[std::string(result_header)]
+                                                        : reply->body);
+  }
+}
+
+Result<Json> ApiClient::download(std::string_view name, const Json& with, int file) {
+  while (true) {
+    const std::uint64_t before = size_of_file(file);
+    // One byte again, since an empty range is an error.
+    const std::uint64_t from = before == 0 ? 0 : before - 1;
+    ::lseek(file, static_cast<off_t>(from), SEEK_SET);
+    int failure = 0;
+    io::HttpExchange exchange;
+    if (from > 0) exchange.headers.push_back(fmt::format("Range: bytes={}-", from));
+    exchange.sink = [&](std::string_view bytes) {
+      failure = io::write_all(file, bytes) ? 0 : errno;
+      return failure == 0;
+    };
+    auto result = request(name, with, std::move(exchange));
+    if (failure != 0) return io::system_error("write", "a download", failure);
+    const bool may_resume = !result && result.error().code == ErrorCode::unreachable &&
+                            size_of_file(file) > before && name != "job.archive";
+    if (!may_resume) return result;
+  }
+}
+
+Result<Json> ApiClient::follow_stream(std::string_view name, const Json& with,
+                                      const std::function<void(const Json&)>& on_event) {
+  std::string unread;
+  std::optional<Result<Json>> last;
+  io::HttpExchange exchange;
+  exchange.sink = [&](std::string_view bytes) {
+    unread += bytes;
+    for (std::size_t end = 0; (end = unread.find("\n\n")) != std::string::npos;
+         unread.erase(0, end + 2)) {
+      const std::string_view event = std::string_view(unread).substr(0, end);
+      const std::size_t data = event.find("\ndata: ");
+      if (data == std::string_view::npos) continue;
+      auto json = object_in(event.substr(data + 7));
+      if (!json || event.starts_with("event: result")) {
+        last = std::move(json);
+      } else if (event.starts_with("event: error")) {
+        last = error_in(*json);
+      } else if (on_event) {
+        on_event(*json);
+      }
+    }
+    return true;
+  };
+  const auto done = request(name, with, std::move(exchange));
+  if (last) return std::move(*last);
+  if (!done) return done.error();
+  return make_error(ErrorCode::unreachable, "nexad closed the connection before responding");
+}
+
+Result<Json> ApiClient::all_pages(const Route& route, Json with) {
+  io::HttpExchange exchange;
+  exchange.may_repeat = route.method == "GET";
+  const bool wants_all = !with.contains("limit");
+  auto all = request(route.call, with, exchange);
+  while (wants_all && all && all->contains("next_cursor")) {
+    with["cursor"] = (*all)["next_cursor"];
+    all->erase("next_cursor");
+    auto page = request(route.call, with, exchange);
+    if (!page) return page;
+    for (auto& member : page->items()) {
+      Json& known = (*all)[member.key()];
+      if (known.is_array() && member.value().is_array()) {
+        known.insert(known.end(), member.value().begin(), member.value().end());
+      } else {
+        known = std::move(member.value());
+      }
+    }
+  }
+  return all;
+}
+
+Result<Answer> ApiClient::call(std::string_view name, Json with, const io::FileDescriptor& file,
+                               const std::function<void(const Json&)>& on_event) {
+  const Route* const route = route_of_call(name);
+  Answer answer;
+  Result<Json> result = Json();
+  if (route == nullptr || file.is_open()) {
+    io::HttpExchange exchange;
+    exchange.file = file.get();
+    exchange.file_bytes = size_of_file(file.get());
+    exchange.stall_seconds = 3600;  // nexad hashes and copies the whole file before it responds
+    result = request(name, with, std::move(exchange));
+  } else if (route->reply == Route::Reply::file) {
+    auto made = io::make_unnamed_file();
+    if (!made) return made.error();
+    answer.descriptor = std::move(*made);
+    result = download(name, with, answer.descriptor.get());
+    ::lseek(answer.descriptor.get(), 0, SEEK_SET);
+  } else if (route->reply == Route::Reply::stream) {
+    result = follow_stream(name, with, on_event);
+  } else {
+    if (name == "job.list" && !with.contains("all")) with["all"] = false;
+    result = all_pages(*route, std::move(with));
+  }
+  if (!result) return std::move(result).error();
+  answer.result = std::move(*result);
+  return answer;
+}
+
+}  // namespace nexa::protocol

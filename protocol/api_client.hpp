@@ -1,0 +1,72 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <string>
+#include <string_view>
+
+#include "core/result.hpp"
+#include "io/net/http_client.hpp"
+#include "io/os/posix_file.hpp"
+#include "protocol/routes.hpp"
+
+namespace nexa::protocol {
+
+/// What a call was answered with.
+struct Answer {
+  nlohmann::ordered_json result;
+  io::FileDescriptor descriptor;  ///< a file that came along; not open: none
+};
+
+struct ApiServer {
+  std::string url;
+  std::string token{};
+  std::string fingerprint{};  ///< empty: the token's; `none`: the system's CAs decide
+};
+/// The fingerprint to pin; empty: none.
+std::string pin_of(const ApiServer& server);
+
+/// Makes nexad's calls over its HTTP API, one at a time.
+class ApiClient {
+ public:
+  using Json = nlohmann::ordered_json;
+  /// Returns the value of the `Authorization` header.
+  using Authorize = std::function<std::string(std::string_view call, const Json& with)>;
+
+  /// Without `authorize`, the server's token is used. Errors: `invalid_argument`, `unsupported`.
+  static core::Result<std::unique_ptr<ApiClient>> create(const ApiServer& server,
+                                                         Authorize authorize = {});
+
+  /// While this returns false, calls end with `conflict`.
+  void set_tick(std::function<bool()> tick) { tick_ = std::move(tick); }
+
+  /// As over the Unix socket: lists are complete, and `file` is uploaded whole.
+  core::Result<Answer> call(std::string_view name, Json with, const io::FileDescriptor& file = {},
+                            const std::function<void(const Json&)>& on_event = {});
+  /// One request, with the body, sink and headers of `exchange`. It waits if it is rate-limited.
+  /// Errors: what nexad answers; those of `io::HttpClient::send`.
+  core::Result<Json> request(std::string_view name, const Json& with, io::HttpExchange exchange);
+  /// Appends to `file` what it lacks of a download, for as long as attempts make progress.
+  core::Result<Json> download(std::string_view name, const Json& with, int file);
+
+  [[nodiscard]] const std::string& error_pointer() const { return pointer_; }
+  /// Of the last response.
+  [[nodiscard]] long status() const { return status_; }
+
+ private:
+  ApiClient(std::unique_ptr<io::HttpClient> http, Authorize authorize)
+      : http_(std::move(http)), authorize_(std::move(authorize)) {}
+  core::Result<Json> follow_stream(std::string_view name, const Json& with,
+                                   const std::function<void(const Json&)>& on_event);
+  core::Result<Json> all_pages(const Route& route, Json with);
+  core::Error error_in(const Json& problem);
+
+  std::unique_ptr<io::HttpClient> http_;
+  Authorize authorize_;
+  std::function<bool()> tick_;
+  std::string pointer_;
+  long status_ = 0;
+};
+
+}  // namespace nexa::protocol

@@ -1,0 +1,165 @@
+"""A nexad that serves the HTTP API, raw requests to it, and agents that only speak the protocol."""
+
+import http.client
+import json
+import re
+import ssl
+import sys
+import time
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+import common
+import daemon_lab
+
+sys.path += [str(common.SOURCES / "bench"), str(common.SOURCES / "clients/python")]
+
+import nexapod  # noqa: E402
+from agent_key import AgentKey  # noqa: E402
+
+CLUSTER = "test.example/main"
+JOB = {"name": "sample", "script": "echo said; seq 1000 > out.txt", "outputs": ["out.txt"],
+       "time_limit": "1m", "resources": {"memory": "64 MiB", "disk": "16 MiB"}}
+
+
+def wait_until(condition, seconds=120):
+    """What the condition returns once that is true."""
+    end = time.monotonic() + seconds
+    while not (found := condition()):
+        if time.monotonic() > end:
+            raise AssertionError(f"timed out after {seconds} s")
+        time.sleep(0.05)
+    return found
+
+
+def unverified_tls():
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    return context
+
+
+@dataclass
+class Response:
+    status: int
+    headers: http.client.HTTPMessage
+    body: bytes
+
+    @property
+    def json(self):
+        return json.loads(self.body)
+
+
+class Http:
+    """For a `DaemonTest` whose daemon listens at `self.url`."""
+
+    url = None
+
+    def find_url(self):
+        self.url = re.findall(r"listening on (https?://[^\s,]+)", self.daemon_log())[-1]
+        self.url = self.url.replace("0.0.0.0", "127.0.0.1")
+        self.port = urlsplit(self.url).port
+
+    def token(self, user, scope, *words):
+        return self.succeeds("token", "create", "--user", user, "--scope", scope, *words,
+                             "--socket", self.socket).strip()
+
+    def admin_token(self):
+        return self.succeeds("token", "create", "--scope", "admin", "--socket", self.socket).strip()
+
+    def client(self, user, scope="submit"):
+        return nexapod.Client(self.url, self.token(user, scope))
+
+    def connection(self):
+        if self.url.startswith("https"):
+            made = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=60,
+                                               context=unverified_tls())
+        else:
+            made = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
+        self.addCleanup(made.close)
+        return made
+
+    def http(self, method, path, token=None, body=None, headers=None):
+        """`token` may be a whole Authorization header. A stream is not read."""
+        headers = dict(headers or {})
+        if token:
+            headers["Authorization"] = token if " " in token else f"Bearer {token}"
+        connection = self.connection()
+        connection.request(method, path if path in ("/healthz", "/metrics") else "/api/v1" + path,
+                           json.dumps(body) if isinstance(body, dict) else body, headers)
+        with connection.getresponse() as response:
+            is_stream = response.getheader("Content-Type") == "text/event-stream"
+            reply = Response(response.status, response.headers,
+                             b"" if is_stream else response.read())
+        connection.close()
+        return reply
+
+    def refuses(self, status, says, *request, **options):
+        response = self.http(*request, **options)
+        self.assertEqual(response.status, status, response.body)
+        self.assertEqual(response.headers["Content-Type"], "application/problem+json")
+        self.assertIn(says, response.json["detail"])
+        return response
+
+    def node(self, name):
+        return next(node for node in self.document("node", "list")["nodes"] if node["name"] == name)
+
+
+class ApiTest(Http, daemon_lab.DaemonTest):
+    options = ["--tls"]
+    host = "127.0.0.1"
+    port = 0
+
+    def setUp(self):
+        super().setUp()
+        self.start_daemon()
+
+    def start_daemon(self, *options):
+        """On the same port as before."""
+        super().start_daemon("--listen", f"{self.host}:{self.port}", *self.options, *options)
+        self.find_url()
+
+    def restart_daemon(self, *options):
+        self.stop_daemon()
+        self.start_daemon(*options)
+
+
+class FakeAgent:
+    """Sends what a test tells it to."""
+
+    def __init__(self, test, name, owner=None, **more):
+        self.test, self.name, self.key = test, name, AgentKey(CLUSTER, name)
+        self.token = test.token(owner or name, "node")
+        self.registration = {"name": name, "key": self.key.public,
+                             "offer": {"cores": 1, "memory_kib": 1 << 20}, **more}
+        self.joined = test.http("POST", "/nodes", self.token, self.registration)
+        self.head = None
+
+    def signed(self, call, method, path, parameters, body=None):
+        authorization = self.key.authorization(call, {"node": self.name, **parameters})
+        return self.test.http(method, f"/nodes/{self.name}{path}", authorization, body)
+
+    def heartbeat(self, replicas=(), **more):
+        self.head = self.head or self.signed("agent.hello", "GET", "/session", {}).json["head"]
+        self.last = {"previous": self.head, "wait": False, "replicas": list(replicas), **more}
+        response = self.send(self.last)
+        if response.status == 200:
+            self.head = self.key.head_after({"node": self.name, **self.last})
+        return response
+
+    def send(self, heartbeat):
+        return self.signed("agent.heartbeat", "POST", "/heartbeat", heartbeat, heartbeat)
+
+    def replica(self):
+        """Waits until it is given one."""
+        return wait_until(lambda: self.heartbeat().json["replicas"])[0]["replica"]
+
+    def task(self, replica):
+        return self.signed("agent.task", "GET", f"/replicas/{replica}", {"replica": replica})
+
+    def upload(self, replica, offset, content):
+        return self.signed("agent.upload", "PUT", f"/replicas/{replica}/result?offset={offset}",
+                           {"replica": replica, "offset": offset}, content)
+
+    def finish(self, replica, sha256):
+        return self.signed("agent.finish", "POST", f"/replicas/{replica}/finish",
+                           {"replica": replica, "sha256": sha256}, {"sha256": sha256})

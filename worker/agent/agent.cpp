@@ -1,0 +1,240 @@
+#include "worker/agent/agent.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <chrono>
+#include <ctime>
+#include <filesystem>
+#include <map>
+#include <system_error>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "io/crypto/secrets.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/json_record.hpp"
+#include "protocol/credentials.hpp"
+#include "worker/replica_folder.hpp"
+
+namespace nexa::worker {
+namespace {
+
+using core::Result;
+using Json = nlohmann::ordered_json;
+
+struct Assignment {
+  struct Replica {
+    std::string key;
+    std::uint64_t tick = 0;
+  };
+  std::vector<Replica> replicas;
+  std::uint32_t heartbeat_ms = 5000;
+  std::uint64_t revision = 0;
+};
+
+void assignment_fields(io::JsonRecord& json, Assignment& assignment) {
+  json.list("replicas", assignment.replicas,
+            [](io::JsonRecord& item, Assignment::Replica& replica) {
+              item.field("replica", replica.key);
+              item.field("tick", replica.tick);
+            });
+  json.field("heartbeat_ms", assignment.heartbeat_ms);
+  json.field("revision", assignment.revision);
+}
+
+std::string text_member(const Json& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
+}
+
+bool is_resting(const AgentConfig& config) {
+  const std::time_t now = std::time(nullptr);
+  std::tm local{};
+  ::localtime_r(&now, &local);
+  return config.paused ||
+         !is_within_hours(config.hours, local.tm_hour * 60 + local.tm_min).value_or(false);
+}
+
+class Agent {
+ public:
+  Agent(AgentContext& context, AgentConfig config, protocol::ApiClient& client,
+        const std::atomic<bool>& stop)
+      : context_(context), config_(std::move(config)), client_(client), stop_(stop) {}
+
+  Result<void> run(const std::function<void(const Json&)>& report) {
+    constexpr int longest_pause_ms = 15'000;
+    Result<void> beaten;
+    for (int pause_ms = 0; !stop_;) {
+      client_.set_tick([this] { return !stop_ && !reload(); });
+      beaten = beat(false);
+      if (client_.status() == 401) break;
+      // Interrupted for new settings, or nexad has begun another chain.
+      const bool goes_on = beaten || beaten.error().code == core::ErrorCode::conflict;
+      if (!goes_on) note("error", "cannot reach nexad: " + beaten.error().message);
+      report(status());
+      pause_ms = goes_on ? 0 : std::clamp(2 * pause_ms, 250, longest_pause_ms);
+      // At random, so that the agents of a cluster do not all come back at once.
+      pause(20 + pause_ms / 2 + pause_ms / 2 * io::random_digest().bytes[0] / 255);
+    }
+    for (const auto& [key, replica] : replicas_) replica->stop();
+    if (client_.status() == 401) {
+      replicas_.clear();
+      remove_unassigned();
+      return beaten;
+    }
+    leave();
+    return {};
+  }
+
+ private:
+  void pause(int milliseconds) const {
+    constexpr int step = 20;
+    for (int waited = 0; waited < milliseconds && !stop_; waited += step) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(step));
+    }
+  }
+
+  void leave() {
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+    client_.set_tick([end] { return std::chrono::steady_clock::now() < end; });
+    if (!beat(true) && client_.status() == 409) static_cast<void>(beat(true).has_value());
+  }
+
+  /// Whether the owner has changed something.
+  bool reload() {
+    std::error_code ignored;
+    const auto written = std::filesystem::last_write_time(context_.home.config_file(), ignored);
+    if (std::exchange(config_written_, written) == written) return false;
+    auto config = context_.home.load();
+    if (!config) context_.log("keeping the current settings: " + config.error().message);
+    if (!config) return false;
+    config_ = std::move(*config);
+    return true;
+  }
+
+  /// Logs a member of the status when it changes.
+  void note(const char* name, const std::string& text) {
+    if (status_.value(name, "") != text && !text.empty()) context_.log(text);
+    status_[name] = text;
+  }
+
+  Json status() {
+    Json status = status_;
+    status["running"] = std::count_if(replicas_.begin(), replicas_.end(),
+                                      [](const auto& one) { return !one.second->has_ended(); });
+    status["results"] = context_.results.load();
+    status["failures"] = context_.failures.load();
+    status["core_seconds"] = context_.core_seconds.load();
+    return status;
+  }
+
+  Result<void> beat(bool is_leaving) {
+    reload();
+    const long patience_s = 10 + 3 * assignment_.heartbeat_ms / 1000;
+    Json with{{"node", config_.name}};
+    if (!head_) {
+      const auto session =
+          client_.request("agent.hello", with, {.target = {}, .stall_seconds = patience_s});
+      if (!session) return session.error();
+      auto read = io::read_json(*session, "the session",
+                                [&](io::JsonRecord& json) { json.field("head", head_.emplace()); });
+      if (!read) return read;
+    }
+    protocol::Heartbeat heartbeat;
+    heartbeat.previous = *head_;
+    heartbeat.resting = is_resting(config_);
+    heartbeat.leaving = is_leaving;
+    heartbeat.waits =
+        !is_leaving && status_.contains("state") && status_.value("error", "").empty();
+    if (config_.offer.revision > assignment_.revision) heartbeat.offer = config_.offer;
+    for (const auto& [key, replica] : replicas_)
+      heartbeat.replicas.push_back({key, replica->ticks()});
+    io::JsonRecord record(with);
+    protocol::heartbeat_fields(record, heartbeat);
+    head_ = io::sha256(protocol::signed_request(config_.cluster, "agent.heartbeat", with));
+    const auto reply =
+        client_.request("agent.heartbeat", with, {.target = {}, .stall_seconds = patience_s});
+    if (!reply) {
+      if (client_.status() != 0) head_.reset();
+      return reply.error();
+    }
+    return is_leaving ? Result<void>() : follow(*reply);
+  }
+
+  Result<void> follow(const Json& reply) {
+    Assignment assignment;
+    auto read = io::read_json(reply, "the response",
+                              [&](io::JsonRecord& json) { assignment_fields(json, assignment); });
+    if (!read) return read;
+    assignment_ = std::move(assignment);
+    if (reply.value("state", Json()) != status_.value("state", Json()) ||
+        !status_.value("error", "").empty()) {
+      context_.log(fmt::format("{} is {} in {}", config_.name, text_member(reply, "state"),
+                               config_.cluster));
+    }
+    for (const char* const name : {"state", "tier", "rate", "earnings"})
+      status_[name] = reply.value(name, Json());
+    status_["error"] = "";
+    note("offer_error", reply.contains("offer_error")
+                            ? "nexad refuses the new settings: " + text_member(reply, "offer_error")
+                            : "");
+    std::map<core::ReplicaAttempt, std::unique_ptr<AgentReplica>> assigned;
+    for (const Assignment::Replica& one : assignment_.replicas) {
+      const auto key = core::parse_replica_attempt(one.key);
+      // Each takes a core at least, and twice the offer leaves room for one that was just lowered.
+      if (!key ||
+          (!replicas_.contains(*key) && assigned.size() > 2 * std::size_t{config_.offer.cores}))
+        continue;
+      auto known = replicas_.extract(*key);
+      if (known) assigned.insert(std::move(known));
+      if (!assigned.contains(*key))
+        assigned[*key] = std::make_unique<AgentReplica>(context_, config_, *key, one.tick);
+      assigned[*key]->acknowledge(one.tick);
+    }
+    for (const auto& [key, replica] : replicas_) replica->stop();
+    replicas_ = std::move(assigned);
+    remove_unassigned();
+    return {};
+  }
+
+  void remove_unassigned() const {
+    std::error_code ignored;
+    for (const auto& entry :
+         std::filesystem::directory_iterator(context_.home.replicas(), ignored)) {
+      const auto key = core::parse_replica_attempt(entry.path().filename().string());
+      if (key && replicas_.contains(*key)) continue;
+      if (const auto executor = holder_of(entry.path().string() + "/run")) {
+        executor->signal(SIGTERM);
+      } else {
+        std::filesystem::remove_all(entry.path(), ignored);
+      }
+    }
+  }
+
+  AgentContext& context_;
+  AgentConfig config_;
+  std::filesystem::file_time_type config_written_;
+  protocol::ApiClient& client_;
+  const std::atomic<bool>& stop_;
+  std::optional<core::Digest> head_;
+  Assignment assignment_;
+  Json status_ = Json::object();
+  std::map<core::ReplicaAttempt, std::unique_ptr<AgentReplica>> replicas_;
+};
+
+}  // namespace
+
+Result<void> run_agent(AgentContext& context, const std::atomic<bool>& stop,
+                       const std::function<void(const Json&)>& report) {
+  auto config = context.home.load();
+  if (!config) return config.error();
+  const auto client = agent_client(*config, context.key);
+  if (!client) return client.error();
+  if (auto made = io::make_folder(context.home.replicas()); !made) return made;
+  return Agent(context, std::move(*config), **client, stop).run(report);
+}
+
+}  // namespace nexa::worker

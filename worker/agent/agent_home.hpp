@@ -1,0 +1,50 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "core/result.hpp"
+#include "io/crypto/note_key.hpp"
+#include "protocol/agent_messages.hpp"
+#include "protocol/api_client.hpp"
+
+namespace nexa::worker {
+
+/// `agent.json`: where an agent has joined, and what its owner allows.
+struct AgentConfig {
+  std::string server;
+  std::string fingerprint;  ///< empty: the system's CAs decide
+  std::string cluster;
+  std::string name;
+  protocol::AgentOffer offer;
+  std::string hours = "always";
+  bool paused = false;
+};
+
+/// Whether a minute of the day is within `always`, or `22:00-06:00,12:00-13:00`. Errors:
+/// `invalid_argument`.
+core::Result<bool> is_within_hours(std::string_view hours, int minute);
+
+/// An agent's state directory.
+struct AgentHome {
+  std::string path;
+
+  [[nodiscard]] std::string config_file() const { return path + "/agent.json"; }
+  [[nodiscard]] std::string key_file() const { return path + "/agent.key"; }
+  [[nodiscard]] std::string status_file() const { return path + "/status.json"; }
+  [[nodiscard]] std::string replicas() const { return path + "/replicas"; }
+  [[nodiscard]] std::string images() const { return path + "/images"; }
+
+  /// Errors: `not_found` before the agent has joined; `corrupt`.
+  [[nodiscard]] core::Result<AgentConfig> load() const;
+  [[nodiscard]] core::Result<void> save(const AgentConfig& config) const;
+  /// Held by the running agent. Errors: `conflict`, `io`.
+  [[nodiscard]] core::Result<io::FileDescriptor> lock() const;
+};
+
+/// A client that signs its requests with the agent's key, which must outlive it.
+core::Result<std::unique_ptr<protocol::ApiClient>> agent_client(const AgentConfig& config,
+                                                                const io::NoteSigner& key);
+
+}  // namespace nexa::worker

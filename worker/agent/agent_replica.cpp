@@ -1,0 +1,334 @@
+#include "worker/agent/agent_replica.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <sched.h>
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "core/hex.hpp"
+#include "io/crypto/sha256.hpp"
+#include "io/text/json_record.hpp"
+#include "protocol/control_job.hpp"
+#include "protocol/node_files.hpp"
+#include "worker/executor.hpp"
+#include "worker/replica_failure.hpp"
+#include "worker/replica_folder.hpp"
+
+namespace nexa::worker {
+namespace {
+
+using core::ErrorCode;
+using core::Result;
+
+constexpr int most_executors = 3;
+constexpr int executor_niceness = 10;
+constexpr std::uint64_t upload_piece_bytes = std::uint64_t{8} << 20;
+constexpr std::uint64_t most_ticks = std::uint64_t{1} << 27;  ///< four years
+constexpr std::chrono::milliseconds between_looks{100};
+
+core::Time wall_clock() {
+  return core::Time{std::chrono::duration_cast<core::Duration>(
+      std::chrono::system_clock::now().time_since_epoch())};
+}
+
+std::optional<core::Time> time_of_writing(const std::string& path) {
+  struct stat status {};
+  if (::stat(path.c_str(), &status) != 0) return std::nullopt;
+  return core::Time{core::seconds(status.st_mtim.tv_sec) +
+                    core::Duration{status.st_mtim.tv_nsec / 1000}};
+}
+
+core::Error stopped_error() {
+  return core::make_error(ErrorCode::conflict, "it was stopped");
+}
+
+/// Keeps this thread, and the processes that it starts, to so many CPUs and out of the owner's way.
+void confine_thread(std::uint32_t cores, const std::string& name) {
+  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), executor_niceness);
+  cpu_set_t allowed{};
+  if (::sched_getaffinity(::getpid(), sizeof allowed, &allowed) != 0) return;
+  std::vector<std::size_t> cpus;
+  for (std::size_t cpu = 0; cpu < CPU_SETSIZE; ++cpu) {
+    if (CPU_ISSET(cpu, &allowed)) cpus.push_back(cpu);
+  }
+  cpu_set_t chosen{};
+  const std::size_t first = io::sha256(name).bytes[0];  // agents on one machine then differ
+  for (std::size_t i = 0; i < cores; ++i) CPU_SET(cpus[(first + i) % cpus.size()], &chosen);
+  ::sched_setaffinity(0, sizeof chosen, &chosen);
+}
+
+}  // namespace
+
+AgentReplica::AgentReplica(AgentContext& context, AgentConfig config,
+                           const core::ReplicaAttempt& key, std::uint64_t tick)
+    : context_(context),
+      config_(std::move(config)),
+      key_(key),
+      folder_(context.home.replicas() + '/' + to_text(key)),
+      run_(folder_ + "/run"),
+      known_tick_(tick),
+      thread_([this] {
+        const auto done = work();
+        if (!done)
+          context_.log(fmt::format("replica {}: {}", to_text(key_),
+                                   is_stopping_ ? "stopped" : done.error().message));
+        has_ended_ = true;
+      }) {}
+
+AgentReplica::~AgentReplica() {
+  stop();
+  thread_.join();
+}
+
+std::optional<protocol::Ticks> AgentReplica::ticks() const {
+  const std::lock_guard lock(mutex_);
+  if (!started_ || !words_) return std::nullopt;
+  const core::Duration time = std::max(ended_.value_or(wall_clock()) - *started_, core::Duration{});
+  const std::uint64_t tick =
+      std::min({static_cast<std::uint64_t>(time / core::seconds(1)), words_->ticks(),
+                known_tick_ + protocol::most_ticks_at_once});
+  return protocol::Ticks{words_->anchor(), tick, words_->word(tick)};
+}
+
+AgentReplica::Json AgentReplica::about() const {
+  return {{"node", config_.name}, {"replica", to_text(key_)}};
+}
+
+bool AgentReplica::has_result() const {
+  return time_of_writing(run_ + "/commit.json") || time_of_writing(run_ + "/failed.json");
+}
+
+Result<void> AgentReplica::persist(const std::function<Result<void>()>& step) {
+  for (int looks = 1;; looks = std::min(2 * looks, 50)) {
+    auto done = step();
+    // No response at all, as from a server with another certificate, may pass too.
+    const bool may_pass =
+        !done && (done.error().code == ErrorCode::unreachable || client_->status() >= 500 ||
+                  (done.error().code == ErrorCode::refused && client_->status() == 0));
+    if (!may_pass) return done;
+    for (int look = 0; look < looks && !is_stopping_; ++look)
+      std::this_thread::sleep_for(between_looks);
+    if (is_stopping_) return stopped_error();
+  }
+}
+
+Result<void> AgentReplica::work() {
+  auto client = agent_client(config_, context_.key);
+  if (!client) return client.error();
+  client_ = std::move(*client);
+  client_->set_tick([this] { return !is_stopping_; });
+  if (auto done = persist([this] { return fetch_task(); }); !done) return done;
+  if (auto made = io::make_folders(run_); !made) return made;
+  Result<void> ran = has_result() ? Result<void>() : check_task();
+  for (std::size_t i = 0; ran && !has_result() && i < task_.inputs.size(); ++i) {
+    ran = persist([&] { return fetch_input(i); });
+  }
+  if (ran) ran = execute();
+  if (is_stopping_) return stopped_error();
+  if (!ran) {
+    context_.log(fmt::format("replica {}: {}", to_text(key_), ran.error().message));
+    if (auto done = write_record(run_ + "/failed.json", to_json(failure_of_node(ran.error())));
+        !done)
+      return done;
+  }
+  if (auto done = pack(); !done) return done;
+  if (auto done = persist([this] { return upload(); }); !done) return done;
+  const bool has_failed = !time_of_writing(run_ + "/commit.json");
+  ++(has_failed ? context_.failures : context_.results);
+  if (const auto proven = ticks()) context_.core_seconds += proven->tick * task_.limits.cores;
+  context_.log(
+      fmt::format("replica {}: uploaded its {}", to_text(key_), has_failed ? "failure" : "result"));
+  return {};
+}
+
+// --- downloads
+
+Result<void> AgentReplica::fetch_task() {
+  const auto reply = client_->request("agent.task", about(), {});
+  if (!reply) return reply.error();
+  std::string text;
+  std::uint64_t length = 0;
+  auto read = io::read_json(*reply, "the task", [&](io::JsonRecord& json) {
+    json.field("task", text);
+    json.field("ticks", length);
+    json.field("log_key", log_key_);
+    json.field("uploaded", uploaded_);
+  });
+  if (!read) return read;
+  if (words_) return {};
+  auto task = protocol::parse_replica_task(text, "the task");
+  if (!task) return task.error();
+  task_ = std::move(*task);
+  task_.node_key_file = context_.home.key_file();
+  task_.images = context_.home.images();
+  task_.copy_from.clear();
+  task_.misbehaviour = {.fault = context_.fault};
+  for (std::size_t i = 0; i < task_.inputs.size(); ++i)
+    task_.inputs[i].path = folder_ + "/input-" + std::to_string(i);
+  events_.emplace_back(wall_clock(), "task sha256:" + core::to_hex(io::sha256(text)));
+  // The chain is the same after a restart, and only this agent can compute it.
+  const std::string purpose = "nexapod/agent-ticks/v1 " + task_.binding.nonce + ' ' + to_text(key_);
+  const core::Digest secret =
+      io::sha256(core::to_hex(context_.key.signing_key().sign(core::bytes_of(purpose)).bytes));
+  ledger::PayWordChain words(io::sha256_of_parts, secret, std::min(length, most_ticks));
+  const std::lock_guard lock(mutex_);
+  words_ = std::move(words);
+  return {};
+}
+
+/// The owner need not trust nexad with more than a sandbox of the offered size.
+Result<void> AgentReplica::check_task() const {
+  const auto refusal = [](const char* what) {
+    return core::make_error(ErrorCode::refused,
+                            std::string("the agent refuses a task that ") + what);
+  };
+  if (task_.native || !task_.software.empty()) return refusal("uses this machine's files");
+  if (!task_.container.empty() &&
+      !(task_.container.starts_with("docker://") && config_.offer.runs_containers)) {
+    return refusal("needs this image");
+  }
+  if (task_.network) return refusal("uses the network");
+  const bool fits = task_.limits.cores <= config_.offer.cores &&
+                    (protocol::control_seed_of(task_.command) ||
+                     task_.limits.memory_bytes >> 10U <= config_.offer.memory_kib);
+  return fits ? Result<void>() : refusal("needs more than its owner offers");
+}
+
+Result<void> AgentReplica::fetch_input(std::size_t index) {
+  const protocol::TaskInput& input = task_.inputs[index];
+  Json with = about();
+  with["index"] = index;
+  // What an earlier attempt has left may have been damaged by a power loss.
+  for (const int from_start : {0, O_TRUNC}) {
+    const io::FileDescriptor file(
+        ::open(input.path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | from_start, 0600));
+    if (!file.is_open() || ::fchmod(file.get(), input.executable ? 0755 : 0644) != 0) {
+      return io::system_error("create", input.path, errno);
+    }
+    const auto done = client_->download("agent.input", with, file.get());
+    if (!done && client_->status() != 416) return done.error();
+    if (const auto digest = io::sha256_file(input.path); digest && *digest == input.sha256)
+      return {};
+  }
+  return core::make_error(ErrorCode::corrupt, "the input '" + input.name + "' has another SHA-256");
+}
+
+// --- the executor
+
+Result<io::Subprocess> AgentReplica::start_executor() {
+  std::error_code ignored;
+  std::filesystem::remove_all(run_, ignored);
+  if (auto made = io::make_folder(run_); !made) return made.error();
+  if (auto written = write_record(run_ + "/task.json", to_json(task_)); !written)
+    return written.error();
+  confine_thread(config_.offer.cores, config_.name);
+  context_.log(fmt::format("replica {}: started", to_text(key_)));
+  return io::Subprocess::start({context_.program, std::string(execute_replica_mode), run_}, -1);
+}
+
+void AgentReplica::wait_for(const io::Subprocess& executor) const {
+  constexpr int looks_until_killed = 100;
+  pollfd polled{executor.handle(), POLLIN, 0};
+  for (int looks = 0; ::poll(&polled, 1, static_cast<int>(between_looks.count())) <= 0;) {
+    if (is_stopping_) executor.signal(++looks < looks_until_killed ? SIGTERM : SIGKILL);
+  }
+  static_cast<void>(executor.reap());
+}
+
+Result<void> AgentReplica::execute() {
+  for (int executors = 0; !has_result(); ++executors) {
+    if (is_stopping_) return stopped_error();
+    if (executors == most_executors)
+      return core::make_error(ErrorCode::io, "its executor was killed three times");
+    auto running = holder_of(run_);  // left by an agent that was killed
+    auto executor = running ? Result<io::Subprocess>(std::move(*running)) : start_executor();
+    if (!executor) return executor.error();
+    {
+      const std::lock_guard lock(mutex_);
+      started_ = time_of_writing(run_ + "/task.json");
+    }
+    wait_for(*executor);
+    // The owner's stop is no failure of the replica: it runs again after a restart.
+    if (is_stopping_) ::unlink((run_ + "/failed.json").c_str());
+  }
+  const auto committed = time_of_writing(run_ + "/commit.json");
+  const std::lock_guard lock(mutex_);
+  started_ = time_of_writing(run_ + "/task.json");
+  ended_ = committed ? committed : time_of_writing(run_ + "/failed.json");
+  if (started_) events_.emplace_back(*started_, "started");
+  events_.emplace_back(*ended_, committed ? "committed to a result" : "failed");
+  std::stable_sort(events_.begin(), events_.end(),
+                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  return {};
+}
+
+// --- the upload
+
+Result<void> AgentReplica::pack() {
+  const std::string packed = folder_ + "/upload";
+  if (time_of_writing(packed)) return {};
+  if (auto done =
+          protocol::write_signed_log(run_, key_, events_, log_key_, context_.key.signing_key());
+      !done)
+    return done;
+  const std::string partial = packed + ".partial";
+  io::FileDescriptor file(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file.is_open()) return io::system_error("create", partial, errno);
+  protocol::NodeStream stream(std::move(file), core::seconds(3600));
+  auto done = protocol::send_replica_files(stream, run_);
+  if (done) done = stream.flush();
+  if (done &&
+      (::fsync(stream.descriptor()) != 0 || std::rename(partial.c_str(), packed.c_str()) != 0)) {
+    return io::system_error("write", packed, errno);
+  }
+  return done;
+}
+
+Result<void> AgentReplica::upload() {
+  const std::string packed = folder_ + "/upload";
+  const io::FileDescriptor file(::open(packed.c_str(), O_RDONLY | O_CLOEXEC));
+  struct stat status {};
+  if (::fstat(file.get(), &status) != 0) return io::system_error("read", packed, errno);
+  const auto size = static_cast<std::uint64_t>(status.st_size);
+  Result<Json> reply = Json();
+  for (; reply && uploaded_ < size; uploaded_ += upload_piece_bytes) {
+    Json with = about();
+    with["offset"] = uploaded_;
+    io::HttpExchange piece;
+    piece.file = file.get();
+    piece.file_offset = uploaded_;
+    piece.file_bytes = std::min(size - uploaded_, upload_piece_bytes);
+    reply = client_->request("agent.upload", with, std::move(piece));
+  }
+  if (reply) {
+    const auto digest = io::sha256_file(packed);
+    if (!digest) return digest.error();
+    protocol::UploadEnd end{*digest, ticks()};
+    Json with = about();
+    io::JsonRecord record(with);
+    protocol::upload_end_fields(record, end);
+    reply = client_->request("agent.finish", with, {.target = {}, .stall_seconds = 600});
+  }
+  if (reply) return {};
+  const bool is_final =
+      client_->status() / 100 == 4 && client_->status() != 408 && client_->status() != 409;
+  if (is_final || is_stopping_) return reply.error();
+  // Only nexad knows how much has arrived.
+  if (auto asked = persist([this] { return fetch_task(); }); !asked) return asked;
+  return core::make_error(ErrorCode::unreachable, reply.error().message);
+}
+
+}  // namespace nexa::worker
