@@ -52,7 +52,10 @@ nexa_install_output(nexad --manual nexad.8 "${CMAKE_INSTALL_MANDIR}/man8" node)
 nexa_install_configured(packaging/systemd/nexad-delivery.service.in lib/systemd/system node)
 nexa_install_configured(packaging/apparmor/nexapod.in "${nexa_share}/apparmor" node)
 
+nexa_install_configured(packaging/systemd/nexapod-agent.service.in lib/systemd/user agent)
+
 nexa_install_configured(packaging/systemd/nexad.service.in lib/systemd/system daemon)
+install(DIRECTORY deploy/monitoring DESTINATION "${nexa_share}" COMPONENT daemon)
 install(FILES packaging/systemd/nexapod.sysusers DESTINATION lib/sysusers.d RENAME nexapod.conf
   COMPONENT daemon)
 

@@ -31,6 +31,7 @@ set(CPACK_RPM_SLURM_PACKAGE_LICENSE GPL-3.0-or-later)
 set(CPACK_RPM_SPEC_MORE_DEFINE "%define _build_id_links none
 %global __requires_exclude select_cons_tres")
 set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION /usr/lib/systemd /usr/lib/systemd/system
+  /usr/lib/systemd/user
   /usr/lib/sysusers.d /usr/share/man /usr/share/man/man1 /usr/share/man/man5 /usr/share/man/man8
   /usr/share/bash-completion /usr/share/bash-completion/completions /usr/share/zsh
   /usr/share/zsh/site-functions)
@@ -55,6 +56,7 @@ endmacro()
 nexa_package(client nexapod "The command nexa, with the simulator, examples and documentation.")
 nexa_package(node nexapod-node "The program nexad, which runs replicas on nodes and for nexa run.")
 nexa_package(daemon nexapod-daemon "The system service nexad, which validates and settles jobs.")
+nexa_package(agent nexapod-agent "The service with which a user contributes a machine to a cluster.")
 if(TARGET nexa_mpi)
   nexa_package(mpi nexapod-mpi "Lets simulations and studies use the ranks of mpirun.")
 endif()

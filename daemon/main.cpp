@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <filesystem>
 #include <memory>
@@ -182,6 +183,7 @@ int run(int argc, char** argv) {
     std::fputs("nexad: error: --database takes a URI that starts with postgresql://\n", stderr);
     return exit_usage;
   }
+  ::unsetenv("NEXAD_DATABASE");  // NOLINT(concurrency-mt-unsafe): no helper is to see a password
   options.program = std::filesystem::read_symlink("/proc/self/exe").string();
   if (const std::string faults =
           nexa::daemon::faults_of_cluster_file(options.cluster, options.state);

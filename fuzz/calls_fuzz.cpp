@@ -1,7 +1,8 @@
 // Feeds a request to the calls of a daemon, over its socket, as a client would bring it. The host
 // is a real one, with a job that is accepted and one that runs, but it never commits, so that
 // nothing that is decided becomes a process. Beyond memory safety it checks that every request is
-// answered, in the form of an answer, and that the books add up.
+// answered, in the form of an answer, and that the books add up. The calls `agent.*` are made with
+// the key of an agent that runs replica 3.1.0.
 //
 // To found a cluster takes longer than a thousand requests, so what they change stays for a while.
 
@@ -12,20 +13,20 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <utility>
 
 #include "daemon/api/server.hpp"
 #include "daemon/child_main.hpp"
+#include "daemon/store/state_folder.hpp"
+#include "fuzz/temporary_folder.hpp"
 #include "io/crypto/sha256.hpp"
 #include "worker/fork_server.hpp"
 
 namespace {
 
 using namespace nexa;
-namespace fs = std::filesystem;
 
 constexpr const char* cluster_file = R"(
 name: test.example/main
@@ -54,31 +55,18 @@ Value value_of(core::Result<Value> result) {
   return std::move(*result);
 }
 
-/// In memory where there is such a place, since a host waits for its disk.
-class TemporaryFolder {
- public:
-  TemporaryFolder() {
-    const bool has_memory = ::access("/dev/shm", W_OK | X_OK) == 0;
-    path_ = (has_memory ? fs::path("/dev/shm") : fs::temp_directory_path()) / "nexa-fuzz-XXXXXX";
-    require(::mkdtemp(path_.data()) != nullptr);
-  }
-  TemporaryFolder(const TemporaryFolder&) = delete;
-  TemporaryFolder& operator=(const TemporaryFolder&) = delete;
-  ~TemporaryFolder() {
-    std::error_code ignored;
-    fs::remove_all(path_, ignored);
-  }
-  [[nodiscard]] const std::string& path() const { return path_; }
-
- private:
-  std::string path_;
-};
-
 io::FileDescriptor connected(const std::string& socket) {
   io::FileDescriptor client = value_of(protocol::connect_to(socket));
   require(::fcntl(client.get(), F_SETFL, O_NONBLOCK) == 0);
   return client;
 }
+
+class IgnoringResponder final : public daemon::Responder {
+ public:
+  void send_event(const nlohmann::ordered_json& /*event*/) override {}
+  void answer(daemon::CallOutcome /*outcome*/) override {}
+  [[nodiscard]] bool is_connected() const override { return true; }
+};
 
 class Daemon {
  public:
@@ -101,6 +89,21 @@ class Daemon {
     }
     require(host_->cluster().find(core::JobId{1})->phase() == daemon::JobPhase::accepted);
     ask_for_job();
+    add_agent();
+  }
+
+  /// The fuzzer cannot guess the head of the chain, and writes "head" for it.
+  void serve_agent(protocol::Request request) {
+    daemon::Caller caller;
+    caller.agent = host_->cluster().find_node("desk")->id;
+    if (request.with.contains("previous") && request.with["previous"] == "head") {
+      request.with["previous"] = core::to_hex(host_->agents().head_of(*caller.agent));
+    }
+    api_->serve(request.call, caller, std::move(request.with), {},
+                std::make_shared<IgnoringResponder>(), request.id % 2 == 0);
+    host_->agents().advance(host_->now());
+    host_->cluster().check();
+    ++changes_;
   }
 
   /// Sends a line and reads what comes back; `may_wait` if that may be nothing.
@@ -139,8 +142,24 @@ class Daemon {
   }
 
  private:
-  void ask_for_job() {
+  void add_agent() {
+    daemon::AgentJoined joined;
+    joined.node.name = joined.node.owner = "desk";
+    joined.node.tier = "cpu";
+    joined.offer.memory_kib = 1 << 21;
+    joined.key = io::NoteKey(daemon::node_name("test.example/main", "desk"),
+                             io::NoteAlgorithm::ed25519, io::SigningKey::generate().public_key())
+                     .to_text();
+    require(host_->tell(joined).has_value());
+    require(host_->tell(daemon::AgentSeen{"desk", true, false}).has_value());
+    ask_for_job("desk");
+    host_->agents().submit({core::JobId{3}, core::ReplicaId{1}, 0});
+  }
+
+  void ask_for_job(const std::string& agent = {}) {
     daemon::JobAsked fact;
+    fact.description.offsite = !agent.empty();
+    fact.description.provider = agent;
     fact.job = host_->cluster().next_job();
     fact.user = "alice";
     fact.description.name = "sample";
@@ -184,11 +203,17 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(data, data + size);
   const std::string line = text.substr(0, text.find('\n'));
   const auto request = protocol::parse_request(line);
-  // An archive is made of what is on disk, so that the host would commit, and start jobs.
-  if (request && (request->id == last_word || request->call == "job.archive")) return 0;
+  // Archives and proofs are made of what is on disk, so that the host would commit, and start jobs.
+  if (request && (request->id == last_word || request->call == "job.archive" ||
+                  request->call.starts_with("ledger.")))
+    return 0;
   if (!daemon || daemon->is_worn_out()) {
     daemon.reset();
     daemon = std::make_unique<Daemon>();
+  }
+  if (request && request->call.starts_with("agent.")) {
+    daemon->serve_agent(*request);
+    return 0;
   }
   daemon->serve(line, request && request->call == "job.wait");
   return 0;

@@ -78,6 +78,12 @@ core::Result<void> check_rights(const Call& call, const core::JobDescription& jo
                     "a token cannot run native jobs, which have the rights of a Unix account",
                     "submit the job on the cluster, or remove 'isolation: native'");
   }
+  // Its replicas are submitted as another user, whose rights in Slurm are not the caller's.
+  if (call.host.cluster().setup().slurm && job.slurm != core::JobSlurmWishes{} &&
+      !has_account(call.caller.user)) {
+    return fault_at("/slurm", core::ErrorCode::refused,
+                    "Slurm options need an account on the cluster", "remove the key 'slurm'");
+  }
   const bool is_of_folder = job.container && job.container->image.starts_with("oci:");
   if (!is_of_folder || call.caller.is_admin) return {};
   return fault_at("/container/image", core::ErrorCode::refused,

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "daemon/api/call_json.hpp"
@@ -37,6 +38,18 @@ bool passes_filter(const JobRecord& job, const JobFilter& filter) {
          (filter.user.empty() || job.user == filter.user) &&
          (filter.state.empty() || to_text(job.phase()) == filter.state) &&
          (filter.name.empty() || job.description.name == filter.name);
+}
+
+/// From `id` on, in either direction; zero if there is none.
+std::int64_t next_live_job(const Cluster& cluster, std::int64_t id, bool goes_down) {
+  const auto& jobs = cluster.jobs();
+  const core::JobId from{static_cast<std::uint32_t>(id)};
+  if (goes_down) {
+    const auto above = jobs.upper_bound(from);
+    return above == jobs.begin() ? 0 : std::prev(above)->first.value;
+  }
+  const auto found = jobs.lower_bound(from);
+  return found == jobs.end() ? 0 : found->first.value;
 }
 
 Json queue_row(const Host& host, const JobRecord& job) {
@@ -178,6 +191,8 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
   std::size_t next_row = 0;
   std::size_t scanned = 0;
   for (; id >= 1 && id <= last; id += step) {
+    if (!filter.includes_finished) id = next_live_job(cluster, id, filter.newest_first);
+    if (id == 0) break;
     const core::JobId job_id{static_cast<std::uint32_t>(id)};
     const bool has_row = rows && next_row < rows->size() && (*rows)[next_row].first == id;
     const bool is_indexed = rows && id <= last_job_ && !stale_.contains(job_id.value);

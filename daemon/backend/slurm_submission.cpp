@@ -27,16 +27,6 @@ constexpr core::ReplicaId first_replica{1};
 /// Slurm counts the time in which a node fetches the image of a container, if it has not got it.
 constexpr core::Duration time_for_image = core::seconds(600);
 
-/// True if that cannot be found out. `uid1234` stands for a user whose name is not plain.
-bool has_account(const std::string& user) {
-  if (user.starts_with("uid") && io::parse_integer(std::string_view(user).substr(3))) return true;
-  std::array<char, 4096> buffer{};
-  passwd entry{};
-  passwd* found = nullptr;
-  return ::getpwnam_r(user.c_str(), &entry, buffer.data(), buffer.size(), &found) != 0 ||
-         found != nullptr;
-}
-
 std::uint32_t whole_minutes(core::Duration time) {
   return static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::minutes>(time).count());
 }
@@ -226,7 +216,6 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
   for (const ReplicaRecord& one : job.replicas) {
     if (one.has_failed() || one.stopped) submission.failed.push_back(one.replica.value);
   }
-  // The holder of a token need not have an account on the cluster.
   const bool is_guest = !job.description.is_native() && !job.batch_job && !has_account(job.user);
   submission.user = is_guest ? cluster.setup().controls.user : job.user;
   describe_request(cluster, job, replica, submission);
@@ -234,6 +223,16 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
   restrict_to(ranks, cluster.nodes(), nodes, submission);
   submission.ranking = ranking_of(coarsened(ranks), cluster.nodes());
   return submission;
+}
+
+bool has_account(const std::string& user) {
+  // `uid1234` stands for a user whose name is not plain.
+  if (user.starts_with("uid") && io::parse_integer(std::string_view(user).substr(3))) return true;
+  std::array<char, 4096> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  return ::getpwnam_r(user.c_str(), &entry, buffer.data(), buffer.size(), &found) != 0 ||
+         found != nullptr;
 }
 
 std::string slurm_request_text(const JobRecord& job) {

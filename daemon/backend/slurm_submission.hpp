@@ -17,4 +17,8 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
 /// they are more than the job says.
 std::string slurm_request_text(const JobRecord& job);
 
+/// Whether a user has a Unix account; true if that cannot be found out. The holder of a token need
+/// not have one.
+bool has_account(const std::string& user);
+
 }  // namespace nexa::daemon

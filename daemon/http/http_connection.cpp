@@ -8,6 +8,8 @@
 #include <array>
 #include <cerrno>
 
+#include "protocol/node_files.hpp"
+
 namespace nexa::daemon {
 namespace {
 
@@ -79,6 +81,8 @@ void HttpConnection::take_body(std::string_view bytes) {
                        Clock::now() + timeout_ * idle_timeouts);
   if (body_file_ < 0) {
     body_ += bytes;
+  } else if (!protocol::has_room(body_file_, bytes.size(), false)) {
+    body_problem_ = make_problem(507, "nexad's disk is nearly full");
   } else if (!io::write_all(body_file_, bytes)) {
     body_problem_ = make_problem(507, io::system_error("store", "the body", errno).message);
   }

@@ -17,6 +17,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 
 #include "daemon/api/relay.hpp"
 #include "io/crypto/secrets.hpp"
@@ -67,7 +68,13 @@ void front_setup_fields(io::JsonRecord& json, FrontSetup& setup) {
 
 int HttpFront::run() {
   const std::uint32_t most_connections = connections_within_file_limit();
-  if (!become(user_nobody) || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) {
+  // skopeo fails on a home directory that it may not read.
+  if (::geteuid() == 0) {
+    for (const char* const name : {"HOME", "XDG_CONFIG_HOME", "XDG_DATA_HOME", "XDG_RUNTIME_DIR"}) {
+      ::setenv(name, "/nonexistent", 1);  // NOLINT(concurrency-mt-unsafe): there is one thread yet
+    }
+  }
+  if (::chdir("/") != 0 || !become(user_nobody) || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) {
     std::fputs("nexad: the HTTP front cannot give up root: it needs CAP_SETUID and CAP_SETGID\n",
                stderr);
     return 1;

@@ -27,8 +27,13 @@ core::Result<std::string> inspect_image(std::vector<std::string> words, const st
                             "install the package 'skopeo', or give the job a command and append "
                             "@sha256: and the digest to the image");
   }
+  // The rest of skopeo's log line is its time and level.
+  std::string why = said.error().message;
+  constexpr std::string_view message_key = " msg=";
+  if (const std::size_t at = why.find(message_key); at != std::string::npos)
+    why.erase(0, at + message_key.size());
   return core::make_error(core::ErrorCode::not_found,
-                          "cannot look up the image '" + image + "': " + said.error().message,
+                          "cannot look up the image '" + image + "': " + why,
                           "check its name and tag");
 }
 

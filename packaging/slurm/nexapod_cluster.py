@@ -35,12 +35,13 @@ class NexapodCluster(Cluster):
         self.state = self.own / "state"
         self.spools = self.own / "spool"  # of the nodes
         self.socket = self.own / "socket"
+        self.nexad_options = []
 
     def command(self, name):
         if name == "nexad":
             return [*WITHOUT_RUNTIME, *RIGHTS_OF_NEXAD, str(self.programs / "nexad"),
                     "--state", str(self.state), "--socket", str(self.socket),
-                    "--cluster", str(self.own / "cluster.yaml")]
+                    "--cluster", str(self.own / "cluster.yaml"), *self.nexad_options]
         return super().command(name)
 
     def answers(self, name):

@@ -1,5 +1,6 @@
 """Real agents of a test's own, and a network between them and nexad."""
 
+import http.server
 import json
 import os
 import shutil
@@ -164,3 +165,30 @@ class TearingProxy:
         for end in (source, sink):
             with suppress(OSError):
                 end.shutdown(socket.SHUT_RDWR)
+
+
+class FalseNexad:
+    """Gives any agent one task, and keeps what it uploads."""
+
+    def __init__(self, test, task):
+        self.upload, outer = b"", self
+        reply = json.dumps({**task, "cluster": api_lab.CLUSTER, "head": "0" * 64, "revision": 1,
+                            "heartbeat_ms": 1000,
+                            "replicas": [{"replica": "1.1.0", "tick": 0}]}).encode()
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+                if self.command == "PUT":
+                    outer.upload = body
+                self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n" + reply)
+
+            do_POST = do_PUT = do_GET
+
+        server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        server.handle_error = lambda *_: None  # an agent that was killed
+        self.port = server.server_port
+        self.url = f"http://127.0.0.1:{self.port}"
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        test.addCleanup(server.server_close)
+        test.addCleanup(server.shutdown)

@@ -1,6 +1,7 @@
 """Agents that break the rules: they replay, forge, overclaim, and upload what is no result."""
 
 import hashlib
+import json
 import time
 
 import agent_lab
@@ -69,13 +70,14 @@ class Protocol(ApiTest):
 
     def test_an_early_end_refunds_all_that_was_not_proven(self):
         replica = self.with_replica()
-        time.sleep(3)
+        time.sleep(4)
         self.agent.heartbeat(held(replica, 1))
         self.alice.cancel(1)
         escrow = self.alice.request("GET", "/jobs/1/escrow")["money"]
         rate = float(self.node("one")["agent"]["rate"]) / 3600
         cost = float(escrow["reward"]) + float(escrow["fee"])
-        self.assertTrue(0 < cost <= 2 * rate + 1e-6, (cost, rate))
+        # One proven second, the one that had begun, and the grace of both streams.
+        self.assertTrue(0 < cost <= 4 * rate + 1e-6, (cost, rate))
         self.assertAlmostEqual(float(escrow["refund"]), float(escrow["held"]) - cost, places=6)
         self.stop_daemon()
         self.check_journals()
@@ -148,6 +150,20 @@ class Protocol(ApiTest):
         alice.submit(OFFSITE_JOB)
         replicas = wait_until(lambda: len(found := alice.job(1)["replicas"]) == 2 and found)
         self.assertEqual({replica["owner"] for replica in replicas}, {"a", "b"})
+
+    def test_an_agent_refuses_tasks_that_reach_beyond_its_offer(self):
+        replica = self.with_replica()
+        reply = self.agent.task(replica).json
+        task = json.loads(reply["task"])
+        for change, says in (({"network": True}, "uses the network"),
+                             ({"software": [{"path": "/etc", "allowed": "/"}]}, "machine's files"),
+                             ({"container": "oci:/etc@sha256:" + "0" * 64}, "needs this image"),
+                             ({"limits": {**task["limits"], "cores": 64}}, "owner offers")):
+            server = agent_lab.FalseNexad(self, {**reply, "task": json.dumps({**task, **change})})
+            agent = agent_lab.Agent(self, f"agent-{server.port}", url=server.url)
+            agent.start(state=None)
+            self.assertIn(says.encode(), wait_until(lambda server=server: server.upload))
+            agent.kill()
 
 
 if __name__ == "__main__":

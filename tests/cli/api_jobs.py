@@ -105,9 +105,12 @@ class Jobs(ApiTest):
         entry = alice.wait(alice.submit(JOB)[0])["ledger"]["entries"][-1]["entry"]
         proof = alice.request("GET", f"/ledger/entries/{entry}/proof", job=1)
         self.write("entry.tlog-proof", proof["receipt"])
-        self.write("entry", proof["line"] + "\n")
-        key = alice.request("GET", "/ledger/checkpoint")["key"]
-        self.succeeds("ledger", "check", "entry.tlog-proof", "--entry", "entry", "--key", key)
+        head = alice.request("GET", "/ledger/checkpoint")
+        self.write("checkpoint", head["checkpoint"])
+        ledger = self.state / "ledger.jsonl"
+        self.assertEqual(proof["line"], ledger.read_text().splitlines()[entry])
+        self.succeeds("ledger", "verify", ledger, "--receipt", "entry.tlog-proof", "--checkpoint",
+                      "checkpoint", "--key", head["key"])
 
     def test_events_reach_only_the_owner_and_resume_after_the_last_id(self):
         alice, bob = self.client("alice"), self.client("bob")
@@ -147,6 +150,8 @@ class Jobs(ApiTest):
 class Images(ApiTest):
     """With a registry on loopback that mirrors all short names."""
 
+    cluster = ApiTest.cluster.replace("memory: 1 GiB", "memory: 2 GiB")
+
     def start_daemon(self, *options):
         self.folder.chmod(0o755)
         with socket.create_server(("127.0.0.1", 0)) as probe:
@@ -183,7 +188,7 @@ class Images(ApiTest):
     def test_a_tag_is_pinned_and_the_images_own_command_runs(self):
         alice = self.client("alice")
         (job,) = alice.submit({"job_id": "job_001", "docker_image": "python:3.9",
-                               "requirements": {"ram_gb": 0.5}})
+                               "requirements": {"ram_gb": 1.0}})
         self.assertEqual(alice.job(job)["description"]["container"]["image"],
                          f"docker://python@{self.digest}")
         self.assertEqual(alice.wait(job)["outcome"], "accepted", alice.job(job))

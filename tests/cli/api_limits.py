@@ -126,7 +126,7 @@ class Tls(ApiTest):
         self.assertEqual((self.state / "keys/tls.key").stat().st_mode & 0o777, 0o600)
         (self.state / "keys/tls.crt").unlink()
         self.restart_daemon()
-        self.fails(4, "token", "list", "--server", self.url, "--token", token, says="fingerprint")
+        self.fails(4, "token", "list", "--server", self.url, "--token", token, says="TLS key")
         self.assertRaises(ssl.SSLCertVerificationError, nexapod.Client(self.url, token).balance)
 
     def test_a_sites_certificate_must_be_vouched_for_or_pinned(self):

@@ -43,7 +43,7 @@ mv small /var/lib/nexad
 install -D -m 644 small.yaml /etc/nexapod/cluster.yaml
 chown -R nexa: /var/lib/nexad
 install -d -o nexa /run/nexad
-setpriv --reuid nexa --regid nexa --clear-groups nexad &
+setpriv --reuid nexa --regid nexa --clear-groups nexad --listen localhost:17443 --tls &
 daemon=$!
 trap 'kill $daemon 2>/dev/null || true' EXIT
 timeout 60 sh -c 'until nexa queue >/dev/null 2>&1; do sleep 0.1; done'
@@ -52,6 +52,14 @@ test ${#queued[@]} -eq 2
 for node in cpu-1 cpu-2 cpu-3; do nexa node drain $node --undo; done
 timeout 60 sh -c 'until nexa queue --json | jq -e ".jobs == []" >/dev/null; do sleep 0.1; done'
 for job in "${queued[@]}"; do nexa job show "$job" --json | jq -e '.state == "accepted"'; done
+
+echo "== an agent joins and comes up"
+grep -qx "ExecStart=/usr/bin/nexa agent run" /usr/lib/systemd/user/nexapod-agent.service
+as user nexa agent join https://localhost:17443 --name desk --tier cpu \
+  --token "$(nexa token create --scope node --user user)"
+as user timeout 10 nexa agent run &
+timeout 60 sh -c 'until nexa node list | grep -q "^desk .* up "; do sleep 0.1; done'
+wait $! || true
 kill $daemon
 wait $daemon
 as nexa nexad --check

@@ -1,0 +1,5 @@
+name: a
+script: x
+outputs: []
+offsite: true
+provider: desk
