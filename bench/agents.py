@@ -4,6 +4,8 @@
 usage: agents.py BUILD [--quick]
 """
 
+# mypy: allow-untyped-calls
+
 import asyncio
 import hashlib
 import json
@@ -60,12 +62,14 @@ class Run:
 
     async def beat(self, connection: Connection, key: AgentKey) -> None:
         path, own = f"/nodes/{key.name}", {"node": key.name}
-        session = await connection.call(f"GET {path}/session", key.authorization("agent.hello", own))
-        head, replicas = session["head"], []
+        session = await connection.call(f"GET {path}/session",
+                                        key.authorization("agent.hello", own))
+        head = session["head"]
+        replicas: list[object] = []
         while True:
             heartbeat = {**own, "previous": head, "replicas": replicas}
-            reply = await connection.call(f"POST {path}/heartbeat",
-                                          key.authorization("agent.heartbeat", heartbeat), heartbeat)
+            signature = key.authorization("agent.heartbeat", heartbeat)
+            reply = await connection.call(f"POST {path}/heartbeat", signature, heartbeat)
             head, replicas = key.head_after(heartbeat), reply["replicas"]
             self.heartbeats += 1
 

@@ -339,7 +339,7 @@ Result<NodeStream> open_link(const std::string& address, const std::string& fing
       may_pass ? ErrorCode::unreachable : ErrorCode::refused,
       address + " did not open the node link: " + status->substr(0, status->find('\r')),
       "the cluster file needs a section 'slurm', and a caller with a public address "
-      "needs 'nexad --link-networks'");
+      "needs its network among those of 'nexad --link-network'");
 }
 
 }  // namespace nexa::protocol

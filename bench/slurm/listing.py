@@ -4,6 +4,8 @@
 usage: listing.py BUILD [--quick]     as root, with Debian's package slurmrestd
 """
 
+# mypy: allow-untyped-calls
+
 import http.client
 import json
 import socket
@@ -78,7 +80,8 @@ def nexad_target(build: str, folder: Path, stack: ExitStack) -> Target:
     server.nexa("submit", str(folder / "job.yaml"))
     tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE
-    return Target("nexad", lambda: http.client.HTTPSConnection("127.0.0.1", server.port, context=tls),
+    return Target("nexad",
+                  lambda: http.client.HTTPSConnection("127.0.0.1", server.port, context=tls),
                   "/api/v1/jobs", {"Authorization": "Bearer " + server.token("root", "read")})
 
 
@@ -114,7 +117,8 @@ def main() -> None:
     facts = measure.machine(measure.nexa_of(arguments.build))
     with tempfile.TemporaryDirectory() as name, ExitStack() as stack:
         Path(name).chmod(0o755)
-        targets = [make(arguments.build, Path(name), stack) for make in (nexad_target, slurm_target)]
+        targets = [make(arguments.build, Path(name), stack)
+                   for make in (nexad_target, slurm_target)]
         for _ in range(1 if arguments.quick else 3):
             for target in targets:
                 target.load(3 if arguments.quick else 8)

@@ -62,11 +62,12 @@ void call_node_register(Call&& call) {
   AgentJoined joined;
   joined.node.owner = call.caller.user;
   joined.node.tier = cluster.base_tier();
-  joined.offer.stake =
-      std::max(cluster.setup().agents.min_stake, cluster.setup().credits.stake_per_replica);
+  constexpr auto no_stake_given = core::Credits::from_micro(-1);
+  joined.offer.stake = no_stake_given;
   io::PublicKey key;
   if (!read_params(call, [&](io::JsonRecord& json) { registration_fields(json, joined, key); }))
     return;
+  if (joined.offer.stake == no_stake_given) joined.offer.stake = cluster.least_stake(joined.offer);
   const std::string& name = joined.node.name;
   if (call.host.backend().slurm_node(name) != nullptr) {
     return refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",

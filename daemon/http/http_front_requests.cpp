@@ -71,7 +71,7 @@ std::optional<Problem> objection_to_link(const RequestHead& head, const std::str
     if (is_in_network(peer, network).value_or(false)) return std::nullopt;
   }
   return make_problem(403, "the node link is closed to the address " + peer,
-                      "add its network to 'nexad --link-network'");
+                      "name its network, and all others in use, with 'nexad --link-network'");
 }
 
 /// Whoever has a token must not be able to make this machine connect to its private network.

@@ -107,6 +107,8 @@ class Cluster {
                                                     std::uint32_t batch_job) const;
   /// The live jobs: all but those that were final at the last `Compacted`.
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
+  /// The smallest stake with which an agent may make this offer.
+  [[nodiscard]] core::Credits least_stake(const protocol::AgentOffer& offer) const;
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
   [[nodiscard]] const ControlState& controls() const { return controls_; }

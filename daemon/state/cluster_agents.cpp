@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "daemon/state/cluster.hpp"
@@ -72,14 +73,24 @@ Result<NodeRecord*> Cluster::agent_named(const std::string& name) {
   return make_error(ErrorCode::not_found, "'" + name + "' is not an agent");
 }
 
+// A replica locks stake until its job's verdict. Agents with one lock per core would each fill
+// theirs with first replicas, and then wait for ever for the other to run the second ones.
+core::Credits Cluster::least_stake(const AgentOffer& offer) const {
+  const std::int64_t locks = 2 * std::int64_t{offer.cores};
+  const std::int64_t each = std::min(setup_.credits.stake_per_replica.micro(),
+                                     std::numeric_limits<std::int64_t>::max() / (locks + 1));
+  return std::max(setup_.agents.min_stake, core::Credits::from_micro(each * locks));
+}
+
 Result<void> Cluster::check_offer(const std::string& owner, const AgentOffer& offer,
                                   core::Credits staked) const {
-  const core::Credits least = std::max(setup_.agents.min_stake, setup_.credits.stake_per_replica);
+  const core::Credits least = least_stake(offer);
   if (offer.stake < least) {
-    return offer_error(ErrorCode::refused, "/stake",
-                       fmt::format("a stake of {} credits is below this cluster's minimum of {}",
-                                   io::to_text(offer.stake), io::to_text(least)),
-                       "raise the stake");
+    return offer_error(
+        ErrorCode::refused, "/stake",
+        fmt::format("a stake of {} credits is below this cluster's minimum of {} for {} core(s)",
+                    io::to_text(offer.stake), io::to_text(least), offer.cores),
+        "raise the stake, or offer fewer cores");
   }
   const core::Credits own =
       spendable(ledger_, "user:" + owner) + (is_welcome(owner) ? setup_.welcome : core::Credits{});
@@ -105,7 +116,7 @@ Result<void> Cluster::on(const AgentOffered& fact, core::Time now) {
   const auto found = agent_named(fact.node);
   if (!found) return found.error();
   NodeRecord& node = **found;
-  if (fact.offer.stake != node.node.stake) {
+  if (fact.offer.stake != node.node.stake || fact.offer.cores > node.agent->offer.cores) {
     const core::Credits staked = node.node.stake - missing_stake(node);
     if (auto fits = check_offer(node.node.owner, fact.offer, staked); !fits) return fits;
   }

@@ -12,6 +12,10 @@
 namespace nexa::daemon {
 namespace {
 
+constexpr const char* offsite_hint =
+    "add 'offsite: true' if contributors may see the job and its data; in a job with "
+    "'docker_image', put it under 'nexa'";
+
 using core::JobDescription;
 using core::Result;
 
@@ -88,7 +92,7 @@ Result<core::TierMask> Cluster::tiers_for(const JobDescription& job) const {
     if (!job.offsite && std::none_of(nodes_.begin(), nodes_.end(), works)) {
       return blame(core::ErrorCode::unsatisfiable, "/offsite",
                    "only contributors' agents compute here, and the job may not leave the site",
-                   "add 'offsite: true' if contributors may see the job and its data");
+                   offsite_hint);
     }
     return blame(core::ErrorCode::unsatisfiable, "/tier",
                  "the nodes of tier '" + setup_.trusted_tier + "' are reserved for arbitration",
@@ -186,8 +190,7 @@ Result<void> Cluster::check_provider(const std::string& name, const std::string&
     return refuse(core::ErrorCode::not_found, "unknown node", "'nexa node list' shows all nodes");
   }
   if (node->agent && (plan.request.tiers & tiers_.agent_numbers()) == 0) {
-    return refuse(core::ErrorCode::unsatisfiable, "it is a contributor's agent",
-                  "add 'offsite: true' if contributors may see the job and its data");
+    return refuse(core::ErrorCode::unsatisfiable, "it is a contributor's agent", offsite_hint);
   }
   const auto standing = coordinator_->validator().standing(node->id);
   const auto& kept_off = standing->attribution.kept_off;

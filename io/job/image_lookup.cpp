@@ -1,5 +1,6 @@
 #include "io/job/image_lookup.hpp"
 
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,10 @@ constexpr std::string_view image_scheme = "docker://";
 core::Result<std::string> inspect_image(std::vector<std::string> words, const std::string& image,
                                         bool is_anonymous) {
   words.insert(words.begin(), {"skopeo", "inspect"});
+  // podman, which pulls the image, reads this variable. Older releases of skopeo do not.
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment meanwhile.
+  if (const char* const registries = std::getenv("CONTAINERS_REGISTRIES_CONF"))
+    words.insert(words.begin() + 1, {"--registries-conf", registries});
   if (is_anonymous) words.emplace_back("--no-creds");
   words.push_back(image);
   auto said = run_program({.words = std::move(words), .folder = {}, .longest = core::seconds(30)});

@@ -49,7 +49,8 @@ class Networks(Transfers):
         self.alice = self.client("alice")
         (job,) = self.alice.submit({**OFFSITE_JOB, "script": "sleep 3; seq 3 > out.txt",
                                     "provider": "far"})
-        wait_until(lambda: "word" in self.alice.request("GET", f"/jobs/{job}/stream")["replicas"][0])
+        wait_until(lambda: "word" in
+                   self.alice.request("GET", f"/jobs/{job}/stream")["replicas"][0])
         return job
 
     def test_a_slow_link_that_loses_packets(self):

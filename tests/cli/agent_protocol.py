@@ -128,6 +128,7 @@ class Protocol(ApiTest):
                 ("a", {"key": "0" * 64}, 400, "key"), ("a", {"tier": "best"}, 404, "unknown tier"),
                 ("a", {"offer": {**offer, "cores": 0}}, 400, "cores"),
                 ("a", {"offer": {**offer, "stake": "1"}}, 403, "minimum of 10"),
+                ("a", {"offer": {**offer, "cores": 8, "stake": "10"}}, 403, "minimum of 16"),
                 ("a", {"offer": {**offer, "stake": "1001"}}, 403, "too few")):
             joined = FakeAgent(self, name, "bob", **more).joined
             self.assertEqual(joined.status, status, joined.body)

@@ -22,7 +22,8 @@ class Defaults(AgentTest):
     def test_a_job_with_inputs_runs_in_sandboxes_and_pays_by_the_second(self):
         agents = [Agent(self, name).start() for name in ("one", "two")]
         alice = self.client("alice")
-        inputs = [alice.upload(self.write("words", "b\na\n")), alice.upload(self.write("empty", ""))]
+        inputs = [alice.upload(self.write("words", "b\na\n")),
+                  alice.upload(self.write("empty", ""))]
         (job,) = alice.submit({**OFFSITE_JOB, "inputs": inputs, "script": f"""
             sort /input/words /input/empty > out.txt; echo said; sleep 2
             test ! -e {agents[0].state} -a ! -e {agents[1].state}; ! grep -q eth /proc/net/dev"""})
@@ -75,8 +76,8 @@ class Owners(AgentTest):
         agent.succeeds("set", "--memory", "256M", "--stake", "25", "--listed")
         wait_until(lambda: self.node("one")["memory_kib"] == 256 << 10)
         self.assertEqual(self.node("one")["stake"], "25.000000")
-        self.assertEqual(self.client("bob").request("GET", "/leaderboard")["contributors"][0]["owner"],
-                         "one")
+        leaders = self.client("bob").request("GET", "/leaderboard")["contributors"]
+        self.assertEqual(leaders[0]["owner"], "one")
         agent.succeeds("set", "--stake", "5000")
         self.assertIn("too few", wait_until(lambda: agent.status().get("offer_error")))
         agent.process.terminate()
@@ -118,6 +119,7 @@ class Owners(AgentTest):
         nexapod.Client(self.url, agents[0].token).request("POST", "/nodes/one/revoke")
         self.assertEqual(agents[0].process.wait(60), 4)
         self.assertIn("revoked", agents[0].log())
+        self.assertRegex(agents[0].succeeds("status"), "problem .*revoked")
         self.assertEqual(agents[0].executors(), [])
         self.assertEqual(self.accepted(alice, job)["three"], "valid")
         agents[0].succeeds("join", self.url, "--token", agents[0].token)

@@ -129,7 +129,7 @@ class Jobs(ApiTest):
         self.restart_daemon()
         self.assertEqual(next(alice.events(seen[-1].id)).type, "reset")
 
-    @unittest.skipIf(subprocess.run(["/usr/bin/python3", "-c", "import pip, setuptools, wheel"],
+    @unittest.skipIf(subprocess.run(["/usr/bin/python3", "-c", "import setuptools, pip, wheel"],
                                     capture_output=True, check=False).returncode, "no pip")
     def test_the_python_client_installs_with_pip(self):
         shutil.copytree(common.SOURCES / "clients/python", self.folder / "source")

@@ -65,7 +65,8 @@ class Limits(ApiTest):
         self.restart_daemon("--request-timeout", "1")
         self.assertEqual(self.raw(b""), "")
         self.assertIn(" 408 ", self.raw(b"GET /healthz HT"))
-        self.assertIn(" 408 ", self.raw(b"POST /api/v1/wait HTTP/1.1\r\nContent-Length: 9\r\n\r\n{"))
+        self.assertIn(" 408 ",
+                      self.raw(b"POST /api/v1/wait HTTP/1.1\r\nContent-Length: 9\r\n\r\n{"))
 
     def test_each_identity_has_its_own_rate_limit(self):
         self.restart_daemon("--rate-limit", "1")

@@ -16,6 +16,7 @@ from agent_lab import OFFSITE_JOB, Agent, AgentTest
 from api_lab import wait_until
 
 DEPLOY = common.SOURCES / "deploy"
+GO_LIBRARIES = "/usr/share/gocode"
 PATH = os.environ["PATH"] + ":/opt/deploy-tools/bin"  # where .ci/run installs them
 
 
@@ -35,8 +36,9 @@ def tool(*words, **options):
 @needs("prometheus", "promtool")
 class Monitoring(AgentTest):
     def query(self, expression):
-        with suppress(OSError), urllib.request.build_opener(urllib.request.ProxyHandler({})).open(
-                f"http://{self.address}/api/v1/query?query={urllib.parse.quote(expression)}") as reply:
+        url = f"http://{self.address}/api/v1/query?query={urllib.parse.quote(expression)}"
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with suppress(OSError), opener.open(url) as reply:
             return json.load(reply)["data"]["result"]
         return []
 
@@ -80,7 +82,8 @@ class Files(common.CommandTest):
         cases = common.SOURCES / "tests/data/alert_cases.yaml"
         tool("promtool", "test", "rules", cases)
         self.assertEqual(re.findall(r'alertname="(\w+)"', cases.read_text()),
-                         re.findall(r"alert: (\w+)", (DEPLOY / "monitoring/alerts.yaml").read_text()))
+                         re.findall(r"alert: (\w+)",
+                                    (DEPLOY / "monitoring/alerts.yaml").read_text()))
 
     @needs("docker-compose")
     def test_the_compose_file_is_valid_and_names_files_that_exist(self):
@@ -88,7 +91,8 @@ class Files(common.CommandTest):
                                    "--format", "json"))["services"]
         for service in services.values():
             for volume in service["volumes"]:
-                self.assertTrue(volume["type"] != "bind" or os.path.isfile(volume["source"]), volume)
+                if volume["type"] == "bind":
+                    self.assertTrue(os.path.isfile(volume["source"]), volume)
 
     @needs("kustomize", "kubectl-convert")
     def test_kubernetes_knows_every_field_of_the_manifests(self):
@@ -96,15 +100,27 @@ class Files(common.CommandTest):
         # Decoding into Kubernetes' own types drops the fields that they do not have.
         decoded = tool("kubectl-convert", "--local", "--filename", "-", input=built,
                        env={"HOME": str(self.folder)})
-        self.assertEqual(set(re.findall(r"(\w+):", built)) - set(re.findall(r"(\w+):", decoded)), set())
+        self.assertEqual(set(re.findall(r"(\w+):", built)) - set(re.findall(r"(\w+):", decoded)),
+                         set())
 
-    @needs("hadolint")
-    def test_the_containerfile_passes_its_linter(self):
-        self.assertEqual(tool("hadolint", DEPLOY / "Containerfile"), "")
+    @needs("go")
+    @unittest.skipUnless(os.path.isdir(f"{GO_LIBRARIES}/src/github.com/openshift/imagebuilder"),
+                         "podman's parser is not installed")
+    def test_podman_parses_the_containerfile_and_sh_its_commands(self):
+        def steps(text):
+            return tool("go", "run", common.SOURCES / "tests/cli/containerfile_check.go",
+                        input=text, env={**os.environ, "GO111MODULE": "off", "GOFLAGS": "",
+                                         "GOPATH": GO_LIBRARIES, "CGO_ENABLED": "0"}).splitlines()
+
+        self.assertRaisesRegex(AssertionError, "line 2: invalid", steps, "FROM a\nRUM b\n")
+        parsed = steps((DEPLOY / "Containerfile").read_text())
+        self.assertEqual(parsed[-1], "entrypoint nexad")
+        tool("sh", "-n", input="\n".join(step[4:] for step in parsed if step.startswith("run ")))
 
     @needs("openapi-spec-validator")
     def test_the_openapi_document_is_valid(self):
-        self.assertIn("OK", tool("openapi-spec-validator", common.SOURCES / "protocol/openapi.yaml"))
+        self.assertIn("OK",
+                      tool("openapi-spec-validator", common.SOURCES / "protocol/openapi.yaml"))
 
 
 if __name__ == "__main__":

@@ -77,7 +77,8 @@ class Link(HttpsTest):
         self.assertEqual(submit(new).returncode, 0)  # the nodes are still on the old link
         nodes.write_text(json.dumps({**json.loads(nodes.read_text()), **new}))
         self.assertEqual(submit(old).returncode, 0)
-        self.assertIn("TLS key", submit({**new, "fingerprint": f"sha256//{'A' * 43}="}).stderr)
+        self.assertIn("not trusted",
+                      submit({**new, "fingerprint": f"sha256//{'A' * 43}="}).stderr)
 
         self.lab.write_cluster({**cluster, "slurm": {**cluster["slurm"], "listen": "off"}})
         self.listen(port=self.port)

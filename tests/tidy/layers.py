@@ -32,7 +32,8 @@ MODULES = {
 }
 # daemon/state is pure too. Beyond the pure modules it may include only these, which do no I/O.
 STATE_INCLUDES = (r"daemon/state/.+|protocol/(control_job|agent_messages)\.hpp"
-                  r"|io/(text/.+|crypto/sha256\.hpp|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
+                  r"|io/(text/.+|crypto/sha256\.hpp"
+                  r"|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
 # All their sources are in subdirectories.
 WITHOUT_LOOSE_FILES = ("io", "experiment")
 HOSTS = {"io", "protocol", "worker", "daemon", "experiment", "cli"}

@@ -83,6 +83,8 @@ class Agent {
     if (client_.status() == 401) {
       replicas_.clear();
       remove_unassigned();
+      if (!beaten) status_["error"] = beaten.error().message;
+      report(status());
       return beaten;
     }
     leave();

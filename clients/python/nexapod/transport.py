@@ -90,7 +90,7 @@ class Transport:
         connection.connect()
         connection.auto_open = 0  # another connection would not be checked
         if self._fingerprint:
-            found = fingerprint_of(connection.sock.getpeercert(binary_form=True))
+            found = fingerprint_of(connection.sock.getpeercert(binary_form=True) or b"")
             if found != self._fingerprint:
                 connection.close()
                 raise ssl.SSLCertVerificationError(
