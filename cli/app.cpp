@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <cstdio>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -49,20 +50,37 @@ std::string version_text() {
 
 void add_global_options(CLI::App& root, GlobalOptions& options) {
   root.add_flag("--json", options.json, "Print one JSON document instead of text");
-  root.add_flag("--parsable", options.parsable, "Separate table columns with '|'");
+  root.add_flag("--parsable", options.parsable,
+                "Separate table columns with '|'; --no-header omits headers");
   root.add_flag("--no-header", options.no_header, "Omit table headers");
   root.add_option("--color", options.color, "When to use colour: auto, always or never")
       ->check(CLI::IsMember({"auto", "always", "never"}))
       ->option_text("WHEN")
       ->type_name("WHEN");
-  root.add_flag("-q,--quiet", options.quiet, "Suppress notes and progress");
+  root.add_flag("-q,--quiet", options.quiet,
+                "Suppress notes and progress; -v,--verbose prints more");
   root.add_flag("-v,--verbose", options.verbose, "Print more detail to standard error");
   protocol::ApiServer& server = server_options();
-  root.add_option("--server", server.url, "Use nexad's HTTP API, with $NEXA_TOKEN or --token")
+  root.add_option("--server", server.url,
+                  "Use nexad's HTTP API, with --token and optionally --fingerprint")
       ->type_name("URL");
   root.add_option("--token", server.token)->group("");
   root.add_option("--fingerprint", server.fingerprint)->group("");
 }
+
+/// Keeps the list of commands on one screen: two options are described with their neighbours.
+class RootFormatter final : public CLI::Formatter {
+ public:
+  std::string make_group(std::string group, bool is_positional,
+                         std::vector<const CLI::Option*> options) const override {
+    std::erase_if(options, [](const CLI::Option* option) {
+      return option->check_lname("no-header") || option->check_lname("verbose");
+    });
+    std::string text = CLI::Formatter::make_group(group, is_positional, options);
+    text.pop_back();  // the hidden options add a line break
+    return text;
+  }
+};
 
 /// Every page of help says what is understood everywhere.
 void mention_global_options(CLI::App& app) {
@@ -233,6 +251,8 @@ int run_app(int argc, char** argv) {
       "  nexa run examples/01-monte-carlo/job.yaml\n"
       "  nexa sim run configs/scenarios/demo.yaml");
   mention_global_options(root);
+  root.formatter(std::make_shared<RootFormatter>());
+  root.get_formatter()->column_width(34);
   try {
     root.parse(argc, argv);
   } catch (const CLI::Success& success) {

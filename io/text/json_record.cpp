@@ -36,6 +36,7 @@ void JsonRecord::field(std::string_view name, bool& value) {
 
 void JsonRecord::field(std::string_view name, std::vector<std::string>& value) {
   if (!is_reading()) return put_member(*out_, name, value);
+  value.clear();
   for (const Json& item : in_->array(name)) {
     if (!item.is_string()) return in_->fail(name, "a list of strings");
     value.push_back(item.get<std::string>());

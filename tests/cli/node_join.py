@@ -77,7 +77,7 @@ class NodeJoin(CommandTest):
         self.fails(2, *self.words(name="n[1-2]"), says="'n[1-2]' is not a valid Slurm node name")
         self.fails(2, *self.words(cluster="lab/"), says="'lab/' is not a valid cluster name")
         self.fails(2, *self.words(nexad="head"), says="head.example.org:7310")
-        self.fails(2, *self.words(nexad=None), says="specify --nexad HOST:PORT")
+        self.fails(2, *self.words(nexad=None), says="specify --nexad https://HOST:PORT")
         self.assertEqual(self.files(), [])
 
     def test_what_is_there_is_never_overwritten(self):
