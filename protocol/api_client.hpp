@@ -14,7 +14,7 @@
 namespace nexa::protocol {
 
 /// What a call was answered with.
-struct Answer {
+struct Answer {  // NOLINT(bugprone-exception-escape): a null JSON value cannot throw
   nlohmann::ordered_json result;
   io::FileDescriptor descriptor;  ///< a file that came along; not open: none
 };

@@ -117,9 +117,10 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
   if (!given.memory.empty()) {
     const auto kib = io::parse_memory_kib(given.memory);
     if (!kib) return kib.error();
-    if (*kib > machine.memory_kib)
+    if (*kib > machine.memory_kib) {
       return beyond_machine(io::memory_text(*kib),
                             fmt::format("{} MiB", machine.memory_kib >> 10U));
+    }
     if (*kib < 1024)
       return core::make_error(core::ErrorCode::invalid_argument, "--memory must be at least 1M");
     offer.memory_kib = *kib;

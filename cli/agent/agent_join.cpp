@@ -108,9 +108,10 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   auto joined = register_agent(home, given.url, registration_of(*config, *measured, has_stake));
   if (!joined) return joined;
   config->cluster = text_in(*joined, "cluster");
-  if (!has_stake)
+  if (!has_stake) {
     config->offer.stake =
         io::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
+  }
   if (done = home.save(*config); !done) return done.error();
   return joined;
 }

@@ -67,9 +67,10 @@ core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::
     caller.scope = TokenScope::read;
   } else {
     const bool is_bearer = header.starts_with("Bearer ") || header.starts_with("bearer ");
-    if (!is_bearer)
+    if (!is_bearer) {
       return unauthenticated("the request has no token",
                              "send the header 'Authorization: Bearer TOKEN'");
+    }
     const auto token = protocol::parse_token(header.substr(header.find(' ') + 1));
     const auto known = token ? cluster.tokens().find(token->id) : cluster.tokens().end();
     // Comparing hashes tells nothing about the secret, however long it takes.

@@ -16,7 +16,7 @@ inline constexpr std::size_t most_job_bytes = std::size_t{4} << 20;
 inline constexpr std::size_t most_multipart_bytes = std::size_t{64} << 20;
 
 /// The body of `POST /api/v1/jobs` as calls of nexad.
-struct JobRequest {
+struct JobRequest {  // NOLINT(bugprone-exception-escape): a null JSON value cannot throw
   nlohmann::ordered_json description;
   std::vector<std::string_view> uploads;  ///< the contents of inputs; they point into the body
 };

@@ -74,11 +74,11 @@ Result<void> ListTables::create() {
   for (const char* const sql :
        {"BEGIN", "DROP TABLE IF EXISTS nexa_jobs", "DROP TABLE IF EXISTS nexa_entries",
         "DELETE FROM nexa_meta",
-        "CREATE TABLE nexa_jobs (id bigint PRIMARY KEY, owner text, state text, name text, json "
-        "text)",
+        ("CREATE TABLE nexa_jobs (id bigint PRIMARY KEY, owner text, state text, name text, "
+         "json text)"),
         "CREATE INDEX nexa_jobs_owner ON nexa_jobs (owner, id)",
-        "CREATE TABLE nexa_entries (seq bigint PRIMARY KEY, debit text, credit text, id text, "
-        "grp text, ends text, line text)",
+        ("CREATE TABLE nexa_entries (seq bigint PRIMARY KEY, debit text, credit text, id text, "
+         "grp text, ends text, line text)"),
         "CREATE INDEX nexa_entries_debit ON nexa_entries (debit) WHERE debit IS NOT NULL",
         "CREATE INDEX nexa_entries_credit ON nexa_entries (credit) WHERE credit IS NOT NULL",
         "CREATE INDEX nexa_entries_ends ON nexa_entries (ends) WHERE ends IS NOT NULL"}) {

@@ -52,7 +52,7 @@ std::vector<std::string> command_in(const nlohmann::ordered_json& image) {
     }
   }
   const auto directory = config->value("WorkingDir", nlohmann::ordered_json());
-  if (!command.empty() && directory.is_string() && directory != "" && directory != "/") {
+  if (!command.empty() && directory.is_string() && directory.get<std::string>().size() > 1) {
     command.insert(command.begin(),
                    {"/bin/sh", "-c", R"(cd "$0" && exec "$@")", directory.get<std::string>()});
   }

@@ -88,7 +88,7 @@ class Link(HttpsTest):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
         self.listen("--link-network", "10.0.0.0/8", port=self.port)
-        self.assertIn("closed to the address 127.0.0.1", submit(new).stderr)
+        self.assertRegex(submit(new).stderr, "403 Forbidden\n.*--link-network")
 
 
 if __name__ == "__main__":

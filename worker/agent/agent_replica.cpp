@@ -82,9 +82,10 @@ AgentReplica::AgentReplica(AgentContext& context, AgentConfig config,
       known_tick_(tick),
       thread_([this] {
         const auto done = work();
-        if (!done)
+        if (!done) {
           context_.log(fmt::format("replica {}: {}", to_text(key_),
                                    is_stopping_ ? "stopped" : done.error().message));
+        }
         has_ended_ = true;
       }) {}
 

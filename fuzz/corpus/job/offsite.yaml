@@ -1,5 +1,5 @@
-name: a
-script: x
-outputs: []
+name: offsite
+script: echo hello > out.txt
+outputs: [out.txt]
 offsite: true
-provider: desk
+provider: desk-1

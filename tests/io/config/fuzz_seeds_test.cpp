@@ -119,8 +119,8 @@ std::vector<std::string> seeds_of(const std::string& corpus) {
 TEST(FuzzSeeds, OfJobsHaveEveryKey) {
   std::set<std::string> keys;
   collect_keys(nlohmann::json::parse(job_json_schema()), keys);
-  const std::string text =
-      seed("full.yaml", "job") + seed("script.yaml", "job") + seed("native.yaml", "job");
+  const std::string text = seed("full.yaml", "job") + seed("script.yaml", "job") +
+                           seed("native.yaml", "job") + seed("offsite.yaml", "job");
   for (const std::string& key : keys) {
     EXPECT_NE(text.find(key + ':'), std::string::npos) << key << " is in no seed";
   }
