@@ -1,5 +1,7 @@
 #include "worker/replica_folder.hpp"
+#include "io/os/boot_id.hpp"
 #include "io/os/read_file.hpp"
+#include "protocol/replica_task.hpp"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -82,6 +84,13 @@ std::optional<io::Subprocess> holder_of(const std::string& folder) {
   // Only if it still holds the lock is the process of that number the one that wrote it.
   if (!process || !is_held()) return std::nullopt;
   return std::move(*process);
+}
+
+bool is_of_this_boot(const std::string& folder) {
+  const std::string file = folder + "/commit.json";
+  const auto text = io::read_file(file, std::size_t{1} << 20);
+  const auto commit = text ? protocol::parse_replica_commit(*text, file) : text.error();
+  return commit && commit->boot == io::boot_id();
 }
 
 }  // namespace nexa::worker

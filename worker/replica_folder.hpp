@@ -40,6 +40,10 @@ class ReplicaFolder {
   io::FileDescriptor lock_;
 };
 
+/// Whether this machine has run since the executor committed to its result. If not, outputs may
+/// have been lost, because they are not synced.
+bool is_of_this_boot(const std::string& folder);
+
 /// The process ID that an executor has left in the lock of its folder.
 std::optional<pid_t> last_holder_of(const std::string& folder);
 /// The executor that holds the lock of a folder; nothing where nobody does.

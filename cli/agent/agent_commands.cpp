@@ -4,10 +4,12 @@
 #include <unistd.h>
 
 #include <CLI/CLI.hpp>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <thread>
 
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
@@ -15,6 +17,7 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "daemon/child_main.hpp"
+#include "io/os/read_file.hpp"
 #include "io/text/values.hpp"
 #include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"
@@ -34,11 +37,17 @@ core::Error beyond_machine(const std::string& asked, const std::string& there) {
 int change_agent(const std::string& state, const AgentChange& change,
                  const GlobalOptions& options) {
   const worker::AgentHome home = agent_home(state);
+  const auto reported = [&] { return io::read_file(home.status_file(), 1 << 20).value_or(""); };
+  const std::string before = reported();
   auto config = home.load();
   Result<void> done = config ? change(*config) : config.error();
   if (done) done = home.save(*config);
   if (!done) return report_error(done.error(), options);
-  return options.quiet && !options.json ? exit_done : show_agent(home, false, options);
+  if (options.quiet && !options.json) return exit_done;
+  // A running agent reports its new state after its next heartbeat.
+  for (int look = 0; look < 40 && !home.lock() && reported() == before; ++look)
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  return show_agent(home, false, options);
 }
 
 void add_limit_options(CLI::App& command, AgentArguments& given) {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -59,6 +60,8 @@ class Api {
 
   /// Of nexad's self-signed certificate, which new tokens then carry; empty: it has none.
   std::string fingerprint;
+  /// By user: proofs that wait for a worker, also if their clients have disconnected.
+  std::map<std::string, unsigned> open_proofs;
 
  private:
   struct Waiting {

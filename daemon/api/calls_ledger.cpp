@@ -20,11 +20,19 @@ using Prover =
 void answer_with_proof(Call&& call, Prover prove) {
   const auto checkpoint = call.host.sign_ledger();
   if (!checkpoint) return refuse(call, checkpoint.error());
+  constexpr unsigned most_open_proofs = 8;
+  unsigned& open = call.api.open_proofs[call.caller.user];
+  if (open == most_open_proofs) {
+    return refuse(call, core::ErrorCode::unreachable, "eight of your proofs are being computed",
+                  "try again later");
+  }
+  ++open;
   const auto asked = std::make_shared<Call>(std::move(call));
   const auto proof = std::make_shared<core::Result<Json>>(Json());
   asked->workers.run([proof, prove = std::move(prove), path = asked->host.state().ledger(),
                       head = *checkpoint] { *proof = prove(path, head); },
                      [asked, proof] {
+                       --asked->api.open_proofs[asked->caller.user];
                        if (!*proof) return refuse(*asked, proof->error());
                        answer_with(*asked, std::move(**proof));
                      });

@@ -207,6 +207,8 @@ core::Result<void> AgentBackend::take_ticks(const core::ReplicaAttempt& key,
   const auto elapsed = static_cast<std::uint64_t>((host_.now() - started) / core::seconds(1));
   // Clocks differ a little. Pay never exceeds the time that nexad has measured.
   if (ticks.tick <= running.tick || ticks.tick > elapsed + elapsed / 100 + 2) return {};
+  // After a long outage the agent counts from a tick that was not recorded. The reply corrects it.
+  if (ticks.tick - running.tick > protocol::most_ticks_at_once) return {};
   ledger::PayWordMeter meter(io::sha256_of_parts, *running.word, protocol::most_ticks_at_once,
                              protocol::most_ticks_at_once);
   if (!meter.accept(ticks.tick - running.tick, ticks.word)) {

@@ -64,7 +64,7 @@ void HttpConnection::enter(State state, Clock::duration limit) {
 void HttpConnection::read_body(std::uint64_t most_bytes, int file) {
   if (head().length.value_or(0) > most_bytes) return respond(body_too_large(most_bytes));
   if (!parser_->is_done() && head().header("expect") == "100-continue")
-    output_ += "HTTP/1.1 100 Continue\r\n\r\n";
+    write("HTTP/1.1 100 Continue\r\n\r\n");
   body_limit_ = body_room_ = most_bytes;
   body_file_ = file;
   enter(State::body, timeout_ * body_timeouts);
@@ -166,7 +166,7 @@ void HttpConnection::begin_stream() {
 
 void HttpConnection::write(std::string_view text) {
   constexpr std::size_t most_unsent = std::size_t{32} << 20;
-  if (output_.empty()) last_write_ = Clock::now();
+  if (output_.empty() && !text.empty()) last_write_ = Clock::now();
   output_ += text;
   if (output_.size() > most_unsent) state_ = State::closed;
   handlers_.wake();
@@ -277,8 +277,9 @@ bool HttpConnection::pump() {
 void HttpConnection::check_time(Clock::time_point now) {
   if (!output_.empty() && now - last_write_ > timeout_ * idle_timeouts)
     return enter(State::closed, {});
+  // Padded, because libcurl takes less than a byte per second for a stall.
   if (state_ == State::streaming && output_.empty() && now - last_write_ > between_keepalives)
-    write(":\n\n");
+    write(':' + std::string(253, ' ') + "\n\n");
   if (now < deadline_) return;
   const bool has_request = state_ == State::body || (state_ == State::head && !input_.empty());
   if (!has_request) return enter(State::closed, {});

@@ -225,7 +225,6 @@ void HttpFront::end_exchange(Client& client) {
     static_cast<void>(
         link_.send(link_line({.kind = LinkHead::Kind::gone, .id = exchange.call}, {})).has_value());
   }
-  reserved_bytes_ -= exchange.reserved_bytes;
   followers_.erase(client.number);
   exchange = {};
 }

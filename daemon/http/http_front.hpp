@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "daemon/http/body_budget.hpp"
 #include "daemon/http/event_ring.hpp"
 #include "daemon/http/http_connection.hpp"
 #include "daemon/http/http_options.hpp"
@@ -41,7 +42,7 @@ class HttpFront {
     RoutedRequest request;
     Step step = Step::none;
     std::uint64_t call = 0;  ///< that nexad has yet to answer
-    std::uint64_t reserved_bytes = 0;
+    BodyBudget::Reservation reservation;
     io::FileDescriptor body_file;
     std::shared_ptr<const std::string> job_body;
     JobRequest job;
@@ -94,14 +95,14 @@ class HttpFront {
   protocol::LineChannel& link_;
   io::FileDescriptor listener_;
   EventRing events_;
+  BodyBudget bodies_;
   std::map<std::uint64_t, std::unique_ptr<Client>> clients_;  ///< the oldest first
   std::map<std::string, std::uint32_t> connections_of_;       ///< by identity
   std::set<std::uint64_t> unknown_;                           ///< clients that never authenticated
   std::set<std::uint64_t> followers_;
   std::set<std::uint64_t> awake_;
   std::map<std::uint64_t, std::uint64_t> client_of_call_;
-  std::uint64_t last_number_ = 0;  ///< of clients and calls
-  std::uint64_t reserved_bytes_ = 0;
+  std::uint64_t last_number_ = 0;                                   ///< of clients and calls
   std::map<std::pair<std::string, int>, std::uint64_t> responses_;  ///< by call and status
   core::Result<void> link_state_;
   std::unique_ptr<io::Workers> workers_;

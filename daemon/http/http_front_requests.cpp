@@ -21,8 +21,7 @@ using Kind = LinkHead::Kind;
 using protocol::Route;
 
 constexpr std::uint64_t most_json_bytes = std::uint64_t{1} << 20;
-/// Of all bodies in memory. Small ones are always taken.
-constexpr std::uint64_t most_reserved_bytes = std::uint64_t{256} << 20;
+/// Smaller ones need no reservation.
 constexpr std::uint64_t small_body_bytes = std::uint64_t{16} << 10;
 constexpr const char* retry_soon = "Retry-After: 1\r\n";
 
@@ -113,11 +112,11 @@ void HttpFront::read_into_memory(Client& client, std::uint64_t most_bytes) {
   const std::uint64_t bytes = is_chunked ? most_bytes : head.length.value_or(0);
   client.exchange.step = Step::body;
   if (bytes > small_body_bytes && bytes <= most_bytes) {
-    if (reserved_bytes_ + bytes > most_reserved_bytes) {
+    client.exchange.reservation = bodies_.reserve(client.is_known ? client.identity : "", bytes);
+    if (!client.exchange.reservation) {
       return client.connection->respond(
           make_problem(503, "nexad is receiving too many large requests"), retry_soon);
     }
-    reserved_bytes_ += client.exchange.reserved_bytes = bytes;
   }
   client.connection->read_body(most_bytes);
 }
@@ -186,8 +185,6 @@ void HttpFront::decode_job(Client& client) {
   Exchange& exchange = client.exchange;
   exchange.step = Step::decoding;
   exchange.job_body = std::make_shared<const std::string>(std::move(client.connection->body()));
-  // The memory stays in use even if the client goes away.
-  const std::uint64_t reserved = std::exchange(exchange.reserved_bytes, 0);
   const auto read = std::make_shared<std::variant<JobRequest, Problem>>();
   workers_->run(
       [read, body = exchange.job_body,
@@ -195,14 +192,11 @@ void HttpFront::decode_job(Client& client) {
        images = guarded_lookup(options_.private_registries)] {
         *read = read_job_request(type, *body, images);
       },
-      [this, read, reserved, number = client.number] {
+      // The memory stays reserved even if the client goes away.
+      [this, read, reservation = exchange.reservation, number = client.number] {
         const auto found = clients_.find(number);
-        if (found == clients_.end()) {
-          reserved_bytes_ -= reserved;
-          return;
-        }
+        if (found == clients_.end()) return;
         Client& same = *found->second;
-        same.exchange.reserved_bytes = reserved;
         if (const auto* const problem = std::get_if<Problem>(read.get()))
           return same.connection->respond(*problem);
         same.exchange.job = std::get<JobRequest>(std::move(*read));

@@ -258,22 +258,23 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
   if (other->credits.stream != own.credits.stream) return differs("credits.stream");
   if (other->sponsors != own.sponsors) return differs("sponsors");
   if (other->slurm.has_value() != own.slurm.has_value()) return differs("slurm");
-  for (const NodeRecord& known : nodes_) {
-    for (core::VirtualNode node : other->nodes) {
-      if (node.name != known.node.name) continue;
-      if (known.agent) {
-        return core::make_error(core::ErrorCode::unsupported,
-                                "the node name '" + node.name + "' belongs to an agent",
-                                "give the new node another name");
-      }
-      node.misbehaviour = known.node.misbehaviour;
-      node.gpu_memory_mib = known.node.gpu_memory_mib;
-      if (node == known.node) continue;
-      return core::make_error(
-          core::ErrorCode::unsupported,
-          "node '" + node.name + "' differs from its earlier definition",
-          "give a changed node a new name: its history applies to the earlier definition");
+  std::map<std::string_view, const NodeRecord*> by_name;
+  for (const NodeRecord& known : nodes_) by_name[known.node.name] = &known;
+  for (core::VirtualNode node : other->nodes) {
+    if (!by_name.contains(node.name)) continue;
+    const NodeRecord& known = *by_name[node.name];
+    if (known.agent) {
+      return core::make_error(core::ErrorCode::unsupported,
+                              "the node name '" + node.name + "' belongs to an agent",
+                              "give the new node another name");
     }
+    node.misbehaviour = known.node.misbehaviour;
+    node.gpu_memory_mib = known.node.gpu_memory_mib;
+    if (node == known.node) continue;
+    return core::make_error(
+        core::ErrorCode::unsupported,
+        "node '" + node.name + "' differs from its earlier definition",
+        "give a changed node a new name: its history applies to the earlier definition");
   }
   return {};
 }

@@ -15,11 +15,11 @@
 #include "io/compare/output_comparer.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/job/output_patterns.hpp"
-#include "io/os/boot_id.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
 #include "io/tree/output_tree.hpp"
 #include "validator/commit.hpp"
+#include "worker/replica_folder.hpp"
 #include "worker/result_subjects.hpp"
 
 namespace nexa::daemon {
@@ -106,15 +106,6 @@ Examined unproven(std::string problem) {
   return examined;
 }
 
-/// Whether this machine has run since the node committed to it: outputs are put on disk here, so
-/// some of them may have been lost if not.
-bool is_of_this_boot(const std::string& folder) {
-  const std::string file = folder + "/commit.json";
-  const auto text = io::read_file(file, longest_reveal);
-  const auto commit = text ? protocol::parse_replica_commit(*text, file) : text.error();
-  return commit && commit->boot == io::boot_id();
-}
-
 Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   const std::string file = wanted.folder + "/reveal.json";
   const auto text = io::read_file(file, longest_reveal);
@@ -163,7 +154,7 @@ Result<Examined> examine(const Examination& wanted) {
 
 Result<Examined> examine(const Examination& wanted, const ResultStage& stage) {
   auto examined = look_at(wanted, stage);
-  const bool is_kept = wanted.handed_in || is_of_this_boot(wanted.folder);
+  const bool is_kept = wanted.handed_in || worker::is_of_this_boot(wanted.folder);
   if ((examined && examined->proven) || is_kept) return examined;
   return core::make_error(core::ErrorCode::corrupt,
                           "this machine went down before its outputs were persisted");

@@ -14,8 +14,8 @@
 
 namespace nexa::io {
 
-/// So many virtual nodes may one machine pretend to be; each has a key of its own.
-inline constexpr std::size_t most_virtual_nodes = 1000;
+/// Of a cluster file, whether they are virtual nodes or those of a Slurm cluster.
+inline constexpr std::size_t most_virtual_nodes = 10'000;
 
 /// An entry of `nodes`: nodes that are alike but for their names and perhaps their owners, sites
 /// and racks. Those are host lists, as `name` is, and are dealt to the nodes in turn.

@@ -1,5 +1,6 @@
 """Agents behind bad networks, and kill -9 of either side."""
 
+import json
 import os
 import random
 import time
@@ -101,6 +102,31 @@ class Kills(AgentTest):
         self.assertEqual(self.accepted(alice, job)["one"], "valid")
         self.assertEqual(agent.log().count(f"replica {job}.1.0: started")
                          + agent.log().count(f"replica {job}.2.0: started"), 1, agent.log())
+
+    def test_outputs_from_before_a_power_loss_are_computed_again(self):
+        agent = Agent(self, "one").start()
+        Agent(self, "two").start()
+        alice = self.client("alice")
+        (job,) = alice.submit({**OFFSITE_JOB, "script": "sleep 3; seq 3 > out.txt"})
+        (lock,) = wait_until(lambda: list(agent.state.glob("replicas/*/run/lock")))
+        agent.kill()
+        commit = lock.with_name("commit.json")
+        wait_until(lambda: commit.exists() and not agent.executors())
+        commit.write_text(json.dumps({**json.loads(commit.read_text()), "boot": "earlier"}))
+        lock.with_name("outputs").joinpath("out.txt").write_text("")
+        agent.start()
+        self.assertEqual(self.accepted(alice, job)["one"], "valid")
+
+    def test_an_idle_agent_keeps_its_three_newest_images(self):
+        agent = Agent(self, "one")
+        images = agent.state / "images"
+        for age, name in enumerate(["a", "b", "c.partial", "d", "e", "f"]):
+            (images / name / "root").mkdir(parents=True)
+            os.utime(images / name, (0, 1000 - age))
+        for path in [images, *images.rglob("*")]:
+            os.chown(path, agent.state.stat().st_uid, -1)
+        agent.start()
+        wait_until(lambda: sorted(os.listdir(images)) == ["a", "b", "d"])
 
     def test_nothing_acknowledged_is_lost_and_nothing_is_paid_twice(self):
         agents = [Agent(self, f"agent-{number}").start() for number in range(4)]

@@ -51,6 +51,13 @@ class Protocol(ApiTest):
             self.assertEqual(agent.send(heartbeat).status, 409)
         self.assertEqual(self.node("one")["state"], "offline")
 
+    def test_the_cluster_limits_its_agents_and_those_of_each_owner(self):
+        self.write("cluster.yaml", self.cluster.replace(
+            "agents:\n", "agents:\n  max_nodes: 2\n  max_per_owner: 1\n"))
+        self.restart_daemon()
+        self.assertEqual([FakeAgent(self, name, owner).joined.status
+                          for name, owner in ("1a", "2a", "3b", "4c")], [201, 403, 201, 403])
+
     def test_a_changed_heartbeat_is_not_believed(self):
         agent = FakeAgent(self, "one")
         agent.heartbeat()

@@ -1,5 +1,6 @@
 """TLS, the limits of the HTTP server, and the process that parses requests."""
 
+import json
 import os
 import socket
 import ssl
@@ -88,6 +89,19 @@ class Limits(ApiTest):
         self.refuses(503, "too many connections", "GET", "/healthz")
         streams.pop().close()
         wait_until(lambda: self.http("GET", "/healthz").status == 200)
+
+    def test_bodies_that_strangers_only_announce_do_not_block_a_users_job(self):
+        for _ in range(250):
+            stranger = socket.create_connection(("127.0.0.1", self.port))
+            self.addCleanup(stranger.close)
+            stranger.sendall(b"POST /api/v1/wait HTTP/1.1\r\nContent-Length: 1048576\r\n\r\n")
+        self.assertIn(b" 503 ", stranger.recv(100))
+        part = b'--b\r\nContent-Disposition: form-data; name="%s"\r\n\r\n%s\r\n'
+        body = (part % (b"job", json.dumps({**JOB, "inputs": ["data"]}).encode())
+                + part % (b"data", bytes(8 << 20)) + b"--b--")
+        response = self.http("POST", "/jobs", self.token("alice", "submit"), body,
+                             {"Content-Type": "multipart/form-data; boundary=b"})
+        self.assertEqual(response.status, 201, response.body)
 
     def front(self):
         own = Path(f"/proc/{self.daemon.pid}/task/{self.daemon.pid}/children").read_text().split()

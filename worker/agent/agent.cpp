@@ -199,6 +199,7 @@ class Agent {
     for (const auto& [key, replica] : replicas_) replica->stop();
     replicas_ = std::move(assigned);
     remove_unassigned();
+    context_.home.remove_old_images();
     return {};
   }
 

@@ -6,9 +6,15 @@
 #include <algorithm>
 #include <cerrno>
 #include <charconv>
+#include <filesystem>
+#include <functional>
 #include <optional>
+#include <system_error>
+#include <utility>
+#include <vector>
 
 #include "io/crypto/secrets.hpp"
+#include "io/native/file_list.hpp"
 #include "io/os/read_file.hpp"
 #include "io/text/json_record.hpp"
 #include "io/text/strict_json.hpp"
@@ -92,6 +98,28 @@ core::Result<void> AgentHome::save(const AgentConfig& config) const {
   io::JsonRecord record(json);
   agent_config_fields(record, io::for_writing(config));
   return io::write_private_file(config_file(), json.dump(2) + '\n');
+}
+
+void AgentHome::remove_old_images() const {
+  namespace fs = std::filesystem;
+  constexpr std::size_t kept_images = 3;
+  std::error_code error;
+  if (!fs::is_empty(replicas(), error)) return;
+  std::vector<std::pair<fs::file_time_type, std::string>> found;
+  for (const auto& entry : fs::directory_iterator(images(), error)) {
+    if (entry.path().extension() == ".partial") {
+      io::native::remove_tree(entry.path());
+    } else if (entry.is_directory(error)) {
+      found.emplace_back(entry.last_write_time(error), entry.path());
+    }
+  }
+  std::sort(found.begin(), found.end(), std::greater());
+  for (std::size_t i = kept_images; i < found.size(); ++i) {
+    // Renamed first, so that a half-deleted image is never used.
+    const std::string partial = found[i].second + ".partial";
+    fs::rename(found[i].second, partial, error);
+    io::native::remove_tree(partial);
+  }
 }
 
 core::Result<io::FileDescriptor> AgentHome::lock() const {

@@ -39,6 +39,8 @@ struct AgentHome {
   /// Errors: `not_found` before the agent has joined; `corrupt`.
   [[nodiscard]] core::Result<AgentConfig> load() const;
   [[nodiscard]] core::Result<void> save(const AgentConfig& config) const;
+  /// Keeps the three images that were fetched last. Does nothing while there are replicas.
+  void remove_old_images() const;
   /// Held by the running agent. Errors: `conflict`, `io`.
   [[nodiscard]] core::Result<io::FileDescriptor> lock() const;
 };

@@ -38,6 +38,7 @@ constexpr int executor_niceness = 10;
 constexpr std::uint64_t upload_piece_bytes = std::uint64_t{8} << 20;
 constexpr std::uint64_t most_ticks = std::uint64_t{1} << 27;  ///< four years
 constexpr std::chrono::milliseconds between_looks{100};
+constexpr int looks_between_retries = 100;
 
 core::Time wall_clock() {
   return core::Time{std::chrono::duration_cast<core::Duration>(
@@ -81,10 +82,11 @@ AgentReplica::AgentReplica(AgentContext& context, AgentConfig config,
       run_(folder_ + "/run"),
       known_tick_(tick),
       thread_([this] {
-        const auto done = work();
-        if (!done) {
+        // An error such as a full disk may pass. nexad withdraws a replica that it has given up.
+        for (auto done = work(); !done; done = work()) {
           context_.log(fmt::format("replica {}: {}", to_text(key_),
                                    is_stopping_ ? "stopped" : done.error().message));
+          if (!rest(looks_between_retries)) break;
         }
         has_ended_ = true;
       }) {}
@@ -112,6 +114,12 @@ bool AgentReplica::has_result() const {
   return time_of_writing(run_ + "/commit.json") || time_of_writing(run_ + "/failed.json");
 }
 
+bool AgentReplica::rest(int looks) const {
+  for (int look = 0; look < looks && !is_stopping_; ++look)
+    std::this_thread::sleep_for(between_looks);
+  return !is_stopping_;
+}
+
 Result<void> AgentReplica::persist(const std::function<Result<void>()>& step) {
   for (int looks = 1;; looks = std::min(2 * looks, 50)) {
     auto done = step();
@@ -120,9 +128,7 @@ Result<void> AgentReplica::persist(const std::function<Result<void>()>& step) {
         !done && (done.error().code == ErrorCode::unreachable || client_->status() >= 500 ||
                   (done.error().code == ErrorCode::refused && client_->status() == 0));
     if (!may_pass) return done;
-    for (int look = 0; look < looks && !is_stopping_; ++look)
-      std::this_thread::sleep_for(between_looks);
-    if (is_stopping_) return stopped_error();
+    if (!rest(looks)) return stopped_error();
   }
 }
 
@@ -132,6 +138,12 @@ Result<void> AgentReplica::work() {
   client_ = std::move(*client);
   client_->set_tick([this] { return !is_stopping_; });
   if (auto done = persist([this] { return fetch_task(); }); !done) return done;
+  if (!time_of_writing(folder_ + "/upload") && time_of_writing(run_ + "/commit.json") &&
+      !is_of_this_boot(run_)) {
+    context_.log(fmt::format(
+        "replica {}: its outputs may not have survived a restart of the machine", to_text(key_)));
+    ::unlink((run_ + "/commit.json").c_str());
+  }
   if (auto made = io::make_folders(run_); !made) return made;
   Result<void> ran = has_result() ? Result<void>() : check_task();
   for (std::size_t i = 0; ran && !has_result() && i < task_.inputs.size(); ++i) {

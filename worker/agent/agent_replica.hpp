@@ -52,6 +52,8 @@ class AgentReplica {
   using Json = nlohmann::ordered_json;
 
   core::Result<void> work();
+  /// False if the replica is stopped meanwhile.
+  [[nodiscard]] bool rest(int looks) const;
   /// Repeats a step while nexad cannot be reached.
   core::Result<void> persist(const std::function<core::Result<void>()>& step);
   core::Result<void> fetch_task();

@@ -180,8 +180,8 @@ TEST(ClusterFile, ChecksHostLists) {
                    "cannot assign 2 sites to 1 node");
   expect_one_error(errors_with("name: liar", "name: cpu-03"), 8, 11,
                    "the node name 'cpu-03' is used twice, first at 3:11");
-  expect_one_error(errors_with("name: liar", "name: m[1-997]"), 8, 11,
-                   "brings the total to 1001 nodes; the limit is 1000");
+  expect_one_error(errors_with("name: liar", "name: m[1-9997]"), 8, 11,
+                   "brings the total to 10001 nodes; the limit is 10000");
 }
 
 TEST(ClusterFile, KnowsTiersAndCapabilities) {
