@@ -44,7 +44,7 @@ class ApiServer:
 
 @contextmanager
 def api_server(build: str, folder: Path, cluster: str, *options: str) -> Iterator[ApiServer]:
-    """`cluster` is a file in configs/."""
+    """`cluster` is a file in configs/, or an absolute path."""
     programs, log = Path(build).resolve() / "cli", folder / "nexad.log"
     with log.open("w") as file, subprocess.Popen(
             [programs / "nexad", "--cluster", SOURCES / "configs" / cluster, "--state", "state",

@@ -29,4 +29,5 @@ python3 "$here/jobs.py" "$build" "$@"
 python3 "$here/agents.py" "$build" "$@"
 if [ $# -eq 0 ]; then
   python3 "$here/startup.py" "$build"
+  python3 "$here/dashboard.py" "$build"
 fi

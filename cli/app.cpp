@@ -14,6 +14,7 @@
 #include "cli/common/errors.hpp"
 #include "cli/doctor/doctor.hpp"
 #include "cli/job/credit.hpp"
+#include "cli/job/dashboard.hpp"
 #include "cli/job/dispute.hpp"
 #include "cli/job/job.hpp"
 #include "cli/job/queue.hpp"
@@ -68,13 +69,14 @@ void add_global_options(CLI::App& root, GlobalOptions& options) {
   root.add_option("--fingerprint", server.fingerprint)->group("");
 }
 
-/// Keeps the list of commands on one screen: two options are described with their neighbours.
+/// Keeps the list of commands on one screen: three options are described with their neighbours.
 class RootFormatter final : public CLI::Formatter {
  public:
   std::string make_group(std::string group, bool is_positional,
                          std::vector<const CLI::Option*> options) const override {
     std::erase_if(options, [](const CLI::Option* option) {
-      return option->check_lname("no-header") || option->check_lname("verbose");
+      return option->check_lname("no-header") || option->check_lname("verbose") ||
+             option->check_lname("version");
     });
     std::string text = CLI::Formatter::make_group(group, is_positional, options);
     text.pop_back();  // the hidden options add a line break
@@ -228,6 +230,7 @@ int run_app(int argc, char** argv) {
   add_job_commands(root, context);
   add_credit_commands(root, context);
   add_dispute_commands(root, context);
+  add_dashboard_command(root, context);
   add_tune_commands(root, context);
   add_sim_commands(root, context, command_line(argc, argv));
   add_replay_command(root, context);
@@ -251,6 +254,7 @@ int run_app(int argc, char** argv) {
       "  nexa run examples/01-monte-carlo/job.yaml\n"
       "  nexa sim run configs/scenarios/demo.yaml");
   mention_global_options(root);
+  root.get_help_ptr()->description("Print this help and exit; --version prints the version");
   root.formatter(std::make_shared<RootFormatter>());
   root.get_formatter()->column_width(34);
   try {

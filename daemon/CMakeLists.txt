@@ -6,6 +6,8 @@ nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator io p
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt spdlog::spdlog
             Threads::Threads nexa_build_info Boost::headers nexa::prometheus)
 set_source_files_properties(http/request_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+include(embed)
+nexa_embed(nexa_daemon web/dist/dashboard.html dashboard_html)
 
 add_executable(nexad main.cpp)
 target_link_libraries(nexad PRIVATE nexa_daemon nexa_compiler CLI11::CLI11

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/http/browser_requests.hpp"
 #include "daemon/http/job_request.hpp"
 #include "daemon/http/request_parser.hpp"
 #include "daemon/http/routing.hpp"
@@ -49,7 +50,8 @@ void make_call(const daemon::RequestHead& head, const std::string& body) {
     if (const auto* const read = std::get_if<daemon::JobRequest>(&job))
       request->params["description"] = read->description;
   }
-  const std::string who(head.header("authorization"));
+  const std::string who = daemon::authorization_of(head);
+  static_cast<void>(daemon::parse_session_authorization(who));
   std::string line =
       daemon::link_line({.id = 1, .name = request->route->call, .who = who}, request->params);
   require(line.find('\n') == line.size() - 1 && daemon::take_link_head(line).has_value());

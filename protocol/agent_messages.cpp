@@ -30,13 +30,17 @@ void ticks_field(io::JsonRecord& json, std::optional<Ticks>& ticks) {
 
 }  // namespace
 
+void offer_terms_fields(io::JsonRecord& json, AgentOffer& offer) {
+  credits_field(json, "price", offer.price);
+  credits_field(json, "stake", offer.stake);
+  if (json.has("listed")) json.field("listed", offer.is_listed);
+}
+
 void offer_fields(io::JsonRecord& json, AgentOffer& offer) {
   json.field("cores", offer.cores, 1, 4096);
   json.field("memory_kib", offer.memory_kib, 1024, std::uint64_t{1} << 36);
-  credits_field(json, "price", offer.price);
-  credits_field(json, "stake", offer.stake);
+  offer_terms_fields(json, offer);
   if (json.has("containers")) json.field("containers", offer.runs_containers);
-  if (json.has("listed")) json.field("listed", offer.is_listed);
   if (json.has("revision")) json.field("revision", offer.revision);
 }
 

@@ -25,6 +25,7 @@ struct AgentOffer {
   bool runs_containers = false;
   bool is_listed = false;      ///< the owner's name may appear on the leaderboard
   std::uint64_t revision = 0;  ///< counts the changes made on the agent's machine
+  friend bool operator==(const AgentOffer&, const AgentOffer&) = default;
 };
 
 /// Proves that a replica has run for `tick` seconds: hashing `word` so often gives `anchor`.
@@ -57,6 +58,8 @@ struct UploadEnd {
 };
 
 void offer_fields(io::JsonRecord& json, AgentOffer& offer);
+/// The part of an offer that its owner can also change through the API.
+void offer_terms_fields(io::JsonRecord& json, AgentOffer& offer);
 void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat);
 void upload_end_fields(io::JsonRecord& json, UploadEnd& end);
 

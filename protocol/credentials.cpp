@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "io/crypto/secrets.hpp"
+#include "io/crypto/sha256.hpp"
 #include "io/text/base64.hpp"
 #include "io/text/hex.hpp"
 
@@ -61,6 +62,10 @@ std::optional<Token> parse_token(std::string_view text) {
   if (!pin || text[length] != '_') return std::nullopt;
   token.fingerprint = std::string(pin_prefix) + io::to_base64(pin->bytes);
   return token;
+}
+
+std::string secret_of_csrf(std::string_view csrf) {
+  return core::to_hex(io::sha256(csrf)).substr(0, secret_digits);
 }
 
 std::string signed_request(const std::string& cluster, std::string_view call,

@@ -21,6 +21,10 @@ Token new_token(std::string fingerprint);
 std::string to_text(const Token& token);
 std::optional<Token> parse_token(std::string_view text);
 
+/// The secret of a session's token is derived from its CSRF token, which is therefore not stored,
+/// and cannot be derived from the cookie.
+std::string secret_of_csrf(std::string_view csrf);
+
 /// What an agent signs: "nexapod/agent/v1", the cluster's name, the call, and its parameters as
 /// JSON with sorted keys and no white space. A zero byte separates the four.
 std::string signed_request(const std::string& cluster, std::string_view call,

@@ -44,6 +44,26 @@ paths:
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Info"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/overview:
+    get:
+      operationId: overview
+      summary: The queue, the use of each tier, results, screening and credits
+      security: [{token: [read]}]
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Overview"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/network:
+    get:
+      operationId: network
+      summary: All nodes, and whose results were compared in the last 1000 jobs
+      security: [{token: [admin]}]
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Network"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/events:
     get:
       operationId: event.follow
@@ -328,6 +348,18 @@ paths:
           in: query
           description: Only nodes of this owner
           schema: {type: string}
+        - name: search
+          in: query
+          description: Only nodes whose name, owner or site contains this text
+          schema: {type: string}
+        - name: flagged
+          in: query
+          description: Only nodes whose assessment is not ok
+          schema: {type: boolean}
+        - name: order
+          in: query
+          description: By default as they joined; the cheapest or the most reputable first
+          schema: {type: string, enum: [joined, price, reputation]}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
       responses:
@@ -370,6 +402,33 @@ paths:
         "200":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Statistics"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/nodes/{node}/reputation:
+    get:
+      operationId: node.reputation
+      summary: A node's reputation over time
+      security: [{token: [read]}]
+      parameters:
+        - {$ref: "#/components/parameters/node"}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Reputation"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/nodes/{node}/offer:
+    put:
+      operationId: node.offer
+      summary: Change your agent's price, stake or listing
+      security: [{token: [node]}]
+      parameters:
+        - {$ref: "#/components/parameters/node"}
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/Terms"}}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/nodes/{node}/availability:
     put:
@@ -570,6 +629,10 @@ paths:
           in: query
           description: Only from this time on
           schema: {type: integer}
+        - name: newest_first
+          in: query
+          description: Begin with the latest transfer
+          schema: {type: boolean}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/cursor"}
       responses:
@@ -736,12 +799,49 @@ paths:
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Token"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/sign-in-links:
+    post:
+      operationId: session.link
+      summary: Create the one-time code of a sign-in link
+      security: [{token: [read]}]
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/NewSignInLink"}}
+      responses:
+        "201":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/SignInLink"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/session:
+    post:
+      operationId: session.open
+      summary: Exchange that code for a session cookie and its CSRF token
+      security: []
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/SignInCode"}}
+      responses:
+        "201":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/BrowserSession"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: session.close
+      summary: Sign out
+      security: [{token: [read]}]
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/SignedOut"}}}
+        default: {$ref: "#/components/responses/Problem"}
 components:
   securitySchemes:
     token:
       type: http
       scheme: bearer
-      description: From 'nexa token create'. Every scope includes read, and admin includes all.
+      description: >-
+        From 'nexa token create'. Every scope includes read, and admin includes all. The dashboard
+        sends a session cookie instead, and with methods other than GET the header Nexa-CSRF.
     nodeKey:
       type: apiKey
       in: header
@@ -813,6 +913,75 @@ components:
         user: {type: string}
         admin: {type: boolean}
         now_us: {type: integer}
+        scope: {type: string}
+        manages_agents: {type: boolean}
+        tiers: {type: array, items: {type: string}}
+        dispute_bond: {$ref: "#/components/schemas/Credits"}
+    Overview:
+      type: object
+      required: [queue, tiers, results, flagged_nodes, screening, credits, open_disputes, history]
+      properties:
+        queue: {type: object, required: [held, waiting, running]}
+        tiers: {type: array, items: {type: object, required: [name, nodes, cores, busy]}}
+        results: {type: object, required: [valid, invalid, errors]}
+        flagged_nodes: {type: integer}
+        screening: {type: object, required: [periodic, nodes, tested, swept, window_s, passed, failed]}
+        credits: {type: object, required: [held, unvested, earned, staked]}
+        open_disputes: {type: integer}
+        history:
+          type: object
+          description: Columns since nexad's start, for at most a day. Utilization has one for each tier.
+          required: [time_us, waiting, running, utilization]
+    Network:
+      type: object
+      required: [jobs, nodes, links]
+      properties:
+        jobs: {type: integer}
+        nodes: {type: array, items: {type: object, required: [name, owner, site, tier, state]}}
+        links:
+          type: array
+          description: The members a and b are indexes into nodes.
+          items: {type: object, required: [a, b, agreed, differed]}
+    Reputation:
+      type: object
+      required: [points]
+      properties:
+        points: {type: array, items: {type: object, required: [time_us, reputation_ppm]}}
+    Terms:
+      type: object
+      properties:
+        price: {$ref: "#/components/schemas/Credits"}
+        stake: {$ref: "#/components/schemas/Credits"}
+        listed: {type: boolean}
+    NewSignInLink:
+      type: object
+      properties:
+        user: {type: string}
+    SignInLink:
+      type: object
+      required: [user, url, self_signed, expires_us, code]
+      properties:
+        user: {type: string}
+        url: {type: string}
+        self_signed: {type: boolean}
+        expires_us: {type: integer}
+        code: {type: string}
+    SignInCode:
+      type: object
+      required: [code]
+      properties:
+        code: {type: string}
+    BrowserSession:
+      type: object
+      required: [csrf, expires_s]
+      properties:
+        csrf: {type: string}
+        expires_s: {type: integer}
+    SignedOut:
+      type: object
+      required: [closed]
+      properties:
+        closed: {type: boolean}
     Input:
       type: object
       required: [sha256]
@@ -972,6 +1141,10 @@ components:
         seconds: {type: integer}
         word: {$ref: "#/components/schemas/Digest"}
         earned: {$ref: "#/components/schemas/Credits"}
+        accrual:
+          type: array
+          description: The price after each second, or after evenly spaced ones for a long replica
+          items: {type: object, required: [second, credits]}
         held: {$ref: "#/components/schemas/Credits"}
     Payments:
       type: object
@@ -994,10 +1167,12 @@ components:
         running: {type: integer}
         price: {$ref: "#/components/schemas/Credits"}
         stake: {$ref: "#/components/schemas/Credits"}
+        rate: {$ref: "#/components/schemas/Credits"}
         trust: {type: string}
         reputation_ppm: {type: integer}
         rating: {type: object}
         agent: {type: object}
+        earnings: {$ref: "#/components/schemas/Earnings"}
     NodeList:
       type: object
       required: [nodes]
@@ -1051,6 +1226,7 @@ components:
         controls: {type: object}
         rating: {type: object}
         earnings: {$ref: "#/components/schemas/Earnings"}
+        withdrawn: {$ref: "#/components/schemas/Credits"}
     Availability:
       type: object
       required: [paused]
@@ -1120,6 +1296,7 @@ components:
         tier: {type: string}
         rate: {$ref: "#/components/schemas/Credits"}
         earnings: {$ref: "#/components/schemas/Earnings"}
+        terms: {$ref: "#/components/schemas/Terms"}
         offer_error: {type: string}
     Task:
       type: object
@@ -1217,6 +1394,7 @@ components:
         owner: {type: string}
         nodes: {type: integer}
         valid_results: {type: integer}
+        listed: {type: boolean}
         earned: {$ref: "#/components/schemas/Credits"}
     Leaderboard:
       type: object
@@ -1278,6 +1456,7 @@ components:
         state: {type: string}
         created_us: {type: integer}
         expires_us: {type: integer}
+        session: {type: boolean}
         token: {type: string}
     Tokens:
       type: object

@@ -49,6 +49,23 @@ function fill(text, marker, value) {
   return parts.join(value);
 }
 
+const hashOf = ({ text }) => `sha256-${createHash('sha256').update(text).digest('base64')}`;
+
+async function withCode(template, js, css) {
+  let page = fill(template, '@SCRIPT_HASH@', hashOf(js));
+  const licences = await Promise.all(js.packages.map(licenceOf));
+  page = fill(page, '@LICENCES@\n', licences.join(''));
+  page = fill(page, '@STYLE@', css.text);
+  return fill(page, '@SCRIPT@', js.text);
+}
+
+export async function buildDashboard() {
+  const js = await bundle('src/dashboard/main.tsx', { format: 'iife' });
+  const css = await bundle('src/style/dashboard.css', {});
+  const page = await readFile(join(root, 'src/dashboard/page.html'), 'utf8');
+  return withCode(fill(page, '@STYLE_HASH@', hashOf(css)), js, css);
+}
+
 const linkOf = ({ id, link, hidden }) =>
   `      <a href="#${id}"${hidden ? ' hidden' : ''}>${link}</a>`;
 
@@ -62,18 +79,13 @@ export async function buildPage(name) {
   const { script, style, title, kind, schema, sections } = pages[name];
   const js = await bundle(script, { format: 'iife' });
   const css = await bundle(style, {});
-  const hash = createHash('sha256').update(js.text).digest('base64');
   let page = await readFile(join(root, 'src/page.html'), 'utf8');
   page = page.replaceAll('@TITLE@', title);
   page = fill(page, '@KIND@', kind);
   page = fill(page, '@SCHEMA@', schema);
   page = fill(page, '@LINKS@', sections.map(linkOf).join('\n'));
   page = fill(page, '@SECTIONS@', sections.map(sectionOf).join('\n'));
-  page = fill(page, '@SCRIPT_HASH@', `sha256-${hash}`);
-  const licences = await Promise.all(js.packages.map(licenceOf));
-  page = fill(page, '@LICENCES@\n', licences.join(''));
-  page = fill(page, '@STYLE@', css.text);
-  page = fill(page, '@SCRIPT@', js.text);
+  page = await withCode(page, js, css);
   // The writer of the page splits it at this marker.
   if (page.split('@NEXA_REPORT_DATA@').length !== 2) throw new Error('no single data marker');
   return page;
@@ -82,8 +94,8 @@ export async function buildPage(name) {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const folder = process.argv[2] ?? join(root, 'dist');
   await mkdir(folder, { recursive: true });
-  for (const name of Object.keys(pages)) {
-    const page = await buildPage(name);
+  for (const name of [...Object.keys(pages), 'dashboard']) {
+    const page = await (name in pages ? buildPage(name) : buildDashboard());
     await writeFile(join(folder, `${name}.html`), page);
     console.log(`${name}.html: ${page.length} characters`);
   }

@@ -118,7 +118,10 @@ int revoke_agent(const ClusterNodeArguments& given, const GlobalOptions& options
 }
 
 int withdraw_earnings(const ClusterNodeArguments& given, const GlobalOptions& options) {
-  const auto text = [](const Answered& node) { return members_text(member(node, "earnings"), ""); };
+  const auto text = [](const Answered& node) {
+    return io::labelled_line("withdrawn", cell(node, "withdrawn")) +
+           members_text(member(node, "earnings"), "");
+  };
   return ask_daemon(
       given.daemon,
       {"node.withdraw", {{"node", given.node}}, "nexa.node_withdraw/1", {"earnings"}, text},

@@ -12,6 +12,8 @@
 #include "core/result.hpp"
 #include "daemon/api/call.hpp"
 #include "daemon/api/list_index.hpp"
+#include "daemon/api/load_history.hpp"
+#include "daemon/api/sign_in_codes.hpp"
 #include "daemon/host.hpp"
 #include "daemon/store/agent_uploads.hpp"
 #include "daemon/store/input_copies.hpp"
@@ -62,6 +64,10 @@ class Api {
   std::string fingerprint;
   /// By user: proofs that wait for a worker, also if their clients have disconnected.
   std::map<std::string, unsigned> open_proofs;
+  /// Of the HTTP server; empty: there is none.
+  std::string url;
+  SignInCodes sign_in_codes;
+  LoadHistory load_history;
 
  private:
   struct Waiting {

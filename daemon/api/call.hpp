@@ -26,6 +26,9 @@ struct Caller {
   std::string token{};  ///< its ID
   TokenScope scope = TokenScope::admin;
   std::optional<core::NodeId> agent{};
+  bool is_session = false;  ///< the token is a browser's cookie
+  /// A session that was started on the Unix socket may manage its user's agents, as the user may.
+  bool is_from_socket = false;
 
   [[nodiscard]] bool is_over_http() const { return !token.empty() || agent.has_value(); }
 };

@@ -85,11 +85,6 @@ Json money_json(const Cluster& cluster, core::JobId job) {
           {"bounty_paid", credit_text(totals->bounty_paid)}};
 }
 
-ledger::Amount stake_of(const Cluster& cluster, const NodeRecord& node) {
-  const auto account = cluster.ledger().names().find("stake:" + std::to_string(node.id.value));
-  return account ? cluster.ledger().account(*account).balance().magnitude : ledger::Amount{0};
-}
-
 Json comparisons_json(const JobRecord& job) {
   Json list = Json::array();
   for (const ReplicaRecord& replica : job.replicas) {
@@ -344,6 +339,11 @@ std::string_view state_word(const NodeRecord& node) {
   return node.drained || node.without_stake ? "draining" : "up";
 }
 
+ledger::Amount stake_of(const Cluster& cluster, const NodeRecord& node) {
+  const auto account = cluster.ledger().names().find("stake:" + std::to_string(node.id.value));
+  return account ? cluster.ledger().account(*account).balance().magnitude : ledger::Amount{0};
+}
+
 ledger::Amount earned_by(const Cluster& cluster, const NodeRecord& node) {
   const auto own = cluster.ledger().names().find("node:" + std::to_string(node.id.value));
   const ledger::Amount received = own ? cluster.ledger().account(*own).credits_posted : 0;
@@ -372,7 +372,8 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
             {"state", state_word(node)},
             {"running", node.running},
             {"price", io::to_text(node.node.price_per_core_hour)},
-            {"stake", credit_text(stake_of(cluster, node))}};
+            {"stake", credit_text(stake_of(cluster, node))},
+            {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
   if (const auto standing = cluster.coordinator().validator().standing(node.id)) {
     json["trust"] = validator::to_text(standing->bucket);
     json["reputation_ppm"] = standing->reputation_ppm;
@@ -385,6 +386,10 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
   if (!node.agent) return json;
   json["agent"] = {{"claimed_tier", node.agent->claimed_tier},
                    {"containers", node.agent->offer.runs_containers},
+                   {"paused", node.agent->paused},
+                   {"resting", node.agent->resting},
+                   {"listed", node.agent->offer.is_listed},
+                   {"price", io::to_text(node.agent->offer.price)},
                    {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
   if (node.agent->checked != core::Time{}) json["agent"]["checked_us"] = us(node.agent->checked);
   return json;

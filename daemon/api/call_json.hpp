@@ -26,6 +26,7 @@ nlohmann::ordered_json escrow_json(const Cluster& cluster, const JobRecord& job)
 
 /// `up`, `draining`, `quarantined` …
 std::string_view state_word(const NodeRecord& node);
+ledger::Amount stake_of(const Cluster& cluster, const NodeRecord& node);
 /// A node's rewards, vested or not.
 ledger::Amount earned_by(const Cluster& cluster, const NodeRecord& node);
 nlohmann::ordered_json earnings_json(const Cluster& cluster, const NodeRecord& node);

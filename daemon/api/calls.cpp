@@ -19,8 +19,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// What a caller over HTTP needs. On the Unix socket, a user may make all calls but an agent's.
-/// Handlers then check whose job, node or account it is.
-enum class Access : std::uint8_t { read, submit, node, admin, agent, socket, anybody };
+/// Handlers then check whose job, node or account it is. `owner`: see `may_manage_agents`.
+enum class Access : std::uint8_t { read, submit, node, admin, owner, agent, socket, anybody };
 
 struct NamedCall {
   std::string_view name;
@@ -32,6 +32,8 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"hello", call_hello, Access::read},
     {"health", call_health, Access::anybody},
     {"metrics", call_metrics, Access::read},
+    {"overview", call_overview, Access::read},
+    {"network", call_network, Access::admin},
     {"link.open", call_link_open, Access::anybody},
     {"event.follow", call_event_follow, Access::read},
     {"input.put", call_input_put, Access::submit},
@@ -58,9 +60,11 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"node.screen", call_node_screen, Access::admin},
     {"node.pardon", call_node_pardon, Access::admin},
     {"node.register", call_node_register, Access::node},
-    {"node.revoke", call_node_revoke, Access::node},
-    {"node.availability", call_node_availability, Access::node},
-    {"node.withdraw", call_node_withdraw, Access::node},
+    {"node.revoke", call_node_revoke, Access::owner},
+    {"node.availability", call_node_availability, Access::owner},
+    {"node.withdraw", call_node_withdraw, Access::owner},
+    {"node.offer", call_node_offer, Access::owner},
+    {"node.reputation", call_node_reputation, Access::read},
     {"node.statistics", call_node_statistics, Access::read},
     {"agent.hello", call_agent_hello, Access::agent},
     {"agent.heartbeat", call_agent_heartbeat, Access::agent},
@@ -83,8 +87,16 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"token.create", call_token_create, Access::admin},
     {"token.list", call_token_list, Access::read},
     {"token.revoke", call_token_revoke, Access::read},
+    {"session.link", call_session_link, Access::read},
+    {"session.open", call_session_open, Access::anybody},
+    {"session.close", call_session_close, Access::read},
     {"daemon.stop", call_stop, Access::socket},
 });
+
+bool may_manage_agents(const Caller& caller) {
+  return caller.scope == TokenScope::node || caller.scope == TokenScope::admin ||
+         caller.is_from_socket;
+}
 
 /// Why the caller may not make the call; empty: it may.
 std::string objection_to(const Call& call, Access access) {
@@ -99,7 +111,8 @@ std::string objection_to(const Call& call, Access access) {
   }
   if (!caller.is_over_http()) return {};
   if (access == Access::socket) return "this call is not available over HTTP";
-  const auto needed = static_cast<TokenScope>(access);
+  if (access == Access::owner && may_manage_agents(caller)) return {};
+  const auto needed = access == Access::owner ? TokenScope::node : static_cast<TokenScope>(access);
   if (needed == TokenScope::read || caller.scope == needed || caller.is_admin) return {};
   return "this call requires a token with the scope '" +
          std::string(token_scope_names.at(static_cast<std::size_t>(needed))) + '\'';
@@ -292,6 +305,12 @@ void call_hello(Call&& call) {
   if (call.caller.is_over_http()) {
     answer.result.erase("pid");
     answer.result.erase("state");
+    const Cluster& cluster = call.host.cluster();
+    answer.result.update(
+        {{"scope", token_scope_names.at(static_cast<std::size_t>(call.caller.scope))},
+         {"manages_agents", may_manage_agents(call.caller)},
+         {"tiers", cluster.tiers().names()},
+         {"dispute_bond", io::to_text(cluster.setup().credits.bond)}});
   }
   call.answer(std::move(answer));
 }

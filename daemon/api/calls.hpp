@@ -21,6 +21,8 @@ bool needs_credentials(std::string_view name);
 void call_hello(Call&& call);
 void call_health(Call&& call);
 void call_metrics(Call&& call);
+void call_overview(Call&& call);
+void call_network(Call&& call);
 void call_link_open(Call&& call);
 void call_event_follow(Call&& call);
 void call_input_put(Call&& call);
@@ -50,6 +52,8 @@ void call_node_register(Call&& call);
 void call_node_revoke(Call&& call);
 void call_node_availability(Call&& call);
 void call_node_withdraw(Call&& call);
+void call_node_offer(Call&& call);
+void call_node_reputation(Call&& call);
 void call_node_statistics(Call&& call);
 void call_agent_hello(Call&& call);
 void call_agent_heartbeat(Call&& call);
@@ -72,6 +76,9 @@ void call_ledger_consistency(Call&& call);
 void call_token_create(Call&& call);
 void call_token_list(Call&& call);
 void call_token_revoke(Call&& call);
+void call_session_link(Call&& call);
+void call_session_open(Call&& call);
+void call_session_close(Call&& call);
 void call_stop(Call&& call);
 
 // --- what calls have in common
@@ -105,6 +112,8 @@ void add_page(nlohmann::ordered_json& result, const char* name, const Page& page
 
 /// The node that `node` names; null after an answer.
 const NodeRecord* node_of(const Call& call);
+/// `state_word`, or what Slurm says of a node that is out of its service.
+std::string_view service_state(const Host& host, const NodeRecord& node);
 /// A row of `node.list` as the caller may see it.
 nlohmann::ordered_json assessed_row(const Call& call, const NodeRecord& node);
 /// Tells a transport that `awaits_body` to write at most `bytes` into a file, and fewer if the disk

@@ -83,6 +83,9 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"tier", node.node.tier},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))},
             {"earnings", earnings_json(cluster, node)}};
+  AgentOffer offer = node.agent->offer;
+  io::JsonRecord terms(json["terms"] = Json::object());
+  protocol::offer_terms_fields(terms, offer);
   for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
     json["replicas"].push_back(
         {{"replica", to_text(key)}, {"tick", host.agents().find(key, id)->tick}});

@@ -79,11 +79,20 @@ Json line_json(const io::FileStatement& read, const ledger::StatementLine& line)
   return json;
 }
 
-Json statement_json(const std::string& account, const io::FileStatement& read, const Page& page) {
+Json statement_json(const std::string& account, const io::FileStatement& read, const Page& page,
+                    bool newest_first) {
   const ledger::Statement& statement = read.statement;
   Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
-  add_page(json, "lines", page, statement.lines.size(),
-           [&](std::size_t index) { return line_json(read, statement.lines[index]); });
+  const std::size_t count = statement.lines.size();
+  // Backwards, a cursor also counts from the oldest line, so that new lines do not shift it.
+  Page from = page;
+  if (newest_first && page.cursor)
+    from.cursor = static_cast<std::uint32_t>(count - std::min<std::size_t>(count, *page.cursor));
+  add_page(json, "lines", from, count, [&](std::size_t index) {
+    return line_json(read, statement.lines[newest_first ? count - 1 - index : index]);
+  });
+  if (newest_first && json.contains("next_cursor"))
+    json["next_cursor"] = std::to_string(count - from.cursor.value_or(0) - json["lines"].size());
   json["closing"] = balance_text(statement.closing.balance());
   json["held"] = credit_text(statement.closing.debits_pending);
   return json;
@@ -155,11 +164,12 @@ void call_credit_statement(Call&& call) {
   // Only the ledger's file has all of its history.
   if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
   const auto page = page_of(call);
-  if (!page) return;
+  const auto newest_first = page ? flag_of(call, "newest_first") : std::nullopt;
+  if (!newest_first) return;
   const auto asked = std::make_shared<Call>(std::move(call));
   asked->api.lists().read_statement(*name, since, [=](const core::Result<io::FileStatement>& read) {
     if (!read) return refuse(*asked, read.error());
-    answer_with(*asked, statement_json(*name, *read, *page));
+    answer_with(*asked, statement_json(*name, *read, *page, *newest_first));
   });
 }
 

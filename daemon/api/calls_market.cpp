@@ -35,13 +35,22 @@ Json payment_json(const Host& host, const JobRecord& job, const ReplicaRecord& r
       json["word"] = core::to_hex(*word);
   }
   json["seconds"] = time / core::seconds(1);
-  const ledger::JobMoney& money = cluster.paymaster().money();
-  ledger::ReplicaReport use;
-  use.replica = replica.replica;
-  use.tier = cluster.tiers().rank_of(node.spec.tier);
-  use.usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), time);
-  use.work = coordinator::work_of(job.plan.request, time, node.node.speed_permille);
-  if (!job.decided) json["earned"] = credit_text(money.price_of(job.id, use));
+  const auto earned_after = [&](core::Duration run_time) {
+    ledger::ReplicaReport use;
+    use.replica = replica.replica;
+    use.tier = cluster.tiers().rank_of(node.spec.tier);
+    use.usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), run_time);
+    use.work = coordinator::work_of(job.plan.request, run_time, node.node.speed_permille);
+    return credit_text(cluster.price_of(job, use));
+  };
+  if (!job.decided) json["earned"] = earned_after(time);
+  constexpr std::int64_t most_points = 300;
+  const std::int64_t seconds = time / core::seconds(1);
+  Json& accrual = json["accrual"];
+  for (std::int64_t second = 0; second < seconds; second += seconds / most_points + 1) {
+    accrual.push_back({{"second", second}, {"credits", earned_after(core::seconds(second))}});
+  }
+  accrual.push_back({{"second", seconds}, {"credits", earned_after(time)}});
   json["held"] = credit_text(job.plan.quote.most);
   return json;
 }
@@ -139,7 +148,8 @@ void call_leaderboard(Call&& call) {
     Json row{{"rank", index + 1},
              {"nodes", one.nodes},
              {"valid_results", one.valid},
-             {"earned", credit_text(one.earned)}};
+             {"earned", credit_text(one.earned)},
+             {"listed", one.is_listed}};
     if (one.is_listed || one.owner == call.caller.user || call.caller.is_admin)
       row["owner"] = one.owner;
     return row;

@@ -3,7 +3,6 @@
 #include <sys/statvfs.h>
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <utility>
 
@@ -48,10 +47,7 @@ void add_node_metrics(MetricSheet& sheet, const Cluster& cluster) {
   }
 }
 
-void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, core::Time now) {
-  std::array<double, 3> open{};  // held, waiting, running
-  core::Time oldest = now;
-  ledger::Amount held = 0;
+void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, const Load& load) {
   for (const auto& [id, job] : cluster.jobs()) {
     if (job.decided) continue;
     for (const ReplicaRecord& replica : job.replicas) {
@@ -60,19 +56,16 @@ void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, core::Time now)
       sheet.add("cores_busy", "", sample(job.plan.request.cores()),
                 {{"tier", node.node.tier}, {"kind", node.agent ? "agent" : "site"}});
     }
-    if (job.control) continue;
-    ++open.at(static_cast<std::size_t>(job.phase()));
-    if (job.phase() == JobPhase::waiting) oldest = std::min(oldest, job.submitted);
-    held += job.plan.quote.job;
   }
-  for (const JobPhase phase : {JobPhase::held, JobPhase::waiting, JobPhase::running}) {
-    sheet.add("jobs", "Jobs without a verdict.", open.at(static_cast<std::size_t>(phase)),
-              {{"state", std::string(to_text(phase))}});
+  for (const auto& [state, count] :
+       {std::pair("held", load.held), {"waiting", load.waiting}, {"running", load.running}}) {
+    sheet.add("jobs", "Jobs without a verdict.", sample(count), {{"state", state}});
   }
   sheet.add("jobs_submitted_total", "Jobs, including control jobs.", cluster.next_job().value - 1);
   sheet.add("oldest_waiting_job_seconds", "Age of the oldest waiting job.",
-            sample((now - oldest).count()) / 1e6);
-  sheet.add("credits_held", "Credits held for jobs without a verdict.", sample(held) / 1e6);
+            sample((load.time - std::min(load.time, load.oldest_waiting)).count()) / 1e6);
+  sheet.add("credits_held", "Credits held for jobs without a verdict.",
+            sample(load.credits_held) / 1e6);
   const auto& disputes = cluster.disputes();
   sheet.add("disputes_open", "Undecided disputes.",
             sample(std::count_if(disputes.begin(), disputes.end(),
@@ -87,7 +80,7 @@ void call_metrics(Call&& call) {
   sheet.add("build_info", "The running version.", 1,
             {{"version", std::string(core::build_version())}});
   add_node_metrics(sheet, host.cluster());
-  add_job_metrics(sheet, host.cluster(), host.now());
+  add_job_metrics(sheet, host.cluster(), load_of(host));
   sheet.add("verdict_seconds", "Time from submission to verdict.", host.verdict_times());
   sheet.add("commit_seconds", "Time to make events durable.", host.commit_times());
   sheet.add("ledger_entries_total", "Entries of the ledger.", sample(host.cluster().entries()));

@@ -6,6 +6,7 @@
 
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/node_query.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "io/attest/statement_names.hpp"
@@ -21,8 +22,10 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   if (const SlurmNode* const known = call.host.backend().slurm_node(node.node.name)) {
     json["slurm_state"] = known->state;
     if (!known->reason.empty()) json["slurm_reason"] = known->reason;
-    if (json["state"] == "up" && known->is_out_of_service()) json["state"] = known->state;
+    json["state"] = service_state(call.host, node);
   }
+  if (node.agent && node.node.owner == call.caller.user)
+    json["earnings"] = earnings_json(call.host.cluster(), node);
   json.update(assessment_json(call.host.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
   return json;
@@ -86,32 +89,44 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
 
 }  // namespace
 
+std::string_view service_state(const Host& host, const NodeRecord& node) {
+  const std::string_view state = state_word(node);
+  const SlurmNode* const known =
+      state == "up" ? host.backend().slurm_node(node.node.name) : nullptr;
+  return known != nullptr && known->is_out_of_service() ? known->state : state;
+}
+
 Json assessed_row(const Call& call, const NodeRecord& node) {
   return with_assessment(node_row_json(call.host.cluster(), node), call, node);
 }
 
 void call_node_list(Call&& call) {
   const auto page = page_of(call);
-  bool available = false;
-  std::string tier;
-  std::string owner;
-  if (!page || !read_params(call, [&](io::JsonRecord& json) {
-        if (json.has("available")) json.field("available", available);
-        if (json.has("tier")) json.field("tier", tier);
-        if (json.has("owner")) json.field("owner", owner);
-      })) {
+  NodeQuery query;
+  if (!page || !read_params(call, [&](io::JsonRecord& json) { node_query_fields(json, query); }))
     return;
-  }
   const auto nodes = call.host.cluster().nodes();
+  const std::vector<core::NodeId> order = ordered_nodes(call.host.cluster(), query.order);
   CallAnswer answer;
-  add_page(answer.result, "nodes", *page, nodes.size(), [&](std::size_t index) {
-    const NodeRecord& node = nodes[index];
-    if (!tier.empty() && node.node.tier != tier) return Json();
-    if (!owner.empty() && node.node.owner != owner) return Json();
-    Json row = assessed_row(call, node);
-    return available && row["state"] != "up" ? Json() : row;
+  add_page(answer.result, "nodes", *page, order.size(), [&](std::size_t index) {
+    const NodeRecord& node = nodes[order[index].value];
+    return matches_query(call.host, node, query) ? assessed_row(call, node) : Json();
   });
   call.answer(std::move(answer));
+}
+
+void call_node_reputation(Call&& call) {
+  const NodeRecord* const node = node_of(call);
+  if (node == nullptr) return;
+  std::vector<ReputationPoint> points = node->reputation;
+  if (const auto ppm = call.host.cluster().coordinator().validator().reputation(node->id))
+    points.push_back({call.host.now(), *ppm});
+  Json result{{"points", Json::array()}};
+  for (const ReputationPoint& point : points) {
+    result["points"].push_back(
+        {{"time_us", point.time.time_since_epoch().count()}, {"reputation_ppm", point.ppm}});
+  }
+  answer_with(call, std::move(result));
 }
 
 void call_node_show(Call&& call) {

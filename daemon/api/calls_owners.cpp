@@ -41,7 +41,7 @@ void registration_fields(io::JsonRecord& json, AgentJoined& joined, io::PublicKe
   json.object("offer", [&](io::JsonRecord& part) { protocol::offer_fields(part, joined.offer); });
 }
 
-void answer_with_statistics(const Call& call, const NodeRecord& node) {
+Json statistics_json(const Call& call, const NodeRecord& node) {
   Json all = node_json(call.host.cluster(), node);
   all.update(assessed_row(call, node));
   Json result;
@@ -50,7 +50,7 @@ void answer_with_statistics(const Call& call, const NodeRecord& node) {
     if (all.contains(name)) result[name] = std::move(all[name]);
   }
   result["earnings"] = earnings_json(call.host.cluster(), node);
-  answer_with(call, std::move(result));
+  return result;
 }
 
 }  // namespace
@@ -108,14 +108,35 @@ void call_node_availability(Call&& call) {
   answer_with(call, assessed_row(call, *node));
 }
 
+void call_node_offer(Call&& call) {
+  const NodeRecord* const node = own_agent_of(call);
+  if (node == nullptr) return;
+  if (node->removed) return refuse(call, core::ErrorCode::conflict, "the agent's key was revoked");
+  // The revision stays, so that the agent adopts these values.
+  AgentOffered offered{node->node.name, node->agent->offer};
+  if (read_params(
+          call, [&](io::JsonRecord& json) { protocol::offer_terms_fields(json, offered.offer); }) &&
+      tell(call, offered))
+    answer_with(call, assessed_row(call, *node));
+}
+
 void call_node_withdraw(Call&& call) {
   const NodeRecord* const node = own_agent_of(call);
-  if (node != nullptr && tell(call, AgentPaidOut{node->node.name}))
-    answer_with_statistics(call, *node);
+  if (node == nullptr) return;
+  const auto paid_out = [&] {
+    const ledger::Ledger& ledger = call.host.cluster().ledger();
+    const auto account = ledger.names().find("node:" + std::to_string(node->id.value));
+    return account ? ledger.account(*account).debits_posted : 0;
+  };
+  const ledger::Amount before = paid_out();
+  if (!tell(call, AgentPaidOut{node->node.name})) return;
+  Json result = statistics_json(call, *node);
+  result["withdrawn"] = credit_text(paid_out() - before);
+  answer_with(call, std::move(result));
 }
 
 void call_node_statistics(Call&& call) {
-  if (const NodeRecord* const node = node_of(call)) answer_with_statistics(call, *node);
+  if (const NodeRecord* const node = node_of(call)) answer_with(call, statistics_json(call, *node));
 }
 
 }  // namespace nexa::daemon

@@ -28,6 +28,7 @@ Json token_json(const std::string& id, const TokenRecord& token, core::Time now)
                       : token.expires <= now ? "expired"
                                              : "valid"},
             {"created_us", token.created.time_since_epoch().count()}};
+  if (token.is_session) json["session"] = true;
   if (token.expires != core::never) json["expires_us"] = token.expires.time_since_epoch().count();
   return json;
 }
@@ -43,8 +44,9 @@ bool may_create(const Call& call, const TokenRecord& token) {
     return false;
   }
   const auto& tokens = call.host.cluster().tokens();
-  const auto of_user = std::count_if(
-      tokens.begin(), tokens.end(), [&](const auto& one) { return one.second.user == token.user; });
+  const auto of_user = std::count_if(tokens.begin(), tokens.end(), [&](const auto& one) {
+    return one.second.user == token.user && !one.second.is_session;
+  });
   if (call.caller.is_admin || of_user < most_tokens_of_user) return true;
   refuse(call, core::ErrorCode::refused, "you already have 200 tokens",
          "expired and revoked tokens count for 30 more days");

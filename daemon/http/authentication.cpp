@@ -2,10 +2,12 @@
 
 #include <utility>
 
+#include "daemon/http/browser_requests.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/base64.hpp"
 #include "io/text/strict_json.hpp"
 #include "protocol/credentials.hpp"
+#include "protocol/routes.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -13,14 +15,6 @@ namespace {
 core::Error unauthenticated(std::string message,
                             std::string hint = "'nexa token create' makes a new token") {
   return core::make_error(core::ErrorCode::refused, std::move(message), std::move(hint));
-}
-
-core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& params) {
-  auto json = io::parse_strict_json(body, "the request", {.depth = 40, .values = 2'000'000});
-  if (!json || !json->is_object())
-    return core::make_error(core::ErrorCode::corrupt, "invalid parameters");
-  params = std::move(*json);
-  return {};
 }
 
 /// The key was checked when it was registered; `NoteKey::parse` would do that again, at the cost of
@@ -33,6 +27,14 @@ io::PublicKey key_in_note(const std::string& text) {
 }
 
 }  // namespace
+
+core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& params) {
+  auto json = io::parse_strict_json(body, "the request", {.depth = 40, .values = 2'000'000});
+  if (!json || !json->is_object())
+    return core::make_error(core::ErrorCode::corrupt, "invalid parameters");
+  params = std::move(*json);
+  return {};
+}
 
 core::Result<void> check_credentials(const Api& api, const Cluster& cluster, core::Time now,
                                      const Caller& caller) {
@@ -48,6 +50,9 @@ core::Result<void> check_credentials(const Api& api, const Cluster& cluster, cor
   if (caller.is_admin && !api.is_administrator(caller.user)) {
     return unauthenticated("the token's user is no longer an administrator");
   }
+  if (caller.is_session && token->second.by != caller.user &&
+      !api.is_administrator(token->second.by))
+    return unauthenticated("the session came from a user who is no longer an administrator");
   return {};
 }
 
@@ -67,16 +72,26 @@ core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::
     caller.scope = TokenScope::read;
   } else {
     const bool is_bearer = header.starts_with("Bearer ") || header.starts_with("bearer ");
-    if (!is_bearer) {
+    const auto session = parse_session_authorization(header);
+    if (!is_bearer && !session) {
       return unauthenticated("the request has no token",
                              "send the header 'Authorization: Bearer TOKEN'");
     }
-    const auto token = protocol::parse_token(header.substr(header.find(' ') + 1));
+    const auto token =
+        protocol::parse_token(session ? session->cookie : header.substr(header.find(' ') + 1));
     const auto known = token ? cluster.tokens().find(token->id) : cluster.tokens().end();
     // Comparing hashes tells nothing about the secret, however long it takes.
-    if (known == cluster.tokens().end() || known->second.hash != io::sha256(token->secret)) {
+    if (known == cluster.tokens().end() || known->second.hash != io::sha256(token->secret) ||
+        known->second.is_session != session.has_value()) {
       return unauthenticated("the token is not valid");
     }
+    const protocol::Route* const route = protocol::route_of_call(call);
+    if (session && (route == nullptr || route->method != "GET") &&
+        protocol::secret_of_csrf(session->csrf) != token->secret) {
+      return unauthenticated("the request lacks the session's CSRF token", "sign in again");
+    }
+    caller.is_session = session.has_value();
+    caller.is_from_socket = session && known->second.parent.empty();
     if (auto parsed = parse_params(body, params); !parsed) return parsed.error();
     caller.user = known->second.user;
     caller.token = token->id;

@@ -15,6 +15,8 @@ namespace nexa::daemon {
 core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::Time now,
                                   std::string_view header, std::string_view call,
                                   std::string_view body, nlohmann::ordered_json& params);
+/// Errors: `corrupt` for a body that is not a JSON object.
+core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& params);
 /// Whether the token or key of an authenticated caller is still good. Errors: `refused`.
 core::Result<void> check_credentials(const Api& api, const Cluster& cluster, core::Time now,
                                      const Caller& caller);

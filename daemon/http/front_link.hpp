@@ -10,7 +10,7 @@
 #include "protocol/connection.hpp"
 
 // What nexad and its HTTP front say to each other: lines of a small JSON head, a tab, and a JSON
-// body. nexad reads a body only for an authenticated caller, and the front passes results on
+// body. nexad reads a large body only for an authenticated caller, and the front passes results on
 // unread.
 
 namespace nexa::daemon {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "daemon/http/browser_requests.hpp"
 #include "daemon/http/http_front.hpp"
 #include "daemon/metric_sheet.hpp"
 #include "io/crypto/sha256.hpp"
@@ -23,11 +24,13 @@ using protocol::Route;
 constexpr std::uint64_t most_json_bytes = std::uint64_t{1} << 20;
 /// Smaller ones need no reservation.
 constexpr std::uint64_t small_body_bytes = std::uint64_t{16} << 10;
+constexpr const char* json_type = "Content-Type: application/json\r\n";
 constexpr const char* retry_soon = "Retry-After: 1\r\n";
 
 /// A response to GET has an ETag, so that a client that polls need not download it again.
-void respond_with_json(HttpConnection& connection, int status, const std::string& body) {
-  std::string headers = "Content-Type: application/json\r\nCache-Control: private, no-cache\r\n";
+void respond_with_etag(HttpConnection& connection, int status, std::string_view body,
+                       std::string headers = json_type) {
+  headers += "Cache-Control: private, no-cache\r\n";
   if (connection.head().method == "GET") {
     const std::string tag = '"' + core::to_hex(io::sha256(body)).substr(0, 32) + '"';
     headers += "ETag: " + tag + "\r\n";
@@ -96,7 +99,7 @@ void HttpFront::call(Client& client, Step step, Kind kind, const std::string& na
   const LinkHead head{.kind = kind,
                       .id = ++last_number_,
                       .name = name,
-                      .who = std::string(client.connection->head().header("authorization")),
+                      .who = authorization_of(client.connection->head()),
                       .peer = client.peer};
   if (!link_.send(link_line(head, params), std::move(file))) {
     return client.connection->respond(make_problem(503, "nexad is overloaded"), retry_soon);
@@ -130,6 +133,9 @@ void HttpFront::on_head(Client& client) {
     connection.close_after_response();
     return connection.respond(make_problem(503, client.refusal), retry_soon);
   }
+  if ((head.method == "GET" || head.method == "HEAD") &&
+      (head.target == "/" || head.target.starts_with("/?")))
+    return respond_with_etag(connection, 200, dashboard_page(), dashboard_headers());
   auto routed = route_request(head.method, head.target);
   if (const auto* const problem = std::get_if<Problem>(&routed)) {
     return connection.respond(
@@ -140,11 +146,16 @@ void HttpFront::on_head(Client& client) {
   const Route& route = *request.route;
   if (route.call == "openapi") {
     static const std::string document = compact_text(protocol::openapi_document());
-    return respond_with_json(connection, 200, document);
+    return respond_with_etag(connection, 200, document);
   }
   if (route.call == "link.open") {
     if (const auto problem = objection_to_link(head, client.peer, options_))
       return connection.respond(*problem);
+  }
+  if (route.call == "session.open") {
+    if (const auto problem = objection_to_sign_in(head)) return connection.respond(*problem);
+    // Its body is parsed by nexad without credentials.
+    return read_into_memory(client, 256);
   }
   if (route.body == Route::Body::job || route.body == Route::Body::file) {
     return call(client, Step::permission, Kind::call_without_body, route.call, request.params);
@@ -243,11 +254,17 @@ void HttpFront::on_result(Client& client, protocol::Line line) {
   const RoutedRequest& request = client.exchange.request;
   if (request.route->call == "link.open")
     return connection.begin_tunnel(protocol::link_upgrade, std::move(line.descriptor));
+  if (request.route->call == "session.open" || request.route->call == "session.close") {
+    Json result = Json::parse(line.text);
+    const std::string cookie = take_cookie_header(connection.head(), result);
+    return respond_with_etag(connection, request.route->status, compact_text(result) + '\n',
+                             json_type + cookie);
+  }
   switch (request.route->reply) {
     case Route::Reply::json: {
       const bool is_dry_run =
           request.route->body == Route::Body::job && request.params.value("dry_run", false);
-      return respond_with_json(connection, is_dry_run ? 200 : request.route->status,
+      return respond_with_etag(connection, is_dry_run ? 200 : request.route->status,
                                line.text += '\n');
     }
     case Route::Reply::file:

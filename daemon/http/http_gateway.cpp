@@ -25,13 +25,17 @@ using Json = nlohmann::ordered_json;
 using Kind = LinkHead::Kind;
 
 constexpr std::uint32_t most_open_calls_of_identity = 256;
+constexpr std::size_t most_anonymous_bytes = 1024;
 constexpr core::Duration between_front_starts = core::seconds(1);
 constexpr core::Duration between_credential_checks = core::seconds(1);
 
-/// In requests of the rate limit. These read the whole ledger or a whole result.
+/// In requests of the rate limit. These read the whole ledger, a whole result, or all nodes.
 int cost_of_call(std::string_view name) {
-  return name.starts_with("ledger.") || name == "credit.statement" || name == "job.archive" ? 10
-                                                                                            : 1;
+  if (name == "network") return 50;
+  return name.starts_with("ledger.") || name == "credit.statement" || name == "job.archive" ||
+                 name == "overview"
+             ? 10
+             : 1;
 }
 
 Json job_event(const JobRecord& job) {
@@ -43,6 +47,16 @@ Json job_event(const JobRecord& job) {
           {"user", job.user},
           {"state", to_text(job.phase())},
           {"running", running}};
+}
+
+std::string own_host_name() {
+  std::array<char, 256> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
+
+bool is_wildcard(const std::string& host) {
+  return host == "0.0.0.0" || host == "::";
 }
 
 /// The front of a nexad that was killed may hold the port for a moment.
@@ -122,11 +136,8 @@ Result<void> HttpGateway::load_certificate(const std::string& host) {
     options_.key_file = host_.state().path() + "/keys/tls.key";
   }
   if (is_own && ::access(options_.certificate_file.c_str(), F_OK) != 0) {
-    std::array<char, 256> own_name{};
-    ::gethostname(own_name.data(), own_name.size() - 1);
-    std::vector<std::string> names{own_name.data(), "localhost", "127.0.0.1", "::1"};
-    if (host != "0.0.0.0" && host != "::" &&
-        std::find(names.begin(), names.end(), host) == names.end())
+    std::vector<std::string> names{own_host_name(), "localhost", "127.0.0.1", "::1"};
+    if (!is_wildcard(host) && std::find(names.begin(), names.end(), host) == names.end())
       names.push_back(host);
     if (auto made = io::create_tls_identity(options_.certificate_file, options_.key_file, names);
         !made)
@@ -151,6 +162,9 @@ Result<void> HttpGateway::listen() {
   if (options_.tls || !options_.certificate_file.empty() || !io::is_loopback_host(host)) {
     if (auto loaded = load_certificate(host); !loaded) return loaded;
   }
+  api_.url = std::string(tls_.key.empty() ? "http://" : "https://") +
+             (is_wildcard(host) ? own_host_name() : written) + ':' +
+             std::to_string(protocol::port_of(listener_));
   spdlog::info("listening on {}://{}:{}{}{}", tls_.key.empty() ? "http" : "https", written,
                protocol::port_of(listener_), tls_.key.empty() ? "" : ", fingerprint ",
                tls_.fingerprint);
@@ -243,11 +257,14 @@ void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
     return refuse(head.id, make_problem(429, "you have 256 open requests and event streams",
                                         "close some of them"));
   }
+  if (is_open_to_all &&
+      (line.text.size() > most_anonymous_bytes || !parse_params(line.text, params)))
+    return refuse(head.id, make_problem(400, "invalid parameters"));
   ++calls_of_[open.identity];
   calls_.emplace(head.id, std::move(open));
   api_.serve(head.name, *caller, std::move(params), std::move(line.descriptor),
              std::make_shared<LinkResponder>(*this, head.id), head.kind == Kind::call_without_body);
-  if (head.name.ends_with(".revoke")) end_invalid_calls();
+  if (head.name.ends_with(".revoke") || head.name == "session.close") end_invalid_calls();
 }
 
 void HttpGateway::send(const LinkHead& head, const Json& body, io::FileDescriptor file) {
@@ -312,6 +329,7 @@ void HttpGateway::flush() {
     rates_.forget_idle(now);
   }
   publish_nodes();
+  api_.load_history.advance(host_);
   if (link_ && (is_broken_ || !link_->flush())) {
     spdlog::error("the HTTP front has ended; starting another");
     stop_front();
@@ -328,8 +346,9 @@ void HttpGateway::flush() {
 }
 
 std::optional<core::Duration> HttpGateway::until_next_event() const {
-  if (link_ && calls_.empty()) return std::nullopt;
-  return std::max((link_ ? next_check_ : next_start_) - host_.now(), core::Duration{});
+  core::Time next = api_.load_history.next_sample();
+  if (!link_ || !calls_.empty()) next = std::min(next, link_ ? next_check_ : next_start_);
+  return std::max(next - host_.now(), core::Duration{});
 }
 
 }  // namespace nexa::daemon

@@ -116,6 +116,9 @@ class Cluster {
   [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_; }
   /// What the price policy charges for one core hour on a tier.
   [[nodiscard]] core::Credits rate_of(const std::string& tier) const;
+  /// What a replica's use costs: by its job's terms, or by today's once those are forgotten.
+  [[nodiscard]] ledger::Amount price_of(const JobRecord& job,
+                                        const ledger::ReplicaReport& use) const;
   /// The tier of an agent that has passed no timed control job.
   [[nodiscard]] const std::string& base_tier() const;
   /// Counts `JobPurged`, the only event that changes the row of a final job.
@@ -224,6 +227,7 @@ class Cluster {
                           const std::optional<AgentRecord>& agent = std::nullopt);
   core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node, const AgentOffer* offer);
   void tell_availability(const NodeRecord& node, core::Time now);
+  void note_reputation(core::NodeId node);
   /// Whether a node's availability has changed.
   bool watch_stakes(core::Time now);
   [[nodiscard]] core::Credits missing_stake(const NodeRecord& node) const;

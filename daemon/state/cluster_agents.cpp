@@ -33,9 +33,7 @@ core::Error offer_error(ErrorCode code, const char* pointer, std::string message
 // --- tokens
 
 Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
-  constexpr core::Duration kept_after_expiry = core::seconds(std::int64_t{30} * 86'400);
-  std::erase_if(tokens_,
-                [&](const auto& known) { return known.second.expires < now - kept_after_expiry; });
+  std::erase_if(tokens_, [&](const auto& known) { return known.second.is_forgotten(now); });
   const auto [token, is_new] = tokens_.emplace(fact.id, fact.token);
   if (!is_new) return make_error(ErrorCode::conflict, "the token ID is in use", "try again");
   token->second.created = now;
@@ -43,10 +41,12 @@ Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
 }
 
 Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
-  const auto token = tokens_.find(fact.id);
-  if (token == tokens_.end()) return make_error(ErrorCode::not_found, "unknown token");
-  token->second.revoked = true;
-  token->second.expires = std::min(token->second.expires, now);
+  if (!tokens_.contains(fact.id)) return make_error(ErrorCode::not_found, "unknown token");
+  for (auto& [id, record] : tokens_) {
+    if (id != fact.id && record.parent != fact.id) continue;
+    record.revoked = true;
+    record.expires = std::min(record.expires, now);
+  }
   return {};
 }
 

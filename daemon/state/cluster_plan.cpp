@@ -179,6 +179,13 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
                                   setup_.credits, price_, reward_);
 }
 
+ledger::Amount Cluster::price_of(const JobRecord& job, const ledger::ReplicaReport& use) const {
+  if (paymaster_->money().totals(job.id)) return paymaster_->money().price_of(job.id, use);
+  return std::min(
+      price_->price({.tier = use.tier, .work = use.work.value_or(0), .usage = use.usage}, {}),
+      job.plan.quote.replica);
+}
+
 Result<void> Cluster::check_provider(const std::string& name, const std::string& user,
                                      const JobPlan& plan) const {
   const auto refuse = [&](core::ErrorCode code, const std::string& why, std::string hint) {

@@ -132,8 +132,16 @@ void Cluster::on(const scheduler::CancelReplica& cancel, core::Time /*now*/) {
 
 void Cluster::note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas) {
   for (const validator::ReplicaVerdict& verdict : replicas) {
-    if (ReplicaRecord* replica = job.find(verdict.replica)) replica->verdict = verdict;
+    ReplicaRecord* const replica = job.find(verdict.replica);
+    if (replica == nullptr) continue;
+    replica->verdict = verdict;
+    note_reputation(replica->node);
   }
+}
+
+void Cluster::note_reputation(core::NodeId node) {
+  if (const auto ppm = coordinator_->validator().reputation(node))
+    add_reputation(nodes_[node.value].reputation, {time_, *ppm});
 }
 
 void Cluster::on(const validator::Verdict& verdict, core::Time now) {

@@ -146,6 +146,7 @@ Result<void> Cluster::on(const ScreeningAsked& fact, core::Time now) {
 // --- conclusions
 
 void Cluster::on(const validator::NodeAssessed& assessed, core::Time /*now*/) {
+  note_reputation(assessed.node);
   if (assessed.status == validator::NodeStatus::pardoned) {
     nodes_[assessed.node.value].quarantine.reset();
   }

@@ -4,9 +4,11 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/cluster_setup.hpp"
 #include "core/node.hpp"
+#include "daemon/state/reputation_history.hpp"
 #include "daemon/state/screening_record.hpp"
 #include "protocol/agent_messages.hpp"
 #include "validator/decision.hpp"
@@ -52,6 +54,7 @@ struct NodeRecord {
   // By submitters. Ratings are shown, and have no effect on trust.
   std::uint64_t rating_stars = 0;
   std::uint64_t ratings = 0;
+  std::vector<ReputationPoint> reputation{};
 };
 
 }  // namespace nexa::daemon

@@ -66,10 +66,13 @@ NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containe
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
             resting, paused, changing, priced_out, not_earned);
+NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
-            running, last_result, screening, enrolled_key, agent, rating_stars, ratings);
+            running, last_result, screening, enrolled_key, agent, rating_stars, ratings,
+            reputation);
 NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
-NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked);
+NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
+            is_session, parent);
 
 // --- billing
 

@@ -24,6 +24,14 @@ struct TokenRecord {
   std::string by;
   core::Time created{};
   bool revoked = false;
+  /// A browser's cookie, which is no bearer token.
+  bool is_session = false;
+  std::string parent{};  ///< of a session: the ID of the token that it came from, and ends with
+
+  /// Whether it has ended so long ago that it is no longer listed.
+  [[nodiscard]] bool is_forgotten(core::Time now) const {
+    return expires < now - core::seconds(86'400) * (is_session ? 1 : 30);
+  }
 };
 
 }  // namespace nexa::daemon

@@ -249,6 +249,8 @@ void fields(JsonRecord& json, TokenCreated& fact) {
   json.field("sha256", fact.token.hash);
   json.field("label", fact.token.label);
   json.field("by", fact.token.by);
+  if (json.has("session", fact.token.is_session)) json.field("session", fact.token.is_session);
+  if (json.has("parent", !fact.token.parent.empty())) json.field("parent", fact.token.parent);
   if (!json.has("expires_us", fact.token.expires != core::never)) return;
   core::Duration expires = fact.token.expires.time_since_epoch();
   json.field("expires_us", expires);

@@ -83,8 +83,11 @@ class Http:
         headers = dict(headers or {})
         if token:
             headers["Authorization"] = token if " " in token else f"Bearer {token}"
+        if isinstance(body, dict):
+            headers.setdefault("Content-Type", "application/json")
         connection = self.connection()
-        connection.request(method, path if path in ("/healthz", "/metrics") else "/api/v1" + path,
+        connection.request(method,
+                           path if path in ("/", "/healthz", "/metrics") else "/api/v1" + path,
                            json.dumps(body) if isinstance(body, dict) else body, headers)
         with connection.getresponse() as response:
             is_stream = response.getheader("Content-Type") == "text/event-stream"

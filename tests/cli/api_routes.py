@@ -20,7 +20,8 @@ for call, schema, value in samples:
 FOR_EVERYBODY = {"metrics", "hello", "event.follow", "input.put", "job.submit", "job.list",
                  "node.list", "node.show", "node.statistics", "credit.transfer", "bounty.list",
                  "sponsor.list", "leaderboard", "dispute.list", "ledger.checkpoint",
-                 "ledger.consistency", "token.list"}
+                 "ledger.consistency", "token.list", "overview", "node.reputation", "session.link",
+                 "session.close"}
 
 
 class Routes(ApiTest):
@@ -60,6 +61,9 @@ class Routes(ApiTest):
             "job.log": ({**job, "replica": 1, "stream": "stdout"}, None),
             "node.register": ({}, spare.registration), "node.show": (node, None),
             "node.statistics": (node, None), "node.withdraw": (node, None),
+            "node.reputation": (node, None), "node.offer": (node, {"price": "0.1"}),
+            "session.link": ({}, {}), "session.close": ({}, None),
+            "session.open": ({}, {"code": alice.request("POST", "/sign-in-links")["code"]}),
             "node.availability": ({"node": "spare"}, {"paused": True}),
             "node.revoke": ({"node": "spare"}, None), "node.drain": ({"node": "spare"}, {}),
             "node.pardon": ({"node": "cpu-1"}, {"reason": "repaired"}),

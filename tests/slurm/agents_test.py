@@ -39,6 +39,9 @@ class Mixed(HttpsTest):
         states = self.states(guest, guest.submit(OFFSITE_JOB)[0])
         self.assertEqual((states.pop("honest"), len(states)), ("valid", 1))
         self.assertNotIn("honest", self.states(guest, guest.submit(JOB)[0]))
+        overview = guest.request("GET", "/overview")
+        self.assertEqual(sum(sum(tier["nodes"].values()) for tier in overview["tiers"]),
+                         len(list(guest.nodes())))
 
         for node in ("n1", "n2", "n3", "n4"):
             self.succeeds("node", "drain", node)

@@ -53,7 +53,7 @@ export function mountPlot(frame, options, makeData) {
 }
 
 /** Arrow keys move the cursor from point to point and have the readout spoken. */
-function followKeys(frame, u, onKey) {
+export function followKeys(frame, u, onKey) {
   const { host, readout } = frame;
   host.addEventListener('pointerdown', () => host.focus({ preventScroll: true }));
   host.addEventListener('blur', () => readout.setAttribute('aria-live', 'off'));

@@ -14,7 +14,11 @@ test(
       : 'needs web/node_modules: run web/build.sh once',
   },
   async () => {
-    const { buildPage } = await import('../build.js');
+    const { buildDashboard, buildPage } = await import('../build.js');
+    assert.ok(
+      (await buildDashboard()) === read('dist/dashboard.html'),
+      'dist/dashboard.html is stale: run web/build.sh',
+    );
     for (const name of Object.keys(pages)) {
       assert.ok(
         (await buildPage(name)) === read(`dist/${name}.html`),

@@ -166,12 +166,24 @@ class Agent {
     return is_leaving ? Result<void>() : follow(*reply);
   }
 
+  /// The owner may have changed the price, the stake or the listing in the dashboard.
+  void adopt_terms(const Json& reply) {
+    reload();
+    if (config_.offer.revision != assignment_.revision || !reply.contains("terms")) return;
+    AgentConfig changed = config_;
+    const auto read = io::read_json(reply["terms"], "the terms", [&](io::JsonRecord& json) {
+      protocol::offer_terms_fields(json, changed.offer);
+    });
+    if (read && changed.offer != config_.offer && context_.home.save(changed)) reload();
+  }
+
   Result<void> follow(const Json& reply) {
     Assignment assignment;
     auto read = io::read_json(reply, "the response",
                               [&](io::JsonRecord& json) { assignment_fields(json, assignment); });
     if (!read) return read;
     assignment_ = std::move(assignment);
+    adopt_terms(reply);
     if (reply.value("state", Json()) != status_.value("state", Json()) ||
         !status_.value("error", "").empty()) {
       context_.log(fmt::format("{} is {} in {}", config_.name, text_member(reply, "state"),

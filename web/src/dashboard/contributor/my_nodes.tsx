@@ -1,0 +1,145 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { counted } from '../../format.js';
+import { ApiError, nodePath, send, withQuery } from '../api.ts';
+import { Action, Check, Field } from '../forms.tsx';
+import { useApi } from '../live.ts';
+import { Facts, Figures, Loaded, NodeLink, type PageProps, Pager, State, Tier } from '../parts.tsx';
+import { bytes, credits, exactCredits, reputation, sentence } from '../text.ts';
+import type { ClusterNode, Credits, Info, NodeList } from '../types.ts';
+
+type Agent = ClusterNode & Required<Pick<ClusterNode, 'agent' | 'earnings'>>;
+
+function advice({ state, agent, assessment }: Agent): string {
+  if (state === 'offline') return "Start it with 'nexa agent run'.";
+  if (state === 'paused' && agent.resting)
+    return 'It is paused on the machine, or outside its hours.';
+  if (state === 'priced_out') return 'Its price is above what the cluster pays.';
+  return sentence(assessment.evidence);
+}
+
+function Terms({ node }: { node: Agent }): VNode {
+  // Only what was edited is sent, so that a change made on the machine is not undone.
+  const [edited, setEdited] = useState<{ price?: Credits; stake?: Credits; listed?: boolean }>({});
+  const edit = (changed: typeof edited): void => setEdited({ ...edited, ...changed });
+  const save = async (): Promise<string> => {
+    if (Number(edited.stake) < Number(node.stake))
+      throw new ApiError(400, {
+        detail: 'the stake can only be raised; it is returned when the node leaves',
+      });
+    await send('PUT', `${nodePath(node.name)}/offer`, edited);
+    setEdited({});
+    return 'Saved.';
+  };
+  return (
+    <Action label="Save" run={save}>
+      <Field
+        label="Least price per core hour"
+        value={edited.price ?? exactCredits(node.agent.price)}
+        onChange={(price) => edit({ price })}
+        required
+      />
+      <Field
+        label="Raise the stake to"
+        value={edited.stake ?? ''}
+        onChange={(stake) => edit({ stake: stake || undefined })}
+        placeholder={exactCredits(node.stake)}
+      />
+      <Check on={edited.listed ?? node.agent.listed} onChange={(listed) => edit({ listed })}>
+        Show my name among the contributors
+      </Check>
+    </Action>
+  );
+}
+
+function AgentCard({ node, info }: { node: Agent; info: Info }): VNode {
+  const path = nodePath(node.name);
+  const { earnings, agent } = node;
+  const pause = async (): Promise<void> =>
+    void (await send('PUT', `${path}/availability`, { paused: !agent.paused }));
+  const withdraw = async (): Promise<string> =>
+    `Moved ${credits((await send<{ withdrawn: Credits }>('POST', `${path}/withdraw`)).withdrawn)} credits to your account.`;
+  return (
+    <section>
+      <h2>
+        <NodeLink name={node.name} />
+      </h2>
+      <div class="halves">
+        <Facts
+          of={[
+            [
+              'State',
+              <>
+                <State is={node.state} /> {advice(node)}
+              </>,
+            ],
+            [
+              'Offers',
+              <>
+                <Tier name={node.tier} info={info} />, {counted(node.cores, 'core')},{' '}
+                {bytes(node.memory_kib * 1024)}
+              </>,
+            ],
+            ['Running', counted(node.running, 'replica')],
+            ['Reputation', reputation(node)],
+            ['Rate', `${credits(node.rate)} per core hour`],
+            [
+              'Earned',
+              `${credits(earnings.earned)}, of which ${credits(earnings.unvested)} has not vested`,
+            ],
+            ['Stake', credits(earnings.stake)],
+          ]}
+        />
+        {info.manages_agents && (
+          <div>
+            {node.state !== 'revoked' && <Terms node={node} />}
+            {node.state !== 'revoked' && (
+              <Action label={agent.paused ? 'Resume' : 'Pause'} run={pause} />
+            )}
+            <Action label={`Withdraw ${credits(earnings.withdrawable)}`} run={withdraw} />
+          </div>
+        )}
+      </div>
+    </section>
+  );
+}
+
+export function MyNodes({ info, route }: PageProps): VNode {
+  return (
+    <Loaded
+      from={useApi<NodeList>(withQuery('/nodes', { owner: info.user, cursor: route.query.cursor }))}
+    >
+      {(page) => {
+        const agents = page.nodes.filter((node): node is Agent => node.earnings !== undefined);
+        const total = (kind: keyof Agent['earnings']): string =>
+          credits(agents.reduce((sum, node) => sum + Number(node.earnings[kind]), 0));
+        if (agents.length === 0) {
+          return (
+            <p class="empty">
+              You contribute no machine yet. <a href="#/join">Join with one command</a>.
+            </p>
+          );
+        }
+        return (
+          <>
+            <Figures
+              of={[
+                ['Earned', total('earned'), `by ${counted(agents.length, 'node')}`],
+                ['Unvested', total('unvested'), 'until nobody can dispute it'],
+                ['Withdrawable', total('withdrawable'), <a href="#/statement">to your account</a>],
+                ['Staked', total('stake'), 'credits'],
+              ]}
+            />
+            {!info.manages_agents && (
+              <p class="notice">To change your nodes, sign in with a token of the scope node.</p>
+            )}
+            {agents.map((node) => (
+              <AgentCard key={node.name} node={node} info={info} />
+            ))}
+            <Pager page={page} route={route} />
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}

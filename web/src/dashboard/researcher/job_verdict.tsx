@@ -1,0 +1,100 @@
+import type { VNode } from 'preact';
+import { count, counted } from '../../format.js';
+import { Facts, Problem, Section, State, Verbatim } from '../parts.tsx';
+import { dateTime, sentence, words } from '../text.ts';
+import type { Difference, Verdict } from '../types.ts';
+
+export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
+  const { quorum, revised, unverified = [], warnings = [] } = verdict;
+  const revisions = revised.map(
+    (one) =>
+      `${dateTime(one.time_us)}: ${one.canonical_changed ? 'the result was replaced' : 'the result stands'}`,
+  );
+  return (
+    <Section title="Verdict">
+      {warnings.map(({ message, hint }) => (
+        <Problem fault={{ detail: message, hint }} />
+      ))}
+      <Facts
+        of={[
+          ['Outcome', <State is={verdict.outcome} />],
+          ['Cause', verdict.why && words(verdict.why)],
+          ['Decided by', verdict.rule !== 'none' && words(verdict.rule)],
+          [
+            'Agreement',
+            verdict.canonical && `${quorum.agreeing} of ${counted(quorum.of, 'result')}`,
+          ],
+          ['Result', verdict.canonical && `that of replica ${verdict.canonical}`],
+          ['Digest', verdict.digest && <code>{verdict.digest}</code>],
+          ['Not verified', unverified.map(({ path, part }) => `${path}: ${part}`).join('\n')],
+          ['Revised', revisions.join('\n')],
+        ]}
+      />
+    </Section>
+  );
+}
+
+function Finding({ difference }: { difference: Difference }): VNode {
+  const { member, line, offset, values = [] } = difference;
+  const place = [
+    member,
+    line && `line ${count(line)}`,
+    offset !== undefined && `byte ${count(offset)}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+  return (
+    <Facts
+      of={[
+        [
+          'Where',
+          place &&
+            `${place}${difference.count > 1 ? `, and ${count(difference.count - 1)} more like it` : ''}`,
+        ],
+        ...values.map(({ replica, text }): [string, VNode] => [
+          `Replica ${replica}`,
+          <code>{text}</code>,
+        ]),
+        ['Detail', difference.detail],
+        ['Likely cause', sentence(difference.explanation)],
+        ['Remedy', sentence(difference.remedy)],
+      ]}
+    />
+  );
+}
+
+export function Differences({
+  verdict: { comparisons, diagnosis },
+}: {
+  verdict: Verdict;
+}): VNode | null {
+  const unequal = comparisons.filter((comparison) => !comparison.equal);
+  if (unequal.length === 0 && !diagnosis) return null;
+  const files = diagnosis?.differing.slice(0, 10) ?? [];
+  const more = (diagnosis?.differing_count ?? 0) - files.length;
+  return (
+    <Section title="Where replicas differ">
+      {files.map(({ name, differences }) => (
+        <>
+          <h3>{name}</h3>
+          {differences.map((difference) => (
+            <Finding difference={difference} />
+          ))}
+        </>
+      ))}
+      {more > 0 && <p>Differences are also in {counted(more, 'other file')}.</p>}
+      {diagnosis?.suggestion && (
+        <>
+          <p>With these outputs in the job file, the replicas would agree:</p>
+          <Verbatim>{diagnosis.suggestion.yaml}</Verbatim>
+        </>
+      )}
+      <details class="data" open={files.length === 0}>
+        <summary>Comparisons</summary>
+        <Facts
+          of={unequal.map(({ a, b, reason }) => [`Replicas ${b} and ${a}`, reason ?? 'differ'])}
+        />
+      </details>
+    </Section>
+  );
+}

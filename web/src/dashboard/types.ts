@@ -1,0 +1,134 @@
+// The members of the API's responses that the dashboard reads; see protocol/openapi.yaml.
+
+/** A decimal number with six places. */
+export type Credits = string;
+
+export interface Info {
+  cluster: string;
+  version: string;
+  user: string;
+  admin: boolean;
+  scope: 'read' | 'submit' | 'node' | 'admin';
+  manages_agents: boolean;
+  tiers: string[];
+  dispute_bond: Credits;
+  now_us: number;
+}
+
+export interface Paged {
+  next_cursor?: string;
+}
+
+export interface Quote {
+  worst_case: Credits;
+  per_replica: Credits;
+}
+
+export interface Balance {
+  balance: Credits;
+  held: Credits;
+  available: Credits;
+  welcome?: Credits;
+}
+
+export interface JobRow {
+  job: number;
+  name: string;
+  user: string;
+  state: 'held' | 'waiting' | 'running' | 'accepted' | 'failed' | 'cancelled';
+  reason?: string;
+  cores: number;
+  submitted_us: number;
+  started_us?: number;
+  ended_us?: number;
+}
+
+export interface Replica {
+  replica: number;
+  node: string;
+  owner: string;
+  tier: string;
+  state: string;
+  purpose: string;
+  started_us: number;
+  ended_us?: number;
+  digest?: string;
+  failure?: { message: string };
+}
+
+export interface Job extends JobRow {
+  description: object;
+  quote: Quote;
+  replicas: Replica[];
+  money?: Record<'held' | 'reward' | 'pending' | 'fee' | 'arbitration' | 'refund', Credits>;
+  rating?: { stars: number; comment: string };
+  purged?: { outputs: boolean; logs: boolean };
+}
+
+export interface Difference {
+  explanation: string;
+  remedy: string;
+  count: number;
+  member?: string;
+  line?: number;
+  offset?: number;
+  detail?: string;
+  values?: { replica: number; text: string }[];
+}
+
+export interface Verdict {
+  outcome: string;
+  rule: string;
+  why?: string;
+  canonical?: number;
+  digest?: string;
+  quorum: { agreeing: number; of: number };
+  replicas: Replica[];
+  comparisons: { a: number; b: number; equal: boolean; reason?: string }[];
+  revised: { time_us: number; canonical_changed: boolean }[];
+  warnings?: { message: string; hint: string }[];
+  unverified?: { path: string; part: string }[];
+  diagnosis?: {
+    differing: { name: string; differences: Difference[] }[];
+    differing_count: number;
+    suggestion?: { yaml: string };
+  };
+}
+
+export interface Dispute {
+  job: number;
+  by: string;
+  opened_us: number;
+  state: 'open' | 'upheld' | 'rejected';
+}
+
+export interface ClusterNode {
+  name: string;
+  tier: string;
+  owner: string;
+  site: string;
+  cores: number;
+  gpus: number;
+  memory_kib: number;
+  state: string;
+  running: number;
+  drained: boolean;
+  price: Credits;
+  rate: Credits;
+  stake: Credits;
+  trust?: string;
+  reputation_ppm?: number;
+  slurm_reason?: string;
+  rating?: { stars: number; count: number };
+  assessment: { status: string; evidence: string };
+  controls: { passed: number; failed: number; problem?: string; last_clean_us?: number };
+  pardon?: { time_us: number; by: string; reason: string; refund: Credits };
+  agent?: { paused: boolean; resting: boolean; listed: boolean; price: Credits };
+  earnings?: Record<'earned' | 'unvested' | 'withdrawable' | 'stake', Credits>;
+  results?: Record<'valid' | 'invalid' | 'errors' | 'late', number>;
+  strikes?: { kind: string; job: number; time_us: number }[];
+}
+
+export interface NodeList extends Paged {
+  nodes: ClusterNode[];
+}
