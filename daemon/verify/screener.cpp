@@ -64,12 +64,12 @@ Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& 
 
 io::NamedControl tier_check_for(const NodeRecord& node, const io::AgentSettings& settings) {
   constexpr int patience = 60;  // a slow machine only loses the tier, and is not at fault
-  const std::uint64_t per_microsecond = node.agent->claimed_tier == "hpc"
+  const std::uint64_t per_millisecond = node.agent->claimed_tier == "hpc"
                                             ? settings.check_rates.hpc
                                             : settings.check_rates.consumer_gpu;
   auto [job, answer] = protocol::timed_control(
       io::random_digest(),
-      per_microsecond * static_cast<std::uint64_t>(settings.check_time.count()));
+      per_millisecond * static_cast<std::uint64_t>(settings.check_time.count() / 1000));
   job.resources.cores = node.spec.capacity.cores;
   job.time_limit = std::max(job.time_limit, settings.check_time * patience);
   return {.file = {}, .job = std::move(job), .answer = answer};

@@ -8,9 +8,11 @@ namespace nexa::io {
 Codec<AgentSettings> agents_codec() {
   Table<TierRates> rates("a mapping of tiers to millions of hashes per second");
   rates
-      .optional("consumer_gpu", &TierRates::consumer_gpu, number({1, 10'000}),
+      .optional("consumer_gpu", &TierRates::consumer_gpu,
+                as<std::uint32_t>(decimal(3, {1, 10'000'000})),
                 "rate required for the tier consumer_gpu")
-      .optional("hpc", &TierRates::hpc, number({1, 10'000}), "rate required for the tier hpc");
+      .optional("hpc", &TierRates::hpc, as<std::uint32_t>(decimal(3, {1, 10'000'000})),
+                "rate required for the tier hpc");
   using A = AgentSettings;
   Table<A> table("a mapping of rules for agents");
   table.optional("max_nodes", &A::max_nodes, number({0, 100'000}), "maximum number of agents")

@@ -8,10 +8,10 @@
 
 namespace nexa::io {
 
-/// What an agent must compute to be believed a tier, in millions of SHA-256 hashes per second.
+/// What an agent must compute to be believed a tier, in thousands of SHA-256 hashes per second.
 struct TierRates {
-  std::uint32_t consumer_gpu = 4;
-  std::uint32_t hpc = 100;
+  std::uint32_t consumer_gpu = 4000;
+  std::uint32_t hpc = 100'000;
 };
 
 /// The section `agents` of a cluster file.

@@ -101,7 +101,7 @@ class Owners(AgentTest):
         agent.succeeds("join", self.url, "--token", agent.token)
 
     def test_a_claimed_tier_is_granted_only_after_a_timed_control_job(self):
-        for name, rate, tier in (("quick", 1, "consumer_gpu"), ("slow", 20, "cpu")):
+        for name, rate, tier in (("quick", 0.05, "consumer_gpu"), ("slow", 20, "cpu")):
             seconds = "60s" if tier != "cpu" else "1s"
             rates = f"agents:\n  check_time: {seconds}\n  check_rates: {{consumer_gpu: {rate}}}\n"
             self.write("cluster.yaml", self.cluster.replace("agents:\n", rates))

@@ -227,6 +227,9 @@ class Hostile(daemon_lab.DaemonTest):
         _, hard = resource.prlimit(self.daemon.pid, resource.RLIMIT_NOFILE)
         first = self.connect()
         self.assertTrue(self.answers(first))
+        # UBSan needs a pipe for each type that it has not seen, as in the database's first write.
+        while "\nnexapod_database_lag_entries 0\n" not in first.call("metrics")["result"]["text"]:
+            time.sleep(0.05)
         resource.prlimit(self.daemon.pid, resource.RLIMIT_NOFILE, (self.open_files(), hard))
         waiting = self.connect()
         waiting.send("hello")
