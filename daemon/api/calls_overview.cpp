@@ -63,27 +63,23 @@ NodeTotals totals_of_nodes(const Host& host) {
   return all;
 }
 
-bool have_same_result(const ReplicaRecord& earlier, const ReplicaRecord& later) {
-  const auto says_equal = [](const ReplicaRecord& one, const ReplicaRecord& other) {
-    return std::any_of(
-        one.comparisons.begin(), one.comparisons.end(),
-        [&](const ResultComparison& with) { return with.other == other.replica && with.equal; });
-  };
-  return earlier.digest == later.digest || says_equal(earlier, later) || says_equal(later, earlier);
-}
-
 struct Agreement {
   std::uint64_t agreed = 0;
   std::uint64_t differed = 0;
 };
 using Agreements = std::map<std::pair<core::NodeId, core::NodeId>, Agreement>;
 
+/// Only what a verdict has settled: a job that is not reproducible says nothing about its nodes.
 void add_agreements(Agreements& pairs, const JobRecord& job) {
-  for (auto one = job.replicas.begin(); one != job.replicas.end(); ++one) {
-    for (auto other = one + 1; one->digest && other != job.replicas.end(); ++other) {
-      if (!other->digest || one->node == other->node) continue;
-      Agreement& pair = pairs[std::minmax(one->node, other->node)];
-      ++(have_same_result(*one, *other) ? pair.agreed : pair.differed);
+  using validator::ReplicaState;
+  for (const ReplicaRecord& valid : job.replicas) {
+    if (valid.verdict.state != ReplicaState::valid) continue;
+    for (const ReplicaRecord& other : job.replicas) {
+      if (other.node == valid.node) continue;
+      const auto both = std::minmax(valid.node, other.node);
+      if (other.verdict.state == ReplicaState::invalid) ++pairs[both].differed;
+      if (other.verdict.state == ReplicaState::valid && other.node < valid.node)
+        ++pairs[both].agreed;
     }
   }
 }
@@ -134,7 +130,7 @@ void call_network(Call&& call) {
   const std::uint32_t jobs = std::min(last, recent_jobs);
   for (std::uint32_t id = last; id > last - jobs; --id) {
     const JobRecord* const job = cluster.find(core::JobId{id});
-    if (job != nullptr && job->decided) add_agreements(pairs, *job);
+    if (job != nullptr) add_agreements(pairs, *job);
   }
   Json result{{"jobs", jobs}, {"nodes", Json::array()}, {"links", Json::array()}};
   for (const NodeRecord& node : cluster.nodes()) {

@@ -146,7 +146,8 @@ class Protocol(ApiTest):
         bob = self.client("bob", "node")
         self.assertEqual(bob.balance(), 990)
         bob.request("POST", "/nodes/a/revoke")
-        self.assertEqual(bob.request("POST", "/nodes/a/withdraw")["earnings"]["earned"], "0.000000")
+        paid = bob.request("POST", "/nodes/a/withdraw")
+        self.assertEqual((paid["earnings"]["earned"], paid["withdrawn"]), ("0.000000", "10.000000"))
         self.assertEqual(bob.balance(), 1000)
 
     def test_two_agents_of_one_owner_do_not_verify_each_other(self):

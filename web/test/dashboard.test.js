@@ -150,7 +150,7 @@ describe('the dashboard', { skip }, () => {
     await user.see('The job is valid');
     await user.fill('Container image', '');
     await user.fill('Time limit', '1m');
-    await user.fill('Node of the first', 'cpu-1');
+    await user.fill('Provider', 'cpu-1');
     await user.attach('Input files', nexad.write('my words.txt', 'pear\napple\n'));
     await user.fill('Script', `echo '${markup}'; sort '/input/my words.txt' > sorted.txt; sleep 3`);
     await user.fill('Outputs', 'sorted.txt');
@@ -211,11 +211,14 @@ describe('the dashboard', { skip }, () => {
     await user.see(/1 nexad [2-9] /);
     await inspect('job-running');
     await user.press('Cancel job');
+    await user.see(/State running .* Press again to confirm/);
+    await user.press('Cancel job');
     await user.see('State cancelled');
   });
 
   it('opens a dispute, and shows the statement', async () => {
     await user.go(`jobs/${jobs.sorted}`);
+    await user.press('Dispute, with a bond of 1');
     await user.press('Dispute, with a bond of 1');
     await user.see('The result stands');
     await user.press('Disputes');
@@ -277,7 +280,7 @@ describe('the dashboard', { skip }, () => {
     await user.see(/desk . ?cpu 0\.5 .* cpu-1 . ?cpu 1 .* 4\.0 of 5 \(1\)/);
     await inspect('marketplace');
     await user.press('Submit to cpu-3');
-    await user.focus('Node of the first');
+    await user.focus('Provider');
     assert.equal(await user.browser.run('document.activeElement.value'), 'cpu-3');
   });
 
@@ -295,6 +298,11 @@ describe('the dashboard', { skip }, () => {
     await user.see(/Evidence (?!.*centre-).*liar quarantined/);
     await user.press('Network');
     await user.see(/Who verified whom .* liar 0 [1-9]|Who verified whom .* liar \S+ 0 [1-9]/);
+    assert.doesNotMatch(
+      await user.text(),
+      /cpu-1 cpu-2 \d+ [1-9]/,
+      'the clock counts against nobody',
+    );
     await inspect('network');
     await user.fill('Show', 'site');
     await user.see('campus garage');

@@ -94,13 +94,22 @@ export function Action(
   props: Parent & {
     label: string;
     primary?: boolean;
+    /** Shown after the first press; only a second one runs it. */
+    warning?: string;
     run: () => Promise<ComponentChildren | void>;
   },
 ): VNode {
-  const [state, setState] = useState<{ busy?: true; done?: ComponentChildren; fault?: Fault }>({});
+  const [state, setState] = useState<{
+    busy?: true;
+    warned?: true;
+    done?: ComponentChildren;
+    fault?: Fault;
+  }>({});
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault();
     if (state.busy) return;
+    if (props.warning && !state.warned)
+      return setState({ warned: true, done: `${props.warning} Press again to confirm.` });
     setState({ busy: true });
     try {
       setState({ done: (await props.run()) ?? undefined });

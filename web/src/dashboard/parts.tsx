@@ -71,7 +71,7 @@ export function Table<T>(props: {
   const columns = props.columns.filter((column) => column !== false);
   return (
     <div class="scroll" role="region" aria-label={props.label} tabIndex={0}>
-      <table>
+      <table class={columns.length > 4 ? 'stacks' : undefined}>
         <thead>
           <tr>
             {columns.map(([title, , kind]) => (
@@ -84,8 +84,10 @@ export function Table<T>(props: {
         <tbody>
           {props.rows.map((row) => (
             <tr>
-              {columns.map(([, cell, kind]) => (
-                <td class={kind ?? 'text'}>{cell(row)}</td>
+              {columns.map(([title, cell, kind]) => (
+                <td class={kind ?? 'text'} data-title={title}>
+                  {cell(row)}
+                </td>
               ))}
             </tr>
           ))}

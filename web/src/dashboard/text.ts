@@ -33,7 +33,8 @@ export function bytes(count: number): string {
 }
 
 export const words = (name: string): string => name.replaceAll('_', ' ');
-export const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const sentence = (text: string): string =>
+  text.startsWith('nexa') ? text : text.charAt(0).toUpperCase() + text.slice(1);
 
 export const reputation = (node: ClusterNode): string =>
   percent((node.reputation_ppm ?? NaN) / 1e6);

@@ -148,7 +148,7 @@ function Comparisons({ mesh, info, route }: PageProps & { mesh: Mesh }): VNode {
             }[graph.level]
           }{' '}
           A line joins two whose results were compared in the last {counted(mesh.jobs, 'job')}. It
-          is red and dashed if any differed.{' '}
+          is red and dashed if one of them was found wrong.{' '}
           {graph.omitted > 0 &&
             `The ${count(graph.omitted)} with the fewest comparisons are left out; search to see them.`}
         </figcaption>

@@ -120,6 +120,7 @@ export function JobPage({ info, route }: PageProps): VNode {
           {!isDecided && mayChange && (
             <Action
               label="Cancel job"
+              warning="Its work so far is lost."
               run={() => send('POST', `${path}/cancel`).then(() => 'Cancelled.')}
             />
           )}

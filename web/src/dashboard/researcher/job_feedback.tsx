@@ -53,7 +53,11 @@ function Contest({ job, info }: { job: Job; info: Info }): VNode {
             If you doubt the result, a trusted node runs the job again. You lose the bond if the
             result stands.
           </p>
-          <Action label={`Dispute, with a bond of ${credits(info.dispute_bond)}`} run={open} />
+          <Action
+            label={`Dispute, with a bond of ${credits(info.dispute_bond)}`}
+            warning="A dispute cannot be withdrawn."
+            run={open}
+          />
         </>
       )}
     </Section>

@@ -127,8 +127,11 @@ function Form({ draft, change, faults, info }: Editor & { faults: Fault[]; info:
       {field('/resources/gpus', 'GPUs', { placeholder: '0' })}
       {field('/time_limit', 'Time limit', { placeholder: '1h' })}
       {field('/tier', 'Lowest tier', { options: anyOf(info.tiers) })}
-      {field('/provider', 'Node of the first replica', { placeholder: 'any' })}
-      {field('/redundancy', 'Replicas that must agree', { placeholder: "the cluster's rule" })}
+      {field('/provider', 'Provider', { placeholder: 'any', help: 'Node of the first replica' })}
+      {field('/redundancy', 'Quorum', {
+        placeholder: "the cluster's rule",
+        help: 'Replicas that must agree',
+      })}
       {field('/array', 'Array', { placeholder: 'none', help: 'Such as 0-9' })}
       {field('/price', 'Cost limit in credits', { placeholder: 'none' })}
       <Checkbox on={draft.offsite} onChange={(offsite) => change({ offsite })}>
