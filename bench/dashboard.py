@@ -20,7 +20,7 @@ from pathlib import Path
 
 from api_server import SOURCES, ApiServer, api_server
 
-PAGES = ["jobs", "jobs?state=accepted", "jobs/1", "nodes", "nodes?show=flagged", "nodes/cpu-1",
+PAGES = ["jobs", "jobs?state=accepted", "nodes", "nodes?show=flagged", "nodes/cpu-1",
          "marketplace", "network", "statement?account=alice"]
 RUNS = 5
 CLUSTER = """\

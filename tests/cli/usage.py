@@ -16,7 +16,7 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "tune apply", "tune evaluate", "slurm-check", "slurm-step", "sim compare", "site",
             "site export", "completion", "token", "token create", "token list", "token revoke",
             "agent", "agent join", "agent run", "agent set", "agent status", "agent pause",
-            "agent resume", "node revoke", "node withdraw"]
+            "agent resume", "node revoke", "node withdraw", "dashboard"]
 
 
 class Help(CommandTest):

@@ -152,7 +152,16 @@ describe('the dashboard', { skip }, () => {
     await user.fill('Time limit', '1m');
     await user.fill('Provider', 'cpu-1');
     await user.attach('Input files', nexad.write('my words.txt', 'pear\napple\n'));
-    await user.fill('Script', `echo '${markup}'; sort '/input/my words.txt' > sorted.txt; sleep 3`);
+    const lines = [
+      '#!/bin/bash',
+      '#SBATCH -n 1',
+      `echo '${markup}'`,
+      'sleep 3',
+      "sort '/input/my words.txt' > sorted.txt",
+      '',
+    ];
+    await user.attach('Or load a script', nexad.write('from-windows.sh', lines.join('\r\n')));
+    await user.see('#SBATCH lines have no effect here');
     await user.fill('Outputs', 'sorted.txt');
     await until(async () => Number((await user.see(/Held ([\d.]+)/))[1]) < cost / 10);
     await inspect('submit');
@@ -226,7 +235,7 @@ describe('the dashboard', { skip }, () => {
     await inspect('disputes');
     await user.press('Statement');
     const { balance } = await nexad.document('credit', 'balance', '--account', 'alice');
-    await user.see(balance);
+    await user.see(` ${balance} `);
     await inspect('statement');
   });
 

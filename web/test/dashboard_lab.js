@@ -13,7 +13,7 @@ import { Browser, findChromium } from './browser.js';
 const axeFile = new URL('../node_modules/axe-core/axe.min.js', import.meta.url);
 export const hasAxe = existsSync(axeFile);
 
-let timeoutMs = (process.env.W ?? 90) * 1000;
+let timeoutMs = 90_000;
 
 /** What the condition returns once that is true. After one failure, later tests wait less. */
 export async function until(condition, describe = () => String(condition)) {

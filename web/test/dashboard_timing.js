@@ -9,7 +9,7 @@ const { browser } = await Visitor.start(tmpdir());
 await browser.send('Network.setCacheDisabled', { cacheDisabled: true });
 await browser.send('Page.addScriptToEvaluateOnNewDocument', {
   source: `new MutationObserver(() => {
-    if (!document.querySelector('main table, main .facts') || document.querySelector('[aria-busy]')) return;
+    if (!document.querySelector('main :is(table, .facts, .empty)') || document.querySelector('[aria-busy]')) return;
     requestAnimationFrame(() => setTimeout(() => (window.drawnAt ??= performance.now())));
   }).observe(document, { childList: true, subtree: true })`,
 });

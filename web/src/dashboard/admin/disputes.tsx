@@ -15,7 +15,7 @@ export function Disputes({ info }: PageProps): VNode {
     <>
       <p class="lead">
         A submitter can dispute an accepted result on the job's page. That takes a bond of{' '}
-        {credits(info.dispute_bond)} in credits, which is lost if a trusted node confirms the
+        {credits(info.dispute_bond)} in credits, from which the new run is paid if it confirms the
         result.
       </p>
       <Loaded from={useApi<{ disputes: Dispute[] }>('/disputes')}>

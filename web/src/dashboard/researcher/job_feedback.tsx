@@ -50,8 +50,8 @@ function Contest({ job, info }: { job: Job; info: Info }): VNode {
       ) : (
         <>
           <p class="empty">
-            If you doubt the result, a trusted node runs the job again. You lose the bond if the
-            result stands.
+            If you doubt the result, a trusted node runs the job again. If the result stands, your
+            bond pays for that run.
           </p>
           <Action
             label={`Dispute, with a bond of ${credits(info.dispute_bond)}`}

@@ -4,6 +4,12 @@ import { Facts, Problem, Section, State, Verbatim } from '../parts.tsx';
 import { dateTime, sentence, words } from '../text.ts';
 import type { Difference, Verdict } from '../types.ts';
 
+const causes: Record<string, string | undefined> = {
+  poison: 'it failed in the same way on several nodes',
+  unplaceable: 'no node could run a further replica',
+  nondeterministic: 'its results differ from run to run',
+};
+
 export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
   const { quorum, revised, unverified = [], warnings = [] } = verdict;
   const revisions = revised.map(
@@ -18,7 +24,7 @@ export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
       <Facts
         of={[
           ['Outcome', <State is={verdict.outcome} />],
-          ['Cause', verdict.why && words(verdict.why)],
+          ['Cause', verdict.why && (causes[verdict.why] ?? words(verdict.why))],
           ['Decided by', verdict.rule !== 'none' && words(verdict.rule)],
           [
             'Agreement',

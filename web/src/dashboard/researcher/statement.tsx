@@ -3,7 +3,7 @@ import { withQuery } from '../api.ts';
 import { Filter } from '../forms.tsx';
 import { useApi } from '../live.ts';
 import { Figures, JobLink, Loaded, type PageProps, Pager, Table } from '../parts.tsx';
-import { credits, dateTime, words } from '../text.ts';
+import { credits, dateTime, exactCredits, words } from '../text.ts';
 import type { Balance, Credits, Paged } from '../types.ts';
 
 interface Line {
@@ -36,7 +36,9 @@ export function Statement({ info, route }: PageProps): VNode {
               [
                 'Balance',
                 credits(balance),
-                welcome ? `and ${credits(welcome)} with your first job` : 'credits',
+                welcome
+                  ? `and ${credits(welcome)} with your first job`
+                  : `exactly ${exactCredits(balance)}`,
               ],
               ['Held', credits(held), 'for open jobs and disputes'],
               ['Available', credits(available), 'credits'],

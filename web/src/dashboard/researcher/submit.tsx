@@ -106,11 +106,13 @@ function Form({ draft, change, faults, info }: Editor & { faults: Fault[]; info:
       {field('/container', 'Container image', { placeholder: 'none', help: 'Such as python:3.12' })}
       {field('/script', 'Script', {
         rows: 7,
-        help: 'It runs in bash, unless its first line names another interpreter.',
+        help: /^#SBATCH/m.test(draft.fields['/script'])
+          ? '#SBATCH lines have no effect here. Set the resources below, or use sbatch --nexa-redundancy=2 on the cluster.'
+          : 'It runs in bash, unless its first line names another interpreter.',
       })}
       <FilePicker
         label="Or load a script"
-        onPick={async ([file]) => set('/script', await file.text())}
+        onPick={async ([file]) => set('/script', (await file.text()).replaceAll('\r\n', '\n'))}
       />
       <Inputs draft={draft} change={change} />
       {field('/outputs', 'Outputs', {
