@@ -100,6 +100,7 @@ export function useApi<T>(path: string | null, { restMs = 1000, ticks }: Pace = 
     const read = async (): Promise<void> => {
       clearTimeout(timer);
       [phase, wanted] = ['reading', 'no'] as [typeof phase, typeof wanted];
+      const began = performance.now();
       const next = await get<T>(path).then(
         (data): Loading<T> => ({ data, error: undefined }),
         (error): Loading<T> => ({ error: faultOf(error) }),
@@ -112,7 +113,9 @@ export function useApi<T>(path: string | null, { restMs = 1000, ticks }: Pace = 
         phase = 'idle';
         if (wanted !== 'no' || (ticks && !document.hidden)) void read();
       };
-      timer = window.setTimeout(wake, wanted === 'now' ? 0 : next.error ? retryMs : restMs);
+      // A slow request is repeated less often, so that an open page does not keep nexad busy.
+      const restFor = next.error ? retryMs : Math.max(restMs, 9 * (performance.now() - began));
+      timer = window.setTimeout(wake, wanted === 'now' ? 0 : restFor);
     };
     const onChange = (event: Event): void => {
       const isUrgent = (event as CustomEvent<boolean>).detail && restMs !== Infinity;
