@@ -43,9 +43,10 @@ int print_sign_in_link(const DashboardArguments& given, const GlobalOptions& opt
     if (!options.quiet) {
       io::print_note("note", fmt::format("this link signs {} in once, until {}",
                                          cell(result, "user"), time_cell(result, "expires_us")));
-      if (flag_in(answer->result, "self_signed"))
+      if (flag_in(answer->result, "self_signed")) {
         io::print_note("note",
                        "nexad's certificate is self-signed, so the browser will warn of it");
+      }
     }
     return cell(shown_result, "link") + '\n';
   };
