@@ -916,6 +916,7 @@ components:
         scope: {type: string}
         manages_agents: {type: boolean}
         tiers: {type: array, items: {type: string}}
+        dispute_window_s: {type: integer}
         dispute_bond: {$ref: "#/components/schemas/Credits"}
     Overview:
       type: object
@@ -1256,6 +1257,7 @@ components:
       required: [head]
       properties:
         head: {$ref: "#/components/schemas/Digest"}
+        terms: {$ref: "#/components/schemas/Terms"}
     Ticks:
       type: object
       required: [anchor, tick, word]

@@ -112,6 +112,7 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
     config->offer.stake =
         io::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
   }
+  if (!config->known_terms) config->known_terms = config->offer;
   if (done = home.save(*config); !done) return done.error();
   return joined;
 }

@@ -310,6 +310,7 @@ void call_hello(Call&& call) {
         {{"scope", token_scope_names.at(static_cast<std::size_t>(call.caller.scope))},
          {"manages_agents", may_manage_agents(call.caller)},
          {"tiers", cluster.tiers().names()},
+         {"dispute_window_s", cluster.setup().credits.dispute_window / core::seconds(1)},
          {"dispute_bond", io::to_text(cluster.setup().credits.bond)}});
   }
   call.answer(std::move(answer));

@@ -73,6 +73,14 @@ std::uint64_t most_upload_bytes(const core::JobDescription& job) {
   return (job.resources.disk_kib << 10U) + job.resources.files * line_bytes + record_bytes;
 }
 
+Json terms_json(const NodeRecord& node) {
+  AgentOffer offer = node.agent->offer;
+  Json terms = Json::object();
+  io::JsonRecord record(terms);
+  protocol::offer_terms_fields(record, offer);
+  return terms;
+}
+
 Json assignment_json(const Host& host, core::NodeId id) {
   const Cluster& cluster = host.cluster();
   const NodeRecord& node = cluster.nodes()[id.value];
@@ -82,10 +90,8 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"state", state_word(node)},
             {"tier", node.node.tier},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))},
-            {"earnings", earnings_json(cluster, node)}};
-  AgentOffer offer = node.agent->offer;
-  io::JsonRecord terms(json["terms"] = Json::object());
-  protocol::offer_terms_fields(terms, offer);
+            {"earnings", earnings_json(cluster, node)},
+            {"terms", terms_json(node)}};
   for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
     json["replicas"].push_back(
         {{"replica", to_text(key)}, {"tick", host.agents().find(key, id)->tick}});
@@ -118,7 +124,9 @@ void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint6
 }  // namespace
 
 void call_agent_hello(Call&& call) {
-  answer_with(call, {{"head", core::to_hex(call.host.agents().head_of(*call.caller.agent))}});
+  const core::NodeId id = *call.caller.agent;
+  answer_with(call, {{"head", core::to_hex(call.host.agents().head_of(id))},
+                     {"terms", terms_json(call.host.cluster().nodes()[id.value])}});
 }
 
 void call_agent_heartbeat(Call&& call) {

@@ -10,6 +10,7 @@
 #include "coordinator/replica_use.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/state/paid_time.hpp"
 #include "io/text/values.hpp"
 
 namespace nexa::daemon {
@@ -35,6 +36,7 @@ Json payment_json(const Host& host, const JobRecord& job, const ReplicaRecord& r
       json["word"] = core::to_hex(*word);
   }
   json["seconds"] = time / core::seconds(1);
+  if (replica.left) time = paid_time(job, replica, node.agent.has_value(), *replica.left);
   const auto earned_after = [&](core::Duration run_time) {
     ledger::ReplicaReport use;
     use.replica = replica.replica;

@@ -11,6 +11,7 @@
 #include "core/sha256_port.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_family.hpp"
+#include "daemon/state/paid_time.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/hex.hpp"
 #include "protocol/control_job.hpp"
@@ -24,12 +25,6 @@ core::Error no_such_replica(core::JobId job, core::ReplicaId replica) {
   return core::make_error(
       core::ErrorCode::not_found,
       "job " + std::to_string(job.value) + " has no open replica " + std::to_string(replica.value));
-}
-
-/// Nobody pays for what a replica does after the verdict that has ended it.
-core::Time paid_until(const JobRecord& job, const ReplicaRecord& replica, core::Time now) {
-  const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
-  return was_ended ? std::min(now, job.decided->time) : now;
 }
 
 /// The coordinator keeps only the first nodes of replicas apart.
@@ -192,12 +187,7 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
   NodeRecord& node = nodes_[replica.node.value];
   --node.running;
   coordinator_->replica_left(job.id, replica.replica, now);
-  // What counts for money is measured here, and not what a node says of itself.
-  core::Duration elapsed = paid_until(job, replica, now) - replica.started;
-  if (node.agent) {  // and only as far as its heartbeats prove that it ran
-    const auto seconds = static_cast<std::int64_t>(replica.word ? replica.tick + 1 : 0);
-    elapsed = std::min(elapsed, core::seconds(seconds));
-  }
+  const core::Duration elapsed = paid_time(job, replica, node.agent.has_value(), now);
   coordinator::ReplicaUse use{
       .tier = tiers_.rank_of(node.spec.tier),
       .usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), elapsed),

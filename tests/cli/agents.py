@@ -100,6 +100,18 @@ class Owners(AgentTest):
             self.assertIn(says, done.stderr)
         agent.succeeds("join", self.url, "--token", agent.token)
 
+    def test_terms_set_in_nexad_survive_other_changes_to_a_stopped_agent(self):
+        agent = Agent(self, "one", "--listed")
+        owner = nexapod.Client(self.url, agent.token)
+        for price in ("0.100000", "0.200000"):
+            owner.request("PUT", "/nodes/one/offer", {"price": price, "listed": False})
+            agent.succeeds("set", "--stake", float(price) * 200)
+            agent.start()
+            wait_until(lambda: float(self.node("one")["stake"]) == float(price) * 200)
+            agent.kill()
+            for terms in (self.node("one")["agent"], agent.status()):
+                self.assertEqual((terms["price"], terms["listed"]), (price, False))
+
     def test_a_claimed_tier_is_granted_only_after_a_timed_control_job(self):
         for name, rate, tier in (("quick", 0.05, "consumer_gpu"), ("slow", 20, "cpu")):
             seconds = "60s" if tier != "cpu" else "1s"

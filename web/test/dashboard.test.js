@@ -106,6 +106,8 @@ describe('the dashboard', { skip }, () => {
         .filter((url) => !url.startsWith(nexad.url) && !url.startsWith('data:')),
       [],
     );
+    await user.browser.open(link);
+    await user.see('You are still signed in as alice');
     await user.press('Sign out');
     await user.see('With a token');
     await user.browser.open(link);
@@ -182,6 +184,29 @@ describe('the dashboard', { skip }, () => {
       comment: markup,
     });
     await inspect('job');
+  });
+
+  it('says that an sbatch script that only prints is not verified by its output', async () => {
+    // This cluster has no Slurm, so the verdict gets the member that tests/slurm checks.
+    const stdout = {
+      differing_lines: 1,
+      replicas: [1, 2],
+      lines: [{ line: 3, texts: ['41', '42'] }],
+    };
+    await user.browser.run(`{
+      window.realFetch = fetch;
+      window.fetch = async (url, options) => {
+        const response = await realFetch(url, options);
+        if (!url.endsWith('/verdict')) return response;
+        const native = ${JSON.stringify({ files: [], file_count: 0, stdout })};
+        return Response.json({ ...(await response.json()), native });
+      };
+    }`);
+    await user.press('Change rating');
+    await user.see(
+      /only the exit status .* differs in 1 line line 3, replica 1: 41 line 3, replica 2: 42/,
+    );
+    await user.browser.run('void (window.fetch = realFetch)');
   });
 
   it('reads a chart with the arrow keys', async () => {

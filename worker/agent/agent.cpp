@@ -144,6 +144,7 @@ class Agent {
       auto read = io::read_json(*session, "the session",
                                 [&](io::JsonRecord& json) { json.field("head", head_.emplace()); });
       if (!read) return read;
+      adopt_terms(*session);
     }
     protocol::Heartbeat heartbeat;
     heartbeat.previous = *head_;
@@ -166,15 +167,20 @@ class Agent {
     return is_leaving ? Result<void>() : follow(*reply);
   }
 
-  /// The owner may have changed the price, the stake or the listing in the dashboard.
+  /// Takes each term that has changed in nexad, where the owner can set it in the dashboard.
   void adopt_terms(const Json& reply) {
+    protocol::AgentOffer terms;
+    const auto fields = [&](io::JsonRecord& json) { protocol::offer_terms_fields(json, terms); };
+    if (!reply.contains("terms") || !io::read_json(reply["terms"], "the terms", fields)) return;
     reload();
-    if (config_.offer.revision != assignment_.revision || !reply.contains("terms")) return;
-    AgentConfig changed = config_;
-    const auto read = io::read_json(reply["terms"], "the terms", [&](io::JsonRecord& json) {
-      protocol::offer_terms_fields(json, changed.offer);
-    });
-    if (read && changed.offer != config_.offer && context_.home.save(changed)) reload();
+    if (config_.known_terms == terms) return;
+    const protocol::AgentOffer known = config_.known_terms.value_or(terms);
+    // A term that was also changed on this machine keeps that value.
+    if (config_.offer.price == known.price) config_.offer.price = terms.price;
+    if (config_.offer.stake == known.stake) config_.offer.stake = terms.stake;
+    if (config_.offer.is_listed == known.is_listed) config_.offer.is_listed = terms.is_listed;
+    config_.known_terms = terms;
+    if (context_.home.save(config_)) reload();
   }
 
   Result<void> follow(const Json& reply) {

@@ -32,6 +32,12 @@ void agent_config_fields(io::JsonRecord& json, AgentConfig& config) {
   json.field("cluster", config.cluster);
   json.field("name", config.name);
   json.object("offer", [&](io::JsonRecord& part) { protocol::offer_fields(part, config.offer); });
+  if (json.has("known_terms", config.known_terms.has_value())) {
+    protocol::AgentOffer& terms =
+        config.known_terms ? *config.known_terms : config.known_terms.emplace();
+    json.object("known_terms",
+                [&](io::JsonRecord& part) { protocol::offer_terms_fields(part, terms); });
+  }
   json.field("hours", config.hours);
   json.require(is_within_hours(config.hours, 0).has_value(), "hours",
                "'always' or such as 22:00-06:00");

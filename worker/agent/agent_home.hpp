@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -18,6 +19,7 @@ struct AgentConfig {
   std::string cluster;
   std::string name;
   protocol::AgentOffer offer;
+  std::optional<protocol::AgentOffer> known_terms;  ///< the terms that nexad last had
   std::string hours = "always";
   bool paused = false;
 };

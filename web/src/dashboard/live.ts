@@ -12,6 +12,7 @@ export function refresh(urgent = true): void {
 }
 
 const retryMs = 2000;
+const longestRestMs = 15_000;
 /** Earnings and reputation change without an event, and a dead connection gives no error. */
 const pollMs = 10_000;
 
@@ -68,12 +69,13 @@ function follow(report: (state: Connection) => void): () => void {
   };
 }
 
-export function useConnection(isSignedIn: boolean): Connection {
+/** `identity` is undefined while nobody is signed in. */
+export function useConnection(identity?: string): Connection {
   const [state, setState] = useState<Connection>('connecting');
   useEffect(() => {
     setState('connecting');
-    return isSignedIn ? follow(setState) : undefined;
-  }, [isSignedIn]);
+    return identity ? follow(setState) : undefined;
+  }, [identity]);
   return state;
 }
 
@@ -114,7 +116,9 @@ export function useApi<T>(path: string | null, { restMs = 1000, ticks }: Pace = 
         if (wanted !== 'no' || (ticks && !document.hidden)) void read();
       };
       // A slow request is repeated less often, so that an open page does not keep nexad busy.
-      const restFor = next.error ? retryMs : Math.max(restMs, 9 * (performance.now() - began));
+      const restFor = next.error
+        ? retryMs
+        : Math.max(restMs, Math.min(9 * (performance.now() - began), longestRestMs));
       timer = window.setTimeout(wake, wanted === 'now' ? 0 : restFor);
     };
     const onChange = (event: Event): void => {

@@ -7,6 +7,7 @@ import { signOut } from './api.ts';
 import { Action } from './forms.tsx';
 import { useConnection } from './live.ts';
 import { groups, pageAt } from './pages.ts';
+import { Problem } from './parts.tsx';
 import { useRoute } from './route.ts';
 import { useSession } from './session.ts';
 import { SignIn } from './sign_in.tsx';
@@ -33,7 +34,7 @@ function Navigation({ info, current }: { info: Info; current?: string }): VNode 
 function App(): VNode {
   const route = useRoute();
   const [{ info, fault, isLoading }, readSession] = useSession(route);
-  const connection = useConnection(info !== undefined);
+  const connection = useConnection(info && `${info.user} ${info.scope}`);
   const page = info && pageAt(route.page, info);
   const item = route.item ? page?.item : undefined;
   const View = (item ?? page)?.view;
@@ -78,6 +79,9 @@ function App(): VNode {
         <h1 ref={heading} tabIndex={-1}>
           {title}
         </h1>
+        {info && fault && !route.page && (
+          <Problem fault={fault}>You are still signed in as {info.user}.</Problem>
+        )}
         {info && View && <View key={`${info.user} ${title}`} info={info} route={route} />}
         {info && !View && (
           <p>

@@ -9,7 +9,7 @@ import type { Info } from './types.ts';
 export interface Session {
   isLoading?: true;
   info?: Info;
-  /** Why nobody is signed in. */
+  /** Why nobody is signed in, or why a link has not changed who is. */
   fault?: Fault;
 }
 
@@ -20,10 +20,11 @@ export function useSession(route: Route): [Session, () => Promise<void>] {
   const [session, setSession] = useState<Session>({ isLoading: true });
   const read = async (code?: string): Promise<void> => {
     try {
-      if (code) await signIn(code);
+      // A link that is opened again leaves the session as it is.
+      const fault = code ? await signIn(code).then(() => undefined, faultOf) : undefined;
       const info = hasCsrfToken() ? await get<Info>('/info') : undefined;
       if (info) setClock(info.now_us);
-      setSession({ info });
+      setSession({ info, fault });
     } catch (error) {
       setSession({
         fault: error instanceof ApiError && error.status === 401 ? ended : faultOf(error),

@@ -12,6 +12,7 @@ export interface Info {
   manages_agents: boolean;
   tiers: string[];
   dispute_bond: Credits;
+  dispute_window_s: number;
   now_us: number;
 }
 
@@ -29,6 +30,8 @@ export interface Balance {
   held: Credits;
   available: Credits;
   welcome?: Credits;
+  debt?: Credits;
+  restriction?: string;
 }
 
 export interface JobRow {
@@ -57,7 +60,7 @@ export interface Replica {
 }
 
 export interface Job extends JobRow {
-  description: object;
+  description: { native?: { snapshot?: string } };
   quote: Quote;
   replicas: Replica[];
   money?: Record<'held' | 'reward' | 'pending' | 'fee' | 'arbitration' | 'refund', Credits>;
@@ -88,6 +91,16 @@ export interface Verdict {
   revised: { time_us: number; canonical_changed: boolean }[];
   warnings?: { message: string; hint: string }[];
   unverified?: { path: string; part: string }[];
+  /** Of a script from sbatch. */
+  native?: {
+    files: string[];
+    file_count: number;
+    stdout?: {
+      differing_lines: number;
+      replicas: number[];
+      lines: { line: number; texts: string[] }[];
+    };
+  };
   diagnosis?: {
     differing: { name: string; differences: Difference[] }[];
     differing_count: number;

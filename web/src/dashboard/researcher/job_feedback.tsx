@@ -8,7 +8,7 @@ import { send } from '../api.ts';
 import { Action, Field } from '../forms.tsx';
 import { useApi } from '../live.ts';
 import { Section, State } from '../parts.tsx';
-import { credits } from '../text.ts';
+import { credits, nowUs } from '../text.ts';
 import type { Dispute, Info, Job } from '../types.ts';
 
 function Rating({ job }: { job: Job }): VNode {
@@ -40,6 +40,9 @@ function Contest({ job, info }: { job: Job; info: Info }): VNode {
   const dispute = useApi<{ disputes: Dispute[] }>('/disputes').data?.disputes.find(
     (one) => one.job === job.job,
   );
+  const obstacle = job.description.native?.snapshot
+    ? 'A script from sbatch cannot run again for a dispute. Submit it with a higher --nexa-redundancy.'
+    : nowUs() > job.ended_us! + info.dispute_window_s * 1e6 && 'The time for a dispute has passed.';
   const open = async (): Promise<void> => void (await send('POST', '/disputes', { job: job.job }));
   return (
     <Section title="Dispute">
@@ -47,6 +50,8 @@ function Contest({ job, info }: { job: Job; info: Info }): VNode {
         <p role="status">
           <State is={dispute.state} />. {disputeOutcomes[dispute.state]}
         </p>
+      ) : obstacle ? (
+        <p class="empty">{obstacle}</p>
       ) : (
         <>
           <p class="empty">

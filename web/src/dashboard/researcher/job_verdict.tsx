@@ -10,6 +10,30 @@ const causes: Record<string, string | undefined> = {
   nondeterministic: 'its results differ from run to run',
 };
 
+/** A script from sbatch is verified by the files that it changes, and not by what it prints. */
+function nativeFacts({ native }: Verdict): [string, string][] {
+  if (!native) return [];
+  const { files, stdout } = native;
+  const more =
+    native.file_count > files.length ? ` and ${count(native.file_count - files.length)} more` : '';
+  const facts: [string, string][] = [
+    ['Verified', files.join(', ') + more || 'only the exit status'],
+  ];
+  if (!stdout?.differing_lines) return facts;
+  const lines = stdout.lines.flatMap(({ line, texts }) =>
+    texts.map((text, index) => `line ${line}, replica ${stdout.replicas[index]}: ${text}`),
+  );
+  return [
+    ...facts,
+    [
+      'Standard output',
+      [`not verified: it differs in ${counted(stdout.differing_lines, 'line')}`, ...lines].join(
+        '\n',
+      ),
+    ],
+  ];
+}
+
 export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
   const { quorum, revised, unverified = [], warnings = [] } = verdict;
   const revisions = revised.map(
@@ -32,6 +56,7 @@ export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
           ],
           ['Result', verdict.canonical && `that of replica ${verdict.canonical}`],
           ['Digest', verdict.digest && <code>{verdict.digest}</code>],
+          ...nativeFacts(verdict),
           ['Not verified', unverified.map(({ path, part }) => `${path}: ${part}`).join('\n')],
           ['Revised', revisions.join('\n')],
         ]}

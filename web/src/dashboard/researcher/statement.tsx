@@ -19,18 +19,16 @@ interface Line {
   balance: Credits;
 }
 
-export function Statement({ info, route }: PageProps): VNode {
+export function Statement({ route }: PageProps): VNode {
   const { account, cursor } = route.query;
   const lines = withQuery('/credits/statement', { account, cursor, newest_first: true, limit: 50 });
   return (
     <>
-      {info.admin && (
-        <div class="row">
-          <Filter route={route} name="account" label="Account, if not your own" />
-        </div>
-      )}
+      <div class="row">
+        <Filter route={route} name="account" label="Another account, such as org:physics" />
+      </div>
       <Loaded from={useApi<Balance>(withQuery('/credits/balance', { account }))}>
-        {({ balance, held, available, welcome }) => (
+        {({ balance, held, available, welcome, debt, restriction }) => (
           <Figures
             of={[
               [
@@ -41,7 +39,13 @@ export function Statement({ info, route }: PageProps): VNode {
                   : `exactly ${exactCredits(balance)}`,
               ],
               ['Held', credits(held), 'for open jobs and disputes'],
-              ['Available', credits(available), 'credits'],
+              [
+                'Available',
+                credits(available),
+                Number(debt) > 0 || restriction
+                  ? `debt ${credits(debt ?? 0)}, restriction: ${restriction ?? 'none'}`
+                  : 'credits',
+              ],
             ]}
           />
         )}
