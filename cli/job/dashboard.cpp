@@ -62,7 +62,6 @@ void add_dashboard_command(CLI::App& root, CommandContext& context) {
                   "The session has your rights, or those of your token.\n\n"
                   "Examples:\n"
                   "  nexa dashboard\n"
-                  "  nexa dashboard --url http://localhost:7443\n"
                   "  nexa dashboard --server https://nexa.example.org:7443 --token nexa_3f9a…");
   const auto given = std::make_shared<DashboardArguments>();
   command->add_option("--url", given->url, "Where your browser reaches nexad, as through a tunnel")
