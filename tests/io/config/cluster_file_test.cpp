@@ -173,7 +173,7 @@ TEST(ClusterFile, ChecksNamesOfClusters) {
 TEST(ClusterFile, ChecksHostLists) {
   expect_one_error(errors_with("cpu-[01-04]", "cpu-[04-01]"), 3, 11,
                    "is descending or has inconsistent zero padding");
-  expect_one_error(errors_with("cpu-[01-04]", "cpu-[0001-2000]"), 3, 11, "more than 1000 names");
+  expect_one_error(errors_with("cpu-[01-04]", "cpu-[00001-20000]"), 3, 11, "more than 10000 names");
   expect_one_error(errors_with("lab-[1-2]", "lab-[1-5]"), 5, 12,
                    "cannot assign 5 owners to 4 nodes", "n[1-5]");
   expect_one_error(errors_with("site: annex", "site: annex-[1-2]"), 11, 11,
