@@ -12,7 +12,7 @@ CompletionWriter::CompletionWriter(std::size_t capacity, Store store, Log log)
       log_(std::move(log)),
       thread_([this](const std::stop_token& stop) {
         while (!stop.stop_requested()) {
-          std::this_thread::sleep_for(interval);
+          std::this_thread::sleep_for(has_failed_ ? interval_after_failure : interval);
           store_some();
         }
       }) {}
@@ -27,7 +27,7 @@ bool CompletionWriter::push(const Completion& completion) {
 bool CompletionWriter::flush(std::chrono::milliseconds patience) const {
   const auto end = std::chrono::steady_clock::now() + patience;
   while (unstored_ != 0 && std::chrono::steady_clock::now() < end) {
-    std::this_thread::sleep_for(interval / 10);
+    std::this_thread::sleep_for(interval);
   }
   return unstored_ == 0;
 }

@@ -23,8 +23,10 @@ class CompletionWriter {
   /// Hears why `Store` has failed, once until it succeeds again. Must not throw.
   using Log = std::function<void(const char* reason)>;
 
-  /// Completions are stored this often, all at once, and so a crash loses no older ones.
-  static constexpr std::chrono::milliseconds interval{100};
+  /// Completions are stored this often, all at once. It is short because `scontrol reconfigure`
+  /// replaces the slurmctld of Slurm 24.11 without calling its plugins' `fini`.
+  static constexpr std::chrono::milliseconds interval{5};
+  static constexpr std::chrono::milliseconds interval_after_failure{100};
 
   /// `capacity`: so many completions can wait while others are stored.
   CompletionWriter(std::size_t capacity, Store store, Log log);
