@@ -228,7 +228,10 @@ class Hostile(daemon_lab.DaemonTest):
         first = self.connect()
         self.assertTrue(self.answers(first))
         # UBSan needs a pipe for each type that it has not seen, as in the database's first write.
-        while "\nnexapod_database_lag_entries 0\n" not in first.call("metrics")["result"]["text"]:
+        # That write follows a commit of the ledger, which a statement forces.
+        self.succeeds("credit", "statement")
+        caught_up = {"nexapod_database_up 1", "nexapod_database_lag_entries 0"}
+        while not caught_up <= set(first.call("metrics")["result"]["text"].splitlines()):
             time.sleep(0.05)
         resource.prlimit(self.daemon.pid, resource.RLIMIT_NOFILE, (self.open_files(), hard))
         waiting = self.connect()
