@@ -79,9 +79,12 @@ class FullDisk(Machine):
         """Takes all room but so many bytes, or somewhat less where the daemon writes meanwhile."""
         for _ in range(100):
             room = os.statvfs(self.disk)
-            with open(self.disk / "ballast", "wb") as ballast:
+            missing = room.f_bavail * room.f_frsize - leave
+            if missing <= 0:
+                return
+            with open(self.disk / "ballast", "ab") as ballast:
                 try:
-                    os.posix_fallocate(ballast.fileno(), 0, room.f_bavail * room.f_frsize - leave)
+                    os.posix_fallocate(ballast.fileno(), ballast.tell(), missing)
                     return
                 except OSError as error:
                     if error.errno != errno.ENOSPC:
@@ -105,10 +108,10 @@ class FullDisk(Machine):
         self.start_daemon()
         jobs = [self.submit(SMALL)]
         self.wait_for(jobs)
-        self.fill()
         path = self.write("more.yaml", SMALL)
         # The last page of the journal may have room for a fact or two.
         for _ in range(20):
+            self.fill()  # each time: the daemon frees room when it removes temporary files
             done = self.nexa("submit", path, "--parsable")
             if done.returncode != 0:
                 break
