@@ -9,6 +9,7 @@
 #include "daemon/api/node_query.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
+#include "daemon/verify/retest.hpp"
 #include "io/attest/statement_names.hpp"
 #include "io/text/json_record.hpp"
 
@@ -171,10 +172,15 @@ void call_node_screen(Call&& call) {
         !flag_of(call, "all").value_or(false) &&
         (fence.stage == FenceStage::drained || fence.stage == FenceStage::testing);
     Json row = screening_row(call, node, is_retest);
-    ClusterFact fact = ScreeningAsked{.node = node.node.name, .by = call.caller.user};
-    if (is_retest)
-      fact = NodeFenced{node.node.name, FenceStage::testing, fence.evidence, fence.reason};
-    if (row["result"] == "requested" && !tell(call, fact)) return;
+    if (row["result"] == "requested") {
+      const auto told =
+          is_retest
+              ? start_retest(call.host, node)
+              : call.host.tell(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
+      if (!told) return refuse(call, told.error());
+      // The client waits for these counts to grow, and a retest may have cancelled a control job.
+      row["controls"] = assessed_row(call, node)["controls"];
+    }
     answer.result["nodes"].push_back(std::move(row));
   }
   call.answer(std::move(answer));

@@ -8,6 +8,7 @@
 
 #include "daemon/host.hpp"
 #include "daemon/verify/node_assessment.hpp"
+#include "daemon/verify/retest.hpp"
 #include "io/os/read_file.hpp"
 #include "protocol/control_job.hpp"
 
@@ -178,7 +179,10 @@ void SlurmHealth::follow_stage(const NodeRecord& node, const SlurmNode& known, b
 void SlurmHealth::move_to(const NodeRecord& node, FenceStage stage) {
   const NodeFence& fence = node.screening.fence;
   if (stage == FenceStage::passed) spdlog::info("node {} has passed its retest", node.node.name);
-  const auto told = host_.tell(NodeFenced{node.node.name, stage, fence.evidence, fence.reason});
+  const auto told =
+      stage == FenceStage::testing
+          ? start_retest(host_, node)
+          : host_.tell(NodeFenced{node.node.name, stage, fence.evidence, fence.reason});
   if (!told) spdlog::error("{}", told.error().message);
 }
 

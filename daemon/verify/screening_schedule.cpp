@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/backend/slurm_nodes.hpp"
+#include "daemon/verify/retest.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -49,10 +50,11 @@ std::set<core::NodeId> ScreeningSchedule::cancel_waiting_screenings(core::Durati
   std::vector<core::JobId> overdue;
   for (const auto& [id, job] : cluster.jobs()) {
     if (!job.control || job.decided) continue;
-    busy.insert(job.control->node);
+    const NodeRecord& node = cluster.nodes()[job.control->node.value];
+    if (node.screening.fence.stage == FenceStage::drained) continue;  // a retest will replace it
+    busy.insert(node.id);
     if (job.queued.empty() || job.description.name != protocol::screening_name) continue;
-    const SlurmNode* const known =
-        host_.backend().slurm_node(cluster.nodes()[job.control->node.value].node.name);
+    const SlurmNode* const known = host_.backend().slurm_node(node.node.name);
     if (known == nullptr || known->state == "idle" || known->is_out_of_service()) continue;
     const auto standing = cluster.coordinator().validator().standing(job.control->node);
     if (standing->attribution.suspect || host_.now() - job.submitted > longest_wait) {
@@ -87,10 +89,8 @@ void ScreeningSchedule::request_if_due(const NodeRecord& node,
   }
   requested_[node.id] = host_.now();
   due_.insert(node.id);
-  const std::string& name = node.node.name;
-  const auto told =
-      is_fenced ? host_.tell(NodeFenced{name, FenceStage::testing, fence.evidence, fence.reason})
-                : host_.tell(ScreeningAsked{name, "schedule"});
+  const auto told = is_fenced ? start_retest(host_, node)
+                              : host_.tell(ScreeningAsked{node.node.name, "schedule"});
   if (!told) due_.erase(node.id);
 }
 

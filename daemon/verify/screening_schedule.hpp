@@ -24,7 +24,7 @@ class ScreeningSchedule {
 
  private:
   void request_if_due(const NodeRecord& node, const io::ScreeningSettings& settings);
-  /// Returns the nodes that have an open control job.
+  /// Returns the nodes that have an open control job and are not drained by nexad.
   std::set<core::NodeId> cancel_waiting_screenings(core::Duration longest_wait);
 
   Host& host_;

@@ -232,8 +232,28 @@ class Outcomes(ReplicasTest):
             self.assertEqual(replicas["n4"]["state"], "invalid" if flips else "valid")
         # A control job that is under way would convict it during the next test.
         self.let_nodes_behave()
-        wait_until(lambda: self.document("node", "show", "n4")["assessment"]["status"] != "suspect",
-                   120)
+        wait_until(lambda: self.all_nodes_are_back() and self.status_of("n4") != "suspect", 120)
+
+    def status_of(self, node):
+        return self.document("node", "show", node)["assessment"]["status"]
+
+    def test_who_loses_a_vote_while_drained_can_pass_its_retest(self):
+        self.succeeds("node", "pardon", "n4", "--reason", "a clean record")
+        wait_until(lambda: "n4" not in self.nodes_being_screened())
+        self.let_nodes_behave(n4={"as": "lies"})
+        self.drain("n[5-6]")  # so that the arbiter decides after the conviction
+        number = self.submit(job(tier="consumer_gpu"))
+        wait_until(lambda: len(self.slurm_jobs(number)) == 3)
+        self.succeeds("node", "screen", "n4")
+        wait_until(lambda: self.document("node", "show", "n4").get("fence", {}).get("stage")
+                   == "drained")
+        self.slurm("scontrol", "update", "nodename=n[5-6]", "state=resume")
+        self.assertEqual(self.verdict(number)[1]["n4"]["state"], "invalid")
+        wait_until(lambda: "n4" in self.nodes_being_screened())
+        self.let_nodes_behave()
+        self.assertEqual(self.document("node", "screen", "n4", "--wait")["nodes"][0]["result"],
+                         "passed")
+        wait_until(lambda: self.all_nodes_are_back() and self.status_of("n4") != "suspect", 120)
 
     @staticmethod
     def draw(number, replica, node):
