@@ -9,11 +9,13 @@ import unittest
 from datetime import datetime, timedelta
 
 import daemon_lab
+from api_lab import wait_until
 
 JOB = ("name: sum\ntime_limit: 30s\nresources: {cores: 1, memory: 64 MiB, disk: 16 MiB}\n"
        "script: 'seq 1000 | sort -R --random-source=/bin/true | sort -n > out.txt'\n"
        "outputs: [out.txt]\n")
 EXIT_ONLY = JOB.replace("[out.txt]", "[]")
+SPARE_NODES = ("cpu-4", "cpu-5")
 
 
 def cluster(first, second=""):
@@ -35,9 +37,16 @@ def cluster(first, second=""):
 
 class Faults(daemon_lab.DaemonTest):
     def run_with(self, misbehaviour, second="", text=JOB):
-        """Verdicts of jobs of which the first node has run a replica."""
+        """Verdicts of jobs of which the first node has run a replica. The first job starts on the
+        first three nodes, and the second wherever it is drawn."""
         self.start_with(misbehaviour, second)
-        jobs = [self.submit(text) for _ in range(2)]
+        for node in SPARE_NODES:
+            self.succeeds("node", "drain", node)
+        jobs = [self.submit(text)]
+        wait_until(lambda: len(self.document("job", "show", jobs[0])["replicas"]) >= 3)
+        for node in SPARE_NODES:
+            self.succeeds("node", "drain", node, "--undo")
+        jobs.append(self.submit(text))
         self.wait_for(jobs)
         return self.verdicts_with_first_node(jobs)
 

@@ -1,6 +1,7 @@
 """Why replicas differ, what a job file can do about it, and what is served as a result."""
 
 import json
+import re
 import shutil
 import tarfile
 
@@ -75,12 +76,14 @@ class Differences(ResultTest):
 
         done = self.accepted(script, hint, "--archive", "a.tar")
         self.assertRegex(done.stdout, "not verified +run.log: ignored lines")
-        files = self.job("result", 2)["files"]
+        # The trusted nodes differed too, so their control jobs have taken the next IDs.
+        job = re.search(r"^job (\d+): accepted", done.stdout, re.M)[1]
+        files = self.job("result", job)["files"]
         self.assertEqual({file["name"]: file["verified"] for file in files},
                          {"data.txt": True, "run.log": False})
         with tarfile.open(self.folder / "a.tar") as archive:
             for name in ("nodes.vkeys", "coordinator.vkey"):
-                self.write(name, archive.extractfile(f"2.evidence/{name}").read())
+                self.write(name, archive.extractfile(f"{job}.evidence/{name}").read())
         verified = self.succeeds("attest", "verify", "--archive", "a.tar", "--key", "nodes.vkeys",
                                  "--verifier", "coordinator.vkey")
         self.assertIn("verified in part", verified)

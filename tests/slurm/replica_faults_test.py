@@ -67,6 +67,10 @@ class Faults(NexapodTest):
         wait_until(lambda: len(self.document("job", "show", number)["replicas"]) >= count)
         return self.slurm_jobs(number)
 
+    def drained_nodes(self):
+        return set(self.slurm("sinfo", "--noheader", "--Node", "--states=drain",
+                              "--format=%N").split())
+
     def test_replicas_that_lose_their_nodes_are_replaced(self):
         number = self.submit(job(15))
         failed, requeued, preempted = self.running(number).values()
@@ -84,10 +88,14 @@ class Faults(NexapodTest):
         self.assertNotIn("valid", [states[replica] for replica in (1, 2, 3)])
 
     def test_replicas_that_their_nodes_cannot_start_are_replaced(self):
-        # Slurm prefers the first nodes. It cancels the jobs, and drains the nodes.
+        # Three nodes are left for three replicas. Slurm cancels two jobs, and drains their nodes.
         for node in NODES[:2]:
             (self.admin / f"{node}.is_broken").touch()
+        self.slurm("scontrol", "update", "nodename=n[4-6]", "state=drain", "reason=test")
+        self.addCleanup(self.lab.call, "scontrol", "update", "nodename=n[4-6]", "state=resume")
         number = self.submit(job())
+        wait_until(lambda: self.drained_nodes() >= set(NODES[:2]))
+        self.slurm("scontrol", "update", "nodename=n[4-6]", "state=resume")
         self.check_end([number])
         self.assertIn("launch_failed", self.daemon_log())
         for node in NODES[:2]:
@@ -149,8 +157,7 @@ class Faults(NexapodTest):
     def has_ended_on_mended_nodes(self):
         """Whether no job is left. Slurm drains nodes on which jobs run that it has forgotten, and
         waits for an administrator."""
-        drained = self.slurm("sinfo", "--noheader", "--Node", "--states=drain", "--format=%N")
-        for node in set(drained.split()):
+        for node in self.drained_nodes():
             # Refused while a job still leaves it.
             self.lab.call("scontrol", "update", f"nodename={node}", "state=resume")
         return not self.document("queue")["jobs"]

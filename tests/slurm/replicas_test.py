@@ -370,6 +370,7 @@ class Boundaries(ReplicasTest):
         own = self.submit_as(NOBODY, job("sleep 250", tier="cpu", time_limit="5m"))
         others = self.submit(job("sleep 250", tier="consumer_gpu", time_limit="5m"))
         first, second = self.running(own)
+        node = self.slurm_jobs(own)[1]["node"]
         with self.subTest("no replica is changed, or run again"):
             for change in ("name=x", "nice=100", "timelimit=1", "nodelist=n5", "comment=x",
                            "admincomment=nexapod:replica=9.1.0;apart=machine;of=1a2b3c4d"):
@@ -377,7 +378,7 @@ class Boundaries(ReplicasTest):
             for word in ("hold", "suspend", "requeue", "requeuehold"):
                 self.refused("scontrol", word, first)
         with self.subTest("what runs beside a replica runs as the user, and sees nothing of it"):
-            paths = (self.state, self.lab.own / "keys/n1.key", self.lab.own / "spool/n1")
+            paths = (self.state, self.lab.own / f"keys/{node}.key", self.lab.own / f"spool/{node}")
             step = ["srun", "--overlap", f"--jobid={first}"]
             self.assertEqual(self.as_nobody(*step, "id", "-u").stdout, f"{NOBODY}\n")
             for path in paths:
@@ -388,7 +389,7 @@ class Boundaries(ReplicasTest):
                 self.assertIn("only nexapod starts replicas", self.refused(
                     "sbatch", "--output=/dev/null", *words, "--wrap", "true"))
         with self.subTest("nexad gives a task to its node alone"):
-            self.check_node_port(own)
+            self.check_node_port(own, node)
         with self.subTest("jobs of others cannot be seen or ended"):
             for words in (["job", "verdict"], ["job", "result"], ["job", "log"], ["cancel"]):
                 done = self.lab.nexa(*words, others, user=NOBODY)
@@ -421,16 +422,18 @@ class Boundaries(ReplicasTest):
         digest = self.verdict(number)[0]["digest"]
         self.assertNotIn(digest[:12], "".join(shown))
 
-    def check_node_port(self, number):
+    def check_node_port(self, number, node):
+        """`node` runs the job's first replica."""
         replica, key = f"{number}.1.0", self.folder / "node.key"
-        self.succeeds("key", "new", f"{NAME}/node/n1", "--out", key)
+        other = "n3" if node == "n4" else "n4"
+        self.succeeds("key", "new", f"{NAME}/node/{node}", "--out", key)
         self.assertIn("the handshake is not signed with its key",
-                      self.ask_for_task(replica, "n1", key=str(key)))
-        self.assertIn(f"replica {replica} is not expected on node n4",
-                      self.ask_for_task(replica, "n4"))
+                      self.ask_for_task(replica, node, key=str(key)))
+        self.assertIn(f"replica {replica} is not expected on node {other}",
+                      self.ask_for_task(replica, other))
         os.chown(key, NOBODY, NOBODY)
         self.assertIn(f"the credential belongs to UID {NOBODY}",
-                      self.ask_for_task(replica, "n1", user=NOBODY, key=str(key)))
+                      self.ask_for_task(replica, node, user=NOBODY, key=str(key)))
 
 
 class Owners(ReplicasTest):
