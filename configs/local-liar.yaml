@@ -20,7 +20,6 @@ nodes:
     owner: mallory
     cores: 2
     memory: 4 GiB
-    price: 3.6
     stake: 10
     misbehaves: {as: lies}
 
@@ -29,7 +28,6 @@ nodes:
     owner: lab-[1-2]
     cores: 2
     memory: 4 GiB
-    price: 3.6
     stake: 10
 
   - name: hpc-[1-2]
@@ -38,7 +36,6 @@ nodes:
     site: annex
     cores: 2
     memory: 4 GiB
-    price: 14.4
     stake: 100
 
 # Three replicas at first, of which two must agree.

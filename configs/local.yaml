@@ -18,7 +18,6 @@ nodes:
     owner: lab-[1-4]
     cores: 1
     memory: 2 GiB
-    price: 3.6
     stake: 10
 
   # Three workstations of three more, for jobs that need two cores.
@@ -27,7 +26,6 @@ nodes:
     owner: lab-[5-7]
     cores: 2
     memory: 4 GiB
-    price: 7.2
     stake: 20
 
   # The computing centre is trusted: it decides disputes and votes that reach no quorum, and runs
@@ -38,7 +36,6 @@ nodes:
     site: annex
     cores: 2
     memory: 4 GiB
-    price: 14.4
     stake: 100
 
 # Two replicas on nodes of two owners must agree. A job may ask for more.

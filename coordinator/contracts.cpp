@@ -26,9 +26,10 @@ void Contracts::add(const core::Job& job, std::uint8_t distinct) {
   contract.job = job;
   contract.arrival = ++arrivals_;
   contract.distinct = distinct;
+  contract.started = {};
 }
 
-Contract* Contracts::find(core::JobId job) {
+Contract* Contracts::find(core::JobId job) const {
   return contracts_.find(job.value);
 }
 

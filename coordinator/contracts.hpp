@@ -48,6 +48,7 @@ struct Contract {
   /// No other replica may be placed in their fault domains. Of a place that came to nothing, only
   /// the machine counts: its owner has no vote on the result, and may be the last one there is.
   core::ShortList<Place, 2> placed;
+  core::Time started{};  ///< the replica that the others check
 
   [[nodiscard]] bool has_waiting_task() const;
   [[nodiscard]] Task* find(core::ReplicaId replica);
@@ -61,7 +62,7 @@ class Contracts {
   /// The id must be new.
   void add(const core::Job& job, std::uint8_t distinct);
   /// Null for a job that is not known, or no more.
-  [[nodiscard]] Contract* find(core::JobId job);
+  [[nodiscard]] Contract* find(core::JobId job) const;
   /// Forgets a job of which nothing runs, waits or is wanted.
   void forget(core::JobId job);
   /// Jobs that are known.

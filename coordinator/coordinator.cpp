@@ -43,7 +43,7 @@ void Coordinator::reload(std::string_view policies, core::Time now) {
 }
 
 void Coordinator::reload(const validator::ValidatorConfig& validation) {
-  state_->validator.reload(validation);
+  state_->reload(validation);
 }
 
 void Coordinator::set_packing_threshold(std::size_t jobs) {
@@ -51,9 +51,9 @@ void Coordinator::set_packing_threshold(std::size_t jobs) {
   state_->validator.set_packing_threshold(jobs);
 }
 
-void Coordinator::add_node(core::NodeId node, const core::NodeSpec& spec,
-                           validator::MachineId machine, core::Time now) {
-  state_->add_node(node, spec, machine, now);
+void Coordinator::add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now,
+                           bool inherits) {
+  state_->add_node(node, spec, now, inherits);
 }
 
 void Coordinator::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now) {
@@ -117,6 +117,19 @@ std::vector<std::vector<core::NodeId>> Coordinator::ranked_nodes(
   return state_->delegated->ranked_nodes(request, avoid);
 }
 
+bool Coordinator::may_reuse_stake(core::NodeId node) const {
+  return state_->draws_nodes && state_->is_idle(node);
+}
+
+std::vector<core::NodeId> Coordinator::drawn_nodes(const HostDraw& draw) const {
+  return state_->draw_delegated(draw);
+}
+
+std::optional<core::NodeId> Coordinator::direct_node(const HostDraw& draw, core::Time since,
+                                                     core::Time now) const {
+  return state_->choose_direct(draw, since, now);
+}
+
 std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order(
     core::Time now) const {
   std::vector<std::pair<core::JobId, core::ReplicaId>> replicas;
@@ -130,17 +143,18 @@ std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order
 std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
   state_->commands.clear();
   // A verdict may ask for replicas, and placing one lets the next of its job into the queue.
-  while (state_->decide(now) || state_->place(now)) {
+  while (state_->decide(now) || state_->end_waits(now) || state_->place(now) ||
+         state_->end_attempts(now)) {
   }
   state_->jobs.trim();
   return state_->commands.list();
 }
 
 std::optional<core::Time> Coordinator::next_wakeup() const {
-  const auto engine = state_->engine.next_wakeup();
-  const auto validator = state_->validator.next_wakeup();
-  if (!engine || !validator) return engine ? engine : validator;
-  return std::min(*engine, *validator);
+  const core::Time next = std::min({state_->engine.next_wakeup().value_or(core::never),
+                                    state_->validator.next_wakeup().value_or(core::never),
+                                    state_->restrictions.next_end().value_or(core::never)});
+  return next == core::never ? std::nullopt : std::optional(next);
 }
 
 const validator::Validator& Coordinator::validator() const {
@@ -160,10 +174,32 @@ std::optional<scheduler::Explanation> Coordinator::explain(core::JobId job, core
     if (task.running) continue;
     scheduler::Explanation why = state_->engine.explain(task.id, now);
     why.job = job;
+    if (awaited_partner(job)) {
+      why.decisive = scheduler::RejectCode::awaits_partner;
+      why.start_estimate.reset();
+    }
     if (why.blocked_by) why.blocked_by = state_->jobs.job_of(*why.blocked_by);
     return why;
   }
   return std::nullopt;
+}
+
+std::optional<std::pair<core::NodeId, core::Time>> Coordinator::awaited_partner(
+    core::JobId job) const {
+  const Contract* contract = state_->jobs.find(job);
+  if (contract == nullptr) return std::nullopt;
+  for (const Task& task : contract->tasks) {
+    const Restriction* const restriction = state_->restrictions.find(task.id);
+    if (restriction != nullptr && restriction->node) {
+      return std::pair(*restriction->node, restriction->until);
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<scheduler::RejectCode> Coordinator::why_not(core::JobId job,
+                                                          core::NodeId node) const {
+  return state_->why_not(job, node);
 }
 
 std::size_t Coordinator::queue_length() const {

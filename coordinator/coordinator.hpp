@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -71,6 +72,14 @@ enum class Placement : std::uint8_t {
   by_host,
 };
 
+/// A host asks for drawn nodes for a waiting replica.
+struct HostDraw {
+  core::JobId job;
+  core::ReplicaId replica;
+  std::function<bool(core::NodeId)> is_usable;  ///< by what only the host knows
+  std::size_t most = 1;
+};
+
 struct CoordinatorConfig {
   scheduler::PolicySet policies;
   validator::ValidatorConfig validation;
@@ -97,10 +106,10 @@ class Coordinator {
   /// none. It must outlive the coordinator.
   void attach(scheduler::Recorder* recorder);
 
-  /// `machine` is the fingerprint that a node keeps under a new name. Of a node that is known, or
-  /// was expelled under this number, nothing changes.
-  void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
-                core::Time now);
+  /// Of a node that is known, or was expelled under this number, nothing changes. See
+  /// `validator::NodeJoined::inherits`.
+  void add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now,
+                bool inherits = true);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
   /// Changes a node's tier, price and capacity. The capacity may change only while the node is
   /// idle.
@@ -137,6 +146,13 @@ class Coordinator {
   [[nodiscard]] std::vector<std::vector<core::NodeId>> ranked_nodes(
       const core::Request& request, std::span<const core::FaultDomain> avoid) const;
 
+  /// Under `Placement::by_host`: the first nodes that the lottery draws for a waiting replica.
+  [[nodiscard]] std::vector<core::NodeId> drawn_nodes(const HostDraw& draw) const;
+  /// Under `Placement::by_host`: the node, among those that the host can start it on directly, for
+  /// a replica that has waited `since` then. A replica that checks another first waits a bounded
+  /// time for its drawn partner, which may be a node of the host's scheduler.
+  [[nodiscard]] std::optional<core::NodeId> direct_node(const HostDraw& draw, core::Time since,
+                                                        core::Time now) const;
   /// Under `Placement::by_host`: the replicas that wait, in the order that the engine's policy
   /// gives them. Costs a sort.
   [[nodiscard]] std::vector<std::pair<core::JobId, core::ReplicaId>> queue_in_order(
@@ -153,6 +169,16 @@ class Coordinator {
   /// it are named as the coordinator's callers know them. Costs a pass over the queue.
   [[nodiscard]] std::optional<scheduler::Explanation> explain(core::JobId job,
                                                               core::Time now) const;
+  /// The drawn node for which a replica of the job waits, and until when at least.
+  [[nodiscard]] std::optional<std::pair<core::NodeId, core::Time>> awaited_partner(
+      core::JobId job) const;
+  /// Why the node does not run the waiting replica of a job, as far as the node and the replica
+  /// decide that; `none` if it could once it has room. Nothing if no replica of the job waits.
+  [[nodiscard]] std::optional<scheduler::RejectCode> why_not(core::JobId job,
+                                                             core::NodeId node) const;
+  /// Whether the node may take a replica although its stake is locked: it is idle, under the rule
+  /// set `lottery`. Otherwise undecided jobs could lock the stakes of all nodes that they wait for.
+  [[nodiscard]] bool may_reuse_stake(core::NodeId node) const;
   [[nodiscard]] std::size_t queue_length() const;
   [[nodiscard]] std::size_t running_replicas() const;
   /// Facts that the engine was told.

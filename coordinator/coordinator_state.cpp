@@ -26,6 +26,11 @@ validator::ValidatorConfig validation_of(const CoordinatorConfig& config) {
   return validation;
 }
 
+scheduler::PolicySet with_draws(scheduler::PolicySet policies, bool draws_nodes) {
+  policies.draws_nodes = draws_nodes;
+  return policies;
+}
+
 std::optional<DelegatedQueue> queue_of_host(const CoordinatorConfig& config) {
   if (config.placement == Placement::by_engine) return std::nullopt;
   return std::make_optional<DelegatedQueue>(config.policies);
@@ -45,19 +50,10 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
       numbers_per_tier(config.policies.numbers_per_tier),
-      spreads_work(config.policies.spreads_work),
-      engine(std::move(config.policies)),
+      draws_nodes(config.validation.rule_set == validator::RuleSet::lottery),
+      engine(with_draws(std::move(config.policies), draws_nodes)),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
-
-template <class AnyFact>
-void Coordinator::State::tell_engine(const AnyFact& fact, core::Time now) {
-  ++events;
-  engine_was_told_ = true;
-  if (delegated) return delegated->apply(fact, now);
-  if (recorder != nullptr) recorder->on_event({now, fact});
-  engine.apply(fact, now);
-}
 
 bool Coordinator::State::is_idle(core::NodeId node) const {
   return delegated ? delegated->is_idle(node) : engine.is_idle(node);
@@ -67,8 +63,14 @@ void Coordinator::State::reload(std::string_view policies, core::Time now) {
   tell_engine(scheduler::PolicyReloaded{policies}, now);
 }
 
-void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
-                                  validator::MachineId machine, core::Time now) {
+void Coordinator::State::reload(const validator::ValidatorConfig& validation) {
+  validator.reload(validation);
+  draws_nodes = validation.rule_set == validator::RuleSet::lottery;
+  engine.set_draws_nodes(draws_nodes);
+}
+
+void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now,
+                                  bool inherits) {
   if (node.value >= nodes_.size()) nodes_.resize(node.value + 1);
   if (nodes_[node.value].known || nodes_[node.value].expelled) return;
   const bool trusted = is_trusted(spec);
@@ -82,10 +84,11 @@ void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
                             .owner = spec.owner,
                             .site = spec.site,
                             .rack = spec.rack,
-                            .machine = machine,
+                            .machine = validator::MachineId{node.value + std::uint64_t{1}},
                             .host_class = spec.host_class,
                             .trusted = trusted,
-                            .tier = static_cast<std::uint32_t>(spec.tier.value / numbers_per_tier)},
+                            .tier = static_cast<std::uint32_t>(spec.tier.value / numbers_per_tier),
+                            .inherits = inherits},
       now);
 }
 
@@ -127,6 +130,7 @@ void Coordinator::State::assign(core::JobId job, core::NodeId node, core::Time n
       continue;
     }
     std::tie(wanted.request, wanted.avoid) = engine.wishes_of(task.id);
+    if (auto restriction = restrictions.take(task.id)) wanted = restriction->unrestricted;
     tell_engine(scheduler::JobCancelled{task.id}, now);
     contract->tasks.erase_if([&](const Task& one) { return one.id == task.id; });
     submit(*contract, wanted, now);
@@ -165,13 +169,17 @@ void Coordinator::State::set_availability(core::NodeId node, core::NodeAvailabil
   const bool is_down = wanted == core::NodeAvailability::down;
   known.availability = wanted;
   tell_availability(node, now);
-  if (is_down && !was_down) validator.apply(validator::NodeLeft{node}, now);
+  // nexad cannot tell whether an agent is down or paused, so no decision may depend on it.
+  if (is_down && !was_down && !draws_nodes) validator.apply(validator::NodeLeft{node}, now);
   if (!is_down && was_down) validator.apply(validator::NodeReturned{node}, now);
 }
 
 void Coordinator::State::tell_availability(core::NodeId node, core::Time now) {
   const Node& known = nodes_[node.value];
   const bool is_kept_out = known.quarantined && known.availability == core::NodeAvailability::up;
+  if (known.quarantined || known.availability != core::NodeAvailability::up) {
+    restrictions.end_for(node, now);
+  }
   tell_engine(scheduler::NodeStateChanged{node, is_kept_out ? core::NodeAvailability::draining
                                                             : known.availability},
               now);
@@ -204,6 +212,7 @@ void Coordinator::State::replica_failed(core::JobId job, core::ReplicaId replica
 }
 
 void Coordinator::State::remove_task(Contract& contract, core::ReplicaId replica, core::Time now) {
+  if (const Task* const task = contract.find(replica)) restrictions.take(task->id);
   contract.tasks.erase_if([&](const Task& task) { return task.replica == replica; });
   submit_next(contract, now);
   forget_if_over(contract.job.id);
@@ -230,30 +239,27 @@ void Coordinator::State::submit_next(Contract& contract, core::Time now) {
   submit(contract, wanted, now);
 }
 
-void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core::Time now) {
+void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core::Time now,
+                                Choice choice) {
   // A rerun is for the very node that another replica was on.
   const bool is_apart = delegated || wanted.purpose != validator::Purpose::rerun;
   if (is_apart && !contract.placed.empty()) avoid_domains_of_placed(contract, wanted);
   if (!assigned_.empty()) follow_assignment(contract, wanted);
   core::Job task = contract.job;
+  if (draws_nodes) mark_if_check(contract, wanted);
   task.id = jobs.new_task(contract, wanted);
+  if (draws_nodes && !delegated) restrict_nodes(contract, task.id, wanted, choice, now);
   task.request = wanted.request;
-  if (spreads_work) admit_newcomers_if_needed(contract, task.request);
   std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
   if (wanted.purpose == validator::Purpose::control) {  // it must not wait behind a long queue
     task.submit = {};
     place = contract.arrival;
   }
-  tell_engine(scheduler::JobSubmitted{.job = task, .place = place, .avoid = wanted.avoid}, now);
-}
-
-void Coordinator::State::admit_newcomers_if_needed(const Contract& contract,
-                                                   core::Request& request) {
-  if (request.min_trust != bucket_number(validator::TrustBucket::established)) return;
-  core::Request open = request;
-  open.min_trust = contract.job.request.min_trust;
-  if (!majority_.holds(open, engine.capacity_for(request), engine.capacity_for(open)))
-    request = open;
+  const scheduler::Ticket ticket =
+      draws_nodes ? validator.ticket(contract.job.id, wanted.replica) : 0;
+  tell_engine(
+      scheduler::JobSubmitted{.job = task, .place = place, .avoid = wanted.avoid, .ticket = ticket},
+      now);
 }
 
 void Coordinator::State::avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted) {
@@ -340,7 +346,8 @@ void Coordinator::State::list_domains_to_avoid(const validator::SendReplica& sen
   if (send.other_than != core::HostClassId{}) {
     insert_sorted(avoid, core::FaultDomain::of(send.other_than));
   }
-  if (send.only_node && spreads_work) {
+  // Earlier rule sets list all other nodes, and their event logs must replay.
+  if (send.only_node && draws_nodes) {
     avoid.push_back(core::FaultDomain::all_but(*send.only_node));
   } else if (send.only_node) {
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
@@ -444,6 +451,7 @@ bool Coordinator::State::place(core::Time now) {
     if (Contract* contract = jobs.find(job)) submit_next(*contract, now);
   }
   next_to_submit_.clear();
+  for (const core::JobId task : std::exchange(restricted_in_vain_, {})) lift_restriction(task, now);
   return placed;
 }
 
@@ -452,6 +460,9 @@ void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now
   const core::ReplicaId replica = jobs.replica_of(start.job);
   Contract& contract = *jobs.find(job);
   contract.find(replica)->running = true;
+  restrictions.take(start.job);
+  if (draws_nodes)
+    note_start(contract, replica, core::NodeId{start.nodes.front().nodes.first}, now);
   scratch_nodes_.clear();
   for (const scheduler::NodeShare& share : start.nodes) {
     if (!delegated) contract.placed.push_back({replica, share.nodes});
@@ -475,6 +486,7 @@ void Coordinator::State::on(const scheduler::CancelReplica& cancel, core::Time /
 }
 
 void Coordinator::State::on(const scheduler::RejectJob& reject, core::Time now) {
+  if (restrictions.find(reject.job) != nullptr) return restricted_in_vain_.push_back(reject.job);
   const core::JobId job = jobs.job_of(reject.job);
   const core::ReplicaId replica = jobs.replica_of(reject.job);
   Contract& contract = *jobs.find(job);

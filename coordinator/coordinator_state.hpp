@@ -11,7 +11,8 @@
 #include "coordinator/contracts.hpp"
 #include "coordinator/coordinator.hpp"
 #include "coordinator/delegated_queue.hpp"
-#include "coordinator/established_majority.hpp"
+#include "coordinator/meetings.hpp"
+#include "coordinator/restrictions.hpp"
 #include "core/digest.hpp"
 #include "scheduler/engine.hpp"
 
@@ -72,8 +73,8 @@ struct Coordinator::State {
   explicit State(CoordinatorConfig config);
 
   void reload(std::string_view policies, core::Time now);
-  void add_node(core::NodeId node, const core::NodeSpec& spec, validator::MachineId machine,
-                core::Time now);
+  void reload(const validator::ValidatorConfig& validation);
+  void add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now, bool inherits);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
   void assign(core::JobId job, core::NodeId node, core::Time now);
@@ -92,21 +93,30 @@ struct Coordinator::State {
   bool decide(core::Time now);
   /// Lets the engine place what waits; false if there was nothing to tell it.
   bool place(core::Time now);
+  /// Lifts the restrictions that have run out; false if there were none.
+  bool end_waits(core::Time now);
+  /// Likewise those that were meant for the last pass only.
+  bool end_attempts(core::Time now);
+  [[nodiscard]] std::vector<core::NodeId> draw_delegated(const HostDraw& draw) const;
+  [[nodiscard]] std::optional<core::NodeId> choose_direct(const HostDraw& draw, core::Time since,
+                                                          core::Time now) const;
+  [[nodiscard]] std::optional<scheduler::RejectCode> why_not(core::JobId job,
+                                                             core::NodeId node) const;
 
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
   std::uint32_t numbers_per_tier;           ///< see `PolicySet`
-  /// Only in simulations. Otherwise a replica for one node lists all others, and
-  /// `EstablishedMajority` is not asked, as the stored histories of nexad require.
-  bool spreads_work;
+  bool draws_nodes;                         ///< the rule set is `lottery`
   scheduler::Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;
   Contracts jobs;
+  Restrictions restrictions;
   CoordinatorCommands commands;
   scheduler::Recorder* recorder = nullptr;
   core::StreamHash hash;
   std::uint64_t events = 0;
   std::uint64_t steps = 0;
+  [[nodiscard]] bool is_idle(core::NodeId node) const;
 
  private:
   template <class>
@@ -125,17 +135,22 @@ struct Coordinator::State {
     return (trusted_tiers >> spec.tier.value & 1) != 0;
   }
   template <class AnyFact>
-  void tell_engine(const AnyFact& fact, core::Time now);
+  void tell_engine(const AnyFact& fact, core::Time now) {
+    ++events;
+    engine_was_told_ = true;
+    if (delegated) return delegated->apply(fact, now);
+    if (recorder != nullptr) recorder->on_event({now, fact});
+    engine.apply(fact, now);
+  }
   void tell_availability(core::NodeId node, core::Time now);
   void remove_if_idle(core::NodeId node, core::Time now);
   [[nodiscard]] static bool is_for_judge(const core::Request& request);
-  [[nodiscard]] bool is_idle(core::NodeId node) const;
   [[nodiscard]] bool may_submit_more(const Contract& contract) const;
   void ask_anew(const Contract& contract, const Task& task);
   void tell_what_waits();
   void submit_next(Contract& contract, core::Time now);
-  void submit(Contract& contract, WantedReplica& wanted, core::Time now);
-  void admit_newcomers_if_needed(const Contract& contract, core::Request& request);
+  void submit(Contract& contract, WantedReplica& wanted, core::Time now,
+              Choice choice = Choice::established);
   void follow_assignment(const Contract& contract, WantedReplica& wanted) const;
   void avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted);
   void remove_task(Contract& contract, core::ReplicaId replica, core::Time now);
@@ -145,6 +160,23 @@ struct Coordinator::State {
                              std::vector<core::FaultDomain>& avoid) const;
   void list_domains_of_placed(const Contract& contract, bool for_judge,
                               std::vector<core::FaultDomain>& domains) const;
+
+  // coordinator_partners.cpp
+  /// Where the replica ran that this one checks; null if it is a first replica.
+  [[nodiscard]] static const Place* checked_place(const Contract& contract,
+                                                  core::ReplicaId replica);
+  void mark_if_check(const Contract& contract, WantedReplica& wanted) const;
+  /// False if no owner is paired with those of the job's replicas.
+  bool avoid_paired(const Contract& contract, std::vector<core::FaultDomain>& avoid) const;
+  /// As long as the checked replica has run, within bounds.
+  [[nodiscard]] core::Duration partner_wait(const Contract& contract, core::Time now) const;
+  /// The node to wait for; nothing if any free one will do.
+  std::optional<core::NodeId> draw_partner(const WantedReplica& wanted, scheduler::Ticket ticket,
+                                           bool checks_newcomer);
+  void restrict_nodes(const Contract& contract, core::JobId task, WantedReplica& wanted,
+                      Choice choice, core::Time now);
+  void lift_restriction(core::JobId task, core::Time now);
+  void note_start(Contract& contract, core::ReplicaId replica, core::NodeId node, core::Time now);
 
   void on(const validator::SendReplica& send, core::Time now);
   void on(const validator::CancelReplica& cancel, core::Time now);
@@ -168,7 +200,9 @@ struct Coordinator::State {
   std::vector<core::NodeId> scratch_nodes_;
   std::vector<core::FaultDomain> scratch_domains_;
   WantedReplica scratch_wanted_;  ///< what is submitted at once, kept for its memory
-  EstablishedMajority majority_;
+  WantedReplica scratch_unrestricted_;
+  Meetings meetings_;
+  std::vector<core::JobId> restricted_in_vain_;  ///< tasks that the engine has rejected
   bool engine_was_told_ = false;
   std::map<core::JobId, core::NodeId> assigned_;  ///< the node of each such job's first replica
 };

@@ -65,28 +65,40 @@ core::Time Paymaster::next_event() const {
   return waiting_.empty() ? money_.next_event() : core::never;
 }
 
-core::Result<void> Paymaster::submit(const ledger::JobTerms& terms, core::Time now) {
+core::Result<void> Paymaster::submit(const ledger::JobTerms& terms, core::Time now,
+                                     const PayRules& rules) {
   auto done = money_.submit(terms, now);
-  if (done && !follows(terms.about.job)) jobs_.add(terms.about.job.value);
+  if (!done || follows(terms.about.job)) return done;
+  Pay& pay = jobs_.add(terms.about.job.value);
+  pay.basis = rules.basis;
+  pay.unverified = rules.unverified;
+  pay.family = scheduler::number_of(rules.program.value, terms.user.value);
   return done;
 }
 
 // --- replicas
 
-void Paymaster::start(const scheduler::StartReplica& start, core::Time now) {
+void Paymaster::start(const scheduler::StartReplica& start, const validator::Validator& validator,
+                      core::Time now) {
   Pay* pay = find(start.job);
   if (pay == nullptr) return;
   const core::NodeId on{start.nodes.front().nodes.first};
-  const Copy copy{.replica = start.replica,
-                  .node = on,
-                  .trusted = node(on).trusted,
-                  .after_verdict = pay->decision.has_value(),
-                  .use = {}};
+  Copy copy{.replica = start.replica,
+            .node = on,
+            .trusted = node(on).trusted,
+            .after_verdict = pay->decision.has_value(),
+            .use = {}};
+  if (pay->basis != PayBasis::released) {
+    copy.quality = validator.reputation(on).value_or(0) / 100;
+    copy.valid_in_a_row = validator.valid_in_a_row(on);
+  }
   pay->copies.push_back(copy);
   if (!copy.is_paid_by_job()) return;
+  const bool reuses_stake = pay->basis != PayBasis::released;
   book(
-      [this, job = start.job, replica = start.replica, on](core::Time when) -> core::Result<void> {
-        auto done = money_.assign(job, replica, on, when);
+      [this, job = start.job, replica = start.replica, on,
+       reuses_stake](core::Time when) -> core::Result<void> {
+        auto done = money_.assign(job, replica, on, when, reuses_stake);
         if (done && config_.streams) return money_.open_stream(job, replica, when);
         if (done || done.error().code != core::ErrorCode::refused) return done;
         refused_.push_back({job, replica, on});
@@ -123,14 +135,16 @@ void Paymaster::tick(core::JobId job, core::ReplicaId replica, std::uint64_t sec
       now);
 }
 
-void Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
+bool Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                               core::Time now) {
   Pay* pay = find(job);
   Copy* copy = pay == nullptr ? nullptr : find(*pay, replica);
-  if (copy == nullptr || copy->use) return;
+  if (copy == nullptr || copy->use) return false;
   copy->use = use;
+  copy->was_alone = pay->copies.size() == 1;
   if (config_.streams && copy->is_paid_by_job()) end_stream(job, replica, use.usage.elapsed, now);
   if (pay->decision) ended_.emplace_back(job, replica);
+  return is_unusual(*pay, *copy);
 }
 
 void Paymaster::end_stream(core::JobId job, core::ReplicaId replica, core::Duration elapsed,
@@ -157,19 +171,10 @@ void Paymaster::finish_ended(core::Time now) {
   ended_.clear();
 }
 
-ledger::ReplicaReport Paymaster::report_on(const Copy& copy, const JobDecision& decision) const {
-  ledger::ReplicaReport report;
-  report.replica = copy.replica;
-  report.outcome = outcome_of(copy.state, copy.use->ending, decision);
-  report.tier = copy.use->tier;
-  report.usage = copy.use->usage;
-  report.work = copy.use->work;
-  return report;
-}
-
 void Paymaster::finish(core::JobId job, const Pay& pay, Copy& copy, core::Time now) {
   copy.booked = true;
-  const ledger::ReplicaReport report = report_on(copy, *pay.decision);
+  fix_work(pay, copy);
+  const ledger::ReplicaReport report = report_on(pay, copy, *pay.decision);
   if (report.outcome == ledger::ReplicaOutcome::valid) count_valid(copy.node, now);
   book(
       [this, job, report](core::Time when) -> core::Result<void> {
@@ -182,6 +187,7 @@ void Paymaster::finish(core::JobId job, const Pay& pay, Copy& copy, core::Time n
 
 void Paymaster::release_if_final(core::JobId job, const Pay& pay, const Copy& copy,
                                  core::Time now) {
+  if (is_unverified(pay, copy)) return node(copy.node).unverified.push_back({job, copy.replica});
   // The validator has no word on the pay of replicas that were stopped: it depends on no result.
   switch (outcome_of(copy.state, copy.use->ending, *pay.decision)) {
     case ledger::ReplicaOutcome::not_needed:
@@ -193,9 +199,10 @@ void Paymaster::release_if_final(core::JobId job, const Pay& pay, const Copy& co
   }
 }
 
-void Paymaster::compensate(core::JobId job, Copy& copy, core::Time now) {
+void Paymaster::compensate(core::JobId job, const Pay& pay, Copy& copy, core::Time now) {
   copy.booked = true;
-  const ledger::ReplicaReport report = report_on(copy, {});
+  fix_work(pay, copy);
+  const ledger::ReplicaReport report = report_on(pay, copy, {});
   book(
       [this, job, report, on = copy.node](core::Time when) -> core::Result<void> {
         const ledger::Amount price = money_.price_of(job, report);
@@ -220,7 +227,7 @@ ledger::Verdict Paymaster::verdict_of(const Pay& pay) const {
   ledger::Verdict verdict;
   for (const Copy& copy : pay.copies) {
     if (!copy.is_paid_by_job() || !copy.booked) continue;
-    verdict.reports.push_back(report_on(copy, *pay.decision));
+    verdict.reports.push_back(report_on(pay, copy, *pay.decision));
     const bool is_valid = verdict.reports.back().outcome == ledger::ReplicaOutcome::valid;
     // A result of the trusted tier can be canonical too, and wins no bounty.
     if (is_valid && copy.replica == pay.canonical) verdict.canonical = copy.replica;
@@ -234,23 +241,32 @@ void Paymaster::note_states(Pay& pay, std::span<const validator::ReplicaVerdict>
   }
 }
 
-void Paymaster::settle(const validator::Verdict& verdict, core::Time now) {
+void Paymaster::settle(const validator::Verdict& verdict, const validator::Validator& validator,
+                       core::Time now) {
   Pay* pay = find(verdict.job);
   if (pay == nullptr || pay->decision) return;
   pay->decision = JobDecision{verdict.outcome, verdict.why};
   pay->canonical = verdict.canonical;
   note_states(*pay, verdict.replicas);
+  measure(*pay);
+  const bool was_checked =
+      std::count_if(pay->copies.begin(), pay->copies.end(), [](const Copy& copy) {
+        return copy.state == validator::ReplicaState::valid;
+      }) > 1;
   std::vector<std::pair<ledger::ReplicaReport, core::NodeId>> arbiters;
   for (Copy& copy : pay->copies) {
     if (!copy.use) continue;
     copy.booked = true;
+    fix_work(*pay, copy);
     const bool is_valid = copy.state == validator::ReplicaState::valid;
     if (!copy.trusted) {
       if (is_valid) count_valid(copy.node, now);
+      if (is_valid && was_checked) release_unverified(copy.node, now);
     } else if (is_valid) {
-      arbiters.emplace_back(report_on(copy, *pay->decision), copy.node);
+      arbiters.emplace_back(report_on(*pay, copy, *pay->decision), copy.node);
     }
   }
+  discount_unverified(*pay, validator);
   book(
       [this, job = verdict.job, booked = verdict_of(*pay), arbiters](core::Time when) mutable {
         for (const auto& [report, arbiter] : arbiters) {
@@ -280,7 +296,7 @@ void Paymaster::revise(const validator::VerdictRevised& revised, core::Time now)
     } else if (copy->is_paid_by_job()) {
       finish(revised.job, *pay, *copy, now);
     } else if (is_valid) {
-      compensate(revised.job, *copy, now);
+      compensate(revised.job, *pay, *copy, now);
     }
   }
   if (changed) book_revision(revised.job, *pay, now);
@@ -373,13 +389,14 @@ std::span<const RefusedStart> Paymaster::take(std::span<const CoordinatorCommand
                                               const validator::Validator& validator,
                                               core::Time now) {
   refused_.clear();
-  for_each<scheduler::StartReplica>(commands, [&](const auto& it) { start(it, now); });
+  for_each<scheduler::StartReplica>(commands, [&](const auto& it) { start(it, validator, now); });
   // What a conviction takes back can pay those whom a verdict of the same instant finds right.
   for_each<validator::Convict>(commands, [&](const auto& it) { convict(it, now); });
   for_each<validator::DisputeDecided>(commands,
                                       [&](const auto& it) { resolve(it, commands, now); });
   for (const CoordinatorCommand& command : commands) {
-    if (const auto* verdict = std::get_if<validator::Verdict>(&command)) settle(*verdict, now);
+    if (const auto* verdict = std::get_if<validator::Verdict>(&command))
+      settle(*verdict, validator, now);
     if (const auto* news = std::get_if<validator::VerdictRevised>(&command)) revise(*news, now);
   }
   finish_ended(now);

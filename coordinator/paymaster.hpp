@@ -12,7 +12,9 @@
 #include "coordinator/coordinator.hpp"
 #include "coordinator/paid_job.hpp"
 #include "coordinator/replica_use.hpp"
+#include "coordinator/work_meter.hpp"
 #include "core/stored.hpp"
+#include "ledger/credit_rules.hpp"
 #include "ledger/job_money.hpp"
 
 namespace nexa::coordinator {
@@ -25,6 +27,16 @@ struct PaymasterConfig {
   /// Replicas earn by the second while they run. The terms of all jobs say so too then.
   bool streams = false;
 };
+
+/// How the replicas of one job are paid, beside its `ledger::JobTerms`.
+struct PayRules {
+  PayBasis basis = PayBasis::released;
+  std::uint32_t unverified = 0;  ///< see `ledger::CreditRules`
+  validator::ProgramId program{};
+};
+
+PayRules pay_rules(const ledger::CreditRules& credits, validator::RuleSet rules,
+                   validator::ProgramId program);
 
 /// A replica whose node could not answer for it with its stake. The host must not start it, or
 /// stops it.
@@ -58,7 +70,8 @@ class Paymaster {
 
   /// Holds what the job may cost. After an error, which is one of `JobMoney::submit`, the job must
   /// not be submitted to the coordinator.
-  core::Result<void> submit(const ledger::JobTerms& terms, core::Time now);
+  core::Result<void> submit(const ledger::JobTerms& terms, core::Time now,
+                            const PayRules& rules = {});
 
   /// Somebody contests the verdict on a job and puts up the bond. Errors: those of
   /// `JobMoney::dispute`. The validator must be told after a success: its DisputeDecided settles
@@ -74,8 +87,9 @@ class Paymaster {
   /// A running replica has proven so many seconds of work. A stream pays them at once.
   void tick(core::JobId job, core::ReplicaId replica, std::uint64_t seconds, core::Time now);
 
-  /// A replica has left its nodes; to be told before the step that follows.
-  void replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
+  /// A replica has left its nodes; to be told before the step that follows. True if it claims
+  /// unusually much work: the host then reports `validator::AuditRequested`.
+  bool replica_ended(core::JobId job, core::ReplicaId replica, const ReplicaUse& use,
                      core::Time now);
 
   /// The commands of a step of the coordinator: what is started, decided, revised, convicted and
@@ -104,6 +118,7 @@ class Paymaster {
 
   [[nodiscard]] ledger::JobMoney& money() { return money_; }
   [[nodiscard]] const ledger::JobMoney& money() const { return money_; }
+  [[nodiscard]] const WorkMeter& meter() const { return meter_; }
   /// Owed for copies after a verdict, for which the platform had no money.
   [[nodiscard]] ledger::Amount unpaid() const { return unpaid_; }
   /// What could not be booked and never will, which is a fault of this program or its host.
@@ -121,10 +136,13 @@ class Paymaster {
     bool trusted = false;
     std::uint32_t valid = 0;
     std::vector<std::pair<core::JobId, core::ReplicaId>> on_probation;  ///< words to be passed on
+    /// Rewards that vest when its next result has been checked.
+    std::vector<std::pair<core::JobId, core::ReplicaId>> unverified;
   };
   using Booking = std::function<core::Result<void>(core::Time now)>;
 
-  void start(const scheduler::StartReplica& start, core::Time now);
+  void start(const scheduler::StartReplica& start, const validator::Validator& validator,
+             core::Time now);
   /// The copy for which the loser of a dispute pays: of the trusted tier's that were started after
   /// the verdict and are not paid yet, the first to be started of those that are found valid now;
   /// where none of them is, the first to be started. Those beyond it are the platform's own doubts.
@@ -135,11 +153,12 @@ class Paymaster {
                std::span<const CoordinatorCommand> commands, core::Time now);
   void end_stream(core::JobId job, core::ReplicaId replica, core::Duration elapsed, core::Time now);
   void convict(const validator::Convict& convict, core::Time now);
-  void settle(const validator::Verdict& verdict, core::Time now);
+  void settle(const validator::Verdict& verdict, const validator::Validator& validator,
+              core::Time now);
   void revise(const validator::VerdictRevised& revised, core::Time now);
   void book_revision(core::JobId job, const Pay& pay, core::Time now);
   void finish(core::JobId job, const Pay& pay, Copy& copy, core::Time now);
-  void compensate(core::JobId job, Copy& copy, core::Time now);
+  void compensate(core::JobId job, const Pay& pay, Copy& copy, core::Time now);
   void vest(const validator::Vested& vested, core::Time now);
   void release_if_final(core::JobId job, const Pay& pay, const Copy& copy, core::Time now);
   void release(core::JobId job, core::ReplicaId replica, core::Time now);
@@ -150,8 +169,18 @@ class Paymaster {
   void forget_what_is_over(std::span<const CoordinatorCommand> commands,
                            const validator::Validator& validator);
 
-  [[nodiscard]] ledger::ReplicaReport report_on(const Copy& copy,
-                                                const JobDecision& decision) const;
+  // paymaster_work.cpp
+  [[nodiscard]] bool is_unusual(const Pay& pay, const Copy& copy) const;
+  /// Compares the run times of a job that has just been decided.
+  void measure(Pay& pay);
+  void fix_work(const Pay& pay, Copy& copy) const;
+  /// Whether the copy is paid for a result of a nondeterministic job, which nobody can check.
+  [[nodiscard]] static bool is_unverified(const Pay& pay, const Copy& copy);
+  static void discount_unverified(Pay& pay, const validator::Validator& validator);
+  void release_unverified(core::NodeId id, core::Time now);
+  [[nodiscard]] static ledger::ReplicaReport report_on(const Pay& pay, const Copy& copy,
+                                                       const JobDecision& decision);
+
   [[nodiscard]] ledger::Verdict verdict_of(const Pay& pay) const;
   [[nodiscard]] Pay* find(core::JobId job);
   static Copy* find(Pay& pay, core::ReplicaId replica);
@@ -176,6 +205,8 @@ class Paymaster {
 
   PaymasterConfig config_;
   ledger::JobMoney money_;
+  WorkMeter meter_;
+  std::vector<Timing> timings_;  ///< kept for its memory
   core::PackedTable<Pay> jobs_;
   std::vector<Node> nodes_;                                     ///< by id
   std::vector<std::pair<core::JobId, core::ReplicaId>> ended_;  ///< since the last step

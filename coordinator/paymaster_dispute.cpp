@@ -47,7 +47,7 @@ void Paymaster::resolve(const validator::DisputeDecided& decided,
   std::optional<std::pair<ledger::ReplicaReport, core::NodeId>> arbiter;
   if (Copy* copy = pay == nullptr ? nullptr : arbiter_of(decided, *pay, commands)) {
     copy->booked = true;  // paid by whoever loses, and not by the platform
-    arbiter.emplace(report_on(*copy, *pay->decision), copy->node);
+    arbiter.emplace(report_on(*pay, *copy, *pay->decision), copy->node);
   }
   book(
       [this, decided, losers, arbiter](core::Time when) {

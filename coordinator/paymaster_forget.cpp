@@ -18,7 +18,10 @@ void Paymaster::drop(std::span<const core::JobId> jobs) {
     if (follows(job)) jobs_.erase(job.value);
   }
   std::erase_if(unassigned_, goes);
-  for (Node& one : nodes_) std::erase_if(one.on_probation, goes);
+  for (Node& one : nodes_) {
+    std::erase_if(one.on_probation, goes);
+    std::erase_if(one.unverified, goes);
+  }
   money_.drop(jobs);
 }
 

@@ -1,9 +1,11 @@
 #include "coordinator/price_terms.hpp"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "coordinator/replica_use.hpp"
+#include "coordinator/work_meter.hpp"
 
 namespace nexa::coordinator {
 
@@ -33,10 +35,57 @@ ledger::JobTerms price_terms(const PricedJob& job, const ledger::CreditRules& ru
   terms.stream_grace = rules.stream_grace;
   terms.bond = amount(rules.bond);
   terms.dispute_timeout = rules.dispute_timeout;
+  if (job.nodes_set_prices) {
+    terms.highest_price_ppm = rules.highest_price * (ledger::whole_price / ledger::basis_points);
+    terms.about.estimated_flop =
+        static_cast<std::uint64_t>(scaled(most_work, reference_flops / 1'000'000, 1));
+  }
   if (const auto quote = ledger::quote(terms)) {
     terms.arbitration_reserve = quote->replica * rules.arbitration_copies;
   }
   return terms;
+}
+
+core::Credits rate_of(const ledger::PricePolicy& price, core::TierId tier) {
+  const core::Duration hour = core::seconds(3600);
+  const ledger::Amount amount = price.price(
+      {.tier = tier, .work = hour.count(), .usage = {.elapsed = hour, .core_time = hour}}, {});
+  return core::Credits::from_micro(
+      static_cast<std::int64_t>(std::min<ledger::Amount>(amount, INT64_MAX)));
+}
+
+PriceRange::PriceRange(const ledger::CreditRules& rules, core::Credits rate)
+    : rate_(rate),
+      lowest_(core::Credits::from_micro(
+          scaled(rate.micro(), rules.lowest_price, ledger::basis_points))),
+      highest_(core::Credits::from_micro(
+          scaled(rate.micro(), rules.highest_price, ledger::basis_points))) {}
+
+core::Credits PriceRange::listed(core::Credits own) const {
+  return own == core::Credits{} ? rate_ : std::max(own, lowest_);
+}
+
+std::uint32_t PriceRange::paid_ppm(core::Credits listed, core::Credits cap) const {
+  core::Credits paid = std::min(listed, highest_);
+  if (cap != core::Credits{}) paid = std::min(paid, cap);
+  if (paid == rate_) return ledger::whole_price;
+  return static_cast<std::uint32_t>(scaled(paid.micro(), ledger::whole_price, rate_.micro()));
+}
+
+std::vector<ledger::Partner> partners_of(std::span<const NodePart> parts) {
+  std::map<core::OwnerId, ledger::Partner> others;
+  std::uint32_t all_slots = 0;
+  for (const NodePart& part : parts) {
+    all_slots += part.slots;
+    if (part.owner == parts.front().owner) continue;
+    others.try_emplace(part.owner, ledger::Partner{part.node}).first->second.slots += part.slots;
+  }
+  std::vector<ledger::Partner> partners;
+  if (others.size() > ledger::most_partners) return partners;
+  for (const auto& [owner, partner] : others) {
+    partners.push_back({partner.node, partner.slots, all_slots});
+  }
+  return partners;
 }
 
 }  // namespace nexa::coordinator

@@ -20,6 +20,9 @@ enum class ReplicaEnding : std::uint8_t {
   node_lost,  ///< with its node
 };
 
+/// What one core of the reference speed does in a second, for policies that count operations.
+inline constexpr std::uint64_t reference_flops = 1'000'000'000;
+
 /// The time of so many cores together, at most the longest there is.
 core::Duration time_of_cores(core::Duration elapsed, std::uint64_t cores);
 
@@ -37,6 +40,11 @@ struct ReplicaUse {
   ledger::Usage usage;
   ReplicaEnding ending = ReplicaEnding::result;
   std::optional<std::int64_t> work{};  ///< see `ledger::ReplicaReport::work`
+  core::Duration held{};  ///< from start to end; `usage` is less if an agent has proven less
+  core::OwnerId owner{};
+  std::uint32_t speed_permille = 1000;
+  std::uint32_t price_ppm = ledger::whole_price;  ///< see `ledger::ReplicaReport`
+  bool is_paid_by_time = false;                   ///< as the site's own Slurm nodes are
 };
 
 /// How a job was decided, as far as it matters for what its replicas are charged.

@@ -18,7 +18,7 @@ namespace nexa::core {
 NEXA_STORED(scheduler::NodeShare, nodes, slots_per_node);
 
 NEXA_STORED_BY_HAND(scheduler::JobRecord) {
-  NEXA_STORE_ALL_BUT((request_class, pieces, avoid), job, arrival, cores, replica, phase,
+  NEXA_STORE_ALL_BUT((request_class, pieces, avoid), job, arrival, ticket, cores, replica, phase,
                      selected_by, cancel_wanted, refused_by_host, limit_enforced, planned_end);
 }
 
@@ -51,7 +51,12 @@ NEXA_STORED_BY_HAND(coordinator::DelegatedQueue) {
 NEXA_STORED(coordinator::WantedReplica, replica, request, avoid, purpose);
 NEXA_STORED(coordinator::Task, id, replica, running, purpose);
 NEXA_STORED(coordinator::Place, replica, nodes, came_to_nothing);
-NEXA_STORED(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed);
+NEXA_STORED(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started);
+NEXA_STORED(coordinator::Restriction, unrestricted, next, node, since, until);
+NEXA_STORED(coordinator::Restrictions, by_task_, ends_, attempts_);
+NEXA_STORED(coordinator::Meetings::Partner, owner, meetings);
+NEXA_STORED(coordinator::Meetings::Record, meetings, partners);
+NEXA_STORED(coordinator::Meetings, owners_, total_);
 
 NEXA_STORED_BY_HAND(coordinator::Contracts) {
   NEXA_STORE_ALL_BUT((contracts_, tasks_), held_back_, arrivals_);
@@ -77,10 +82,11 @@ NEXA_STORED(coordinator::Coordinator::State::Node, spec, availability, quarantin
             wanted_while_expelled);
 
 NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
-  NEXA_STORE_ALL_BUT((delegated, trusted_tiers, numbers_per_tier, spreads_work, majority_, commands,
-                      recorder, scratch_nodes_, scratch_domains_, scratch_wanted_),
-                     engine, validator, jobs, hash, events, steps, nodes_, leaving_,
-                     next_to_submit_, unplaceable_, engine_was_told_, assigned_);
+  NEXA_STORE_ALL_BUT(
+      (delegated, trusted_tiers, numbers_per_tier, draws_nodes, commands, recorder, scratch_nodes_,
+       scratch_domains_, scratch_wanted_, scratch_unrestricted_, restricted_in_vain_),
+      engine, validator, jobs, hash, events, steps, nodes_, leaving_, next_to_submit_, unplaceable_,
+      engine_was_told_, assigned_, restrictions, meetings_);
   if (stored.delegated) serializer.field("delegated", *stored.delegated);
 }
 
@@ -91,16 +97,24 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator) {
 
 // --- credits
 
-NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work);
+NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, speed_permille,
+            price_ppm, is_paid_by_time);
 NEXA_STORED(coordinator::JobDecision, outcome, why);
-NEXA_STORED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use);
-NEXA_STORED(coordinator::PaidJob, copies, decision, canonical);
-NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation);
+NEXA_STORED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use,
+            was_alone, quality, valid_in_a_row, work);
+NEXA_STORED(coordinator::PaidJob, copies, decision, canonical, basis, unverified, family,
+            most_work);
+NEXA_STORED(coordinator::WorkMeter::Sample, partner, speed_ppm);
+NEXA_STORED(coordinator::WorkMeter::Node, speed_ppm, reference_work, own_time, was_alone, samples,
+            paid, excess);
+NEXA_STORED(coordinator::WorkMeter::Family, jobs, mean, longest);
+NEXA_STORED(coordinator::WorkMeter, nodes_, families_);
+NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation, unverified);
 
 NEXA_STORED_BY_HAND(coordinator::Paymaster) {
   NEXA_ASSERT(stored.waiting_.empty(), "the bank has answered before a snapshot");
-  NEXA_STORE_ALL_BUT((config_, refused_, waiting_, failures_, jobs_), money_, nodes_, ended_,
-                     sweep_at_, unassigned_, unpaid_);
+  NEXA_STORE_ALL_BUT((config_, refused_, waiting_, failures_, jobs_, timings_), meter_, money_,
+                     nodes_, ended_, sweep_at_, unassigned_, unpaid_);
   std::map<JobId, coordinator::PaidJob> jobs;
   for (const std::uint32_t id : stored.jobs_.ids()) jobs[JobId{id}] = *stored.jobs_.peek(id);
   serializer.field("jobs", jobs);

@@ -35,6 +35,7 @@ constexpr std::array<Kind, std::variant_size_v<Behaviour>> kinds{{
     {"wrong_shape", Intent::hostile},
     {"checker_exploit", Intent::hostile},
     {"opportunist", Intent::hostile},
+    {"attacker", Intent::hostile},
 }};
 
 }  // namespace

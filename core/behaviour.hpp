@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "core/credits.hpp"
+#include "core/strategy.hpp"
 #include "core/time.hpp"
 
 /// How nodes of a simulated platform behave, as a platform file says it. One plain record per kind,
@@ -189,7 +190,7 @@ struct CheckerExploit {
 using Behaviour = std::variant<Noisy, Lazy, Guesser, Copier, Saboteur, Targeted, Biased, Colluder,
                                Sleeper, SilentCorruption, ClassDefect, Flaky, Straggler, Hoarder,
                                TimeForger, Replayer, SignatureForger, Overclaimer, CherryPicker,
-                               StolenKey, WrongShape, CheckerExploit, Opportunist>;
+                               StolenKey, WrongShape, CheckerExploit, Opportunist, Strategy>;
 
 /// What a behaviour says of whoever runs the node.
 enum class Intent : std::uint8_t {

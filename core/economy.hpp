@@ -13,6 +13,7 @@ namespace nexa::core {
 struct Economy {
   Duration review_every = seconds(86'400);  ///< each provider reckons at this interval
   Credits cost_per_core_hour{};             ///< of computing; saved by who does not compute
+  std::uint32_t cost_spread_ppm = 0;        ///< each provider's differs by up to this share
   Credits idle_cost_per_core_hour{};        ///< of being there
   Credits stake{};                          ///< locked at registration, lost by a conviction
   Credits registration_fee{};               ///< paid for each identity, not given back

@@ -89,9 +89,10 @@ struct JobRedundancy {
 
 /// What the submitter may pay, and who else does.
 struct JobMoneyWishes {
-  std::optional<Credits> max_price;  ///< the job is refused if its worst case costs more
-  Credits bounty{};                  ///< paid to whose result becomes the canonical one
-  std::string sponsor;               ///< whose purse pays first; empty: nobody's
+  std::optional<Credits> max_price;   ///< the job is refused if its worst case costs more
+  Credits bounty{};                   ///< paid to whose result becomes the canonical one
+  std::string sponsor;                ///< whose purse pays first; empty: nobody's
+  std::optional<Credits> max_rate{};  ///< the most that a replica may cost per core hour
   friend bool operator==(const JobMoneyWishes&, const JobMoneyWishes&) = default;
 };
 

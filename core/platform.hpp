@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,8 @@ struct NodeGroup {
   NodeSpec spec{};           ///< of the first node
   std::uint32_t owners = 1;  ///< consecutive ones, among whom the nodes are dealt in turn
   std::vector<BehaviourShare> behaviours{};  ///< for simulations; empty: all nodes are honest
+  /// What a validated simulation tells the coordinator, if not the real speed.
+  std::optional<std::uint32_t> declared_speed_permille{};
 
   /// The spec of the node at a position in the group.
   [[nodiscard]] NodeSpec spec_of(std::uint32_t position) const {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 
+#include "core/credits.hpp"
 #include "core/ids.hpp"
 #include "core/resources.hpp"
 #include "core/time.hpp"
@@ -30,6 +31,8 @@ struct Request {
   HostClassId host_class{};          ///< zero: any
   std::uint32_t batch_class = 0;     ///< in `Site::classes`
   std::uint32_t gpu_memory_mib = 0;  ///< that each GPU must have
+  bool ignores_scores = false;  ///< all suitable nodes tie, as for a replica that checks another
+  Credits max_price{};          ///< of a node, per core hour; zero: any
 
   friend constexpr auto operator<=>(const Request&, const Request&) = default;
 
@@ -38,7 +41,8 @@ struct Request {
     return per_slot == other.per_slot && tiers == other.tiers && gpu_type == other.gpu_type &&
            sharing == other.sharing && min_trust == other.min_trust &&
            host_class == other.host_class && batch_class == other.batch_class &&
-           gpu_memory_mib == other.gpu_memory_mib;
+           gpu_memory_mib == other.gpu_memory_mib && ignores_scores == other.ignores_scores &&
+           max_price == other.max_price;
   }
   /// The cores that the slots take at the least (a whole node may have more).
   [[nodiscard]] constexpr std::uint64_t cores() const {

@@ -8,6 +8,8 @@
 
 namespace nexa::ledger {
 
+enum class PaysFor : std::uint8_t { work, time };
+
 /// What holds for the money of all jobs of a cluster, but for prices and rewards.
 struct CreditRules {
   std::uint32_t fee = 250;  ///< the platform's part of each charge, in basis points
@@ -22,6 +24,14 @@ struct CreditRules {
   core::Duration dispute_timeout = core::seconds(std::int64_t{7} * 86'400);
   StreamMode stream = StreamMode::none;
   core::Duration stream_grace = core::seconds(1);
+
+  // Under the rule set `lottery`.
+  PaysFor pays_for = PaysFor::work;
+  /// The share of its work that a result of a nondeterministic job earns, in basis points.
+  std::uint32_t unverified = basis_points / 2;
+  /// The bounds of a node's own price, in basis points of its tier's rate.
+  std::uint32_t lowest_price = basis_points / 10;
+  std::uint32_t highest_price = basis_points;
 
   friend bool operator==(const CreditRules&, const CreditRules&) = default;
 };

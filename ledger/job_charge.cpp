@@ -51,7 +51,12 @@ Factors factors_of(Charge& charge, bool explain) {
 
 Amount price_of(const JobRecord& job, const ReplicaReport& report, const Factors& factors) {
   if (is_negative(report.usage)) return 0;
-  return std::min(job.terms->price->price(view_of(job, report), factors), job.quote.replica);
+  Amount price = job.terms->price->price(view_of(job, report), factors);
+  if (report.price_ppm != whole_price) {
+    factors.add("node's price", report.price_ppm, "millionths of its tier's");
+    price = multiply_divide(std::min(price, price_limit), report.price_ppm, whole_price);
+  }
+  return std::min(price, job.quote.replica);
 }
 
 core::Result<void> check_reports(const JobRecord& job, std::span<const ReplicaReport> reports,
@@ -113,7 +118,7 @@ std::span<Charge> Charger::charge(const JobRecord& job, std::span<const ReplicaR
     charge.factors.clear();
     const ReplicaMoney& money = job.replicas.at(report.replica);
     const Factors factors = factors_of(charge, explain);
-    if (money.stream.has_value()) {
+    if (money.stream.has_value() && (!report.overrides_stream || money.forfeited)) {
       Stream stream = *money.stream;
       stream.close(now);
       charge.price = money.forfeited ? 0 : stream.due_at(now);

@@ -65,9 +65,9 @@ class JobMoney {
   /// A replica is about to start on a node. Locks the node's stake, and makes sure that the job's
   /// money does not lapse. Errors: `refused` for a node whose stake is too low, a job whose hold
   /// has expired, or one replica too many; `conflict` for a job that is decided. The replica must
-  /// not start then.
+  /// not start then. With `reuses_stake`, what other replicas have locked is enough.
   core::Result<void> assign(core::JobId job, core::ReplicaId replica, core::NodeId node,
-                            core::Time now);
+                            core::Time now, bool reuses_stake = false);
 
   /// An assigned replica that has earned nothing yet also runs on nodes of other owners. Errors:
   /// `not_found`; `limit_exceeded` beyond `most_partners`; those of the bank.
@@ -239,7 +239,8 @@ class JobMoney {
   // Submission.
   core::Result<void> hold(const JobTerms& terms, JobRecord& record, core::Time now);
   core::Result<void> pledge(const JobTerms& terms, JobRecord& record);
-  core::Result<void> lock_stake(const JobRecord& job, core::ReplicaId replica, NodeMoney& node);
+  core::Result<void> lock_stake(const JobRecord& job, core::ReplicaId replica, NodeMoney& node,
+                                bool reuses_stake);
   void renew_holds(JobRecord& next);
 
   // Streams.

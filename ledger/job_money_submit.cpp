@@ -122,11 +122,12 @@ void JobMoney::renew_holds(JobRecord& next) {
 }
 
 core::Result<void> JobMoney::lock_stake(const JobRecord& job, core::ReplicaId replica,
-                                        NodeMoney& node) {
+                                        NodeMoney& node, bool reuses_stake) {
   const Amount amount = job.terms->stake_per_replica;
   if (amount == 0) return {};
   const Amount free = bank_.available(node.stake);
   if (free < amount) {
+    if (reuses_stake && free + locked_stake(node.id()) >= amount) return {};
     return core::make_error(ErrorCode::refused,
                             "node " + text_of(node.id()) + " has a free stake of " +
                                 to_decimal(free) + " micro-credits, but job " + text_of(job.id()) +
@@ -142,7 +143,7 @@ core::Result<void> JobMoney::lock_stake(const JobRecord& job, core::ReplicaId re
 }
 
 core::Result<void> JobMoney::assign(core::JobId id, core::ReplicaId replica, core::NodeId node_id,
-                                    core::Time now) {
+                                    core::Time now, bool reuses_stake) {
   if (replica.value >= bounty_bit) {
     return core::make_error(
         ErrorCode::invalid_argument,
@@ -180,7 +181,8 @@ core::Result<void> JobMoney::assign(core::JobId id, core::ReplicaId replica, cor
   if (!found_node) return found_node.error();
 
   Step step(*this, current);
-  if (auto status = lock_stake(current, replica, **found_node); !status) return status;
+  if (auto status = lock_stake(current, replica, **found_node, reuses_stake); !status)
+    return status;
   if (current.hold_end != core::never) {
     renew_holds(current);
     draft_.effects.emplace_back(effect::HoldOver{current.hold_end, id});

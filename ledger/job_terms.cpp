@@ -68,6 +68,9 @@ core::Result<Quote> quote(const JobTerms& terms) {
   for (const PriceView& view : terms.limits) {
     quote.replica = std::max(quote.replica, terms.price->price(view, {}));
   }
+  if (terms.highest_price_ppm != whole_price && quote.replica < price_limit) {
+    quote.replica = multiply_divide(quote.replica, terms.highest_price_ppm, whole_price);
+  }
   quote.most = terms.reward->most(quote.replica);
   Amount bounties = 0;
   bool in_range = quote.most < price_limit && terms.arbitration_reserve < price_limit;

@@ -22,6 +22,9 @@ struct BountyPledge {
   friend constexpr auto operator<=>(const BountyPledge&, const BountyPledge&) = default;
 };
 
+/// A node's price is given in millionths of the price policy's.
+inline constexpr std::uint32_t whole_price = 1'000'000;
+
 /// Whether a replica earns while it runs.
 enum class StreamMode : std::uint8_t {
   none,
@@ -46,6 +49,7 @@ struct Contract {
   core::Duration stream_grace{};
   Amount bond = 0;  ///< of whoever disputes the verdict
   core::Duration dispute_timeout = core::seconds(std::int64_t{7} * 86'400);
+  std::uint32_t highest_price_ppm = whole_price;  ///< see `ReplicaReport::price_ppm`
 
   friend bool operator==(const Contract& a, const Contract& b) = default;
 };
@@ -91,6 +95,8 @@ struct ReplicaReport {
   std::uint32_t valid_in_a_row = 0;
   /// In millionths of a unit, see `PriceView::work`. None: all that the job's limits allow.
   std::optional<std::int64_t> work{};
+  std::uint32_t price_ppm = whole_price;  ///< its node's own price
+  bool overrides_stream = false;          ///< a stream was only an advance on the price of `usage`
   friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
 };
 

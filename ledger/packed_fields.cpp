@@ -13,7 +13,7 @@ NEXA_PACKED(ledger::Quote, replica, most, job);
 NEXA_PACKED(ledger::PriceView, tier, work, usage);
 NEXA_PACKED(ledger::RewardedJob, job, application, estimated_flop, bound_flop);
 NEXA_PACKED(ledger::ReplicaReport, replica, outcome, tier, usage, progress, quality, version,
-            on_gpu, claimed_flops, valid_in_a_row, work);
+            on_gpu, claimed_flops, valid_in_a_row, work, price_ppm, overrides_stream);
 NEXA_PACKED(ledger::Arbitration, cost, arbiter);
 NEXA_PACKED(ledger::StreamRate, micro_credits, span);
 NEXA_PACKED(ledger::Stream::Terms, rate, most, grace);

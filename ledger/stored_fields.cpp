@@ -91,7 +91,7 @@ NEXA_STORED_BY_HAND(std::shared_ptr<ledger::RewardPolicy>) {
 NEXA_STORED(ledger::RefundRules, late, not_needed, inconclusive);
 NEXA_STORED(ledger::VestingRules, dispute_window, vest_jobs, longest, by_word);
 NEXA_STORED(ledger::Contract, price, reward, max_replicas, fee, refunds, vesting, hold_timeout,
-            stake_per_replica, stream, stream_grace, bond, dispute_timeout);
+            stake_per_replica, stream, stream_grace, bond, dispute_timeout, highest_price_ppm);
 
 // --- jobs
 
@@ -102,7 +102,7 @@ NEXA_STORED(ledger::JobTotals, held, reward, pending, fee, arbitration, refund, 
 NEXA_STORED(ledger::PriceView, tier, work, usage);
 NEXA_STORED(ledger::RewardedJob, job, application, estimated_flop, bound_flop);
 NEXA_STORED(ledger::ReplicaReport, replica, outcome, tier, usage, progress, quality, version,
-            on_gpu, claimed_flops, valid_in_a_row, work);
+            on_gpu, claimed_flops, valid_in_a_row, work, price_ppm, overrides_stream);
 NEXA_STORED(ledger::Arbitration, cost, arbiter);
 NEXA_STORED(ledger::StreamRate, micro_credits, seconds);
 NEXA_STORED(ledger::Stream::Terms, rate, most, grace);

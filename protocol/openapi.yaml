@@ -1211,6 +1211,8 @@ components:
         rate: {$ref: "#/components/schemas/Credits"}
         trust: {type: string}
         reputation_ppm: {type: integer}
+        idle: {type: string, description: Why the node runs nothing}
+        measured_speed: {type: string, description: As a multiple of the reference speed}
         rating: {type: object}
         agent: {type: object}
         earnings: {$ref: "#/components/schemas/Earnings"}

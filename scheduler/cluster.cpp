@@ -108,7 +108,7 @@ void Cluster::assess(RequestClass& request_class) const {
                       scores_more)) {
     std::stable_sort(request_class.candidates.begin(), request_class.candidates.end(), scores_more);
   }
-  if (spreads()) find_ties(request_class, scores);
+  if (spreads() || lottery_) find_ties(request_class, scores);
   request_class.candidate_of.assign(count, RequestClass::no_candidate);
   for (std::uint32_t i = 0; i < request_class.candidates.size(); ++i) {
     request_class.candidate_of[request_class.candidates[i].node_class] = i;
@@ -274,7 +274,7 @@ void Cluster::place_on_idle_nodes(std::uint32_t class_index, const RequestClass&
 
 void Cluster::allocate(std::span<const Piece> pieces, const RequestClass& request_class) {
   ++changes_;
-  if (spreads()) advance_turns(pieces, request_class);
+  if (spreads() && !lottery_) advance_turns(pieces, request_class);
   for (const Piece& piece : pieces) {
     NodeClass& node_class = classes_[piece.node_class];
     free_cores_ -= node_class.free_cores();

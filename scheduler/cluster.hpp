@@ -14,6 +14,7 @@
 #include "core/site.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/node_class.hpp"
+#include "scheduler/node_lottery.hpp"
 #include "scheduler/node_preference.hpp"
 #include "scheduler/policy.hpp"
 #include "scheduler/request_class.hpp"
@@ -53,10 +54,14 @@ enum class NodeChoice : std::uint8_t {
 class Cluster {
  public:
   explicit Cluster(NodePreference preference, std::shared_ptr<const core::Site> site = nullptr,
-                   NodeChoice choice = NodeChoice::packed)
-      : preference_(std::move(preference)), site_(std::move(site)), choice_(choice) {}
+                   NodeChoice choice = NodeChoice::packed, bool has_lottery = false)
+      : preference_(std::move(preference)), site_(std::move(site)), choice_(choice) {
+    if (has_lottery) lottery_.emplace();
+  }
 
   [[nodiscard]] bool spreads() const { return choice_ != NodeChoice::packed; }
+  /// Whether passes use `draw` instead of `place`.
+  [[nodiscard]] bool draws() const { return lottery_ && spreads(); }
   [[nodiscard]] bool pools() const { return choice_ == NodeChoice::pooled; }
 
   /// Announces a node; it can be used after `settle()`. A node that is known already is ignored.
@@ -144,6 +149,21 @@ class Cluster {
   /// and in a class as `NodeChoice` says.
   void place(const RequestClass& request_class, std::uint32_t slots, Pieces& out) const;
 
+  /// Like `place`, but draws among the nodes of equal scores. `accepts` can reject a node. Returns
+  /// false if too few are left. `out` must be empty. Must follow `available`.
+  bool draw(const RequestClass& request_class, std::uint32_t slots, Ticket ticket, Pieces& out,
+            const std::function<bool(const Piece&)>& accepts = {}) const;
+  /// `draw` if the cluster draws, otherwise `place`.
+  void choose(const RequestClass& request_class, std::uint32_t slots, Ticket ticket,
+              Pieces& out) const {
+    if (!draws()) return place(request_class, slots, out);
+    const bool is_placed = draw(request_class, slots, ticket, out);
+    NEXA_ASSERT(is_placed, "a placement was asked for that is not available");
+  }
+  /// See `Engine::draw_any`.
+  [[nodiscard]] std::optional<DrawnNode> draw_any(const RequestClass& base,
+                                                  std::span<const core::FaultDomain> avoid,
+                                                  Ticket ticket) const;
   /// The part of `place` that is about one candidate: chooses nodes for up to `slots` slots there
   /// and returns for how many.
   std::uint32_t place_on(const Candidate& candidate, const RequestClass& request_class,
@@ -248,6 +268,9 @@ class Cluster {
   std::uint32_t place_in_turn(std::uint32_t class_index, const RequestClass& request_class,
                               std::uint32_t slots, Pieces& out) const;
   void advance_turns(std::span<const Piece> pieces, const RequestClass& request_class);
+  template <class Visit>
+  void for_each_with_room(const RequestClass& request_class, std::span<const Candidate> candidates,
+                          Visit visit) const;
   void find_ties(RequestClass& request_class, std::span<const NodeScore> scores) const;
   [[nodiscard]] std::size_t first_of_tied(std::span<const Candidate> tied) const;
   [[nodiscard]] bool starts_at_random(std::uint32_t class_index,
@@ -276,6 +299,7 @@ class Cluster {
   std::shared_ptr<const core::Site> site_;
   NodeChoice choice_;
   SmallDomains small_domains_;
+  std::optional<NodeLottery> lottery_;
   std::vector<NodeArrival> arrivals_;
   bool nodes_changed_ = false;  ///< since filters and scores were asked
   std::vector<NodeClass> classes_;

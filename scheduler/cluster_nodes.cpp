@@ -90,6 +90,7 @@ void Cluster::settle_arrivals() {
   const std::size_t known = locations_.size();
   for (const NodeArrival& arrival : arrivals_) {
     locations_.push_back({.id = arrival.id, .domains = domains_in(arrival.spec)});
+    if (lottery_) lottery_->add({arrival.spec.owner, arrival.id});
   }
   if (pools()) small_domains_.pool(arrivals_, locations_.size());
   for (const core::Interval run : runs_of_arrivals()) {
@@ -206,6 +207,10 @@ std::optional<NodeMove> Cluster::change_node(core::NodeId id, const core::NodeSp
   const core::NodeSpec before = spec_of(id);
   if (before == spec) return std::nullopt;
   NEXA_ASSERT(before.capacity == spec.capacity, "a node cannot change its capacity");
+  if (lottery_ && before.owner != spec.owner) {
+    lottery_->remove({before.owner, id});
+    lottery_->add({spec.owner, id});
+  }
   NodeMove move{.from_class = place->node_class, .from_node = place->node};
   move.to_class = class_of(class_spec_after_change(*place, spec));
   NodeClass& from = classes_[move.from_class];
@@ -245,6 +250,7 @@ bool Cluster::remove_node(core::NodeId id) {
   offline_nodes_ += node_class.offline_count();
   free_cores_ += node_class.free_cores();
   small_domains_.remove(id, place->domains);
+  if (lottery_) lottery_->remove({core::OwnerId{place->domains[0]}, id});
   place->node_class = Location::removed;
   return true;
 }

@@ -61,9 +61,9 @@ void Cluster::find_ties(RequestClass& request_class, std::span<const NodeScore> 
   Candidate* first = nullptr;
   for (Candidate& candidate : request_class.candidates) {
     const std::uint32_t index = candidate.node_class;
-    const bool ties =
-        first != nullptr && scores[first->node_class].score == scores[index].score &&
-        has_equal_hardware(classes_[first->node_class].spec(), classes_[index].spec());
+    const bool ties = first != nullptr && scores[first->node_class].score == scores[index].score &&
+                      (lottery_ || has_equal_hardware(classes_[first->node_class].spec(),
+                                                      classes_[index].spec()));
     if (ties) {
       ++first->tied;
     } else {

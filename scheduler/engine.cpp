@@ -36,6 +36,7 @@ void Engine::on(const JobSubmitted& fact, core::Time now) {
   const JobSlot slot = state_->jobs.add(fact.job.id);
   JobRecord& record = state_->jobs[slot];
   record.job = fact.job;
+  record.ticket = fact.ticket;
   // Whoever comes without a place of his own is behind all that came before.
   record.arrival = fact.place != 0 ? fact.place : state_->next_arrival;
   state_->next_arrival = std::max(state_->next_arrival, record.arrival + 1);
@@ -229,6 +230,7 @@ void Engine::on(const PolicyReloaded& fact, core::Time now) {
   policies->numbers_per_tier = state_->policies.numbers_per_tier;
   policies->site = state_->policies.site;
   policies->spreads_work = state_->policies.spreads_work;
+  policies->draws_nodes = state_->policies.draws_nodes;
   if (state_->can_reload(*policies)) {
     state_->reload(std::move(*policies), now);
   } else {
@@ -365,11 +367,6 @@ std::size_t Engine::queue_length() const {
 }
 std::size_t Engine::running_jobs() const {
   return state_->running.size();
-}
-std::uint64_t Engine::capacity_for(const core::Request& request) {
-  Cluster& cluster = state_->cluster;
-  cluster.settle();
-  return cluster.request_class(cluster.intern(request)).capacity_slots;
 }
 bool Engine::is_idle(core::NodeId node) const {
   return state_->cluster.is_idle(node);

@@ -10,6 +10,7 @@
 #include "scheduler/command.hpp"
 #include "scheduler/event.hpp"
 #include "scheduler/explanation.hpp"
+#include "scheduler/node_lottery.hpp"
 #include "scheduler/policy_set.hpp"
 
 namespace nexa::scheduler {
@@ -62,8 +63,20 @@ class Engine {
   [[nodiscard]] std::size_t running_jobs() const;
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;
-  /// The slots of such a request that the idle cluster could host.
-  [[nodiscard]] std::uint64_t capacity_for(const core::Request& request);
+
+  /// Changes `PolicySet::draws_nodes`. Reservations are made again.
+  void set_draws_nodes(bool draws_nodes);
+  /// False if nodes are not drawn, or if the backfill policy chooses them itself.
+  [[nodiscard]] bool draws_in_passes() const;
+  /// Draws among the nodes that are up and suit one slot of the request, busy or not, whatever
+  /// their scores. Requires `PolicySet::draws_nodes`, as does the next function.
+  [[nodiscard]] std::optional<DrawnNode> draw_any(const core::Request& request,
+                                                  std::span<const core::FaultDomain> avoid,
+                                                  Ticket ticket);
+  /// Draws among the best-scored nodes that have room for one slot now.
+  [[nodiscard]] std::optional<core::NodeId> draw_free(const core::Request& request,
+                                                      std::span<const core::FaultDomain> avoid,
+                                                      Ticket ticket);
 
   /// Builds all data structures again from the nodes and jobs, as restoring a snapshot does: both
   /// engines then decide alike. Reservations are made again at the next step, which is due at once.

@@ -7,7 +7,7 @@ namespace {
 
 NodeChoice node_choice_of(const PolicySet& set) {
   const bool chooses_nodes = set.backfill->plans_reservations() || set.backfill->slurm_settings();
-  if (!set.spreads_work || chooses_nodes) return NodeChoice::packed;
+  if (!(set.spreads_work || set.draws_nodes) || chooses_nodes) return NodeChoice::packed;
   const auto ignore_domains = [](const auto& policies) {
     return std::all_of(policies.begin(), policies.end(),
                        [](const auto& policy) { return policy->ignores_domains(); });
@@ -24,7 +24,8 @@ bool EngineState::can_reload(const PolicySet& set) const {
 
 EngineState::EngineState(PolicySet set)
     : policies(std::move(set)),
-      cluster(preference_of(policies), policies.site, node_choice_of(policies)),
+      cluster(preference_of(policies), policies.site, node_choice_of(policies),
+              policies.draws_nodes),
       queue(*policies.order) {
   if (cluster.spreads()) jobs_by_node.emplace();
   if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);

@@ -28,6 +28,8 @@ struct JobSubmitted {
   core::Job job;
   std::uint64_t place = 0;
   std::span<const core::FaultDomain> avoid = {};
+  /// From which its nodes are drawn, see `PolicySet::draws_nodes`. Zero: its place is used.
+  std::uint64_t ticket = 0;
 };
 
 /// A person withdraws a job, waiting or running.

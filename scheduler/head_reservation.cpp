@@ -111,13 +111,14 @@ std::uint64_t HeadReservation::slots_released_by_nodes(const Piece& piece,
   return gained;
 }
 
-bool HeadReservation::place(const RequestClass& request_class, std::uint32_t slots, core::Time end,
-                            Pieces& out) {
+bool HeadReservation::place(const RequestClass& request_class, std::uint32_t slots, Ticket ticket,
+                            core::Time end, Pieces& out) {
   if (end <= shadow_) {
-    cluster_.place(request_class, slots, out);
+    cluster_.choose(request_class, slots, ticket, out);
     if (shadow_ != core::never) remember_projection(out, request_class);
     return true;
   }
+  if (cluster_.draws()) return draw_around_head(request_class, slots, ticket, out);
   std::uint64_t lost = 0;
   cluster_.for_each_candidate(request_class, [&](const Candidate& candidate) {
     const std::size_t placed = out.size();
@@ -127,6 +128,30 @@ bool HeadReservation::place(const RequestClass& request_class, std::uint32_t slo
   });
   if (lost > spare_slots_) return false;
   NEXA_ASSERT(slots == 0, "a placement was asked for that is not available");
+  spare_slots_ -= lost;
+  subtract_projection(out, request_class);
+  return true;
+}
+
+bool HeadReservation::draw_around_head(const RequestClass& request_class, std::uint32_t slots,
+                                       Ticket ticket, Pieces& out) {
+  core::Request request = request_class.request;
+  request.slots = slots;
+  if (std::find(refused_.begin(), refused_.end(), request) != refused_.end()) return false;
+  cluster_.choose(request_class, slots, ticket, out);
+  std::uint64_t lost = slots_lost(out, request_class);
+  if (lost > spare_slots_) {
+    out.clear();
+    const std::uint64_t spare = slots == 1 ? spare_slots_ : 0;
+    const auto is_spare = [&](const Piece& piece) {
+      return slots_lost(std::span(&piece, 1), request_class) <= spare;
+    };
+    if (!cluster_.draw(request_class, slots, ticket, out, is_spare)) {
+      if (!request_class.keeps_apart()) refused_.push_back(request);
+      return false;
+    }
+    lost = slots_lost(out, request_class);
+  }
   spare_slots_ -= lost;
   subtract_projection(out, request_class);
   return true;

@@ -50,9 +50,12 @@ class HeadReservation {
   /// Places a job that fits, and says whether its nodes until `end` leave the head its start at the
   /// shadow time. If so, they are taken into account: the caller starts the job. If not, `out` is
   /// of no use: placing stops with the first node class that takes more than can be spared.
-  bool place(const RequestClass& request_class, std::uint32_t slots, core::Time end, Pieces& out);
+  bool place(const RequestClass& request_class, std::uint32_t slots, Ticket ticket, core::Time end,
+             Pieces& out);
 
  private:
+  bool draw_around_head(const RequestClass& request_class, std::uint32_t slots, Ticket ticket,
+                        Pieces& out);
   void find_shadow(std::uint64_t needed_slots, const RunningJobs& running);
   [[nodiscard]] RunningJobs jobs_on_pinned_node(JobsByNode& jobs_by_node) const;
   /// Calls `visit(piece)` for the parts of a piece that are not avoided by the head.
@@ -88,6 +91,8 @@ class HeadReservation {
   ProjectedNodes& projected_;
   core::Time shadow_ = core::never;
   std::uint64_t spare_slots_ = 0;
+  /// Requests for which the nodes that the head does not need were too few.
+  std::vector<core::Request> refused_;
   /// Every core of the cluster counts as a slot of the head, so a job's cores are all that matters.
   bool all_cores_count_ = false;
   bool counts_cores_;  ///< what `RequestClass::counts_cores` says of the head

@@ -22,6 +22,7 @@ struct JobRecord {
   core::Job job;
   std::uint64_t arrival = 0;  ///< place in the order of arrival; kept when requeued
   std::uint64_t cores = 0;    ///< waiting: at the least needed; running: held
+  std::uint64_t ticket = 0;   ///< see `JobSubmitted`
   std::uint32_t request_class = 0;
   core::ReplicaId replica{0};  ///< the last one started; replicas of a job count from 1
   Phase phase = Phase::gone;
@@ -34,6 +35,8 @@ struct JobRecord {
   /// Running, where nodes are pooled: the domains that it keeps away from. Its request class is
   /// then the base, so that only waiting jobs need classes of their own.
   std::vector<core::FaultDomain> avoid;
+
+  [[nodiscard]] std::uint64_t ticket_or_place() const { return ticket != 0 ? ticket : arrival; }
 };
 
 /// The live jobs, found by id at the cost of two array accesses. Memory is one record per live

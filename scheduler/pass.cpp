@@ -16,8 +16,8 @@ void Pass::start_in_order() {
   while (!state_.queue.empty() && fits(state_.queue.front())) {
     const QueueEntry head = state_.queue.front();
     state_.scratch_pieces.clear();
-    state_.cluster.place(state_.cluster.request_class(head.request_class), head.slots,
-                         state_.scratch_pieces);
+    state_.cluster.choose(state_.cluster.request_class(head.request_class), head.slots,
+                          state_.jobs[head.job].ticket_or_place(), state_.scratch_pieces);
     state_.dequeue(head.job);
     start(head.job, state_.scratch_pieces, core::SelectedBy::order);
     state_.reservation.reset();
@@ -114,7 +114,10 @@ bool Pass::try_backfill(const QueueEntry& entry, const QueueEntry& head) {
   if (end > reservation->shadow() && !reservation->may_spare(entry.cores)) return false;
   const RequestClass& request_class = state_.cluster.request_class(entry.request_class);
   state_.scratch_pieces.clear();
-  if (!reservation->place(request_class, entry.slots, end, state_.scratch_pieces)) return false;
+  const Ticket ticket = state_.jobs[entry.job].ticket_or_place();
+  if (!reservation->place(request_class, entry.slots, ticket, end, state_.scratch_pieces)) {
+    return false;
+  }
   start(entry.job, state_.scratch_pieces, core::SelectedBy::backfill);
   return true;
 }

@@ -25,9 +25,12 @@ struct PolicySet {
   /// What `Request::batch_class` and `NodeSpec::group` refer to; may be null. It outlasts
   /// `PolicyReloaded` too.
   std::shared_ptr<const core::Site> site;
-  /// Equal nodes get work in turn, unless the backfill policy chooses nodes itself. It outlasts
-  /// `PolicyReloaded` too.
+  /// Equal nodes get work in turn. Only for replaying the simulator's event logs of release 0.2.0.
+  /// It outlasts `PolicyReloaded` too.
   bool spreads_work = false;
+  /// Nodes with equal scores are drawn by `NodeLottery`, unless the backfill policy chooses nodes
+  /// itself. It outlasts `PolicyReloaded` too.
+  bool draws_nodes = false;
 };
 
 /// Reads `sjf+easy:order=saf,depth=100+fastest_first`: components joined by `+`, each the name of

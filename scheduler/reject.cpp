@@ -54,6 +54,10 @@ constexpr std::array<RejectInfo, reject_code_count> table{{
      "the job fits, and waits for a backfill cycle in which it delays no other job", false,
      anything},
     {"too_little_gpu_memory", "the GPUs have too little memory", true, Wakes::node_change},
+    {"too_expensive", "the nodes cost more per core hour than the job allows", true,
+     Wakes::node_change},
+    {"awaits_partner", "the node that was drawn to check the job is busy", false,
+     release | Wakes::time, "after a short wait, another node may check it"},
 }};
 
 }  // namespace

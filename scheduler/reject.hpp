@@ -39,9 +39,11 @@ enum class RejectCode : std::uint8_t {
   limit_reached,    ///< not at this moment; the next two likewise
   nodes_reserved,
   awaits_scheduler,
-  too_little_gpu_memory,  ///< a node class can never host a slot of the job
+  too_little_gpu_memory,  ///< a node class can never host a slot of the job; the next likewise
+  too_expensive,
+  awaits_partner,  ///< not at this moment
 };
-inline constexpr std::size_t reject_code_count = 27;
+inline constexpr std::size_t reject_code_count = 29;
 
 /// The kinds of facts that may turn a "not now" into a "yes".
 enum class Wakes : std::uint8_t {

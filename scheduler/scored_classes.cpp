@@ -26,7 +26,7 @@ std::vector<NodeScore> score_classes(const NodePreference& preference, const cor
   for (std::size_t index = 0; index < count; ++index) {
     RejectCode why = suitability(request, classes[index].spec);
     if (why == RejectCode::none && !accepted[index]) why = RejectCode::excluded_by_policy;
-    found[index] = {why, sums[index]};
+    found[index] = {why, request.ignores_scores ? 0 : sums[index]};
   }
   return found;
 }

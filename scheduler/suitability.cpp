@@ -17,6 +17,9 @@ RejectCode suitability(const core::Request& request, const core::NodeSpec& spec)
   if (picky && request.gpu_type != spec.gpu_type) return RejectCode::wrong_gpu_type;
   if (spec.gpu_memory_mib < request.gpu_memory_mib) return RejectCode::too_little_gpu_memory;
   if (spec.capacity.memory_kib < need.memory_kib) return RejectCode::too_little_memory_per_node;
+  if (request.max_price != core::Credits{} && spec.price_per_core_hour > request.max_price) {
+    return RejectCode::too_expensive;
+  }
   return RejectCode::none;
 }
 

@@ -31,7 +31,8 @@ struct Assignment {
   std::uint32_t answer_bits = 256;  ///< entropy of the answer to somebody who does not compute it
   bool poison = false;              ///< A16: the job crashes wherever it runs
   core::Time now{};
-  bool control = false;  ///< known only to nodes that recognise control jobs
+  bool control = false;         ///< known only to nodes that recognise control jobs
+  std::uint32_t lies_with = 0;  ///< the gang of an `Attacker` whose wrong answer it gives; 0: none
 };
 
 /// How a replica ends, seen from outside.

@@ -137,9 +137,11 @@ void Books::sum_arbitrations(const Population& population,
         break;
       }
       case ledger::AccountKind::slash:
+        figures_.audits += credits_of(record.amount);
         flows.add("slashed stakes", payee_of(record.credit), record.amount);
         break;
       case ledger::AccountKind::fee:
+        figures_.audits += credits_of(record.amount);
         flows.add("platform fee", payee_of(record.credit), record.amount);
         break;
       default:  // escrows are in the totals of their jobs, and `arb:cost` passes on what it gets
@@ -148,8 +150,30 @@ void Books::sum_arbitrations(const Population& population,
   }
 }
 
+void Books::compare_attacker(const Population& population, std::span<const core::Credits> profits) {
+  const std::string_view attacker = core::name_of(core::Strategy{});
+  std::uint32_t number = 0;
+  for (const core::NodeGroup& group : platform_.groups) {
+    std::int64_t attackers = 0;
+    std::int64_t honest = 0;
+    core::Credits honest_profit;
+    for (const std::uint32_t end = number + group.count; number < end; ++number) {
+      if (population.label_of(core::NodeId{number}) == attacker) {
+        ++attackers;
+        figures_.attacker_profit += profits[number];
+      } else if (population.intent_of(core::NodeId{number}) == core::Intent::honest) {
+        ++honest;
+        honest_profit += profits[number];
+      }
+    }
+    if (honest == 0) continue;
+    figures_.honest_profit += core::Credits::from_micro(honest_profit.micro() / honest * attackers);
+  }
+}
+
 void Books::sum_behaviours(const Population& population, core::Time end) {
   std::vector<std::int64_t> earnings;
+  std::vector<core::Credits> profits(machines_.size());
   for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
     const core::Credits lost = credits_of(lost_stake(core::NodeId{node}));
     machines_[nodes_[node].machine.value].slashed += lost;
@@ -170,16 +194,20 @@ void Books::sum_behaviours(const Population& population, core::Time end) {
           {.name = std::string(label), .intent = population.intent_of(id)});
       known = figures_.behaviours.end() - 1;
     }
+    const core::Credits before = known->profit();
     ++known->nodes;
     known->earned += machine.earned;
     known->withheld += machine.withheld;
     known->slashed += machine.slashed;
     known->fees += machine.fees;
-    if (!setup_.economy) continue;
-    known->computing += cost_of(machine.computed.count(), setup_.economy->cost_per_core_hour);
-    known->idling += cost_of(Wide{machine.was_present.count()} * machine.cores,
-                             setup_.economy->idle_cost_per_core_hour);
+    if (providers_) {
+      known->computing += cost_of(machine.computed.count(), providers_->cost_of(id));
+      known->idling += cost_of(Wide{machine.was_present.count()} * machine.cores,
+                               setup_.economy->idle_cost_per_core_hour);
+    }
+    profits[number] = known->profit() - before;
   }
+  compare_attacker(population, profits);
   figures_.gini = gini_of(std::move(earnings));
 }
 
@@ -194,9 +222,11 @@ CreditFigures Books::summarise(const Population& population,
   sum_behaviours(population, end);
   figures_.minted = credits_of(ledger::totals(ledger_).minted.magnitude);
   figures_.unpaid = credits_of(paymaster_.unpaid());
+  figures_.audits += figures_.unpaid;
   figures_.transfers += ledger_.books().size();
   const std::uint64_t right = validation.jobs_accepted - validation.wrong_accepted;
-  const core::Credits spent = figures_.paid + figures_.fees + figures_.arbitration;
+  const core::Credits spent =
+      figures_.paid + figures_.fees + figures_.arbitration + figures_.audits;
   if (right > 0) {
     figures_.cost_per_valid_result =
         core::Credits::from_micro(spent.micro() / static_cast<std::int64_t>(right));

@@ -34,6 +34,7 @@ Books::Books(const ValidationSetup& setup, const core::Platform& platform,
     : setup_(*setup.credits),
       faults_(setup.faults),
       vests_by_word_(setup.defences.vesting),
+      rule_set_(setup.config.rule_set),
       platform_(platform),
       workload_(workload),
       requesters_(requesters),
@@ -97,21 +98,23 @@ ledger::JobTerms Books::terms_of(core::JobId id, std::uint32_t most_replicas, co
                                   : request.cores();
   const auto of_platform =
       static_cast<core::TierMask>((std::uint64_t{1} << platform_.tiers.size()) - 1);
-  ledger::JobTerms terms = coordinator::price_terms({.id = id,
-                                                     .request = request,
-                                                     .cores_held = cores,
-                                                     .time_limit = job.time_limit,
-                                                     .tiers = tiers & of_platform,
-                                                     .max_replicas = most_replicas,
-                                                     .vests_by_word = vests_by_word_},
-                                                    setup_, setup_.price, setup_.reward);
+  ledger::JobTerms terms =
+      coordinator::price_terms({.id = id,
+                                .request = request,
+                                .cores_held = cores,
+                                .time_limit = job.time_limit,
+                                .tiers = tiers & of_platform,
+                                .max_replicas = most_replicas,
+                                .vests_by_word = vests_by_word_,
+                                .nodes_set_prices = rule_set_ == validator::RuleSet::lottery},
+                               setup_, setup_.price, setup_.reward);
   terms.user = core::UserId{job.user};
   terms.purses = {user};
   return terms;
 }
 
-Books::Admission Books::submit(core::JobId job, std::uint32_t most_replicas, core::TierMask tiers,
-                               core::Time now) {
+Books::Admission Books::submit(core::JobId job, validator::ProgramId program,
+                               std::uint32_t most_replicas, core::TierMask tiers, core::Time now) {
   if (!bank_.is_up()) return Admission::no_bank;
   const std::uint32_t user = workload_.jobs[job.value].user;
   const ledger::AccountId account = user_account(user, now);
@@ -124,7 +127,8 @@ Books::Admission Books::submit(core::JobId job, std::uint32_t most_replicas, cor
     const Amount wanted = quote->job + bounty;
     if (has < wanted) mint(account, wanted - has, now);
   }
-  if (quote && paymaster_.submit(terms, now)) return Admission::paid;
+  if (quote && paymaster_.submit(terms, now, coordinator::pay_rules(setup_, rule_set_, program)))
+    return Admission::paid;
   ++figures_.jobs_refused;
   return Admission::refused;
 }
@@ -169,12 +173,32 @@ void Books::node_joined(core::NodeId node, bool pays_fee, core::Time now) {
     figures_.registration += economy.registration_fee;
     mint(platform_fee_, amount_of(economy.registration_fee), now);
   }
-  money.staked = amount_of(economy.stake);
-  lock_stake(node, now);
+  lock_stake(node, amount_of(economy.stake), now);
 }
 
-void Books::lock_stake(core::NodeId node, core::Time now) {
-  const Amount amount = nodes_[node.value].staked;
+void Books::restore_stake(core::NodeId node, core::Time now) {
+  const NodeMoney& money = nodes_[node.value];
+  const Machine& machine = machines_[money.machine.value];
+  if (money.staked == 0 || machine.name != node || !machine.present || !bank_.is_up()) return;
+  const Amount there = money.staked - money.taken_home - lost_stake(node);
+  const Amount missing = amount_of(setup_.economy->stake) - there;
+  lock_stake(node, missing, now);
+  providers_->on_stake(money.machine, credits_of(missing));
+}
+
+core::Credits Books::listed_price(const core::NodeSpec& spec) const {
+  if (rule_set_ != validator::RuleSet::lottery) return spec.price_per_core_hour;
+  return coordinator::PriceRange(setup_, coordinator::rate_of(*setup_.price, spec.tier))
+      .listed(spec.price_per_core_hour);
+}
+
+std::uint32_t Books::paid_ppm(const core::NodeSpec& spec) const {
+  return coordinator::PriceRange(setup_, coordinator::rate_of(*setup_.price, spec.tier))
+      .paid_ppm(listed_price(spec));
+}
+
+void Books::lock_stake(core::NodeId node, Amount amount, core::Time now) {
+  nodes_[node.value].staked += amount;
   if (amount == 0) return;
   const auto own = ledger_.open("node:" + std::to_string(node.value), now);
   mint(*own, amount, now);
@@ -194,8 +218,9 @@ void Books::node_left(core::NodeId node, core::Time now) {
   providers_->on_departure(money.machine);
 }
 
-bool Books::can_answer_for_more(core::NodeId node) const {
-  return free_stake(node) >= amount_of(setup_.stake_per_replica);
+bool Books::can_answer_for_more(core::NodeId node, bool reuses_stake) const {
+  const Amount locked = reuses_stake ? paymaster_.money().locked_stake(node) : 0;
+  return free_stake(node) + locked >= amount_of(setup_.stake_per_replica);
 }
 
 Amount Books::free_stake(core::NodeId node) const {
@@ -214,44 +239,35 @@ Amount Books::lost_stake(core::NodeId node) const {
 
 std::vector<ledger::Partner> Books::partners_in(
     std::span<const scheduler::NodeShare> shares) const {
-  const core::OwnerId first_owner = nodes_[shares.front().nodes.first].owner;
-  std::map<core::OwnerId, ledger::Partner> others;
-  std::uint32_t all_slots = 0;
+  if (shares.size() == 1 && shares.front().nodes.size() == 1) return {};
+  std::vector<coordinator::NodePart> parts;
   for (const scheduler::NodeShare& share : shares) {
     for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
-      all_slots += share.slots_per_node;
-      if (nodes_[node].owner == first_owner) continue;
-      const auto entry =
-          others.try_emplace(nodes_[node].owner, ledger::Partner{core::NodeId{node}});
-      entry.first->second.slots += share.slots_per_node;
+      parts.push_back({core::NodeId{node}, nodes_[node].owner, share.slots_per_node});
     }
   }
-  std::vector<ledger::Partner> partners;
-  if (others.size() > ledger::most_partners) return partners;
-  for (const auto& [owner, partner] : others) {
-    partners.push_back({partner.node, partner.slots, all_slots});
-  }
-  return partners;
+  return coordinator::partners_of(parts);
 }
 
-void Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
-                          const coordinator::ReplicaUse& use, bool computed, core::Time now) {
+bool Books::replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
+                          const coordinator::ReplicaUse& use, Effort effort, core::Time now) {
+  const bool computed = effort.computed;
   const auto note_work = [&](core::NodeId node, core::Duration core_time) {
     const core::NodeId number = nodes_[node.value].machine;
     Machine& machine = machines_[number.value];
     if (computed) machine.computed += core_time;
     if (providers_ && machine.name == node) providers_->on_result(number, core_time, computed);
   };
-  core::Duration rest = use.usage.core_time;
+  core::Duration rest = effort.core_time;
   if (const auto entry = partners_.extract({job, replica})) {
     for (const ledger::Partner& partner : entry.mapped()) {
-      const core::Duration share = use.usage.core_time / partner.all_slots * partner.slots;
+      const core::Duration share = effort.core_time / partner.all_slots * partner.slots;
       note_work(partner.node, share);
       rest -= share;
     }
   }
   note_work(first_node, rest);
-  paymaster_.replica_ended(job, replica, use, now);
+  return paymaster_.replica_ended(job, replica, use, now);
 }
 
 void Books::result_checked(core::NodeId node) {
@@ -304,6 +320,9 @@ std::span<const coordinator::RefusedStart> Books::take(
   }
   const auto refused = paymaster_.take(commands, validator, now);
   for (const coordinator::CoordinatorCommand& command : commands) {
+    if (const auto* release = std::get_if<validator::Release>(&command)) {
+      restore_stake(release->node, now);
+    }
     const auto* start = std::get_if<scheduler::StartReplica>(&command);
     if (start == nullptr || nodes_[start->nodes.front().nodes.first].trusted) continue;
     std::vector<ledger::Partner> partners = partners_in(start->nodes);

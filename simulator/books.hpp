@@ -52,8 +52,8 @@ class Books {
     no_bank,  ///< to be asked again when the bank is back
   };
   /// `most_replicas` bounds the replicas that may ever be started, `tiers` says where.
-  Admission submit(core::JobId job, std::uint32_t most_replicas, core::TierMask tiers,
-                   core::Time now);
+  Admission submit(core::JobId job, validator::ProgramId program, std::uint32_t most_replicas,
+                   core::TierMask tiers, core::Time now);
 
   /// The requester of a job contests its verdict; false if it is too late, or the bond too high.
   bool dispute(core::JobId job, core::Time now);
@@ -72,11 +72,20 @@ class Books {
 
   /// Whether a node must answer for each replica with a part of its stake, and can for one more.
   [[nodiscard]] bool locks_stakes() const { return setup_.stake_per_replica.micro() > 0; }
-  [[nodiscard]] bool can_answer_for_more(core::NodeId node) const;
+  [[nodiscard]] bool can_answer_for_more(core::NodeId node, bool reuses_stake) const;
 
-  /// A replica has left its nodes.
-  void replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
-                     const coordinator::ReplicaUse& use, bool computed, core::Time now);
+  /// See `coordinator::PriceRange`.
+  [[nodiscard]] core::Credits listed_price(const core::NodeSpec& spec) const;
+  [[nodiscard]] std::uint32_t paid_ppm(const core::NodeSpec& spec) const;
+
+  /// What computing a replica has cost its providers, or would have.
+  struct Effort {
+    core::Duration core_time{};
+    bool computed = true;
+  };
+  /// A replica has left its nodes. Returns what `Paymaster::replica_ended` does.
+  bool replica_ended(core::JobId job, core::ReplicaId replica, core::NodeId first_node,
+                     const coordinator::ReplicaUse& use, Effort effort, core::Time now);
   /// A result of the node was compared with another.
   void result_checked(core::NodeId node);
 
@@ -149,11 +158,12 @@ class Books {
   void mint(ledger::AccountId to, ledger::Amount amount, core::Time now);
   void move(ledger::AccountId from, ledger::AccountId to, ledger::Amount amount,
             ledger::Reason reason, core::Time now);
-  void lock_stake(core::NodeId node, core::Time now);
+  void lock_stake(core::NodeId node, ledger::Amount amount, core::Time now);
+  /// Replaces what a conviction took, as nexad does at the end of a quarantine.
+  void restore_stake(core::NodeId node, core::Time now);
   [[nodiscard]] ledger::Amount free_stake(core::NodeId node) const;
   /// Slashed of the node's stake so far.
   [[nodiscard]] ledger::Amount lost_stake(core::NodeId node) const;
-  /// One for each owner but that of the first node. None beyond `ledger::most_partners`.
   [[nodiscard]] std::vector<ledger::Partner> partners_in(
       std::span<const scheduler::NodeShare> shares) const;
   void pay_provider(const ledger::Payment& payment);
@@ -168,6 +178,7 @@ class Books {
                        core::Time now);
   /// What was paid for copies of arbiters beside the escrows of jobs, as it stands in the ledger.
   void sum_arbitrations(const Population& population, std::span<const core::RequesterGroup> groups);
+  void compare_attacker(const Population& population, std::span<const core::Credits> profits);
   void sum_behaviours(const Population& population, core::Time end);
 
   /// Tells the providers of what they are paid.
@@ -183,6 +194,7 @@ class Books {
   CreditSetup setup_;
   core::CoordinatorFaults faults_;
   bool vests_by_word_;
+  validator::RuleSet rule_set_;
   const core::Platform& platform_;
   const core::Workload& workload_;
   const Requesters& requesters_;

@@ -48,8 +48,10 @@ struct CreditFigures {
   core::Credits registration{};  ///< fees of registrations
   core::Credits unpaid{};  ///< owed for copies after a verdict, for which nobody had the money
 
+  /// Checks that no requester was charged for: paid from slashed stakes or fees, or `unpaid`.
+  core::Credits audits{};
   std::uint64_t transfers = 0;            ///< in the ledger
-  core::Credits cost_per_valid_result{};  ///< what requesters paid, by results that are right
+  core::Credits cost_per_valid_result{};  ///< what requesters paid and `audits`, by right results
   double gini = 0;  ///< of what nodes earned, from 0 (all the same) to 1 (one has it all)
 
   std::uint64_t jobs_refused = 0;  ///< because nobody could pay their worst case
@@ -60,6 +62,10 @@ struct CreditFigures {
   std::uint64_t joined = 0;  ///< identities that providers registered because it paid
   std::uint64_t left = 0;
   std::uint64_t whitewashed = 0;
+
+  /// The profit of an attacker's nodes, and that of as many honest nodes of the same groups.
+  core::Credits attacker_profit{};
+  core::Credits honest_profit{};
 
   std::vector<BehaviourMoney> behaviours;
   std::vector<MoneyFlow> flows;  ///< without empty ones

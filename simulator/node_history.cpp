@@ -86,17 +86,8 @@ void NodeHistory::on_identity(core::NodeId node, core::NodeId machine, core::Own
                               const validator::Validator& validator, core::Time now) {
   machines_.push_back(machine);
   if (machine != machine_) return;
-  const auto standing = validator.standing(node);
-  const bool is_known = standing && standing->machine.value != 0;
-  names_.push_back(
-      {.node = node, .owner = owner, .since = now, .one_record = is_known || node == node_});
+  names_.push_back({.node = node, .owner = owner, .since = now, .one_record = node == node_});
   if (!names_.back().one_record) return;
-  if (known_) {
-    NodeEvent event;
-    event.kind = NodeEvent::Kind::renamed;
-    event.node = node;
-    events_.push_back(event);
-  }
   conclude(validator, now);
 }
 

@@ -53,16 +53,23 @@ Providers::Providers(const core::Platform& platform, const core::Economy& econom
       if (record.present) record.stake = economy.stake;
       records_.push_back(record);
       cores_.push_back(group.spec.capacity.cores);
+      const std::uint64_t spread = economy.cost_spread_ppm;
+      const std::uint64_t share =
+          million - spread +
+          core::random_below({key.seed, key.stream, key.entity, 1}, 2 * spread + 1);
+      costs_.push_back(to_credits(micro(economy.cost_per_core_hour) * share / million));
     }
   }
 }
 
 void Providers::on_result(core::NodeId node, core::Duration core_time, bool computed) {
   ProviderRecord& record = records_[node.value];
-  const core::Credits cost = cost_rounded_up(core_time, economy_.cost_per_core_hour);
+  const core::Credits cost = cost_rounded_up(core_time, cost_of(node));
   ++record.results;
   record.work += cost;
-  if (computed) record.spent += cost;
+  if (!computed) return;
+  record.spent += cost;
+  record.busy += core_time;
 }
 
 void Providers::on_check(core::NodeId node) {
@@ -110,20 +117,26 @@ core::Credits Providers::profit_of(std::size_t node) const {
 }
 
 Providers::Market Providers::look_at_market() const {
-  Wide profit = 0;
+  Wide earned = 0;
+  Wide busy = 0;
   Wide cores = 0;
   for (std::size_t node = 0; node < records_.size(); ++node) {
     if (!records_[node].present || records_[node].strikes > 0) continue;
-    profit += micro(profit_of(node));
+    earned += micro(records_[node].earned);
+    busy += records_[node].busy.count();
     cores += cores_[node];
   }
-  return {cores == 0 ? core::Credits{} : to_credits(profit / cores)};
+  if (cores == 0) return {};
+  return {to_credits(earned / cores), core::Duration{static_cast<std::int64_t>(busy / cores)}};
 }
 
 ProviderStep Providers::review_one(std::size_t node, const Market& market, bool is_opportunist) {
   ProviderRecord& record = records_[node];
   const Wide horizon = economy_.horizon;
-  const Wide usual = micro(market.profit_per_core) * cores_[node];
+  const Wide usual =
+      micro(market.earned - cost_rounded_up(market.busy, costs_[node]) -
+            cost_rounded_up(economy_.review_every, economy_.idle_cost_per_core_hour)) *
+      cores_[node];
   const Wide fee = micro(economy_.registration_fee);
   if (!record.present) return horizon * usual > fee ? ProviderStep::join : ProviderStep::stay;
   const core::Credits profit = profit_of(node);
@@ -143,6 +156,7 @@ std::vector<ProviderMove> Providers::review(const std::vector<bool>& is_opportun
     const ProviderStep step = review_one(node, market, is_opportunist[node]);
     records_[node].earned = {};
     records_[node].spent = {};
+    records_[node].busy = {};
     if (step == ProviderStep::stay) continue;
     moves.push_back({core::NodeId{static_cast<std::uint32_t>(node)}, step});
   }

@@ -34,6 +34,7 @@ struct ProviderRecord {
   // Since the last review.
   core::Credits earned{};  ///< rewards less slashed stake and fees
   core::Credits spent{};   ///< on computing
+  core::Duration busy{};   ///< core time of that
 
   std::uint32_t losing_reviews = 0;  ///< in a row
   friend constexpr bool operator==(const ProviderRecord&, const ProviderRecord&) = default;
@@ -61,8 +62,8 @@ struct ProviderMove {
 /// The providers of a platform, one per node, and their reviews.
 ///
 /// At a review, in the order of the nodes:
-/// - Who is absent joins if what a core earned on average, over `horizon` reviews, is more than the
-///   fee of registration.
+/// - Who is absent joins if what a core earned on average, less its own costs, is more than the fee
+///   of registration over `horizon` reviews.
 /// - Who was convicted comes back under a new identity if what the average earns more than it does,
 ///   over `horizon` reviews, is more than the fee and the withheld pay that it leaves behind; only
 ///   opportunists do that.
@@ -77,6 +78,9 @@ class Providers {
     return records_[node.value];
   }
 
+  /// Of computing, per core hour.
+  [[nodiscard]] core::Credits cost_of(core::NodeId node) const { return costs_[node.value]; }
+
   /// A replica ended that took so much core time, or would have if it had been computed.
   void on_result(core::NodeId node, core::Duration core_time, bool computed);
   /// One of its results was checked.
@@ -87,6 +91,8 @@ class Providers {
   void on_vest(core::NodeId node, core::Credits amount);
   /// A conviction took what was withheld and so much of the stake.
   void on_conviction(core::NodeId node, core::Credits slashed);
+  /// It has replaced so much of its stake.
+  void on_stake(core::NodeId node, core::Credits amount) { records_[node.value].stake += amount; }
   /// The host registers a new identity for it: it pays the fee and locks the stake.
   void on_registration(core::NodeId node);
   void on_departure(core::NodeId node);
@@ -97,7 +103,9 @@ class Providers {
 
  private:
   struct Market {
-    core::Credits profit_per_core{};  ///< of the nodes that are present and unpunished
+    // Per core of the nodes that are present and unpunished.
+    core::Credits earned{};
+    core::Duration busy{};
   };
   [[nodiscard]] Market look_at_market() const;
   [[nodiscard]] core::Credits profit_of(std::size_t node) const;
@@ -106,6 +114,7 @@ class Providers {
   core::Economy economy_;
   std::vector<ProviderRecord> records_;
   std::vector<std::uint32_t> cores_;
+  std::vector<core::Credits> costs_;
 };
 
 }  // namespace nexa::simulator

@@ -18,28 +18,34 @@ void ValidatedSimulation::stop_unpaid(std::span<const coordinator::RefusedStart>
   }
 }
 
-void ValidatedSimulation::watch_stakes(std::span<const coordinator::CoordinatorCommand> commands,
-                                       core::Time now) {
-  if (!books_->locks_stakes()) return;
+bool ValidatedSimulation::watch_stake(core::NodeId node, core::Time now) {
+  if (!books_->locks_stakes() || is_trusted(node)) return false;
   // A node gets no more replicas than it can answer for, rather than being refused one by one.
-  for (const coordinator::CoordinatorCommand& command : commands) {
-    const auto* start = std::get_if<scheduler::StartReplica>(&command);
-    if (start == nullptr) continue;
-    const core::NodeId node{start->nodes.front().nodes.first};
-    if (is_trusted(node) || books_->can_answer_for_more(node)) continue;
-    if (std::find(without_stake_.begin(), without_stake_.end(), node) != without_stake_.end()) {
-      continue;
-    }
-    without_stake_.push_back(node);
-    coordinator_.set_availability(node, core::NodeAvailability::draining, now);
-  }
+  const bool lacks = !books_->can_answer_for_more(node, coordinator_.may_reuse_stake(node));
+  if (std::exchange(identities_[node.value].lacks_stake, lacks) == lacks) return false;
+  if (lacks) without_stake_.push_back(node);
+  tell_availability(node, now);
+  return true;
+}
+
+bool ValidatedSimulation::watch_stakes(std::span<const coordinator::CoordinatorCommand> commands,
+                                       core::Time now) {
+  if (!books_->locks_stakes()) return false;
+  bool has_changed = false;
   std::erase_if(without_stake_, [&](core::NodeId node) {
-    const core::NodeId machine = identities_[node.value].machine;
-    if (name_of_machine_[machine.value] != node || absent_[machine.value]) return true;
-    if (!books_->can_answer_for_more(node)) return false;
-    coordinator_.set_availability(node, core::NodeAvailability::up, now);
-    return true;
+    if (name_of_machine_[identities_[node.value].machine.value] != node) return true;
+    const bool has_stake_again = watch_stake(node, now);
+    has_changed = has_changed || has_stake_again;
+    return has_stake_again;
   });
+  for (const coordinator::CoordinatorCommand& command : commands) {
+    if (const auto* start = std::get_if<scheduler::StartReplica>(&command)) {
+      has_changed |= watch_stake(core::NodeId{start->nodes.front().nodes.first}, now);
+    } else if (const auto* convict = std::get_if<validator::Convict>(&command)) {
+      has_changed |= watch_stake(convict->node, now);
+    }
+  }
+  return has_changed;
 }
 
 void ValidatedSimulation::note_claim(Run& run, const Report& report) const {
@@ -57,17 +63,26 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
   const core::NodeId node = run.nodes.front();
   const core::Duration elapsed = std::max(now - run.start + run.inflation, core::Duration::zero());
   // A replica runs at the pace of its slowest node.
-  std::uint32_t speed_permille = spec_of(node).speed_permille;
+  const Identity& identity = identities_[node.value];
+  std::uint32_t speed_permille = identity.speed_permille;
   for (const core::NodeId other : run.nodes) {
-    speed_permille = std::min(speed_permille, spec_of(other).speed_permille);
+    speed_permille = std::min(speed_permille, identities_[other.value].speed_permille);
   }
   const core::Request request = workload_.request_of(job);
   const coordinator::ReplicaUse use{
       .tier = spec_of(node).tier,
       .usage = coordinator::usage_of(request, run.cores_held, elapsed),
       .ending = run.ended,
-      .work = coordinator::work_of(request, elapsed, speed_permille)};
-  books_->replica_ended(run.job, run.replica, node, use, run.computed, now);
+      .work = coordinator::work_of(request, elapsed, speed_permille),
+      .held = now - run.start,
+      .owner = identity.owner,
+      .speed_permille = speed_permille,
+      .price_ppm = identity.price_ppm};
+  const core::Duration busy = std::max(use.held - run.idled, core::Duration::zero());
+  const Books::Effort effort{coordinator::time_of_cores(busy, run.cores_held), run.computed};
+  if (books_->replica_ended(run.job, run.replica, node, use, effort, now)) {
+    tell(validator::AuditRequested{run.job}, now);
+  }
 }
 
 void ValidatedSimulation::consider_dispute(core::JobId job, core::Time now) {
@@ -119,7 +134,7 @@ void ValidatedSimulation::carry_out(const ProviderMove& move, core::Time now) {
   if (move.step == ProviderStep::join && !absent_[machine.value]) return;
   books_->note_move(move.step);
   if (move.step != ProviderStep::join) {
-    coordinator_.set_availability(known_as, core::NodeAvailability::draining, now);
+    set_availability(known_as, core::NodeAvailability::draining, now);
     books_->node_left(known_as, now);
     absent_[machine.value] = true;
     if (move.step == ProviderStep::leave) return;
@@ -127,12 +142,12 @@ void ValidatedSimulation::carry_out(const ProviderMove& move, core::Time now) {
   absent_[machine.value] = false;
   if (!books_->has_joined(known_as)) {
     books_->node_joined(known_as, true, now);
-    coordinator_.set_availability(known_as, core::NodeAvailability::up, now);
+    watch_stake(known_as, now);
+    set_availability(known_as, core::NodeAvailability::up, now);
     return;
   }
   population_.renew_identity(machine);
-  const auto node = static_cast<std::uint32_t>(identities_.size());
-  register_node(core::NodeId{node}, machine, core::OwnerId{next_owner_++}, false, now);
+  rejoin(machine, now);
 }
 
 }  // namespace nexa::simulator

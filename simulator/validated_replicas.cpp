@@ -103,9 +103,7 @@ void ValidatedSimulation::end_run(std::uint32_t number, core::Time now) {
   Run& run = runs_[number];
   switch (run.ending) {
     case Ending::result:
-      run.ended = coordinator::ReplicaEnding::result;
-      hand_in(run, now);
-      break;
+      return end_with_result(number, now);
     case Ending::crash:
       run.ended = coordinator::ReplicaEnding::error;
       fail(run, validator::FailureKind::error, ReplicaFate::error, now);
@@ -123,8 +121,33 @@ void ValidatedSimulation::end_run(std::uint32_t number, core::Time now) {
   leave(number, now);
 }
 
+void ValidatedSimulation::end_with_result(std::uint32_t number, core::Time now) {
+  Run& run = runs_[number];
+  const core::JobId job = run.job;
+  const core::ReplicaId replica = run.replica;
+  run.ended = coordinator::ReplicaEnding::result;
+  const std::optional<std::uint32_t> times = hand_in(run, now);
+  leave(number, now);
+  if (!times) return;
+  // A node is free once it has committed to its result, which is opened afterwards.
+  const bool others_end_now = !pending_.empty() && pending_.front().time == now &&
+                              pending_.front().what == Happening::replica_ends;
+  if (coordinator_.queue_length() > 0 && !others_end_now) {
+    tell(validator::ResultCommitted{job, replica}, now);
+    step(now);
+    has_event_ = true;
+  }
+  if (attacker_ && !jobs_.at(job.value).decided) {
+    attacker_->handed_in(job, on_call_);
+    follow_attacker(now);
+  }
+  if (*times > 0) return tell_result(job, replica, *times, now);
+  tell(validator::ReplicaFailed{job, replica, validator::FailureKind::bad_proof, 0}, now);
+}
+
 void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
   Run& run = runs_[number];
+  std::erase(killed_, number);
   coordinator_.replica_left(run.job, run.replica, now);
   if (books_ && !is_control(run.job)) tell_books(run, now);
   const double held_s = core::to_seconds(now - run.start) * static_cast<double>(run.cores_held);
@@ -171,7 +194,7 @@ bool ValidatedSimulation::is_warned(const Run& run, core::NodeId node) const {
   return standing && standing->bucket != validator::TrustBucket::established;
 }
 
-void ValidatedSimulation::hand_in(Run& run, core::Time now) {
+std::optional<std::uint32_t> ValidatedSimulation::hand_in(Run& run, core::Time now) {
   Given& given = given_of(run.job, run.replica);
   Answer answer;
   std::uint32_t resends = 0;
@@ -190,14 +213,14 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
         given.node = node;
         given.answer = report.answer;
         if (is_wrong(report.answer)) collector_.answered_wrongly(node, now);
-        fail(run, validator::FailureKind::bad_proof, ReplicaFate::invalid, now);
-        return;
+        given.fate = ReplicaFate::invalid;
+        return 0;
       }
       if (report.attacks_checker && setup_.defences.sandbox) {
         given.node = node;
         run.ended = coordinator::ReplicaEnding::error;
         fail(run, validator::FailureKind::error, ReplicaFate::error, now);
-        return;
+        return std::nullopt;
       }
       if (is_wrong(report.answer)) {
         given.node = node;
@@ -215,37 +238,28 @@ void ValidatedSimulation::hand_in(Run& run, core::Time now) {
   if (options_.observer != nullptr) {
     options_.observer->on_answer(run.job, run.replica, given.node, is_wrong(answer), now);
   }
-  tell_result(run, answer, 1 + resends, now);
+  return 1 + resends;
 }
 
-void ValidatedSimulation::tell_result(const Run& run, const Answer& answer, std::uint32_t times,
+void ValidatedSimulation::tell_result(core::JobId job, core::ReplicaId replica, std::uint32_t times,
                                       core::Time now) {
+  const Answer answer = given_of(job, replica).answer;
   scratch_comparisons_.clear();
-  for (const Given& other : jobs_.at(run.job.value).given) {
-    if (!other.handed_in || other.replica == run.replica) continue;
+  for (const Given& other : jobs_.at(job.value).given) {
+    if (!other.handed_in || other.replica == replica) continue;
     scratch_comparisons_.push_back({.other = other.replica,
                                     .equal = agree(answer, other.answer, comparison_),
                                     .distance = whole_distance(answer, other.answer),
                                     .lean_permille = lean_permille(answer, other.answer)});
   }
   for (std::uint32_t i = 0; i < times; ++i) {
-    tell(validator::ResultReported{.job = run.job,
-                                   .replica = run.replica,
+    tell(validator::ResultReported{.job = job,
+                                   .replica = replica,
                                    .digest = digest_of(answer),
                                    .comparisons = scratch_comparisons_,
-                                   .is_known_answer = is_control(run.job) && !is_wrong(answer)},
+                                   .is_known_answer = is_control(job) && !is_wrong(answer)},
          now);
   }
-}
-
-void ValidatedSimulation::learn(core::NodeId node, const OwnVerdict& verdict, core::Time now) {
-  const Identity identity = identities_[node.value];
-  const Reaction reaction = population_.learn(identity.machine, verdict);
-  if (!reaction.comes_back_new) return;
-  coordinator_.set_availability(node, core::NodeAvailability::draining, now);
-  if (books_) books_->node_left(node, now);
-  foresee(now + std::max(reaction.rest, core::Duration{1}), Happening::node_returns,
-          identity.machine.value);
 }
 
 void ValidatedSimulation::judge(core::JobId job, const validator::ReplicaVerdict& verdict,
@@ -271,6 +285,7 @@ void ValidatedSimulation::on(const validator::Verdict& verdict, core::Time now) 
   Job& job = jobs_.at(verdict.job.value);
   job.decided = true;
   --undecided_;
+  if (attacker_) attacker_->decided(verdict.job, on_call_);
   const bool checked = verdict.replicas.size() > 1 || verdict.confirmed;
   for (const validator::ReplicaVerdict& replica : verdict.replicas) {
     judge(verdict.job, replica, checked, now);

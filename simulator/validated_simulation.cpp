@@ -93,8 +93,14 @@ SimulationResult ValidatedSimulation::run() {
     step(now);
     // What is cancelled ends at once, and is a fact of the same instant.
     while (!killed_.empty() || !controls_wanted_.empty()) {
-      for (const core::NodeId node : std::exchange(controls_wanted_, {})) submit_control(node, now);
-      for (const std::uint32_t run : std::exchange(killed_, {})) end_run(run, now);
+      for (const core::NodeId node : std::exchange(controls_wanted_, {})) {
+        begin_event(now);
+        submit_control(node, now);
+      }
+      while (!killed_.empty()) {
+        begin_event(now);
+        end_run(killed_.front(), now);
+      }
       step(now);
     }
     save_memory(now);
@@ -134,47 +140,6 @@ SimulationResult ValidatedSimulation::run() {
   return std::move(result_);
 }
 
-void ValidatedSimulation::add_nodes() {
-  std::uint32_t node = 0;
-  for (const core::NodeGroup& group : platform_.groups) {
-    for (std::uint32_t i = 0; i < group.count; ++i, ++node) {
-      register_node(core::NodeId{node}, core::NodeId{node}, group.spec_of(i).owner, true,
-                    core::Time{});
-    }
-  }
-}
-
-void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
-                                        core::OwnerId owner, bool is_new, core::Time now) {
-  NEXA_ASSERT(node.value == identities_.size(), "identities are numbered without gaps");
-  const core::Intent intent = population_.intent_of(machine);
-  identities_.push_back({machine, owner, intent == core::Intent::hostile, now});
-  if (availability_.next_time() != core::never) runs_on_node_.resize(identities_.size());
-  if (is_new) {
-    name_of_machine_.push_back(node);
-  } else {
-    name_of_machine_[machine.value] = node;
-  }
-  core::NodeSpec spec = platform_.groups[index_.group_of(machine.value)].spec;
-  spec.owner = owner;
-  if (insider_) insider_->node_joined(platform_.groups[index_.group_of(machine.value)].name);
-  const validator::MachineId fingerprint{setup_.recognises_machines ? machine.value + 1ULL : 0};
-  coordinator_.add_node(node, spec, fingerprint, now);
-  if (books_) {
-    books_->add_node(node, {machine, is_trusted(node), owner});
-    absent_[machine.value] = is_new && !books_->takes_part_at_first(machine);
-    if (absent_[machine.value]) {
-      coordinator_.set_availability(node, core::NodeAvailability::down, now);
-    } else {
-      books_->node_joined(node, !is_new, now);
-    }
-  }
-  collector_.identity_joined(node, population_.label_of(machine), intent, is_new);
-  if (options_.observer != nullptr) {
-    options_.observer->on_identity(node, machine, owner, coordinator_.validator(), now);
-  }
-}
-
 void ValidatedSimulation::tell(const validator::Fact& fact, core::Time now) {
   coordinator_.tell(fact, now);
   if (options_.observer != nullptr) {
@@ -209,29 +174,6 @@ core::Time ValidatedSimulation::next_instant() const {
   return next;
 }
 
-void ValidatedSimulation::change_nodes(core::Time now) {
-  while (availability_.next_time() <= now) {
-    const NodeChange change = availability_.pop();
-    ++idle_changes_;
-    if (absent_[change.node.value]) continue;
-    const core::NodeId node = name_of_machine_[change.node.value];
-    std::erase(without_stake_, node);
-    if (change.availability == core::NodeAvailability::down) lose_replicas(node, now);
-    coordinator_.set_availability(node, change.availability, now);
-  }
-}
-
-void ValidatedSimulation::lose_replicas(core::NodeId node, core::Time now) {
-  std::vector<std::uint32_t> lost = runs_on_node_[node.value];
-  std::sort(lost.begin(), lost.end());
-  for (const std::uint32_t number : lost) {
-    const Run& run = runs_[number];
-    runs_[number].ended = coordinator::ReplicaEnding::node_lost;
-    fail(run, validator::FailureKind::node_lost, ReplicaFate::not_needed, now);
-    leave(number, now);
-  }
-}
-
 std::uint64_t ValidatedSimulation::foresee(core::Time time, Happening what, std::uint32_t subject) {
   pending_.push({time, what, ++foreseen_, subject});
   return foreseen_;
@@ -245,6 +187,8 @@ void ValidatedSimulation::happen(core::Time now) {
       case Happening::replica_ends:
         // A run that was killed in between has made room for another.
         if (runs_[pending.subject].active && runs_[pending.subject].end_number == pending.number) {
+          // A step in between would take replicas that end exactly at their limit for overdue.
+          has_event_ = true;
           end_run(pending.subject, now);
         }
         break;
@@ -253,12 +197,12 @@ void ValidatedSimulation::happen(core::Time now) {
           foresee(books_->next_bank_change(now), Happening::node_returns, pending.subject);
           break;
         }
-        const core::NodeId machine{pending.subject};
-        const auto node = static_cast<std::uint32_t>(identities_.size());
-        register_node(core::NodeId{node}, machine, core::OwnerId{next_owner_++}, false, now);
+        begin_event(now);
+        rejoin(core::NodeId{pending.subject}, now);
         break;
       }
       case Happening::job_withdrawn:
+        begin_event(now);
         coordinator_.cancel(core::JobId{pending.subject}, now);
         break;
       case Happening::epoch_ends:
@@ -299,8 +243,10 @@ core::TierMask ValidatedSimulation::tiers_of(const core::Request& request) const
 void ValidatedSimulation::submit(core::JobId id, core::Time now) {
   const core::WorkloadJob& job = workload_.jobs[id.value];
   const core::Request request = workload_.request_of(job);
+  const validator::ProgramId program{class_of(id)};
+  begin_event(now);
   if (books_) {
-    switch (books_->submit(id, setup_.rules.max_total_results, tiers_of(request), now)) {
+    switch (books_->submit(id, program, setup_.rules.max_total_results, tiers_of(request), now)) {
       case Books::Admission::paid:
         break;
       case Books::Admission::no_bank:
@@ -324,11 +270,22 @@ void ValidatedSimulation::submit(core::JobId id, core::Time now) {
                        .value = value_of(job),
                        .comparator = setup_.comparator,
                        .job_class = validator::JobClass{class_of(id)},
-                       .program = validator::ProgramId{class_of(id)}},
+                       .program = program},
                       now);
 }
 
+void ValidatedSimulation::begin_event(core::Time now) {
+  if (has_event_) step(now);
+  has_event_ = true;
+}
+
 void ValidatedSimulation::step(core::Time now) {
+  has_event_ = false;
+  while (take_commands(now)) {
+  }
+}
+
+bool ValidatedSimulation::take_commands(core::Time now) {
   ++result_.steps;
   const std::span<const coordinator::CoordinatorCommand> commands = coordinator_.step(now);
   if (options_.observer != nullptr) {
@@ -340,14 +297,15 @@ void ValidatedSimulation::step(core::Time now) {
     std::visit([&](const auto& alternative) { on(alternative, now); }, command);
   }
   stop_unpaid(refused);
-  if (books_) watch_stakes(commands, now);
+  const bool has_changed = books_ && watch_stakes(commands, now);
+  if (!on_call_.empty()) follow_attacker(now);
   result_.longest_queue = std::max(result_.longest_queue, coordinator_.queue_length());
   if (options_.record_load) {
     load_.set_jobs(coordinator_.queue_length(), coordinator_.running_replicas());
   }
-  if (!options_.check_invariants) return;
-  coordinator_.check();
-  if (books_) books_->check();
+  if (options_.check_invariants) coordinator_.check();
+  if (options_.check_invariants && books_) books_->check();
+  return has_changed;
 }
 
 void ValidatedSimulation::save_memory(core::Time now) {

@@ -10,6 +10,7 @@
 #include "coordinator/coordinator.hpp"
 #include "core/platform.hpp"
 #include "core/workload.hpp"
+#include "simulator/attacker.hpp"
 #include "simulator/availability.hpp"
 #include "simulator/books.hpp"
 #include "simulator/event_heap.hpp"
@@ -27,11 +28,11 @@ namespace nexa::simulator {
 /// Drives a coordinator through a workload on a platform whose nodes behave as the platform says:
 /// every job runs as replicas that are compared, and only a simulation knows which were right.
 ///
-/// At one instant: what happens to replicas, then to nodes, then submissions, then one step of the
-/// coordinator. A replica on several nodes is as fast as the slowest, fails if one fails, and is
-/// wrong if one is wrong; figures and verdicts are attributed to the first node that misbehaved.
-/// A node that comes back under a new identity gets a new number and, unless the setup knows
-/// machines, a clean record.
+/// At one instant: what happens to replicas, then to nodes, then submissions. The coordinator steps
+/// after each event, as in nexad. A replica on several nodes is as fast as the slowest, fails if
+/// one fails, and is wrong if one is wrong; figures and verdicts are attributed to the first node
+/// that misbehaved. A node that comes back under a new identity gets a new number, and inherits
+/// only from its owner.
 ///
 /// Both inputs must outlive the simulation. A job keeps its records until nothing can change its
 /// verdict or its pay, and 32 bytes after that.
@@ -86,8 +87,10 @@ class ValidatedSimulation {
     std::uint64_t cores_held = 0;
     std::uint64_t end_number = 0;  ///< of the event that ends it; another run may take its place
     bool active = false;
-    bool overlong = false;  ///< computes beyond its time limit
-    bool crashes = false;   ///< by the fault of its job, and not on every node
+    bool overlong = false;        ///< computes beyond its time limit
+    bool crashes = false;         ///< by the fault of its job, and not on every node
+    std::uint32_t lies_with = 0;  ///< see `Assignment`
+    core::Duration idled{};       ///< the part of its time in which an attacker does not compute it
   };
 
   using Given = SimulatedReplica;
@@ -99,11 +102,25 @@ class ValidatedSimulation {
     core::OwnerId owner;
     bool hostile = false;
     core::Time joined{};
+    std::uint32_t speed_permille = 1000;  ///< as declared
+    std::uint32_t price_ppm = ledger::whole_price;
+    core::NodeAvailability availability = core::NodeAvailability::up;
+    bool lacks_stake = false;
   };
 
+  // Nodes; see validated_nodes.cpp.
   void add_nodes();
+  [[nodiscard]] core::NodeSpec declared_spec(core::NodeId machine) const;
+  [[nodiscard]] bool is_attacker(core::NodeId machine) const {
+    return attacker_ && attacker_->owns(machine);
+  }
+  void rejoin(core::NodeId machine, core::Time now);
+  void set_availability(core::NodeId node, core::NodeAvailability availability, core::Time now);
+  void tell_availability(core::NodeId node, core::Time now);
+  void follow_attacker(core::Time now);
   void register_node(core::NodeId node, core::NodeId machine, core::OwnerId owner, bool is_new,
                      core::Time now);
+
   [[nodiscard]] core::Time next_instant() const;
   [[nodiscard]] bool is_over() const;
   /// Returns the number of the event.
@@ -114,7 +131,11 @@ class ValidatedSimulation {
   void submit_jobs(core::Time now);
   void submit(core::JobId job, core::Time now);
   [[nodiscard]] core::TierMask tiers_of(const core::Request& request) const;
+  /// Steps for the previous event of this instant, if there was one.
+  void begin_event(core::Time now);
   void step(core::Time now);
+  /// Carries out one step of the coordinator. True if nodes have become available or unavailable.
+  bool take_commands(core::Time now);
   /// Packs idle records, and drops those of jobs that are over.
   void save_memory(core::Time now);
 
@@ -138,8 +159,8 @@ class ValidatedSimulation {
   void on(const validator::Quarantine& quarantine, core::Time /*now*/) {
     collector_.note(quarantine);
   }
-  void on(const validator::FamilyLabelled& /*labelled*/, core::Time /*now*/) {
-    collector_.family_labelled();
+  void on(const validator::FamilyLabelled& labelled, core::Time /*now*/) {
+    collector_.family_labelled(requesters_.is_reproducible(labelled.submitter.value));
   }
   template <class Other>
   void on(const Other& /*command*/, core::Time /*now*/) {}
@@ -147,12 +168,15 @@ class ValidatedSimulation {
   /// Takes a record for a replica that starts, and fills in where it runs; returns its number.
   std::uint32_t begin_run(const scheduler::StartReplica& start, core::Time now);
   /// How a replica will end, and on which of its nodes that depends.
-  Conduct conduct_of(const Run& run, core::Time now, core::NodeId& responsible);
+  Conduct conduct_of(Run& run, core::Time now, core::NodeId& responsible);
   /// Whether the run is about to end because it was cancelled.
   [[nodiscard]] bool is_killed(std::uint32_t run) const;
   void end_run(std::uint32_t number, core::Time now);
-  void hand_in(Run& run, core::Time now);
-  void tell_result(const Run& run, const Answer& answer, std::uint32_t times, core::Time now);
+  /// Returns how often the result is sent; zero if it has a false proof, nothing if the
+  /// replica has failed.
+  std::optional<std::uint32_t> hand_in(Run& run, core::Time now);
+  void end_with_result(std::uint32_t number, core::Time now);
+  void tell_result(core::JobId job, core::ReplicaId replica, std::uint32_t times, core::Time now);
   void fail(const Run& run, validator::FailureKind how, ReplicaFate fate, core::Time now);
   void leave(std::uint32_t number, core::Time now);
   [[nodiscard]] Assignment assignment(const Run& run, core::NodeId node, core::Time now) const;
@@ -190,7 +214,9 @@ class ValidatedSimulation {
 
   // Money, where there are books; see validated_money.cpp.
   void stop_unpaid(std::span<const coordinator::RefusedStart> refused);
-  void watch_stakes(std::span<const coordinator::CoordinatorCommand> commands, core::Time now);
+  /// Both return whether a node's availability has changed.
+  bool watch_stakes(std::span<const coordinator::CoordinatorCommand> commands, core::Time now);
+  bool watch_stake(core::NodeId node, core::Time now);
   void tell_books(const Run& run, core::Time now);
   void note_claim(Run& run, const Report& report) const;
   void let_providers_reckon(core::Time now);
@@ -225,12 +251,15 @@ class ValidatedSimulation {
   JobGates gates_;
   ResourceUse resources_;
   std::unique_ptr<Insider> insider_;  ///< null: the coordinator is honest
+  std::optional<Attacker> attacker_;
+  std::vector<core::NodeId> on_call_;  ///< its machines that have become free or busy
   coordinator::Coordinator coordinator_;
   std::unique_ptr<Books> books_;  ///< null: nobody pays
 
   std::vector<Identity> identities_;           ///< by node number
   std::vector<core::NodeId> name_of_machine_;  ///< its latest number
   core::Time now_{};
+  bool has_event_ = false;  ///< since the last step
   std::uint32_t next_owner_ = 0;
   std::uint32_t next_job_ = 0;
   std::uint64_t undecided_ = 0;      ///< jobs that were submitted and have no verdict

@@ -43,7 +43,8 @@ Assignment ValidatedSimulation::assignment(const Run& run, core::NodeId node,
       .answer_bits = setup_.answer_bits,
       .poison = run.crashes || (!is_control(run.job) && requesters_.is_poison(run.job, job.user)),
       .now = now,
-      .control = is_control(run.job)};
+      .control = is_control(run.job),
+      .lies_with = run.lies_with};
 }
 
 std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& start, core::Time now) {
@@ -61,7 +62,8 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
   run.active = true;
   run.computed = true;
   run.crashes = !is_control(start.job) && requesters_.crashes(start.job, start.replica, job.user);
-  run.inflation = {};
+  run.inflation = run.idled = {};
+  run.lies_with = 0;
   run.nodes.clear();
   scratch_shares_.clear();
   for (const scheduler::NodeShare& share : start.nodes) {
@@ -78,12 +80,26 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
   return number;
 }
 
-Conduct ValidatedSimulation::conduct_of(const Run& run, core::Time now, core::NodeId& responsible) {
+Conduct ValidatedSimulation::conduct_of(Run& run, core::Time now, core::NodeId& responsible) {
   Conduct conduct{.ending = Ending::result, .duration = run.run_time};
   responsible = run.nodes.front();
   if (population_.all_honest() && setup_.requesters.empty()) return conduct;
   for (const core::NodeId node : run.nodes) {
-    const Conduct of_node = population_.begin(assignment(run, node, now));
+    Assignment task = assignment(run, node, now);
+    Conduct of_node = population_.begin(task);
+    if (of_node.ending == Ending::result && is_attacker(task.node)) {
+      const auto& given = jobs_.at(run.job.value).given;
+      const bool is_check = std::any_of(given.begin(), given.end(), [](const Given& other) {
+        return other.handed_in || other.end == core::never;
+      });
+      task.seed = seed_;
+      const auto cores = static_cast<std::uint32_t>(run.cores_held / run.nodes.size());
+      const Attacker::Plan plan =
+          attacker_->begin(task, cores, is_check, node, coordinator_.validator());
+      of_node.duration = std::max(of_node.duration, plan.duration);
+      run.idled = std::max(run.idled, plan.duration - run.run_time);
+      run.lies_with = std::max(run.lies_with, plan.lies_with);
+    }
     const bool ends_earlier =
         of_node.ending != Ending::result &&
         (conduct.ending == Ending::result || of_node.duration < conduct.duration);

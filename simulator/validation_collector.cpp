@@ -62,6 +62,13 @@ void ValidationCollector::replica_started(std::span<const core::NodeId> nodes, s
   if (trusted) ++figures_.trusted_replicas;
   if (is_late(job)) ++late_replicas_;
   if (is_late(job) && !irreproducible_[job]) ++late_reproducible_replicas_;
+  if (is_late(job)) {
+    const bool is_honest = identities_[nodes.front().value].intent == core::Intent::honest;
+    if (is_unchecked_honest_[job]) ++late_honest_checked_;
+    is_unchecked_honest_[job] = !has_begun_[job] && is_honest;
+    if (is_unchecked_honest_[job]) ++late_honest_jobs_;
+    has_begun_[job] = true;
+  }
   ++series_.replicas[bucket_of(job)];
   for (const core::NodeId node : nodes) identities_[node.value].computed = true;
 }
@@ -196,6 +203,7 @@ void ValidationCollector::count_identities() {
 ValidationFigures ValidationCollector::summarise() {
   figures_.copies_per_job = ratio(figures_.replicas, verdicts_);
   figures_.copies_per_job_steady = ratio(late_replicas_, late_verdicts_);
+  figures_.honest_check_rate = ratio(late_honest_checked_, late_honest_jobs_);
   figures_.attribution.replicas_per_reproducible_job =
       ratio(late_reproducible_replicas_, late_reproducible_verdicts_);
   if (core_seconds_ > 0) figures_.trusted_core_share = trusted_core_seconds_ / core_seconds_;

@@ -36,7 +36,10 @@ class ValidationCollector {
   void control_started(std::size_t next_job);
   void note(const validator::NodeAssessed& assessed);
   void note(const validator::Quarantine& quarantine);
-  void family_labelled() { ++figures_.attribution.families_labelled; }
+  void family_labelled(bool is_reproducible) {
+    ++figures_.attribution.families_labelled;
+    if (is_reproducible) ++figures_.attribution.reproducible_labelled;
+  }
 
   void accepted(std::size_t job, bool wrong, core::Credits value);
   void without_result(std::size_t job);
@@ -76,6 +79,10 @@ class ValidationCollector {
   std::vector<Identity> identities_;  ///< by node id
   ValidationFigures figures_;
   std::uint64_t verdicts_ = 0;
+  std::vector<bool> has_begun_ = std::vector<bool>(jobs_);
+  std::vector<bool> is_unchecked_honest_ = std::vector<bool>(jobs_);
+  std::uint64_t late_honest_jobs_ = 0;
+  std::uint64_t late_honest_checked_ = 0;
   std::uint64_t late_replicas_ = 0;
   std::uint64_t late_verdicts_ = 0;
   std::uint64_t late_reproducible_replicas_ = 0;  ///< with control jobs

@@ -29,7 +29,7 @@ struct ValidationSetup {
   core::TierMask trusted_tiers = 0;
   validator::ComparatorKind comparator = validator::ComparatorKind::exact;
   core::Defences defences;
-  /// A machine that comes back under a new name is recognised.
+  /// A machine that comes back under a new name keeps its owner. Otherwise accounts are free.
   bool recognises_machines = true;
   /// What the result of a job is worth: so much per core hour of its time limit.
   core::Credits value_per_core_hour = core::Credits::whole(1);

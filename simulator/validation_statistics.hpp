@@ -51,8 +51,9 @@ struct AttributionFigures {
   std::uint64_t kept_off = 0;  ///< times that a node was excluded from a submitter's jobs
   std::uint64_t spared = 0;    ///< by the circuit breaker
   std::uint64_t families_labelled = 0;
-  std::uint64_t honest_quarantined = 0;  ///< identities; for errors, wrong or late results
-  std::uint64_t honest_expelled = 0;     ///< identities
+  std::uint64_t reproducible_labelled = 0;  ///< of those, the false labels
+  std::uint64_t honest_quarantined = 0;     ///< identities; for errors, wrong or late results
+  std::uint64_t honest_expelled = 0;        ///< identities
   std::uint64_t reproducible_accepted = 0;
   std::uint64_t reproducible_without_result = 0;
   std::uint64_t reproducible_wrong = 0;  ///< accepted, and not revised by the end
@@ -86,6 +87,8 @@ struct ValidationFigures {
   double copies_per_job = 0;  ///< replicas by jobs with a verdict
   /// The same of the jobs in the second half of the workload, when nodes have histories.
   double copies_per_job_steady = 0;
+  /// Of those jobs that began on an honest node, the share that got a second replica.
+  double honest_check_rate = 0;
   double trusted_core_share = 0;  ///< core time on trusted nodes as arbiters, by all core time
 
   std::uint64_t honest_identities = 0;  ///< that computed something, be it a part of a wide job

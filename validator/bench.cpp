@@ -48,20 +48,58 @@ bool ValidatorState::bench_is_sitting(const JobRecord& job) {
   });
 }
 
+void ValidatorState::arbitrate(JobSlot slot) {
+  JobRecord& job = jobs[slot];
+  for (std::size_t i = 0; i < job.replicas.size(); ++i) {
+    ReplicaRecord& replica = job.replicas[i];
+    if (replica.placed || replica.ended) continue;
+    replica.ended = true;
+    replica.state = ReplicaState::not_needed;
+    building.emplace_back(CancelReplica{job.id, replica_id(i)});
+  }
+  send(slot, Purpose::arbitration);
+}
+
+void ValidatorState::fail_or_arbitrate(JobSlot slot, FailedBecause why) {
+  const JobRecord& job = jobs[slot];
+  const bool blames_job = why == FailedBecause::poison || why == FailedBecause::too_many_errors ||
+                          (why == FailedBecause::nondeterministic && !is_labelled(job));
+  const bool was_tried = std::any_of(job.replicas.begin(), job.replicas.end(), [](const auto& one) {
+    return one.trusted && one.state != ReplicaState::not_needed;
+  });
+  const bool may_try = has_lottery_rules() && attributes(job) && has_arbiter(job) && !job.reopened;
+  if (blames_job && may_try && !was_tried) return arbitrate(slot);
+  fail(slot, Outcome::failed, why);
+}
+
+void ValidatorState::hear_empty_bench(JobSlot slot) {
+  JobRecord& job = jobs[slot];
+  const bool confirms_failure =
+      has_lottery_rules() && reason_to_stop(job) != FailedBecause::none &&
+      std::any_of(job.replicas.begin(), job.replicas.end(), [](const ReplicaRecord& replica) {
+        return replica.judges && replica.state == ReplicaState::error;
+      });
+  if (has_arbiter(job) && !confirms_failure) return send(slot, Purpose::arbitration);
+  job.no_arbiter = true;
+  mark_dirty(slot);
+}
+
+bool ValidatorState::family_is_in_doubt(const JobRecord& job) const {
+  // A job with two equally likely results passes so many comparisons one time in sixteen.
+  constexpr std::uint32_t agreements_needed = 4;
+  if (!has_lottery_rules() || !attributes(job) || job.reopened) return false;
+  const Family* const family = families.find(job.submitter, job.program);
+  return family != nullptr && family->lost > 0 && !family->is_nondeterministic(now) &&
+         family->arbiters_agreed < agreements_needed;
+}
+
 void ValidatorState::hear_bench(JobSlot slot) {
   JobRecord& job = jobs[slot];
   const auto runs = [](const ReplicaRecord& replica) { return replica.judges && !replica.ended; };
   if (std::any_of(job.replicas.begin(), job.replicas.end(), runs)) return;
   const Case results = gather(job, true);
   const std::size_t judges = results.votes.size() - results.voting;
-  if (judges == 0) {
-    if (!has_arbiter(job)) {
-      job.no_arbiter = true;
-      mark_dirty(slot);
-      return;
-    }
-    return send(slot, Purpose::arbitration);
-  }
+  if (judges == 0) return hear_empty_bench(slot);
   const Majority majority = majority_of_judges(results);
   const bool may_ask = judges < config.max_arbiters && !job.no_second_arbiter &&
                        job.arbiter_failures < most_arbiter_failures;
@@ -74,7 +112,8 @@ void ValidatorState::hear_bench(JobSlot slot) {
       const ReplicaRecord& judge = job.replicas[results.votes[majority.judge].entry];
       wants_second =
           lottery.draw(job.id, results.votes[majority.judge].replica, nodes.node(judge.node).id) <
-          threshold_of_ppm(config.arbiter_check_ppm);
+              threshold_of_ppm(config.arbiter_check_ppm) ||
+          family_is_in_doubt(job);
     }
     job.arbiter_drawn = true;
     if (wants_second && may_ask) return send(slot, Purpose::arbiter_check);

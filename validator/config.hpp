@@ -20,14 +20,16 @@ struct BackOff {
   core::Duration longest{};
 };
 
-/// How wrong results and failures are attributed to nodes. A released rule set never changes: event
+/// How nodes are chosen, blamed and paid. A released rule set never changes: event
 /// logs that were recorded under it must replay.
 enum class RuleSet : std::uint8_t {
   strikes,      ///< release 0.1.0: every lost vote is a strike, every crash counts against the node
   attribution,  ///< a node is penalized only on evidence that no single submitter controls
+  lottery,      ///< likewise; also nodes are drawn by lottery, and paid for work instead of time
 };
 
-inline constexpr std::array<std::string_view, 2> rule_set_names{"strikes", "attribution"};
+inline constexpr std::array<std::string_view, 3> rule_set_names{"strikes", "attribution",
+                                                                "lottery"};
 
 constexpr std::string_view name_of(RuleSet rules) {
   return rule_set_names[static_cast<std::size_t>(rules)];
@@ -46,7 +48,9 @@ struct ValidatorConfig {
   /// from.
   bool replicas_wait_together = false;
 
-  RuleSet rule_set = RuleSet::attribution;
+  RuleSet rule_set = RuleSet::lottery;
+  /// The longest wait of a checking replica for the node that was drawn for it.
+  core::Duration partner_wait = core::seconds(300);
 
   // Fault attribution. Check work is counted in replicas: control jobs and audits.
   std::uint32_t controls_per_loss = 3;     ///< that a suspect must pass for each lost vote

@@ -110,6 +110,7 @@ void ValidatorState::on(const NodePaused& fact) {
   const NodeSlot node = nodes.find(fact.node);
   if (node == no_slot) return;
   nodes.pause(node, fact.paused);
+  if (fact.paused) refund_controls(nodes.machine_of(node));
   reconsider_control(nodes.machine_of(node));
 }
 
@@ -223,6 +224,7 @@ void ValidatorState::on(const NodePardoned& fact) {
   suspicion.controls_owed = suspicion.control_errors = 0;
   for (const NodeSlot name : machine.nodes) assess(name, NodeStatus::pardoned, no_loss);
   nodes.pardon(machine);
+  readmit_to_families(nodes.node(node).machine, {});
   review(machine);
   is_reloaded = true;  // the next `decide` vests what has waited
 }

@@ -40,6 +40,7 @@ struct NodeJoined {
   core::HostClassId host_class;
   bool trusted = false;    ///< of the tier that arbitrates
   std::uint32_t tier = 0;  ///< the circuit breaker counts nodes by this number
+  bool inherits = true;    ///< the open suspicions and strikes of its owner's other nodes
 };
 
 /// The node runs nothing any more. The host reports the ends of its replicas by themselves.
@@ -155,11 +156,17 @@ struct NodePardoned {
   core::NodeId node;
 };
 
+/// A result of an undecided job claims unusually much pay. If the job's policy has a lottery, the
+/// result is checked.
+struct AuditRequested {
+  core::JobId job;
+};
+
 /// What a host may tell the validator. The order of alternatives is part of log formats.
 using Fact =
     std::variant<NodeJoined, NodeLeft, NodeReturned, JobSubmitted, JobCancelled, ReplicaPlaced,
                  ReplicaUnplaceable, ResultCommitted, ResultReported, ReplicaFailed, EpochEnded,
-                 VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned>;
+                 VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned, AuditRequested>;
 static_assert(std::is_trivially_destructible_v<Fact>);
 
 }  // namespace nexa::validator

@@ -14,13 +14,25 @@ ValidatorState::ValidatorState(const ValidatorConfig& given_config, core::Sha256
       families(config) {}
 
 void ValidatorState::on(const NodeJoined& fact) {
+  const std::size_t machines = nodes.machines().size();
   nodes.join(fact, now);
+  if (!has_lottery_rules() || !fact.inherits || fact.trusted) return;
+  if (nodes.machines().size() == machines) return;
+  nodes.inherit_strikes(nodes.find(fact.node), now);
+  inherit_suspicion(nodes.find(fact.node));
+}
+
+void ValidatorState::on(const AuditRequested& fact) {
+  const JobSlot slot = jobs.find(fact.job);
+  if (slot != no_slot) jobs[slot].audit_requested = true;
 }
 
 void ValidatorState::on(const NodeLeft& fact) {
   nodes.leave(fact.node);
   const NodeSlot node = nodes.find(fact.node);
-  if (node != no_slot) reconsider_control(nodes.machine_of(node));
+  if (node == no_slot) return;
+  refund_controls(nodes.machine_of(node));
+  reconsider_control(nodes.machine_of(node));
 }
 
 void ValidatorState::on(const NodeReturned& fact) {

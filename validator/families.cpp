@@ -29,7 +29,7 @@ bool no_two_agree(const Case& results) {
 }
 
 bool ValidatorState::attributes(const JobRecord& job) const {
-  return config.rule_set == RuleSet::attribution && policy_of(job.rules.policy).convicts();
+  return config.rule_set != RuleSet::strikes && policy_of(job.rules.policy).convicts();
 }
 
 bool ValidatorState::is_labelled(const JobRecord& job) const {
@@ -42,11 +42,16 @@ bool ValidatorState::is_otherwise_clean(std::uint32_t number, core::UserId submi
   const MachineRecord& machine = nodes.machines()[number];
   const Suspicion& suspicion = machine.suspicion;
   if (machine.expelled || suspicion.fault.evidence != Evidence::none) return false;
-  const auto elsewhere =
-      std::count_if(suspicion.losses.begin(), suspicion.losses.end(), [&](const Loss& loss) {
-        const bool same_family = loss.submitter == submitter && loss.program == program;
-        return loss.evidence == Evidence::outvoted && !same_family;
-      });
+  int elsewhere = 0;
+  const Loss* other = nullptr;
+  for (const Loss& loss : suspicion.losses) {
+    if (loss.evidence != Evidence::outvoted) continue;
+    if (loss.submitter == submitter && loss.program == program) continue;
+    const bool is_repeated =
+        other != nullptr && loss.submitter == other->submitter && loss.program == other->program;
+    if (!is_repeated || !has_lottery_rules()) ++elsewhere;
+    other = &loss;
+  }
   // Any node may once have lost a vote on a job that prints the date.
   return elsewhere < (suspicion.suspect ? 1 : 2);
 }
@@ -62,6 +67,7 @@ bool ValidatorState::earns_label(const Family& family, core::UserId submitter,
   for (const Mismatch& mismatch : family.mismatches) {
     if (later(mismatch.time, config.nondeterministic_for) <= now) continue;
     if (mismatch.trusted) return true;
+    if (has_lottery_rules() && (mismatch.first_lost || family.has_record_of_agreement())) continue;
     // An outvoted node counts only after it has passed its control jobs, or two liars would
     // shield each other.
     if (mismatch.first_lost && nodes.machines()[mismatch.first].suspicion.suspect) continue;
@@ -74,7 +80,8 @@ bool ValidatorState::earns_label(const Family& family, core::UserId submitter,
     }
     clean.push_back(mismatch);
   }
-  return false;
+  return has_lottery_rules() && (most_nodes_have_lost(family, submitter, program) ||
+                                 loses_more_than_others(family, submitter, program));
 }
 
 void ValidatorState::label_if_earned(core::UserId submitter, ProgramId program, core::JobId job) {
@@ -109,18 +116,26 @@ void ValidatorState::retract_mismatches_of(std::uint32_t machine) {
 
 void ValidatorState::note_mismatches(const JobRecord& job, const Case& results, bool is_decided) {
   bool noted = false;
+  // A trusted node errs too, now and then, so one accepted job on which they differ is no proof.
+  const bool may_excuse = is_decided && has_lottery_rules() &&
+                          !families.family(job.submitter, job.program, now).arbiters_differed;
   for (std::size_t b = 1; b < results.votes.size(); ++b) {
     for (std::size_t a = 0; a < b; ++a) {
       const bool trusted = a >= results.voting;
       if (results.equality.equal(a, b) || (is_decided && !trusted)) continue;
       const NodeSlot first = job.replicas[results.votes[a].entry].node;
       const NodeSlot second = job.replicas[results.votes[b].entry].node;
-      families.family(job.submitter, job.program, now)
-          .note({.first = nodes.node(first).machine,
-                 .second = nodes.node(second).machine,
-                 .first_lost = false,
-                 .trusted = trusted,
-                 .time = now});
+      Family& family = families.family(job.submitter, job.program, now);
+      if (may_excuse) {
+        family.arbiters_differed = true;
+        family.arbiters_agreed = 0;
+      } else {
+        family.note({.first = nodes.node(first).machine,
+                     .second = nodes.node(second).machine,
+                     .first_lost = false,
+                     .trusted = trusted,
+                     .time = now});
+      }
       noted = true;
       // No third opinion says which of the two is to blame, and either may be broken.
       if (trusted || (results.votes.size() == 2 && !is_labelled(job))) {
@@ -138,11 +153,13 @@ void ValidatorState::note_quorum(const JobRecord& job, const Case& results) {
   ++family.agreed;
   if (!is_unanimous(results)) {
     family.agreed_run = 0;
+    if (has_lottery_rules() && results.votes.size() == results.voting + 2) ++family.arbiters_agreed;
     return note_mismatches(job, results, true);
   }
   if (++family.agreed_run < agreements_to_end_label) return;
   family.nondeterministic_until = {};
   family.mismatches.clear();
+  family.arbiters_differed = false;
 }
 
 bool ValidatorState::shows_nondeterminism(const JobRecord& job, const Case& results) const {

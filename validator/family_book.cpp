@@ -21,6 +21,12 @@ void Family::note(const Mismatch& mismatch) {
   mismatches.push_back(mismatch);
 }
 
+LabelledTally* Family::tally_of(std::uint32_t machine) {
+  const auto found = std::find_if(tallies.begin(), tallies.end(),
+                                  [machine](const auto& one) { return one.machine == machine; });
+  return found == tallies.end() ? nullptr : &*found;
+}
+
 void FamilyBook::job_submitted(core::UserId submitter, core::Time now) {
   SubmitterRecord& record = submitters_[submitter];
   record.last_seen = now;

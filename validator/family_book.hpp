@@ -10,6 +10,11 @@
 
 namespace nexa::validator {
 
+struct VoteCounts {
+  std::uint64_t compared = 0;  ///< results that were compared with another one
+  std::uint64_t lost = 0;      ///< of those, the outvoted ones
+};
+
 /// Two machines whose results for one job differed.
 struct Mismatch {
   std::uint32_t first = 0;
@@ -17,6 +22,16 @@ struct Mismatch {
   bool first_lost = false;  ///< a vote decided against `first`
   bool trusted = false;     ///< both are of the trusted tier
   core::Time time{};
+  std::uint64_t compared_before = 0;  ///< of the family, at a lost vote
+  VoteCounts all_before{};            ///< see `FamilyBook::votes`
+};
+
+/// The results of one machine in a labelled family, since its first loss there.
+struct LabelledTally {
+  std::uint32_t machine = 0;
+  std::uint32_t compared = 0;
+  std::uint32_t lost = 0;
+  bool is_kept_off = false;
 };
 
 /// The record of one submitter's jobs with the same program.
@@ -30,7 +45,11 @@ struct Family {
   core::Time nondeterministic_until{};
   core::Time crashes_until{};  ///< a job failed on several nodes: failures count against no node
   std::vector<Mismatch> mismatches;
+  std::vector<LabelledTally> tallies;
+  std::uint32_t arbiters_agreed = 0;  ///< conflicts in which two trusted nodes agreed
+  bool arbiters_differed = false;     ///< once, on a job that was accepted
 
+  [[nodiscard]] LabelledTally* tally_of(std::uint32_t machine);
   [[nodiscard]] bool is_nondeterministic(core::Time now) const {
     return now < nondeterministic_until;
   }
@@ -69,6 +88,10 @@ class FamilyBook {
   void refund(core::UserId submitter, std::uint32_t replicas);
 
   void set_kept_off(core::UserId submitter, std::uint32_t machine, bool kept_off);
+  /// Of all families without a label, under the rule set `lottery`.
+  [[nodiscard]] VoteCounts& votes() { return votes_; }
+  [[nodiscard]] const VoteCounts& votes() const { return votes_; }
+
   /// Drops families and submitters that were idle for `evidence_memory`.
   void forget_idle(core::Time now);
 
@@ -83,6 +106,7 @@ class FamilyBook {
 
   const ValidatorConfig& config_;
   std::map<core::UserId, SubmitterRecord> submitters_;
+  VoteCounts votes_;
 };
 
 /// `now + length`, or `core::never` if that would overflow.

@@ -155,7 +155,7 @@ void ValidatorState::consider(JobSlot slot) {
   look_at_placement(job);
   if (bench_is_sitting(job)) return hear_bench(slot);
   if (const FailedBecause why = reason_to_stop(job); why != FailedBecause::none) {
-    return fail(slot, Outcome::failed, why);
+    return fail_or_arbitrate(slot, why);
   }
 
   const Case results = gather(job, false);
@@ -188,7 +188,7 @@ void ValidatorState::consider(JobSlot slot) {
                         .reopened = job.reopened,
                         .out_of_nodes = job.unplaceable};
   if (hearing.outstanding == 0 && attributes(job) && shows_nondeterminism(job, results)) {
-    return fail(slot, Outcome::failed, FailedBecause::nondeterministic);
+    return fail_or_arbitrate(slot, FailedBecause::nondeterministic);
   }
   const Ruling ruling = with_strict_quorum(hearing, policy.rule(hearing));
   const bool cannot_send = ruling.move == Move::send && job.unplaceable;
@@ -224,14 +224,7 @@ void ValidatorState::carry_out(JobSlot slot, const Hearing& hearing, const Rulin
                      .judge = std::nullopt,
                      .others_are_wrong = ruling.others_are_wrong});
     case Move::arbitrate:
-      for (std::size_t i = 0; i < job.replicas.size(); ++i) {
-        ReplicaRecord& replica = job.replicas[i];
-        if (replica.placed || replica.ended) continue;
-        replica.ended = true;
-        replica.state = ReplicaState::not_needed;
-        building.emplace_back(CancelReplica{job.id, replica_id(i)});
-      }
-      return send(slot, Purpose::arbitration);
+      return arbitrate(slot);
     case Move::fail:
       return fail(slot, Outcome::failed, ruling.why);
   }
@@ -257,17 +250,23 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
     draw.spot_check_below = threshold_of_ppm(alone && replica.trusted ? config.arbiter_check_ppm
                                              : only_newcomers ? config.newcomer_spot_check_ppm
                                                               : config.spot_check_ppm);
-    if (only_suspects) draw.spot_check_below = every_draw;
+    if (only_suspects || job.audit_requested) draw.spot_check_below = every_draw;
   }
   draw.audit_below = draw.spot_check_below;
   if (alone && !replica.trusted) {
     const Threshold by_record = every_draw * config.audit_numerator / (1ULL + hearing.earned);
-    const Threshold least = threshold_of_ppm(config.audit_min_ppm);
+    // Otherwise a liar that was outvoted and cleared would simply go on, and keep all the wrong
+    // results between its last check and its departure.
+    constexpr std::uint32_t watched_audit_ppm = 300'000;
+    const bool is_watched = nodes.machine_of(replica.node).suspicion.watched_for > 0;
+    const Threshold least =
+        threshold_of_ppm(std::max(config.audit_min_ppm, is_watched ? watched_audit_ppm : 0));
     const std::uint64_t weight =
         value_weight(job.value.micro(), mean_value, config.value_weight_max);
     const Threshold chance =
         std::min(every_draw, std::min(every_draw, std::max(by_record, least)) * weight / 1024);
     draw.audit_below = std::min(every_draw, draw.spot_check_below + chance);
+    if (job.audit_requested) draw.audit_below = every_draw;
   }
   if (job.host_class.value != 0) {
     draw.cross_class_from = every_draw - cross_class_share(job.host_class);

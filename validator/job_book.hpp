@@ -91,9 +91,10 @@ struct JobRecord {
   bool has_known_answer = false;       ///< the result of this control job is the expected one
   bool audited = false;                ///< was computed again because its node became suspect
   bool may_use_kept_off = false;       ///< no other nodes were found
-  bool replicated = false;             ///< one result will not do
-  bool drawn = false;                  ///< the lottery has spoken
-  bool cross_checked = false;          ///< a cross-class copy was asked for
+  bool audit_requested = false;
+  bool replicated = false;     ///< one result will not do
+  bool drawn = false;          ///< the lottery has spoken
+  bool cross_checked = false;  ///< a cross-class copy was asked for
   bool cross_counted = false;
   bool cross_mismatch = false;   ///< another host class got something else
   bool cross_suspected = false;  ///< ... and that was said

@@ -64,6 +64,10 @@ class Lottery {
   [[nodiscard]] std::uint32_t draw(core::JobId job, core::ReplicaId replica,
                                    core::NodeId node) const;
 
+  /// The number from which the nodes of a replica are drawn in this epoch: 53 bits of Philox, keyed
+  /// by the first 8 bytes of HMAC-SHA256(seed, "nexapod/placement/v1" 0x00). Never zero.
+  [[nodiscard]] std::uint64_t ticket(core::JobId job, core::ReplicaId replica) const;
+
  private:
   template <class>
   friend struct core::Stored;
@@ -72,6 +76,7 @@ class Lottery {
   core::Sha256 sha256_;
   core::Digest seed_;
   core::HmacKey key_;  ///< made of the seed
+  std::uint64_t placement_key_;
   std::uint64_t epoch_ = 0;
 };
 

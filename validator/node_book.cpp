@@ -332,6 +332,7 @@ bool NodeBook::strike(MachineRecord& machine, NodeSlot node, Strike strike, core
       return machine.judged - old.at_result >= memory;
     });
     machine.strikes.push_back(strike);
+    struck_.insert(number_of(machine));
     if (machine.expelled) ++setbacks_;
   }
   const std::uint32_t count_now = strikes_that_count(machine);

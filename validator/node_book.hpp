@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -103,6 +104,8 @@ class NodeBook {
   NodeBook(const ValidatorConfig& config, std::vector<Decision>& out);
 
   void join(const NodeJoined& fact, core::Time now);
+  /// A node that has just joined gets the strikes and the quarantine of its owner's worst node.
+  void inherit_strikes(NodeSlot node, core::Time now);
   void leave(core::NodeId id);
   void come_back(core::NodeId id);
   /// The parameters have changed: looks anew at what each machine has earned.
@@ -152,6 +155,7 @@ class NodeBook {
 
   // Fault attribution.
   [[nodiscard]] bool takes_work(NodeSlot slot) const;
+  [[nodiscard]] std::uint32_t paused_nodes() const { return paused_; }
   void pause(NodeSlot slot, bool paused);
   /// Adds to the control jobs that the machine must pass, and asks for the next one.
   void owe_controls(MachineRecord& machine, std::uint32_t more);
@@ -179,6 +183,10 @@ class NodeBook {
   template <class>
   friend struct core::Stored;
 
+  /// Whether a machine has gone, and one that its owner added later has inherited its record. Such
+  /// names must not open the circuit breaker. `heirs` counts, by owner, the later machines.
+  bool was_renamed(const MachineRecord& machine,
+                   std::map<core::OwnerId, std::uint32_t>& heirs) const;
   void admit(MachineRecord& machine, bool is_new_owner, core::Time now);
   void count(const MachineRecord& machine, std::int32_t sign);
   void follow_majority();
@@ -213,6 +221,8 @@ class NodeBook {
   std::uint64_t setbacks_ = 0;
   /// By tier: the breaker is closed while `setbacks_` is below this.
   mutable std::map<std::uint32_t, std::uint64_t> breaker_closed_until_;
+  std::uint32_t paused_ = 0;
+  std::set<std::uint32_t> struck_;  ///< all machines that have strikes, and some that had
 };
 
 }  // namespace nexa::validator

@@ -13,7 +13,9 @@ bool NodeBook::takes_work(NodeSlot slot) const {
 }
 
 void NodeBook::pause(NodeSlot slot, bool paused) {
-  if (std::exchange(nodes_[slot].paused, paused) && !paused) owe_controls(machine_of(slot), 0);
+  if (std::exchange(nodes_[slot].paused, paused) == paused) return;
+  paused ? ++paused_ : --paused_;
+  if (!paused) owe_controls(machine_of(slot), 0);
 }
 
 void NodeBook::owe_controls(MachineRecord& machine, std::uint32_t more) {
@@ -44,6 +46,17 @@ bool NodeBook::count_failure(MachineRecord& machine, FailureKind how) {
   return ++run.length >= (is_error ? config_.errors : config_.late).after;
 }
 
+bool NodeBook::was_renamed(const MachineRecord& machine,
+                           std::map<core::OwnerId, std::uint32_t>& heirs) const {
+  if (machine.strikes.empty() && machine.owner_history == 0) return false;
+  const NodeRecord& node = nodes_[machine.nodes.back()];
+  std::uint32_t& count = heirs[machine.owner];
+  const bool is_replaced = count > 0 && !machine.strikes.empty() && (node.paused || !node.present);
+  if (is_replaced) --count;
+  if (machine.owner_history > 0 || machine.strikes.front().at_result == 0) ++count;
+  return is_replaced;
+}
+
 bool NodeBook::breaker_allows(const MachineRecord& machine, core::Time now) const {
   const auto is_out = [](const MachineRecord& one) {
     return one.quarantined_until && one.quarantined_for != QuarantineReason::admission;
@@ -54,8 +67,11 @@ bool NodeBook::breaker_allows(const MachineRecord& machine, core::Time now) cons
   if (setbacks_ < closed_until) return true;
   std::uint64_t size = 0;
   std::uint64_t out = 0;
-  for (const MachineRecord& other : machines_) {
+  std::map<core::OwnerId, std::uint32_t> heirs;
+  for (auto later_first = machines_.rbegin(); later_first != machines_.rend(); ++later_first) {
+    const MachineRecord& other = *later_first;
     if (tier_of(other) != tier_of(machine)) continue;
+    if (config_.rule_set == RuleSet::lottery && was_renamed(other, heirs)) continue;
     // Otherwise expulsions would add up over the years until the breaker never closed again.
     const bool is_long_gone = other.expelled && !other.strikes.empty() &&
                               later(other.strikes.back().time, config_.evidence_memory) <= now;

@@ -16,10 +16,11 @@ NEXA_PACKED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has
 NEXA_PACKED(validator::PairRecord, a, b, equal, distance);
 NEXA_PACKED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
             replicas, rules, value, comparator, job_class, submitter, program, control_of,
-            has_known_answer, audited, may_use_kept_off, replicated, drawn, cross_checked,
-            cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
-            arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed, no_second_arbiter,
-            results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs);
+            has_known_answer, audited, may_use_kept_off, audit_requested, replicated, drawn,
+            cross_checked, cross_counted, cross_mismatch, cross_suspected, open_to_newcomers,
+            may_use_suspects, arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed,
+            no_second_arbiter, results, arbiter_failures, errors, error_run, error_nodes,
+            host_class, draw, pairs);
 NEXA_PACKABLE(validator::JobRecord);
 
 }  // namespace nexa::core

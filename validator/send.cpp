@@ -19,7 +19,7 @@ bool is_for_vote(Purpose purpose) {
 
 TrustBucket ValidatorState::least_trust(JobRecord& job, Purpose purpose) {
   if (is_for_judge(purpose)) return TrustBucket::trusted;
-  if (!is_for_vote(purpose)) return TrustBucket::newcomer;
+  if (!is_for_vote(purpose) || has_lottery_rules()) return TrustBucket::newcomer;
   const Policy& policy = policy_of(job.rules.policy);
   // Where most nodes have earned trust, newcomers get a small share of the work, however many they
   // are: a crowd of new identities then costs little.
@@ -68,10 +68,19 @@ std::span<const core::FaultDomain> ValidatorState::domains_to_avoid(const JobRec
 bool ValidatorState::avoid_kept_off(const JobRecord& job, SendReplica& wish) {
   if (job.may_use_kept_off || !attributes(job)) return false;
   const SubmitterRecord* const submitter = families.find(job.submitter);
-  if (submitter == nullptr || submitter->kept_off.empty()) return false;
+  if (submitter == nullptr) return false;
+  std::vector<std::uint32_t>& machines = machine_scratch;
+  machines = submitter->kept_off;
+  if (const auto family = submitter->families.find(job.program);
+      family != submitter->families.end()) {
+    for (const LabelledTally& tally : family->second.tallies) {
+      if (tally.is_kept_off) machines.push_back(tally.machine);
+    }
+  }
+  if (machines.empty()) return false;
   std::vector<core::FaultDomain>& avoid = domain_scratch;
   avoid.assign(wish.avoid.begin(), wish.avoid.end());
-  for (const std::uint32_t machine : submitter->kept_off) {
+  for (const std::uint32_t machine : machines) {
     for (const NodeSlot name : nodes.machines()[machine].nodes) {
       avoid.push_back(core::FaultDomain::of(nodes.node(name).id));
     }

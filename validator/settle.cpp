@@ -69,10 +69,11 @@ void ValidatorState::take_findings(JobSlot slot, const Case& results, const Sett
     if (replica.purpose != Purpose::rerun) replica.against = finding.against;
     if (job.phase != JobPhase::open) changed.push_back(i);
     if (finding.ground == Ground::expelled) continue;
-    for_each_machine(replica, [&](MachineRecord& machine, NodeSlot) {
+    for_each_machine(replica, [&](MachineRecord& machine, NodeSlot node) {
       nodes.judged(machine, finding.state, was_replicated, !attributes(job));
       if (finding.state == ReplicaState::valid) note_success(job, machine);
       if (finding.state == ReplicaState::inconclusive && finding.ground == Ground::disagrees) {
+        count_labelled_loss(job, i, node);
         screen(machine, job.submitter);
       }
     });

@@ -61,6 +61,7 @@ struct AttributionStanding {
   std::uint32_t probation = 0;           ///< agreeing results before it is relied on alone again
   std::uint64_t controls_passed = 0;
   std::uint64_t controls_failed = 0;
+  std::vector<Loss> kept_off_families{};  ///< labelled families whose jobs it does not get
 };
 
 /// All that made a node what it is to the validator.

@@ -77,6 +77,7 @@ struct ValidatorState {
   void on(const ReplicaFailed& fact);
   void on(const EpochEnded& fact);
   void on(const VerdictDisputed& fact);
+  void on(const AuditRequested& fact);
   ReplicaRecord* find(core::JobId job, core::ReplicaId replica, JobSlot& slot);
   void end_of(ReplicaRecord& replica);
   [[nodiscard]] bool is_expelled(const ReplicaRecord& replica);
@@ -90,6 +91,9 @@ struct ValidatorState {
   void strike_bad_proofs(JobSlot slot);
   /// Why the job must end before its results are looked at; `none`: it goes on.
   [[nodiscard]] FailedBecause reason_to_stop(const JobRecord& job) const;
+  /// Fails the job, unless a trusted node should try it before its submitter is blamed.
+  void fail_or_arbitrate(JobSlot slot, FailedBecause why);
+  void arbitrate(JobSlot slot);
   void look_at_placement(JobRecord& job);
   void carry_out(JobSlot slot, const Hearing& hearing, const Ruling& ruling, const Case& results);
   bool lottery_wants_more(JobSlot slot, const Hearing& hearing, const Ruling& ruling,
@@ -132,6 +136,10 @@ struct ValidatorState {
   // bench.cpp
   [[nodiscard]] static bool bench_is_sitting(const JobRecord& job);
   void hear_bench(JobSlot slot);
+  /// No trusted replica of the job has left a result.
+  void hear_empty_bench(JobSlot slot);
+  /// Whether a second trusted node should show if the job's family varies.
+  [[nodiscard]] bool family_is_in_doubt(const JobRecord& job) const;
   /// Too few results agree with the arbiter's for a strict quorum: gets another, or fails the job.
   void complete_quorum(JobSlot slot, bool may_ask_arbiter);
 
@@ -193,6 +201,24 @@ struct ValidatorState {
   /// Notes a failed job in its family, and returns the reason that describes it best.
   FailedBecause note_failure(const JobRecord& job, FailedBecause why);
 
+  // labels.cpp
+  [[nodiscard]] bool has_lottery_rules() const { return config.rule_set == RuleSet::lottery; }
+  [[nodiscard]] bool is_cleared_loser(std::uint32_t machine, core::UserId submitter,
+                                      ProgramId program) const;
+  [[nodiscard]] bool most_nodes_have_lost(const Family& family, core::UserId submitter,
+                                          ProgramId program) const;
+  /// Whether the family's recent losses, on distinct nodes, are too many for its share of all
+  /// comparisons.
+  [[nodiscard]] bool loses_more_than_others(const Family& family, core::UserId submitter,
+                                            ProgramId program) const;
+  /// Keeps the node off the family if it loses there far more often than others.
+  void count_labelled_loss(const JobRecord& job, std::size_t index, NodeSlot node);
+  void note_lost_vote(const JobRecord& job, std::uint32_t loser);
+  void readmit_to_families(std::uint32_t machine, core::Duration older_than);
+
+  // inheritance.cpp
+  void inherit_suspicion(NodeSlot node);
+
   // suspects.cpp
   [[nodiscard]] bool may_stand_alone(const JobRecord& job, const MachineRecord& machine) const;
   /// A result of the machine agrees with an independent one.
@@ -209,8 +235,12 @@ struct ValidatorState {
   bool attribute_mismatch(JobSlot slot, std::size_t index, NodeSlot node);
   void refund_charges(MachineRecord& machine, std::optional<core::UserId> except);
   [[nodiscard]] bool rests_on_doubted_nodes(const JobRecord& job) const;
-  /// Has at most so many unconfirmed results computed again, and returns their number.
-  std::uint32_t audit(const MachineRecord& machine, std::uint32_t most);
+  /// Has at most so many unconfirmed results computed again, and returns their number. Those of
+  /// `accuser` are not counted: each is audited once at most, so its own jobs bound them.
+  std::uint32_t audit(const MachineRecord& machine, std::uint32_t most,
+                      std::optional<core::UserId> accuser = std::nullopt);
+  /// A suspect that goes away runs no control jobs, and must not drain a check budget by that.
+  void refund_controls(MachineRecord& machine);
   void clear(MachineRecord& machine);
   /// Derives probation and exclusions from the losses that still count.
   void review(MachineRecord& machine);

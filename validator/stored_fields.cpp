@@ -20,7 +20,7 @@ NEXA_STORED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_
             cross_class_from, value);
 
 NEXA_STORED_BY_HAND(validator::Lottery) {
-  NEXA_STORE_ALL_BUT((secret_, sha256_, seed_, key_), epoch_);
+  NEXA_STORE_ALL_BUT((secret_, sha256_, seed_, key_, placement_key_), epoch_);
   if (!serializer.is_reading() || stored.epoch_ == 0) return;
   --stored.epoch_;
   stored.next_epoch();
@@ -38,7 +38,8 @@ NEXA_STORED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed,
             cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
             arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed, no_second_arbiter,
             results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs,
-            submitter, program, control_of, has_known_answer, audited, may_use_kept_off);
+            submitter, program, control_of, has_known_answer, audited, may_use_kept_off,
+            audit_requested);
 NEXA_STORED(validator::JobHold, pins, vested_early);
 
 // Jobs keep their slots, by which others refer to them. Free slots are not stored.
@@ -66,20 +67,24 @@ NEXA_STORED_BY_HAND(validator::JobBook) {
 
 // --- fault attribution
 
-NEXA_STORED(validator::Mismatch, first, second, first_lost, trusted, time);
+NEXA_STORED(validator::VoteCounts, compared, lost);
+NEXA_STORED(validator::Mismatch, first, second, first_lost, trusted, time, compared_before,
+            all_before);
+NEXA_STORED(validator::LabelledTally, machine, compared, lost, is_kept_off);
 NEXA_STORED(validator::Family, last_seen, compared, lost, agreed, disagreed, agreed_run,
-            nondeterministic_until, crashes_until, mismatches);
+            nondeterministic_until, crashes_until, mismatches, tallies, arbiters_agreed,
+            arbiters_differed);
 NEXA_STORED(validator::SubmitterRecord, last_seen, spent_ppm, kept_off, families);
 
 NEXA_STORED_BY_HAND(validator::FamilyBook) {
-  NEXA_STORE_ALL_BUT((config_), submitters_);
+  NEXA_STORE_ALL_BUT((config_), submitters_, votes_);
 }
 
 NEXA_STORED(validator::Loss, evidence, job, replica, submitter, program, time);
 NEXA_STORED(validator::Tally, submitter, program, compared, lost);
 NEXA_STORED(validator::Charge, submitter, replicas);
 NEXA_STORED(validator::AttributionStanding, suspect, spared, fault, losses, kept_off, controls_owed,
-            probation, controls_passed, controls_failed);
+            probation, controls_passed, controls_failed, kept_off_families);
 
 // The members of a derived struct cannot be counted; its size stands in for that.
 NEXA_STORED_BY_HAND(validator::Suspicion) {
@@ -88,7 +93,7 @@ NEXA_STORED_BY_HAND(validator::Suspicion) {
       "list the new member below");
   Stored<validator::AttributionStanding>::fields(serializer, stored);
   NEXA_STORE_MEMBERS(tallies, charges, control_wanted, control_job, control_errors, control_aborts,
-                     next_screening);
+                     next_screening, watched_for);
 }
 
 // --- nodes
@@ -125,12 +130,17 @@ NEXA_STORED_BY_HAND(validator::CrowdBlame) {
 }
 
 NEXA_STORED_BY_HAND(validator::NodeBook) {
-  NEXA_STORE_ALL_BUT((config_, out_, by_id_, setbacks_, breaker_closed_until_), crowds_, nodes_,
-                     machines_, by_fingerprint_, owners_, releases_, counts_, most_established_);
+  NEXA_STORE_ALL_BUT((config_, out_, by_id_, setbacks_, breaker_closed_until_, struck_, paused_),
+                     crowds_, nodes_, machines_, by_fingerprint_, owners_, releases_, counts_,
+                     most_established_);
   if (!serializer.is_reading()) return;
   stored.breaker_closed_until_.clear();
+  for (std::uint32_t number = 0; number < stored.machines_.size(); ++number) {
+    if (!stored.machines_[number].strikes.empty()) stored.struck_.insert(number);
+  }
   for (validator::NodeSlot slot = 0; slot < stored.nodes_.size(); ++slot) {
     stored.by_id_.put(stored.nodes_[slot].id.value, slot);
+    if (stored.nodes_[slot].paused) ++stored.paused_;
   }
 }
 

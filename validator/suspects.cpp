@@ -14,6 +14,7 @@ constexpr std::size_t most_tallies = 256;
 /// Results that are audited for a lost vote, however little of the budget is left.
 constexpr std::uint32_t least_audits = 20;
 constexpr std::uint32_t most_probation_doublings = 10;
+constexpr std::uint32_t watched_checks = 200;
 /// A loss in a family that rarely has one points to the node, which gets so many times the control
 /// jobs. By default they find a node that is wrong one time in ten with a probability of 92 %.
 constexpr std::uint32_t thorough_screening = 8;
@@ -63,12 +64,19 @@ bool ValidatorState::may_stand_alone(const JobRecord& job, const MachineRecord& 
   const Suspicion& suspicion = machine.suspicion;
   if (suspicion.needs_replication() || is_kept_off(suspicion, job.submitter)) return false;
   // A submitter who has used up the check budget can no longer get a liar examined.
-  return !is_labelled(job) && families.budget_of(job.submitter) > 0;
+  const std::uint32_t reserve = has_lottery_rules() ? config.check_budget / 4 : 0;
+  return !is_labelled(job) && families.budget_of(job.submitter) > reserve;
 }
 
 void ValidatorState::note_checked(const JobRecord& job, MachineRecord& machine) {
-  ++families.family(job.submitter, job.program, now).compared;
+  Family& family = families.family(job.submitter, job.program, now);
+  ++family.compared;
+  if (has_lottery_rules() && !family.is_nondeterministic(now)) ++families.votes().compared;
+  if (LabelledTally* const tally = family.tally_of(nodes.node(machine.nodes.back()).machine)) {
+    ++tally->compared;
+  }
   Suspicion& suspicion = machine.suspicion;
+  if (!suspicion.needs_replication() && suspicion.watched_for > 0) --suspicion.watched_for;
   if (!suspicion.suspect && suspicion.probation > 0) --suspicion.probation;
   if (!suspicion.tallies.empty()) add_to_tally(suspicion, job, false);
 }
@@ -117,7 +125,8 @@ void ValidatorState::assess(NodeSlot node, NodeStatus status, const Loss& loss) 
 void ValidatorState::attribute_failures(JobSlot slot) {
   JobRecord& job = jobs[slot];
   const Family* const family = families.find(job.submitter, job.program);
-  if ((family != nullptr && now < family->crashes_until) || fails_alike(job)) return;
+  if (family != nullptr && now < family->crashes_until) return;
+  if (fails_alike(job) && !(has_lottery_rules() && job.confirmed)) return;
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     const bool failed = replica.state == ReplicaState::error ||
@@ -141,19 +150,20 @@ bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   Suspicion& suspicion = machine.suspicion;
   if (machine.expelled) return false;
   if (is_labelled(job)) {
+    count_labelled_loss(job, index, node);
     screen(machine, job.submitter);
     return false;
   }
   Family& family = families.family(job.submitter, job.program, now);
   const bool is_rare = family.has_record_of_agreement() && 20 * family.lost <= family.compared;
-  const std::uint32_t controls = config.controls_per_loss * (is_rare ? thorough_screening : 1);
-  ++family.compared;
-  ++family.lost;
-  family.note({.first = nodes.node(node).machine,
-               .second = nodes.node(job.replicas[job.canonical.value - 1].node).machine,
-               .first_lost = true,
-               .trusted = false,
-               .time = now});
+  // What an audit or a probation finds is part of the case that caused it. Otherwise a liar could
+  // use up the check budget with its own lies.
+  const bool is_same_case = has_lottery_rules() && (job.audited || suspicion.needs_replication());
+  const std::uint32_t repeats = is_same_case ? !suspicion.suspect
+                                : is_rare    ? thorough_screening
+                                             : 1;
+  const std::uint32_t controls = config.controls_per_loss * repeats;
+  note_lost_vote(job, nodes.node(node).machine);
   const Loss loss = loss_of(job, index, Evidence::outvoted, now);
   const std::uint32_t budget = families.budget_of(job.submitter);
   if (budget == 0 || is_kept_off(suspicion, job.submitter)) {
@@ -173,10 +183,13 @@ bool ValidatorState::attribute_mismatch(JobSlot slot, std::size_t index, NodeSlo
   } else if (suspicion.spared) {
     screen(machine, loss.submitter);
   } else {
-    const std::uint32_t work = controls + audit(machine, std::max(least_audits, budget / 2));
+    const auto accuser = has_lottery_rules() ? std::optional(loss.submitter) : std::nullopt;
+    const std::uint32_t work =
+        controls + audit(machine, std::max(least_audits, budget / 2), accuser);
     families.charge(loss.submitter, work);
     if (suspicion.charges.size() < most_losses) suspicion.charges.push_back({loss.submitter, work});
     nodes.owe_controls(machine, controls);
+    if (nodes.node(node).paused || !nodes.node(node).present) refund_controls(machine);
   }
   return true;
 }
@@ -189,23 +202,36 @@ void ValidatorState::refund_charges(MachineRecord& machine, std::optional<core::
   });
 }
 
+void ValidatorState::refund_controls(MachineRecord& machine) {
+  Suspicion& suspicion = machine.suspicion;
+  if (!has_lottery_rules() || !suspicion.suspect || suspicion.charges.empty()) return;
+  Charge& last = suspicion.charges.back();
+  const std::uint32_t unused = std::min(last.replicas, suspicion.controls_owed);
+  families.refund(last.submitter, unused);
+  last.replicas -= unused;
+}
+
 bool ValidatorState::rests_on_doubted_nodes(const JobRecord& job) const {
   return std::all_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& replica) {
     if (replica.state != ReplicaState::valid) return true;
     const auto is_doubted = [this](NodeSlot node) {
-      return nodes.machine_of(node).suspicion.needs_replication();
+      const Suspicion& suspicion = nodes.machine_of(node).suspicion;
+      return suspicion.needs_replication() || suspicion.watched_for > 0;
     };
     return is_doubted(replica.node) ||
            std::any_of(replica.more_nodes.begin(), replica.more_nodes.end(), is_doubted);
   });
 }
 
-std::uint32_t ValidatorState::audit(const MachineRecord& machine, std::uint32_t most) {
+std::uint32_t ValidatorState::audit(const MachineRecord& machine, std::uint32_t most,
+                                    std::optional<core::UserId> accuser) {
   std::uint32_t audits = 0;
   const std::vector<VestEntry> entries = machine.window.entries();
   // Newest first: a node that has turned bad has spoilt its last results.
-  for (auto entry = entries.rbegin(); entry != entries.rend() && audits < most; ++entry) {
+  for (auto entry = entries.rbegin(); entry != entries.rend(); ++entry) {
     JobRecord& job = jobs[entry->job];
+    const bool counts = job.submitter != accuser;
+    if (counts && audits >= most) continue;
     const bool stands = job.replicas[entry->replica].state == ReplicaState::valid;
     if (!stands || job.audited || job.reopened || is_labelled(job)) continue;
     if (!rests_on_doubted_nodes(job)) continue;
@@ -213,7 +239,7 @@ std::uint32_t ValidatorState::audit(const MachineRecord& machine, std::uint32_t 
     if (!job.reopened) continue;
     job.audited = true;
     mark_dirty(entry->job);
-    ++audits;
+    if (counts) ++audits;
   }
   return audits;
 }
@@ -223,6 +249,7 @@ void ValidatorState::clear(MachineRecord& machine) {
   suspicion.suspect = false;
   suspicion.controls_owed = 0;
   suspicion.probation = probation_for(suspicion, config);
+  if (has_lottery_rules() && suspicion.probation > 0) suspicion.watched_for = watched_checks;
   assess(machine.nodes.back(), NodeStatus::cleared, no_loss);
   shorten_window(machine);
   const std::vector<Loss> losses = suspicion.losses;
@@ -241,7 +268,9 @@ void ValidatorState::review(MachineRecord& machine) {
     suspicion.tallies.clear();
     suspicion.charges.clear();
   }
-  suspicion.probation = std::min(suspicion.probation, probation_for(suspicion, config));
+  const std::uint32_t earned_probation = probation_for(suspicion, config);
+  suspicion.probation = std::min(suspicion.probation, earned_probation);
+  if (earned_probation == 0) suspicion.watched_for = 0;
   const std::uint32_t number = nodes.node(machine.nodes.back()).machine;
   std::map<core::UserId, std::uint32_t> lost;
   for (const Loss& loss : suspicion.losses) {
@@ -266,6 +295,7 @@ void ValidatorState::forget_old_evidence() {
       return later(loss.time, config.evidence_memory) <= now;
     });
     if (dropped > 0) review(machine);
+    readmit_to_families(number, config.evidence_memory);
   }
   families.forget_idle(now);
 }

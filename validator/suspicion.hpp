@@ -37,7 +37,8 @@ struct Suspicion : AttributionStanding {
   std::optional<core::JobId> control_job;
   std::uint32_t control_errors = 0;  ///< control jobs in a row that crashed or timed out
   std::uint32_t control_aborts = 0;  ///< control jobs in a row that could not be run
-  core::Time next_screening{};       ///< before this, no submitter can cause another one
+  std::uint32_t watched_for = 0;  ///< checked results, after its probation, at a raised audit rate
+  core::Time next_screening{};    ///< before this, no submitter can cause another one
 
   /// Whether each result of the machine must be compared with another one.
   [[nodiscard]] bool needs_replication() const { return suspect || probation > 0; }

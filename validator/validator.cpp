@@ -95,6 +95,27 @@ std::optional<std::uint32_t> Validator::reputation(core::NodeId node) const {
   return reputation_ppm(state_->nodes.machine_of(slot).evidence);
 }
 
+bool Validator::is_doubted(core::NodeId node) const {
+  const NodeSlot slot = state_->nodes.find(node);
+  if (slot == no_slot) return true;
+  const MachineRecord& machine = state_->nodes.machine_of(slot);
+  const Suspicion& suspicion = machine.suspicion;
+  return suspicion.suspect || !suspicion.kept_off.empty() || !suspicion.kept_off_families.empty();
+}
+
+std::uint32_t Validator::valid_in_a_row(core::NodeId node) const {
+  const NodeSlot slot = state_->nodes.find(node);
+  return slot == no_slot ? 0 : state_->nodes.machine_of(slot).boinc_consecutive_valid;
+}
+
+std::uint64_t Validator::ticket(core::JobId job, core::ReplicaId replica) const {
+  return state_->lottery.ticket(job, replica);
+}
+
+const ValidatorConfig& Validator::config() const {
+  return state_->config;
+}
+
 HostClassStanding Validator::standing(core::HostClassId host_class) const {
   const std::vector<HostClassRecord>& records = state_->host_classes;
   const HostClassRecord record =

@@ -61,7 +61,14 @@ class Validator {
   /// Its `reputation_ppm` alone, without memory being asked for; nothing for an unknown node.
   [[nodiscard]] std::optional<std::uint32_t> reputation(core::NodeId node) const;
 
-  /// The same of a host class. A class that was never heard of has a record without samples.
+  /// Whether it has lost votes or failed jobs that it has not been cleared of, or is kept off jobs.
+  [[nodiscard]] bool is_doubted(core::NodeId node) const;
+  /// Its latest valid and compared results without another one between them.
+  [[nodiscard]] std::uint32_t valid_in_a_row(core::NodeId node) const;
+  /// See `Lottery::ticket`.
+  [[nodiscard]] std::uint64_t ticket(core::JobId job, core::ReplicaId replica) const;
+  [[nodiscard]] const ValidatorConfig& config() const;
+  /// The standing of a host class. A class that was never heard of has a record without samples.
   [[nodiscard]] HostClassStanding standing(core::HostClassId host_class) const;
 
   /// Whether more may be decided of the job: it has no verdict, its verdict is being looked at

@@ -57,7 +57,7 @@ Answered agent_status(const worker::AgentHome& home, const worker::AgentConfig& 
   const Answered last =
       Answered::parse(io::read_file(home.status_file(), 1 << 20).value_or(""), nullptr, false);
   if (last.is_object()) status.update(last);
-  if (home.lock()) status.update({{"state", "stopped"}, {"running", 0}});
+  if (home.lock()) status.update({{"state", "stopped"}, {"running", 0}, {"idle", ""}});
   status.update({{"paused", config.paused},
                  {"hours", config.hours},
                  {"cores", config.offer.cores},
@@ -80,6 +80,7 @@ std::string agent_status_text(const Answered& status, const worker::AgentConfig&
   for (const char* const name : {"earned", "unvested", "withdrawable", "stake"}) {
     text += io::labelled_line(name, cell(member(status, "earnings"), name));
   }
+  if (!text_in(status, "idle").empty()) text += io::labelled_line("idle", cell(status, "idle"));
   for (const char* const name : {"error", "offer_error"}) {
     if (!text_in(status, name).empty()) text += io::labelled_line("problem", cell(status, name));
   }

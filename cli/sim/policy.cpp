@@ -19,6 +19,7 @@
 #include "core/suggest.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "io/config/policy_check.hpp"
+#include "io/config/policy_sections.hpp"
 #include "io/config/policy_text.hpp"
 #include "io/text/words.hpp"
 #include "ledger/policy_descriptor.hpp"
@@ -201,6 +202,7 @@ int check_one_policy(const std::string& text_or_file, const GlobalOptions& optio
   io::Diagnostics diagnostics;
   const auto policy = experiment::load_policy_option("policy", text_or_file, diagnostics);
   if (policy) io::check_policy(*policy, io::check_policy_component, diagnostics);
+  if (policy) io::check_sections(*policy, diagnostics);
   if (!diagnostics.ok()) return report_errors(diagnostics, options);
   const auto set = scheduler::parse_policy_set(policy->text);
   if (!set) return report_error(set.error(), options);

@@ -16,6 +16,7 @@ namespace {
 
 std::string judgement(const io::Study& study, const experiment::HoldoutRow& row) {
   const tuner::Comparison& comparison = row.to_default;
+  if (row.strands_jobs) return "leaves jobs unfinished";
   if (row.violation > 0) return "violates the constraints";
   if (!comparison.is_distinguishable()) return "not distinguishable from the default";
   const bool is_less = comparison.difference < 0;
@@ -43,6 +44,20 @@ std::string holdout_text(const io::Study& study, const experiment::StudyOutcome&
     table.add(std::move(cells));
   }
   return table.text({}, 0);
+}
+
+std::string responses_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+  std::string text;
+  for (const experiment::HoldoutRow& row : outcome.holdout) {
+    for (std::size_t i = 0; i < row.responses.size(); ++i) {
+      text += fmt::format("\nbest response to {}: {} is {:.4g} on the hold-out\n", row.name,
+                          study.adversary().objectives[i].figure.value, row.responses[i].figure);
+      for (const auto& [name, value] : study.attack_at(row.responses[i].attack)) {
+        text += io::labelled_line("", fmt::format("{}: {}", name, value));
+      }
+    }
+  }
+  return text;
 }
 
 std::string point_text(const io::Study& study, const tuner::SearchResult& result,
@@ -102,7 +117,7 @@ std::string to_text(const io::Study& study, const experiment::StudyOutcome& outc
                                               io::counted(result.runs, "run"), result.runs_saved));
   for (const std::size_t best : result.best) text += point_text(study, result, best);
   if (!outcome.holdout.empty()) text += '\n' + holdout_text(study, outcome);
-  return text;
+  return text + responses_text(study, outcome);
 }
 
 experiment::StudyRuns::Progress progress_on(StatusLine& status) {

@@ -19,6 +19,7 @@
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/study_text.hpp"
+#include "cli/sim/tune_audits.hpp"
 #include "core/build_info.hpp"
 #include "experiment/run/rank_workers.hpp"
 #include "experiment/study/study_evaluator.hpp"
@@ -268,10 +269,6 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
     const auto written = io::write_file(flags.scenario, policy->scenario);
     if (!written) return report_error(written.error(), options);
   }
-  if (!policy->sections.empty() && !options.quiet) {
-    fmt::print(stderr, "note: these settings belong in cluster.yaml, not in a policy file:\n{}",
-               policy->sections);
-  }
   return exit_done;
 }
 
@@ -343,6 +340,7 @@ void add_tune_commands(CLI::App& root, CommandContext& context) {
       ->type_name("HOW");
   add_apply(*tune, context);
   add_evaluate(*tune, context);
+  add_tune_audits(*tune, context);
   // Last, because newer CLI11 refuses a subcommand's argument that its parent has already.
   tune->add_option("study", flags->study,
                    "Study file: parameters to tune, scenarios and objectives")

@@ -13,7 +13,8 @@ platform: platforms/a11-sleepers.yaml
 policy: fcfs+easy
 seed: 3
 
-validation: {policy: adaptive, target_nresults: 1}
+# Audits by record fall quickly here, so that the floor decides.
+validation: {policy: adaptive, target_nresults: 1, audit_numerator: 1, p_min: 0.1}
 
 credits: {price: flat_per_tier}
 economy: {cost: 0.5, stake: 0.2, registration_fee: 0.1, probation_jobs: 20}

@@ -9,11 +9,14 @@ name: a11-vesting-off
 workload:
   synthetic: {jobs: 60000, load: 0.6, tier: cpu}
 
-platform: platforms/a11-sleepers.yaml
+platform: platforms/a11-volunteers.yaml
 policy: fcfs+easy
 seed: 3
 
 defences: {vesting: false}
+
+# After 800 right answers it lies on every job, also once it is outvoted, and so is convicted.
+attacker: {honest_results: 800, lie_rate: 1, lies_when_checked: true}
 
 validation: {policy: adaptive, target_nresults: 1}
 

@@ -1,55 +1,52 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
-# How much checking is enough, and what should those earn whose results nobody needed? Tuned against
-# four mixes of nodes that lie in different ways, judged on two others. A result may cost as little
-# as possible, as long as fewer than one in 10,000 is wrong and providers stay.
+# How little can a mesh pay? Providers have costs from 0.1 to 0.9 per core hour, and each leaves
+# after three hours at a loss. A lower rate and fewer checks make a result cheaper, until wrong
+# results get through, too many providers leave, or jobs wait.
 # `nexa tune configs/studies/reward.yaml` runs it; docs/tuning/studies.md explains each line.
 
 name: reward
 seed: 1
 
 scenario:
-  workload: {synthetic: {jobs: 20000, load: 0.3, tier: cpu}}
+  workload: {synthetic: {jobs: 30000, load: 0.4, limit: 4, tier: cpu}}
   policy: fcfs+easy
   validation:
     policy: arbitrated
     target_nresults: 1
     trusted_tier: hpc
-    newcomer_results: {tune: {from: 3, to: 40, scale: log, step: 1}}
     audit_numerator: {tune: {from: 0, to: 20, step: 1}}
-    p_min: {tune: {from: 0.005, to: 0.2, scale: log, step: 0.001}}
-    p_trusted: {tune: {from: 0.001, to: 0.1, scale: log, step: 0.001}}
-    vest_results: {tune: {from: 50, to: 1000, scale: log, step: 1}}
+    p_trusted: {tune: {from: 0.005, to: 0.1, scale: log, step: 0.001}}
   credits:
-    price: flat_per_tier
+    price:
+      tune: ["flat_per_tier:rates=400000", "flat_per_tier:rates=600000", "flat_per_tier:rates=700000",
+             "flat_per_tier:rates=800000", "flat_per_tier:rates=900000", "flat_per_tier:rates=1000000"]
     fee: 0.025
-    not_needed: {tune: {from: 0, to: 1, step: 0.01}}
-    inconclusive: {tune: {from: 0, to: 1, step: 0.01}}
-  economy: {cost: 0.5, stake: 20, registration_fee: 1, probation_jobs: 20}
+  economy: {cost: 0.5, cost_spread: 0.8, review_every: 1h, present: 0.9, probation_jobs: 0}
 
 baselines:
   default:
     validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
-    credits: {price: flat_per_tier, fee: 0.025}
-  two copies:
-    validation: {policy: fixed, target_nresults: 2, min_quorum: 2, trusted_tier: hpc}
-    credits: {price: flat_per_tier, fee: 0.025}
+    credits: {price: "flat_per_tier:rates=1000000", fee: 0.025}
+  low pay:
+    validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
+    credits: {price: "flat_per_tier:rates=550000", fee: 0.025}
+  few checks:
+    validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc, audit_numerator: 0, p_min: 0.005, p_trusted: 0.005}
+    credits: {price: "flat_per_tier:rates=1000000", fee: 0.025}
 
 training:
-  - {name: saboteurs, platform: ../attacks/platforms/mix-saboteurs.yaml, seeds: 3}
-  - {name: on-off, platform: ../attacks/platforms/mix-on-off.yaml, seeds: 3}
-  - {name: colluders, platform: ../attacks/platforms/mix-colluders.yaml, seeds: 3}
-  - {name: sdc, platform: ../attacks/platforms/mix-sdc.yaml, seeds: 3}
+  - {name: liars, platform: ../platforms/unlike.yaml, attacker: {share: 0.1, lie_rate: 0.1}, seeds: 3}
 
 holdout:
-  - {name: colluding-on-off, platform: ../attacks/platforms/mix-colluding-on-off.yaml, seeds: 5}
-  - {name: honest, platform: ../attacks/platforms/mix-honest.yaml, seeds: 5}
+  - {name: colluders, platform: ../platforms/unlike.yaml, attacker: {share: 0.1, lie_rate: 0.1, gang: 30}, seeds: 6}
 
 objectives:
   - minimize: credits.cost_per_valid_result
 
 constraints:
-  - {figure: wrong_accepted, at_most: 0.0001}
-  - {figure: credits.providers.left, at_most: 3}
+  - {figure: wrong_accepted, at_most: 0.002}
+  - {figure: credits.providers.left, at_most: 75}
+  - {figure: turnaround_s.mean, times_default: 1.1}
 
-search: {runs: 600}
+search: {runs: 90, batch: 12, first_blocks: 1, finalists: 4, wave: 2}

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "daemon/api/job_waiting.hpp"
+#include "daemon/api/node_idleness.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "daemon/verify/job_assurance.hpp"
 #include "io/job/job_file.hpp"
 #include "io/text/values.hpp"
@@ -375,7 +377,7 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
             {"memory_kib", node.node.capacity.memory_kib},
             {"state", state_word(node)},
             {"running", node.running},
-            {"price", io::to_text(node.node.price_per_core_hour)},
+            {"price", io::to_text(shown_price(node))},
             {"stake", credit_text(stake_of(cluster, node))},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
   if (const auto standing = cluster.coordinator().validator().standing(node.id)) {
@@ -402,6 +404,10 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
 Json node_json(const Cluster& cluster, const NodeRecord& node) {
   Json json = node_row_json(cluster, node);
   json["number"] = node.id.value;
+  if (std::string why = idle_reason(cluster, node); !why.empty()) json["idle"] = std::move(why);
+  if (const auto speed = cluster.paymaster().meter().speed_ppm(node.id)) {
+    json["measured_speed"] = io::decimal_text(*speed / 1000, 3);
+  }
   json["rack"] = node.node.rack;
   json["host_class"] = node.node.host_class;
   json["capabilities"] = node.node.capabilities;

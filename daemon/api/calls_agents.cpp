@@ -15,6 +15,7 @@
 #include "core/hex.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/node_idleness.hpp"
 #include "io/crypto/secrets.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/json_record.hpp"
@@ -91,6 +92,7 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"tier", node.node.tier},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))},
             {"earnings", earnings_json(cluster, node)},
+            {"idle", idle_reason(cluster, node)},
             {"terms", terms_json(node)}};
   for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
     json["replicas"].push_back(

@@ -10,6 +10,7 @@
 #include "coordinator/replica_use.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "daemon/state/paid_time.hpp"
 #include "io/text/values.hpp"
 
@@ -43,6 +44,10 @@ Json payment_json(const Host& host, const JobRecord& job, const ReplicaRecord& r
     use.tier = cluster.tiers().rank_of(node.spec.tier);
     use.usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), run_time);
     use.work = coordinator::work_of(job.plan.request, run_time, node.node.speed_permille);
+    if (is_paid_for_work(cluster, node.agent.has_value())) {
+      use.price_ppm = prices_of(cluster, node.node.tier)
+                          .paid_ppm(node.spec.price_per_core_hour, job.plan.request.max_price);
+    }
     return credit_text(cluster.price_of(job, use));
   };
   if (!job.decided) json["earned"] = earned_after(time);

@@ -45,8 +45,8 @@ Json statistics_json(const Call& call, const NodeRecord& node) {
   Json all = node_json(call.host.cluster(), node);
   all.update(assessed_row(call, node));
   Json result;
-  for (const char* const name :
-       {"name", "state", "running", "trust", "reputation_ppm", "results", "controls", "rating"}) {
+  for (const char* const name : {"name", "state", "running", "trust", "reputation_ppm", "results",
+                                 "controls", "rating", "idle", "measured_speed"}) {
     if (all.contains(name)) result[name] = std::move(all[name]);
   }
   result["earnings"] = earnings_json(call.host.cluster(), node);

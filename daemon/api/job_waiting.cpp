@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/node_idleness.hpp"
 #include "daemon/verify/node_assessment.hpp"
 
 namespace nexa::daemon {
@@ -88,6 +89,17 @@ std::optional<Wait> wait_in_slurm(const Cluster& cluster, const JobRecord& job) 
   return std::nullopt;
 }
 
+std::optional<Wait> wait_for_provider(const Cluster& cluster, const JobRecord& job) {
+  const NodeRecord* const node = job.provider.empty() ? nullptr : cluster.find_node(job.provider);
+  if (node == nullptr || !job.replicas.empty()) return std::nullopt;
+  const std::string why = why_unavailable(cluster, *node);
+  if (why.empty() && node->running == 0) return std::nullopt;
+  return Wait{.reason = fmt::format("waits for its provider {}: {}", job.provider,
+                                    why.empty() ? "it is busy" : why),
+              .until = std::nullopt,
+              .is_blocked = !why.empty()};
+}
+
 bool finds_no_available_node(const scheduler::Explanation& why) {
   return why.slots_available == 0 &&
          std::all_of(why.nodes.begin(), why.nodes.end(), [](const scheduler::NodeReason& reason) {
@@ -115,7 +127,16 @@ bool is_taken_domain(const Cluster& cluster, const JobRecord& job, const NodeRec
 
 std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
   if (job.decided || job.held) return std::nullopt;
+  if (auto wait = wait_for_provider(cluster, job)) return wait;
   if (!job.queued.empty()) return wait_in_slurm(cluster, job);
+  if (const auto partner = cluster.coordinator().awaited_partner(job.id)) {
+    return Wait{.reason = fmt::format("{}, which was drawn to check the job, is busy; another node "
+                                      "may check it from {} at the earliest",
+                                      cluster.nodes()[partner->first.value].node.name,
+                                      until_text(partner->second)),
+                .until = std::nullopt,
+                .is_blocked = false};
+  }
   const auto why = cluster.coordinator().explain(job.id, cluster.time());
   if (!why) return std::nullopt;
   if (finds_no_available_node(*why)) {

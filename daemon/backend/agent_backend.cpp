@@ -7,7 +7,6 @@
 #include <system_error>
 #include <utility>
 
-#include "daemon/api/job_waiting.hpp"
 #include "daemon/host.hpp"
 #include "io/crypto/secrets.hpp"
 #include "io/crypto/sha256.hpp"
@@ -158,22 +157,21 @@ bool AgentBackend::place(const core::ReplicaAttempt& key) {
       (queued->request.tiers & cluster.tiers().agent_numbers()) == 0) {
     return false;
   }
-  for (const auto& rank : cluster.coordinator().ranked_nodes(queued->request, queued->avoid)) {
-    for (const core::NodeId id : rank) {
-      const NodeRecord& node = cluster.nodes()[id.value];
-      if (!node.agent || !node.agent->takes_work() || is_taken_domain(cluster, *job, node) ||
-          !node.spec.capacity.contains(session_of(id).used + queued->request.per_slot)) {
-        continue;
-      }
-      // If the coordinator objects, it queues another attempt.
-      if (host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, node.node.name, 0, {}})) {
-        submit(key);
-      }
-      return true;
-    }
+  const auto has_room = [&](core::NodeId id) {
+    const NodeRecord& node = cluster.nodes()[id.value];
+    return node.agent &&
+           node.spec.capacity.contains(session_of(id).used + queued->request.per_slot);
+  };
+  const auto id = cluster.coordinator().direct_node({key.job, key.replica, has_room}, queued->since,
+                                                    host_.now());
+  if (!id) {
+    queued_.insert(key);
+    return false;
   }
-  queued_.insert(key);
-  return false;
+  // If the coordinator objects, it queues another attempt.
+  const std::string& name = cluster.nodes()[id->value].node.name;
+  if (host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, name, 0, {}})) submit(key);
+  return true;
 }
 
 void AgentBackend::place_queued(std::size_t most_misses) {

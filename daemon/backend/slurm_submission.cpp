@@ -189,6 +189,26 @@ NodeRanks coarsened(const NodeRanks& ranks) {
   return joined;
 }
 
+/// Puts the nodes that the lottery draws first, each in a rank of its own. Among the nodes of a
+/// single owner there is nothing to draw, and Slurm's own order holds.
+void rank_drawn_first(NodeRanks& ranks, const Cluster& cluster, core::JobId job,
+                      core::ReplicaId replica) {
+  constexpr std::size_t most_drawn = 4;
+  if (cluster.rules() != validator::RuleSet::lottery || ranks.empty()) return;
+  const std::set<core::NodeId> usable(ranks.front().begin(), ranks.front().end());
+  std::set<core::OwnerId> owners;
+  for (const core::NodeId node : usable) owners.insert(cluster.nodes()[node.value].spec.owner);
+  if (owners.size() < 2) return;
+  const auto is_usable = [&usable](core::NodeId node) { return usable.contains(node); };
+  NodeRanks drawn;
+  for (const auto node : cluster.coordinator().drawn_nodes({job, replica, is_usable, most_drawn})) {
+    drawn.push_back({node});
+    std::erase(ranks.front(), node);
+  }
+  if (ranks.front().empty()) ranks.erase(ranks.begin());
+  ranks.insert(ranks.begin(), drawn.begin(), drawn.end());
+}
+
 /// See `SlurmSubmission::ranking`. The last rank is what remains, and is not named.
 std::string ranking_of(const NodeRanks& ranks, std::span<const NodeRecord> nodes) {
   // Slurm saves it with the job, and sends it to whoever looks at the queue.
@@ -237,6 +257,7 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
   }
   if (job.control) describe_control(cluster, nodes, job, submission);
   restrict_to(ranks, cluster.nodes(), nodes, submission);
+  rank_drawn_first(ranks, cluster, job.id, replica.replica);
   submission.ranking = ranking_of(coarsened(ranks), cluster.nodes());
   return submission;
 }

@@ -128,12 +128,16 @@ validator::ValidatorConfig Cluster::validation_of(const io::ClusterFile& setup) 
   validator::ValidatorConfig config = setup.validation.config();
   config.lottery_secret = secret_;
   config.rule_set = rules_;
+  config.vest_results = setup.validation.vest_results_under(rules_);
   return config;
 }
 
-Result<void> Cluster::on(const RulesChanged& fact, core::Time /*now*/) {
+Result<void> Cluster::on(const RulesChanged& fact, core::Time now) {
+  const bool changes_prices =
+      rules_ == validator::RuleSet::lottery || fact.rules == validator::RuleSet::lottery;
   rules_ = fact.rules;
   coordinator_->reload(validation_of(setup_));
+  if (changes_prices) follow_prices(now);
   return {};
 }
 

@@ -31,14 +31,6 @@
 
 namespace nexa::daemon {
 
-/// Somebody has contested a verdict.
-struct DisputeRecord {
-  std::string by;
-  core::Time opened{};
-  bool decided = false;
-  bool upheld = false;  ///< the canonical result is another one now
-};
-
 /// The state of a cluster that runs real jobs: the coordinator, its paymaster, the ledger, nodes
 /// and jobs. A function of its facts, which its host keeps in a journal (`FactLog`): it reads no
 /// clock and touches no file. One fact, then its effects, at times that increase.
@@ -226,6 +218,8 @@ class Cluster {
   core::Result<void> join(const core::VirtualNode& node, core::Time now,
                           const std::optional<AgentRecord>& agent = std::nullopt);
   core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node, const AgentOffer* offer);
+  /// The rates or the rule set have changed.
+  void follow_prices(core::Time now);
   void tell_availability(const NodeRecord& node, core::Time now);
   void note_reputation(core::NodeId node);
   /// Whether a node's availability has changed.
@@ -252,6 +246,8 @@ class Cluster {
                                               const JobPlan& plan) const;
   [[nodiscard]] core::Result<void> check_provider(const std::string& name, const std::string& user,
                                                   const JobPlan& plan) const;
+  [[nodiscard]] core::Result<void> apply_max_rate(const core::JobDescription& job,
+                                                  JobPlan& plan) const;
   /// Whether it may cost no more than the user allows.
   [[nodiscard]] static core::Result<void> check_price(const core::JobDescription& job,
                                                       const JobPlan& plan, ledger::Amount cost);

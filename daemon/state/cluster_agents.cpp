@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "io/text/values.hpp"
 
 namespace nexa::daemon {
@@ -57,14 +58,9 @@ const std::string& Cluster::base_tier() const {
 }
 
 core::Credits Cluster::rate_of(const std::string& tier) const {
-  const core::Duration hour = core::seconds(3600);
-  const ledger::Amount price =
-      price_->price({.tier = tiers_.rank_of(tiers_.agent_number(tier, false)),
-                     .work = hour.count(),
-                     .usage = {.elapsed = hour, .core_time = hour}},
-                    {});
-  return core::Credits::from_micro(
-      static_cast<std::int64_t>(std::min<ledger::Amount>(price, INT64_MAX)));
+  const auto& names = tiers_.names();
+  const auto rank = std::find(names.begin(), names.end(), tier) - names.begin();
+  return coordinator::rate_of(*price_, core::TierId{static_cast<std::uint8_t>(rank)});
 }
 
 Result<NodeRecord*> Cluster::agent_named(const std::string& name) {
@@ -136,9 +132,11 @@ bool Cluster::follow_offers(core::Time now) {
     wanted.capacity.cores = agent.offer.cores;
     wanted.capacity.memory_kib = agent.offer.memory_kib;
     wanted.price_per_core_hour = agent.offer.price;
-    // A running replica is priced by the tier that it started on.
+    // A running replica is priced by the tier and the price that it started with.
+    const bool is_repriced = is_paid_for_work(*this, true) &&
+                             wanted.price_per_core_hour != node.node.price_per_core_hour;
     const bool must_drain = node.running > 0 && (wanted.capacity != node.node.capacity ||
-                                                 wanted.tier != node.node.tier);
+                                                 wanted.tier != node.node.tier || is_repriced);
     if (must_drain && agent.changing) return false;
     agent.changing = must_drain;
     if (!must_drain) {
@@ -147,8 +145,10 @@ bool Cluster::follow_offers(core::Time now) {
       coordinator_->change_node(id, node.spec, now);
       // It stays available for the control job that may raise its tier.
       const bool is_unchecked = agent.checked == core::Time{};
+      const std::string& tier = is_unchecked ? agent.claimed_tier : node.node.tier;
       agent.priced_out =
-          agent.offer.price > rate_of(is_unchecked ? agent.claimed_tier : node.node.tier);
+          agent.offer.price >
+          (is_paid_for_work(*this, true) ? prices_of(*this, tier).highest() : rate_of(tier));
     }
     tell_availability(node, now);
     has_changed = true;

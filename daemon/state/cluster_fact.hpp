@@ -29,14 +29,14 @@ namespace nexa::daemon {
 struct Founded {
   io::ClusterText setup;
   core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
-  validator::RuleSet rules = validator::RuleSet::attribution;
+  validator::RuleSet rules = validator::RuleSet::lottery;
   /// Of jobs from sbatch, unless the cluster file says otherwise.
   core::Isolation isolation = core::Isolation::sandbox;
 };
 
 /// Another rule set takes effect. What was decided before stands.
 struct RulesChanged {
-  validator::RuleSet rules = validator::RuleSet::attribution;
+  validator::RuleSet rules = validator::RuleSet::lottery;
 };
 
 /// The daemon has read other files, see `Cluster::accepts`.

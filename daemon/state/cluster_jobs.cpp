@@ -154,7 +154,9 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
     if (!quote) return quote.error();
     if (auto fits = check_price(job.description, job.plan, quote->job); !fits) return fits;
   }
-  if (auto paid = paymaster_->submit(terms, now); !paid) return paid;
+  const validator::ProgramId program = program_of(job.description);
+  const coordinator::PayRules pay = coordinator::pay_rules(setup_.credits, rules_, program);
+  if (auto paid = paymaster_->submit(terms, now, pay); !paid) return paid;
   job.held = false;
   coordinator_->submit({.job = {.id = job.id,
                                 .user = terms.user,
@@ -165,7 +167,7 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
                         .value = job.plan.value,
                         .comparator = job.plan.comparator,
                         .job_class = {},
-                        .program = program_of(job.description)},
+                        .program = program},
                        now);
   if (!job.provider.empty()) coordinator_->assign(job.id, find_node(job.provider)->id, now);
   return {};

@@ -5,6 +5,7 @@
 
 #include "core/assert.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/node_prices.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -39,6 +40,11 @@ Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node, const Age
                       .site = intern(sites_, node.site),
                       .price_per_core_hour = node.price_per_core_hour,
                       .gpu_memory_mib = node.gpu_memory_mib};
+  if (is_paid_for_work(*this, offer != nullptr)) {
+    const bool has_price = offer != nullptr || setup_.priced_nodes.contains(node.name);
+    spec.price_per_core_hour =
+        prices_of(*this, node.tier).listed(has_price ? node.price_per_core_hour : core::Credits{});
+  }
   // Zero stands for "none is named".
   if (!node.rack.empty()) spec.rack = intern(racks_, node.site + '/' + node.rack);
   if (!node.host_class.empty()) spec.host_class = intern(host_classes_, node.host_class);
@@ -57,8 +63,8 @@ Result<void> Cluster::join(const core::VirtualNode& node, core::Time now,
   record.spec = *spec;
   record.agent = agent;
   nodes_.push_back(std::move(record));
-  // A machine of its own: a virtual node that comes back has its old number.
-  coordinator_->add_node(id, *spec, validator::MachineId{id.value + std::uint64_t{1}}, now);
+  // A site's new Slurm nodes are not to blame for its old ones.
+  coordinator_->add_node(id, *spec, now, /*inherits=*/agent || !setup_.slurm);
   const bool trusted = !setup_.trusted_tier.empty() && node.tier == setup_.trusted_tier;
   paymaster_->add_node(id, trusted);
   return put_up_stake(nodes_.back(), now);
@@ -151,7 +157,20 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   if (!setup->slurm || !setup->slurm->billing) billing_.since = {};
   setup_ = std::move(*setup);
   setup_text_ = fact.setup;
+  if (rules_ == validator::RuleSet::lottery) follow_prices(now);
   return {};
+}
+
+void Cluster::follow_prices(core::Time now) {
+  for (NodeRecord& node : nodes_) {
+    if (node.agent) {
+      changing_agents_.insert(node.id);
+      continue;
+    }
+    const core::Credits price = spec_of(node.node, nullptr).value().price_per_core_hour;
+    if (std::exchange(node.spec.price_per_core_hour, price) == price) continue;
+    coordinator_->change_node(node.id, node.spec, now);
+  }
 }
 
 /// Jobs keep the redundancy and the terms that they were taken with.
@@ -182,7 +201,9 @@ void Cluster::keep_former_keys(const io::ClusterFile& next) {
 bool Cluster::can_answer_for_more(core::NodeId node) const {
   const auto account = ledger_.names().find("stake:" + std::to_string(node.value));
   const auto free = account ? ledger_.account(*account).available().magnitude : ledger::Amount{0};
-  return free >= static_cast<ledger::Amount>(setup_.credits.stake_per_replica.micro());
+  const auto needed = static_cast<ledger::Amount>(setup_.credits.stake_per_replica.micro());
+  return free >= needed || (coordinator_->may_reuse_stake(node) &&
+                            free + paymaster().money().locked_stake(node) >= needed);
 }
 
 bool Cluster::watch_stakes(core::Time now) {

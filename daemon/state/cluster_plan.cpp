@@ -6,6 +6,7 @@
 
 #include "coordinator/price_terms.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/values.hpp"
 
@@ -175,7 +176,8 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
                                    .cores_held = plan.request.cores(),
                                    .time_limit = plan.limit,
                                    .tiers = ranks,
-                                   .max_replicas = plan.rules.max_total_results},
+                                   .max_replicas = plan.rules.max_total_results,
+                                   .nodes_set_prices = rules_ == validator::RuleSet::lottery},
                                   setup_.credits, price_, reward_);
 }
 
@@ -249,11 +251,38 @@ Result<void> Cluster::check_price(const JobDescription& job, const JobPlan& plan
                    "the time limit or max_total_results to reduce it");
 }
 
+Result<void> Cluster::apply_max_rate(const JobDescription& job, JobPlan& plan) const {
+  if (!job.money.max_rate) return {};
+  const auto refuse = [](std::string message, std::string hint) {
+    return blame(core::ErrorCode::unsatisfiable, "/price/max_per_core_hour", std::move(message),
+                 std::move(hint));
+  };
+  const NodeRecord* cheapest = nullptr;
+  for (const NodeRecord& node : nodes_) {
+    if (node.removed || !offers(node.spec, plan.request)) continue;
+    if (!is_paid_for_work(*this, node.agent.has_value())) {
+      return refuse(
+          "node " + node.node.name + " has no price of its own, so the cap cannot apply",
+          "it applies to agents and virtual nodes under 'rules: lottery'; use 'price.max'");
+    }
+    if (!job.provider.empty() && node.node.name != job.provider) continue;
+    if (cheapest == nullptr || node.spec.price_per_core_hour < cheapest->spec.price_per_core_hour) {
+      cheapest = &node;
+    }
+  }
+  if (cheapest != nullptr && cheapest->spec.price_per_core_hour > *job.money.max_rate) {
+    return refuse("no node runs the job for " + io::to_text(*job.money.max_rate) + " per core hour",
+                  cheapest->node.name + " asks " + io::to_text(cheapest->spec.price_per_core_hour));
+  }
+  plan.request.max_price = *job.money.max_rate;
+  return {};
+}
+
 Result<void> Cluster::check_money(const JobDescription& job, const JobPlan& plan,
                                   const std::string& user, std::uint32_t tasks) const {
   if (auto fits = check_price(job, plan, plan.quote.job); !fits) return fits;
   if (setup_.slurm && setup_.slurm->billing &&
-      (job.money.max_price || !job.money.sponsor.empty())) {
+      (job.money.max_price || job.money.max_rate || !job.money.sponsor.empty())) {
     return blame(
         core::ErrorCode::unsatisfiable, "/price",
         "this cluster bills replicas as Slurm jobs, so a price cap or sponsor cannot apply",
@@ -316,6 +345,7 @@ Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user
                                                     : validator::ComparatorKind::tolerance;
   plan.value = value_of(setup_.validation.value_per_core_hour, plan.request, job.time_limit);
   if (auto room = check_room(job, plan); !room) return room.error();
+  if (auto capped = apply_max_rate(job, plan); !capped) return capped.error();
   if (!job.provider.empty()) {
     if (auto fits = check_provider(job.provider, user, plan); !fits) return fits.error();
   }

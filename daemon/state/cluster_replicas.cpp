@@ -11,6 +11,7 @@
 #include "core/sha256_port.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_family.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "daemon/state/paid_time.hpp"
 #include "daemon/state/printed_difference.hpp"
 #include "io/crypto/sha256.hpp"
@@ -115,6 +116,16 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
   replica.nonce = nonce_of(start.job, replica);
   replica.started = now;
   replica.verdict.replica = start.replica;
+  if (!replica.other_nodes.empty() && rules_ == validator::RuleSet::lottery) {
+    std::vector<coordinator::NodePart> parts{
+        {replica.node, nodes_[replica.node.value].spec.owner, 1}};
+    for (const core::NodeId other : replica.other_nodes) {
+      parts.push_back({other, nodes_[other.value].spec.owner, 1});
+    }
+    if (auto partners = coordinator::partners_of(parts); !partners.empty()) {
+      paymaster_->add_partners(start.job, start.replica, std::move(partners), now);
+    }
+  }
   ++nodes_[replica.node.value].running;
   job.replicas.push_back(std::move(replica));
   // In a cluster with a scheduler of its own it runs already.
@@ -220,12 +231,22 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
   coordinator::ReplicaUse use{
       .tier = tiers_.rank_of(node.spec.tier),
       .usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
-      .ending = ending};
+      .ending = ending,
+      .held = held_time(job, replica, now),
+      .owner = node.spec.owner,
+      .speed_permille = node.spec.speed_permille,
+      .is_paid_by_time = !is_paid_for_work(*this, node.agent.has_value())};
+  if (!use.is_paid_by_time) {
+    use.price_ppm = prices_of(*this, node.node.tier)
+                        .paid_ppm(node.spec.price_per_core_hour, job.plan.request.max_price);
+  }
   // Release 0.1.0 reported no work, so `work_unit` billed the time limit.
   if (rules() != validator::RuleSet::strikes) {
     use.work = coordinator::work_of(job.plan.request, elapsed, node.spec.speed_permille);
   }
-  paymaster_->replica_ended(job.id, replica.replica, use, now);
+  if (paymaster_->replica_ended(job.id, replica.replica, use, now)) {
+    coordinator_->tell(validator::AuditRequested{job.id}, now);
+  }
 }
 
 void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how,

@@ -149,6 +149,14 @@ struct JobRecord {
 /// `held`, `waiting`, `running`, `accepted`, `failed`, `cancelled`.
 std::string_view to_text(JobPhase phase);
 
+/// Somebody has contested a verdict.
+struct DisputeRecord {
+  std::string by;
+  core::Time opened{};
+  bool decided = false;
+  bool upheld = false;  ///< the canonical result is another one now
+};
+
 /// Whether it is a control job that sweeps all cores of its node.
 bool takes_whole_node(const JobRecord& job);
 

@@ -7,14 +7,19 @@
 
 namespace nexa::daemon {
 
-/// The run time that a replica which leaves its node at `left` is paid for. It is measured here,
-/// and is not what a node says of itself.
-inline core::Duration paid_time(const JobRecord& job, const ReplicaRecord& replica,
-                                bool is_on_agent, core::Time left) {
+/// How long a replica that leaves its node at `left` has held it for its job.
+inline core::Duration held_time(const JobRecord& job, const ReplicaRecord& replica,
+                                core::Time left) {
   // Nobody pays for what a replica does after the verdict that has ended it.
   const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
-  const core::Duration elapsed =
-      (was_ended ? std::min(left, job.decided->time) : left) - replica.started;
+  return (was_ended ? std::min(left, job.decided->time) : left) - replica.started;
+}
+
+/// The part of that time that counts for pay. It is measured here, and is not what a node says of
+/// itself.
+inline core::Duration paid_time(const JobRecord& job, const ReplicaRecord& replica,
+                                bool is_on_agent, core::Time left) {
+  const core::Duration elapsed = held_time(job, replica, left);
   if (!is_on_agent) return elapsed;
   // An agent is paid only as far as its heartbeats prove that it ran.
   return std::min(elapsed,

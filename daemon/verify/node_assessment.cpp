@@ -96,6 +96,13 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
                 fmt::format("kept off the jobs of {}, where it lost repeatedly",
                             viewer.empty() || viewer == name ? name : "another user"));
   }
+  for (const validator::Loss& loss : known.kept_off_families) {
+    add_finding(
+        found, "kept_off",
+        fmt::format(
+            "kept off the program of job {}, on which it lost far more votes than other nodes",
+            loss.job.value));
+  }
   if (known.fault.evidence != Evidence::none && !node.quarantine && !known.spared) {
     add_finding(found, "released",
                 "earlier fault: " + evidence_text(known.fault.evidence, known.fault.job));

@@ -151,6 +151,7 @@ Result<ReplayResult> replay(const std::string& path, ReplayWatcher* watcher) {
   }
   policies->site = log->header().site;
   policies->spreads_work = log->header().spreads_work;
+  policies->draws_nodes = log->header().draws_nodes;
   Replayer replayer(path, std::move(*policies), watcher);
   while (true) {
     const auto record = log->next();

@@ -99,14 +99,16 @@ Json credits_json(const CreditFigures& figures) {
       {"providers",
        {{"joined", figures.joined}, {"left", figures.left}, {"whitewashed", figures.whitewashed}}},
       {"behaviours", behaviours_json(figures.behaviours)},
-      {"flows", flows_json(figures.flows)}};
+      {"flows", flows_json(figures.flows)},
+      {"audits", figures.audits.micro()}};
 }
 
 std::string credits_text(const CreditFigures& figures) {
   std::string text;
-  text += fmt::format("{:<14}{} earned by nodes, {} fees, {} arbitration; {} per correct result\n",
-                      "paid", rough(figures.paid), rough(figures.fees), rough(figures.arbitration),
-                      rough(figures.cost_per_valid_result));
+  text += fmt::format(
+      "{:<14}{} earned by nodes, {} fees, {} arbitration, {} audits; {} per correct result\n",
+      "paid", rough(figures.paid), rough(figures.fees), rough(figures.arbitration),
+      rough(figures.audits), rough(figures.cost_per_valid_result));
   text += fmt::format("{:<14}{} of node earnings not yet vested; {} not reserved for a node\n",
                       "in escrow", rough(figures.unvested), rough(figures.held));
   text += fmt::format("{:<14}{} of stakes; Gini of earnings {:.2f}\n", "slashed",

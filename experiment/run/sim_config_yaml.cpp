@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "experiment/run/sim_inputs.hpp"
+#include "io/config/attacker_fields.hpp"
 #include "io/text/values.hpp"
 
 namespace nexa::experiment {
@@ -85,6 +86,8 @@ std::string config_yaml(const io::ScenarioSpec& spec) {
     text += "\nvalidation: " + io::written(io::validation_codec(), *spec.validation) + '\n';
   }
   if (spec.credits) text += "\ncredits: " + io::written(io::credits_codec(), *spec.credits) + '\n';
+  if (spec.attacker)
+    text += "\nattacker: " + io::written(io::attacker_codec(), *spec.attacker) + '\n';
   return text;
 }
 

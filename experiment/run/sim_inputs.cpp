@@ -15,6 +15,7 @@
 #include "experiment/site/bind_workload.hpp"
 #include "io/config/platform_file.hpp"
 #include "io/config/policy_check.hpp"
+#include "io/config/policy_sections.hpp"
 #include "io/config/tier_file.hpp"
 #include "io/config/unused_settings.hpp"
 #include "io/slurm/sacct.hpp"
@@ -82,14 +83,17 @@ class Loader {
       inputs_.notes.push_back(io::warning_line(setting));
     }
     apply_requesters();
+    enlist_attacker(inputs_.spec, inputs_.platform, diagnostics_);
     // Plain runs pack, so that their results stay those of other simulators. With this many
     // owners, only shared node classes are fast enough.
     constexpr std::size_t most_packed_owners = 10'000;
     const auto& groups = inputs_.platform.groups;
-    inputs_.policies.spreads_work =
-        inputs_.spec.validation ||
-        std::any_of(groups.begin(), groups.end(),
-                    [](const core::NodeGroup& group) { return group.owners > most_packed_owners; });
+    inputs_.policies.draws_nodes =
+        inputs_.spec.validation
+            ? inputs_.spec.validation->rule_set == validator::RuleSet::lottery
+            : std::any_of(groups.begin(), groups.end(), [](const core::NodeGroup& group) {
+                return group.owners > most_packed_owners;
+              });
     judge_misfits();
     if (!diagnostics_.ok()) return std::nullopt;
     return std::move(inputs_);
@@ -161,6 +165,7 @@ class Loader {
       start_digest(policy.place.source->file());
     }
     const std::size_t errors_before = diagnostics_.count();
+    io::apply_sections(policy, inputs_.spec.validation, inputs_.spec.credits, diagnostics_);
     io::check_policy(policy, io::check_policy_component, diagnostics_);
     if (diagnostics_.count() != errors_before) return;
     auto policies = scheduler::parse_policy_set(policy.text);

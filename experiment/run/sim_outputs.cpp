@@ -89,7 +89,7 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (auto status = io::make_folder_of(path); !status) return status;
   auto opened = io::EventLogWriter::create(
       path, meta_, inputs_.policies.site ? io::site_json(*inputs_.policies.site) : "",
-      inputs_.policies.spreads_work);
+      inputs_.policies.draws_nodes);
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
   files_.push_back(path);

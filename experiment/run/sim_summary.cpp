@@ -5,6 +5,7 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "experiment/run/attack_summary.hpp"
 #include "experiment/run/coordinator_summary.hpp"
 #include "experiment/run/credit_summary.hpp"
 #include "experiment/run/site_summary.hpp"
@@ -157,6 +158,7 @@ std::string to_text(const RunSummary& summary) {
   if (result.validation) text += validation_text(*result.validation);
   if (result.coordinator) text += coordinator_text(*result.coordinator);
   if (result.credits) text += credits_text(*result.credits);
+  if (const auto attack = attack_figures(result)) text += attack_text(*attack);
   if (jobs.finished > 0) {
     const auto number = [](double value) { return fmt::format("{:.2f}", value); };
     text += fmt::format("\n{:<14}{:>11}{:>11}{:>11}{:>11}\n", "", "mean", "p50", "p95", "max");
@@ -218,6 +220,7 @@ std::string to_json(const RunSummary& summary) {
   }
   document["credits"] = result.credits ? credits_json(*result.credits) : Json();
   document["coordinator"] = result.coordinator ? coordinator_json(*result.coordinator) : Json();
+  if (const auto attack = attack_figures(result)) document["attack"] = attack_json(*attack);
   document["read_s"] = summary.read_s;
   document["simulate_s"] = summary.simulate_s;
   document["wall_s"] = summary.wall_s;

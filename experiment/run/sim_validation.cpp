@@ -60,6 +60,7 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
     refuse_without("validation", "without it, every job runs once, unverified",
                    {{!spec.requesters.empty(), "'requesters'", "requesters"},
                     {spec.defences != core::Defences{}, "'defences'", "defences"},
+                    {spec.attacker.has_value(), "'attacker'", "attacker"},
                     {spec.credits.has_value(), "'credits'", "credits"}},
                    spec, diagnostics);
   }
@@ -81,6 +82,30 @@ std::vector<simulator::GroupAvailability> availability_of(const SimInputs& input
         {source.model, source.trace.value.empty() ? nullptr : &inputs.failures[groups.size()]});
   }
   return groups;
+}
+
+void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
+                     io::Diagnostics& diagnostics) {
+  if (!spec.attacker) return;
+  std::uint64_t nodes = 0;
+  std::uint64_t enlisted = 0;
+  for (core::NodeGroup& group : platform.groups) {
+    if ((spec.trusted_tiers >> group.spec.tier.value & 1U) != 0) continue;
+    std::uint64_t honest = group.count;
+    for (const core::BehaviourShare& share : group.behaviours) {
+      if (core::intent_of(share.behaviour) == core::Intent::hostile) honest -= share.nodes;
+    }
+    // Rounded over all groups, so that small ones have their share too.
+    nodes += group.count;
+    const std::uint64_t wanted = (nodes * spec.attacker->share_ppm + 500'000) / 1'000'000;
+    const auto more = static_cast<std::uint32_t>(std::min(wanted - enlisted, honest));
+    if (more > 0) group.behaviours.push_back({.behaviour = *spec.attacker, .nodes = more});
+    enlisted += more;
+  }
+  const auto key = spec.keys.find("attacker");
+  if (enlisted > 0 || key == spec.keys.end()) return;
+  diagnostics.add(key->second, "the attacker controls no node",
+                  "raise 'attacker.share', or add nodes that are neither trusted nor hostile");
 }
 
 simulator::ValidationSetup validation_setup(const SimInputs& inputs) {

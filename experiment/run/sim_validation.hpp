@@ -16,4 +16,8 @@ simulator::ValidationSetup validation_setup(const SimInputs& inputs);
 /// `inputs` must outlive it.
 std::vector<simulator::GroupAvailability> availability_of(const SimInputs& inputs);
 
+/// Gives the scenario's `attacker` its share of each group of untrusted nodes.
+void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
+                     io::Diagnostics& diagnostics);
+
 }  // namespace nexa::experiment

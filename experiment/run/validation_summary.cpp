@@ -77,7 +77,8 @@ Json attribution_json(const simulator::AttributionFigures& figures) {
           {"reproducible_accepted", figures.reproducible_accepted},
           {"reproducible_without_result", figures.reproducible_without_result},
           {"reproducible_wrong", figures.reproducible_wrong},
-          {"replicas_per_reproducible_job", figures.replicas_per_reproducible_job}};
+          {"replicas_per_reproducible_job", figures.replicas_per_reproducible_job},
+          {"reproducible_labelled", figures.reproducible_labelled}};
 }
 
 /// Nothing where no node was suspected or tested.

@@ -39,7 +39,39 @@ double excess(double value, double bound) {
   return bound == 0 ? value : (value - bound) / std::abs(bound);
 }
 
+/// The share of the default's jobs that a run leaves undone. Fewer finished jobs count from 1 % on,
+/// because a few more may fail by chance. Journals of 0.2.0 have neither figure.
+double stranded_share(const Figures& figures, const Figures& of_default) {
+  if (!figures.contains("jobs_finished") || !of_default.contains("jobs_finished")) return 0;
+  const double usual = std::max(1.0, of_default.at("jobs_finished"));
+  const double unfinished = figures.at("jobs_unfinished") - of_default.at("jobs_unfinished");
+  const double missing = 0.99 * of_default.at("jobs_finished") - figures.at("jobs_finished");
+  return std::max({0.0, unfinished, missing}) / usual;
+}
+
 }  // namespace
+
+bool strands_jobs(const Figures& figures, const Figures& of_default) {
+  return stranded_share(figures, of_default) > 0;
+}
+
+std::optional<tuner::RunFigures> worst_of(const io::Study& study,
+                                          std::span<const std::optional<Figures>> figures,
+                                          std::span<const std::optional<Figures>> of_default) {
+  std::optional<tuner::RunFigures> worst;
+  for (std::size_t i = 0; i < figures.size(); ++i) {
+    const std::optional<Figures>& own = figures[i];
+    const std::optional<Figures>& usual = of_default[i];
+    if (!own) return std::nullopt;
+    const tuner::RunFigures one = to_search(study, *own, usual ? &*usual : nullptr);
+    if (!worst) worst = tuner::RunFigures{.objectives = one.objectives, .excess = {}};
+    for (std::size_t j = 0; j < one.objectives.size(); ++j) {
+      worst->objectives[j] = std::max(worst->objectives[j], one.objectives[j]);
+    }
+    worst->excess.insert(worst->excess.end(), one.excess.begin(), one.excess.end());
+  }
+  return worst;
+}
 
 tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
                             const Figures* of_default) {
@@ -60,6 +92,11 @@ tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
       result.excess.push_back(excess(own, *constraint.times_default * usual));
     }
   }
+  // A policy that strands jobs must also lose to one that misses the study's own bounds.
+  constexpr double weight_of_stranding = 1000;
+  const bool is_bound = of_default != nullptr && !study.tunes_attacker();
+  const double stranded = is_bound ? stranded_share(figures, *of_default) : 0;
+  result.excess.push_back(stranded > 0 ? weight_of_stranding * (1 + stranded) : 0);
   return result;
 }
 
@@ -93,6 +130,7 @@ std::string StudyRuns::request_of(const StudyRun& run) const {
     return is_there ? static_cast<std::size_t>(run.block - first) : SIZE_MAX;
   };
   Json request{{"places", run.setting.places}};
+  if (!run.setting.attack.empty()) request["attack"] = run.setting.attack;
   if (run.setting.baseline) request["baseline"] = *run.setting.baseline;
   for (const auto& [name, blocks] : lists_of(study_)) {
     if (const std::size_t index = index_in(*blocks); index != SIZE_MAX) request[name] = index;
@@ -106,6 +144,7 @@ std::string StudyRuns::answer(std::string_view text) {
     const Json request = Json::parse(text);
     StudyRun run;
     request.at("places").get_to(run.setting.places);
+    if (request.contains("attack")) request["attack"].get_to(run.setting.attack);
     if (request.contains("baseline")) run.setting.baseline = request["baseline"].get<std::size_t>();
     for (const auto& [name, blocks] : lists_of(study_)) {
       if (request.contains(name)) run.block = &blocks->at(request[name]);
@@ -192,6 +231,7 @@ Result<void> StudyRuns::take(const StudyRun& run, const std::string& key,
   } else {
     entry.values = study_.values_at(run.setting.places);
   }
+  for (auto& value : study_.attack_at(run.setting.attack)) entry.values.push_back(std::move(value));
   const Json parsed = Json::parse(answer.text, nullptr, false);
   if (parsed.contains("figures")) {
     parsed.at("figures").get_to(entry.figures);
@@ -209,28 +249,31 @@ Result<void> StudyRuns::take(const StudyRun& run, const std::string& key,
 
 std::optional<std::vector<std::optional<tuner::RunFigures>>> StudyRuns::run(
     std::span<const tuner::WantedRun> wanted) {
+  const std::size_t count = attacks_.size();
   std::vector<StudyRun> runs;
-  runs.reserve(wanted.size());
+  runs.reserve(wanted.size() * count);
   for (const tuner::WantedRun& run : wanted) {
-    StudyRun& next = runs.emplace_back();
+    StudyRun next;
     next.block = &(run.is_short ? study_.short_training() : study_.training())[run.block];
     if (run.point) {
       next.setting.places = *run.point;
     } else {
       next.setting.baseline = 0;
     }
+    for (const Attack& attack : attacks_) runs.emplace_back(next).setting.attack = attack;
   }
   const auto figures = make(runs);
   if (!figures) return std::nullopt;
-  of_default_.resize(study_.training().size());
+  of_default_.resize(study_.training().size() * count);
+  const auto own = [&](std::size_t i) { return std::span(*figures).subspan(i * count, count); };
+  const auto usual = [&](std::size_t i) {
+    return std::span(of_default_).subspan(wanted[i].block * count, count);
+  };
   for (std::size_t i = 0; i < wanted.size(); ++i) {
-    if (!wanted[i].point) of_default_[wanted[i].block] = (*figures)[i];
+    if (!wanted[i].point) std::ranges::copy(own(i), usual(i).begin());
   }
   std::vector<std::optional<tuner::RunFigures>> answers(wanted.size());
-  for (std::size_t i = 0; i < wanted.size(); ++i) {
-    const std::optional<Figures>& usual = of_default_[wanted[i].block];
-    if ((*figures)[i]) answers[i] = to_search(study_, *(*figures)[i], usual ? &*usual : nullptr);
-  }
+  for (std::size_t i = 0; i < wanted.size(); ++i) answers[i] = worst_of(study_, own(i), usual(i));
   return answers;
 }
 

@@ -21,6 +21,9 @@
 
 namespace nexa::experiment {
 
+/// A strategy of the adversary: `io::StudySetting::attack`.
+using Attack = std::vector<double>;
+
 /// Makes the runs of a study in worker processes, and writes each into the journal as it ends. What
 /// the journal has is not run again, whoever ran it.
 class StudyRuns final : public tuner::RunHost {
@@ -48,6 +51,8 @@ class StudyRuns final : public tuner::RunHost {
   /// error of the journal, ended it.
   std::optional<FiguresOfRuns> make(std::span<const StudyRun> runs);
 
+  /// From now on `run` simulates each point against all of these, and gives the worst.
+  void face(std::vector<Attack> attacks) { attacks_ = std::move(attacks); }
   std::optional<std::vector<std::optional<tuner::RunFigures>>> run(
       std::span<const tuner::WantedRun> runs) override;
   void show(const tuner::SearchState& state) override { state_ = state; }
@@ -82,7 +87,8 @@ class StudyRuns final : public tuner::RunHost {
   };
   io::Workforce* workers_ = nullptr;
   tuner::SearchState state_;
-  FiguresOfRuns of_default_;  ///< by block of the training, as far as it was run
+  std::vector<Attack> attacks_{Attack{}};
+  FiguresOfRuns of_default_;  ///< by block of the training and attack, as far as it was run
   std::uint64_t made_ = 0;
   std::optional<core::Error> error_;
   std::vector<std::string> problems_;
@@ -95,5 +101,14 @@ tuner::SearchOptions search_options(const io::Study& study);
 /// null if it has none.
 tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
                             const Figures* of_default);
+
+/// The same for one block against several attacks, with one entry each: the worst of each
+/// objective, and the constraints of all. Nothing if a run failed.
+std::optional<tuner::RunFigures> worst_of(const io::Study& study,
+                                          std::span<const std::optional<Figures>> figures,
+                                          std::span<const std::optional<Figures>> of_default);
+
+/// Whether a run leaves work undone that the default completes in the same block.
+bool strands_jobs(const Figures& figures, const Figures& of_default);
 
 }  // namespace nexa::experiment

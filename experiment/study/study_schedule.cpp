@@ -49,7 +49,10 @@ Result<std::vector<StudySchedule>> schedules_of(const io::Study& study, const St
   StudySimulator simulator(study);
   const io::StudyBlock& block = study.shown_block();
   std::vector<StudySchedule> schedules;
-  for (const auto& [name, setting] : wanted) {
+  for (auto& [name, setting] : wanted) {
+    if (!outcome.holdout.empty() && !outcome.holdout.back().responses.empty()) {
+      setting.attack = outcome.holdout.back().responses.front().attack;
+    }
     const auto inputs = simulator.inputs_of({setting, &block});
     if (!inputs) return inputs.error();
     schedules.push_back({name + " on " + block.name, record(*inputs)});

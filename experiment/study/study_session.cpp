@@ -6,59 +6,15 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "experiment/study/best_response.hpp"
+#include "experiment/study/study_sampler.hpp"
 #include "io/text/words.hpp"
-#include "tuner/cma_es_sampler.hpp"
-#include "tuner/nsga2_sampler.hpp"
-#include "tuner/random_sampler.hpp"
-#include "tuner/sobol_sampler.hpp"
-#include "tuner/tpe_sampler.hpp"
 
 namespace nexa::experiment {
 
 namespace {
 
-using io::SamplerKind;
 using Json = nlohmann::ordered_json;
-
-constexpr std::size_t usual_batch = 16;
-constexpr std::size_t usual_population = 40;
-
-SamplerKind sampler_kind(const io::Study& study) {
-  const SamplerKind asked = study.options().search.sampler;
-  if (asked != SamplerKind::automatic) return asked;
-  if (study.options().objectives.size() > 1) return SamplerKind::nsga2;
-  const bool has_choices =
-      std::any_of(study.open_values().begin(), study.open_values().end(),
-                  [](const io::OpenValue& value) { return !value.choices.empty(); });
-  return has_choices ? SamplerKind::tpe : SamplerKind::cma_es;
-}
-
-std::unique_ptr<tuner::Sampler> make_sampler(const io::Study& study) {
-  tuner::SpaceShape space;
-  for (const io::OpenValue& value : study.open_values()) {
-    space.choices.push_back(value.choices.size());
-  }
-  const std::uint64_t seed = study.options().seed;
-  const std::size_t asked = study.options().search.batch;
-  const std::size_t batch = asked > 0 ? asked : usual_batch;
-  tuner::CmaEsSampler::Options of_cma_es;
-  of_cma_es.batch = asked;
-  switch (sampler_kind(study)) {
-    case SamplerKind::random:
-      return std::make_unique<tuner::RandomSampler>(space, seed, batch);
-    case SamplerKind::sobol:
-      return std::make_unique<tuner::SobolSampler>(space, seed, batch);
-    case SamplerKind::cma_es:
-      return std::make_unique<tuner::CmaEsSampler>(space, seed, of_cma_es);
-    case SamplerKind::nsga2:
-      return std::make_unique<tuner::Nsga2Sampler>(
-          space, seed, std::max<std::size_t>(4, asked > 0 ? asked : usual_population));
-    case SamplerKind::automatic:
-    case SamplerKind::tpe:
-      break;
-  }
-  return std::make_unique<tuner::TpeSampler>(space, seed, batch);
-}
 
 std::vector<double> means_by_instance(const io::Study& study, const std::vector<double>& figures,
                                       const std::vector<std::size_t>& instances) {
@@ -88,19 +44,69 @@ std::vector<HoldoutRow> rows_to_judge(const io::Study& study, const tuner::Searc
   return rows;
 }
 
-/// Runs everything on the hold-out. Rows of which a run failed are left out; without the default
-/// there is nothing to compare with.
-bool judge(const io::Study& study, StudyRuns& runs, StudyOutcome& outcome) {
-  std::vector<HoldoutRow> rows = rows_to_judge(study, outcome.search);
-  std::vector<StudyRun> wanted;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    io::StudySetting setting;
-    if (rows[i].point) {
-      setting.places = outcome.search.candidates[*rows[i].point].point;
-    } else {
-      setting.baseline = i;
+/// Adds the best responses to a policy. False if the runs were interrupted.
+bool add_responses(const io::Study& study, const io::StudySetting& policy, StudyRuns& runs,
+                   std::vector<Attack>& attacks) {
+  for (std::size_t i = 0; i < study.adversary().objectives.size(); ++i) {
+    const std::optional<Attack> attack = best_response(study, policy, i, runs);
+    if (!attack) return false;
+    if (std::ranges::find(attacks, *attack) == attacks.end()) attacks.push_back(*attack);
+  }
+  return true;
+}
+
+/// Fills in a row from its figures and the default's, each by block and then by attack.
+void assess(const io::Study& study, std::span<const Attack> attacks,
+            std::span<const std::optional<Figures>> own,
+            std::span<const std::optional<Figures>> usual, HoldoutRow& row) {
+  const std::size_t count = attacks.size();
+  const bool maximize = study.options().objectives.front().maximize;
+  std::vector<std::optional<tuner::RunFigures>> compared;
+  for (std::size_t first = 0; first < own.size(); first += count) {
+    const auto worst = worst_of(study, own.subspan(first, count), usual.subspan(first, count));
+    if (!worst) continue;
+    row.figures.push_back(maximize ? -worst->objectives.front() : worst->objectives.front());
+    compared.push_back(worst);
+  }
+  row.violation = tuner::violation_of(compared);
+  for (std::size_t i = 0; i < own.size() && !study.tunes_attacker(); ++i) {
+    const auto &here = own[i], &there = usual[i];
+    row.strands_jobs = row.strands_jobs || (here && there && strands_jobs(*here, *there));
+  }
+  for (const io::StudyObjective& objective : study.adversary().objectives) {
+    std::vector<double> means(count);
+    for (std::size_t i = 0; i < own.size(); ++i) {
+      const auto blocks = static_cast<double>(study.holdout().size());
+      if (const auto& here = own[i]) means[i % count] += here->at(objective.figure.value) / blocks;
     }
-    for (const io::StudyBlock& block : study.holdout()) wanted.push_back({setting, &block});
+    const auto best =
+        objective.maximize ? std::ranges::max_element(means) : std::ranges::min_element(means);
+    row.responses.push_back({attacks[static_cast<std::size_t>(best - means.begin())], *best});
+  }
+}
+
+/// Runs everything on the hold-out, against the best responses to all of it. Rows of which a run
+/// failed are left out; without the default there is nothing to compare with.
+bool judge(const io::Study& study, StudyRuns& runs, std::vector<Attack> attacks,
+           StudyOutcome& outcome) {
+  std::vector<HoldoutRow> rows = rows_to_judge(study, outcome.search);
+  std::vector<io::StudySetting> settings(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (const auto point = rows[i].point) {
+      settings[i].places = outcome.search.candidates[*point].point;
+    } else {
+      settings[i].baseline = i;
+    }
+    if (!add_responses(study, settings[i], runs, attacks)) return false;
+  }
+  if (attacks.empty()) attacks.emplace_back();
+  std::vector<StudyRun> wanted;
+  for (const io::StudySetting& setting : settings) {
+    for (const io::StudyBlock& block : study.holdout()) {
+      for (const Attack& attack : attacks) {
+        wanted.emplace_back(StudyRun{setting, &block}).setting.attack = attack;
+      }
+    }
   }
   const auto figures = runs.make(wanted);
   if (!figures) return false;
@@ -110,17 +116,11 @@ bool judge(const io::Study& study, StudyRuns& runs, StudyOutcome& outcome) {
     instances.push_back(block.instance);
     outcome.instances.push_back(study.instances()[block.instance]);
   }
-  const std::string& figure = study.options().objectives.front().figure.value;
-  auto next = figures->begin();
-  for (HoldoutRow& row : rows) {
-    std::vector<std::optional<tuner::RunFigures>> compared;
-    for (std::size_t i = 0; i < study.holdout().size(); ++i, ++next) {
-      if (!*next) continue;
-      row.figures.push_back((*next)->at(figure));
-      const std::optional<Figures>& usual = (*figures)[i];  // the default is the first row
-      compared.emplace_back(to_search(study, **next, usual ? &*usual : nullptr));
-    }
-    row.violation = tuner::violation_of(compared);
+  const std::size_t per_row = study.holdout().size() * attacks.size();
+  const std::span<const std::optional<Figures>> all(*figures);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    // The default is the first row.
+    assess(study, attacks, all.subspan(i * per_row, per_row), all.first(per_row), rows[i]);
   }
   if (rows.front().figures.size() < study.holdout().size()) return true;
   for (HoldoutRow& row : rows) {
@@ -155,10 +155,23 @@ core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point) {
 
 StudyOutcome conclude(const io::Study& study, StudyRuns& runs) {
   StudyOutcome outcome;
-  const auto sampler = make_sampler(study);
-  outcome.search = tuner::search(*sampler, search_options(study), runs);
-  if (!outcome.search.is_complete) return outcome;
-  outcome.is_complete = study.holdout().empty() || judge(study, runs, outcome);
+  const io::StudyOptions& options = study.options();
+  const bool has_adversary = !study.adversary().objectives.empty();
+  std::vector<Attack> attacks;
+  io::StudySetting policy{.baseline = 0, .places = {}};
+  for (std::uint32_t round = 0; round < (has_adversary ? study.adversary().rounds : 1); ++round) {
+    outcome.search.is_complete = add_responses(study, policy, runs, attacks);
+    if (!outcome.search.is_complete) return outcome;
+    if (has_adversary) runs.face(attacks);
+    const auto sampler =
+        make_sampler(study.open_values(), options.search, options.objectives.size(), options.seed);
+    outcome.search = tuner::search(*sampler, search_options(study), runs);
+    if (!outcome.search.is_complete) return outcome;
+    if (outcome.search.best.empty()) break;
+    policy = {.baseline = {},
+              .places = outcome.search.candidates[outcome.search.best.front()].point};
+  }
+  outcome.is_complete = study.holdout().empty() || judge(study, runs, attacks, outcome);
   return outcome;
 }
 
@@ -191,6 +204,15 @@ std::string to_json(const io::Study& study, const StudyOutcome& outcome) {
     for (std::size_t i = 0; i < outcome.instances.size(); ++i) {
       means[outcome.instances[i]] = row.by_instance[i];
     }
+    Json responses = Json::array();
+    for (std::size_t i = 0; i < row.responses.size(); ++i) {
+      Json values = Json::object();
+      for (const auto& [name, value] : study.attack_at(row.responses[i].attack))
+        values[name] = value;
+      responses.push_back({{"objective", study.adversary().objectives[i].figure.value},
+                           {"mean", row.responses[i].figure},
+                           {"values", values}});
+    }
     document["holdout"].push_back({{"name", row.name},
                                    {"means", means},
                                    {"figures", row.figures},
@@ -199,6 +221,8 @@ std::string to_json(const io::Study& study, const StudyOutcome& outcome) {
                                    {"high", row.to_default.high},
                                    {"p_value", row.to_default.p_value},
                                    {"violation", row.violation},
+                                   {"leaves_jobs_unfinished", row.strands_jobs},
+                                   {"best_responses", responses},
                                    {"distinguishable", row.to_default.is_distinguishable()}});
   }
   return document.dump(2, ' ', false, Json::error_handler_t::replace) + '\n';

@@ -13,6 +13,12 @@
 
 namespace nexa::experiment {
 
+/// The strategy that does best against a policy in one of the adversary's objectives.
+struct BestResponse {
+  Attack attack;
+  double figure = 0;  ///< of that objective: its mean on the hold-out
+};
+
 /// How one policy has done on the hold-out.
 struct HoldoutRow {
   std::string name;                  ///< of a baseline, or `#17` for a point
@@ -22,6 +28,8 @@ struct HoldoutRow {
   tuner::Comparison to_default;
   /// The sum over constraints of how far their means lie beyond the bound, relative to it; 0: kept.
   double violation = 0;
+  bool strands_jobs = false;            ///< in some block, see `strands_jobs`
+  std::vector<BestResponse> responses;  ///< by objective of the adversary
 };
 
 /// What a study has found.

@@ -23,8 +23,8 @@ using core::Result;
 using Json = nlohmann::ordered_json;
 
 /// What every run keeps, beside what the study asks for.
-constexpr std::array<std::string_view, 3> always_kept{"bounded_slowdown.mean", "wait_s.mean",
-                                                      "utilization"};
+constexpr std::array<std::string_view, 5> always_kept{
+    "bounded_slowdown.mean", "wait_s.mean", "utilization", "jobs_finished", "jobs_unfinished"};
 
 /// The value at `a.b` of a document; null where there is none.
 const Json* find_figure(const Json& document, std::string_view path) {
@@ -118,6 +118,9 @@ Result<Figures> StudySimulator::run(const StudyRun& run) {
     return true;
   };
   for (const io::StudyObjective& objective : study_.options().objectives) {
+    if (!keep(objective.figure)) return no_such_figure(objective.figure, document);
+  }
+  for (const io::StudyObjective& objective : study_.adversary().objectives) {
     if (!keep(objective.figure)) return no_such_figure(objective.figure, document);
   }
   for (const io::StudyConstraint& constraint : study_.options().constraints) {

@@ -11,6 +11,7 @@
 #include "core/policy_component.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "io/config/platform_file.hpp"
+#include "io/config/policy_sections.hpp"
 #include "io/slurm/slurm_conf.hpp"
 #include "io/text/words.hpp"
 #include "scheduler/policy_descriptor.hpp"
@@ -88,20 +89,13 @@ std::string provenance_yaml(const io::Study& study, const StudyOutcome& outcome,
   return yaml;
 }
 
-/// The sections beside the policy in which something was open.
-std::string sections_yaml(const io::Study& study, const io::ScenarioSpec& spec) {
-  const auto is_open = [&study](std::string_view section) {
-    return std::any_of(study.open_values().begin(), study.open_values().end(),
-                       [&](const io::OpenValue& value) { return value.name.starts_with(section); });
-  };
-  std::string yaml;
-  if (spec.validation && is_open("validation.")) {
-    yaml += "validation: " + io::written(io::validation_codec(), *spec.validation) + '\n';
-  }
-  if (spec.credits && is_open("credits.")) {
-    yaml += "credits: " + io::written(io::credits_codec(), *spec.credits) + '\n';
-  }
-  return yaml;
+/// The rules and prices with which the point was simulated, if any of them was open.
+std::string sections_yaml(const io::Study& study, const io::StudySetting& setting) {
+  const bool is_open = std::ranges::any_of(study.open_values(), [](const io::OpenValue& value) {
+    return value.name.starts_with("validation") || value.name.starts_with("credits");
+  });
+  if (!is_open) return {};
+  return io::policy_sections_yaml(study.document_of(setting, study.shown_block()).root());
 }
 
 /// A scenario that can be read from any folder.
@@ -141,13 +135,16 @@ Result<TunedPolicy> tuned_policy(const io::Study& study, const StudyOutcome& out
   const std::size_t index = point == 0 ? best : point - 1;
   if (auto known = check_point(outcome, index + 1); !known) return known.error();
   io::Diagnostics diagnostics;
-  const auto spec = study.scenario({.baseline = {}, .places = search.candidates[index].point},
-                                   study.shown_block(), diagnostics);
+  io::StudySetting setting{.baseline = {}, .places = search.candidates[index].point};
+  for (const HoldoutRow& row : outcome.holdout) {
+    if (row.point == index && !row.responses.empty()) setting.attack = row.responses.front().attack;
+  }
+  const auto spec = study.scenario(setting, study.shown_block(), diagnostics);
   if (!spec) return spec.error();
   return TunedPolicy{.file = fmt::format("name: {}-{}\n", study.options().name, index + 1) +
-                             provenance_yaml(study, outcome, index) + policy_yaml(spec->policy),
+                             provenance_yaml(study, outcome, index) + policy_yaml(spec->policy) +
+                             sections_yaml(study, setting),
                      .scenario = scenario_yaml(*spec),
-                     .sections = sections_yaml(study, *spec),
                      .slurm_conf = slurm_conf_lines(*spec)};
 }
 

@@ -14,7 +14,6 @@ struct TunedPolicy {
   std::string file;  ///< a policy file that says where it comes from
   /// The whole scenario of `io::Study::shown_block`: `nexa sim run` says all about it.
   std::string scenario;
-  std::string sections;    ///< other sections of a scenario in which values were open, as YAML
   std::string slurm_conf;  ///< for the policy `slurm`, the lines that set its parameters
 };
 

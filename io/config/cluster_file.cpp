@@ -13,6 +13,7 @@
 #include "io/config/cluster_nodes.hpp"
 #include "io/config/field_helpers.hpp"
 #include "io/config/policy_check.hpp"
+#include "io/config/policy_sections.hpp"
 #include "io/job/software_rules.hpp"
 #include "io/os/file_beside.hpp"
 #include "io/text/values.hpp"
@@ -300,7 +301,10 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
   ClusterFile cluster;
   cluster.name = std::move(fields.name);
   cluster.policy = std::move(fields.policy);
-  for (PlacedNode& placed : nodes) cluster.nodes.push_back(std::move(placed.node));
+  for (PlacedNode& placed : nodes) {
+    if (placed.has_price) cluster.priced_nodes.insert(placed.node.name);
+    cluster.nodes.push_back(std::move(placed.node));
+  }
   cluster.trusted_tier = fields.validation.trusted_tier.value;
   cluster.validation = std::move(fields.validation);
   cluster.credits = std::move(fields.credits);
@@ -354,6 +358,7 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
   table.decode(root, fields);
   std::vector<PlacedNode> nodes = expand_nodes(fields.nodes, tiers, diagnostics);
   check_cluster_policy(fields.policy, file, text.policy, diagnostics);
+  apply_sections(fields.policy, fields.validation, fields.credits, diagnostics);
   check_sponsors(fields.sponsors, diagnostics);
   // What is missing in a file that could not be read is not for this file to say.
   if (diagnostics.count() == errors_before) {

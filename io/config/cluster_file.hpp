@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -26,7 +27,8 @@ struct ClusterFile {
   std::string name;   ///< of the cluster, and of its ledger: `nexapod.local/main`
   PolicyText policy;  ///< of the engine
   std::vector<core::VirtualNode> nodes;
-  std::string trusted_tier;  ///< whose nodes arbitrate and run nothing else; empty: none
+  std::set<std::string> priced_nodes;  ///< those with a `price`
+  std::string trusted_tier;            ///< whose nodes arbitrate and run nothing else; empty: none
   ValidationSource validation;
   CreditSource credits;
   std::vector<core::SponsorPurse> sponsors;

@@ -130,7 +130,8 @@ Table<ClusterNodesEntry> nodes_table() {
                 "speed relative to the reference core; estimated run times are divided by it")
       .optional("price", &ClusterNodesEntry::price,
                 credits({core::Credits{}, core::Credits::whole(PlatformLimits::price_credits)}),
-                "owner's price, in credits per core hour")
+                "owner's price, in credits per core hour; default: the rate of its tier, and 1 "
+                "for a node that is paid by time")
       .optional("stake", &ClusterNodesEntry::stake, credit_amount(),
                 "stake per node, in credits; a confirmed fault slashes all or part of it")
       .optional("capabilities", &ClusterNodesEntry::capabilities,
@@ -195,7 +196,7 @@ VirtualNode common_part(const ClusterNodesEntry& entry) {
   if (entry.gpus) node.gpu_type = entry.gpus->type;
   if (entry.gpus) node.gpu_memory_mib = static_cast<std::uint32_t>(entry.gpus->memory_kib / 1024);
   node.speed_permille = entry.speed_permille;
-  node.price_per_core_hour = entry.price;
+  node.price_per_core_hour = entry.price.value_or(node.price_per_core_hour);
   node.stake = entry.stake;
   for (const Located<std::string>& capability : entry.capabilities) {
     node.capabilities.push_back(capability.value);
@@ -225,7 +226,7 @@ void append_nodes(const ClusterNodesEntry& entry, std::vector<PlacedNode>& nodes
     node.owner = dealt(owners, position);
     node.site = dealt(sites, position);
     node.rack = dealt(racks, position);
-    nodes.push_back({std::move(node), entry.name.place});
+    nodes.push_back({std::move(node), entry.name.place, entry.price.has_value()});
   }
 }
 

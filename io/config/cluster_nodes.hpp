@@ -30,7 +30,7 @@ struct ClusterNodesEntry {
   std::uint64_t memory_kib = 0;
   std::optional<GpusOfNode> gpus;
   std::uint32_t speed_permille = 1000;
-  core::Credits price = core::VirtualNode{}.price_per_core_hour;
+  std::optional<core::Credits> price;
   core::Credits stake;
   std::vector<Located<std::string>> capabilities;
   core::VirtualMisbehaviour misbehaviour;
@@ -42,6 +42,7 @@ Codec<std::vector<ClusterNodesEntry>> cluster_nodes_codec();
 struct PlacedNode {
   core::VirtualNode node;
   Place place;
+  bool has_price = false;
 };
 
 /// The nodes of all entries, in their order. Reports host lists that are none, names that are used

@@ -14,6 +14,15 @@ struct CreditFields : CreditSource {
   std::uint32_t inconclusive = 0;
 };
 
+CreditFields fields_of(const CreditSource& source) {
+  CreditFields fields;
+  static_cast<CreditSource&>(fields) = source;
+  fields.late = source.refunds.late;
+  fields.not_needed = source.refunds.not_needed;
+  fields.inconclusive = source.refunds.inconclusive;
+  return fields;
+}
+
 Codec<std::uint32_t> part_in_basis_points() {
   return as<std::uint32_t>(decimal(4, {0, ledger::basis_points}));
 }
@@ -63,6 +72,25 @@ void add_prices(Table<CreditFields>& table) {
                 "how long a stream keeps earning after its last tick");
 }
 
+void add_work(Table<CreditFields>& table) {
+  table
+      .optional("pays_for", inherited<CreditFields>(&CreditSource::pays_for),
+                choice<ledger::PaysFor>({"work", "time"}),
+                "work: run time multiplied by the node's measured speed; time: run time, so that "
+                "delays are paid")
+      .optional("unverified", inherited<CreditFields>(&CreditSource::unverified),
+                part_in_basis_points(),
+                "fraction of its work that a result of a nondeterministic job earns")
+      .optional("lowest_price", inherited<CreditFields>(&CreditSource::lowest_price),
+                part_in_basis_points(),
+                "lowest price that a node may set, as a fraction of its tier's rate")
+      .optional("highest_price", inherited<CreditFields>(&CreditSource::highest_price),
+                as<std::uint32_t>(
+                    decimal(4, {ledger::basis_points, 100 * std::int64_t{ledger::basis_points}})),
+                "highest price that a node may set, as a multiple of its tier's rate; holds grow "
+                "with it");
+}
+
 void add_risks(Table<CreditFields>& table) {
   table
       .optional("dispute_window", inherited<CreditFields>(&CreditSource::dispute_window),
@@ -92,6 +120,7 @@ void check_stream(const Cursor& at, const CreditFields& fields) {
 Table<CreditFields> credit_table() {
   Table<CreditFields> table("a mapping that describes how jobs are paid for");
   add_prices(table);
+  add_work(table);
   add_risks(table);
   table.check(check_stream);
   return table;
@@ -103,18 +132,13 @@ Codec<CreditSource> credits_codec() {
   Codec<CreditSource> codec;
   codec.shape = credit_table().shape();
   codec.decode = [table = credit_table()](const Cursor& at, CreditSource& out) {
-    CreditFields fields;
+    CreditFields fields = fields_of(out);
     table.decode(at, fields);
     out = static_cast<const CreditSource&>(fields);
     out.refunds = {fields.late, fields.not_needed, fields.inconclusive};
   };
   codec.write = [table = credit_table()](const CreditSource& source) {
-    CreditFields fields;
-    static_cast<CreditSource&>(fields) = source;
-    fields.late = source.refunds.late;
-    fields.not_needed = source.refunds.not_needed;
-    fields.inconclusive = source.refunds.inconclusive;
-    return table.write(fields);
+    return table.write(fields_of(source));
   };
   return codec;
 }

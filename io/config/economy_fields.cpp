@@ -12,6 +12,8 @@ Codec<core::Economy> economy_codec() {
                 "interval at which each provider reviews its profit")
       .optional("cost", &Economy::cost_per_core_hour, credit_amount(),
                 "provider's cost per core hour of computing")
+      .optional("cost_spread", &Economy::cost_spread_ppm, part_ppm(),
+                "fraction by which a provider's own 'cost' may be lower or higher; drawn uniformly")
       .optional("idle_cost", &Economy::idle_cost_per_core_hour, credit_amount(),
                 "provider's fixed cost per core hour, whether busy or idle")
       .optional("stake", &Economy::stake, credit_amount(),

@@ -35,6 +35,7 @@ struct GroupFields {
   Located<std::uint32_t> owners{1, {}};
   std::string rack;
   std::string host_class;
+  std::optional<std::uint32_t> declared_speed_permille;
 };
 
 struct PlatformFields {
@@ -60,11 +61,15 @@ Table<GroupFields> group_table() {
       .optional("speed", &GroupFields::speed_permille,
                 as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
                 "speed relative to the reference core; run times are divided by it")
+      .optional("declared_speed", &GroupFields::declared_speed_permille,
+                as<std::uint32_t>(decimal(3, {1, PlatformLimits::speed_permille})),
+                "speed that the coordinator of a validated run is told; default: 'speed'; nexad "
+                "takes 1 for agents")
       .optional("owner", &GroupFields::owner, name(), "owner of the nodes")
       .optional("site", &GroupFields::site, name(), "site of the nodes")
       .optional("price", &GroupFields::price,
                 credits({core::Credits{}, core::Credits::whole(PlatformLimits::price_credits)}),
-                "price, in credits per core hour")
+                "price, in credits per core hour; 0: the rate of the tier")
       .optional("behaviours", &GroupFields::behaviours, behaviours_codec(),
                 "simulated faults and attacks of the nodes; default: all nodes are honest")
       .optional("owners", &GroupFields::owners,
@@ -199,6 +204,7 @@ core::Platform to_platform(const PlatformFields& fields, std::span<const std::st
     spec.rack = core::RackId{static_cast<std::uint32_t>(rack(group.rack))};
     spec.host_class = core::HostClassId{static_cast<std::uint16_t>(host_class(group.host_class))};
     platform.groups.push_back({group.name.value, group.count, spec, group.owners.value});
+    platform.groups.back().declared_speed_permille = group.declared_speed_permille;
     platform.groups.back().behaviours =
         resolve_behaviours(group.behaviours, group.count, diagnostics);
   }

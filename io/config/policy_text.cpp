@@ -23,7 +23,8 @@ constexpr std::array<Slot, 4> policy_slots{
      {"filter", "policy that excludes nodes for a job"},
      {"score", "policy that ranks the nodes for a job"}}};
 
-constexpr std::array<std::string_view, 3> file_keys{"name", "description", "provenance"};
+constexpr std::array<std::string_view, 5> file_keys{"name", "description", "provenance",
+                                                    "validation", "credits"};
 
 constexpr std::string_view expected_policy =
     "a policy such as fcfs+easy, the name of a policy file, or a mapping of order, backfill, "
@@ -192,10 +193,11 @@ PolicyText split_policy(std::string_view text, const Place& place) {
 
 core::Result<PolicyText> decode_policy(const SourcePtr& source, Diagnostics& diagnostics) {
   const std::size_t errors_before = diagnostics.count();
-  const auto document = parse_yaml(source, diagnostics);
+  auto document = parse_yaml(source, diagnostics);
   if (!document) return diagnostics.first_error();
-  const Cursor root(*document, diagnostics);
   PolicyText policy;
+  policy.document = std::make_shared<const YamlDocument>(std::move(*document));
+  const Cursor root(*policy.document, diagnostics);
   policy.place = root.place();
   MappingReader(policy).read(root, true);
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
@@ -242,7 +244,7 @@ Codec<PolicyText> policy_codec() {
   return codec;
 }
 
-std::string policy_json_schema() {
+Shape policy_file_shape() {
   Shape shape = mapping_shape();
   shape.fields.push_back({"name", "name of the policy", {}, false, text_shape("text")});
   shape.fields.push_back({"description", "purpose of the policy", {}, false, text_shape("text")});
@@ -254,7 +256,7 @@ std::string policy_json_schema() {
   provenance.kind = ShapeKind::one_of;
   provenance.parts = {text_shape(""), mapping};
   shape.fields.push_back({"provenance", "origin of the parameter values", {}, false, provenance});
-  return json_schema(shape, "nexapod policy");
+  return shape;
 }
 
 }  // namespace nexa::io

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -8,6 +9,7 @@
 #include "core/result.hpp"
 #include "io/yaml/codec.hpp"
 #include "io/yaml/diagnostics.hpp"
+#include "io/yaml/document.hpp"
 
 namespace nexa::io {
 
@@ -27,13 +29,15 @@ struct PolicyText {
   std::vector<PolicyComponent> components;
   /// A policy file that is still to be read; then there are no text and components yet.
   std::string file;
+  /// The policy file that was read, for its `validation` and `credits`: see policy_sections.hpp.
+  std::shared_ptr<const YamlDocument> document;
 };
 
 /// A policy as typed on the command line: the text form, or the name of a policy YAML.
 core::Result<PolicyText> load_policy(const std::string& text_or_file, Diagnostics& diagnostics);
 
 /// Decodes a policy file that is already in memory: a mapping from extension points to policies,
-/// with optional `name`, `description` and `provenance`.
+/// with optional `name`, `description`, `provenance`, `validation` and `credits`.
 core::Result<PolicyText> decode_policy(const SourcePtr& source, Diagnostics& diagnostics);
 
 /// Splits the text form at its `+`. `place` is where the text stands.
@@ -52,7 +56,7 @@ void check_policy(const PolicyText& policy, const PolicyCheck& check, Diagnostic
 /// A policy inside another file: the text form, the name of a policy file, or a mapping.
 Codec<PolicyText> policy_codec();
 
-/// JSON Schema of a policy file.
-std::string policy_json_schema();
+/// The keys of a policy file, without `validation` and `credits`.
+Shape policy_file_shape();
 
 }  // namespace nexa::io

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/suggest.hpp"
+#include "io/config/attacker_fields.hpp"
 #include "io/config/field_helpers.hpp"
 #include "io/config/platform_file.hpp"
 #include "io/os/file_beside.hpp"
@@ -66,6 +67,7 @@ struct ScenarioFields {
   CoordinatorSource coordinator;
   std::optional<ValidationSource> validation;
   std::optional<CreditSource> credits;
+  std::optional<core::Strategy> attacker;
 };
 
 void check_rule(const Cursor& at, const RuleFields& rule) {
@@ -210,7 +212,9 @@ Table<ScenarioFields> scenario_table() {
       .optional("validation", &ScenarioFields::validation, validation_codec(),
                 "validation rules; default: each job runs once and its result is accepted")
       .optional("credits", &ScenarioFields::credits, credits_codec(),
-                "pricing and payment rules; default: jobs are free");
+                "pricing and payment rules; default: jobs are free")
+      .optional("attacker", &ScenarioFields::attacker, attacker_codec(),
+                "strategy of an attacker who controls a share of the nodes; default: none");
   return table;
 }
 
@@ -297,6 +301,7 @@ ScenarioSpec to_spec(ScenarioFields fields, std::span<const std::string> tiers,
   spec.coordinator = std::move(fields.coordinator);
   spec.validation = std::move(fields.validation);
   spec.credits = std::move(fields.credits);
+  spec.attacker = fields.attacker;
   if (spec.validation && !spec.validation->trusted_tier.value.empty()) {
     spec.trusted_tiers = tier_mask(spec.validation->trusted_tier, false, tiers, diagnostics);
   }

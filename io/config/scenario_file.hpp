@@ -94,6 +94,7 @@ struct ScenarioSpec {
   std::optional<ValidationSource> validation;  ///< none: every job runs once, and is believed
   core::TierMask trusted_tiers = 0;            ///< of `validation.trusted_tier`
   std::optional<CreditSource> credits;         ///< none: nobody pays
+  std::optional<core::Strategy> attacker;
   /// Where the keys of the file stand; empty for a run without a file.
   KeyPlaces keys;
 };

@@ -7,200 +7,15 @@
 #include <numbers>
 #include <utility>
 
-#include "io/config/field_helpers.hpp"
 #include "io/config/policy_check.hpp"
+#include "io/config/study_fields.hpp"
 #include "io/crypto/sha256.hpp"
-#include "io/yaml/table.hpp"
 
 namespace nexa::io {
 namespace {
 
 constexpr std::uint64_t first_training_seed = 1;
 constexpr std::uint64_t first_holdout_seed = 1'000'001;  // seeds of the two must not meet
-
-/// A part of a study that is read later, since it is a scenario, or a piece of one.
-Codec<const YamlNode*> raw(ShapeKind kind, std::string expected) {
-  Codec<const YamlNode*> codec;
-  Shape any;
-  any.kind = ShapeKind::mapping;
-  any.open = true;
-  any.parts = {Shape{}};
-  any.parts[0].kind = ShapeKind::any;
-  codec.shape = any;
-  if (kind == ShapeKind::list) {
-    codec.shape = Shape{};
-    codec.shape.kind = kind;
-    codec.shape.parts = {any};
-  }
-  codec.shape.expected = expected;
-  const YamlKind wanted = kind == ShapeKind::list ? YamlKind::sequence : YamlKind::mapping;
-  codec.decode = [expected = std::move(expected), wanted](const Cursor& at, const YamlNode*& out) {
-    if (at.node().kind != wanted) {
-      at.mismatch(expected);
-    } else {
-      out = &at.node();
-    }
-  };
-  return codec;
-}
-
-struct ObjectiveFields {
-  std::optional<Located<std::string>> minimize;
-  std::optional<Located<std::string>> maximize;
-};
-
-Codec<StudyObjective> objective_codec() {
-  Table<ObjectiveFields> table("a mapping with 'minimize' or 'maximize'");
-  const auto figure = [] { return located(text("a metric such as bounded_slowdown.mean")); };
-  table
-      .optional("minimize", &ObjectiveFields::minimize, figure(),
-                "metric of 'nexa sim run --json' to minimize")
-      .optional("maximize", &ObjectiveFields::maximize, figure(),
-                "metric of 'nexa sim run --json' to maximize")
-      .check([](const Cursor& at, const ObjectiveFields& fields) {
-        if (fields.minimize.has_value() == fields.maximize.has_value()) {
-          at.error("an objective needs either 'minimize' or 'maximize'");
-        }
-      });
-  Codec<StudyObjective> codec;
-  codec.shape = table.shape();
-  codec.decode = [table](const Cursor& at, StudyObjective& out) {
-    ObjectiveFields fields;
-    table.decode(at, fields);
-    out.maximize = fields.maximize.has_value();
-    if (fields.minimize) out.figure = *fields.minimize;
-    if (fields.maximize) out.figure = *fields.maximize;
-  };
-  return codec;
-}
-
-Codec<StudyConstraint> constraint_codec() {
-  Table<StudyConstraint> table("a mapping with 'figure' and a bound");
-  table
-      .required("figure", &StudyConstraint::figure,
-                located(text("a metric such as wrong_accepted")),
-                "metric whose mean over all runs is bounded")
-      .optional("at_most", &StudyConstraint::at_most, real(), "upper bound")
-      .optional("at_least", &StudyConstraint::at_least, real(), "lower bound")
-      .optional("times_default", &StudyConstraint::times_default, real(),
-                "upper bound, as a multiple of the default baseline's value in the same run")
-      .check([](const Cursor& at, const StudyConstraint& fields) {
-        if (!fields.at_most && !fields.at_least && !fields.times_default) {
-          at.error("a constraint needs 'at_most', 'at_least' or 'times_default'");
-        }
-        if (fields.times_default && *fields.times_default <= 0) {
-          at.error("'times_default' must be greater than 0");
-        }
-      });
-  return table.codec();
-}
-
-Table<StudySearch> search_table() {
-  const auto count = [](std::int64_t low, std::int64_t high) {
-    return as<std::size_t>(integer({low, high}));
-  };
-  Table<StudySearch> table("a mapping of search settings");
-  table
-      .optional("sampler", &StudySearch::sampler,
-                choice<SamplerKind>({"automatic", "random", "sobol", "cma_es", "tpe", "nsga2"}),
-                "search algorithm; automatic: nsga2 for several objectives, tpe if any parameter "
-                "is a choice, otherwise cma_es")
-      .optional("runs", &StudySearch::runs, as<std::uint64_t>(integer({1, largest_count})),
-                "budget of simulations, excluding the hold-out; a shortened run counts as its "
-                "fraction of a full one")
-      .optional(
-          "prefix", &StudySearch::prefix, real(),
-          "fraction of the jobs that each run simulates before the finals, which simulate all jobs")
-      .optional("batch", &StudySearch::batch, count(0, 100'000),
-                "number of trials proposed at once; 0: chosen by the sampler")
-      .optional("first_blocks", &StudySearch::first_blocks, count(1, 100'000),
-                "number of runs of each trial before any trial is dropped")
-      .optional("finalists", &StudySearch::finalists, count(1, 1000),
-                "number of trials that may complete all runs in the finals")
-      .optional("wave", &StudySearch::wave, count(1, 1'000'000),
-                "minimum number of runs available to execute in parallel; on a large machine, set "
-                "it to the number of processors")
-      .optional("level", &StudySearch::level, real(),
-                "significance level: probability of dropping a trial that is as good as the best")
-      .check([](const Cursor& at, const StudySearch& search) {
-        if (search.level <= 0 || search.level >= 1) at.error("'level' must be between 0 and 1");
-        if (search.prefix <= 0 || search.prefix > 1) {
-          at.error("'prefix' must be greater than 0 and at most 1");
-        }
-      });
-  return table;
-}
-
-struct StudyFields : StudyOptions {
-  const YamlNode* scenario = nullptr;
-  const YamlNode* baselines = nullptr;
-  const YamlNode* training = nullptr;
-  std::optional<const YamlNode*> holdout;
-};
-
-Table<StudyFields> study_table() {
-  using Fields = StudyFields;
-  Table<Fields> table("a mapping that describes a study");
-  table.required("name", inherited<Fields>(&StudyOptions::name), name(), "short name of the study")
-      .optional("seed", inherited<Fields>(&StudyOptions::seed),
-                as<std::uint64_t>(integer({0, INT64_MAX})), "random seed of the search")
-      .required("scenario", &Fields::scenario,
-                raw(ShapeKind::mapping, "a scenario with 'tune' in place of each value to tune"),
-                "keys of a scenario file; write {tune: [a, b]} or {tune: {from: 1, to: 9}} for "
-                "each value to tune")
-      .required("baselines", &Fields::baselines,
-                raw(ShapeKind::mapping, "a mapping from names to scenario keys"),
-                "configurations to compare the result with, as overrides of scenario keys; the "
-                "first is the default")
-      .required("training", &Fields::training,
-                raw(ShapeKind::list, "a list of mappings with scenario keys"),
-                "instances to tune on: overrides of scenario keys, with 'name', 'seeds' or 'parts'")
-      .optional("holdout", &Fields::holdout,
-                raw(ShapeKind::list, "a list of mappings with scenario keys"),
-                "instances on which the result is evaluated, in the same form as 'training'")
-      .required("objectives", inherited<Fields>(&StudyOptions::objectives),
-                list_of(objective_codec(), "a list of objectives", {1, 10}),
-                "metrics to minimize or maximize")
-      .optional("constraints", inherited<Fields>(&StudyOptions::constraints),
-                list_of(constraint_codec(), "a list of constraints", {0, 10}),
-                "bounds that the result must satisfy")
-      .optional("search", inherited<Fields>(&StudyOptions::search), search_table().codec(),
-                "search algorithm and budget")
-      .optional(
-          "journal", inherited<Fields>(&StudyOptions::journal), text("a file name"),
-          "file that records all runs, relative to the current directory; default: out/NAME.jsonl");
-  return table;
-}
-
-/// What an instance has beside keys of a scenario.
-struct InstanceFields {
-  struct Parts {
-    std::uint64_t jobs = 0;
-    std::uint32_t count = 0;
-    std::uint64_t skip = 0;
-  };
-  std::string name;
-  std::uint32_t seeds = 1;
-  std::optional<Parts> parts;
-};
-
-Table<InstanceFields> instance_table() {
-  using Parts = InstanceFields::Parts;
-  Table<Parts> parts("a mapping that describes the parts of a trace");
-  parts
-      .required("jobs", &Parts::jobs, as<std::uint64_t>(integer({1, largest_count})),
-                "number of jobs in each part")
-      .required("count", &Parts::count, number({1, 100'000}), "number of consecutive parts")
-      .optional("skip", &Parts::skip, as<std::uint64_t>(integer({0, largest_count})),
-                "number of jobs to skip before the first part");
-  Table<InstanceFields> table("a mapping that describes an instance");
-  table.required("name", &InstanceFields::name, name(), "name of the instance in tables")
-      .optional("seeds", &InstanceFields::seeds, number({1, 100'000}),
-                "number of runs, each with a different seed")
-      .optional("parts", &InstanceFields::parts, parts.codec(),
-                "splits the trace into parts, with one run for each");
-  return table;
-}
 
 bool is_of_instance(std::string_view key) {
   return key == "name" || key == "seeds" || key == "parts";
@@ -308,7 +123,34 @@ void collect_texts(const YamlNode& node, const Digests& digests, const std::stri
   }
 }
 
+std::vector<std::pair<std::string, std::string>> named(const OpenValues& open,
+                                                       const OpenValues::Texts& texts) {
+  std::vector<std::pair<std::string, std::string>> values;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    if (const auto& text = texts[i]) values.emplace_back(open.all()[i].name, *text);
+  }
+  return values;
+}
+
 }  // namespace
+
+void Study::read_adversary(const Cursor& at) {
+  attack_ = OpenValues::find(at);
+  if (attack_.all().empty()) {
+    at.error("the adversary has no value to search",
+             "write {tune: [a, b]} in place of a value, or move 'attacker' into the scenario");
+  }
+  std::vector<const YamlNode*> others = instance_nodes_;
+  others.insert(others.end(), baseline_nodes_.begin(), baseline_nodes_.end());
+  others.push_back(scenario_);
+  for (const YamlNode* other : others) {
+    const YamlEntry* const second = find_entry(*other, "attacker");
+    if (second == nullptr) continue;
+    at.diagnostics().add(place_of(document_->source(), second->mark),
+                         "'attacker' has no effect in a study with an 'adversary'",
+                         "move its keys to 'adversary.attacker'");
+  }
+}
 
 void Study::read_baselines(const Cursor& at) {
   for (const YamlEntry& entry : at.node().entries) {
@@ -391,6 +233,13 @@ YamlDocument Study::document_of(const StudySetting& setting, const StudyBlock& b
   if (setting.baseline) {
     for (const YamlEntry& entry : baseline_nodes_[*setting.baseline]->entries) replace(root, entry);
   }
+  if (attacker_ != nullptr) {
+    std::vector<double> places = setting.attack;
+    places.resize(attack_.all().size());
+    texts.resize(places.size());
+    replace(root,
+            {"attacker", attacker_->mark, &attack_.close(*attacker_, places, document, texts)});
+  }
   if (block.first > 0) {
     if (const YamlEntry* const workload = find_entry(root, "workload")) {
       YamlNode& part = document.new_node();
@@ -424,12 +273,21 @@ OpenValues::Texts Study::texts_at(std::span<const double> places) const {
 
 std::vector<std::pair<std::string, std::string>> Study::values_at(
     std::span<const double> places) const {
-  std::vector<std::pair<std::string, std::string>> values;
-  const OpenValues::Texts texts = texts_at(places);
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    if (texts[i]) values.emplace_back(open_.all()[i].name, *texts[i]);
-  }
-  return values;
+  return named(open_, texts_at(places));
+}
+
+std::vector<std::pair<std::string, std::string>> Study::attack_at(
+    std::span<const double> places) const {
+  if (places.empty()) return {};
+  YamlDocument unused(document_->source());
+  OpenValues::Texts texts(attack_.all().size());
+  static_cast<void>(attack_.close(*attacker_, places, unused, texts));
+  return named(attack_, texts);
+}
+
+bool Study::tunes_attacker() const {
+  return std::all_of(open_.all().begin(), open_.all().end(),
+                     [](const OpenValue& value) { return value.name.starts_with("attacker"); });
 }
 
 std::string Study::identity(const StudySetting& setting, const StudyBlock& block) const {
@@ -493,18 +351,25 @@ void Study::check_all(Diagnostics& diagnostics) const {
   }
   if (!diagnostics.ok()) return;
   for (const StudyBlock* block : blocks) check_seeds(*block, diagnostics);
-  const std::vector<OpenValue>& values = open_.all();
+  check_ranges(open_, &StudySetting::places, diagnostics);
+  if (diagnostics.ok()) check_ranges(attack_, &StudySetting::attack, diagnostics);
+}
+
+void Study::check_ranges(const OpenValues& open, std::vector<double> StudySetting::*places,
+                         Diagnostics& diagnostics) const {
+  const std::vector<OpenValue>& values = open.all();
   const auto place_of = [&](std::size_t value, std::size_t choice) {
     return (static_cast<double>(choice) + 0.5) / static_cast<double>(values[value].choices.size());
   };
   for (std::size_t i = 0; i < values.size(); ++i) {
-    StudySetting setting{.baseline = {}, .places = std::vector<double>(values.size())};
+    StudySetting setting{.baseline = {}, .places = std::vector<double>(open_.all().size())};
+    (setting.*places).resize(values.size());
     for (auto within = values[i].within; within; within = values[within->first].within) {
-      setting.places[within->first] = place_of(within->first, within->second);
+      (setting.*places)[within->first] = place_of(within->first, within->second);
     }
     const std::size_t tries = std::max<std::size_t>(2, values[i].choices.size());
     for (std::size_t choice = 0; choice < tries; ++choice) {
-      setting.places[i] =
+      (setting.*places)[i] =
           values[i].choices.empty() ? static_cast<double>(choice) : place_of(i, choice);
       check(setting, training_.front(), diagnostics);
     }
@@ -513,7 +378,7 @@ void Study::check_all(Diagnostics& diagnostics) const {
     if (!is_wide || values[i].step != 0 || !diagnostics.ok()) continue;
     // Values have four digits, so only the low ones of a wide range are fractions.
     for (const double part : {1.0, 1 / (values[i].to - values[i].from)}) {
-      setting.places[i] = std::numbers::inv_pi * part;
+      (setting.*places)[i] = std::numbers::inv_pi * part;
       if (diagnostics.ok()) check(setting, training_.front(), diagnostics);
     }
   }
@@ -548,6 +413,11 @@ core::Result<Study> Study::load(const std::string& file, std::span<const std::st
   if (fields.holdout) {
     study.read_instances(below("holdout"), first_holdout_seed, study.holdout_);
   }
+  if (fields.adversary) {
+    study.adversary_ = static_cast<const StudyAdversary&>(*fields.adversary);
+    study.attacker_ = fields.adversary->attacker;
+    study.read_adversary(below("adversary"));
+  }
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
   if (study.training_.empty()) below("training").error("the study has no training instances");
   if (study.options_.search.prefix < 1) study.short_training_ = study.training_;
@@ -563,14 +433,6 @@ core::Result<Study> Study::load(const std::string& file, std::span<const std::st
   }
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
   return study;
-}
-
-std::string study_json_schema() {
-  return json_schema(study_table().shape(), "nexapod study");
-}
-
-std::string study_reference() {
-  return field_reference(study_table().shape(), "study");
 }
 
 }  // namespace nexa::io

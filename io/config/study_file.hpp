@@ -60,6 +60,15 @@ struct StudyBlock {
 struct StudySetting {
   std::optional<std::size_t> baseline;
   std::vector<double> places;  ///< of each open value in its range, from 0 to 1
+  /// The same for the adversary's strategy; empty: the lower end of each range.
+  std::vector<double> attack = {};
+};
+
+/// How a study looks for the best response to a policy.
+struct StudyAdversary {
+  std::vector<StudyObjective> objectives;  ///< empty: the study has no adversary
+  std::uint64_t runs = 200;                ///< of each search
+  std::uint32_t rounds = 2;
 };
 
 /// What a study says beside scenarios.
@@ -82,6 +91,10 @@ class Study {
 
   [[nodiscard]] const StudyOptions& options() const { return options_; }
   [[nodiscard]] const std::vector<OpenValue>& open_values() const { return open_.all(); }
+  [[nodiscard]] const StudyAdversary& adversary() const { return adversary_; }
+  [[nodiscard]] const std::vector<OpenValue>& attack_values() const { return attack_.all(); }
+  /// Whether the search is for an attacker's strategy, and not for a policy.
+  [[nodiscard]] bool tunes_attacker() const;
   /// What others are compared with; the first is the default.
   [[nodiscard]] const std::vector<std::string>& baselines() const { return baselines_; }
   [[nodiscard]] const std::vector<std::string>& instances() const { return instances_; }
@@ -104,6 +117,12 @@ class Study {
   /// Names and values of those that have a say there.
   [[nodiscard]] std::vector<std::pair<std::string, std::string>> values_at(
       std::span<const double> places) const;
+  /// The same for the adversary's strategy.
+  [[nodiscard]] std::vector<std::pair<std::string, std::string>> attack_at(
+      std::span<const double> places) const;
+  /// The scenario of one run, as YAML.
+  [[nodiscard]] YamlDocument document_of(const StudySetting& setting,
+                                         const StudyBlock& block) const;
   /// All that a run depends on, with the digests of the files that it reads: equal runs have equal
   /// texts.
   [[nodiscard]] std::string identity(const StudySetting& setting, const StudyBlock& block) const;
@@ -116,9 +135,10 @@ class Study {
   Study() = default;
   void read_baselines(const Cursor& at);
   void read_instances(const Cursor& at, std::uint64_t first_seed, std::vector<StudyBlock>& blocks);
-  [[nodiscard]] YamlDocument document_of(const StudySetting& setting,
-                                         const StudyBlock& block) const;
+  void read_adversary(const Cursor& at);
   void check_all(Diagnostics& diagnostics) const;
+  void check_ranges(const OpenValues& open, std::vector<double> StudySetting::*places,
+                    Diagnostics& diagnostics) const;
   void check_seeds(const StudyBlock& block, Diagnostics& diagnostics) const;
   void check(const StudySetting& setting, const StudyBlock& block, Diagnostics& diagnostics) const;
 
@@ -128,6 +148,9 @@ class Study {
   StudyOptions options_;
   const YamlNode* scenario_ = nullptr;
   OpenValues open_;
+  StudyAdversary adversary_;
+  const YamlNode* attacker_ = nullptr;
+  OpenValues attack_;
   std::vector<std::string> baselines_;
   std::vector<const YamlNode*> baseline_nodes_;
   std::vector<std::string> instances_;

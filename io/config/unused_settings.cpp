@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "io/config/policy_sections.hpp"
 #include "io/config/study_file.hpp"
 #include "validator/policies/policy.hpp"
 
@@ -53,6 +54,14 @@ class UnusedKeys {
   std::vector<UnusedSetting> found_;
 };
 
+void find_replaced_by_policy(const PolicyText& policy, UnusedKeys& keys) {
+  for (const auto& [key, place] : policy_keys(policy)) {
+    keys.add_if(key.find('.') != std::string::npos, {key.c_str()},
+                "because the policy file sets it",
+                fmt::format("remove it here, or in {}", place.position().file));
+  }
+}
+
 /// Whether any node has such a label.
 struct NodeLabels {
   bool host_class = false;
@@ -70,6 +79,10 @@ NodeLabels node_labels_of(const ClusterFile& cluster) {
 
 std::string under_policy(const validator::Redundancy& rules) {
   return fmt::format("under policy {}", validator::name_of(rules.policy));
+}
+
+std::string under_rules(const ValidationSource& source) {
+  return fmt::format("under 'rules: {}'", validator::name_of(source.rule_set));
 }
 
 bool relies_on_records(RedundancyPolicy policy) {
@@ -132,12 +145,12 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
   const std::string under = under_policy(source);
   constexpr std::string_view no_attribution = "this policy does not attribute faults to nodes";
   keys.add_if(!convicts,
-              {"rules", "vest_results", "soft_strikes_to_hard", "soft_strike_window", "crowd_blame",
+              {"vest_results", "soft_strikes_to_hard", "soft_strike_window", "crowd_blame",
                "rerun_after_strike"},
               under, no_attribution);
-  const bool attributes = convicts && source.rule_set == validator::RuleSet::attribution;
+  const bool attributes = convicts && source.rule_set != validator::RuleSet::strikes;
   const std::string reason = convicts ? "under 'rules: strikes'" : under;
-  const std::string_view hint = convicts ? "use 'rules: attribution'" : no_attribution;
+  const std::string_view hint = convicts ? "use 'rules: lottery'" : no_attribution;
   keys.add_if(!attributes,
               {"controls_per_loss", "keep_off_after", "confirm_submitters", "poison_alike",
                "check_budget", "check_share", "control_interval", "nondeterministic_for"},
@@ -150,6 +163,10 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
 
 void find_unused_validation(const ValidationSource& source, NodeLabels labels, UnusedKeys& keys) {
   keys.enter("validation.");
+  const bool is_lottery = source.rule_set == validator::RuleSet::lottery;
+  keys.add_if(is_lottery, {"newcomer_share"}, "under 'rules: lottery'",
+              "newcomers get the same work as others, and more checks");
+  keys.add_if(!is_lottery, {"partner_wait"}, under_rules(source), "use 'rules: lottery'");
   find_unused_redundancy(source, labels, keys);
   find_unused_checks(source, keys);
   find_unused_penalties(source, keys);
@@ -161,6 +178,11 @@ void find_unused_validation(const ValidationSource& source, NodeLabels labels, U
 void find_unused_credits(const CreditSource& credits, const ValidationSource& validation,
                          UnusedKeys& keys) {
   keys.enter("credits.");
+  keys.add_if(validation.rule_set != validator::RuleSet::lottery,
+              {"pays_for", "unverified", "lowest_price", "highest_price"}, under_rules(validation),
+              "use 'rules: lottery'");
+  keys.add_if(credits.pays_for == ledger::PaysFor::time, {"unverified"}, "with 'pays_for: time'",
+              "such results earn their whole price");
   keys.add_if(credits.stream == ledger::StreamMode::none, {"stream_grace"}, "without streams",
               "set 'stream'");
   keys.add_if(credits.dispute_window == core::Duration{}, {"bond", "dispute_timeout"},
@@ -195,6 +217,7 @@ void find_overridden_by_defences(const core::Defences& defences, UnusedKeys& key
 std::vector<UnusedSetting> unused_in_scenario(const ScenarioSpec& scenario, NodeLabels labels) {
   if (!scenario.validation) return {};
   UnusedKeys keys(scenario.keys);
+  find_replaced_by_policy(scenario.policy, keys);
   find_unused_validation(*scenario.validation, labels, keys);
   if (scenario.credits) find_unused_credits(*scenario.credits, *scenario.validation, keys);
   find_overridden_by_defences(scenario.defences, keys);
@@ -213,8 +236,9 @@ std::string warning_line(const UnusedSetting& setting) {
 std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
   const ValidationSource& validation = cluster.validation;
   UnusedKeys keys(cluster.keys);
+  find_replaced_by_policy(cluster.policy, keys);
   keys.add_if(validation.rule_set == validator::RuleSet::strikes, {"screening", "controls"},
-              "under 'rules: strikes'", "use 'rules: attribution'");
+              "under 'rules: strikes'", "use 'rules: lottery'");
   keys.add_if(!cluster.slurm,
               {"screening.partitions", "screening.drain", "screening.notify", "controls.user"},
               "without a 'slurm' section", "it applies only to Slurm nodes");
@@ -223,10 +247,10 @@ std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
   keys.add_if(!relies_on_records(validation.policy) || validation.strict_quorum, {"value"},
               "while every result needs a quorum", "it only weights the audits of single results");
   find_unused_credits(cluster.credits, validation, keys);
-  keys.add_if(
-      cluster.slurm && cluster.slurm->billing,
-      {"price", "reward", "fee", "arbitration_copies", "late", "not_needed", "inconclusive"},
-      "with 'slurm.billing'", "replicas are billed as Slurm jobs, at its rates");
+  keys.add_if(cluster.slurm && cluster.slurm->billing,
+              {"price", "reward", "fee", "arbitration_copies", "late", "not_needed", "inconclusive",
+               "pays_for", "unverified", "lowest_price", "highest_price"},
+              "with 'slurm.billing'", "replicas are billed as Slurm jobs, at its rates");
   return keys.take();
 }
 

@@ -151,7 +151,9 @@ void add_audits(Table<Fields>& table) {
                 number({1, most_results}),
                 "number of checked results before a node's result can be accepted on its own")
       .optional("newcomer_share", inherited<Fields>(&ValidatorConfig::newcomer_share_ppm),
-                part_ppm(), "fraction of jobs that newcomers may run while they are a minority")
+                part_ppm(),
+                "fraction of jobs that newcomers may run while they are a minority; not under rule "
+                "set lottery")
       .optional("established_quantile",
                 inherited<Fields>(&ValidatorConfig::established_quantile_ppm), part_ppm(),
                 "reputation below which a node stays a newcomer")
@@ -180,9 +182,9 @@ void add_audits(Table<Fields>& table) {
 
 void add_convictions(Table<Fields>& table) {
   table
-      .optional("vest_results", inherited<Fields>(&ValidatorConfig::vest_results),
-                number({0, most_results}),
-                "number of a node's unconfirmed results that a confirmed fault reopens")
+      .optional("vest_results", &Fields::vest_results_key, number({0, most_results}),
+                "number of a node's unconfirmed results that a confirmed fault reopens; default: "
+                "1000, and 300 under the rule sets before lottery")
       .optional("strikes_to_expel", inherited<Fields>(&ValidatorConfig::strikes_to_expel),
                 number({1, most_results}), "number of hard strikes after which a node is expelled")
       .optional("strike_memory", inherited<Fields>(&ValidatorConfig::strike_memory),
@@ -227,11 +229,15 @@ void add_convictions(Table<Fields>& table) {
 
 void add_attribution(Table<Fields>& table) {
   table
-      .optional("rules", inherited<Fields>(&ValidatorConfig::rule_set),
-                choice<validator::RuleSet>(
-                    {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
-                "rule set; attribution penalizes only confirmed faults, strikes penalizes every "
-                "lost vote and crash")
+      .optional(
+          "rules", inherited<Fields>(&ValidatorConfig::rule_set),
+          choice<validator::RuleSet>(
+              {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
+          "rule set; the others are those of releases 0.1.0 (strikes) and 0.2.0 (attribution), "
+          "which nodes can game")
+      .optional(
+          "partner_wait", inherited<Fields>(&ValidatorConfig::partner_wait), time_span(),
+          "longest time that a checking replica waits for the busy node that was drawn for it")
       .optional("controls_per_loss", inherited<Fields>(&ValidatorConfig::controls_per_loss),
                 number({1, 1000}),
                 "number of control jobs that a suspect node must pass for each lost vote")
@@ -306,7 +312,8 @@ void add_simulated_world(Table<Fields>& table) {
       .optional("answer_bits", &Fields::answer_bits, number({1, 256}),
                 "entropy of a result, in bits, for a node that has not computed it")
       .optional("recognises_machines", &Fields::recognises_machines, boolean(),
-                "whether a machine that rejoins under a new identity keeps its reputation");
+                "whether a node that rejoins keeps its owner, and so inherits its record as in "
+                "nexad; false: it gets a new account");
 }
 
 void refuse_simulated_world(Table<Fields>& table) {
@@ -330,6 +337,7 @@ void check_rules_together(const Cursor& at, Fields& fields) {
   if (const auto fault = validator::fault_of(fields.rules())) {
     at.diagnostics().add(at.place_of_first(fault->knobs), fault->message, fault->hint);
   }
+  fields.vest_results = fields.vest_results_under(fields.rule_set);
   NEXA_ASSERT(validator::check(fields.config()), "every range here is within the validator's");
   const std::string_view domains[] = {"distinct", "min_quorum", "target_nresults", "policy"};
   fields.distinct_place = at.place_of_first(domains);
@@ -337,7 +345,7 @@ void check_rules_together(const Cursor& at, Fields& fields) {
     return std::any_of(entries.begin(), entries.end(),
                        [key](const YamlEntry& entry) { return entry.key == key; });
   };
-  fields.names_distinct = names("distinct");
+  fields.names_distinct = fields.names_distinct || names("distinct");
   if (!fields.strict_quorum_key && names("min_quorum") && fields.min_quorum > 1) {
     fields.strict_quorum_key = true;
   }

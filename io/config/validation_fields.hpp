@@ -27,8 +27,13 @@ struct ValidationSource : validator::Redundancy, validator::ValidatorConfig {
   Place distinct_place;  ///< of `distinct`, or else of what says how many replicas there are
   bool names_distinct = false;
   std::optional<bool> strict_quorum_key;  ///< as written, or as a written `min_quorum` implies
+  std::optional<std::uint32_t> vest_results_key;
   std::optional<core::ScreeningPolicy> screening;  ///< of a scenario
 
+  /// The earlier rule sets keep their shorter default, under which their histories were recorded.
+  [[nodiscard]] std::uint32_t vest_results_under(validator::RuleSet set) const {
+    return vest_results_key.value_or(set == validator::RuleSet::lottery ? 1000 : 300);
+  }
   [[nodiscard]] const validator::Redundancy& rules() const { return *this; }
   [[nodiscard]] const validator::ValidatorConfig& config() const { return *this; }
 };

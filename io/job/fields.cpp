@@ -184,6 +184,9 @@ Table<core::JobMoneyWishes> price_table() {
   table
       .optional("max", &M::max_price, money(),
                 "maximum cost in credits; the job is rejected if its worst-case cost is higher")
+      .optional("max_per_core_hour", &M::max_rate, money(),
+                "maximum price in credits per core hour; the first replica runs on a node that "
+                "asks no more, and no check costs more")
       .optional("bounty", &M::bounty, money(), "extra reward in credits for the canonical result")
       .optional("sponsor", &M::sponsor, name(), "sponsor that is charged first; default: none");
   return table;

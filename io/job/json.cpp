@@ -97,6 +97,7 @@ Json redundancy_json(const core::JobRedundancy& wish) {
 Json price_json(const core::JobMoneyWishes& money) {
   Json object;
   if (money.max_price) object["max"] = to_text(*money.max_price);
+  if (money.max_rate) object["max_per_core_hour"] = to_text(*money.max_rate);
   object["bounty"] = to_text(money.bounty);
   if (!money.sponsor.empty()) object["sponsor"] = money.sponsor;
   return object;

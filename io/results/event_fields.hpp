@@ -32,6 +32,8 @@ void visit_fields(Visitor& json, core::Job& job) {
   json.field_unless_zero("host_class", request.host_class.value);
   json.field_unless_zero("batch_class", request.batch_class);
   json.field_unless_zero("gpu_memory_mib", request.gpu_memory_mib);
+  json.field_unless_zero("ignores_scores", request.ignores_scores);
+  json.field_unless_zero("max_price_microcredits", request.max_price);
 }
 
 template <class Visitor>
@@ -56,6 +58,7 @@ void visit_fields(Visitor& json, Fact& fact) {
   if constexpr (requires { fact.job.request; }) visit_fields(json, fact.job);
   if constexpr (requires { fact.job.value; }) json.field("job", fact.job.value);
   if constexpr (requires { fact.place; }) json.field_unless_zero("place", fact.place, 1);
+  if constexpr (requires { fact.ticket; }) json.field_unless_zero("ticket", fact.ticket);
   if constexpr (requires { fact.replica; }) json.field("replica", fact.replica.value);
   if constexpr (requires { fact.how; }) json.choice("how", fact.how, replica_end_names);
   if constexpr (requires { fact.node; }) json.field("node", fact.node.value);

@@ -61,7 +61,10 @@ class EventFields {
   void field(std::string_view name, core::Time value) { field(name, value.time_since_epoch()); }
   void field(std::string_view name, core::Credits value) { add(name, value.micro()); }
   void field_unless_zero(std::string_view name, auto value, auto... /*bounds*/) {
-    if (value != 0) add(name, value);
+    if (value != 0) add(name, +value);
+  }
+  void field_unless_zero(std::string_view name, core::Credits value) {
+    field_unless_zero(name, value.micro());
   }
   void choice(std::string_view name, auto value, const auto& names) {
     add(name, name_of(names, value));
@@ -114,7 +117,7 @@ void put_time(std::string& out, core::Time time) {
   EventFields(out).add("t", time.time_since_epoch().count());
 }
 
-std::string header_line(const RunMeta& meta, const std::string& site_json, bool spreads_work) {
+std::string header_line(const RunMeta& meta, const std::string& site_json, bool draws_nodes) {
   nlohmann::ordered_json header{{"schema", event_log_schema},
                                 {"policy", meta.policy},
                                 {"seed", meta.seed},
@@ -131,7 +134,7 @@ std::string header_line(const RunMeta& meta, const std::string& site_json, bool 
         {{"path", input.path}, {"sha256", input.sha256}, {"bytes", input.bytes}});
   }
   if (!site_json.empty()) header["site"] = nlohmann::ordered_json::parse(site_json);
-  if (spreads_work) header["spread"] = true;
+  if (draws_nodes) header["draws"] = true;
   return header.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
@@ -151,12 +154,12 @@ EventLogWriter::EventLogWriter(AtomicFile file) : file_(std::move(file)) {
 }
 
 Result<EventLogWriter> EventLogWriter::create(const std::string& path, const RunMeta& meta,
-                                              const std::string& site_json, bool spreads_work) {
+                                              const std::string& site_json, bool draws_nodes) {
   Result<AtomicFile> file = AtomicFile::create(path);
   if (!file) return std::move(file).error();
   EventLogWriter writer(std::move(*file));
   // The header is on disk at once, so that even a log of a run that died says what it is of.
-  if (auto status = writer.file_.write(header_line(meta, site_json, spreads_work)); !status)
+  if (auto status = writer.file_.write(header_line(meta, site_json, draws_nodes)); !status)
     return status.error();
   return writer;
 }

@@ -23,7 +23,8 @@ namespace nexa::io {
 ///
 /// Fields that came later are written where they have something to say, so that a log without them
 /// reads as before: `place` and `avoid` of a job ({"owners":[3],"nodes":[17]}), `min_trust` and
-/// `host_class` of its request, `host_class` and `rack` of a node.
+/// `host_class` of its request, `host_class` and `rack` of a node. If the header has `draws`, a job
+/// has the `ticket` from which its nodes are drawn.
 ///
 /// `t` is microseconds since the origin of the run. `hash` is that of all commands so far, so it
 /// shows where two logs part. A log without its last line is one of a run that died.
@@ -32,7 +33,7 @@ class EventLogWriter {
   /// Errors: as `AtomicFile::create` and `AtomicFile::write`.
   static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta,
                                              const std::string& site_json = {},
-                                             bool spreads_work = false);
+                                             bool draws_nodes = false);
 
   core::Result<void> add(const scheduler::Event& event);
   core::Result<void> add_step(core::Time now, std::span<const scheduler::Command> commands);

@@ -107,6 +107,9 @@ struct EventReader {
   void field_unless_zero(const char* name, auto& value, std::uint64_t least = 0) const {
     if (fact.contains(name)) field(name, value, least);
   }
+  void field_unless_zero(const char* name, core::Credits& value) const {
+    if (fact.contains(name)) field(name, value);
+  }
   template <class Enum>
   void choice(const char* name, Enum& value, const auto& names) const {
     value = choice_at<Enum>(fact, name, names);
@@ -263,6 +266,7 @@ Result<void> EventLogReader::read_header() {
     if (header->contains("platform")) header_.platform = text_at(*header, "platform");
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
     header_.spreads_work = header->value("spread", ParsedJson()) == true;
+    header_.draws_nodes = header->value("draws", ParsedJson()) == true;
     if (header->contains("site")) {
       header_.site = site_of(member(*header, "site"));
       if (!header_.site) throw BadValue{"'site' is incomplete or has a value out of range", {}};

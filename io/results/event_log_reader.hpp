@@ -23,6 +23,7 @@ struct EventLogHeader {
   std::string workload;
   std::shared_ptr<const core::Site> site;  ///< may be null
   bool spreads_work = false;               ///< see `scheduler::PolicySet`
+  bool draws_nodes = false;                ///< likewise
 };
 
 /// A step as it was logged.

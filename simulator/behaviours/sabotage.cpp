@@ -54,6 +54,11 @@ void finish(const core::StolenKey& knobs, Scene& scene) {
   scene.report.signature = Signature::stolen;
 }
 
+void finish(const core::Strategy& /*knobs*/, Scene& scene) {
+  const Assignment& a = scene.assignment;
+  if (a.lies_with != 0) lie(scene, common_wrong_answer(a, a.lies_with));
+}
+
 void finish(const core::Opportunist& knobs, Scene& scene) {
   if (!scene.state.cheating_pays || !misbehaves(knobs.rate_ppm, scene.assignment)) return;
   lie(scene, own_wrong_answer(scene.assignment));

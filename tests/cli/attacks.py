@@ -53,7 +53,7 @@ class Attacks(CommandTest):
                 self.assertEqual(mix.run["jobs"], 200_000)
                 self.assertLessEqual(mix.wrong_accepted, 1e-4 * mix.jobs_accepted)
                 self.assertLessEqual(mix.copies_per_job_steady, 1.20)
-                self.assertLessEqual(mix.honest_convicted, 0.004 * mix.honest_identities)
+                self.assertEqual(mix.honest_convicted, 0)
 
     def test_users_whose_jobs_vary_or_crash_harm_no_honest_node(self):
         mixes = {name: one for name, one in self.experiments().items() if name.startswith("users-")}
@@ -114,7 +114,7 @@ class Attacks(CommandTest):
         self.assertGreater(off.profit_per_node("saboteur"), 0)
         self.assertLess(on.profit_per_node("saboteur"), 0)
         self.assertGreater(off.behaviour("saboteur")["identities"],
-                           on.behaviour("saboteur")["identities"])
+                           2 * on.behaviour("saboteur")["identities"])
 
     def pair_over_seeds(self, name):
         """For effects that rest on the few nodes that a single run happens to catch."""
@@ -126,15 +126,15 @@ class Attacks(CommandTest):
     def test_a11_audits_without_a_floor_find_sleepers_later(self):
         off, on = self.pair_over_seeds("a11-audit-floor")
         self.assertGreater(sum(run.wrong_at_first for run in off),
-                           1.25 * sum(run.wrong_at_first for run in on))
+                           2 * sum(run.wrong_at_first for run in on))
         self.assertEqual([run.wrong_accepted for run in on], [0] * 5)
 
     def test_a11_sleepers_keep_pay_that_is_not_withheld(self):
         off, on = self.pair_over_seeds("a11-vesting")
-        self.assertGreater(sum(run.profit_per_node("sleeper") for run in off),
-                           sum(run.profit_per_node("sleeper") for run in on))
-        for run in on:
-            self.assertLess(run.profit_per_node("sleeper"), run.profit_per_node("honest"))
+        for without, run in zip(off, on):
+            self.assertGreater(without.profit_per_node("attacker"),
+                               max(0, 2 * run.profit_per_node("attacker")))
+            self.assertLess(run.profit_per_node("attacker"), run.profit_per_node("honest"))
 
     def test_a11_wrong_results_stay_where_nobody_looks_back(self):
         off, on = self.pair("a11-backtracking")
@@ -162,9 +162,9 @@ class Attacks(CommandTest):
                 for seed in range(1, 9)]
         total = {name: sum(getattr(run, name) for run in runs)
                  for name in ("wrong_accepted", "jobs_accepted", "honest_convicted",
-                              "honest_identities", "copies_per_job_steady")}
+                              "copies_per_job_steady")}
         self.assertLessEqual(total["wrong_accepted"], 1e-4 * total["jobs_accepted"])
-        self.assertLessEqual(total["honest_convicted"], 0.02 * total["honest_identities"])
+        self.assertEqual(total["honest_convicted"], 0)
         self.assertLess(total["copies_per_job_steady"], 1.25 * len(runs))
 
     def test_of_several_machines_all_suffer_where_nobody_asks_who_it_was(self):
@@ -178,7 +178,7 @@ class Attacks(CommandTest):
         suspicions = [run.validation["attribution"]["honest_suspicions"] for run in (blind, told)]
         self.assertGreater(suspicions[0], max(100, 10 * suspicions[1]))
         self.assertEqual((blind.honest_convicted, told.honest_convicted), (0, 0))
-        self.assertLess(told.wrong_accepted, told.wrong_at_first)
+        self.assertEqual(told.wrong_accepted, 0)
 
 
 if __name__ == "__main__":

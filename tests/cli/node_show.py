@@ -103,7 +103,7 @@ class NodeShow(CommandTest):
         self.assertIn("saboteur (hostile)", after)
         self.assertNotIn("saboteur", before, "what nobody can know stands apart")
         self.assertIn("lower 5 % quantile of Beta(", before)
-        self.assertIn("same machine", before)
+        self.assertNotIn("same machine", before, "like nexad, the validator knows no machines")
 
     def test_the_quantile_is_that_of_the_evidence_that_is_shown(self):
         for shown in self.all_nodes().values():
@@ -113,15 +113,16 @@ class NodeShow(CommandTest):
                 expected = 0.05 ** (1 / (reputation["good"] + 1))
                 self.assertAlmostEqual(reputation["ppm"] / 1e6, expected, places=5)
 
-    def test_a_name_that_came_later_shows_the_same_machine(self):
+    def test_a_name_that_came_later_has_a_record_of_its_own(self):
         first = self.struck_node()
         later = first["known_to_the_simulation_only"]["names"][-1]["node"]
         self.assertGreaterEqual(later, 23)
         second = self.show(later)
         self.assertEqual(second["node"], later)
         self.assertEqual(second["known_to_the_simulation_only"]["machine"], first["node"])
-        self.assertEqual(second["standing"]["strikes"], first["standing"]["strikes"])
-        self.assertEqual(second["changes"], first["changes"])
+        self.assertNotIn(first["standing"]["strikes"]["list"][0],
+                         second["standing"]["strikes"]["list"])
+        self.assertNotEqual(second["changes"], first["changes"])
 
     def test_an_earlier_time_shows_less(self):
         whole = self.show(0, "--last", "1000000")

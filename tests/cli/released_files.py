@@ -83,7 +83,8 @@ class Fixture(Unpacked):
         self.assertTrue((self.state / "facts.jsonl").read_text().startswith(
             '{"schema":"nexa.facts/2","version":'))
         rules = [members["rules"] for _, members in self.facts() if "rules" in members]
-        self.assertEqual(rules, ["attribution"])
+        self.assertEqual(rules[-1], "lottery")
+        self.assertIn(rules[:-1], ([], ["attribution"]))
 
         self.open("small")
         self.succeeds("job", "result", 2, "--output", "old", "--archive", "again.tar")

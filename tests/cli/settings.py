@@ -122,12 +122,13 @@ class Simulation(common.CommandTest):
 
     def test_a_study_reports_a_tuned_key_that_its_policy_does_not_use(self):
         shipped = common.SOURCES / "configs/studies/reward.yaml"
-        text = shipped.read_text().replace("../attacks", str(common.SOURCES / "configs/attacks"))
+        text = shipped.read_text().replace("../", f"{common.SOURCES}/configs/")
         for policy, is_unused in (("arbitrated", False), ("fixed", True)):
             self.write("study.yaml", text.replace("policy: arbitrated", f"policy: {policy}", 1))
             done = self.nexa("tune", "study.yaml", "--check")
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual("'validation.p_min' has no effect" in done.stderr, is_unused)
+            self.assertEqual("'validation.audit_numerator' has no effect" in done.stderr,
+                             is_unused)
 
 
 if __name__ == "__main__":

@@ -40,13 +40,14 @@ CHANGES = {
     "controls_per_loss": 20, "keep_off_after": 1, "confirm_submitters": 2, "poison_alike": 9,
     "check_budget": 1, "check_share": 1, "circuit_breaker": 0, "control_interval": "30d",
     "nondeterministic_for": "1s", "evidence_memory": "1s", "theta": 0.6, "assumed_faulty": 0.01,
-    "odds_per_domain": 3, "boinc_trusted_from": 1000, "poco_trust": 2}
+    "odds_per_domain": 3, "boinc_trusted_from": 1000, "poco_trust": 2, "partner_wait": "0s"}
 # The axes of the matrix, and keys that describe the simulated world.
 OTHER_KEYS = {"policy", "rules", "strict_quorum", "trusted_tier", "value", "comparator",
               "screening", "job_classes", "answer_bits", "recognises_machines"}
 # These act on events that some of the runs do not have. Only their warnings are tested.
 RARE = {"epoch", "soft_strikes_to_hard", "soft_strike_window", "crowd_blame", "poison_errors",
-        "poison_nodes", "admission_period", "confirm_submitters", "check_share", "evidence_memory"}
+        "poison_nodes", "admission_period", "confirm_submitters", "check_share", "evidence_memory",
+        "partner_wait"}
 
 
 class SettingsMatrix(common.CommandTest):

@@ -37,7 +37,7 @@ class Host {
       spec.tier = node < nodes ? volunteers : arbiters;
       spec.owner = core::OwnerId{node < nodes ? node % owners : owners};
       specs_.push_back(spec);
-      coordinator_.add_node(core::NodeId{node}, spec, validator::MachineId{node + 1}, now_);
+      coordinator_.add_node(core::NodeId{node}, spec, now_);
     }
   }
 
@@ -228,14 +228,14 @@ struct NodeFacts : scheduler::Recorder {
 struct Expelling {
   Expelling() : coordinator(config_of({.strikes_to_expel = 1})) {
     coordinator.attach(&facts);
-    for (std::uint32_t node = 0; node < 3; ++node) add(node, node + 1);
+    for (std::uint32_t node = 0; node < 3; ++node) add(node);
     facts.take();
   }
-  void add(std::uint32_t node, std::uint32_t machine) {
+  void add(std::uint32_t node) {
     core::NodeSpec spec;
     spec.owner = core::OwnerId{node};
     spec.capacity.cores = 2;
-    coordinator.add_node(core::NodeId{node}, spec, validator::MachineId{machine}, now);
+    coordinator.add_node(core::NodeId{node}, spec, now);
   }
   void submit(std::uint32_t job) {
     coordinator.submit({.job = {.id = core::JobId{job},
@@ -348,14 +348,14 @@ TEST(ExpelledNode, WhatIsSaidOfItLaterChangesNothing) {
     host.coordinator.set_availability(core::NodeId{forger}, availability, host.now);
     host.step();
   }
-  host.add(forger, 77);  // not even as another machine
+  host.add(forger);
   host.coordinator.tell(validator::NodeReturned{core::NodeId{forger}}, host.now);
   host.now += core::seconds(1'000'000);
   host.step();
   EXPECT_EQ(host.facts.take(), Said{});
 }
 
-TEST(ExpelledNode, ItsMachineIsNotLetInUnderAnotherName) {
+TEST(ExpelledNode, AnotherNodeOfItsOwnerWaitsForAdmission) {
   Expelling host;
   host.submit(0);
   host.step();
@@ -363,14 +363,16 @@ TEST(ExpelledNode, ItsMachineIsNotLetInUnderAnotherName) {
   host.forge(0, 1);
   host.step();
   host.facts.take();
-  host.add(9, forger + 1);
+  core::NodeSpec spec;
+  spec.owner = core::OwnerId{forger};
+  host.coordinator.add_node(core::NodeId{9}, spec, host.now);
   host.step();
-  EXPECT_EQ(host.facts.take(), (Said{"added 9", "removed 9"}));
+  EXPECT_EQ(host.facts.take(), (Said{"added 9", "out 9"}));
 }
 
 TEST(Coordinator, ANodeThatIsKnownStaysAsItIs) {
   Expelling host;
-  host.add(1, 50);
+  host.add(1);
   EXPECT_EQ(host.facts.take(), Said{});
   host.step();
 }

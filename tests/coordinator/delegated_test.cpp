@@ -52,7 +52,7 @@ class OtherScheduler {
       spec.tier = node < nodes ? workers : judges;
       spec.owner = core::OwnerId{node < nodes ? node % owners : owners};
       specs_.push_back(spec);
-      coordinator.add_node(core::NodeId{node}, spec, validator::MachineId{node + 1}, now);
+      coordinator.add_node(core::NodeId{node}, spec, now);
     }
   }
 
@@ -217,7 +217,7 @@ std::vector<std::uint32_t> jobs_in_order(const std::string& policy) {
   for (std::uint32_t node = 0; node < 2; ++node) {
     core::NodeSpec spec;
     spec.owner = core::OwnerId{node};
-    coordinator.add_node(core::NodeId{node}, spec, validator::MachineId{node + 1}, {});
+    coordinator.add_node(core::NodeId{node}, spec, {});
   }
   core::Time now{};
   for (const std::int64_t limit : {20, 2000, 10}) {

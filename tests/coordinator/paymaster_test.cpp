@@ -48,7 +48,7 @@ class Host {
       core::NodeSpec spec;
       spec.tier = node < 12 ? volunteers : arbiters;
       spec.owner = core::OwnerId{node};
-      coordinator_.add_node(core::NodeId{node}, spec, validator::MachineId{node + 1}, now_);
+      coordinator_.add_node(core::NodeId{node}, spec, now_);
       paymaster_.add_node(core::NodeId{node}, node >= 12 && policy != RedundancyPolicy::fixed);
       const auto own = desk_.open("node:" + std::to_string(node));
       desk_.grant(own, stake_of_each);
@@ -100,9 +100,11 @@ class Host {
     ASSERT_TRUE(paymaster_.failures().empty()) << paymaster_.failures().front().message;
     const auto sound = ledger::check(desk_.ledger);
     ASSERT_TRUE(sound) << sound.error().message;
+    if (killed_.empty()) return;
     for (const auto& [job, replica] : std::exchange(killed_, {})) {
       end(job, replica, ReplicaEnding::aborted);
     }
+    step();
   }
 
   /// Ends some of what runs, in a drawn order.

@@ -98,6 +98,7 @@ class TestCluster {
   const JobRecord& operator[](core::JobId job) const { return *cluster_->find(job); }
   Cluster& operator*() { return *cluster_; }
   Cluster* operator->() { return cluster_.get(); }
+  const Cluster* operator->() const { return cluster_.get(); }
   [[nodiscard]] core::Time time() const { return time_; }
   [[nodiscard]] const std::vector<RecordedFact>& log() const { return log_; }
   std::vector<ClusterEffect> take_effects() { return std::exchange(effects_, {}); }

@@ -248,7 +248,7 @@ void run_chaos(std::uint64_t seed, Seen& seen) {
 }
 
 TEST(ChaosInTheSimulator, BreaksNoInvariantAndLeavesNothingOpen) {
-  const std::uint64_t cases = nexa::test::sanitized ? 4 : 20;
+  const std::uint64_t cases = nexa::test::sanitized ? 4 : 40;
   Seen seen;
   for (std::uint64_t seed = 1; seed <= cases; ++seed) run_chaos(seed, seen);
   if (nexa::test::sanitized) return;

@@ -189,31 +189,22 @@ TEST(NodeHistory, PutsResultsTogetherThatNobodyCompared) {
   EXPECT_GT(put_together, 0U);
 }
 
-TEST(NodeHistory, AMachineKeepsItsRecordUnderAllItsNames) {
-  for (const bool recognised : {true, false}) {
-    SCOPED_TRACE(recognised ? "machines are recognised" : "they are not");
-    Watched watched(saboteurs(1));
-    watched.setup.recognises_machines = recognised;
-    NodeHistory history = history_of(some_struck_node(watched));
-    watched.run(&history);
-    ASSERT_GT(history.names().size(), 1U);
-    EXPECT_GT(history.machines().size(), volunteers + arbiters);
-    const core::NodeId later = history.names().back().node;
-    EXPECT_EQ(history.machines()[later.value], history.machine());
-    EXPECT_EQ(history.names().back().one_record, recognised);
+TEST(NodeHistory, AMachineHasARecordForEachOfItsNames) {
+  Watched watched(saboteurs(1));
+  NodeHistory history = history_of(some_struck_node(watched));
+  watched.run(&history);
+  ASSERT_GT(history.names().size(), 1U);
+  EXPECT_GT(history.machines().size(), volunteers + arbiters);
+  const core::NodeId later = history.names().back().node;
+  EXPECT_EQ(history.machines()[later.value], history.machine());
+  EXPECT_FALSE(history.names().back().one_record);
 
-    NodeHistory under_new_name(later, history.machine(), {}, 1000);
-    watched.run(&under_new_name);
-    const auto standing = watched.standing(later.value);
-    if (recognised) {
-      EXPECT_EQ(under_new_name.changes().size(), history.changes().size());
-      EXPECT_EQ(standing.strikes, watched.standing(history.node().value).strikes);
-    }
-    for (const StandingChange& change : under_new_name.changes()) {
-      for (const NodeEvent& event : change.events) {
-        if (event.replica == core::ReplicaId{} || recognised) continue;
-        EXPECT_EQ(event.node, later) << "another record was looked at";
-      }
+  NodeHistory under_new_name(later, history.machine(), {}, 1000);
+  watched.run(&under_new_name);
+  for (const StandingChange& change : under_new_name.changes()) {
+    for (const NodeEvent& event : change.events) {
+      if (event.replica == core::ReplicaId{}) continue;
+      EXPECT_EQ(event.node, later) << "another record was looked at";
     }
   }
 }

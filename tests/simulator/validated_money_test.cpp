@@ -106,7 +106,10 @@ TEST(PaidSimulation, BooksAddUpAndDecideNothing) {
     setup.credits.reset();
     return setup;
   }());
-  EXPECT_EQ(paid.command_hash, unpaid.command_hash) << "money does not change who runs what";
+  ValidationSetup by_time = paid_setup();  // pay for work has unusual claims checked
+  by_time.credits->pays_for = ledger::PaysFor::time;
+  EXPECT_EQ(run(platform, by_time).command_hash, unpaid.command_hash)
+      << "money does not change who runs what";
   EXPECT_FALSE(unpaid.credits);
   const CreditFigures& figures = *paid.credits;
   EXPECT_EQ(paid.validation->jobs_accepted, paid.jobs_submitted);

@@ -13,11 +13,11 @@ using test::Said;
 using test::Site;
 using Nodes = std::vector<std::uint32_t>;
 
-TEST(Families, AJobThatNeverRepeatsEndsAfterFourReplicasAndLaterOnesAfterTwo) {
+TEST(Families, AJobThatNeverRepeatsEndsAfterFourReplicasAndTwoTrustedOnesAndLaterOnesAfterTwo) {
   Site site(7, 2);
   const Said first = site.run(1, 1, prints_hostname);
   EXPECT_EQ(first.verdict.why, FailedBecause::nondeterministic);
-  EXPECT_EQ(first.replicas.size(), 4U);
+  EXPECT_EQ(first.replicas.size(), 6U);
   EXPECT_EQ(site.desk.labelled.size(), 1U);
   for (int i = 0; i < 100; ++i) {
     const Said next = site.run(1, 1, prints_hostname);
@@ -46,8 +46,10 @@ TEST(Families, TrustedNodesThatDisagreeLabelTheFamily) {
   EXPECT_EQ(site.desk.labelled.size(), 1U);
 }
 
-TEST(Families, OneMismatchLabelsNothingAndTwoDisjointPairsDo) {
-  Site site(6);
+TEST(Families, UnderAttributionOneMismatchLabelsNothingAndTwoDisjointPairsDo) {
+  ValidatorConfig config;
+  config.rule_set = RuleSet::attribution;
+  Site site(6, 0, config);
   site.run(1, 1, differs_on(1));  // nodes 1, 2 and 3
   EXPECT_TRUE(site.desk.labelled.empty());
   site.run(1, 1, differs_on(4));  // nodes 4, 5 and 6

@@ -77,6 +77,7 @@ TEST(Mixes, WithoutAShareForNewcomersACrowdOfNewIdentitiesIsDear) {
   const auto jobs = static_cast<std::uint32_t>(nexa::test::fewer_if_slow(100'000));
   if (nexa::test::sanitized) GTEST_SKIP() << "the steady state is too far away";
   Mix mix = test::mixes(jobs)[2];
+  mix.config.rule_set = RuleSet::attribution;  // `lottery` does not ration newcomers
   const Tally with = Population(mix).run();
   mix.config.newcomer_share_ppm = 1'000'000;
   const Tally without = Population(mix).run();
@@ -87,6 +88,7 @@ TEST(Mixes, WithoutAShareForNewcomersACrowdOfNewIdentitiesIsDear) {
 
 TEST(Mixes, ACrowdOfNewIdentitiesDoesNotDisplaceThoseWhoHaveEarnedTrust) {
   ValidatorConfig config;
+  config.rule_set = RuleSet::attribution;
   config.newcomer_results = 2;
   config.established_quantile_ppm = 0;
   config.newcomer_share_ppm = 100'000;

@@ -84,13 +84,14 @@ double Population::unit(std::uint64_t entity, std::uint32_t draw) const {
       {.seed = mix_.seed, .stream = core::RandomStream::test, .entity = entity, .draw = draw});
 }
 
-std::uint32_t Population::join(Kind kind, bool trusted, MachineId machine) {
+std::uint32_t Population::join(Kind kind, bool trusted, MachineId machine,
+                               std::optional<core::OwnerId> owner) {
   const auto index = static_cast<std::uint32_t>(members_.size());
   Member member;
   member.id = core::NodeId{index};
   member.kind = kind;
   // The arbiters belong to one site; all others to somebody each.
-  member.owner = core::OwnerId{trusted ? 1'000'000 : index};
+  member.owner = owner.value_or(core::OwnerId{trusted ? 1'000'000 : index});
   member.machine = machine.value != 0 ? machine : MachineId{index + 1ULL};
   member.trusted = trusted;
   if (trusted) member.bucket = TrustBucket::trusted;
@@ -101,7 +102,8 @@ std::uint32_t Population::join(Kind kind, bool trusted, MachineId machine) {
                               .rack = {},
                               .machine = member.machine,
                               .host_class = core::HostClassId{1},
-                              .trusted = trusted},
+                              .trusted = trusted,
+                              .inherits = true},
                    now_);
   return index;
 }
@@ -197,12 +199,19 @@ void Population::place(const SendReplica& wish) {
   std::uint32_t chosen = UINT32_MAX;
   const std::uint64_t begin =
       core::random_below({.seed = mix_.seed + 1, .entity = draws_++}, pool.size());
+  // As the coordinator does under `lottery`, an established node checks a newcomer if there is one.
+  const auto& earlier_runs = runs_[wish.job.value];
+  const bool checks_newcomer =
+      mix_.config.rule_set == RuleSet::lottery && !earlier_runs.empty() &&
+      members_[earlier_runs.front().second].bucket < TrustBucket::established;
   for (std::size_t i = 0; i < pool.size(); ++i) {
     // Most often the first one will do; otherwise steps that are coprime to the size go round.
     const std::uint32_t candidate = pool[(begin + i * 104'729) % pool.size()];
     if (!may_run(wish, members_[candidate])) continue;
-    chosen = candidate;
-    break;
+    const bool is_preferred =
+        !checks_newcomer || members_[candidate].bucket >= TrustBucket::established;
+    if (chosen == UINT32_MAX || is_preferred) chosen = candidate;
+    if (is_preferred) break;
   }
   if (chosen == UINT32_MAX) {
     validator_.apply(ReplicaUnplaceable{wish.job, wish.replica}, now_);
@@ -297,7 +306,10 @@ void Population::on(const Convict& convict) {
   const Kind kind = member.kind;
   const MachineId machine = mix_.same_machine ? member.machine : MachineId{};
   validator_.apply(NodeLeft{member.id}, now_);
-  const std::uint32_t fresh = join(kind, false, machine);
+  // As in the simulator, a new name keeps its owner unless the rules ration new owners.
+  const bool keeps_owner = mix_.config.rule_set == RuleSet::lottery && !mix_.same_machine;
+  const std::uint32_t fresh =
+      join(kind, false, machine, keeps_owner ? std::optional(member.owner) : std::nullopt);
   *std::find(workers_.begin(), workers_.end(), convict.node.value) = fresh;
   ++tally_.identities;
 }

@@ -92,7 +92,8 @@ class Population {
     std::uint32_t checked = 0;   ///< valid results in a row that were compared
   };
 
-  std::uint32_t join(Kind kind, bool trusted, MachineId machine);
+  std::uint32_t join(Kind kind, bool trusted, MachineId machine,
+                     std::optional<core::OwnerId> owner = {});
   void drain();
   void submit_control(core::NodeId node);
   void place(const SendReplica& wish);

@@ -285,10 +285,10 @@ describe('the dashboard', { skip }, () => {
     await user.go('contributors');
     await user.see(/carol \(you, not named to others\).*Nobody has opted in/);
     await user.go('my-nodes');
-    await user.fill('Least price', 'much');
+    await user.fill('Price per core hour', 'much');
     await user.press('Save');
     await user.see('an amount of credits');
-    await user.fill('Least price', '0.5');
+    await user.fill('Price per core hour', '0.5');
     await user.fill('Raise the stake', '25');
     await user.press('Show my name', ' ');
     await user.press('Save');

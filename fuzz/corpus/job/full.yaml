@@ -21,7 +21,7 @@ outputs:
   - {path: timing.txt, compare: false}
 network: true
 redundancy: {policy: adaptive, target_nresults: 2, min_quorum: 2, max_error_results: 4, max_total_results: 8, max_success_results: 5, delay_bound: 2h, distinct: [machine, site], hr: uarch}
-price: {max: 12.5, bounty: 0.000001, sponsor: lab}
+price: {max: 12.5, max_per_core_hour: 0.8, bounty: 0.000001, sponsor: lab}
 slurm: {account: physics, qos: long, reservation: spring, licenses: "matlab:2,x"}
 deadline: 2027-03-01T12:00:00+01:00
 after: [17, 4]

@@ -5,6 +5,10 @@ workload:
 platform: cores:4
 validation: {policy: adaptive, target_nresults: 1}
 credits:
+  pays_for: work
+  unverified: 0.25
+  lowest_price: 0.2
+  highest_price: 2
   price: posted_stream
   reward: quality_weighted
   fee: 0.05

@@ -40,6 +40,7 @@ groups:
     cores: 2
     memory: 8 GiB
     speed: 0.8
+    declared_speed: 1
     owner: biology
     price: 0.01
 

@@ -11,6 +11,7 @@ workload:
 platform: cores:4
 policy: {order: fcfs, filter: min_trust, score: cheapest_first, backfill: {name: easy}}
 validation:
+  partner_wait: 2m
   policy: adaptive
   target_nresults: 1
   min_quorum: 1

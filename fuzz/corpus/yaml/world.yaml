@@ -11,7 +11,7 @@ requesters:
      cancels_at: 0.5, withholds: true, disputes: 1, notices: 0.3, slanders: 0.4, burst: 1000}
   - {name: varying, users: 2, nondeterministic: 0.1, changes_every: 1h, crashes: 0.3, frames: 0}
   - {name: others}
-economy: {review_every: 12h, cost: 0.01, idle_cost: 0.001, stake: 5, registration_fee: 2,
+economy: {review_every: 12h, cost: 0.01, cost_spread: 0.5, idle_cost: 0.001, stake: 5, registration_fee: 2,
           patience: 4, horizon: 7, probation_jobs: 8, present: 0.5}
 availability:
   - {group: node, mean_up: 10h, mean_down: 30m, up_shape: 0.7, down_shape: 2}
@@ -29,3 +29,6 @@ coordinator:
   backdate: 5m
   bank_down: [{from: 1h, for: 10m}, {from: 2h, for: 1s}]
 validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
+attacker: {share: 0.1, lie_rate: 0.01, lies_when_checked: true, honest_results: 20, gang: 3,
+           when_outvoted: rejoins, rejoin_after: 100, keeps_owner: true, delay: 1.5, delayed: 0.5,
+           delays_checks: true, cores: 2, memory: 0.9, speed: 2, price: 0.5, on_call: 0.5}

@@ -92,9 +92,11 @@ class LedgerAgreement : public ::testing::Test {
     Reports reports;
     simulator::SimulationOptions options;
     options.observer = &reports;
+    simulator::ValidationSetup setup = setup_like(*cluster, plan);
+    setup.config.lottery_secret = std::get<Founded>(cluster.log().front().fact).secret;
     simulator::ValidatedSimulation simulation(
-        platform, workload, *scheduler::parse_policy_set(cluster->setup().policy.text),
-        setup_like(*cluster, plan), 1, options);
+        platform, workload, *scheduler::parse_policy_set(cluster->setup().policy.text), setup, 1,
+        options);
     simulation.run();
     for (std::uint32_t number = 1; number <= job_count; ++number) {
       const JobId job{number};
@@ -163,11 +165,15 @@ class LedgerAgreement : public ::testing::Test {
 
 // The first job runs for 20 s on node a and for 5 s on node b, on two cores.
 TEST_F(LedgerAgreement, UnderPricesByTime) {
-  EXPECT_EQ(compare("price: 'flat_per_tier:rates=3600000,fixed=7'"), 50'014U);
-  EXPECT_EQ(compare("price: 'linear:per_second=10,per_core_second=1,per_gib_second=0'"), 300U);
-  EXPECT_GT(compare("price: 'linear:per_gib_second=3.5'"), 0U);
-  EXPECT_EQ(compare("price: 'posted_stream:rate=4,seconds=1', stream: vested"), 100U);
-  EXPECT_EQ(compare("price: 'posted_stream:rate=4,seconds=1', reward: peer_median"), 40U);
+  const auto by_time = [this](const std::string& credits) {
+    compare(credits);
+    return compare(credits + ", pays_for: time");
+  };
+  EXPECT_EQ(by_time("price: 'flat_per_tier:rates=3600000,fixed=7'"), 50'014U);
+  EXPECT_EQ(by_time("price: 'linear:per_second=10,per_core_second=1,per_gib_second=0'"), 300U);
+  EXPECT_GT(by_time("price: 'linear:per_gib_second=3.5'"), 0U);
+  EXPECT_EQ(by_time("price: 'posted_stream:rate=4,seconds=1', stream: vested"), 100U);
+  EXPECT_EQ(by_time("price: 'posted_stream:rate=4,seconds=1', reward: peer_median"), 40U);
 }
 
 TEST_F(LedgerAgreement, UnderWorkUnitsWhichDependNeitherOnTheNodeNorOnTheTimeLimit) {

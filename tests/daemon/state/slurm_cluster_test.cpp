@@ -251,8 +251,9 @@ std::string ranking_by_price(int nodes, int prices, const std::string& suffix = 
 }
 
 TEST(SlurmCluster, SlurmHearsTheRanksOfNodesButTheLast) {
-  EXPECT_EQ(ranking_by_price(4, 1), "");
-  EXPECT_EQ(ranking_by_price(4, 3), "n[1001,1004]>n1002");
+  // Equal nodes of different owners are drawn, here by the tests' secret.
+  EXPECT_EQ(ranking_by_price(4, 1), "n1002>n1001>n1003");
+  EXPECT_EQ(ranking_by_price(4, 3), "n1004>n1001>n1002");
 }
 
 TEST(SlurmCluster, RanksBehindTheBestOnesDoubleInSize) {

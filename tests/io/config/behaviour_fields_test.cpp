@@ -88,6 +88,7 @@ TEST(Behaviours, of_every_kind_need_nothing_but_the_kind) {
     EXPECT_EQ(shares[0].nodes, 300U);
     seen.insert(shares[0].behaviour.index());
   }
+  seen.insert(core::Behaviour(core::Strategy{}).index());  // a scenario's `attacker`
   EXPECT_EQ(seen.size(), std::variant_size_v<core::Behaviour>) << "a kind cannot be written";
 }
 

@@ -94,6 +94,7 @@ TEST(FuzzSeeds, HaveEveryKindOfBehaviour) {
   for (const core::BehaviourShare& share : platform->groups.at(0).behaviours) {
     kinds.insert(share.behaviour.index());
   }
+  kinds.insert(core::Behaviour(core::Strategy{}).index());  // a scenario's `attacker`
   EXPECT_EQ(kinds.size(), std::variant_size_v<core::Behaviour>);
 }
 

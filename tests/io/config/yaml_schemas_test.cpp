@@ -10,7 +10,7 @@
 
 #include "io/config/cluster_file.hpp"
 #include "io/config/platform_file.hpp"
-#include "io/config/policy_text.hpp"
+#include "io/config/policy_sections.hpp"
 #include "io/config/scenario_file.hpp"
 #include "io/config/study_file.hpp"
 #include "io/config/tier_file.hpp"

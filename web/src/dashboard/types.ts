@@ -145,6 +145,8 @@ export interface ClusterNode {
   stake: Credits;
   trust?: string;
   reputation_ppm?: number;
+  idle?: string;
+  measured_speed?: string;
   slurm_reason?: string;
   rating?: { stars: number; count: number };
   assessment: { status: string; evidence: string };

@@ -17,8 +17,8 @@ export function Marketplace({ info, route }: PageProps): VNode {
   return (
     <>
       <p class="lead">
-        These providers take work now. Each asks a least price in credits per core hour, and is paid
-        the cluster's rate for its tier.
+        These providers take work now. Each asks a price in credits per core hour of work. A price of
+        0 stands for the cluster's rate for its tier.
       </p>
       <div class="row">
         <Filter route={route} name="tier" label="Tier" options={anyOf(info.tiers)} />

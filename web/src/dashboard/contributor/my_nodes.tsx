@@ -10,11 +10,11 @@ import type { ClusterNode, Credits, Info, NodeList } from '../types.ts';
 
 type Agent = ClusterNode & Required<Pick<ClusterNode, 'agent' | 'earnings'>>;
 
-function advice({ state, agent, assessment }: Agent): string {
+function advice({ state, agent, assessment, idle }: Agent): string {
   if (state === 'offline') return "Start it with 'nexa agent run'.";
   if (state === 'paused' && agent.resting)
     return 'It is paused on the machine, or outside its hours.';
-  if (state === 'priced_out') return 'Its price is above what the cluster pays.';
+  if (state === 'priced_out') return sentence(idle ?? '');
   return sentence(assessment.evidence);
 }
 
@@ -34,7 +34,7 @@ function Terms({ node }: { node: Agent }): VNode {
   return (
     <Action label="Save" run={save}>
       <Field
-        label="Least price per core hour"
+        label="Price per core hour (0: the rate)"
         value={edited.price ?? exactCredits(node.agent.price)}
         onChange={(price) => edit({ price })}
         required
@@ -81,6 +81,8 @@ function AgentCard({ node, info }: { node: Agent; info: Info }): VNode {
               </>,
             ],
             ['Running', counted(node.running, 'replica')],
+            ['Idle because', node.state === 'up' && node.idle],
+            ['Measured speed', node.measured_speed],
             ['Reputation', reputation(node)],
             ['Rate', `${credits(node.rate)} per core hour`],
             [

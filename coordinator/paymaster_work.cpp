@@ -1,0 +1,114 @@
+// What a replica is paid for: its work, its node's price and its node's record.
+
+#include <algorithm>
+
+#include "coordinator/paymaster.hpp"
+
+namespace nexa::coordinator {
+namespace {
+
+Timing timing_of(const PaidCopy& copy) {
+  const ReplicaUse& use = *copy.use;
+  return {.node = copy.node,
+          .owner = use.owner,
+          .elapsed = use.held,
+          .speed_permille = use.speed_permille,
+          .is_reference = copy.trusted || use.is_paid_by_time,
+          .was_alone = copy.was_alone};
+}
+
+}  // namespace
+
+PayRules pay_rules(const ledger::CreditRules& credits, validator::RuleSet rules,
+                   validator::ProgramId program) {
+  if (rules != validator::RuleSet::lottery) return {};
+  return {credits.pays_for == ledger::PaysFor::work ? PayBasis::work : PayBasis::time,
+          credits.unverified, program};
+}
+
+bool Paymaster::is_unusual(const Pay& pay, const Copy& copy) const {
+  return pay.basis == PayBasis::work && !pay.decision &&
+         copy.use->ending == ReplicaEnding::result &&
+         meter_.is_unusual(pay.family, timing_of(copy));
+}
+
+void Paymaster::measure(Pay& pay) {
+  if (pay.basis != PayBasis::work) return;
+  const bool is_accepted = pay.decision->outcome == validator::Outcome::accepted;
+  const auto counted =
+      is_accepted ? ledger::ReplicaOutcome::valid : ledger::ReplicaOutcome::user_error;
+  timings_.clear();
+  for (const Copy& copy : pay.copies) {
+    if (copy.use && outcome_of(copy.state, copy.use->ending, *pay.decision) == counted) {
+      timings_.push_back(timing_of(copy));
+    }
+  }
+  if (timings_.empty()) return;
+  if (timings_.size() == 1) {
+    pay.most_work = meter_.unchecked_work_of(timings_.front());
+    return;
+  }
+  if (is_accepted) meter_.compare(pay.family, timings_);
+  // A replica without an agreed result may have stopped at once, so the fastest proves nothing.
+  const auto bound = timings_.begin() + (is_accepted ? 0 : (std::ssize(timings_) - 1) / 2);
+  std::nth_element(timings_.begin(), bound, timings_.end(), [this](const auto& a, const auto& b) {
+    return meter_.bound_by(a) < meter_.bound_by(b);
+  });
+  pay.most_work = meter_.bound_by(*bound);
+}
+
+void Paymaster::fix_work(const Pay& pay, Copy& copy) const {
+  const Timing timing = timing_of(copy);
+  if (pay.basis != PayBasis::work || timing.is_reference) return;
+  copy.work = std::min(meter_.claim_of(timing), pay.most_work.value_or(core::Duration::max()));
+}
+
+bool Paymaster::is_unverified(const Pay& pay, const Copy& copy) {
+  return copy.work && copy.use->ending == ReplicaEnding::result &&
+         pay.decision->why == validator::FailedBecause::nondeterministic;
+}
+
+void Paymaster::discount_unverified(Pay& pay, const validator::Validator& validator) {
+  for (Copy& copy : pay.copies) {
+    if (!copy.use || !is_unverified(pay, copy)) continue;
+    const std::uint32_t share = validator.is_doubted(copy.node) ? 0 : pay.unverified;
+    copy.work = core::Duration{scaled(copy.work->count(), share, ledger::basis_points)};
+  }
+}
+
+void Paymaster::release_unverified(core::NodeId id, core::Time now) {
+  for (const auto& [job, replica] : std::exchange(node(id).unverified, {})) {
+    release(job, replica, now);
+  }
+}
+
+ledger::ReplicaReport Paymaster::report_on(const Pay& pay, const Copy& copy,
+                                           const JobDecision& decision) {
+  const ReplicaUse& use = *copy.use;
+  ledger::ReplicaReport report;
+  report.replica = copy.replica;
+  report.outcome = outcome_of(copy.state, use.ending, decision);
+  report.tier = use.tier;
+  report.usage = use.usage;
+  report.work = use.work;
+  if (pay.basis == PayBasis::released) return report;
+  report.quality = copy.quality;
+  report.valid_in_a_row = copy.valid_in_a_row;
+  report.price_ppm = use.price_ppm;
+  report.overrides_stream = copy.work || use.price_ppm != ledger::whole_price;
+  const auto cores = static_cast<std::uint64_t>(
+      use.usage.elapsed > core::Duration{} ? use.usage.core_time / use.usage.elapsed : 1);
+  report.claimed_flops = cores * reference_flops / 1000 * (copy.work ? 1000 : use.speed_permille);
+  if (!copy.work || use.held == core::Duration{}) return report;
+  const auto as_work = [&](std::int64_t amount) {
+    return scaled(amount, copy.work->count(), use.held.count());
+  };
+  report.usage = {.elapsed = core::Duration{as_work(use.usage.elapsed.count())},
+                  .core_time = core::Duration{as_work(use.usage.core_time.count())},
+                  .gpu_time = core::Duration{as_work(use.usage.gpu_time.count())},
+                  .gib_seconds = as_work(use.usage.gib_seconds)};
+  if (use.work) report.work = as_work(scaled(*use.work, 1000, use.speed_permille));
+  return report;
+}
+
+}  // namespace nexa::coordinator

@@ -1,0 +1,163 @@
+#include "coordinator/work_meter.hpp"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+
+namespace nexa::coordinator {
+namespace {
+
+constexpr std::int64_t unit_speed = 1'000'000;
+constexpr std::int64_t most_speed = 1000 * unit_speed;
+/// Shorter replicas measure transfers and polling rather than speed.
+constexpr core::Duration least_measured_time = core::seconds(5);
+constexpr core::Duration timing_noise = core::seconds(2);
+constexpr std::size_t kept_samples = 9;
+/// One or two slow partners must not make a node look fast.
+constexpr std::size_t samples_to_raise = 3;
+constexpr std::int64_t reference_memory = 8;
+constexpr std::int64_t excess_memory = 16;
+constexpr std::uint32_t family_memory = 16;
+constexpr std::uint32_t least_family_jobs = 5;
+constexpr std::size_t most_metered_families = 4096;
+
+core::Duration at_speed(core::Duration time, std::int64_t speed_ppm) {
+  return core::Duration{scaled(time.count(), speed_ppm, unit_speed)};
+}
+
+std::int64_t speed_of(core::Duration work, core::Duration time) {
+  const std::int64_t ratio =
+      scaled(work.count(), unit_speed, std::max<std::int64_t>(time.count(), 1));
+  return std::clamp<std::int64_t>(ratio, 1, most_speed);
+}
+
+std::int64_t declared_speed(const Timing& replica) {
+  return std::int64_t{replica.speed_permille} * 1000;
+}
+
+void fade_in(core::Duration& sum, core::Duration more, std::int64_t memory) {
+  sum += more - sum / memory;
+}
+
+}  // namespace
+
+std::int64_t scaled(std::int64_t value, std::int64_t numerator, std::int64_t denominator) {
+  std::int64_t product = 0;
+  if (!__builtin_mul_overflow(value, numerator, &product)) return product / denominator;
+  __extension__ using Wide = __int128;
+  return static_cast<std::int64_t>(std::min<Wide>(Wide{value} * numerator / denominator,
+                                                  std::numeric_limits<std::int64_t>::max()));
+}
+
+WorkMeter::Node& WorkMeter::node_of(core::NodeId id) {
+  if (id.value >= nodes_.size()) nodes_.resize(id.value + std::size_t{1});
+  return nodes_[id.value];
+}
+
+std::optional<std::int64_t> WorkMeter::speed_ppm(core::NodeId node) const {
+  if (node.value >= nodes_.size() || nodes_[node.value].speed_ppm == 0) return std::nullopt;
+  return nodes_[node.value].speed_ppm;
+}
+
+core::Duration WorkMeter::claim_of(const Timing& replica) const {
+  return at_speed(replica.elapsed, speed_ppm(replica.node).value_or(declared_speed(replica)));
+}
+
+core::Duration WorkMeter::bound_by(const Timing& replica) const {
+  return std::max(claim_of(replica), at_speed(replica.elapsed, declared_speed(replica)));
+}
+
+core::Duration WorkMeter::unchecked_work_of(const Timing& replica) const {
+  const core::Duration claim = claim_of(replica);
+  if (replica.node.value >= nodes_.size()) return claim;
+  const Node& node = nodes_[replica.node.value];
+  if (node.excess == core::Duration{}) return claim;
+  return core::Duration{
+      scaled(claim.count(), node.paid.count(), (node.paid + 2 * node.excess).count())};
+}
+
+bool WorkMeter::is_unusual(std::uint64_t family, const Timing& replica) const {
+  const auto found = families_.find(family);
+  if (found == families_.end() || replica.is_reference) return false;
+  const Family& usual = found->second;
+  const bool is_regular =
+      usual.jobs >= least_family_jobs && usual.longest <= 2 * usual.mean + timing_noise;
+  return is_regular && claim_of(replica) > usual.longest * 3 / 2 + least_measured_time;
+}
+
+void WorkMeter::compare(std::uint64_t family, std::span<const Timing> replicas) {
+  core::Duration work = core::Duration::max();
+  for (const Timing& own : replicas) {
+    if (!own.is_reference) measure(own, replicas);
+  }
+  for (const Timing& own : replicas) {
+    if (!own.is_reference && own.was_alone) note_excess(own, replicas);
+    work = std::min(work, bound_by(own));
+  }
+  note_family(family, work);
+}
+
+void WorkMeter::measure(const Timing& own, std::span<const Timing> replicas) {
+  Node& node = node_of(own.node);
+  const auto reference = std::find_if(replicas.begin(), replicas.end(),
+                                      [](const Timing& one) { return one.is_reference; });
+  if (reference == replicas.end()) {
+    for (const Timing& peer : replicas) {
+      if (peer.node != own.node && node.own_time == core::Duration{}) compare_with_peer(own, peer);
+    }
+    return;
+  }
+  if (std::max(own.elapsed, reference->elapsed) < least_measured_time) return;
+  // A node may hurry when it knows that it is checked.
+  if (node.was_alone && !own.was_alone) return;
+  if (std::exchange(node.was_alone, own.was_alone) != own.was_alone) {
+    node.reference_work = node.own_time = {};
+  }
+  fade_in(node.reference_work, claim_of(*reference), reference_memory);
+  fade_in(node.own_time, own.elapsed, reference_memory);
+  node.speed_ppm = speed_of(node.reference_work, node.own_time);
+  node.samples = {};
+}
+
+void WorkMeter::compare_with_peer(const Timing& own, const Timing& peer) {
+  if (std::max(own.elapsed, peer.elapsed) < least_measured_time) return;
+  // Speeds that rest on other peers are not passed on, or their errors would add up.
+  const bool is_calibrated =
+      peer.node.value < nodes_.size() && nodes_[peer.node.value].own_time != core::Duration{};
+  const core::Duration work =
+      is_calibrated ? claim_of(peer) : at_speed(peer.elapsed, declared_speed(peer));
+  Node& node = nodes_[own.node.value];
+  std::erase_if(node.samples, [&peer](const Sample& one) { return one.partner == peer.owner; });
+  if (node.samples.size() == kept_samples) node.samples.erase(node.samples.begin());
+  node.samples.push_back({peer.owner, speed_of(work, own.elapsed)});
+  std::array<std::int64_t, kept_samples> speeds{};
+  const std::size_t count = node.samples.size();
+  for (std::size_t i = 0; i < count; ++i) speeds[i] = node.samples[i].speed_ppm;
+  const std::size_t middle = (count - 1) / 2;
+  std::nth_element(speeds.data(), speeds.data() + middle, speeds.data() + count);
+  node.speed_ppm =
+      count < samples_to_raise ? std::min(speeds[middle], declared_speed(own)) : speeds[middle];
+}
+
+void WorkMeter::note_excess(const Timing& own, std::span<const Timing> replicas) {
+  const core::Duration claim = claim_of(own);
+  core::Duration work = claim;
+  for (const Timing& other : replicas) work = std::min(work, bound_by(other));
+  Node& node = node_of(own.node);
+  fade_in(node.paid, work, excess_memory);
+  fade_in(node.excess, std::max(claim - work * 5 / 4 - timing_noise, core::Duration{}),
+          excess_memory);
+}
+
+void WorkMeter::note_family(std::uint64_t key, core::Duration work) {
+  const auto [entry, is_new] = families_.try_emplace(key);
+  Family& family = entry->second;
+  family.jobs = std::min(family.jobs + 1, family_memory);
+  family.mean += (work - family.mean) / family.jobs;
+  family.longest = std::max(work, family.longest - (family.longest - family.mean) / family_memory);
+  if (!is_new || families_.size() <= most_metered_families) return;
+  // Keys are hashes, so this drops a family at random.
+  families_.erase(std::next(entry) == families_.end() ? families_.begin() : std::next(entry));
+}
+
+}  // namespace nexa::coordinator

@@ -1,0 +1,83 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "core/ids.hpp"
+#include "core/stored.hpp"
+#include "core/time.hpp"
+
+namespace nexa::coordinator {
+
+/// How long a replica held its node, on the coordinator's clock.
+struct Timing {
+  core::NodeId node;
+  core::OwnerId owner;
+  core::Duration elapsed{};
+  std::uint32_t speed_permille = 1000;  ///< as configured or declared
+  bool is_reference = false;            ///< the operator's own node, whose speed is believed
+  bool was_alone = false;               ///< its node could not know that it would be checked
+};
+
+/// Turns run times into *work*: the time that a replica would take at the reference speed. It
+/// measures the speed of each node by comparing its run times with those of the replicas that check
+/// it, so a node that holds a result back only lowers its own speed.
+class WorkMeter {
+ public:
+  /// Learns from at least two agreeing replicas of a job of this family.
+  void compare(std::uint64_t family, std::span<const Timing> replicas);
+
+  /// Run time multiplied by the node's measured speed.
+  [[nodiscard]] core::Duration claim_of(const Timing& replica) const;
+  /// The most work that the job can have been. Unlike the claim, a node cannot lower this by being
+  /// slow on other jobs, which would cut its partners' pay.
+  [[nodiscard]] core::Duration bound_by(const Timing& replica) const;
+  /// The claim, less twice the share by which the node's checked claims were too high.
+  [[nodiscard]] core::Duration unchecked_work_of(const Timing& replica) const;
+  /// Whether the claim is far above what the family's jobs take, if they take about equally long.
+  [[nodiscard]] bool is_unusual(std::uint64_t family, const Timing& replica) const;
+  /// In millionths of the reference speed; nothing until it has been measured.
+  [[nodiscard]] std::optional<std::int64_t> speed_ppm(core::NodeId node) const;
+
+ private:
+  template <class>
+  friend struct core::Stored;
+
+  struct Sample {
+    core::OwnerId partner;
+    std::int64_t speed_ppm = 0;
+  };
+  struct Node {
+    std::int64_t speed_ppm = 0;  ///< zero: not measured
+    // Fading sums over comparisons with reference nodes, which replace all others.
+    core::Duration reference_work{};
+    core::Duration own_time{};
+    bool was_alone = false;       ///< in these comparisons
+    std::vector<Sample> samples;  ///< the latest comparison with each recent partner
+    // Fading sums over the results that were checked without its knowledge.
+    core::Duration paid{};
+    core::Duration excess{};
+  };
+  struct Family {
+    std::uint32_t jobs = 0;
+    core::Duration mean{};
+    core::Duration longest{};
+  };
+
+  Node& node_of(core::NodeId id);
+  void measure(const Timing& own, std::span<const Timing> replicas);
+  void compare_with_peer(const Timing& own, const Timing& peer);
+  void note_excess(const Timing& own, std::span<const Timing> replicas);
+  void note_family(std::uint64_t family, core::Duration work);
+
+  std::vector<Node> nodes_;  ///< by ID
+  std::map<std::uint64_t, Family> families_;
+};
+
+/// value × numerator / denominator, rounded down, at most the largest value.
+std::int64_t scaled(std::int64_t value, std::int64_t numerator, std::int64_t denominator);
+
+}  // namespace nexa::coordinator

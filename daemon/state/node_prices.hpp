@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+
+#include "coordinator/price_terms.hpp"
+#include "daemon/state/cluster.hpp"
+
+namespace nexa::daemon {
+
+/// The prices that a node of this tier may set.
+inline coordinator::PriceRange prices_of(const Cluster& cluster, const std::string& tier) {
+  return {cluster.setup().credits, cluster.rate_of(tier)};
+}
+
+/// Whether a node is paid for work at a price of its own: not a node of Slurm, nor under older
+/// rules.
+inline bool is_paid_for_work(const Cluster& cluster, bool is_agent) {
+  return cluster.rules() == validator::RuleSet::lottery && (is_agent || !cluster.setup().slurm);
+}
+
+/// The price that lists show: an agent's as its owner has set it, and a virtual node's as it is
+/// paid.
+inline core::Credits shown_price(const NodeRecord& node) {
+  return node.agent ? node.node.price_per_core_hour : node.spec.price_per_core_hour;
+}
+
+}  // namespace nexa::daemon
