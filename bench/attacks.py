@@ -1,6 +1,6 @@
 """What redundancy achieves against attacks: the tables of docs/benchmarks/attacks.md.
 
-usage: attacks.py BUILD [--quick] [--lie-rates]
+usage: attacks.py BUILD [--quick]
 """
 
 import glob
@@ -25,7 +25,7 @@ COLUMNS = {"quorum of 2": "{policy: fixed, target_nresults: 2, min_quorum: 2}",
 # The same nodes, with a fifth of the users submitting jobs that vary or crash.
 USERS = {**{mix.replace("mix-", "users-"): what for mix, what in MIXES.items()},
          "users-evaders": "10 % saboteurs that recognise control jobs"}
-RULE_SETS = ("strikes", "attribution")
+RULE_SETS = ("strikes", "lottery")
 PAIRS = {"a04-commit-reveal": "A4, copiers, `commit_reveal`",
          "a08-domain-placement": "A8, a farm of colluders, `domain_placement`",
          "a10-identity-cost": "A10, liars under new names, `identity_cost`, `vesting`",
@@ -34,8 +34,6 @@ PAIRS = {"a04-commit-reveal": "A4, copiers, `commit_reveal`",
          "a11-backtracking": "A11, long sleepers, `backtracking`",
          "a13-cross-class": "A13, a defect of a host class, `cross_class`",
          "a25-witness": "A25, a coordinator that spares a group, `witness`"}
-LIE_RATES = (0.002, 0.005, 0.007, 0.01, 0.014, 0.02, 0.05)
-LIE_SEEDS = (1, 2, 3)
 
 
 def under(text, rules):
@@ -111,7 +109,7 @@ def users_table(runs: dict[tuple[str, str], dict]) -> str:
                           str(figures["reproducible_accepted"]),
                           "–" if is_dead else f"{figures['replicas_per_reproducible_job']:.3f}"])
         rows.append([what] + [" / ".join(pair) for pair in zip(*cells)])
-    return measure.table(["mix, `strikes` / `attribution`", "honest slashed", "honest expelled",
+    return measure.table(["mix, `strikes` / `lottery`", "honest slashed", "honest expelled",
                           "honest quarantined", "wrong", "accepted", "replicas per job"], rows)
 
 
@@ -150,44 +148,13 @@ def pair_table(runs):
                           "profit of a liar"], rows)
 
 
-def colluders_run(nexa, scenario, rate, seed, quick):
-    """The validation results of a scenario whose colluders lie on a share `rate` of the jobs."""
-    with open(os.path.join(FOLDER, "platforms", "mix-colluders.yaml"), encoding="utf-8") as source:
-        text, count = re.subn(r"jobs: [\d.]+", f"jobs: {rate}", source.read())
-    if count != 1:
-        raise measure.Failure("the colluders' platform must have one key 'jobs'")
-    with tempfile.NamedTemporaryFile("w", suffix=".yaml", encoding="utf-8") as platform:
-        platform.write(text)
-        platform.flush()
-        command = [nexa, "sim", "run", scenario, "--platform", platform.name, "--seed", str(seed),
-                   "--json", "--quiet", *(["--first", "2000"] if quick else [])]
-        return json.loads(measure.run(command).output)["validation"]
-
-
-def lie_rate_table(nexa, quick):
-    def cell(mix, rate):
-        runs = [colluders_run(nexa, os.path.join(FOLDER, mix + ".yaml"), rate, seed, quick)
-                for seed in LIE_SEEDS]
-        wrong = [1e4 * run["attribution"]["reproducible_wrong"]
-                 / run["attribution"]["reproducible_accepted"] for run in runs]
-        return f"{sum(wrong) / len(wrong):.1f} ({min(wrong):.1f} to {max(wrong):.1f})"
-    mixes = ("mix-colluders", "users-colluders")
-    return measure.table(["share of jobs with a lie", *(f"`{mix}.yaml`" for mix in mixes)],
-                         [[str(rate), *(cell(mix, rate) for mix in mixes)] for rate in LIE_RATES])
-
-
 def main():
     parser = measure.parser(re.sub(r"\n.*", "", __doc__))
-    parser.add_argument("--lie-rates", action="store_true",
-                        help="search for the colluders' most harmful lie rate instead")
     arguments = parser.parse_args()
     print("attacks ...", flush=True)
     nexa = measure.nexa_of(arguments.build)
-    if arguments.lie_rates:
-        tables = {"lie-rates": lie_rate_table(nexa, arguments.quick)}
-    else:
-        runs = run_all(nexa, arguments.quick)
-        tables = {"users": users_table(runs), "mixes": mix_table(runs), "pairs": pair_table(runs)}
+    runs = run_all(nexa, arguments.quick)
+    tables = {"users": users_table(runs), "mixes": mix_table(runs), "pairs": pair_table(runs)}
     for name, text in tables.items():
         print("\n" + text)
         if not arguments.quick:

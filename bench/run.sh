@@ -25,7 +25,7 @@ python3 "$here/growth.py" "$build" "$@"
 python3 "$here/mesh.py" "$build" "$@"
 python3 "$here/books.py" "$build" "$@"
 python3 "$here/attacks.py" "$build" "$@"
-python3 "$here/attacks.py" "$build" --lie-rates "$@"
+python3 "$here/best_responses.py" "$build" "$@"
 python3 "$here/jobs.py" "$build" "$@"
 python3 "$here/agents.py" "$build" "$@"
 if [ $# -eq 0 ]; then

@@ -33,10 +33,14 @@ void NodeBook::inherit_strikes(NodeSlot node, core::Time now) {
     quarantine(heir, *worst->quarantined_until, QuarantineReason::wrong);
   }
   if (!worst->expelled) return;
-  // Each expulsion doubles the time for which the owner's next node waits.
+  // The owner's next node waits four times as long with each expulsion. An owner of many good
+  // nodes loses one now and then, so the count is taken per node without a strike.
+  const auto good = std::count_if(machines_.begin(), machines_.end(), [&heir](const auto& other) {
+    return other.owner == heir.owner && other.strikes.empty() && other.owner_history == 0;
+  });
   core::Duration wait = config_.wrong.first;
-  for (std::uint32_t i = 0; i < owners_[heir.owner].expelled; ++i) {
-    wait = wait > config_.wrong.longest / 2 ? config_.wrong.longest : 2 * wait;
+  for (std::int64_t i = 0; i < owners_[heir.owner].expelled / (1 + good); ++i) {
+    wait = wait > config_.evidence_memory / 4 ? config_.evidence_memory : 4 * wait;
   }
   const core::Time until = later(worst->strikes.back().time, wait);
   if (until > now) quarantine(heir, until, QuarantineReason::admission);

@@ -74,7 +74,7 @@ class SettingsMatrix(common.CommandTest):
     def test_a_key_is_reported_exactly_if_it_changes_nothing(self):
         self.write("platform.yaml", PLATFORM)
         variants = [{"policy": policy, "rules": rules}
-                    for policy in POLICIES for rules in ("attribution", "strikes")]
+                    for policy in POLICIES for rules in ("lottery", "attribution", "strikes")]
         for variant in variants:
             with self.subTest(**variant):
                 self.check_keys({**BASE, **variant})

@@ -100,7 +100,7 @@ TEST(Blame, ALiarWithEverNewNamesWaitsLongerAndOpensNoCircuitBreaker) {
   };
   strike(1);
   core::Duration longest_wait{};
-  for (std::uint32_t id = 20; id < 26; ++id) {
+  for (std::uint32_t id = 20; id < 25; ++id) {
     add_node(site, id, 1);
     const core::Time until = site.standing(id).quarantined_until.value();
     EXPECT_GT(until - site.desk.now, longest_wait);

@@ -58,7 +58,10 @@ class HostFromHell {
     config.in_flight_at_first = static_cast<std::uint32_t>(1 + below(5));
     config.errors.first = core::seconds(static_cast<std::int64_t>(below(300)));
     config.theta_ppm = 900'000;
-    config.rule_set = below(4) == 0 ? RuleSet::strikes : RuleSet::attribution;
+    const std::uint64_t rules = below(4);
+    config.rule_set = rules == 0   ? RuleSet::strikes
+                      : rules == 1 ? RuleSet::attribution
+                                   : RuleSet::lottery;
     config.evidence_memory = core::seconds(static_cast<std::int64_t>(below(20'000)));
     EXPECT_TRUE(check(config));
     return config;

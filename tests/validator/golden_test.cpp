@@ -53,6 +53,7 @@ std::string hash_of_decisions(RuleSet rule_set) {
 TEST(Golden, DecisionsAreTheSameEverywhere) {
   EXPECT_EQ(hash_of_decisions(RuleSet::strikes), "154eb5d5488d1fa9");
   EXPECT_EQ(hash_of_decisions(RuleSet::attribution), "2ad74237affe3f22");
+  EXPECT_EQ(hash_of_decisions(RuleSet::lottery), "ca77ea3d35edd0a4");
 }
 
 }  // namespace

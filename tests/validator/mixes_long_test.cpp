@@ -29,7 +29,7 @@ TEST(MixesLong, WrongResultsAreRarerThanOneInTenThousandAtAFifthMoreCopies) {
       EXPECT_EQ(tally.failed, 0U) << mix.name;
       EXPECT_LE(tally.wrong_share(), 1e-4) << mix.name;
       EXPECT_LE(tally.steady_copies_per_job(), 1.20) << mix.name;
-      EXPECT_LE(tally.honest_convicted.size(), 1U) << mix.name;  // 4 in 1000 of 300
+      EXPECT_TRUE(tally.honest_convicted.empty()) << mix.name;
     }
   }
 }

@@ -28,7 +28,7 @@ scenario:
 baselines:
   honest: {attacker: {}}
 
-training: [{name: unlike, seeds: 4}]
+training: [{name: unlike, seeds: 2}]
 holdout: [{name: unlike, seeds: 6}]
 objectives: [{maximize: attack.profit_ratio}]
-search: {runs: 110, batch: 12, first_blocks: 1, finalists: 4, wave: 2}
+search: {runs: 120, batch: 10, first_blocks: 2, finalists: 1, wave: 2}

@@ -24,7 +24,7 @@ scenario:
 baselines:
   rare lies: {attacker: {lie_rate: 0.01, gang: 60}}
 
-training: [{name: unlike, seeds: 4}]
+training: [{name: unlike, seeds: 2}]
 holdout: [{name: unlike, seeds: 6}]
 objectives: [{maximize: wrong_accepted}]
-search: {runs: 110, batch: 12, first_blocks: 1, finalists: 4, wave: 2}
+search: {runs: 120, batch: 10, first_blocks: 2, finalists: 1, wave: 2}

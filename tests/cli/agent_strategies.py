@@ -1,0 +1,63 @@
+"""The kinds of strategy that the searches of configs/attacks/search end with, played by real agents
+against nexad with the shipped mesh's rules."""
+
+import os
+import signal
+import time
+from decimal import Decimal
+
+import common
+from agent_lab import OFFSITE_JOB, Agent, AgentTest
+from api_lab import wait_until
+
+
+class Strategies(AgentTest):
+    def earned(self, name):
+        return Decimal(self.document("node", "show", name)["earnings"]["earned"])
+
+    def test_holding_a_result_back_earns_no_more_than_honest_work(self):
+        idler = Agent(self, "idler").start()
+        Agent(self, "quick").start()
+        alice = self.client("alice")
+        (job,) = alice.submit({**OFFSITE_JOB, "script": "sleep 5; seq 3 > out.txt"})
+        executors = wait_until(idler.executors)
+        for pid in executors:
+            os.kill(pid, signal.SIGSTOP)
+        time.sleep(12)
+        for pid in executors:
+            os.kill(pid, signal.SIGCONT)
+        self.assertEqual(self.accepted(alice, job)["idler"], "valid")
+        wait_until(lambda: self.earned("quick") > 0)
+        self.assertLessEqual(self.earned("idler"), Decimal("1.02") * self.earned("quick"))
+
+    def test_colluders_that_declare_less_memory_keep_no_wrong_result(self):
+        for name in ("eve", "mallory"):
+            Agent(self, name, "--memory", "500M").start("--misbehave", "colludes")
+        honest = {Agent(self, f"honest-{number}").start().name for number in range(4)}
+        alice = self.client("alice")
+        jobs = [job for _ in range(16) for job in alice.submit(OFFSITE_JOB)]
+        verdicts = [alice.wait(job) for job in jobs]
+        right = {one["digest"] for verdict in verdicts for one in verdict["replicas"]
+                 if one["node"] in honest and one.get("digest")}
+        self.assertEqual(len(right), 1)
+        wait_until(lambda: {alice.wait(job)["digest"] for job in jobs} == right)
+        wait_until(lambda: self.earned("eve") + self.earned("mallory") == 0)
+        for name in honest:
+            self.assertEqual(self.document("node", "show", name)["strikes"], [])
+
+    def test_a_new_name_of_a_convicted_owner_gets_no_work(self):
+        Agent(self, "honest").start()
+        liar = Agent(self, "liar").start("--misbehave", "lies")
+        self.client("alice").submit(OFFSITE_JOB)
+        wait_until(lambda: self.node("liar")["state"] == "quarantined")
+        self.succeeds("node", "revoke", "liar")
+        liar.succeeds("join", self.url, "--token", self.token("liar", "node"), "--name", "again",
+                      "--state", liar.home / "again", "--tier", "cpu", "--cores", 1,
+                      "--memory", "512M")
+        again = self.document("node", "show", "again")
+        self.assertEqual(len(again["strikes"]), 1)
+        self.assertIn("quarantined", again["idle"])
+
+
+if __name__ == "__main__":
+    common.main()
