@@ -80,7 +80,12 @@ void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId ta
                                         WantedReplica& wanted, Choice choice, core::Time now) {
   const Place* const checked =
       is_for_judge(wanted.request) ? nullptr : checked_place(contract, wanted.replica);
-  if ((checked == nullptr && engine.draws_in_passes()) || is_pinned(wanted)) return;
+  // A single newcomer among its nodes would have a replica on several nodes computed again.
+  const bool is_single = wanted.request.slots == 1;
+  const bool is_wide = !is_single && !is_for_judge(wanted.request);
+  if ((checked == nullptr && !is_wide && engine.draws_in_passes()) || is_pinned(wanted) ||
+      choice == Choice::unrestricted)
+    return;
   const scheduler::Ticket ticket = validator.ticket(contract.job.id, wanted.replica);
   WantedReplica& unrestricted = scratch_unrestricted_ = wanted;
   const auto keep = [&](Choice next, std::optional<core::NodeId> node, core::Duration wait) {
@@ -92,10 +97,9 @@ void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId ta
     wanted.avoid = unrestricted.avoid;  // no other owner is there
     avoids_paired = false;
   }
-  const bool is_single = wanted.request.slots == 1;
   const bool checks_newcomer =
       checked != nullptr && nodes_[checked->nodes.first].spec.trust_bucket < established_bucket;
-  if (choice <= Choice::established && checks_newcomer) {
+  if (choice <= Choice::established && (checks_newcomer || is_wide)) {
     core::Request request = wanted.request;
     request.min_trust = std::max(request.min_trust, established_bucket);
     if (const auto node = engine.draw_free(request, wanted.avoid, ticket)) {
@@ -118,13 +122,15 @@ void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId ta
   if (avoids_paired) keep(Choice::any, std::nullopt, core::seconds(600));
 }
 
-void Coordinator::State::lift_restriction(core::JobId task, core::Time now) {
+void Coordinator::State::lift_restriction(core::JobId task, core::Time now, bool was_in_vain) {
   std::optional<Restriction> restriction = restrictions.take(task);
   if (!restriction) return;
   Contract& contract = *jobs.find(jobs.job_of(task));
   tell_engine(scheduler::JobCancelled{task}, now);
   contract.tasks.erase_if([task](const Task& one) { return one.id == task; });
-  submit(contract, restriction->unrestricted, now, restriction->next);
+  const bool was_last = was_in_vain && restriction->next == Choice::any;
+  submit(contract, restriction->unrestricted, now,
+         was_last ? Choice::unrestricted : restriction->next);
 }
 
 bool Coordinator::State::end_waits(core::Time now) {

@@ -451,7 +451,9 @@ bool Coordinator::State::place(core::Time now) {
     if (Contract* contract = jobs.find(job)) submit_next(*contract, now);
   }
   next_to_submit_.clear();
-  for (const core::JobId task : std::exchange(restricted_in_vain_, {})) lift_restriction(task, now);
+  for (const core::JobId task : std::exchange(restricted_in_vain_, {})) {
+    lift_restriction(task, now, true);
+  }
   return placed;
 }
 

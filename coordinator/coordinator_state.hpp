@@ -175,7 +175,8 @@ struct Coordinator::State {
                                            bool checks_newcomer);
   void restrict_nodes(const Contract& contract, core::JobId task, WantedReplica& wanted,
                       Choice choice, core::Time now);
-  void lift_restriction(core::JobId task, core::Time now);
+  /// `was_in_vain`: the replica could never have started under it.
+  void lift_restriction(core::JobId task, core::Time now, bool was_in_vain = false);
   void note_start(Contract& contract, core::ReplicaId replica, core::NodeId node, core::Time now);
 
   void on(const validator::SendReplica& send, core::Time now);

@@ -187,7 +187,10 @@ void Paymaster::finish(core::JobId job, const Pay& pay, Copy& copy, core::Time n
 
 void Paymaster::release_if_final(core::JobId job, const Pay& pay, const Copy& copy,
                                  core::Time now) {
-  if (is_unverified(pay, copy)) return node(copy.node).unverified.push_back({job, copy.replica});
+  if (is_unverified(pay, copy)) {
+    node(copy.node).unverified.emplace_back(job, copy.replica);
+    return;
+  }
   // The validator has no word on the pay of replicas that were stopped: it depends on no result.
   switch (outcome_of(copy.state, copy.use->ending, *pay.decision)) {
     case ledger::ReplicaOutcome::not_needed:

@@ -13,10 +13,11 @@ namespace nexa::coordinator {
 
 /// The ways to find a node for a replica, in the order in which they are tried.
 enum class Choice : std::uint8_t {
-  established,  ///< a free established node, to check a newcomer
+  established,  ///< free established nodes, to check a newcomer or to run on several nodes
   drawn,        ///< a partner that is drawn among all owners, busy or not
   free,         ///< a drawn free node, where the backfill policy would not draw one
-  any,
+  any,          ///< any node, except those of paired owners
+  unrestricted,
 };
 
 /// A waiting replica that may use fewer nodes than its job allows, for a bounded time.

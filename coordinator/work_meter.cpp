@@ -44,9 +44,9 @@ void fade_in(core::Duration& sum, core::Duration more, std::int64_t memory) {
 std::int64_t scaled(std::int64_t value, std::int64_t numerator, std::int64_t denominator) {
   std::int64_t product = 0;
   if (!__builtin_mul_overflow(value, numerator, &product)) return product / denominator;
-  __extension__ using Wide = __int128;
-  return static_cast<std::int64_t>(std::min<Wide>(Wide{value} * numerator / denominator,
-                                                  std::numeric_limits<std::int64_t>::max()));
+  __extension__ using Product = __int128;
+  return static_cast<std::int64_t>(std::min<Product>(Product{value} * numerator / denominator,
+                                                     std::numeric_limits<std::int64_t>::max()));
 }
 
 WorkMeter::Node& WorkMeter::node_of(core::NodeId id) {

@@ -66,6 +66,21 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
   }
 }
 
+void ValidatedSimulation::follow_up(core::Time now) {
+  // What is cancelled ends at once, and is a fact of the same instant.
+  while (!killed_.empty() || !controls_wanted_.empty()) {
+    for (const core::NodeId node : std::exchange(controls_wanted_, {})) {
+      begin_event(now);
+      submit_control(node, now);
+    }
+    while (!killed_.empty()) {
+      begin_event(now);
+      end_run(killed_.front(), now);
+    }
+    step(now);
+  }
+}
+
 SimulationResult ValidatedSimulation::run() {
   add_nodes();
   foresee(core::Time{} + setup_.epoch, Happening::epoch_ends, 0);
@@ -91,18 +106,7 @@ SimulationResult ValidatedSimulation::run() {
     change_nodes(now);
     submit_jobs(now);
     step(now);
-    // What is cancelled ends at once, and is a fact of the same instant.
-    while (!killed_.empty() || !controls_wanted_.empty()) {
-      for (const core::NodeId node : std::exchange(controls_wanted_, {})) {
-        begin_event(now);
-        submit_control(node, now);
-      }
-      while (!killed_.empty()) {
-        begin_event(now);
-        end_run(killed_.front(), now);
-      }
-      step(now);
-    }
+    follow_up(now);
     save_memory(now);
     if (now >= next_sample_) sample_reputation(now);
     if (options_.progress && result_.steps % steps_between_reports == 0) {

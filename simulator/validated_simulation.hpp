@@ -134,6 +134,8 @@ class ValidatedSimulation {
   /// Steps for the previous event of this instant, if there was one.
   void begin_event(core::Time now);
   void step(core::Time now);
+  /// Submits the control jobs and ends the replicas that a step has asked for.
+  void follow_up(core::Time now);
   /// Carries out one step of the coordinator. True if nodes have become available or unavailable.
   bool take_commands(core::Time now);
   /// Packs idle records, and drops those of jobs that are over.

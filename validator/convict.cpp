@@ -30,7 +30,17 @@ void ValidatorState::strike(JobSlot slot, std::size_t index, core::ReplicaId aga
   const bool has_result = replica.has_result;
   // Numbers that are off cost a machine nothing at first, and its company no more.
   if (!one_culprit && job.comparator == ComparatorKind::exact) {
-    for (const NodeSlot node : crowd) nodes.doubt(nodes.machine_of(node));
+    // If a machine with a bad record was among them, the others keep their standing. Otherwise a
+    // few liars would keep all nodes newcomers.
+    const auto has_bad_record = [this](NodeSlot node) {
+      const MachineRecord& machine = nodes.machine_of(node);
+      return machine.bucket == TrustBucket::newcomer &&
+             (!machine.strikes.empty() || machine.suspicion.needs_replication());
+    };
+    const bool is_explained = has_lottery_rules() && std::ranges::any_of(crowd, has_bad_record);
+    for (const NodeSlot node : crowd) {
+      if (!is_explained || has_bad_record(node)) nodes.doubt(nodes.machine_of(node));
+    }
   }
   for (const NodeSlot node : one_culprit ? crowd : nodes.culprits(crowd)) {
     MachineRecord& machine = nodes.machine_of(node);

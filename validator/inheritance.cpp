@@ -38,9 +38,10 @@ void NodeBook::inherit_strikes(NodeSlot node, core::Time now) {
   const auto good = std::count_if(machines_.begin(), machines_.end(), [&heir](const auto& other) {
     return other.owner == heir.owner && other.strikes.empty() && other.owner_history == 0;
   });
+  constexpr core::Duration longest_wait = core::seconds(std::int64_t{365} * 86'400);
   core::Duration wait = config_.wrong.first;
   for (std::int64_t i = 0; i < owners_[heir.owner].expelled / (1 + good); ++i) {
-    wait = wait > config_.evidence_memory / 4 ? config_.evidence_memory : 4 * wait;
+    wait = wait > longest_wait / 4 ? longest_wait : 4 * wait;
   }
   const core::Time until = later(worst->strikes.back().time, wait);
   if (until > now) quarantine(heir, until, QuarantineReason::admission);

@@ -53,7 +53,11 @@ RARE = {"epoch", "soft_strikes_to_hard", "soft_strike_window", "crowd_blame", "p
 class SettingsMatrix(common.CommandTest):
     def simulate(self, validation):
         """The outcome of a run, and the keys that it reports."""
-        self.write("s.yaml", json.dumps({**SCENARIO, "validation": validation}))
+        scenario = {**SCENARIO, "validation": validation}
+        if validation["policy"] == "boinc_adaptive" and validation.get("rules") != "lottery":
+            # These rules fill the first nodes, and this policy sends few replicas.
+            scenario["workload"] = {"synthetic": {**SCENARIO["workload"]["synthetic"], "load": 0.3}}
+        self.write("s.yaml", json.dumps(scenario))
         done = self.nexa("sim", "run", "s.yaml", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         run = json.loads(done.stdout)

@@ -7,7 +7,7 @@
 namespace nexa::scheduler::node_lottery_test {
 namespace {
 
-constexpr int draws = 40'000;
+constexpr std::uint64_t draws = 40'000;
 
 /// Owner 0 has 50 nodes, and each other owner has one.
 NodeLottery with_one_farm(std::uint32_t owners) {
@@ -31,7 +31,7 @@ TEST(NodeLottery, AnOwnerOfManyNodesHasTheChanceOfAnyOther) {
   // A small supply sorts the nodes, and a large one samples owners.
   for (const std::uint64_t supply : {1U, 69U}) {
     std::map<std::uint32_t, int> wins;
-    for (int i = 0; i < draws; ++i) {
+    for (std::uint64_t i = 0; i < draws; ++i) {
       const auto node = draw(lottery, number_of(7, i), supply, [](core::NodeId) { return true; });
       ++wins[node->value >= 1000 ? 0 : node->value];
     }
@@ -42,7 +42,7 @@ TEST(NodeLottery, AnOwnerOfManyNodesHasTheChanceOfAnyOther) {
 
 TEST(NodeLottery, FindsTheOnlyEligibleNodeWhateverTheEstimate) {
   const NodeLottery lottery = with_one_farm(400);
-  for (int i = 0; i < 100; ++i) {
+  for (std::uint64_t i = 0; i < 100; ++i) {
     const auto is_one = [](core::NodeId node) { return node.value == 1031; };
     EXPECT_EQ(draw(lottery, number_of(8, i), 449, is_one), core::NodeId{1031});
     EXPECT_EQ(draw(lottery, number_of(8, i), 449, [](core::NodeId) { return false; }),

@@ -169,7 +169,8 @@ class SimulatorPredicts {
     simulator::ValidationSetup setup = setup_of(cluster_, plan_);
     const io::CreditSource& credits = cluster_->setup().credits;
     setup.credits.emplace();
-    static_cast<ledger::CreditRules&>(*setup.credits) = credits;
+    const ledger::CreditRules& rules = credits;
+    static_cast<ledger::CreditRules&>(*setup.credits) = rules;
     setup.credits->price = ledger::make_price_policy(credits.price).value();
     setup.credits->reward = ledger::make_reward_policy(credits.reward).value();
     setup.credits->economy = {.stake = core::Credits::whole(10), .probation_jobs = 0};
