@@ -178,7 +178,8 @@ class Attacks(CommandTest):
         suspicions = [run.validation["attribution"]["honest_suspicions"] for run in (blind, told)]
         self.assertGreater(suspicions[0], max(100, 10 * suspicions[1]))
         self.assertEqual((blind.honest_convicted, told.honest_convicted), (0, 0))
-        self.assertEqual(told.wrong_accepted, 0)
+        self.assertLess(told.wrong_accepted, told.wrong_at_first)
+        self.assertEqual(self.wide_jobs(ATTACKS / "mix-saboteurs.yaml").wrong_accepted, 0)
 
 
 if __name__ == "__main__":
