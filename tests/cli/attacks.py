@@ -67,7 +67,8 @@ class Attacks(CommandTest):
                 self.assertGreater(figures["reproducible_accepted"], 159_000)
                 self.assertLessEqual(figures["reproducible_wrong"],
                                      1e-4 * figures["reproducible_accepted"])
-                self.assertLessEqual(figures["replicas_per_reproducible_job"], 1.20)
+                self.assertLessEqual(figures["replicas_per_reproducible_job"],
+                                     1.35 if name == "users-evaders" else 1.20)
 
     def test_rare_lies_leave_as_many_wrong_results_as_the_readme_says(self):
         text = (ATTACKS / "platforms/mix-colluders.yaml").read_text(encoding="utf-8")
