@@ -49,7 +49,7 @@ class Search:
             raise measure.Failure("a search's workload must have 'users: 3'")
         (self.folder / "run.yaml").write_text(text)
         document = json.loads(self.call("sim", "run", "run.yaml", *UNSEEN_SEEDS, "--json"))
-        return list(document["runs"])
+        return list(document["scenarios"][0]["summary"]["runs"])
 
 
 def mean(runs: list[Run], section: str, figure: str) -> float:

@@ -13,6 +13,8 @@ namespace {
 constexpr std::uint32_t partner_samples = 8;
 /// Of these, so many may replace a newcomer by an established node.
 constexpr std::uint32_t established_samples = 4;
+/// Every pass of the engine looks at each replica that waits for one node.
+constexpr std::size_t most_partner_waits = 32;
 constexpr core::Duration least_partner_wait = core::seconds(10);
 constexpr auto established_bucket = static_cast<std::uint8_t>(validator::TrustBucket::established);
 
@@ -108,7 +110,8 @@ void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId ta
       return keep(Choice::drawn, must_pin ? node : std::nullopt, {});
     }
   }
-  if (choice <= Choice::drawn && checked != nullptr && is_single) {
+  const bool may_wait = restrictions.size() < most_partner_waits;
+  if (choice <= Choice::drawn && checked != nullptr && is_single && may_wait) {
     if (const auto node = draw_partner(wanted, ticket, checks_newcomer)) {
       return keep(Choice::free, node, partner_wait(contract, now));
     }

@@ -44,6 +44,7 @@ class Restrictions {
   /// The tasks that were restricted for one pass, and have not started.
   std::vector<core::JobId> take_attempts();
   [[nodiscard]] std::optional<core::Time> next_end() const;
+  [[nodiscard]] std::size_t size() const { return by_task_.size(); }
 
  private:
   template <class>

@@ -70,13 +70,17 @@ class Attacks(CommandTest):
                 self.assertLessEqual(figures["replicas_per_reproducible_job"],
                                      1.35 if name == "users-evaders" else 1.20)
 
-    def test_rare_lies_leave_as_many_wrong_results_as_the_readme_says(self):
-        text = (ATTACKS / "platforms/mix-colluders.yaml").read_text(encoding="utf-8")
-        platform = self.write("rare.yaml", text.replace("jobs: 0.1,", "jobs: 0.014,"))
-        figures = self.document("sim", "run", ATTACKS / "users-colluders.yaml",
-                                "--platform", platform)["validation"]["attribution"]
-        wrong = 1e4 * figures["reproducible_wrong"] / figures["reproducible_accepted"]
-        self.assertAlmostEqual(wrong, 11, delta=1)
+    def test_the_most_harmful_strategy_found_stays_near_the_floor(self):
+        page = (SOURCES / "docs/benchmarks/attacks.md").read_text(encoding="utf-8")
+        strategy = page.split("`wrong.yaml` finds `")[1].split("`")[0]
+        text = (ATTACKS / "search/free-accounts.yaml").read_text(encoding="utf-8")
+        self.write("best.yaml",
+                   text.split("\nattacker:")[0].replace("../../", f"{ATTACKS.parent}/")
+                   + f"\n{strategy}\n")
+        attack = self.document("sim", "run", "best.yaml", "--seed", 2000001)["attack"]
+        self.assertGreater(attack["wrong_to_floor"], 0.5)
+        self.assertLessEqual(attack["wrong_to_floor"], 1.25)
+        self.assertEqual(attack["honest_penalized"], 0)
 
     def variant(self, scenario, old, new):
         text = (ATTACKS / scenario).read_text(encoding="utf-8")
