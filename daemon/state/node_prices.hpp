@@ -18,10 +18,4 @@ inline bool is_paid_for_work(const Cluster& cluster, bool is_agent) {
   return cluster.rules() == validator::RuleSet::lottery && (is_agent || !cluster.setup().slurm);
 }
 
-/// The price that lists show: an agent's as its owner has set it, and a virtual node's as it is
-/// paid.
-inline core::Credits shown_price(const NodeRecord& node) {
-  return node.agent ? node.node.price_per_core_hour : node.spec.price_per_core_hour;
-}
-
 }  // namespace nexa::daemon

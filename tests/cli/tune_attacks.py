@@ -24,6 +24,7 @@ STUDY = {
     "objectives": [{"minimize": "wrong_accepted"}], "search": {"runs": 18, "batch": 6}}
 CLUSTER = """name: test.example/main
 policy: tuned.yaml
+welcome: 100
 nodes:
   - {name: "cpu-[1-3]", tier: cpu, owner: "lab-[1-3]", memory: 2 GiB}
   - {name: hpc-1, tier: hpc, owner: centre, memory: 2 GiB}
