@@ -80,10 +80,10 @@ TEST_F(StragglerTest, IsWaitedForWhereAllAreCounted) {
   EXPECT_FALSE(cluster_[job_].results_open_at());
 }
 
-TEST_F(StragglerTest, IsPaidUntilTheVerdict) {
+TEST_F(StragglerTest, IsPaidAtMostTheWorkOfTheFastestReplica) {
   begin(core::seconds(20));
-  // 24 seconds at 3.6 credits an hour, and 0.01 for each replica, less the fee of 2.5 %.
-  EXPECT_EQ(earned_after_verdict(core::seconds(24)), (24'000U + 10'000U) * 975 / 1000);
+  // 2 seconds at 3.6 credits an hour, and 0.01 for each replica, less the fee of 2.5 %.
+  EXPECT_EQ(earned_after_verdict(core::seconds(24)), (2'000U + 10'000U) * 975 / 1000);
 }
 
 TEST_F(StragglerTest, EarnsNothingIfItHadTimeEnough) {
