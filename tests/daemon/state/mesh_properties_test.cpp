@@ -51,7 +51,9 @@ validation: )" + validation),
     }
     for (const std::string& name : agents_) tell(AgentSeen{name, true, false});
     pass(core::seconds(1'000'000));
-    for (const auto& [id, job] : cluster_->jobs()) EXPECT_TRUE(job.decided) << "job " << id.value;
+    for (const auto& [id, job] : cluster_->jobs()) {
+      EXPECT_TRUE(job.decided || needs_a_revoked_node(job)) << "job " << id.value;
+    }
     cluster_->check();
   }
 
@@ -62,6 +64,17 @@ validation: )" + validation),
   std::uint32_t below(std::uint64_t bound) {
     return static_cast<std::uint32_t>(
         core::random_below({seed_, core::RandomStream::test, draws_++}, bound));
+  }
+
+  /// Such a job waits until another agent joins, and does not fail as unplaceable.
+  [[nodiscard]] bool needs_a_revoked_node(const JobRecord& job) const {
+    bool has_revoked = false;
+    for (const NodeRecord& node : cluster_->nodes()) {
+      if (!node.agent || !may_run(job, node)) continue;
+      if (!node.removed) return false;
+      has_revoked = true;
+    }
+    return has_revoked;
   }
 
   void join() {
