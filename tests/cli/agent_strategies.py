@@ -1,5 +1,5 @@
-"""The kinds of strategy that the searches of configs/attacks/search end with, played by real agents
-against nexad with the shipped mesh's rules."""
+"""Delays, collusion and new names, played by real agents against nexad with the shipped mesh's
+rules, under which every result is compared."""
 
 import os
 import signal
