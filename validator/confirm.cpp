@@ -1,6 +1,7 @@
 // How a fault is confirmed: by a control job or by a mismatch rate. Also the operator's pardon.
 #include <algorithm>
 #include <map>
+#include <numbers>
 #include <utility>
 
 #include "validator/state.hpp"
@@ -18,6 +19,18 @@ constexpr double significance = 1e-6;
 double poisson_tail_bound(double mean, std::uint64_t k) {
   double bound = 1;
   for (std::uint64_t i = 1; i <= k; ++i) bound *= mean / static_cast<double>(i);
+  return bound;
+}
+
+/// Chernoff's bound e^-mean × (e × mean / k)^k, which is the tighter one for a large mean. Without
+/// `exp`, whose last bits vary: e^-x <= (1 + x / 8)^-8.
+double chernoff_tail_bound(double mean, std::uint64_t k) {
+  if (mean >= static_cast<double>(k)) return 1;
+  const double ratio = mean / static_cast<double>(k);
+  double base = std::numbers::e * ratio;
+  for (int i = 0; i < 8; ++i) base /= 1 + ratio / 8;
+  double bound = 1;
+  for (std::uint64_t i = 0; i < k; ++i) bound *= base;
   return bound;
 }
 
@@ -44,8 +57,9 @@ bool ValidatorState::mismatch_rate_stands_out(const MachineRecord& machine) cons
       std::count_if(accuses.begin(), accuses.end(), [](const auto& one) { return one.second; }));
   const std::size_t asked =
       std::max(accuses.size(), std::min(least_submitters_asked, families.submitters().size()));
-  return accusers >= config.confirm_submitters && 2 * accusers > asked &&
-         poisson_tail_bound(expected, lost) < significance;
+  if (accusers < config.confirm_submitters || 2 * accusers <= asked) return false;
+  return poisson_tail_bound(expected, lost) < significance ||
+         (has_lottery_rules() && chernoff_tail_bound(expected, lost) < significance);
 }
 
 bool ValidatorState::is_spared(MachineRecord& machine, NodeSlot node, const Loss& fault) {

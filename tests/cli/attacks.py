@@ -72,7 +72,7 @@ class Attacks(CommandTest):
 
     def test_the_most_harmful_strategy_found_stays_near_the_floor(self):
         page = (SOURCES / "docs/benchmarks/attacks.md").read_text(encoding="utf-8")
-        strategy = page.split("`wrong.yaml` finds `")[1].split("`")[0]
+        strategy = page.split("`users: 3`, `wrong.yaml` finds `")[1].split("`")[0]
         text = (ATTACKS / "search/free-accounts.yaml").read_text(encoding="utf-8")
         self.write("best.yaml",
                    text.split("\nattacker:")[0].replace("../../", f"{ATTACKS.parent}/")
@@ -140,6 +140,10 @@ class Attacks(CommandTest):
             self.assertGreater(without.profit_per_node("attacker"),
                                max(0, 2 * run.profit_per_node("attacker")))
             self.assertLess(run.profit_per_node("attacker"), run.profit_per_node("honest"))
+
+    def test_a_long_record_does_not_hide_the_mismatch_rate_of_half_the_liars(self):
+        document = self.document("sim", "run", ATTACKS / "a11-vesting-on.yaml", "--seed", 7)
+        self.assertGreaterEqual(Experiment(document).behaviour("attacker")["convicted"], 4)
 
     def test_a11_wrong_results_stay_where_nobody_looks_back(self):
         off, on = self.pair("a11-backtracking")
