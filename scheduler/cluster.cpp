@@ -38,7 +38,7 @@ std::uint32_t Cluster::find_or_add(const core::Request& request) {
   added = RequestClass{};
   added.request = key;
   added.kind = RequestClass::mixed_kind;
-  if (spreads() && base_of_kind_.size() < RequestClass::mixed_kind) {
+  if (base_of_kind_.size() < RequestClass::mixed_kind) {
     added.kind = static_cast<std::uint32_t>(base_of_kind_.size());
     base_of_kind_.push_back(last_interned_);
     ++added.jobs;  // so that it is never forgotten

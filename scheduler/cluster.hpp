@@ -62,6 +62,8 @@ class Cluster {
   [[nodiscard]] bool spreads() const { return choice_ != NodeChoice::packed; }
   /// Whether passes use `draw` instead of `place`.
   [[nodiscard]] bool draws() const { return lottery_ && spreads(); }
+  /// Whether passes skip waiting jobs by `RequestClass::kind`, which pays off for replicas.
+  [[nodiscard]] bool scans_kinds() const { return spreads() || !apart_of_.empty(); }
   [[nodiscard]] bool pools() const { return choice_ == NodeChoice::pooled; }
 
   /// Announces a node; it can be used after `settle()`. A node that is known already is ignored.
@@ -299,7 +301,7 @@ class Cluster {
   std::shared_ptr<const core::Site> site_;
   NodeChoice choice_;
   SmallDomains small_domains_;
-  std::optional<NodeLottery> lottery_;
+  std::optional<NodeLotteries> lottery_;
   std::vector<NodeArrival> arrivals_;
   bool nodes_changed_ = false;  ///< since filters and scores were asked
   std::vector<NodeClass> classes_;

@@ -57,6 +57,7 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
     const core::NodeId id{request_class.domains.back().id};
     return is_usable(*find_location(id)) && take(id);
   }
+  const NodeLottery& lottery = lottery_->from_bucket(terms.request.min_trust);
   for (std::uint32_t first = 0; missing != 0 && first < terms.candidates.size();) {
     const auto rank = std::span(terms.candidates).subspan(first, terms.candidates[first].tied);
     std::uint64_t supply = 0;
@@ -66,7 +67,7 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
       return terms.candidate_of[place.node_class] - first < rank.size() && is_usable(place);
     };
     const auto list = [&](auto visit) { for_each_with_room(request_class, rank, visit); };
-    if (supply != 0) lottery_->draw(ticket, supply, is_eligible, list, take);
+    if (supply != 0) lottery.draw(ticket, supply, is_eligible, list, take);
     first += static_cast<std::uint32_t>(rank.size());
   }
   std::sort(out.begin(), out.end(), [this](const Piece& a, const Piece& b) {
@@ -100,7 +101,8 @@ std::optional<DrawnNode> Cluster::draw_any(const RequestClass& base,
       }
     }
   };
-  const auto drawn = lottery_->draw_one(ticket, supply, is_eligible, list);
+  const auto drawn =
+      lottery_->from_bucket(base.request.min_trust).draw_one(ticket, supply, is_eligible, list);
   if (!drawn) return std::nullopt;
   const Location& place = *find_location(*drawn);
   const NodeClass& node_class = classes_[place.node_class];

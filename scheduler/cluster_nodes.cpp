@@ -90,7 +90,7 @@ void Cluster::settle_arrivals() {
   const std::size_t known = locations_.size();
   for (const NodeArrival& arrival : arrivals_) {
     locations_.push_back({.id = arrival.id, .domains = domains_in(arrival.spec)});
-    if (lottery_) lottery_->add({arrival.spec.owner, arrival.id});
+    if (lottery_) lottery_->add({arrival.spec.owner, arrival.id}, arrival.spec.trust_bucket);
   }
   if (pools()) small_domains_.pool(arrivals_, locations_.size());
   for (const core::Interval run : runs_of_arrivals()) {
@@ -209,7 +209,9 @@ std::optional<NodeMove> Cluster::change_node(core::NodeId id, const core::NodeSp
   NEXA_ASSERT(before.capacity == spec.capacity, "a node cannot change its capacity");
   if (lottery_ && before.owner != spec.owner) {
     lottery_->remove({before.owner, id});
-    lottery_->add({spec.owner, id});
+    lottery_->add({spec.owner, id}, spec.trust_bucket);
+  } else if (lottery_) {
+    lottery_->change_bucket({spec.owner, id}, before.trust_bucket, spec.trust_bucket);
   }
   NodeMove move{.from_class = place->node_class, .from_node = place->node};
   move.to_class = class_of(class_spec_after_change(*place, spec));

@@ -54,8 +54,9 @@ void EngineState::reload(PolicySet set, core::Time now) {
 
 void EngineState::enqueue(JobSlot slot, core::Time now) {
   RequestClass& request_class = cluster.request_class(jobs[slot].request_class);
-  queue.insert(slot, jobs[slot], now, request_class.kind);
-  if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now, request_class.kind);
+  const std::uint32_t kind = cluster.scans_kinds() ? request_class.kind : RequestClass::mixed_kind;
+  queue.insert(slot, jobs[slot], now, kind);
+  if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now, kind);
   if (request_class.is_pinned()) {
     pinned_jobs.push_back(slot);
   } else if (cluster.pools()) {

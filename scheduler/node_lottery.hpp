@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <tuple>
@@ -150,6 +151,23 @@ class NodeLottery {
   std::vector<Owner> owners_;  ///< ascending
   mutable std::vector<core::OwnerId> served_;
   mutable std::vector<Entry> entries_;
+};
+
+/// One lottery for each trust bucket, with the nodes of at least that bucket. Sampling among all
+/// owners would seldom hit the few that have an established or trusted node.
+class NodeLotteries {
+ public:
+  void add(OwnedNode node, std::uint8_t bucket) { add_to(node, 0, bucket); }
+  void remove(OwnedNode node);
+  void change_bucket(OwnedNode node, std::uint8_t before, std::uint8_t after);
+  [[nodiscard]] const NodeLottery& from_bucket(std::uint8_t least) const {
+    return lotteries_[std::min<std::size_t>(least, lotteries_.size() - 1)];
+  }
+
+ private:
+  void add_to(OwnedNode node, std::size_t first, std::size_t last);
+
+  std::array<NodeLottery, 3> lotteries_;
 };
 
 }  // namespace nexa::scheduler

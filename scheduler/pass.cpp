@@ -35,7 +35,7 @@ void Pass::backfill_around_head(std::uint64_t depth) {
   if (!current) state_.reservation.reset();
   if (current && depth == 0 && state_.refusals_stand) {
     scan_fresh_jobs(head, started);
-  } else if (depth == 0 && state_.cluster.spreads()) {
+  } else if (depth == 0 && state_.cluster.scans_kinds()) {
     scan_kinds_with_room(head, started);
   } else {
     // The head is passed over in the scan and does not count, wherever the backfill order puts it.

@@ -50,6 +50,28 @@ TEST(NodeLottery, FindsTheOnlyEligibleNodeWhateverTheEstimate) {
   }
 }
 
+TEST(NodeLotteries, EachHasTheNodesOfAtLeastItsBucket) {
+  NodeLotteries lotteries;
+  const auto sizes = [&lotteries] {
+    std::array<int, 3> counts{};
+    for (std::uint8_t bucket = 0; bucket < 3; ++bucket) {
+      lotteries.from_bucket(bucket).for_each([&](OwnedNode) { ++counts.at(bucket); });
+    }
+    return counts;
+  };
+  const OwnedNode node{core::OwnerId{1}, core::NodeId{1}};
+  lotteries.add({core::OwnerId{2}, core::NodeId{2}}, 2);
+  lotteries.add(node, 0);
+  EXPECT_EQ(sizes(), (std::array{2, 1, 1}));
+  lotteries.change_bucket(node, 0, 1);
+  lotteries.change_bucket(node, 1, 1);
+  EXPECT_EQ(sizes(), (std::array{2, 2, 1}));
+  lotteries.change_bucket(node, 1, 0);
+  EXPECT_EQ(sizes(), (std::array{2, 1, 1}));
+  lotteries.remove(node);
+  EXPECT_EQ(sizes(), (std::array{1, 1, 1}));
+}
+
 TEST(NodeLottery, TheOrderOfJoiningAndNodesThatLeftChangeNoDraw) {
   NodeLottery ascending;
   NodeLottery descending;
