@@ -78,6 +78,16 @@ std::optional<core::NodeId> Coordinator::State::draw_partner(const WantedReplica
   return has_choice ? std::optional(partner->node) : std::nullopt;
 }
 
+bool Coordinator::State::is_open_to_newcomers(const WantedReplica& wanted,
+                                              scheduler::Ticket ticket) {
+  const auto draws_newcomer = [&](std::uint32_t sample) {
+    const auto drawn = engine.draw_any(wanted.request, wanted.avoid,
+                                       scheduler::number_of(~ticket, partner_samples + sample));
+    return drawn && nodes_[drawn->node.value].spec.trust_bucket < established_bucket;
+  };
+  return draws_newcomer(0) && draws_newcomer(1);
+}
+
 void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId task,
                                         WantedReplica& wanted, Choice choice, core::Time now) {
   const Place* const checked =
@@ -101,7 +111,8 @@ void Coordinator::State::restrict_nodes(const Contract& contract, core::JobId ta
   }
   const bool checks_newcomer =
       checked != nullptr && nodes_[checked->nodes.first].spec.trust_bucket < established_bucket;
-  if (choice <= Choice::established && (checks_newcomer || is_wide)) {
+  if (choice <= Choice::established &&
+      (checks_newcomer || (is_wide && !is_open_to_newcomers(wanted, ticket)))) {
     core::Request request = wanted.request;
     request.min_trust = std::max(request.min_trust, established_bucket);
     if (const auto node = engine.draw_free(request, wanted.avoid, ticket)) {

@@ -173,6 +173,9 @@ struct Coordinator::State {
   /// The node to wait for; nothing if any free one will do.
   std::optional<core::NodeId> draw_partner(const WantedReplica& wanted, scheduler::Ticket ticket,
                                            bool checks_newcomer);
+  /// For a replica on several nodes: whether two drawn owners are both newcomers. Otherwise the
+  /// first nodes to become established would get all such work.
+  bool is_open_to_newcomers(const WantedReplica& wanted, scheduler::Ticket ticket);
   void restrict_nodes(const Contract& contract, core::JobId task, WantedReplica& wanted,
                       Choice choice, core::Time now);
   /// `was_in_vain`: the replica could never have started under it.
