@@ -37,29 +37,33 @@ void Paymaster::measure(Pay& pay) {
   const bool is_accepted = pay.decision->outcome == validator::Outcome::accepted;
   const auto counted =
       is_accepted ? ledger::ReplicaOutcome::valid : ledger::ReplicaOutcome::user_error;
+  const auto counts = [&](const Copy& copy) {
+    return copy.use && outcome_of(copy.state, copy.use->ending, *pay.decision) == counted;
+  };
   timings_.clear();
   for (const Copy& copy : pay.copies) {
-    if (copy.use && outcome_of(copy.state, copy.use->ending, *pay.decision) == counted) {
-      timings_.push_back(timing_of(copy));
-    }
+    if (counts(copy)) timings_.push_back(timing_of(copy));
   }
   if (timings_.empty()) return;
-  if (timings_.size() == 1) {
-    pay.most_work = meter_.unchecked_work_of(timings_.front());
-    return;
-  }
-  if (is_accepted) meter_.compare(pay.family, timings_);
+  const bool is_alone = timings_.size() == 1;
+  if (is_accepted && !is_alone) meter_.compare(pay.family, timings_);
   // A replica without an agreed result may have stopped at once, so the fastest proves nothing.
   const auto bound = timings_.begin() + (is_accepted ? 0 : (std::ssize(timings_) - 1) / 2);
   std::nth_element(timings_.begin(), bound, timings_.end(), [this](const auto& a, const auto& b) {
     return meter_.bound_by(a) < meter_.bound_by(b);
   });
-  pay.most_work = meter_.bound_by(*bound);
+  pay.most_work = is_alone ? meter_.unchecked_work_of(*bound) : meter_.bound_by(*bound);
+  if (!is_accepted) return;
+  const core::Duration work =
+      is_alone ? meter_.pay_unchecked(*bound) : meter_.agreed_work_of(timings_);
+  for (Copy& copy : pay.copies) {
+    if (counts(copy) && !timing_of(copy).is_reference) copy.work = work;
+  }
 }
 
 void Paymaster::fix_work(const Pay& pay, Copy& copy) const {
   const Timing timing = timing_of(copy);
-  if (pay.basis != PayBasis::work || timing.is_reference) return;
+  if (pay.basis != PayBasis::work || timing.is_reference || copy.work) return;
   copy.work = std::min(meter_.claim_of(timing), pay.most_work.value_or(core::Duration::max()));
 }
 

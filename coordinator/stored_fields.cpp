@@ -106,9 +106,9 @@ NEXA_STORED(coordinator::PaidJob, copies, decision, canonical, basis, unverified
             most_work);
 NEXA_STORED(coordinator::WorkMeter::Sample, partner, speed_ppm);
 NEXA_STORED(coordinator::WorkMeter::Node, speed_ppm, reference_work, own_time, was_alone, samples,
-            paid, excess);
+            paid, excess, unchecked);
 NEXA_STORED(coordinator::WorkMeter::Family, jobs, mean, longest);
-NEXA_STORED(coordinator::WorkMeter, nodes_, families_);
+NEXA_STORED(coordinator::WorkMeter, nodes_, families_, overpaid_, unchecked_results_, spot_checks_);
 NEXA_STORED(coordinator::Paymaster::Node, trusted, valid, on_probation, unverified);
 
 NEXA_STORED_BY_HAND(coordinator::Paymaster) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 #include <limits>
 
 namespace nexa::coordinator {
@@ -13,10 +14,14 @@ constexpr std::int64_t most_speed = 1000 * unit_speed;
 constexpr core::Duration least_measured_time = core::seconds(5);
 constexpr core::Duration timing_noise = core::seconds(2);
 constexpr std::size_t kept_samples = 9;
+/// Enough for a median that ignores one job with an uneven run time, also among two nodes.
+constexpr std::ptrdiff_t samples_per_partner = 3;
 /// One or two slow partners must not make a node look fast.
-constexpr std::size_t samples_to_raise = 3;
+constexpr std::size_t partners_to_raise = 3;
 constexpr std::int64_t reference_memory = 8;
 constexpr std::int64_t excess_memory = 16;
+constexpr std::int64_t unchecked_memory = 64;
+constexpr std::int64_t remembered_spot_checks = 256;
 constexpr std::uint32_t family_memory = 16;
 constexpr std::uint32_t least_family_jobs = 5;
 constexpr std::size_t most_metered_families = 4096;
@@ -67,6 +72,16 @@ core::Duration WorkMeter::bound_by(const Timing& replica) const {
   return std::max(claim_of(replica), at_speed(replica.elapsed, declared_speed(replica)));
 }
 
+core::Duration WorkMeter::agreed_work_of(std::span<const Timing> replicas) const {
+  core::Duration highest_claim{};
+  core::Duration lowest_bound = core::Duration::max();
+  for (const Timing& replica : replicas) {
+    highest_claim = std::max(highest_claim, claim_of(replica));
+    lowest_bound = std::min(lowest_bound, bound_by(replica));
+  }
+  return std::min(highest_claim, lowest_bound);
+}
+
 core::Duration WorkMeter::unchecked_work_of(const Timing& replica) const {
   const core::Duration claim = claim_of(replica);
   if (replica.node.value >= nodes_.size()) return claim;
@@ -74,6 +89,32 @@ core::Duration WorkMeter::unchecked_work_of(const Timing& replica) const {
   if (node.excess == core::Duration{}) return claim;
   return core::Duration{
       scaled(claim.count(), node.paid.count(), (node.paid + 2 * node.excess).count())};
+}
+
+core::Duration WorkMeter::pay_unchecked(const Timing& replica) {
+  const core::Duration work = unchecked_work_of(replica);
+  if (replica.is_reference) return work;
+  if (replica.elapsed >= least_measured_time) ++unchecked_results_;
+  fade_in(node_of(replica.node).unchecked, work, unchecked_memory);
+  const auto debt = overpaid_.find(replica.owner);
+  if (debt == overpaid_.end()) return work;
+  const core::Duration repaid = std::clamp(debt->second, -work / 4, work / 2);
+  debt->second -= repaid;
+  return work - repaid;
+}
+
+/// The measured speed follows a node that slows down only with a lag. A spot check is a random
+/// sample of its claims, so the error times the results per spot check estimates the overpayment.
+void WorkMeter::note_overpayment(const Timing& own, const Timing& reference) {
+  if (++spot_checks_ == remembered_spot_checks) {
+    spot_checks_ /= 2;
+    unchecked_results_ /= 2;
+  }
+  const core::Duration most = node_of(own.node).unchecked;
+  if (most == core::Duration{}) return;
+  const core::Duration error = claim_of(own) - claim_of(reference);
+  const core::Duration size{scaled(std::abs(error.count()), unchecked_results_, spot_checks_)};
+  overpaid_[own.owner] += std::min(size, most) * (error < core::Duration{} ? -1 : 1);
 }
 
 bool WorkMeter::is_unusual(std::uint64_t family, const Timing& replica) const {
@@ -108,6 +149,7 @@ void WorkMeter::measure(const Timing& own, std::span<const Timing> replicas) {
     return;
   }
   if (std::max(own.elapsed, reference->elapsed) < least_measured_time) return;
+  if (own.was_alone) note_overpayment(own, *reference);
   // A node may hurry when it knows that it is checked.
   if (node.was_alone && !own.was_alone) return;
   if (std::exchange(node.was_alone, own.was_alone) != own.was_alone) {
@@ -127,16 +169,25 @@ void WorkMeter::compare_with_peer(const Timing& own, const Timing& peer) {
   const core::Duration work =
       is_calibrated ? claim_of(peer) : at_speed(peer.elapsed, declared_speed(peer));
   Node& node = nodes_[own.node.value];
-  std::erase_if(node.samples, [&peer](const Sample& one) { return one.partner == peer.owner; });
-  if (node.samples.size() == kept_samples) node.samples.erase(node.samples.begin());
-  node.samples.push_back({peer.owner, speed_of(work, own.elapsed)});
+  std::vector<Sample>& samples = node.samples;
+  if (std::ranges::count(samples, peer.owner, &Sample::partner) == samples_per_partner) {
+    samples.erase(std::ranges::find(samples, peer.owner, &Sample::partner));
+  }
+  if (samples.size() == kept_samples) samples.erase(samples.begin());
+  samples.push_back({peer.owner, speed_of(work, own.elapsed)});
+  if (std::ssize(samples) < samples_per_partner) return;
   std::array<std::int64_t, kept_samples> speeds{};
-  const std::size_t count = node.samples.size();
-  for (std::size_t i = 0; i < count; ++i) speeds[i] = node.samples[i].speed_ppm;
-  const std::size_t middle = (count - 1) / 2;
-  std::nth_element(speeds.data(), speeds.data() + middle, speeds.data() + count);
+  std::size_t partners = 0;
+  for (std::size_t i = 0; i < samples.size(); ++i) {
+    speeds[i] = samples[i].speed_ppm;
+    if (&*std::ranges::find(samples, samples[i].partner, &Sample::partner) == &samples[i]) {
+      ++partners;
+    }
+  }
+  const std::size_t middle = (samples.size() - 1) / 2;
+  std::nth_element(speeds.data(), speeds.data() + middle, speeds.data() + samples.size());
   node.speed_ppm =
-      count < samples_to_raise ? std::min(speeds[middle], declared_speed(own)) : speeds[middle];
+      partners < partners_to_raise ? std::min(speeds[middle], declared_speed(own)) : speeds[middle];
 }
 
 void WorkMeter::note_excess(const Timing& own, std::span<const Timing> replicas) {

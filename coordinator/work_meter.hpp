@@ -35,8 +35,13 @@ class WorkMeter {
   /// The most work that the job can have been. Unlike the claim, a node cannot lower this by being
   /// slow on other jobs, which would cut its partners' pay.
   [[nodiscard]] core::Duration bound_by(const Timing& replica) const;
+  /// What each of several agreeing replicas is paid for: the highest claim within all bounds.
+  [[nodiscard]] core::Duration agreed_work_of(std::span<const Timing> replicas) const;
   /// The claim, less twice the share by which the node's checked claims were too high.
   [[nodiscard]] core::Duration unchecked_work_of(const Timing& replica) const;
+  /// The work that an unchecked result is paid for. Up to half of it repays what its owner was
+  /// overpaid while a node's measured speed was too high. An underpayment adds up to a quarter.
+  core::Duration pay_unchecked(const Timing& replica);
   /// Whether the claim is far above what the family's jobs take, if they take about equally long.
   [[nodiscard]] bool is_unusual(std::uint64_t family, const Timing& replica) const;
   /// In millionths of the reference speed; nothing until it has been measured.
@@ -56,10 +61,11 @@ class WorkMeter {
     core::Duration reference_work{};
     core::Duration own_time{};
     bool was_alone = false;       ///< in these comparisons
-    std::vector<Sample> samples;  ///< the latest comparison with each recent partner
+    std::vector<Sample> samples;  ///< the latest comparisons, at most three with one partner
     // Fading sums over the results that were checked without its knowledge.
     core::Duration paid{};
     core::Duration excess{};
+    core::Duration unchecked{};  ///< fading sum of the work that it was paid for without a check
   };
   struct Family {
     std::uint32_t jobs = 0;
@@ -71,10 +77,17 @@ class WorkMeter {
   void measure(const Timing& own, std::span<const Timing> replicas);
   void compare_with_peer(const Timing& own, const Timing& peer);
   void note_excess(const Timing& own, std::span<const Timing> replicas);
+  void note_overpayment(const Timing& own, const Timing& reference);
   void note_family(std::uint64_t family, core::Duration work);
 
   std::vector<Node> nodes_;  ///< by ID
   std::map<std::uint64_t, Family> families_;
+  /// By owner, so that a new name clears nothing. Negative if the owner was underpaid.
+  std::map<core::OwnerId, core::Duration> overpaid_;
+  // Fading counts over all nodes: their ratio is how many unchecked results a spot check stands
+  // for.
+  std::int64_t unchecked_results_ = 0;
+  std::int64_t spot_checks_ = 0;
 };
 
 /// value × numerator / denominator, rounded down, at most the largest value.

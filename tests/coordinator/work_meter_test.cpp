@@ -28,9 +28,56 @@ void compare(WorkMeter& meter, const Timing& first, const Timing& second) {
 
 TEST(WorkMeter, ADelayLowersOnlyTheSpeedOfTheNodeThatDelays) {
   WorkMeter meter;
-  compare(meter, on(1, 400), on(2, 100));
+  EXPECT_EQ(meter.agreed_work_of(std::array{on(1, 400), on(2, 100)}), seconds(100));
+  for (int i = 0; i < 3; ++i) compare(meter, on(1, 400), on(2, 100));
   EXPECT_EQ(meter.claim_of(on(1, 400)), seconds(100));
   EXPECT_EQ(meter.claim_of(on(2, 100)), seconds(100));
+}
+
+TEST(WorkMeter, OneJobWithAnUnevenRunTimeSetsNoSpeed) {
+  for (int uneven = 0; uneven < 5; ++uneven) {
+    WorkMeter meter;
+    for (int job = 0; job < 5; ++job) {
+      compare(meter, on(1, job == uneven ? 20 : 5), on(2, 5));
+      EXPECT_EQ(meter.claim_of(on(1, 100)), seconds(100)) << uneven << ' ' << job;
+    }
+  }
+}
+
+/// Runs jobs of 100 s of work, of which every 20th is spot-checked. Returns their mean pay.
+double mean_pay(WorkMeter& meter, Timing timing, int jobs) {
+  timing.was_alone = true;
+  core::Duration sum{};
+  for (int job = 1; job <= jobs; ++job) {
+    const std::array both{timing, on_trusted(100)};
+    if (job % 20 == 0) meter.compare(1, both);
+    sum += job % 20 == 0 ? meter.agreed_work_of(both) : meter.pay_unchecked(timing);
+  }
+  return static_cast<double>(sum.count()) / 1e6 / jobs;
+}
+
+TEST(WorkMeter, SlowingDownAfterTheSpeedIsMeasuredEarnsNothing) {
+  WorkMeter meter;
+  EXPECT_EQ(mean_pay(meter, on(1, 100), 400), 100);
+  // Without the repayment this would be 108.
+  EXPECT_NEAR(mean_pay(meter, on(1, 120), 400), 100, 1);
+}
+
+TEST(WorkMeter, ANewNameOfTheOwnerRepaysWhatTheOldOneWasOverpaid) {
+  WorkMeter meter;
+  mean_pay(meter, on(1, 100), 400);
+  const double gain = 20 * (mean_pay(meter, on(1, 120), 20) - 100);
+  EXPECT_GT(gain, 300);
+  Timing renamed = on(2, 100);
+  renamed.owner = core::OwnerId{1};
+  EXPECT_NEAR(40 * (100 - mean_pay(meter, renamed, 40)), gain, 1);
+}
+
+TEST(WorkMeter, ANodeThatWasMeasuredTooSlowGetsTheDifference) {
+  WorkMeter meter;
+  mean_pay(meter, on(2, 100), 400);  // shows the meter how rare spot checks are
+  compare(meter, on(1, 130, true), on_trusted(100));
+  EXPECT_NEAR(mean_pay(meter, on(1, 100), 400), 100, 0.5);
 }
 
 TEST(WorkMeter, AFastNodeNeedsThreePartnersOrATrustedOne) {
