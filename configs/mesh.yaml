@@ -20,9 +20,9 @@ validation:
   min_quorum: 2
   trusted_tier: hpc
 
-# A replica earns for each second that its heartbeats prove. The reward vests after the verdict.
+# A replica earns for each core and each second that its heartbeats prove. The reward vests after the verdict.
 credits:
-  price: posted_stream
+  price: "posted_stream:per_core=true"
   stream: vested
   fee: 0.025
   stake_per_replica: 1

@@ -34,9 +34,15 @@ core::Result<void> JobMoney::open_stream(core::JobId id, core::ReplicaId replica
   if (money->second.stream.has_value()) return {};
   Step step(*this, current);
   if (!current.funded) take_holds(current, current.purses.held());
-  const Stream::Terms posted{.rate = *terms.price->stream_rate(),
-                             .most = current.quote.replica,
-                             .grace = terms.stream_grace};
+  StreamRate rate = *terms.price->stream_rate();
+  const Usage& most = current.limits.front().usage;
+  if (terms.price->streams_per_core() && most.elapsed > core::Duration{} &&
+      __builtin_mul_overflow(rate.micro_credits, most.core_time / most.elapsed,
+                             &rate.micro_credits)) {
+    rate.micro_credits = INT64_MAX;
+  }
+  const Stream::Terms posted{
+      .rate = rate, .most = current.quote.replica, .grace = terms.stream_grace};
   money->second.stream.emplace(posted, now);
   return step.book(now);
 }

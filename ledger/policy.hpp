@@ -81,6 +81,7 @@ concept SetsPrice = requires(const P policy, const PriceView& view, Factors fact
 };
 
 /// Beside `price`: `StreamRate stream_rate() const` allows to pay while the replica runs.
+/// If an optional `bool streams_per_core() const` returns true, that rate is due for each core.
 template <class P>
 concept Streams = requires(const P policy) {
   { policy.stream_rate() } -> std::same_as<StreamRate>;

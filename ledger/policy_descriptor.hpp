@@ -25,6 +25,8 @@ class PricePolicy {
   [[nodiscard]] virtual Amount price(const PriceView& view, Factors factors) const = 0;
   /// None: this price is not known while a replica runs.
   [[nodiscard]] virtual std::optional<StreamRate> stream_rate() const = 0;
+  /// Whether that rate is due for each core of a replica.
+  [[nodiscard]] virtual bool streams_per_core() const { return false; }
 
   std::string text;  ///< that `make_price_policy` has read
 };
@@ -117,6 +119,10 @@ class PriceModel final : public PricePolicy {
   std::optional<StreamRate> stream_rate() const override {
     if constexpr (Streams<P>) return policy_.stream_rate();
     return std::nullopt;
+  }
+  bool streams_per_core() const override {
+    if constexpr (requires { policy_.streams_per_core(); }) return policy_.streams_per_core();
+    return false;
   }
 
  private:

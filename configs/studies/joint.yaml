@@ -19,7 +19,9 @@ scenario:
     audit_numerator: {tune: {from: 4, to: 24, step: 1}}
     p_trusted: {tune: {from: 0.01, to: 0.1, step: 0.005}}
   credits:
-    price: {tune: ["flat_per_tier:rates=800000", "flat_per_tier:rates=900000", "flat_per_tier:rates=1000000"]}
+    price:
+      tune: ["posted_stream:rate=224,per_core=true", "posted_stream:rate=252,per_core=true",
+             "posted_stream:rate=280,per_core=true"]
     reward: {tune: [as_priced, "quality_weighted:floor=8000,cap=10000"]}
   economy: {cost: 0.35, cost_spread: 0.5, review_every: 4h, probation_jobs: 0}
 
@@ -39,7 +41,7 @@ baselines:
   default:
     policy: fcfs+easy
     validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
-    credits: {price: "flat_per_tier:rates=1000000"}
+    credits: {price: "posted_stream:rate=280,per_core=true"}
 
 training: [{name: market, seeds: 4}]
 holdout: [{name: market, seeds: 8}]

@@ -114,7 +114,7 @@ void check_stream(const Cursor& at, const CreditFields& fields) {
   const auto price = ledger::make_price_policy(fields.price);
   if (!price || (*price)->stream_rate()) return;
   at.error("price '" + fields.price + "' is not known while a replica runs",
-           "streams require a per-second price: posted_stream");
+           "streams require a per-second price: posted_stream:per_core=true");
 }
 
 Table<CreditFields> credit_table() {

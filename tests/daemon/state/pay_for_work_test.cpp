@@ -74,6 +74,28 @@ TEST(PayForWork, HoldingAResultBackEarnsNothingUnderAnyPricePolicy) {
   EXPECT_EQ(streamed[0], streamed[1]);
 }
 
+TEST(PayForWork, AgreeingReplicasEarnTheSameWhateverTheirNodesDidBefore) {
+  TestCluster cluster = two_nodes();
+  for (int job = 0; job < 4; ++job) earned(cluster, 100, 400);
+  EXPECT_EQ(earned(cluster, 4, 4), (Amounts{4, 4}));
+}
+
+TEST(PayForWork, AStreamPerCorePaysForEachCore) {
+  for (const char* const basis : {"work", "time"}) {
+    TestCluster cluster(fmt::format(R"(name: test.example/main
+welcome: 100000
+nodes: [{{name: "n-[1-2]", tier: cpu, owner: "o-[1-2]", cores: 4, memory: 8 GiB}}]
+credits: {{fee: 0, dispute_window: 1000h, longest_vesting: 1000h, stream: vested, pays_for: {},
+          price: "posted_stream:rate=1000,per_core=true"}}
+)",
+                                    basis));
+    core::JobDescription job = long_job();
+    EXPECT_EQ(earned(cluster, 100, 100, job), (Amounts{100, 100})) << basis;
+    job.resources.cores = 3;
+    EXPECT_EQ(earned(cluster, 100, 100, job), (Amounts{300, 300})) << basis;
+  }
+}
+
 TEST(PayForWork, TheOperatorMayPayForTime) {
   EXPECT_EQ(earned_under("pays_for: time", 100, 400), (Amounts{100, 400}));
   EXPECT_EQ(earned_under("pays_for: time, reward: peer_median", 100, 400), (Amounts{100, 100}));
