@@ -276,6 +276,7 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
   reply_now(session.reply);
   session.head = digest;
   session.heard = host_.now();
+  session.has_left = heartbeat.leaving;
   session.reply = std::move(reply);
   session.reply_at = host_.now() + interval;
   is_idle_ = false;
@@ -297,8 +298,13 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
         host_.tell(AgentSeen{node.node.name, false, node.agent->resting}).has_value());
   }
   if (!node.agent->online) {
+    // An agent that was stopped has ended its replicas. Only a restart or an upload is worth a
+    // wait.
+    const bool is_gone =
+        session.has_left && silence > settings.heartbeat * heartbeats_until_offline;
     for (const core::ReplicaAttempt& key : std::set(session.replicas)) {
-      if (running_.at(key).word && silence <= settings.lost_after) continue;
+      const bool may_go_on = !is_gone || ::access(upload_file(key).c_str(), F_OK) == 0;
+      if (running_.at(key).word && may_go_on && silence <= settings.lost_after) continue;
       lose(key, ReplicaEnding::node_lost, "offline", "its agent went offline");
     }
   }

@@ -96,6 +96,7 @@ class AgentBackend final : public Backend {
     std::uint64_t refused_revision = 0;
     std::string offer_error;
     core::Time check_asked{};
+    bool has_left = false;  ///< its last heartbeat said that it is shutting down
   };
 
   Session& session_of(core::NodeId node);

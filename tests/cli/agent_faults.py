@@ -35,6 +35,22 @@ class Torn(Transfers):
         self.assertGreaterEqual(proxy.torn, 8)
 
 
+class Stopped(AgentTest):
+    cluster = agent_lab.QUICK_MESH.replace("lost_after: 15s", "lost_after: 1h")
+
+    def test_the_replica_of_a_stopped_agent_moves_without_the_wait_for_a_lost_one(self):
+        leaver = Agent(self, "leaver").start()
+        Agent(self, "partner").start()
+        alice = self.client("alice")
+        (job,) = alice.submit({**OFFSITE_JOB, "script": "sleep 5; seq 3 > out.txt",
+                               "provider": "leaver"})
+        wait_until(lambda: "word" in alice.request("GET", f"/jobs/{job}/stream")["replicas"][0])
+        leaver.process.terminate()
+        Agent(self, "spare").start()
+        wait_until(lambda: "spare" in self.replicas(alice, job))
+        self.assertEqual(self.accepted(alice, job)["spare"], "valid")
+
+
 @unittest.skipUnless(agent_lab.has_namespaces(), "network namespaces need root and iproute2")
 class Networks(Transfers):
     host = "0.0.0.0"
