@@ -52,6 +52,8 @@ std::optional<core::Time> time_of_writing(const std::string& path) {
                     core::Duration{status.st_mtim.tv_nsec / 1000}};
 }
 
+constexpr core::Duration file_time_lag{20'000};
+
 core::Error stopped_error() {
   return core::make_error(ErrorCode::conflict, "it was stopped");
 }
@@ -281,8 +283,13 @@ Result<void> AgentReplica::execute() {
   const std::lock_guard lock(mutex_);
   started_ = time_of_writing(run_ + "/task.json");
   ended_ = committed ? committed : time_of_writing(run_ + "/failed.json");
-  if (started_) events_.emplace_back(*started_, "started");
-  events_.emplace_back(*ended_, committed ? "committed to a result" : "failed");
+  // Times of files are coarser than the clock, and may seem to be before the task arrived.
+  const core::Time fetched = events_.front().first;
+  const auto in_order = [fetched](core::Time time) {
+    return time + file_time_lag >= fetched ? std::max(time, fetched) : time;
+  };
+  if (started_) events_.emplace_back(in_order(*started_), "started");
+  events_.emplace_back(in_order(*ended_), committed ? "committed to a result" : "failed");
   std::stable_sort(events_.begin(), events_.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
   return {};
