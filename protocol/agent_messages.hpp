@@ -20,7 +20,7 @@ namespace nexa::protocol {
 struct AgentOffer {
   std::uint32_t cores = 1;
   std::uint64_t memory_kib = 0;
-  core::Credits price{};  ///< the least that a core hour must pay
+  core::Credits price{};  ///< per core hour of work; zero: the rate
   core::Credits stake{};
   bool runs_containers = false;
   bool is_listed = false;      ///< the owner's name may appear on the leaderboard

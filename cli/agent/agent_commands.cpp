@@ -57,7 +57,9 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
   command.add_option("--memory", given.memory, "Memory to offer, such as 8G")->type_name("SIZE");
   command.add_option("--hours", given.hours, "When to take work: always, or such as 22:00-06:00")
       ->type_name("HOURS");
-  command.add_option("--price", given.price, "The least that a core hour must pay")
+  command
+      .add_option("--price", given.price,
+                  "Your price per core hour of work; checks pay at most the job's cap")
       ->type_name("CREDITS");
   command.add_option("--stake", given.stake, "Your credits that a wrong result can cost")
       ->type_name("CREDITS");
@@ -70,12 +72,12 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
 
 void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& given,
                       CommandContext& context) {
-  CLI::App* join =
-      add_command(agent, "join", "Register this machine with a cluster",
-                  "By default it offers half of the cores and memory, at any hour and price.\n\n"
-                  "Examples:\n"
-                  "  nexa agent join https://nexa.example.org:7443 --token nexa_3f9a…\n"
-                  "  nexa agent join https://nexa.example.org:7443 --cores 4 --hours 22:00-06:00");
+  CLI::App* join = add_command(
+      agent, "join", "Register this machine with a cluster",
+      "By default it offers half of the cores and memory, at any hour, at the cluster's rate.\n\n"
+      "Examples:\n"
+      "  nexa agent join https://nexa.example.org:7443 --token nexa_3f9a…\n"
+      "  nexa agent join https://nexa.example.org:7443 --cores 4 --hours 22:00-06:00");
   join->add_option("url", given->url, "Address of nexad")->required()->type_name("URL");
   join->add_option("--token", server_options().token,
                    "With the scope 'node' (default: $NEXA_TOKEN)")

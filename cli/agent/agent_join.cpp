@@ -129,9 +129,15 @@ int join_agent(const AgentArguments& given, CommandContext& context) {
   if (options.json || options.quiet) return exit_done;
   const Answered& node = member(*joined, "node");
   const Answered& agent = member(node, "agent");
-  io::print(fmt::format("{} has joined {} for {}, as tier {} at {} credits per core hour\n",
-                        cell(node, "name"), cell(*joined, "cluster"), cell(node, "owner"),
-                        cell(node, "tier"), cell(agent, "rate")));
+  io::print(fmt::format(
+      "{} has joined {} for {}, as tier {} at {} credits per core hour\n", cell(node, "name"),
+      cell(*joined, "cluster"), cell(node, "owner"), cell(node, "tier"),
+      node.contains("listed_price") ? cell(node, "listed_price") : cell(agent, "rate")));
+  if (cell(node, "listed_price") != cell(agent, "rate")) {
+    io::print(fmt::format(
+        "the cluster's rate is {}; above its limit, by default the rate, an agent gets no work\n",
+        cell(agent, "rate")));
+  }
   if (cell(agent, "claimed_tier") != cell(node, "tier")) {
     io::print(fmt::format("it becomes tier {} when it passes a timed control job\n",
                           cell(agent, "claimed_tier")));

@@ -74,7 +74,12 @@ std::string agent_status_text(const Answered& status, const worker::AgentConfig&
     text += io::labelled_line(name, cell(status, name));
   }
   text += io::labelled_line("memory", io::memory_text(config.offer.memory_kib));
-  for (const char* const name : {"price", "tier", "rate", "running", "results", "failures"}) {
+  const std::string listed = text_in(status, "listed_price");
+  const bool is_other = !listed.empty() && listed != cell(status, "price");
+  text +=
+      io::labelled_line("price", cell(status, "price") + (is_other ? ", listed at " + listed : ""));
+  text += io::labelled_line("speed", cell(status, "measured_speed"));
+  for (const char* const name : {"tier", "rate", "running", "results", "failures"}) {
     text += io::labelled_line(name, cell(status, name));
   }
   for (const char* const name : {"earned", "unvested", "withdrawable", "stake"}) {

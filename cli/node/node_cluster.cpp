@@ -51,10 +51,12 @@ std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
   Table table(std::move(header));
   std::string findings;
   for (const Answered& node : nodes) {
+    const char* const price =
+        !options.parsable && node.contains("listed_price") ? "listed_price" : "price";
     std::vector<std::string> row{cell(node, "name"),    cell(node, "tier"),    cell(node, "owner"),
                                  cell(node, "site"),    cell(node, "cores"),   memory_cell(node),
                                  cell(node, "state"),   cell(node, "running"), cell(node, "trust"),
-                                 reputation_cell(node), cell(node, "price"),   cell(node, "stake")};
+                                 reputation_cell(node), cell(node, price),     cell(node, "stake")};
     const Answered& assessment = member(node, "assessment");
     if (in_columns) {
       row.insert(row.end(), {cell(assessment, "status"), cell(assessment, "evidence")});

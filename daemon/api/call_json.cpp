@@ -377,6 +377,7 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
             {"state", state_word(node)},
             {"running", node.running},
             {"price", io::to_text(node.node.price_per_core_hour)},
+            {"listed_price", io::to_text(node.spec.price_per_core_hour)},
             {"stake", credit_text(stake_of(cluster, node))},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
   if (const auto standing = cluster.coordinator().validator().standing(node.id)) {

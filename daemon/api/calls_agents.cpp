@@ -91,9 +91,13 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"state", state_word(node)},
             {"tier", node.node.tier},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))},
+            {"listed_price", io::to_text(node.spec.price_per_core_hour)},
             {"earnings", earnings_json(cluster, node)},
             {"idle", idle_reason(cluster, node)},
             {"terms", terms_json(node)}};
+  if (const auto speed = cluster.paymaster().meter().speed_ppm(id)) {
+    json["measured_speed"] = io::decimal_text(*speed / 1000, 3);
+  }
   for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
     json["replicas"].push_back(
         {{"replica", to_text(key)}, {"tick", host.agents().find(key, id)->tick}});

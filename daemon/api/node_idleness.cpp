@@ -61,7 +61,7 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node) {
   if (node.drained) return "an administrator has drained it";
   if (node.agent && !node.agent->online) return "its agent is offline";
   if (node.agent && node.agent->paused) return "it was paused through the API";
-  if (node.agent && node.agent->resting) return "it is paused, or outside its hours";
+  if (node.agent && node.agent->resting) return "it is outside its hours, or paused on the machine";
   if (node.agent && node.agent->priced_out) {
     const core::Credits highest = is_paid_for_work(cluster, true)
                                       ? prices_of(cluster, node.node.tier).highest()

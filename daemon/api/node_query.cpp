@@ -37,7 +37,7 @@ std::vector<core::NodeId> ordered_nodes(const Cluster& cluster, NodeOrder order)
   keyed.reserve(cluster.nodes().size());
   for (const NodeRecord& node : cluster.nodes()) {
     std::int64_t key = 0;
-    if (order == NodeOrder::price) key = node.node.price_per_core_hour.micro();
+    if (order == NodeOrder::price) key = node.spec.price_per_core_hour.micro();
     if (order == NodeOrder::reputation)
       key -= cluster.coordinator().validator().reputation(node.id).value_or(0);
     keyed.emplace_back(key, node.id);

@@ -85,6 +85,16 @@ class Owners(AgentTest):
         self.assertEqual((self.node("one")["state"], agent.status()["state"]),
                          ("offline", "stopped"))
 
+    def test_the_price_that_applies_is_shown_and_sorted_by(self):
+        Agent(self, "usual")
+        cheap = Agent(self, "cheap", "--price", "0.001").start()
+        nodes = self.client("bob").request("GET", "/nodes", order="price")["nodes"]
+        nodes = [node for node in nodes if "agent" in node]
+        self.assertEqual([(node["name"], node["price"], node["listed_price"]) for node in nodes],
+                         [("cheap", "0.001000", "0.100800"), ("usual", "0.000000", "1.008000")])
+        wait_until(lambda: "0.001000, listed at 0.100800" in cheap.succeeds("status"))
+        self.assertIn("1.008000", self.succeeds("node", "list"))
+
     def test_mistakes_are_explained(self):
         agent = Agent(self, "one").start()
         for words, code, says in (

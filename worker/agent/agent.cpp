@@ -195,7 +195,8 @@ class Agent {
       context_.log(fmt::format("{} is {} in {}", config_.name, text_member(reply, "state"),
                                config_.cluster));
     }
-    for (const char* const name : {"state", "tier", "rate", "earnings", "idle"})
+    for (const char* const name :
+         {"state", "tier", "rate", "listed_price", "measured_speed", "earnings", "idle"})
       status_[name] = reply.value(name, Json());
     status_["error"] = "";
     note("offer_error", reply.contains("offer_error")

@@ -141,6 +141,7 @@ export interface ClusterNode {
   running: number;
   drained: boolean;
   price: Credits;
+  listed_price: Credits;
   rate: Credits;
   stake: Credits;
   trust?: string;

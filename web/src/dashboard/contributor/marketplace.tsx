@@ -17,8 +17,7 @@ export function Marketplace({ info, route }: PageProps): VNode {
   return (
     <>
       <p class="lead">
-        These providers take work now. Each asks a price in credits per core hour of work. A price of
-        0 stands for the cluster's rate for its tier.
+        These providers take work now. Each asks a price in credits per core hour of work.
       </p>
       <div class="row">
         <Filter route={route} name="tier" label="Tier" options={anyOf(info.tiers)} />
@@ -46,7 +45,7 @@ export function Marketplace({ info, route }: PageProps): VNode {
               columns={[
                 ['Node', (node) => <NodeLink name={node.name} />],
                 ['Tier', (node) => <Tier name={node.tier} info={info} />],
-                ['Price', (node) => credits(node.price), 'number'],
+                ['Price', (node) => credits(node.listed_price), 'number'],
                 ['Rate', (node) => credits(node.rate), 'number'],
                 ['Reputation', reputation, 'number'],
                 ['Rating', stars, 'number'],
