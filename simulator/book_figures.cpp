@@ -7,6 +7,7 @@
 #include "ledger/check.hpp"
 #include "ledger/money_id.hpp"
 #include "simulator/amounts.hpp"
+#include "simulator/attacker.hpp"
 #include "simulator/books.hpp"
 
 namespace nexa::simulator {
@@ -150,6 +151,19 @@ void Books::sum_arbitrations(const Population& population,
   }
 }
 
+std::int64_t Books::attackers_markup_ppm(const core::NodeGroup& group) const {
+  const std::int64_t usual = paid_ppm(group.spec);
+  for (const core::BehaviourShare& share : group.behaviours) {
+    const auto* const strategy = std::get_if<core::Strategy>(&share.behaviour);
+    if (strategy == nullptr || usual == 0) continue;
+    core::NodeSpec spec = group.spec;
+    spec.price_per_core_hour = listed_price(spec);
+    const std::int64_t own = paid_ppm(Attacker(*strategy).declared(spec));
+    return std::max<std::int64_t>(coordinator::scaled(own - usual, 1'000'000, usual), 0);
+  }
+  return 0;
+}
+
 void Books::compare_attacker(const Population& population, std::span<const core::Credits> profits) {
   const std::string_view attacker = core::name_of(core::Strategy{});
   std::uint32_t number = 0;
@@ -157,13 +171,16 @@ void Books::compare_attacker(const Population& population, std::span<const core:
     std::int64_t attackers = 0;
     std::int64_t honest = 0;
     core::Credits honest_profit;
+    const std::int64_t markup = attackers_markup_ppm(group);
     for (const std::uint32_t end = number + group.count; number < end; ++number) {
       if (population.label_of(core::NodeId{number}) == attacker) {
         ++attackers;
         figures_.attacker_profit += profits[number];
       } else if (population.intent_of(core::NodeId{number}) == core::Intent::honest) {
         ++honest;
-        honest_profit += profits[number];
+        honest_profit +=
+            profits[number] + core::Credits::from_micro(coordinator::scaled(
+                                  machines_[number].earned.micro(), markup, 1'000'000));
       }
     }
     if (honest == 0) continue;

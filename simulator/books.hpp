@@ -178,6 +178,8 @@ class Books {
                        core::Time now);
   /// What was paid for copies of arbiters beside the escrows of jobs, as it stands in the ledger.
   void sum_arbitrations(const Population& population, std::span<const core::RequesterGroup> groups);
+  /// How much more than the group's honest nodes the attacker is paid for the same work.
+  [[nodiscard]] std::int64_t attackers_markup_ppm(const core::NodeGroup& group) const;
   void compare_attacker(const Population& population, std::span<const core::Credits> profits);
   void sum_behaviours(const Population& population, core::Time end);
 

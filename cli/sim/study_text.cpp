@@ -1,6 +1,7 @@
 #include "cli/sim/study_text.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -17,7 +18,9 @@ namespace {
 std::string judgement(const io::Study& study, const experiment::HoldoutRow& row) {
   const tuner::Comparison& comparison = row.to_default;
   if (row.strands_jobs) return "leaves jobs unfinished";
-  if (row.violation > 0) return "violates the constraints";
+  if (row.violation > 0) {
+    return fmt::format("violates the constraints: {}", fmt::join(row.broken, ", "));
+  }
   if (!comparison.is_distinguishable()) return "not distinguishable from the default";
   const bool is_less = comparison.difference < 0;
   return is_less != study.options().objectives.front().maximize ? "better than the default"

@@ -82,6 +82,8 @@ class Loader {
     for (const io::UnusedSetting& setting : io::unused_settings(inputs_.spec, inputs_.platform)) {
       inputs_.notes.push_back(io::warning_line(setting));
     }
+    std::ranges::move(price_warnings(inputs_.spec, inputs_.platform),
+                      std::back_inserter(inputs_.notes));
     apply_requesters();
     enlist_attacker(inputs_.spec, inputs_.platform, diagnostics_);
     // Plain runs pack, so that their results stay those of other simulators. With this many

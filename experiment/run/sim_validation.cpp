@@ -5,8 +5,10 @@
 #include <string>
 #include <string_view>
 
+#include "coordinator/price_terms.hpp"
 #include "core/assert.hpp"
 #include "io/crypto/sha256.hpp"
+#include "io/text/values.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -106,6 +108,29 @@ void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
   if (enlisted > 0 || key == spec.keys.end()) return;
   diagnostics.add(key->second, "the attacker controls no node",
                   "raise 'attacker.share', or add nodes that are neither trusted nor hostile");
+}
+
+std::vector<std::string> price_warnings(const io::ScenarioSpec& spec,
+                                        const core::Platform& platform) {
+  if (!spec.credits || !spec.validation ||
+      spec.validation->rule_set != validator::RuleSet::lottery) {
+    return {};
+  }
+  const auto policy = ledger::make_price_policy(spec.credits->price);
+  if (!policy) return {};
+  std::vector<std::string> warnings;
+  for (const core::NodeGroup& group : platform.groups) {
+    const core::Credits highest =
+        coordinator::PriceRange(*spec.credits, coordinator::rate_of(**policy, group.spec.tier))
+            .highest();
+    const bool is_trusted = (spec.trusted_tiers >> group.spec.tier.value & 1U) != 0;
+    if (is_trusted || group.spec.price_per_core_hour <= highest) continue;
+    warnings.push_back(
+        "group '" + group.name + "' asks " + io::to_text(group.spec.price_per_core_hour) +
+        " per core hour and is paid " + io::to_text(highest) +
+        "; agents with that price get no work, unless 'credits.highest_price' is raised");
+  }
+  return warnings;
 }
 
 simulator::ValidationSetup validation_setup(const SimInputs& inputs) {

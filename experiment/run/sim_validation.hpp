@@ -20,4 +20,8 @@ std::vector<simulator::GroupAvailability> availability_of(const SimInputs& input
 void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
                      io::Diagnostics& diagnostics);
 
+/// One warning for each group whose price is above the highest that its tier pays.
+std::vector<std::string> price_warnings(const io::ScenarioSpec& spec,
+                                        const core::Platform& platform);
+
 }  // namespace nexa::experiment

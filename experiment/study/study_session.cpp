@@ -55,6 +55,24 @@ bool add_responses(const io::Study& study, const io::StudySetting& policy, Study
   return true;
 }
 
+std::set<std::string> broken_constraints(const io::Study& study,
+                                         std::span<const std::optional<tuner::RunFigures>> runs) {
+  std::vector<std::string> figures;  // in the order of `RunFigures::excess`, for one attack
+  for (const io::StudyConstraint& constraint : study.options().constraints) {
+    for (const auto& bound : {constraint.at_most, constraint.at_least, constraint.times_default}) {
+      if (bound) figures.push_back(constraint.figure.value);
+    }
+  }
+  figures.emplace_back("unfinished jobs");
+  std::set<std::string> broken;
+  for (std::size_t i = 0; !runs.empty() && i < runs.front()->excess.size(); ++i) {
+    double sum = 0;
+    for (const std::optional<tuner::RunFigures>& run : runs) sum += run->excess[i];
+    if (sum > 0) broken.insert(figures[i % figures.size()]);
+  }
+  return broken;
+}
+
 /// Fills in a row from its figures and the default's, each by block and then by attack.
 void assess(const io::Study& study, std::span<const Attack> attacks,
             std::span<const std::optional<Figures>> own,
@@ -69,6 +87,7 @@ void assess(const io::Study& study, std::span<const Attack> attacks,
     compared.push_back(worst);
   }
   row.violation = tuner::violation_of(compared);
+  row.broken = broken_constraints(study, compared);
   for (std::size_t i = 0; i < own.size() && !study.tunes_attacker(); ++i) {
     const auto &here = own[i], &there = usual[i];
     row.strands_jobs = row.strands_jobs || (here && there && strands_jobs(*here, *there));

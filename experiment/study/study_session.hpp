@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct HoldoutRow {
   tuner::Comparison to_default;
   /// The sum over constraints of how far their means lie beyond the bound, relative to it; 0: kept.
   double violation = 0;
+  std::set<std::string> broken;         ///< the figures of those constraints
   bool strands_jobs = false;            ///< in some block, see `strands_jobs`
   std::vector<BestResponse> responses;  ///< by objective of the adversary
 };

@@ -214,6 +214,15 @@ void find_overridden_by_defences(const core::Defences& defences, UnusedKeys& key
   needs(defences.dispute_bond, "dispute_bond", "bond");
 }
 
+void find_unused_strategy(const core::Strategy& strategy, UnusedKeys& keys) {
+  keys.enter("attacker.");
+  keys.add_if(strategy.delay_permille == 1000, {"delayed", "delays_checks"}, "without a delay",
+              "set 'delay'");
+  keys.add_if(strategy.lie_ppm == 0, {"lies_when_checked", "when_outvoted"}, "without lies",
+              "set 'lie_rate'");
+  keys.add_if(strategy.gang == 1, {"on_call"}, "without a gang", "set 'gang'");
+}
+
 std::vector<UnusedSetting> unused_in_scenario(const ScenarioSpec& scenario, NodeLabels labels) {
   if (!scenario.validation) return {};
   UnusedKeys keys(scenario.keys);
@@ -221,6 +230,7 @@ std::vector<UnusedSetting> unused_in_scenario(const ScenarioSpec& scenario, Node
   find_unused_validation(*scenario.validation, labels, keys);
   if (scenario.credits) find_unused_credits(*scenario.credits, *scenario.validation, keys);
   find_overridden_by_defences(scenario.defences, keys);
+  if (scenario.attacker) find_unused_strategy(*scenario.attacker, keys);
   return keys.take();
 }
 

@@ -61,6 +61,13 @@ class Adversary(daemon_lab.DaemonTest):
         money = self.document("job", "verdict", job)["money"]
         self.assertAlmostEqual(float(money["fee"]), float(money["reward"]) / 19, delta=3e-6)
 
+    def test_the_hold_out_names_the_constraints_that_a_policy_violates(self):
+        study = self.study(constraints=[{"figure": "wrong_accepted", "at_most": 1},
+                                        {"figure": "turnaround_s.mean", "at_most": 1}],
+                           holdout=[{"name": "h", "seeds": 2}], search={"runs": 3, "batch": 1})
+        self.assertIn("violates the constraints: turnaround_s.mean\n",
+                      self.nexa("tune", study).stdout)
+
     def test_a_second_attacker_is_refused(self):
         study = self.study(training=[{"name": "t", "attacker": {}}])
         self.fails(2, "tune", study, "--check", says="'attacker' has no effect in a study with")
@@ -85,6 +92,25 @@ class Adversary(daemon_lab.DaemonTest):
         self.assertEqual(found["best"][0]["values"], {"credits.price": prices[1]})
         self.assertEqual([row["leaves_jobs_unfinished"] for row in found["holdout"]],
                          [False, True, False])
+
+
+class Prices(common.CommandTest):
+    def run_with(self, attacker, price):
+        self.write("platform.yaml", PLATFORM.replace("owners: 30,", f"owners: 30, price: {price},"))
+        self.write("s.yaml", json.dumps({"name": "s", **SCENARIO, "credits": {},
+                                         "attacker": attacker}))
+        done = self.nexa("sim", "run", "s.yaml", "--json")
+        return json.loads(done.stdout)["attack"]["profit_ratio"], done.stderr
+
+    def test_an_attacker_that_asks_more_is_compared_with_honest_work_at_its_price(self):
+        self.assertAlmostEqual(self.run_with({"price": 2}, 0.4)[0], self.run_with({}, 0.4)[0],
+                               delta=0.01)
+
+    def test_settings_that_do_not_act_as_written_are_reported(self):
+        said = self.run_with({"delayed": 0.3, "on_call": 0.5}, 5)[1]
+        self.assertIn("group 'v' asks 5.000000 per core hour and is paid 1.000000", said)
+        self.assertIn("'attacker.delayed' has no effect without a delay", said)
+        self.assertIn("'attacker.on_call' has no effect without a gang", said)
 
 
 class Audits(common.CommandTest):
