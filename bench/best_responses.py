@@ -32,22 +32,21 @@ class Search:
         return subprocess.run([self.nexa, *words, "--quiet"], cwd=self.folder, check=True,
                               stdout=subprocess.PIPE, text=True).stdout
 
-    def best_scenario(self, name: str) -> str:
+    def best_scenario(self, name: str, users: int) -> str:
         """Searches, or goes on with a search that the folder has the journal of."""
-        study = STUDIES / f"{name}.yaml"
-        if self.quick:
-            text = study.read_text().replace("../../", f"{STUDIES.parents[1]}/")
-            study = self.folder / study.name
-            study.write_text(re.sub(r"jobs: \d+", "jobs: 2000", text))
+        text = (STUDIES / f"{name}.yaml").read_text().replace("../../", f"{STUDIES.parents[1]}/")
+        text, count = re.subn(r"\busers: 3\b", f"users: {users}", text)
+        if count != 1:
+            raise measure.Failure("a search's workload must have 'users: 3'")
+        text = text.replace(f"\nname: {name}\n", f"\nname: {name}-{users}\n")
+        study = self.folder / f"{name}-{users}.yaml"
+        study.write_text(re.sub(r"jobs: \d+", "jobs: 2000", text) if self.quick else text)
         self.call("tune", str(study), "--resume", "--accept-changes")
         self.call("tune", "apply", str(study), "--scenario", "best.yaml")
         return (self.folder / "best.yaml").read_text()
 
-    def runs(self, scenario: str, users: int) -> list[Run]:
-        text, count = re.subn(r"\busers: 3\b", f"users: {users}", scenario)
-        if count != 1:
-            raise measure.Failure("a search's workload must have 'users: 3'")
-        (self.folder / "run.yaml").write_text(text)
+    def runs(self, scenario: str) -> list[Run]:
+        (self.folder / "run.yaml").write_text(scenario)
         document = json.loads(self.call("sim", "run", "run.yaml", *UNSEEN_SEEDS, "--json"))
         return list(document["scenarios"][0]["summary"]["runs"])
 
@@ -66,12 +65,14 @@ def row(users: int, harmful: list[Run], greedy: list[Run]) -> list[str]:
 
 
 def report(search: Search) -> str:
-    best = {name: search.best_scenario(name) for name in ("wrong", "profit")}
-    rows = [row(users, search.runs(best["wrong"], users), search.runs(best["profit"], users))
+    best = {(name, users): search.best_scenario(name, users)
+            for name in ("profit", "wrong") for users in USERS}
+    rows = [row(users, search.runs(best["wrong", users]), search.runs(best["profit", users]))
             for users in USERS]
     table = measure.table(["users", "profit to honest work", "wrong in 10,000", "floor",
                            "to the floor", "replicas per job", "honest penalized"], rows)
-    strategies = [f"- `{name}.yaml` finds `{line}`." for name, scenario in best.items()
+    strategies = [f"- With `users: {users}`, `{name}.yaml` finds `{line}`."
+                  for (name, users), scenario in best.items()
                   for line in scenario.splitlines() if line.startswith("attacker:")]
     return "\n".join([table, "", *strategies])
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measures validated simulations with credits on meshes in which each volunteer has one node.
 
-    mesh.py BUILD_DIR [--quick]
+    mesh.py BUILD_DIR [--quick] [--release NEXA]
 """
 # `inputs` and `measure` have no type annotations.
 # mypy: allow-untyped-calls
@@ -80,11 +80,34 @@ def ratio_rows(mesh: Mesh, jobs: int, target: str, cases: dict[str, Case]) -> li
             for name, time in zip(list(cases)[1:], others, strict=True)]
 
 
+def release_table(mesh: Mesh, release: str, jobs: int) -> str:
+    """The time per replica to that of another program, in alternating runs."""
+    def per_replica(nexa: str, scenario: Path) -> float:
+        cost = measure.run(measure.sim_run(nexa, scenario))
+        return float(1e6 * cost.cpu / json.loads(cost.output)["replicas"])
+
+    rows = []
+    for nodes in (300, 3000, 10_000):
+        scenario = mesh.scenario(nodes, jobs, 0.3)
+        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(3)]
+        base, time = map(min, zip(*rounds, strict=True))
+        rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"**{time / base:.2f}x**",
+                     "1.1x"])
+    return str(measure.table(["nodes", "release", "measured", "result", "target"], rows))
+
+
 def main() -> None:
-    arguments = measure.parser(__doc__).parse_args()
+    parser = measure.parser(__doc__)
+    parser.add_argument("--release", help="compare only the time per replica with this nexa")
+    arguments = parser.parse_args()
     mesh = Mesh(arguments.build)
     facts = measure.machine(mesh.nexa)
     jobs = 5_000 if arguments.quick else 100_000
+    if arguments.release:
+        table = release_table(mesh, arguments.release, jobs)
+        measure.publish("mesh-release", f"Machine: {measure.machine_line(facts)}.\n\n{table}",
+                        arguments.quick)
+        return
     rows = []
     for policy in ("easy", "easy+trusted_first", "easy+cheapest_first"):
         rows += ratio_rows(mesh, jobs, "1.5x", {

@@ -1,5 +1,4 @@
-"""Delays, collusion and new names, played by real agents against nexad with the shipped mesh's
-rules, under which every result is compared."""
+"""Delays, collusion and new names, played by real agents against nexad."""
 
 import os
 import signal
@@ -7,26 +6,51 @@ import time
 from decimal import Decimal
 
 import common
-from agent_lab import OFFSITE_JOB, Agent, AgentTest
+from agent_lab import OFFSITE_JOB, QUICK_MESH, Agent, AgentTest
 from api_lab import wait_until
 
 
-class Strategies(AgentTest):
+class StrategyTest(AgentTest):
     def earned(self, name):
         node = self.document("node", "show", name)
         return Decimal(node["pending_rewards"]) + Decimal(node["accounts"]["node"])
+
+    def hold_back(self, executors, seconds):
+        for pid in executors:
+            os.kill(pid, signal.SIGSTOP)
+        time.sleep(seconds)
+        for pid in executors:
+            os.kill(pid, signal.SIGCONT)
+
+
+class WithoutAStrictQuorum(StrategyTest):
+    cluster = QUICK_MESH.replace("target_nresults: 2\n  min_quorum: 2", "target_nresults: 1")
+
+    def test_an_established_agent_that_starts_to_delay_is_checked_and_gains_nothing(self):
+        agents = [Agent(self, name, cores=2).start() for name in ("one", "two")]
+        alice = self.client("alice")
+        job = {**OFFSITE_JOB, "script": "sleep 1; seq 3 > out.txt"}
+        for number in [number for _ in range(12) for number in alice.submit(job)]:
+            self.accepted(alice, number)
+        self.assertEqual({self.node(agent.name)["trust"] for agent in agents}, {"established"})
+        before = {agent.name: self.earned(agent.name) for agent in agents}
+        (number,) = alice.submit(job)
+        idler = wait_until(lambda: next((agent for agent in agents if agent.executors()), None))
+        self.hold_back(idler.executors(), 12)
+        self.assertGreaterEqual(len(self.accepted(alice, number)), 2)
+        gain = wait_until(lambda: self.earned(idler.name) - before[idler.name])
+        self.assertLess(gain, 4 * before[idler.name] / 12)
+
+
+class Strategies(StrategyTest):
+    """With the shipped mesh's rules, under which every result is compared."""
 
     def test_holding_a_result_back_earns_no_more_than_honest_work(self):
         idler = Agent(self, "idler").start()
         Agent(self, "quick").start()
         alice = self.client("alice")
         (job,) = alice.submit({**OFFSITE_JOB, "script": "sleep 5; seq 3 > out.txt"})
-        executors = wait_until(idler.executors)
-        for pid in executors:
-            os.kill(pid, signal.SIGSTOP)
-        time.sleep(12)
-        for pid in executors:
-            os.kill(pid, signal.SIGCONT)
+        self.hold_back(wait_until(idler.executors), 12)
         self.assertEqual(self.accepted(alice, job)["idler"], "valid")
         wait_until(lambda: self.earned("quick") > 0)
         self.assertLessEqual(self.earned("idler"), Decimal("1.02") * self.earned("quick"))
