@@ -170,21 +170,31 @@ void Books::compare_attacker(const Population& population, std::span<const core:
   for (const core::NodeGroup& group : platform_.groups) {
     std::int64_t attackers = 0;
     std::int64_t honest = 0;
-    core::Credits honest_profit;
+    core::Credits attackers_costs;  // per core hour
+    core::Credits honest_profit;    // before the cost of computing
+    Wide honest_computed = 0;
     const std::int64_t markup = attackers_markup_ppm(group);
     for (const std::uint32_t end = number + group.count; number < end; ++number) {
-      if (population.label_of(core::NodeId{number}) == attacker) {
+      const core::NodeId id{number};
+      const Machine& machine = machines_[number];
+      const core::Credits cost = providers_ ? providers_->cost_of(id) : core::Credits{};
+      if (population.label_of(id) == attacker) {
         ++attackers;
+        attackers_costs += cost;
         figures_.attacker_profit += profits[number];
-      } else if (population.intent_of(core::NodeId{number}) == core::Intent::honest) {
+      } else if (population.intent_of(id) == core::Intent::honest) {
         ++honest;
-        honest_profit +=
-            profits[number] + core::Credits::from_micro(coordinator::scaled(
-                                  machines_[number].earned.micro(), markup, 1'000'000));
+        honest_computed += machine.computed.count();
+        honest_profit += profits[number] + cost_of(machine.computed.count(), cost) +
+                         core::Credits::from_micro(
+                             coordinator::scaled(machine.earned.micro(), markup, 1'000'000));
       }
     }
     if (honest == 0) continue;
-    figures_.honest_profit += core::Credits::from_micro(honest_profit.micro() / honest * attackers);
+    // What the attacker's machines, with their own costs, would have made of the same work.
+    figures_.honest_profit +=
+        core::Credits::from_micro(honest_profit.micro() / honest * attackers) -
+        cost_of(honest_computed / honest, attackers_costs);
   }
 }
 

@@ -123,7 +123,9 @@ void ValidatedSimulation::let_providers_reckon(core::Time now) {
     }
   }
   for (const ProviderMove& move : books_->review(is_opportunist)) {
-    if (!is_trusted(name_of_machine_[move.node.value])) carry_out(move, now);
+    // An attacker follows its strategy, also at a loss.
+    const bool stays = move.step == ProviderStep::leave && is_attacker(move.node);
+    if (!stays && !is_trusted(name_of_machine_[move.node.value])) carry_out(move, now);
   }
 }
 

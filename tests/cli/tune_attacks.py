@@ -95,12 +95,19 @@ class Adversary(daemon_lab.DaemonTest):
 
 
 class Prices(common.CommandTest):
-    def run_with(self, attacker, price):
+    def run_with(self, attacker, price, **more):
         self.write("platform.yaml", PLATFORM.replace("owners: 30,", f"owners: 30, price: {price},"))
         self.write("s.yaml", json.dumps({"name": "s", **SCENARIO, "credits": {},
-                                         "attacker": attacker}))
+                                         "attacker": attacker, **more}))
         done = self.nexa("sim", "run", "s.yaml", "--json")
         return json.loads(done.stdout)["attack"]["profit_ratio"], done.stderr
+
+    def test_an_attacker_gains_nothing_by_the_luck_of_its_costs(self):
+        for seed in (1, 2, 3):
+            even, spread = (self.run_with({}, 1, seed=seed,
+                                          economy={"cost": 0.5, "cost_spread": spread})[0]
+                            for spread in (0, 0.8))
+            self.assertAlmostEqual(even, spread, delta=0.04)
 
     def test_an_attacker_that_asks_more_is_compared_with_honest_work_at_its_price(self):
         self.assertAlmostEqual(self.run_with({"price": 2}, 0.4)[0], self.run_with({}, 0.4)[0],

@@ -23,7 +23,7 @@ scenario:
     delays_checks: {tune: [false, true]}
     cores: {tune: [1, 2]}
     memory: {tune: [1, 0.95]}
-    speed: {tune: [1, 3]}
+    speed: {tune: [1, 3, 0.3]}
 
 baselines:
   honest: {attacker: {}}
