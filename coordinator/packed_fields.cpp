@@ -20,7 +20,7 @@ NEXA_PACKED(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, spe
             price_ppm, is_paid_by_time);
 NEXA_PACKED(coordinator::JobDecision, outcome, why);
 NEXA_PACKED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use,
-            was_alone, quality, valid_in_a_row, work);
+            was_alone, was_unusual, quality, valid_in_a_row, work);
 NEXA_PACKED(coordinator::PaidJob, copies, decision, canonical, basis, unverified, family,
             most_work);
 NEXA_PACKABLE(coordinator::PaidJob);

@@ -25,6 +25,7 @@ struct PaidCopy {
   validator::ReplicaState state = validator::ReplicaState::assigned;
   std::optional<ReplicaUse> use;  ///< once it has ended
   bool was_alone = false;         ///< no other replica had started when it ended
+  bool was_unusual = false;       ///< its claim caused a check
   std::uint32_t quality = 0;      ///< of its node at the start, in basis points
   std::uint32_t valid_in_a_row = 0;
   std::optional<core::Duration> work{};  ///< that it is paid for, in place of its time

@@ -144,7 +144,8 @@ bool Paymaster::replica_ended(core::JobId job, core::ReplicaId replica, const Re
   copy->was_alone = pay->copies.size() == 1;
   if (config_.streams && copy->is_paid_by_job()) end_stream(job, replica, use.usage.elapsed, now);
   if (pay->decision) ended_.emplace_back(job, replica);
-  return is_unusual(*pay, *copy);
+  copy->was_unusual = is_unusual(*pay, *copy);
+  return copy->was_unusual;
 }
 
 void Paymaster::end_stream(core::JobId job, core::ReplicaId replica, core::Duration elapsed,
@@ -290,6 +291,7 @@ void Paymaster::revise(const validator::VerdictRevised& revised, core::Time now)
   bool changed = revised.canonical_changed;
   pay->canonical = revised.canonical;
   note_states(*pay, revised.replicas);
+  if (revised.canonical_changed) measure_again(*pay);
   for (const validator::ReplicaVerdict& verdict : revised.replicas) {
     Copy* copy = find(*pay, verdict.replica);
     if (copy == nullptr || !copy->use) continue;

@@ -173,6 +173,8 @@ class Paymaster {
   [[nodiscard]] bool is_unusual(const Pay& pay, const Copy& copy) const;
   /// Compares the run times of a job that has just been decided.
   void measure(Pay& pay);
+  /// After a revision, so that the time of a wrong result limits nobody's pay.
+  void measure_again(Pay& pay);
   void fix_work(const Pay& pay, Copy& copy) const;
   /// Whether the copy is paid for a result of a nondeterministic job, which nobody can check.
   [[nodiscard]] static bool is_unverified(const Pay& pay, const Copy& copy);

@@ -14,7 +14,8 @@ Timing timing_of(const PaidCopy& copy) {
           .elapsed = use.held,
           .speed_permille = use.speed_permille,
           .is_reference = copy.trusted || use.is_paid_by_time,
-          .was_alone = copy.was_alone};
+          .was_alone = copy.was_alone,
+          .was_unusual = copy.was_unusual};
 }
 
 }  // namespace
@@ -58,6 +59,22 @@ void Paymaster::measure(Pay& pay) {
       is_alone ? meter_.pay_unchecked(*bound) : meter_.agreed_work_of(timings_);
   for (Copy& copy : pay.copies) {
     if (counts(copy) && !timing_of(copy).is_reference) copy.work = work;
+  }
+}
+
+void Paymaster::measure_again(Pay& pay) {
+  if (pay.basis != PayBasis::work) return;
+  const auto is_valid = [](const Copy& copy) {
+    return copy.use && copy.state == validator::ReplicaState::valid;
+  };
+  timings_.clear();
+  for (const Copy& copy : pay.copies) {
+    if (is_valid(copy)) timings_.push_back(timing_of(copy));
+  }
+  if (timings_.empty()) return;
+  pay.most_work = meter_.agreed_work_of(timings_);
+  for (Copy& copy : pay.copies) {
+    if (is_valid(copy) && !timing_of(copy).is_reference) copy.work = pay.most_work;
   }
 }
 

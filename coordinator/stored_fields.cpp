@@ -101,7 +101,7 @@ NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, spe
             price_ppm, is_paid_by_time);
 NEXA_STORED(coordinator::JobDecision, outcome, why);
 NEXA_STORED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use,
-            was_alone, quality, valid_in_a_row, work);
+            was_alone, was_unusual, quality, valid_in_a_row, work);
 NEXA_STORED(coordinator::PaidJob, copies, decision, canonical, basis, unverified, family,
             most_work);
 NEXA_STORED(coordinator::WorkMeter::Sample, partner, speed_ppm);

@@ -132,7 +132,7 @@ void WorkMeter::compare(std::uint64_t family, std::span<const Timing> replicas) 
     if (!own.is_reference) measure(own, replicas);
   }
   for (const Timing& own : replicas) {
-    if (!own.is_reference && own.was_alone) note_excess(own, replicas);
+    if (!own.is_reference && own.was_alone && !own.was_unusual) note_excess(own, replicas);
     work = std::min(work, bound_by(own));
   }
   note_family(family, work);
@@ -149,7 +149,7 @@ void WorkMeter::measure(const Timing& own, std::span<const Timing> replicas) {
     return;
   }
   if (std::max(own.elapsed, reference->elapsed) < least_measured_time) return;
-  if (own.was_alone) note_overpayment(own, *reference);
+  if (own.was_alone && !own.was_unusual) note_overpayment(own, *reference);
   // A node may hurry when it knows that it is checked.
   if (node.was_alone && !own.was_alone) return;
   if (std::exchange(node.was_alone, own.was_alone) != own.was_alone) {

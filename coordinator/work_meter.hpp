@@ -20,6 +20,7 @@ struct Timing {
   std::uint32_t speed_permille = 1000;  ///< as configured or declared
   bool is_reference = false;            ///< the operator's own node, whose speed is believed
   bool was_alone = false;               ///< its node could not know that it would be checked
+  bool was_unusual = false;  ///< it was checked for its claim, and so is no random sample
 };
 
 /// Turns run times into *work*: the time that a replica would take at the reference speed. It

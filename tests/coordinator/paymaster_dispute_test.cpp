@@ -24,18 +24,18 @@ constexpr Amount bond = 5000;
 /// A job that one node computed, was paid for and is disputed, and copies of it on trusted nodes.
 class DisputeDesk {
  public:
-  DisputeDesk() {
+  explicit DisputeDesk(PayBasis basis = PayBasis::released) {
     desk_.bank.repeat = false;
     desk_.grant(desk_.open("slash:pool"), 10'000);
     for (std::uint32_t node = 0; node < 6; ++node) {
-      paymaster_.add_node(core::NodeId{node}, node > volunteer.value);
+      paymaster_.add_node(core::NodeId{node}, node > volunteer.value && node < 4);
     }
     validator::JobSubmitted submitted;
     submitted.job = job;
     validator_.apply(submitted, desk_.now);
     ledger::JobTerms terms = desk_.terms(job.value);
     terms.bond = bond;
-    EXPECT_TRUE(paymaster_.submit(terms, desk_.now));
+    EXPECT_TRUE(paymaster_.submit(terms, desk_.now, {.basis = basis}));
     start(disputed, volunteer);
     end(disputed, 100);
     const std::array found{verdict_of(disputed, ReplicaState::valid)};
@@ -53,7 +53,7 @@ class DisputeDesk {
   }
   void end(core::ReplicaId replica, std::int64_t seconds) {
     ReplicaUse use;
-    use.usage.elapsed = core::seconds(seconds);
+    use.held = use.usage.elapsed = core::seconds(seconds);
     paymaster_.replica_ended(job, replica, use, desk_.now);
   }
   /// The dispute is rejected, and so many trusted copies, the second replica and those behind it,
@@ -72,6 +72,19 @@ class DisputeDesk {
     const auto sound = ledger::check(desk_.ledger);
     EXPECT_TRUE(sound) << sound.error().message;
     EXPECT_TRUE(paymaster_.failures().empty());
+  }
+
+  /// The second and third replica outvote the first.
+  void overturn() {
+    const std::array found{verdict_of(disputed, ReplicaState::invalid),
+                           verdict_of(core::ReplicaId{2}, ReplicaState::valid),
+                           verdict_of(core::ReplicaId{3}, ReplicaState::valid)};
+    validator::VerdictRevised revised;
+    revised.job = job;
+    revised.canonical_changed = true;
+    revised.canonical = core::ReplicaId{2};
+    revised.replicas = found;
+    take({revised});
   }
 
   Amount earned(std::uint32_t node) { return desk_.has("node:" + std::to_string(node)); }
@@ -123,6 +136,17 @@ TEST(Disputes, PayAnArbiterThatIsFoundValid) {
   EXPECT_EQ(desk.earned(3), 300U);
   EXPECT_EQ(desk.disputer_has(), before + bond - 200);
   EXPECT_EQ(desk.pool(), 10'000U - 300);
+}
+
+TEST(Revisions, TheTimeOfAWrongResultDoesNotLimitThePayOfThoseWhoExposeIt) {
+  DisputeDesk desk(PayBasis::work);
+  for (std::uint32_t node = 4; node <= 5; ++node) {
+    desk.start(core::ReplicaId{node - 2}, core::NodeId{node});
+    desk.end(core::ReplicaId{node - 2}, 150);
+  }
+  desk.overturn();
+  EXPECT_EQ(desk.earned(4), 1500U);
+  EXPECT_EQ(desk.earned(5), 1500U);
 }
 
 }  // namespace

@@ -80,6 +80,15 @@ TEST(WorkMeter, ANodeThatWasMeasuredTooSlowGetsTheDifference) {
   EXPECT_NEAR(mean_pay(meter, on(1, 100), 400), 100, 0.5);
 }
 
+TEST(WorkMeter, AStallThatCausedItsOwnCheckCostsNoOtherPay) {
+  WorkMeter meter;
+  mean_pay(meter, on(1, 100), 400);
+  Timing stalled = on(1, 400, true);
+  stalled.was_unusual = true;
+  compare(meter, stalled, on_trusted(100));
+  EXPECT_NEAR(mean_pay(meter, on(1, 100), 800), 100, 0.5);
+}
+
 TEST(WorkMeter, AFastNodeNeedsThreePartnersOrATrustedOne) {
   WorkMeter meter;
   for (int i = 0; i < 10; ++i) compare(meter, on(1, 50), on(2, 100));
