@@ -133,7 +133,10 @@ int join_agent(const AgentArguments& given, CommandContext& context) {
       "{} has joined {} for {}, as tier {} at {} credits per core hour\n", cell(node, "name"),
       cell(*joined, "cluster"), cell(node, "owner"), cell(node, "tier"),
       node.contains("listed_price") ? cell(node, "listed_price") : cell(agent, "rate")));
-  if (cell(node, "listed_price") != cell(agent, "rate")) {
+  const auto amount = [](const std::string& text) {
+    return io::parse_credits(text).value_or(core::Credits{});
+  };
+  if (amount(text_in(agent, "price")) > amount(text_in(agent, "rate"))) {
     io::print(fmt::format(
         "the cluster's rate is {}; above its limit, by default the rate, an agent gets no work\n",
         cell(agent, "rate")));

@@ -6,6 +6,7 @@
 
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "daemon/verify/job_assurance.hpp"
 #include "io/job/job_file.hpp"
 #include "io/text/values.hpp"
@@ -377,7 +378,7 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
             {"state", state_word(node)},
             {"running", node.running},
             {"price", io::to_text(node.node.price_per_core_hour)},
-            {"listed_price", io::to_text(node.spec.price_per_core_hour)},
+            {"listed_price", io::to_text(listed_price(cluster, node))},
             {"stake", credit_text(stake_of(cluster, node))},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
   if (const auto standing = cluster.coordinator().validator().standing(node.id)) {

@@ -16,6 +16,7 @@
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/state/node_prices.hpp"
 #include "io/crypto/secrets.hpp"
 #include "io/crypto/sha256.hpp"
 #include "io/text/json_record.hpp"
@@ -91,7 +92,7 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"state", state_word(node)},
             {"tier", node.node.tier},
             {"rate", io::to_text(cluster.rate_of(node.node.tier))},
-            {"listed_price", io::to_text(node.spec.price_per_core_hour)},
+            {"listed_price", io::to_text(listed_price(cluster, node))},
             {"earnings", earnings_json(cluster, node)},
             {"idle", idle_reason(cluster, node)},
             {"terms", terms_json(node)}};

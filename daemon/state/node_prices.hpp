@@ -18,4 +18,10 @@ inline bool is_paid_for_work(const Cluster& cluster, bool is_agent) {
   return cluster.rules() == validator::RuleSet::lottery && (is_agent || !cluster.setup().slurm);
 }
 
+/// The price per core hour that a node is matched by, or the rate if it has no price of its own.
+inline core::Credits listed_price(const Cluster& cluster, const NodeRecord& node) {
+  return is_paid_for_work(cluster, node.agent.has_value()) ? node.spec.price_per_core_hour
+                                                           : cluster.rate_of(node.node.tier);
+}
+
 }  // namespace nexa::daemon
