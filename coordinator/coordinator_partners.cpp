@@ -2,6 +2,7 @@
 // A replica that checks it is drawn among all eligible owners, whatever their nodes declare.
 
 #include <algorithm>
+#include <iterator>
 
 #include "coordinator/coordinator_state.hpp"
 #include "scheduler/suitability.hpp"
@@ -20,6 +21,16 @@ constexpr auto established_bucket = static_cast<std::uint8_t>(validator::TrustBu
 
 bool is_pinned(const WantedReplica& wanted) {
   return !wanted.avoid.empty() && wanted.avoid.back().kind == core::DomainKind::other_nodes;
+}
+
+/// Moves the preferred nodes of a rank to a new rank before it.
+template <class Preferred>
+void split_rank(std::vector<std::vector<core::NodeId>>& ranks, std::size_t index,
+                Preferred is_preferred) {
+  std::vector<core::NodeId> preferred;
+  std::ranges::copy_if(ranks[index], std::back_inserter(preferred), is_preferred);
+  std::erase_if(ranks[index], is_preferred);
+  ranks.insert(ranks.begin() + static_cast<std::ptrdiff_t>(index), std::move(preferred));
 }
 
 }  // namespace
@@ -203,14 +214,16 @@ std::vector<core::NodeId> Coordinator::State::draw_delegated(const HostDraw& dra
   const Place* const checked = checked_place(*contract, draw.replica);
   if (checked != nullptr && !ranks.empty() &&
       nodes_[checked->nodes.first].spec.trust_bucket < established_bucket) {
-    std::vector<core::NodeId> established = ranks.front();
-    std::erase_if(established, [this](core::NodeId node) {
-      return nodes_[node.value].spec.trust_bucket < established_bucket;
+    split_rank(ranks, 0, [this](core::NodeId node) {
+      return nodes_[node.value].spec.trust_bucket >= established_bucket;
     });
-    std::erase_if(ranks.front(), [&](core::NodeId node) {
-      return std::binary_search(established.begin(), established.end(), node);
-    });
-    ranks.insert(ranks.begin(), std::move(established));
+  }
+  for (std::size_t i = ranks.size(); request.slots == 1 && i-- > 0;) {
+    const auto is_idle = [this](core::NodeId node) { return delegated->is_idle(node); };
+    const auto idle = static_cast<std::size_t>(std::ranges::count_if(ranks[i], is_idle));
+    if (scheduler::draws_idle_first(request.ignores_scores, idle, ranks[i].size())) {
+      split_rank(ranks, i, is_idle);
+    }
   }
   std::vector<core::NodeId> drawn;
   for (const std::vector<core::NodeId>& rank : ranks) {

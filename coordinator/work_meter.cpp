@@ -77,7 +77,9 @@ core::Duration WorkMeter::agreed_work_of(std::span<const Timing> replicas) const
   core::Duration lowest_bound = core::Duration::max();
   for (const Timing& replica : replicas) {
     highest_claim = std::max(highest_claim, claim_of(replica));
-    lowest_bound = std::min(lowest_bound, bound_by(replica));
+    // A check can delay without risk, so the claim of a replica that did not expect one counts.
+    lowest_bound =
+        std::min(lowest_bound, replica.was_alone ? claim_of(replica) : bound_by(replica));
   }
   return std::min(highest_claim, lowest_bound);
 }

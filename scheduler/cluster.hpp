@@ -272,7 +272,7 @@ class Cluster {
   void advance_turns(std::span<const Piece> pieces, const RequestClass& request_class);
   template <class Visit>
   void for_each_with_room(const RequestClass& request_class, std::span<const Candidate> candidates,
-                          Visit visit) const;
+                          bool only_idle, Visit visit) const;
   void find_ties(RequestClass& request_class, std::span<const NodeScore> scores) const;
   [[nodiscard]] std::size_t first_of_tied(std::span<const Candidate> tied) const;
   [[nodiscard]] bool starts_at_random(std::uint32_t class_index,

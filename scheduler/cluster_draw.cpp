@@ -11,16 +11,41 @@ std::uint32_t slots_at_level(const RequestClass& request_class, const NodeClass&
   return level.offline ? 0 : slots_on_node(request_class, node_class.spec().capacity, level.free);
 }
 
+struct Supply {
+  std::uint64_t slots = 0;
+  std::uint64_t idle_nodes = 0;
+  std::uint64_t nodes_with_room = 0;
+};
+
+Supply supply_of(std::span<const NodeClass> classes, const RequestClass& request_class,
+                 std::span<const Candidate> candidates) {
+  Supply supply;
+  for (const Candidate& candidate : candidates) {
+    if (candidate.slots_free == 0) continue;
+    const NodeClass& node_class = classes[candidate.node_class];
+    supply.slots += candidate.slots_free;
+    if (const Level* const idle = node_class.idle_level()) supply.idle_nodes += idle->count;
+    for (const std::uint32_t index : node_class.order()) {
+      const Level& level = node_class.level(index);
+      if (slots_at_level(request_class, node_class, level) != 0)
+        supply.nodes_with_room += level.count;
+    }
+  }
+  return supply;
+}
+
 }  // namespace
 
 template <class Visit>
 void Cluster::for_each_with_room(const RequestClass& request_class,
-                                 std::span<const Candidate> candidates, Visit visit) const {
+                                 std::span<const Candidate> candidates, bool only_idle,
+                                 Visit visit) const {
   for (const Candidate& candidate : candidates) {
     if (candidate.slots_free == 0) continue;
     const NodeClass& node_class = classes_[candidate.node_class];
     for (const std::uint32_t index : node_class.order()) {
       const Level& level = node_class.level(index);
+      if (only_idle && &level != node_class.idle_level()) continue;
       if (level.count == 0 || slots_at_level(request_class, node_class, level) == 0) continue;
       level.nodes.for_each_lowest(level.count, [&](core::Interval nodes) {
         for (std::uint32_t node = nodes.first; node <= nodes.last; ++node) {
@@ -60,14 +85,26 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
   const NodeLottery& lottery = lottery_->from_bucket(terms.request.min_trust);
   for (std::uint32_t first = 0; missing != 0 && first < terms.candidates.size();) {
     const auto rank = std::span(terms.candidates).subspan(first, terms.candidates[first].tied);
-    std::uint64_t supply = 0;
-    for (const Candidate& candidate : rank) supply += candidate.slots_free;
-    const auto is_eligible = [&](core::NodeId id) {
-      const Location& place = *find_location(id);
-      return terms.candidate_of[place.node_class] - first < rank.size() && is_usable(place);
+    const Supply supply = supply_of(classes_, request_class, rank);
+    const auto draw_from = [&](bool only_idle) {
+      const auto is_eligible = [&](core::NodeId id) {
+        const Location& place = *find_location(id);
+        const NodeClass& node_class = classes_[place.node_class];
+        return terms.candidate_of[place.node_class] - first < rank.size() &&
+               (!only_idle || &node_class.level_of(place.node) == node_class.idle_level()) &&
+               is_usable(place);
+      };
+      const auto list = [&](auto visit) {
+        for_each_with_room(request_class, rank, only_idle, visit);
+      };
+      return lottery.draw(ticket, only_idle ? supply.idle_nodes : supply.slots, is_eligible, list,
+                          take);
     };
-    const auto list = [&](auto visit) { for_each_with_room(request_class, rank, visit); };
-    if (supply != 0) lottery.draw(ticket, supply, is_eligible, list, take);
+    const bool is_placed =
+        slots == 1 &&
+        draws_idle_first(terms.request.ignores_scores, supply.idle_nodes, supply.nodes_with_room) &&
+        draw_from(true);
+    if (!is_placed && supply.slots != 0) draw_from(false);
     first += static_cast<std::uint32_t>(rank.size());
   }
   std::sort(out.begin(), out.end(), [this](const Piece& a, const Piece& b) {

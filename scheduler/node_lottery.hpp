@@ -24,6 +24,12 @@ constexpr std::uint64_t number_of(Ticket ticket, std::uint64_t draw) {
   return bits ^ (bits >> 31U);
 }
 
+/// Idle nodes go first, or a node that declares more cores than it has would get more work. For a
+/// check they must be so many that staying idle at most doubles an accomplice's chance.
+constexpr bool draws_idle_first(bool is_check, std::uint64_t idle, std::uint64_t with_room) {
+  return idle != 0 && (!is_check || 2 * idle >= with_room);
+}
+
 struct OwnedNode {
   core::OwnerId owner;
   core::NodeId node;

@@ -82,6 +82,18 @@ class Attacks(CommandTest):
         self.assertLessEqual(attack["wrong_to_floor"], 1.25)
         self.assertEqual(attack["honest_penalized"], 0)
 
+    def test_declaring_more_cores_or_slowing_down_earns_no_more_than_honest_work(self):
+        text = (ATTACKS / "search/free-accounts.yaml").read_text(encoding="utf-8")
+        text = text.split("\nattacker:")[0].replace("../../", f"{ATTACKS.parent}/")
+        for strategy in ("cores: 2, speed: 3", "honest_results: 100, delay: 1.25",
+                         "honest_results: 100, delay: 1.25, rejoin_after: 150, keeps_owner: true"):
+            self.write("greedy.yaml", text.replace("200000", "80000") + "\ncredits: {}\n"
+                       f"economy: {{cost: 0.5, probation_jobs: 0}}\nattacker: {{{strategy}}}\n")
+            document = self.document("sim", "run", "greedy.yaml", "--seed", 1, "--seeds", 3)
+            runs = document["scenarios"][0]["summary"]["runs"]
+            self.assertLessEqual(sum(run["attack"]["profit_ratio"] for run in runs) / 3, 1.02,
+                                 strategy)
+
     def variant(self, scenario, old, new):
         text = (ATTACKS / scenario).read_text(encoding="utf-8")
         self.assertIn(old, text)
