@@ -303,14 +303,17 @@ TEST(ExpelledNode, LeavesTheEngineWhenTheLastOfItsReplicasHasEnded) {
   Expelling host;
   for (const std::uint32_t job : {0U, 1U}) host.submit(job);
   host.step();
-  const std::uint32_t forger = host.node_of.at({0, 1});
-  // The other job has a replica there as well, as each node has two cores.
+  // Four replicas on three nodes: one node has a replica of each job.
+  std::uint32_t forged = 0;
   std::uint32_t other = 0;
-  for (const auto& [replica, node] : host.node_of) {
-    if (replica.first == 1 && node == forger) other = replica.second;
+  for (const auto& [first, second] : {std::pair(1U, 1U), {1U, 2U}, {2U, 1U}, {2U, 2U}}) {
+    if (host.node_of.at({0, first}) != host.node_of.at({1, second})) continue;
+    forged = first;
+    other = second;
   }
   ASSERT_NE(other, 0U);
-  host.forge(0, 1);
+  const std::uint32_t forger = host.node_of.at({0, forged});
+  host.forge(0, forged);
   host.step();
   EXPECT_EQ(host.facts.take(), Said{"out " + std::to_string(forger)});
   host.finish(1, other);
