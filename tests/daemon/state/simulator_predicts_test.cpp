@@ -229,8 +229,8 @@ TEST(SimulatorPredictsNexad, UnderEachPriceAndRewardPolicy) {
   for (const char* const credits :
        {"price: linear", "price: work_unit", "reward: peer_median", "reward: quality_weighted",
         "reward: credit_new", "pays_for: time", "highest_price: 2, lowest_price: 0.5",
-        "price: 'posted_stream:per_core=true', stream: vested, stake_per_replica: 2, "
-        "dispute_window: 1h"}) {
+        "price: 'posted_stream:per_core=true', stream: vested",
+        "price: posted_stream, stream: vested, stake_per_replica: 2, dispute_window: 1h"}) {
     expect_prediction("fcfs+easy", arbitrated, credits, ++seed);
   }
 }
