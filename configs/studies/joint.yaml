@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
 # Matching, validation and rewards together, against the attacker's best response to each. A result
-# is to cost less than under the default, with no more wrong results and no gain from cheating.
+# is to cost less than under the default, with at most 0.2 % wrong and no gain from cheating.
 # `nexa tune apply` writes a file that a cluster file can name as its `policy`.
 
 name: joint
