@@ -25,8 +25,13 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
     if (!known->reason.empty()) json["slurm_reason"] = known->reason;
     json["state"] = service_state(call.host, node);
   }
-  if (node.agent && node.node.owner == call.caller.user)
+  if (node.agent && node.node.owner == call.caller.user) {
     json["earnings"] = earnings_json(call.host.cluster(), node);
+    const Json details = node_json(call.host.cluster(), node);
+    for (const char* const name : {"idle", "measured_speed"}) {
+      if (details.contains(name)) json[name] = details[name];
+    }
+  }
   json.update(assessment_json(call.host.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
   return json;

@@ -285,6 +285,7 @@ describe('the dashboard', { skip }, () => {
     await user.go('contributors');
     await user.see(/carol \(you, not named to others\).*Nobody has opted in/);
     await user.go('my-nodes');
+    await user.see('Idle because no job is waiting');
     await user.fill('Price per core hour', 'much');
     await user.press('Save');
     await user.see('an amount of credits');
