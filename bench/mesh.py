@@ -89,7 +89,7 @@ def release_table(mesh: Mesh, release: str, jobs: int) -> str:
     rows = []
     for nodes in (300, 3000, 10_000):
         scenario = mesh.scenario(nodes, jobs, 0.3)
-        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(7)]
+        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(3)]
         base, time = (min(times[side] for times in rounds) for side in (0, 1))
         rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"**{time / base:.2f}x**",
                      "1.1x"])
