@@ -60,6 +60,12 @@ void Coordinator::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Tim
   state_->set_gpu_memory(node, mib, now);
 }
 
+void Coordinator::set_host_class(core::NodeId node, core::HostClassId host_class,
+                                 std::string_view name, core::Time now) {
+  if (!name.empty()) state_->validator.apply(validator::HostClassNamed{host_class, name}, now);
+  state_->set_host_class(node, host_class, now);
+}
+
 void Coordinator::change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now) {
   state_->change_node(node, spec, now);
 }

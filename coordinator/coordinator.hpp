@@ -111,6 +111,9 @@ class Coordinator {
   void add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now,
                 bool inherits = true);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
+  /// `name` is that of the class, see `validator::HostClassNamed`.
+  void set_host_class(core::NodeId node, core::HostClassId host_class, std::string_view name,
+                      core::Time now);
   /// Changes a node's tier, price and capacity. The capacity may change only while the node is
   /// idle.
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);

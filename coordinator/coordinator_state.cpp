@@ -98,6 +98,14 @@ void Coordinator::State::set_gpu_memory(core::NodeId node, std::uint32_t mib, co
   if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
 }
 
+void Coordinator::State::set_host_class(core::NodeId node, core::HostClassId host_class,
+                                        core::Time now) {
+  Node& changed = nodes_[node.value];
+  if (std::exchange(changed.spec.host_class, host_class) == host_class) return;
+  validator.apply(validator::NodeClassChanged{node, host_class}, now);
+  if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
+}
+
 void Coordinator::State::change_node(core::NodeId node, const core::NodeSpec& spec,
                                      core::Time now) {
   Node& changed = nodes_[node.value];

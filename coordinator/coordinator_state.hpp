@@ -76,6 +76,7 @@ struct Coordinator::State {
   void reload(const validator::ValidatorConfig& validation);
   void add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now, bool inherits);
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
+  void set_host_class(core::NodeId node, core::HostClassId host_class, core::Time now);
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
   void assign(core::JobId job, core::NodeId node, core::Time now);
   void set_availability(core::NodeId node, core::NodeAvailability wanted, core::Time now);

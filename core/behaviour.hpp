@@ -24,6 +24,7 @@ namespace nexa::core {
 struct Noisy {
   std::uint32_t class_offset_permille = 200;  ///< standard deviation between host classes
   std::uint32_t noise_permille = 50;          ///< standard deviation within one
+  std::uint32_t families_ppm = 1'000'000;     ///< of job families whose results differ so
   friend constexpr bool operator==(const Noisy&, const Noisy&) = default;
 };
 

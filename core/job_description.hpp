@@ -51,6 +51,7 @@ struct JobOutput {
   bool compare = true;               ///< false: delivered, but neither compared nor verified
   bool unpack = false;               ///< an archive or compressed file, compared by its content
   std::vector<std::string> ignore_lines{};  ///< regular expressions for lines that may differ
+  std::string print{};                      ///< a command whose output is compared, not the file
   friend bool operator==(const JobOutput&, const JobOutput&) = default;
 };
 

@@ -33,6 +33,7 @@ struct Strategy {
 
   std::uint32_t gang = 1;         ///< nodes that confirm each other's lies
   std::uint32_t on_call_ppm = 0;  ///< of a gang: free only while a lie of it awaits its verdict
+  bool claims_class = false;      ///< each gang has a host class and last bits of its own
 
   friend constexpr bool operator==(const Strategy&, const Strategy&) = default;
 };

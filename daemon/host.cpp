@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/local_backend.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/store/purged_files.hpp"
@@ -95,6 +96,7 @@ Result<void> Host::recover(const HostOptions& options, io::Poller& poller) {
     if (auto done = tell(Restarted{options.version}); !done) return done;
   }
   if (auto made = make_node_keys(); !made) return made;
+  report_own_class(*this);
   if (has_replayed) {
     if (auto done = snapshot(); !done) return done;
     static_cast<void>(tell(Woke{}).has_value());

@@ -287,6 +287,9 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
     if (*comparator != output.comparator) wanted.submitted_comparators[i] = output.comparator;
     output.comparator = std::move(*comparator);
   }
+  const auto class_of = [this](const ReplicaRecord& one) {
+    return cluster_->nodes()[one.node.value].spec.host_class;
+  };
   wanted.has_several_tasks = job.description.resources.task_count() > 1;
   for (const ReplicaRecord& other : job.replicas) {
     if (!job.description.native.snapshot.empty()) {
@@ -296,9 +299,13 @@ Result<Examination> Host::examination_of(const JobRecord& job, const ReplicaReco
       }
     }
     if (!other.digest) continue;
-    wanted.earlier.push_back(
-        {.replica = other.replica, .folder = folder_of(job, other), .digest = *other.digest});
+    wanted.earlier.push_back({.replica = other.replica,
+                              .folder = folder_of(job, other),
+                              .digest = *other.digest,
+                              .is_of_other_class = class_of(other) != class_of(replica)});
   }
+  wanted.marks_rounding = cluster_->rules() == validator::RuleSet::lottery;
+  if (!job.description.software.empty()) wanted.software = task_of(job, replica).software;
   return wanted;
 }
 

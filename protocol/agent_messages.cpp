@@ -53,6 +53,8 @@ void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat) {
     AgentOffer& offer = heartbeat.offer ? *heartbeat.offer : heartbeat.offer.emplace();
     json.object("offer", [&](io::JsonRecord& part) { offer_fields(part, offer); });
   }
+  if (json.has("host_class", !heartbeat.host_class.empty()))
+    json.field("host_class", heartbeat.host_class);
   json.list("replicas", heartbeat.replicas, [](io::JsonRecord& item, HeldReplica& replica) {
     std::string text = to_text(replica.key);
     item.field("replica", text);

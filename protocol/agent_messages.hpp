@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/credits.hpp"
@@ -49,6 +50,7 @@ struct Heartbeat {
   bool waits = true;  ///< the response may be delayed until there is news
   std::optional<AgentOffer> offer;
   std::vector<HeldReplica> replicas;
+  std::string host_class;  ///< empty: unchanged
 };
 
 /// The end of an upload.

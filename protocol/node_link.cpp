@@ -216,7 +216,8 @@ Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentia
                             {"challenge", *own},
                             {"credential", *credential},
                             {"signature", core::to_hex(node.key.sign(core::bytes_of(text)).bytes)},
-                            {"key", core::to_hex(node.key.public_key().bytes)}});
+                            {"key", core::to_hex(node.key.public_key().bytes)},
+                            {"host_class", node.host_class}});
   if (!sent) return sent;
   const auto user = hear_user_of_nexad(stream, credentials, std::string(nexad_greeting) + *own);
   if (!user) return user.error();

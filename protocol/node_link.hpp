@@ -82,6 +82,7 @@ struct NodeIdentity {
   std::string name;
   const io::SigningKey& key;
   std::uint32_t nexad_user = 0;  ///< besides root
+  std::string host_class{};      ///< empty: unknown
 };
 /// The node's side. Errors: `refused` where the other side is not nexad; what nexad says.
 core::Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentials,

@@ -1323,6 +1323,7 @@ components:
         wait: {type: boolean}
         offer: {$ref: "#/components/schemas/Offer"}
         replicas: {type: array, items: {$ref: "#/components/schemas/HeldReplica"}}
+        host_class: {type: string}
     AssignedReplica:
       type: object
       required: [replica, tick]

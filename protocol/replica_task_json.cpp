@@ -176,6 +176,7 @@ void output_fields(JsonRecord& json, core::JobOutput& output) {
   json.field("compare", output.compare);
   json.field("unpack", output.unpack);
   json.field("ignore_lines", output.ignore_lines);
+  if (json.has("print", !output.print.empty())) json.field("print", output.print);
 }
 
 std::string_view to_text(FailedHow how) {

@@ -18,6 +18,10 @@ bool agree(const Answer& a, const Answer& b, Comparison comparison) {
   return distance(a, b) <= 1;
 }
 
+bool differ_by_rounding(const Answer& a, const Answer& b) {
+  return a != b && distance(a, b) <= 2;
+}
+
 bool is_wrong(const Answer& answer) {
   return answer.value != 0 || answer.structure != 0 || std::abs(answer.deviation) > 1;
 }

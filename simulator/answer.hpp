@@ -28,6 +28,9 @@ enum class Comparison : std::uint8_t {
 
 [[nodiscard]] bool agree(const Answer& a, const Answer& b, Comparison comparison);
 
+/// Whether two answers that do not agree are as close as two right ones can be.
+[[nodiscard]] bool differ_by_rounding(const Answer& a, const Answer& b);
+
 /// Whether accepting the answer would be a mistake: it is none of those that an honest node could
 /// have given. An answer just inside the tolerance of the right one is not wrong.
 [[nodiscard]] bool is_wrong(const Answer& answer);

@@ -22,6 +22,9 @@ class Attacker {
   [[nodiscard]] const core::Strategy& strategy() const { return strategy_; }
   /// `spec` has the price that the node would be paid without one of its own.
   [[nodiscard]] core::NodeSpec declared(core::NodeSpec spec) const;
+  [[nodiscard]] std::uint32_t gang_of(core::NodeId machine) const {
+    return members_.at(machine).gang;
+  }
   /// Whether it takes work now.
   [[nodiscard]] bool is_free(core::NodeId machine) const;
 

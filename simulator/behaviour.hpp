@@ -24,6 +24,7 @@ struct Assignment {
   std::uint32_t attempt = 0;  ///< of the replica, below 128
   core::NodeId node{};
   std::uint32_t host_class = 0;     ///< nodes of one give the same bits; see `core::Noisy`
+  std::uint32_t user = 0;           ///< with `job_class`, the job's family
   std::uint32_t job_class = 0;      ///< what kind of job it is, as the scenario numbers them
   core::Credits value{};            ///< what the job pays for a valid result
   core::Duration run_time{};        ///< on this node, if it computes

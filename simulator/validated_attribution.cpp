@@ -76,6 +76,10 @@ Report ValidatedSimulation::report_of(const Run& run, core::NodeId node,
   constexpr std::int64_t most_sweep_rounds = 10'000;
   Assignment task = assignment(run, node, now);
   Report report = population_.finish(task, disclosure);
+  if (is_attacker(task.node) && attacker_->strategy().claims_class && !task.control) {
+    // Last bits of its own make the validator pair the family within the claimed class.
+    report.answer.deviation += (1 + attacker_->gang_of(task.node) % 1000) * 1e-5;
+  }
   const core::Intent intent = population_.intent_of(identities_[node.value].machine);
   if (jobs_.at(run.job.value).screened_cores == 0 || intent != core::Intent::faulty) return report;
   const std::int64_t rounds =

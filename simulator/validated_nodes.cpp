@@ -30,6 +30,11 @@ core::NodeSpec ValidatedSimulation::declared_spec(core::NodeId machine) const {
   if (books_) spec.price_per_core_hour = books_->listed_price(spec);
   if (!is_attacker(machine)) return spec;
   spec = attacker_->declared(spec);
+  if (attacker_->strategy().claims_class) {
+    const std::size_t unused = std::max<std::size_t>(platform_.host_classes.size(), 1);
+    spec.host_class.value = static_cast<std::uint16_t>(
+        std::min<std::size_t>(unused + attacker_->gang_of(machine), UINT16_MAX));
+  }
   if (books_) spec.price_per_core_hour = books_->listed_price(spec);
   return spec;
 }
@@ -45,7 +50,8 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
                          .hostile = intent == core::Intent::hostile,
                          .joined = now,
                          .speed_permille = spec.speed_permille,
-                         .price_ppm = books_ ? books_->paid_ppm(spec) : ledger::whole_price});
+                         .price_ppm = books_ ? books_->paid_ppm(spec) : ledger::whole_price,
+                         .host_class = spec.host_class});
   if (availability_.next_time() != core::never) runs_on_node_.resize(identities_.size());
   if (is_new) {
     name_of_machine_.push_back(node);
@@ -55,6 +61,10 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
   }
   if (insider_) insider_->node_joined(platform_.groups[index_.group_of(machine.value)].name);
   coordinator_.add_node(node, spec, now);
+  if (spec.host_class.value < platform_.host_classes.size()) {
+    coordinator_.set_host_class(node, spec.host_class,
+                                platform_.host_classes[spec.host_class.value], now);
+  }
   if (books_) {
     books_->add_node(node, {machine, is_trusted(node), owner});
     absent_[machine.value] = is_new && !books_->takes_part_at_first(machine);

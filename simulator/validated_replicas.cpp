@@ -250,7 +250,8 @@ void ValidatedSimulation::tell_result(core::JobId job, core::ReplicaId replica, 
     scratch_comparisons_.push_back({.other = other.replica,
                                     .equal = agree(answer, other.answer, comparison_),
                                     .distance = whole_distance(answer, other.answer),
-                                    .lean_permille = lean_permille(answer, other.answer)});
+                                    .lean_permille = lean_permille(answer, other.answer),
+                                    .is_rounding = differ_by_rounding(answer, other.answer)});
   }
   for (std::uint32_t i = 0; i < times; ++i) {
     tell(validator::ResultReported{.job = job,

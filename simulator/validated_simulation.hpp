@@ -104,6 +104,7 @@ class ValidatedSimulation {
     core::Time joined{};
     std::uint32_t speed_permille = 1000;  ///< as declared
     std::uint32_t price_ppm = ledger::whole_price;
+    core::HostClassId host_class{};  ///< as declared
     core::NodeAvailability availability = core::NodeAvailability::up;
     bool lacks_stake = false;
   };

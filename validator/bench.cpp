@@ -107,7 +107,9 @@ void ValidatorState::hear_bench(JobSlot slot) {
   if (judges == 1) {
     const ResultMask supporters = results.equality.row(majority.judge) & voting;
     const bool conflict = supporters != voting;
-    bool wants_second = conflict && supporters == 0;
+    const bool is_close_to_another =
+        rounding.has_support_within_rounding(job, results.votes[majority.judge].entry);
+    bool wants_second = conflict && supporters == 0 && !is_close_to_another;
     if (conflict && !wants_second && !job.arbiter_drawn) {
       const ReplicaRecord& judge = job.replicas[results.votes[majority.judge].entry];
       wants_second =

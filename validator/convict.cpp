@@ -81,7 +81,7 @@ void ValidatorState::backtrack(MachineRecord& machine) {
 void ValidatorState::reopen(JobSlot slot, std::size_t index) {
   JobRecord& job = jobs[slot];
   const bool doubtful =
-      job.phase == JobPhase::decided && !job.reopened && !job.confirmed && !job.failed;
+      job.phase == JobPhase::decided && !job.reopened && !job.is_final() && !job.failed;
   const bool may_ask_arbiters = nodes.counts().trusted > 0;
   // Without a trusted tier, what others have agreed to cannot be told better by asking more.
   if (!config.backtrack || !doubtful || (!may_ask_arbiters && job.replicas[index].checked)) return;

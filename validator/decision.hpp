@@ -11,6 +11,7 @@
 #include "core/fault_domain.hpp"
 #include "core/ids.hpp"
 #include "core/time.hpp"
+#include "validator/class_note.hpp"
 #include "validator/lottery.hpp"
 
 namespace nexa::validator {
@@ -86,6 +87,7 @@ enum class Ground : std::uint8_t {
   expelled,         ///< its node was expelled before the job was decided
   undecided,        ///< no class of results has won
   known_answer,     ///< differs from the expected result of a control job
+  rounding,         ///< differs from `against` only by rounding: it is paid, but confirms no bits
 };
 
 /// What became of one replica.
@@ -138,6 +140,7 @@ struct Verdict {
   bool confirmed = false;     ///< a trusted node computed the same
   std::optional<Draw> draw;   ///< of the lottery, if there was one
   std::span<const ReplicaVerdict> replicas;
+  ClassNote classes{};
 };
 
 enum class RevisedBecause : std::uint8_t {

@@ -5,7 +5,7 @@ namespace nexa::validator {
 
 void ValidatorState::on(const VerdictDisputed& fact) {
   const JobSlot slot = jobs.find(fact.job);
-  if (slot == no_slot || jobs[slot].confirmed || jobs[slot].failed) {
+  if (slot == no_slot || jobs[slot].is_final() || jobs[slot].failed) {
     // Nothing is left to look at, or the trusted tier has spoken.
     building.emplace_back(DisputeDecided{.job = fact.job, .upheld = false, .computed = false});
     return;
@@ -21,7 +21,8 @@ void ValidatorState::on(const VerdictDisputed& fact) {
 void ValidatorState::decide_dispute(JobRecord& job, bool upheld) {
   if (!job.disputed) return;
   job.disputed = false;
-  building.emplace_back(DisputeDecided{.job = job.id, .upheld = upheld, .computed = job.confirmed});
+  building.emplace_back(
+      DisputeDecided{.job = job.id, .upheld = upheld, .computed = job.is_final()});
 }
 
 }  // namespace nexa::validator

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <type_traits>
 #include <variant>
 
@@ -41,6 +42,19 @@ struct NodeJoined {
   bool trusted = false;    ///< of the tier that arbitrates
   std::uint32_t tier = 0;  ///< the circuit breaker counts nodes by this number
   bool inherits = true;    ///< the open suspicions and strikes of its owner's other nodes
+};
+
+/// The name of a host class: `ISA/PROCESSOR/LIBRARY`, or fewer parts. `HostClassRule::isa` compares
+/// the first part, `uarch` the first two, and `image` all. The name need not outlive the call.
+struct HostClassNamed {
+  core::HostClassId host_class;
+  std::string_view name;
+};
+
+/// The node has reported its host class, or an operator has set it.
+struct NodeClassChanged {
+  core::NodeId node;
+  core::HostClassId host_class;
 };
 
 /// The node runs nothing any more. The host reports the ends of its replicas by themselves.
@@ -101,6 +115,7 @@ struct Comparison {
   /// How far the numbers of the new result lie above (positive) or below those of the other in the
   /// mean, in thousandths of the tolerance; zero under an exact comparator.
   std::int32_t lean_permille = 0;
+  bool is_rounding = false;  ///< they are not equal, but differ only by rounding
 };
 
 /// A result has arrived and what it was committed to holds. Results that no comparison names are
@@ -166,7 +181,8 @@ struct AuditRequested {
 using Fact =
     std::variant<NodeJoined, NodeLeft, NodeReturned, JobSubmitted, JobCancelled, ReplicaPlaced,
                  ReplicaUnplaceable, ResultCommitted, ResultReported, ReplicaFailed, EpochEnded,
-                 VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned, AuditRequested>;
+                 VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned, AuditRequested,
+                 HostClassNamed, NodeClassChanged>;
 static_assert(std::is_trivially_destructible_v<Fact>);
 
 }  // namespace nexa::validator

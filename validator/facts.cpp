@@ -15,11 +15,22 @@ ValidatorState::ValidatorState(const ValidatorConfig& given_config, core::Sha256
 
 void ValidatorState::on(const NodeJoined& fact) {
   const std::size_t machines = nodes.machines().size();
+  if (nodes.find(fact.node) == no_slot) {
+    classes.add(fact.host_class, static_cast<NodeSlot>(nodes.nodes().size()));
+  }
   nodes.join(fact, now);
   if (!has_lottery_rules() || !fact.inherits || fact.trusted) return;
   if (nodes.machines().size() == machines) return;
   nodes.inherit_strikes(nodes.find(fact.node), now);
   inherit_suspicion(nodes.find(fact.node));
+}
+
+void ValidatorState::on(const NodeClassChanged& fact) {
+  const NodeSlot node = nodes.find(fact.node);
+  if (node == no_slot) return;
+  classes.remove(nodes.node(node).host_class, node);
+  classes.add(fact.host_class, node);
+  nodes.set_class(node, fact.host_class);
 }
 
 void ValidatorState::on(const AuditRequested& fact) {
@@ -97,6 +108,7 @@ void ValidatorState::on(const ReplicaPlaced& fact) {
     if (nodes.find(fact.nodes[i]) == no_slot) return;
   }
   replica->placed = true;
+  replica->deadline = core::never;
   replica->node = nodes.find(fact.nodes[0]);
   replica->more_nodes.reserve(fact.nodes.size() - 1);
   for (const core::NodeId node : fact.nodes.subspan(1)) {
@@ -146,7 +158,7 @@ void ValidatorState::on(const ReplicaUnplaceable& fact) {
       } else if (replica->kept_off && replica->min_trust == TrustBucket::newcomer) {
         job.may_use_kept_off = true;
       } else if (replica->min_trust == TrustBucket::newcomer) {
-        job.unplaceable = true;
+        job.unplaceable = !replica->confined_to || !pairing.relax_class(job);
       } else {
         job.open_to_newcomers = true;
       }
@@ -230,7 +242,8 @@ void ValidatorState::on(const ResultReported& fact) {
     const ReplicaRecord* const other = job.replica(comparison.other);
     if (other == nullptr || other == replica || !other->has_result) continue;
     job.pairs.push_back({static_cast<std::uint8_t>(other - job.replicas.data()), own,
-                         comparison.equal, comparison.distance});
+                         comparison.equal, comparison.distance,
+                         comparison.is_rounding && has_class_rules(job)});
     if (comparison.equal) note_lean(job, *replica, *other, comparison.lean_permille);
   }
   const Policy& policy = policy_of(job.rules.policy);
@@ -315,6 +328,10 @@ void ValidatorState::expire_deadlines() {
     JobSlot slot = no_slot;
     ReplicaRecord* const replica = find(who.first, who.second, slot);
     if (replica == nullptr || replica->ended || replica->deadline != when) continue;
+    if (!replica->placed) {
+      pairing.review_confined(slot, who.second.value - 1);
+      continue;
+    }
     const bool was_needed = replica->state != ReplicaState::not_needed;
     end_of(*replica);
     mark_dirty(slot);

@@ -34,6 +34,20 @@ struct LabelledTally {
   bool is_kept_off = false;
 };
 
+/// How the results of a family depend on the host class.
+struct ClassEvidence {
+  static constexpr std::uint32_t divergences_needed = 3;
+
+  HostClassRule pairing = HostClassRule::none;  ///< the level at which their last bits differ
+  core::Time paired_until{};
+  core::JobId learned_from{};
+  bool have_agreed = false;       ///< unlike classes, once, at least within rounding
+  std::uint32_t divergences = 0;  ///< jobs with a host class rule on which they were far apart
+
+  /// As a chaotic model does, which amplifies the last bits.
+  [[nodiscard]] bool diverge() const { return !have_agreed && divergences >= divergences_needed; }
+};
+
 /// The record of one submitter's jobs with the same program.
 struct Family {
   core::Time last_seen{};
@@ -48,6 +62,7 @@ struct Family {
   std::vector<LabelledTally> tallies;
   std::uint32_t arbiters_agreed = 0;  ///< conflicts in which two trusted nodes agreed
   bool arbiters_differed = false;     ///< once, on a job that was accepted
+  ClassEvidence classes;
 
   [[nodiscard]] LabelledTally* tally_of(std::uint32_t machine);
   [[nodiscard]] bool is_nondeterministic(core::Time now) const {

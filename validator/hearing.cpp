@@ -153,12 +153,17 @@ void ValidatorState::consider(JobSlot slot) {
   }
   strike_bad_proofs(slot);
   look_at_placement(job);
+  if (has_class_rules(job)) {
+    pairing.take_pairing(job);
+    rounding.set_aside_unlike_results(job);
+  }
   if (bench_is_sitting(job)) return hear_bench(slot);
   if (const FailedBecause why = reason_to_stop(job); why != FailedBecause::none) {
     return fail_or_arbitrate(slot, why);
   }
 
   const Case results = gather(job, false);
+  if (job.reopened && rounding.upholds_within_rounding(slot, results)) return;
   const Agreement agreement = agree(results.votes, results.equality);
   const Policy& policy = policy_of(job.rules.policy);
   const auto count = [&job](auto condition) {
@@ -206,7 +211,10 @@ void ValidatorState::carry_out(JobSlot slot, const Hearing& hearing, const Rulin
       const bool one_waits = std::any_of(
           job.replicas.begin(), job.replicas.end(),
           [](const ReplicaRecord& replica) { return !replica.placed && !replica.ended; });
-      if (one_waits && !config.replicas_wait_together) return;
+      // The first replica's node decides the class of the others.
+      const bool awaits_class = pairing.is_paired(job) && pairing.anchor_of(job) == nullptr;
+      if (one_waits && (!config.replicas_wait_together || awaits_class)) return;
+      if (!one_waits && pairing.leaves_small_class(job)) return mark_dirty(slot);
       if (hearing.outstanding > 0 || !results.votes.empty()) job.replicated = true;
       const bool at_first = hearing.issued < hearing.rules.target_nresults && results.votes.empty();
       send(slot, hearing.issued == 0 || at_first ? Purpose::work : Purpose::quorum);
@@ -231,7 +239,7 @@ void ValidatorState::carry_out(JobSlot slot, const Hearing& hearing, const Rulin
 }
 
 Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, const Ruling& ruling,
-                              const Vote& vote) const {
+                              const Vote& vote, Threshold cross_class) const {
   const ReplicaRecord& replica = job.replicas[vote.entry];
   const bool alone = ruling.rule == Rule::earned;
   Draw draw{.epoch = lottery.epoch(),
@@ -246,7 +254,7 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
     const MachineRecord& machine = nodes.machine_of(job.replicas[hearing.votes[i].entry].node);
     if (!machine.suspicion.needs_replication()) only_suspects = false;
   }
-  if (hearing.has_arbiter) {
+  if (hearing.has_arbiter && policy_of(job.rules.policy).has_lottery()) {
     draw.spot_check_below = threshold_of_ppm(alone && replica.trusted ? config.arbiter_check_ppm
                                              : only_newcomers ? config.newcomer_spot_check_ppm
                                                               : config.spot_check_ppm);
@@ -268,10 +276,8 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
     draw.audit_below = std::min(every_draw, draw.spot_check_below + chance);
     if (job.audit_requested) draw.audit_below = every_draw;
   }
-  if (job.host_class.value != 0) {
-    draw.cross_class_from = every_draw - cross_class_share(job.host_class);
-    draw.cross_class_from = std::max(draw.cross_class_from, draw.audit_below);
-  }
+  if (cross_class != 0)
+    draw.cross_class_from = std::max(every_draw - cross_class, draw.audit_below);
   draw.value = lottery.draw(draw.job, draw.replica, draw.node);
   if (config.tamperer != nullptr) config.tamperer->tamper(draw);
   return draw;
@@ -280,8 +286,11 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
 bool ValidatorState::lottery_wants_more(JobSlot slot, const Hearing& hearing, const Ruling& ruling,
                                         const Case& results) {
   JobRecord& job = jobs[slot];
-  if (!policy_of(job.rules.policy).has_lottery() || job.reopened) return false;
+  const bool has_lottery = policy_of(job.rules.policy).has_lottery();
+  if ((!has_lottery && !pairing.is_paired(job)) || job.reopened) return false;
   if (job.drawn) return cross_class_wants_more(slot, ruling, results);
+  const Threshold cross_class = cross_class_chance(job, ruling, results);
+  if (!has_lottery && cross_class == 0) return false;
   const Vote* first = nullptr;
   for (std::size_t i = 0; i < results.votes.size(); ++i) {
     if ((ruling.members >> i & 1) == 0) continue;
@@ -289,7 +298,7 @@ bool ValidatorState::lottery_wants_more(JobSlot slot, const Hearing& hearing, co
   }
   NEXA_ASSERT(first != nullptr, "an accepted class has members");
   job.drawn = true;
-  const Draw draw = draw_for(job, hearing, ruling, *first);
+  const Draw draw = draw_for(job, hearing, ruling, *first, cross_class);
   fresh_draw = draw;
   Purpose purpose = Purpose::spot_check;
   if (draw.value >= draw.spot_check_below) {
@@ -299,6 +308,7 @@ bool ValidatorState::lottery_wants_more(JobSlot slot, const Hearing& hearing, co
     } else if (draw.value >= draw.cross_class_from) {
       purpose = Purpose::cross_class;
       job.cross_checked = true;
+      if (has_class_rules(job) && !pairing.has_unlike_node(job, true)) return false;
     } else {
       return false;
     }

@@ -21,6 +21,41 @@ Threshold ValidatorState::cross_class_share(core::HostClassId host_class) const 
   return threshold_of_ppm(config.cross_class_ppm * (1 + 10ULL * record.mismatches));
 }
 
+Threshold ValidatorState::cross_class_chance(JobRecord& job, const Ruling& ruling,
+                                             const Case& results) {
+  if (!has_class_rules(job))
+    return job.host_class.value == 0 ? 0 : cross_class_share(job.host_class);
+  if (!pairing.is_paired(job) || pairing.diverges(job) || config.cross_class_ppm == 0) return 0;
+  const std::size_t canonical = results.votes[ruling.canonical].entry;
+  job.host_class = class_of(job.replicas[canonical]);
+  if (!pairing.has_unlike_node(job, false)) return 0;
+  const Threshold usual = cross_class_share(job.host_class);
+  // A single result is audited by any class.
+  if (ruling.rule == Rule::earned) return job.asks_for_class() ? usual : 0;
+  if (rounding.has_support_within_rounding(job, canonical)) return 0;
+  for (std::size_t i = 0; i < results.votes.size(); ++i) {
+    if ((ruling.members >> i & 1) == 0) continue;
+    const NodeRecord& node = nodes.node(job.replicas[results.votes[i].entry].node);
+    if (!classes.are_alike(node.host_class, job.host_class, job.pairing)) return 0;
+    if (node.trusted || node.is_of_site) return usual;
+  }
+  // A small class may consist of accomplices. It meets an outsider as often as without classes.
+  const ClassBook::Owners owners = classes.owners(job.host_class, job.pairing, nodes);
+  if (2 * owners.alike >= owners.all) return usual;
+  return std::max(usual, threshold_of_ppm(1'000'000 * (owners.all - owners.alike) / owners.all));
+}
+
+void ValidatorState::note_divergence(const JobRecord& job, core::HostClassId outvoted) {
+  // Otherwise a few liars could end the checks of a family by other classes.
+  const ClassBook::Owners owners = classes.owners(outvoted, job.pairing, nodes);
+  if (4 * owners.alike < owners.all) return;
+  ClassEvidence& known = families.family(job.submitter, job.program, now).classes;
+  if (++known.divergences != ClassEvidence::divergences_needed) return;
+  HostClassRecord& record = record_of(host_classes, outvoted);
+  record.mismatches -= std::min(record.mismatches, known.divergences);
+  record.suspected = record.suspected && record.mismatches >= config.class_mismatches;
+}
+
 core::HostClassId ValidatorState::class_to_avoid() {
   const auto worst = std::max_element(host_classes.begin(), host_classes.end(),
                                       [](const HostClassRecord& a, const HostClassRecord& b) {
@@ -56,7 +91,10 @@ void ValidatorState::suspect_class(JobRecord& job) {
   HostClassRecord& record = record_of(host_classes, job.host_class);
   ++record.mismatches;
   record.clean_run = 0;
-  record.suspected = record.suspected || record.mismatches >= config.class_mismatches;
+  // Without a host class rule a mismatch only raises the share of checks. Liars could otherwise
+  // take all work from a class by joining it.
+  record.suspected =
+      record.suspected || (job.asks_for_class() && record.mismatches >= config.class_mismatches);
   building.emplace_back(ClassSuspected{.host_class = job.host_class,
                                        .job = job.id,
                                        .mismatches = record.mismatches,
@@ -67,14 +105,16 @@ bool ValidatorState::cross_class_wants_more(JobSlot slot, const Ruling& ruling,
                                             const Case& results) {
   JobRecord& job = jobs[slot];
   if (!job.cross_checked) return false;
+  const std::size_t canonical = results.votes[ruling.canonical].entry;
   for (std::size_t i = 0; i < job.replicas.size() && !job.cross_counted; ++i) {
     const ReplicaRecord& replica = job.replicas[i];
     if (replica.purpose != Purpose::cross_class) continue;
     if (!replica.ended) return true;
     if (!replica.has_result) return false;
-    note_sample(job, equal(job, i, results.votes[ruling.canonical].entry));
+    note_sample(job, rounding.close(job, i, canonical));
   }
   if (!job.cross_mismatch) return false;
+  if (has_class_rules(job) && rounding.is_confirmed_by_unlike(job, canonical)) return false;
   if (distinct_domains(results.votes, ruling.members) < 2) {
     // Is it this node, or its class? Another node of the class tells.
     job.replicated = true;
@@ -85,8 +125,29 @@ bool ValidatorState::cross_class_wants_more(JobSlot slot, const Ruling& ruling,
     send(slot, Purpose::arbitration);
     return true;
   }
+  if (has_class_rules(job) && !job.asks_for_class()) return wants_second_opinion(slot);
   suspect_class(job);
+  if (has_class_rules(job)) note_divergence(job, job.host_class);
   return false;
+}
+
+bool ValidatorState::wants_second_opinion(JobSlot slot) {
+  JobRecord& job = jobs[slot];
+  std::size_t asked = 0;
+  std::size_t contradict = 0;
+  for (const ReplicaRecord& replica : job.replicas) {
+    if (replica.purpose != Purpose::cross_class) continue;
+    if (!replica.ended) return true;
+    ++asked;
+    if (replica.has_result) ++contradict;
+  }
+  if (asked == 1) {
+    send(slot, Purpose::cross_class);
+    return true;
+  }
+  if (contradict > 1) suspect_class(job);
+  fail(slot, Outcome::failed, FailedBecause::no_agreement);
+  return true;
 }
 
 }  // namespace nexa::validator

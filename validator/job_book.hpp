@@ -20,6 +20,9 @@ using core::no_slot;
 using NodeSlot = std::uint32_t;
 using JobSlot = std::uint32_t;
 
+/// What a result was before it was set aside, because it cannot be compared bit by bit.
+enum class Aside : std::uint8_t { no, vote, judge, second_judge };
+
 /// One replica, from the wish for it to its last verdict. What is asked of decided jobs comes
 /// first.
 struct ReplicaRecord {
@@ -42,15 +45,29 @@ struct ReplicaRecord {
   TrustBucket min_trust = TrustBucket::newcomer;
   bool machines_repeat = false;  ///< several of its nodes are names of one machine
   bool kept_off = false;         ///< was asked for away from nodes that are kept off its submitter
-  std::uint32_t symptom = 0;     ///< of its error, see `ReplicaFailed`
-  std::uint32_t weight = 0;      ///< of its vote, as it was when the result came
-  std::uint32_t checks = 0;      ///< checked results of its node, then
+  Aside aside = Aside::no;
+  bool class_is_exhausted = false;  ///< its host class could not complete the quorum
+  /// It was restricted by host class: to this one, to those that can supply a quorum as this one
+  /// can, or, as a cross-class check, to others than this one.
+  std::optional<core::HostClassId> confined_to;
+  std::uint32_t symptom = 0;  ///< of its error, see `ReplicaFailed`
+  std::uint32_t weight = 0;   ///< of its vote, as it was when the result came
+  std::uint32_t checks = 0;   ///< checked results of its node, then
   core::ReplicaId against;
   NodeSlot node = no_slot;
   std::vector<NodeSlot> more_nodes;  ///< of a parallel job
   core::Time deadline = core::never;
   core::Digest digest;
 
+  void set_aside(Aside as) {
+    aside = as;
+    votes = judges = false;
+  }
+  void take_back() {
+    if (aside == Aside::no) return;
+    (aside == Aside::vote ? votes : judges) = true;
+    aside = Aside::no;
+  }
   /// Becomes a fresh record, which keeps the memory.
   void start_anew() {
     std::vector<NodeSlot> memory = std::move(more_nodes);
@@ -65,6 +82,7 @@ struct PairRecord {
   std::uint8_t b = 0;
   bool equal = false;
   std::uint64_t distance = 0;
+  bool is_rounding = false;
 };
 
 enum class JobPhase : std::uint8_t { gone, open, decided };
@@ -114,7 +132,12 @@ struct JobRecord {
   core::HostClassId host_class;       ///< of the first replica, if the rules want one
   std::unique_ptr<Draw> draw;         ///< of a lottery that has asked for more, until then
   std::vector<PairRecord> pairs;
+  HostClassRule pairing = HostClassRule::none;  ///< by its rules, its family or its own results
+  bool mixes_classes = false;                   ///< no host class can supply a quorum
+  bool confirmed_within_rounding = false;       ///< by a trusted node of another class
 
+  [[nodiscard]] bool asks_for_class() const { return rules.host_class != HostClassRule::none; }
+  [[nodiscard]] bool is_final() const { return confirmed || confirmed_within_rounding; }
   /// Becomes the record of another job, which keeps the memory.
   void start_anew(core::JobId new_id);
   /// A fresh record at the end of `replicas`.

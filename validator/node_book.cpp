@@ -48,7 +48,7 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
   }
   MachineRecord& machine = machines_[index];
   nodes_.push_back({fact.node, fact.owner, fact.site, fact.rack, fact.host_class, index,
-                    fact.trusted, true, false, fact.tier});
+                    fact.trusted, true, false, fact.tier, !fact.inherits});
   if (same_machine && nodes_[machine.nodes.back()].tier != fact.tier) breaker_closed_until_.clear();
   count(machine, -1);
   machine.nodes.push_back(slot);

@@ -34,6 +34,7 @@ struct NodeRecord {
   bool present = true;
   bool paused = false;
   std::uint32_t tier = 0;
+  bool is_of_site = false;  ///< the operator runs it, so its host class is not a mere claim
 };
 
 /// A replica of an undecided job that a machine runs or has run.
@@ -77,6 +78,7 @@ struct MachineRecord {
   VestingWindow window;
   std::vector<ActiveEntry> active;
   Suspicion suspicion;
+  core::Time next_rerun{};  ///< of a result that differs by rounding within its host class
 
   [[nodiscard]] std::uint32_t earned_with(JobClass job_class) const;
   /// Neither expelled nor waiting for the end of a quarantine.
@@ -106,6 +108,7 @@ class NodeBook {
   void join(const NodeJoined& fact, core::Time now);
   /// A node that has just joined gets the strikes and the quarantine of its owner's worst node.
   void inherit_strikes(NodeSlot node, core::Time now);
+  void set_class(NodeSlot slot, core::HostClassId to) { nodes_[slot].host_class = to; }
   void leave(core::NodeId id);
   void come_back(core::NodeId id);
   /// The parameters have changed: looks anew at what each machine has earned.

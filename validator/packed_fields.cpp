@@ -11,16 +11,16 @@ NEXA_PACKED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_
             cross_class_from, value);
 NEXA_PACKED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
             judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
-            min_trust, machines_repeat, kept_off, symptom, weight, checks, against, node,
-            more_nodes, deadline, digest);
-NEXA_PACKED(validator::PairRecord, a, b, equal, distance);
+            min_trust, machines_repeat, kept_off, aside, class_is_exhausted, confined_to, symptom,
+            weight, checks, against, node, more_nodes, deadline, digest);
+NEXA_PACKED(validator::PairRecord, a, b, equal, distance, is_rounding);
 NEXA_PACKED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
             replicas, rules, value, comparator, job_class, submitter, program, control_of,
             has_known_answer, audited, may_use_kept_off, audit_requested, replicated, drawn,
             cross_checked, cross_counted, cross_mismatch, cross_suspected, open_to_newcomers,
             may_use_suspects, arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed,
             no_second_arbiter, results, arbiter_failures, errors, error_run, error_nodes,
-            host_class, draw, pairs);
+            host_class, draw, pairs, pairing, mixes_classes, confirmed_within_rounding);
 NEXA_PACKABLE(validator::JobRecord);
 
 }  // namespace nexa::core

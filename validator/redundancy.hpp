@@ -44,6 +44,13 @@ enum Distinct : std::uint8_t {
 /// Which nodes may be compared bit by bit.
 enum class HostClassRule : std::uint8_t { none, isa, uarch, image };
 
+inline constexpr std::array<std::string_view, 4> host_class_rule_names{"none", "isa", "uarch",
+                                                                       "image"};
+
+constexpr std::string_view name_of(HostClassRule rule) {
+  return host_class_rule_names[static_cast<std::size_t>(rule)];
+}
+
 /// So many replicas of a job are compared with each other at the most, which leaves room for
 /// trusted copies among the 64 of validator/agreement.hpp.
 inline constexpr std::uint32_t most_replicas_compared = 48;

@@ -107,7 +107,10 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   }
   const bool kept_off = is_for_vote(purpose) && avoid_kept_off(job, wish);
   const bool between_classes = job.cross_mismatch && is_for_judge(purpose);
-  if (purpose == Purpose::cross_class || between_classes) {
+  std::optional<core::HostClassId> confined_to;
+  if (has_class_rules(job)) {
+    confined_to = pairing.confine(job, wish, is_for_vote(purpose));
+  } else if (purpose == Purpose::cross_class || between_classes) {
     wish.other_than = job.host_class;  // such results are compared with a tolerance
   } else if (job.host_class.value != 0) {
     wish.host_class = job.host_class;
@@ -124,6 +127,8 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   replica.votes = is_for_vote(purpose);
   replica.judges = is_for_judge(purpose);
   if (about) replica.against = replica_id(*about);
+  replica.confined_to = confined_to;
+  if (confined_to) pairing.watch_confined(job, job.replicas.size() - 1);
   building.emplace_back(wish);
 }
 

@@ -34,6 +34,7 @@ Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, cons
     if ((how.members >> i & 1) != 0) {
       return {ReplicaState::valid, Ground::agrees, canonical.replica};
     }
+    if (const auto excuse = rounding.excuse_by_class(job, index, canonical.entry)) return *excuse;
     if (results.equality.equal(i, how.canonical) || !how.others_are_wrong) {
       return {ReplicaState::inconclusive, Ground::undecided, canonical.replica};
     }
@@ -48,22 +49,39 @@ Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, cons
   }
   // It has no vote: copies for another host class are right or prove nothing.
   const ReplicaRecord& replica = job.replicas[index];
-  if (replica.purpose == Purpose::cross_class && equal(job, index, canonical.entry)) {
+  const bool is_unlike = replica.purpose == Purpose::cross_class || replica.aside != Aside::no;
+  if (is_unlike && equal(job, index, canonical.entry)) {
     return {ReplicaState::valid, Ground::agrees, canonical.replica};
   }
   if (replica.ground == Ground::expelled) return {ReplicaState::inconclusive, Ground::expelled, {}};
+  if (is_unlike && has_class_rules(job)) {
+    if (const auto excuse = rounding.excuse_by_class(job, index, canonical.entry)) return *excuse;
+    const bool is_refuted = replica.aside == Aside::vote || how.judge ||
+                            rounding.is_confirmed_by_unlike(job, canonical.entry);
+    if (is_refuted && !replica.trusted && how.others_are_wrong && !is_excused(job, replica)) {
+      return {ReplicaState::invalid, Ground::disagrees, canonical.replica};
+    }
+  }
   return {ReplicaState::inconclusive, Ground::undecided, canonical.replica};
 }
 
 void ValidatorState::take_findings(JobSlot slot, const Case& results, const Settlement& how) {
   JobRecord& job = jobs[slot];
-  const bool was_replicated = distinct_domains(results.votes, how.members) >= 2 || how.judge;
+  const bool was_replicated =
+      distinct_domains(results.votes, how.members) >= 2 || how.judge ||
+      rounding.has_support_within_rounding(job, results.votes[how.canonical].entry);
   std::vector<std::size_t> changed;
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     if (!replica.has_result || is_final(replica.state)) continue;
     const Finding finding = finding_of(job, i, results, how);
-    if (replica.state == finding.state) continue;
+    if (replica.state == finding.state) {
+      if ((replica.ground == Ground::rounding) == (finding.ground == Ground::rounding)) continue;
+      replica.ground = finding.ground;
+      replica.against = finding.against;
+      changed.push_back(i);
+      continue;
+    }
     replica.state = finding.state;
     replica.ground = finding.ground;
     if (replica.purpose != Purpose::rerun) replica.against = finding.against;
@@ -135,7 +153,8 @@ void ValidatorState::emit_verdict(const JobRecord& job, const Case& results, Res
               .digest = accepted ? job.replicas[job.canonical.value - 1].digest : core::Digest{},
               .confirmed = job.confirmed,
               .draw = job.draw ? std::optional(*job.draw) : fresh_draw,
-              .replicas = verdict_arena.copy(verdict_scratch)});
+              .replicas = verdict_arena.copy(verdict_scratch),
+              .classes = rounding.class_note(job)});
 }
 
 void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement& how) {
@@ -152,6 +171,7 @@ void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement&
   job.phase = JobPhase::decided;
   job.reopened = false;
   --undecided;
+  if (has_class_rules(job) && classes.is_mixed()) rounding.learn_from_classes(job);
   decide_dispute(job, is_news);
   if (first_time) {
     emit_verdict(job, results, how.members, Outcome::accepted, FailedBecause::none);
@@ -169,18 +189,22 @@ void ValidatorState::settle(JobSlot slot, const Case& results, const Settlement&
   for (std::size_t i = 0; i < results.voting; ++i) {
     if ((lost >> i & 1) != 0 && (lost & ~results.equality.row(i)) != 0) class_defect = false;
   }
-  if (class_defect) suspect_class(job);
-  reward(slot, distinct_domains(results.votes, how.members));
+  if (class_defect && !pairing.diverges(job)) suspect_class(job);
+  const bool is_close_to_another =
+      rounding.has_support_within_rounding(job, job.canonical.value - 1);
+  reward(slot, distinct_domains(results.votes, how.members) + (is_close_to_another ? 1 : 0));
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     if (replica.state != ReplicaState::invalid || replica.struck) continue;
-    if (class_defect && replica.votes) {
+    // A class is only a claim, so under the rule set `lottery` its nodes are examined too.
+    if (class_defect && replica.votes && !has_class_rules(job)) {
       replica.struck = true;  // forgiven
     } else {
       strike(slot, i, replica.against);
     }
   }
   if (attributes(job)) attribute_failures(slot);
+  rounding.ask_to_repeat(slot);
   release_if_done(slot);
 }
 
@@ -202,7 +226,7 @@ void ValidatorState::reward(JobSlot slot, std::uint32_t domains) {
       forfeit(slot, i);
       continue;
     }
-    if (job.confirmed || !convicts || config.vest_results == 0) {
+    if (job.is_final() || !convicts || config.vest_results == 0) {
       vest(slot, i);
       continue;
     }
@@ -279,11 +303,15 @@ void ValidatorState::keep_verdict(JobSlot slot) {
 void ValidatorState::judge_late_results(JobSlot slot) {
   JobRecord& job = jobs[slot];
   verdict_scratch.clear();
+  core::ShortList<std::size_t, 2> reruns;
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     if (!replica.has_result) continue;
     if (replica.purpose == Purpose::rerun) {
-      if (replica.state == ReplicaState::revealed) diagnose(job, i);
+      if (replica.state == ReplicaState::revealed) {
+        diagnose(job, i);
+        reruns.push_back(i);
+      }
       replica.state = ReplicaState::inconclusive;
       continue;
     }
@@ -295,6 +323,10 @@ void ValidatorState::judge_late_results(JobSlot slot) {
     replica.state =
         right ? ReplicaState::valid : (proves ? ReplicaState::invalid : ReplicaState::inconclusive);
     replica.ground = right ? Ground::agrees : (proves ? Ground::disagrees : Ground::undecided);
+    if (const auto excuse = rounding.excuse_by_class(job, i, canonical)) {
+      replica.state = excuse->state;
+      replica.ground = excuse->ground;
+    }
     replica.against = job.canonical;
     for_each_machine(replica, [&](MachineRecord& machine, NodeSlot) {
       nodes.judged(machine, replica.state, true, !attributes(job));
@@ -314,6 +346,7 @@ void ValidatorState::judge_late_results(JobSlot slot) {
     const ReplicaRecord& replica = job.replicas[i];
     if (replica.state == ReplicaState::invalid && !replica.struck) strike(slot, i, replica.against);
   }
+  for (const std::size_t rerun : reruns) rounding.blame_unrepeated(slot, rerun);
   release_if_done(slot);
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/short_list.hpp"
 #include "validator/agreement.hpp"
+#include "validator/class_book.hpp"
 #include "validator/config.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
@@ -15,8 +16,10 @@
 #include "validator/job_book.hpp"
 #include "validator/lottery.hpp"
 #include "validator/node_book.hpp"
+#include "validator/pairing.hpp"
 #include "validator/policies/policy.hpp"
 #include "validator/reputation.hpp"
+#include "validator/rounding.hpp"
 #include "validator/span_arena.hpp"
 
 namespace nexa::validator {
@@ -78,6 +81,8 @@ struct ValidatorState {
   void on(const EpochEnded& fact);
   void on(const VerdictDisputed& fact);
   void on(const AuditRequested& fact);
+  void on(const HostClassNamed& fact) { classes.name(fact); }
+  void on(const NodeClassChanged& fact);
   ReplicaRecord* find(core::JobId job, core::ReplicaId replica, JobSlot& slot);
   void end_of(ReplicaRecord& replica);
   [[nodiscard]] bool is_expelled(const ReplicaRecord& replica);
@@ -99,7 +104,7 @@ struct ValidatorState {
   bool lottery_wants_more(JobSlot slot, const Hearing& hearing, const Ruling& ruling,
                           const Case& results);
   [[nodiscard]] Draw draw_for(const JobRecord& job, const Hearing& hearing, const Ruling& ruling,
-                              const Vote& vote) const;
+                              const Vote& vote, Threshold cross_class) const;
   /// The only replica, by index, that may have a say in the job's first verdict.
   [[nodiscard]] static std::optional<std::size_t> lone_replica(const JobRecord& job);
   [[nodiscard]] Candidate candidate_of(const JobRecord& job, std::size_t index) const;
@@ -111,6 +116,18 @@ struct ValidatorState {
   [[nodiscard]] Threshold cross_class_share(core::HostClassId host_class) const;
   /// The class that the next job keeps away from; zero: none.
   [[nodiscard]] core::HostClassId class_to_avoid();
+
+  [[nodiscard]] Threshold cross_class_chance(JobRecord& job, const Ruling& ruling,
+                                             const Case& results);
+  bool wants_second_opinion(JobSlot slot);  ///< of another class, or fails the job
+  void note_divergence(const JobRecord& job, core::HostClassId outvoted);
+
+  [[nodiscard]] bool has_class_rules(const JobRecord& job) const {
+    return has_lottery_rules() && !job.control_of && attributes(job);
+  }
+  [[nodiscard]] core::HostClassId class_of(const ReplicaRecord& replica) const {
+    return nodes.node(replica.node).host_class;
+  }
 
   // results.cpp
   [[nodiscard]] Case gather(const JobRecord& job, bool with_judges);
@@ -280,6 +297,9 @@ struct ValidatorState {
   std::vector<Decision> building;  ///< for the next `decide` to return
   std::vector<Decision> shown;     ///< what the last one returned
   NodeBook nodes;
+  ClassBook classes;
+  ClassPairing pairing{*this};
+  RoundingRules rounding{*this};
   FamilyBook families;
   std::set<std::uint32_t> losers;  ///< all machines that have losses, and some that had
   JobBook jobs;

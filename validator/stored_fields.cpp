@@ -13,6 +13,7 @@ namespace nexa::core {
 NEXA_STORED(validator::Quarantine, node, until, why);
 NEXA_STORED(validator::ReplicaVerdict, replica, state, ground, against, class_number, domain,
             weight, trusted);
+NEXA_STORED(validator::ClassNote, pairing, learned_from, diverges, skipped);
 NEXA_STORED(validator::Redundancy, policy, target_nresults, min_quorum, max_error_results,
             max_total_results, max_success_results, delay_bound, distinct, host_class,
             strict_quorum);
@@ -31,15 +32,15 @@ NEXA_STORED_BY_HAND(validator::Lottery) {
 NEXA_STORED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
             judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
             min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline, digest,
-            kept_off, symptom);
-NEXA_STORED(validator::PairRecord, a, b, equal, distance);
+            kept_off, symptom, aside, class_is_exhausted, confined_to);
+NEXA_STORED(validator::PairRecord, a, b, equal, distance, is_rounding);
 NEXA_STORED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
             replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
             cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
             arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed, no_second_arbiter,
             results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs,
             submitter, program, control_of, has_known_answer, audited, may_use_kept_off,
-            audit_requested);
+            audit_requested, pairing, mixes_classes, confirmed_within_rounding);
 NEXA_STORED(validator::JobHold, pins, vested_early);
 
 // Jobs keep their slots, by which others refer to them. Free slots are not stored.
@@ -71,9 +72,11 @@ NEXA_STORED(validator::VoteCounts, compared, lost);
 NEXA_STORED(validator::Mismatch, first, second, first_lost, trusted, time, compared_before,
             all_before);
 NEXA_STORED(validator::LabelledTally, machine, compared, lost, is_kept_off);
+NEXA_STORED(validator::ClassEvidence, pairing, paired_until, learned_from, have_agreed,
+            divergences);
 NEXA_STORED(validator::Family, last_seen, compared, lost, agreed, disagreed, agreed_run,
             nondeterministic_until, crashes_until, mismatches, tallies, arbiters_agreed,
-            arbiters_differed);
+            arbiters_differed, classes);
 NEXA_STORED(validator::SubmitterRecord, last_seen, spent_ppm, kept_off, families);
 
 NEXA_STORED_BY_HAND(validator::FamilyBook) {
@@ -114,12 +117,12 @@ NEXA_STORED_BY_HAND(validator::VestingWindow) {
 }
 
 NEXA_STORED(validator::NodeRecord, id, owner, site, rack, host_class, machine, trusted, present,
-            paused, tier);
+            paused, tier, is_of_site);
 NEXA_STORED(validator::MachineRecord, id, owner, nodes, trusted, bucket, earned, earned_total,
             earned_needed, owner_history, evidence, valid, invalid, inconclusive, judged, aborted,
             intermittent, errors, wrong, late, strikes, soft_strikes, inherited, expelled,
             quarantined_until, quarantined_for, capped, in_flight, boinc_consecutive_valid,
-            poco_score, lean, window, active, suspicion);
+            poco_score, lean, window, active, suspicion, next_rerun);
 NEXA_STORED(validator::OwnerRecord, expelled, admissions, next_admission);
 NEXA_STORED(validator::NodeCounts, newcomers, established, trusted);
 NEXA_STORED(validator::CrowdBlame::Member, right, wrong_alone, wrong_crowds, suspicion_ppm,
@@ -147,15 +150,24 @@ NEXA_STORED_BY_HAND(validator::NodeBook) {
 // --- the whole
 
 NEXA_STORED(validator::HostClassRecord, evidence, samples, mismatches, clean_run, suspected);
+NEXA_STORED(validator::ClassBook::Kin, isa, uarch);
+
+NEXA_STORED_BY_HAND(validator::ClassBook) {
+  NEXA_STORE_ALL_BUT((members_, counted_owners_), kin_);
+}
 
 NEXA_STORED_BY_HAND(validator::ValidatorState) {
   NEXA_ASSERT(stored.building.empty(), "all decisions are taken before a snapshot");
-  NEXA_STORE_ALL_BUT(
-      (config, building, shown, forgotten, batch, fresh_draw, domain_arena, verdict_arena,
-       domain_scratch, other_domain_scratch, verdict_scratch, machine_scratch, losers),
-      lottery, nodes, jobs, families, dirty, deadlines, host_classes, now, undecided,
-      suspect_tokens, newcomer_tokens, mean_value, values_seen, epochs_to_end, seed_is_committed,
-      is_reloaded);
+  NEXA_STORE_ALL_BUT((config, building, shown, forgotten, batch, fresh_draw, domain_arena,
+                      verdict_arena, domain_scratch, other_domain_scratch, verdict_scratch,
+                      machine_scratch, losers, pairing, rounding),
+                     lottery, nodes, jobs, families, dirty, deadlines, host_classes, now, undecided,
+                     suspect_tokens, newcomer_tokens, mean_value, values_seen, epochs_to_end,
+                     seed_is_committed, is_reloaded, classes);
+  for (validator::NodeSlot slot = 0; serializer.is_reading() && slot < stored.nodes.nodes().size();
+       ++slot) {
+    stored.classes.add(stored.nodes.node(slot).host_class, slot);
+  }
   for (std::uint32_t number = 0; number < stored.nodes.machines().size(); ++number) {
     if (!stored.nodes.machine(number).suspicion.losses.empty()) stored.losers.insert(number);
   }

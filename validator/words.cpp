@@ -87,6 +87,8 @@ std::string_view to_text(Ground ground) {
       return "undecided";
     case Ground::known_answer:
       return "known_answer";
+    case Ground::rounding:
+      return "rounding";
   }
   return "unknown";
 }

@@ -19,6 +19,7 @@
 #include "io/config/node_link_file.hpp"
 #include "io/crypto/key_file.hpp"
 #include "io/crypto/secrets.hpp"
+#include "io/hardware/host_class.hpp"
 #include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
 #include "io/os/subprocess.hpp"
@@ -101,8 +102,10 @@ struct Node {
   }
 
   [[nodiscard]] Result<NodeClient> connect() const {
-    const protocol::NodeIdentity identity{
-        .name = name, .key = key.signing_key(), .nexad_user = link.nexad_user};
+    const protocol::NodeIdentity identity{.name = name,
+                                          .key = key.signing_key(),
+                                          .nexad_user = link.nexad_user,
+                                          .host_class = io::detect_host_class()};
     return NodeClient::connect(link.nexad, identity, *credentials, link.fingerprint);
   }
 };

@@ -19,6 +19,7 @@
 #include "daemon/child_main.hpp"
 #include "io/os/read_file.hpp"
 #include "io/text/values.hpp"
+#include "io/yaml/codec.hpp"
 #include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"
 
@@ -57,6 +58,10 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
   command.add_option("--memory", given.memory, "Memory to offer, such as 8G")->type_name("SIZE");
   command.add_option("--hours", given.hours, "When to take work: always, or such as 22:00-06:00")
       ->type_name("HOURS");
+  command
+      .add_option("--host-class", given.host_class,
+                  "The host class to report, or auto to detect it")
+      ->type_name("CLASS");
   command
       .add_option("--price", given.price,
                   "Your price per core hour of work; checks pay at most the job's cap")
@@ -147,6 +152,13 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
     *amount = *credits;
   }
   offer.is_listed = given.is_listed.value_or(offer.is_listed);
+  if (!given.host_class.empty() && !io::is_host_class(given.host_class)) {
+    return core::make_error(core::ErrorCode::invalid_argument,
+                            "'" + given.host_class + "' is not a valid host class",
+                            "use a name, or up to three such as x86-64-v3/amd/glibc-2.36");
+  }
+  if (!given.host_class.empty())
+    config.host_class = given.host_class == "auto" ? "" : given.host_class;
   if (!given.hours.empty()) config.hours = given.hours;
   const auto hours = worker::is_within_hours(config.hours, 0);
   return hours ? Result<void>() : hours.error();

@@ -25,6 +25,7 @@ struct AgentArguments {
   std::string price;
   std::string stake;
   std::string hours;
+  std::string host_class;
   std::optional<bool> is_listed;
   MeasureOptions measure;
 };

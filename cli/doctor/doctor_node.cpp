@@ -18,6 +18,7 @@
 #include "io/crypto/key_file.hpp"
 #include "io/crypto/munge.hpp"
 #include "io/crypto/secrets.hpp"
+#include "io/hardware/host_class.hpp"
 #include "worker/node_client.hpp"
 #include "worker/node_spool.hpp"
 
@@ -167,8 +168,10 @@ Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
   const auto signer = io::read_key_file(link.key);
   if (!signer) return {Health::skipped, "cannot connect to nexad without a key", ""};
   io::Munge munge(link.munge_socket);
-  const protocol::NodeIdentity identity{
-      .name = machine.places.node, .key = signer->signing_key(), .nexad_user = link.nexad_user};
+  const protocol::NodeIdentity identity{.name = machine.places.node,
+                                        .key = signer->signing_key(),
+                                        .nexad_user = link.nexad_user,
+                                        .host_class = io::detect_host_class()};
   const auto client = worker::NodeClient::connect(link.nexad, identity, munge, link.fingerprint);
   if (!client) return problem_of(client.error());
   return {Health::ok, link.nexad + " authenticated this node", ""};

@@ -102,6 +102,7 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   std::vector<std::string> unpacked;
   std::vector<std::string> excluded;
   std::vector<std::string> filtered;
+  std::vector<std::string> printed;
   std::size_t compared = 0;
   bool compares_all = false;
   for (const Answered& output : rows_in(suggestion, "outputs")) {
@@ -113,6 +114,8 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
     }
     if (!member(output, "ignore_lines").empty()) filtered.push_back(cell(output, "path"));
     if (flag_in(output, "unpack")) unpacked.push_back(cell(output, "path"));
+    if (!text_in(output, "print").empty())
+      printed.push_back(cell(output, "path") + '=' + cell(output, "print"));
     if (flag_in(output, "compare")) {
       comparators.insert(cell(output, "comparator"));
       ++compared;
@@ -129,6 +132,8 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   std::reverse(patterns.begin(), patterns.end());
   std::stable_partition(patterns.begin(), patterns.end(),
                         [](const std::string& pattern) { return !pattern.ends_with(')'); });
+  if (!text_in(suggestion, "shared_comparator").empty())
+    comparators = {cell(suggestion, "shared_comparator")};
   // Of the other comparators, only these two also accept any two identical files.
   if (comparators.size() == 2 && comparators.erase("exact") == 1 &&
       !comparators.begin()->starts_with("absrel") && !comparators.begin()->starts_with("ulp")) {
@@ -148,6 +153,7 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   add("ignore-lines-in", filtered, ",");
   add("comparator", comparators, "");
   add("unpack", unpacked, ",");
+  add("print", printed, ";;");
   add("no-compare", excluded, ",");
   return is_possible ? options : std::vector<std::string>();
 }
@@ -226,8 +232,10 @@ std::string option_warnings(const Answered& suggestion, const std::vector<std::s
   return text;
 }
 
-/// What is to be pasted starts in the first column.
-std::string suggestion_text(const Answered& suggestion, SubmittedBy form) {
+}  // namespace
+
+std::string suggestion_text(const Answered& suggestion, SubmittedBy form,
+                            std::string_view purpose) {
   if (!suggestion.is_object()) return "";
   const auto options =
       form == SubmittedBy::job_file ? std::vector<std::string>() : suggested_options(suggestion);
@@ -245,11 +253,8 @@ std::string suggestion_text(const Answered& suggestion, SubmittedBy form) {
                              : form == SubmittedBy::sbatch ? "add to the top of the script"
                                                            : "add to the options of srun";
   return option_warnings(suggestion, options) +
-         io::labelled_line("hint", fmt::format("to make these replicas agree, {}:", action)) +
-         '\n' + lines + '\n';
+         io::labelled_line("hint", fmt::format("{}, {}:", purpose, action)) + '\n' + lines + '\n';
 }
-
-}  // namespace
 
 bool needs_a_change(const Answered& verdict) {
   const Answered& diagnosis = member(verdict, "diagnosis");
@@ -276,7 +281,7 @@ std::string diagnosis_text(const Answered& verdict, SubmittedBy form) {
          names_line("agrees", texts_in(diagnosis, "agreeing"), count_in(diagnosis, "agreeing")) +
          names_line("not compared", texts_in(diagnosis, "uncompared"),
                     count_in(diagnosis, "uncompared")) +
-         suggestion_text(suggestion, form);
+         suggestion_text(suggestion, form, "to make these replicas agree");
 }
 
 std::string diagnosis_line(const Answered& verdict) {

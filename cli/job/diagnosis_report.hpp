@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "cli/common/answer.hpp"
 
@@ -31,5 +32,8 @@ std::string unverified_text(const Answered& verdict);
 
 /// The warnings about an accepted result, each with its hint.
 std::string warnings_text(const Answered& verdict);
+
+/// A hint that begins with `purpose`. What is to be pasted starts in the first column.
+std::string suggestion_text(const Answered& suggestion, SubmittedBy form, std::string_view purpose);
 
 }  // namespace nexa::cli

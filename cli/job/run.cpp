@@ -19,6 +19,7 @@
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/job/assurance_report.hpp"
+#include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/job/job_submission.hpp"
@@ -176,6 +177,7 @@ class RunCommand {
       }
     }
     text += assurance_lines(verdict) + unverified_text(verdict) +
+            host_class_text(verdict, SubmittedBy::job_file) +
             io::labelled_line("cost", cost_cell(verdict));
     row["verdict"] = document_of("nexa.job_verdict/1", verdict);
     document_["jobs"].push_back(std::move(row));

@@ -10,6 +10,7 @@
 
 #include "cli/common/table.hpp"
 #include "cli/job/assurance_report.hpp"
+#include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_purge.hpp"
 #include "io/text/values.hpp"
@@ -152,7 +153,8 @@ std::string verdict_text(const Answered& verdict, const GlobalOptions& options) 
   text += io::labelled_line("decided", time_cell(verdict, "decided_us")) + purged_line(verdict);
   text += verdict_replicas(verdict, options);
   text += verdict_comparisons(verdict, true);
-  text += diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
+  text += diagnosis_text(verdict, SubmittedBy::job_file) +
+          host_class_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
           unverified_text(verdict) + warnings_text(verdict);
   const std::string money = money_text(verdict);
   if (!money.empty()) text += io::labelled_line("credits", money);

@@ -35,6 +35,8 @@ std::string verdict_text(const NodeEvent& event) {
       return state + ", the node was expelled";
     case Ground::known_answer:
       return state + ", a wrong answer to a control job";
+    case Ground::rounding:
+      return state + ", differs from " + other_text(event) + " only by rounding";
     case Ground::none:
     case Ground::undecided:
       break;

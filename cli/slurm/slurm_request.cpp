@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string_view>
@@ -116,6 +117,17 @@ Json compared_output(const SlurmJob& job, const std::string& path) {
   return output;
 }
 
+/// By path, from `--nexa-print=PATH=COMMAND;;PATH=COMMAND`.
+std::map<std::string, std::string> print_commands_of(const SlurmJob& job) {
+  std::map<std::string, std::string> commands;
+  for (std::string rest = job.wish("PRINT"); !rest.empty();) {
+    const std::string entry = rest.substr(0, rest.find(";;"));
+    rest.erase(0, entry.size() + 2);
+    commands[entry.substr(0, entry.find('='))] = entry.substr(entry.find('=') + 1);
+  }
+  return commands;
+}
+
 Json outputs_of_job(const SlurmJob& job) {
   std::vector<std::string> paths = job.wishes("OUTPUT");
   Json outputs = Json::array();
@@ -138,11 +150,16 @@ Json outputs_of_job(const SlurmJob& job) {
       if (!is_in(paths, path)) paths.push_back(path);
     }
   }
+  const std::map<std::string, std::string> commands = print_commands_of(job);
+  for (const auto& [path, command] : commands) {
+    if (!is_in(paths, path)) paths.push_back(path);
+  }
   for (const std::string& path : paths) {
     const bool is_compared = !is_in(excluded, path) && !is_in(ignored, path);
     Json& output = outputs.emplace_back(is_compared ? compared_output(job, path)
                                                     : Json{{"path", path}, {"compare", false}});
     if (is_compared && is_in(unpacked, path)) output["unpack"] = true;
+    if (is_compared && commands.contains(path)) output["print"] = commands.at(path);
     // What a native job prints is no file.
     if (is_in(ignored, path) ||
         (job.is_native && path == printed_output && !is_in(job.wishes("OUTPUT"), path))) {

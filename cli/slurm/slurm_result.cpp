@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "cli/common/exit_code.hpp"
+#include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_log.hpp"
 #include "cli/job/job_outputs.hpp"
@@ -184,10 +185,9 @@ Result<JobEnding> bring_result(protocol::Client& client, std::uint32_t number,
   if (!delivery) return delivery.error();
   if (!delivery->outdated.empty()) return JobEnding{.outdated = delivery->outdated};
   print_notes(delivery->notes);
-  if (needs_a_change(verdict->result)) {
-    const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
-    print_notes(diagnosis_text(verdict->result, form));
-  }
+  const SubmittedBy form = job.step ? SubmittedBy::srun : SubmittedBy::sbatch;
+  if (needs_a_change(verdict->result)) print_notes(diagnosis_text(verdict->result, form));
+  print_notes(host_class_text(verdict->result, form));
   print_notes((is_native ? "" : replica_outputs_text(verdict->result)) +
               unverified_text(verdict->result) + warnings_text(verdict->result));
   const auto assurance = io::assurance_in(verdict->result);

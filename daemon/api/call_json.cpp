@@ -94,6 +94,7 @@ Json comparisons_json(const JobRecord& job) {
     for (const ResultComparison& one : replica.comparisons) {
       Json item{{"a", replica.replica.value}, {"b", one.other.value}, {"equal", one.equal}};
       if (one.distance != 0) item["distance_ppm"] = one.distance;
+      if (one.is_rounding) item["rounding"] = true;
       if (!one.reason.empty()) item["reason"] = one.reason;
       list.push_back(std::move(item));
     }
@@ -104,6 +105,8 @@ Json comparisons_json(const JobRecord& job) {
 Json verdict_replica_json(const Cluster& cluster, const ReplicaRecord& replica) {
   const validator::ReplicaVerdict& verdict = replica.verdict;
   Json json = where_json(cluster, replica);
+  if (std::string name = node_of_replica(cluster, replica).host_class(); !name.empty())
+    json["host_class"] = std::move(name);
   json["purpose"] = validator::to_text(replica.purpose);
   json["state"] = validator::to_text(verdict.state);
   json["ground"] = validator::to_text(verdict.ground);
@@ -123,7 +126,7 @@ Json quorum_json(const JobRecord& job) {
   for (const ReplicaRecord& replica : job.replicas) {
     if (!replica.digest && replica.problem.empty()) continue;
     ++of;
-    agreeing += replica.verdict.state == validator::ReplicaState::valid ? 1 : 0;
+    agreeing += replica.agrees() ? 1 : 0;
   }
   return {{"agreeing", agreeing}, {"of", of}};
 }
@@ -410,7 +413,7 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
     json["measured_speed"] = io::decimal_text(*speed / 1000, 3);
   }
   json["rack"] = node.node.rack;
-  json["host_class"] = node.node.host_class;
+  json["host_class"] = node.host_class();
   json["capabilities"] = node.node.capabilities;
   if (node.node.gpu_memory_mib != 0) json["gpu_memory_kib"] = node.node.gpu_memory_mib * 1024ULL;
   if (node.quarantine) {

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "daemon/backend/class_reports.hpp"
 #include "daemon/host.hpp"
 #include "io/crypto/secrets.hpp"
 #include "io/crypto/sha256.hpp"
@@ -236,7 +237,9 @@ void AgentBackend::follow_state(core::NodeId id, const protocol::Heartbeat& hear
                             heartbeat.offer->revision > node.agent->offer.revision &&
                             (heartbeat.offer->revision != session.refused_revision ||
                              now - session.changed > between_offer_retries);
-  if (!is_other_state && !is_new_offer) return;
+  const bool is_new_class = is_new_report(host_.cluster(), node, heartbeat.host_class) &&
+                            heartbeat.host_class != session.host_class;
+  if (!is_other_state && !is_new_offer && !is_new_class) return;
   const bool is_leaving = heartbeat.leaving && node.agent->online;
   if (now - session.changed < least_between_changes && !is_leaving) {
     session.reply_at = std::min(session.reply_at, session.changed + least_between_changes);
@@ -245,6 +248,7 @@ void AgentBackend::follow_state(core::NodeId id, const protocol::Heartbeat& hear
   session.changed = now;
   session.reply_at = {};
   has_new_room_ = true;
+  if (is_new_class) report_class(host_, node, session.host_class = heartbeat.host_class);
   if (is_new_offer) {
     const auto taken = host_.tell(AgentOffered{node.node.name, *heartbeat.offer});
     session.refused_revision = taken ? 0 : heartbeat.offer->revision;

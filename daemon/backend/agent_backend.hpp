@@ -95,6 +95,7 @@ class AgentBackend final : public Backend {
     core::Resources used;
     std::uint64_t refused_revision = 0;
     std::string offer_error;
+    std::string host_class;  ///< that it has reported last
     core::Time check_asked{};
     bool has_left = false;  ///< its last heartbeat said that it is shutting down
   };

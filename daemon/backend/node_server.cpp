@@ -245,7 +245,13 @@ Result<void> NodeServer::answer_requests(Session& session) {
   };
   const auto node = protocol::receive_node(stream, *said, *options_.credentials, key_of, offer);
   if (!node) return node.error();
-  const auto admitted = main_->ask([&] { return admit(session, *node); });
+  const auto admitted = main_->ask([&] {
+    const auto reported = said->message.find("host_class");
+    if (handlers_.class_reported && reported != said->message.end() && reported->is_string()) {
+      handlers_.class_reported(*node, reported->get<std::string>());
+    }
+    return admit(session, *node);
+  });
   if (!admitted) return ending();
   if (!*admitted) return *admitted;
   stream.set_patience(options_.patience);

@@ -58,6 +58,9 @@ struct NodeHandlers {
   /// refused.
   std::function<void(io::FileDescriptor connection, std::uint32_t user)> serve_user = nullptr;
   protocol::KeyOffer offer_key = nullptr;
+  /// Gets the host class in the handshake of an authenticated node.
+  std::function<void(const std::string& node, const std::string& host_class)> class_reported =
+      nullptr;
 };
 
 /// Gives the nodes of a Slurm cluster the tasks of replicas, and takes what came of them.

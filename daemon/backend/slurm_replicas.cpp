@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/host.hpp"
 #include "io/text/values.hpp"
@@ -159,6 +160,10 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
   };
   handlers.offer_key = [self](const std::string& node, const io::PublicKey& key) {
     self->enrol(node, key);
+  };
+  handlers.class_reported = [&host](const std::string& node, const std::string& host_class) {
+    if (const NodeRecord* const record = host.cluster().find_node(node))
+      report_class(host, *record, host_class);
   };
   handlers.task_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
     return self->start_on(key, node);

@@ -273,6 +273,7 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
                               "give the new node another name");
     }
     node.misbehaviour = known.node.misbehaviour;
+    node.host_class = known.node.host_class;
     node.gpu_memory_mib = known.node.gpu_memory_mib;
     if (node == known.node) continue;
     return core::make_error(

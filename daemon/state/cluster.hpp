@@ -193,6 +193,7 @@ class Cluster {
   core::Result<void> on(const ReplicaTicked& fact, core::Time now);
   core::Result<void> on(const JobAssigned& fact, core::Time now);
   core::Result<void> on(const JobRated& fact, core::Time now);
+  core::Result<void> on(const HostClassReported& fact, core::Time now);
 
   void on(const scheduler::StartReplica& start, core::Time now);
   void on(const scheduler::CancelReplica& cancel, core::Time now);
@@ -221,6 +222,7 @@ class Cluster {
   /// The rates or the rule set have changed.
   void follow_prices(core::Time now);
   void tell_availability(const NodeRecord& node, core::Time now);
+  void follow_host_class(NodeRecord& node, core::Time now);
   void note_reputation(core::NodeId node);
   /// Whether a node's availability has changed.
   bool watch_stakes(core::Time now);

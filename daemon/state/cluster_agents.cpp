@@ -140,7 +140,9 @@ bool Cluster::follow_offers(core::Time now) {
     if (must_drain && agent.changing) return false;
     agent.changing = must_drain;
     if (!must_drain) {
+      const core::HostClassId host_class = node.spec.host_class;
       node.spec = spec_of(wanted, &agent.offer).value();
+      node.spec.host_class = host_class;
       node.node = std::move(wanted);
       coordinator_->change_node(id, node.spec, now);
       // It stays available for the control job that may raise its tier.

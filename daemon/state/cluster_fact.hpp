@@ -98,7 +98,8 @@ struct ResultComparison {
   bool equal = false;
   std::uint64_t distance = 0;
   std::int32_t lean_permille = 0;
-  std::string reason;  ///< why not, for a person
+  std::string reason;        ///< why not, for a person
+  bool is_rounding = false;  ///< they are not equal, but differ only by rounding
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 
@@ -194,6 +195,12 @@ struct NodeFenced {
 struct NodeEnrolled {
   std::string node;
   std::string key;  ///< as `io::NoteKey::to_text` gives it
+};
+
+/// Nodes have detected their host class, see `io::detect_host_class`.
+struct HostClassReported {
+  std::vector<std::string> nodes;
+  std::string host_class;
 };
 
 /// Jobs that Slurm's accounting reports as ended. Those that were booked before are ignored.
@@ -315,7 +322,7 @@ using ClusterFact =
                  ControlAsked, ScreeningAsked, PardonGranted, JobPurged, Compacted, NodeFenced,
                  NodeEnrolled, SlurmJobsBilled, AccountRestricted, TokenCreated, TokenRevoked,
                  AgentJoined, AgentOffered, AgentSeen, AgentPaused, AgentRevoked, AgentPaidOut,
-                 ReplicaTicked, JobAssigned, JobRated>;
+                 ReplicaTicked, JobAssigned, JobRated, HostClassReported>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

@@ -158,12 +158,17 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
   const coordinator::PayRules pay = coordinator::pay_rules(setup_.credits, rules_, program);
   if (auto paid = paymaster_->submit(terms, now, pay); !paid) return paid;
   job.held = false;
+  validator::Redundancy rules = job.plan.rules;
+  // All replicas of such a job use the C library of its image.
+  if (job.description.container && rules.host_class == validator::HostClassRule::image) {
+    rules.host_class = validator::HostClassRule::uarch;
+  }
   coordinator_->submit({.job = {.id = job.id,
                                 .user = terms.user,
                                 .submit = job.submitted,
                                 .time_limit = job.plan.limit,
                                 .request = job.plan.request},
-                        .rules = job.plan.rules,
+                        .rules = rules,
                         .value = job.plan.value,
                         .comparator = job.plan.comparator,
                         .job_class = {},

@@ -190,6 +190,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   decided.canonical = verdict.canonical;
   decided.digest = verdict.digest;
   decided.confirmed = verdict.confirmed;
+  decided.classes = verdict.classes;
   if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
   job.decided = std::move(decided);
   if (job.control) count_control(job);
@@ -311,7 +312,8 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
     comparisons.push_back({.other = one.other,
                            .equal = one.equal,
                            .distance = one.distance,
-                           .lean_permille = one.lean_permille});
+                           .lean_permille = one.lean_permille,
+                           .is_rounding = one.is_rounding});
   }
   coordinator_->tell(validator::ResultReported{.job = fact.job,
                                                .replica = fact.replica,

@@ -90,6 +90,7 @@ validator::ProgramId program_of(const core::JobDescription& job) {
     hash.add(output.comparator);
     hash.add(!output.compare ? "delivered" : output.unpack ? "unpacked" : "compared");
     hash.add_all(output.ignore_lines);
+    if (!output.print.empty()) hash.add(output.print);
   }
   const std::set<std::string_view> interpreted = interpreted_files(job);
   std::map<std::string_view, core::Digest> code;

@@ -17,7 +17,6 @@ using validator::Redundancy;
 using Json = nlohmann::ordered_json;
 
 constexpr std::array<std::string_view, 4> distinct_words{"machine", "owner", "rack", "site"};
-constexpr std::array<std::string_view, 4> host_class_words{"none", "isa", "uarch", "image"};
 
 core::Error wrong(std::string message, std::string hint, std::string pointer) {
   return {.code = core::ErrorCode::invalid_argument,
@@ -57,7 +56,7 @@ Json rules_json(const Redundancy& rules) {
           {"max_success_results", rules.max_success_results},
           {"delay_bound_us", rules.delay_bound.count()},
           {"distinct", list_of_distinct(rules.distinct)},
-          {"hr", host_class_words.at(static_cast<std::size_t>(rules.host_class))}};
+          {"hr", validator::name_of(rules.host_class)}};
 }
 
 }  // namespace
@@ -106,7 +105,7 @@ Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& default
     }
   }
   if (wish.hr) {
-    const auto rule = position(host_class_words, *wish.hr);
+    const auto rule = position(validator::host_class_rule_names, *wish.hr);
     if (!rule) {
       return wrong("unknown host class rule '" + *wish.hr + '\'', "known: none, isa, uarch, image",
                    "/redundancy/hr");
@@ -129,6 +128,7 @@ std::string comparator_text(const JobDescription& job) {
     std::string rules = output.compare ? output.comparator : "none";
     if (output.unpack) rules += " unpack";
     if (!output.ignore_lines.empty()) rules += " ignore_lines";
+    if (!output.print.empty()) rules += " print";
     all_exact = all_exact && rules == "exact";
     text += (text.empty() ? "" : ";") + output.path + '=' + rules;
   }

@@ -48,6 +48,11 @@ struct ReplicaRecord {
   std::uint64_t tick = 0;                   ///< on an agent: see `ReplicaTicked`
   std::optional<core::Digest> word{};
 
+  /// Whether it agrees with the canonical result under the job's comparator.
+  [[nodiscard]] bool agrees() const {
+    return verdict.state == validator::ReplicaState::valid &&
+           verdict.ground != validator::Ground::rounding;
+  }
   /// Whether it has ended without a result that could be looked at.
   [[nodiscard]] bool has_failed() const { return phase == ReplicaPhase::ended && !digest; }
 };
@@ -75,6 +80,7 @@ struct JobDecided {
   core::Digest digest;
   bool confirmed = false;
   std::string reason;  ///< for a person, where the validator has none: a deadline, a dependency
+  validator::ClassNote classes{};
 };
 
 /// A later look at a decided job that has changed something.

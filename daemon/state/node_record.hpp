@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -55,6 +56,19 @@ struct NodeRecord {
   std::uint64_t rating_stars = 0;
   std::uint64_t ratings = 0;
   std::vector<ReputationPoint> reputation{};
+  std::string reported_class{};
+  std::uint32_t classes_introduced = 0;  ///< that no node had reported before
+
+  /// As the cluster file sets it, or else as reported, with the GPU model in its second part.
+  [[nodiscard]] std::string host_class() const {
+    if (!node.host_class.empty()) return node.host_class;
+    std::string name = reported_class;
+    const std::size_t second = name.find('/');
+    if (second != std::string::npos && !node.gpu_type.empty()) {
+      name.insert(std::min(name.find('/', second + 1), name.size()), '_' + node.gpu_type);
+    }
+    return name;
+  }
 };
 
 }  // namespace nexa::daemon

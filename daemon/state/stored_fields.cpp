@@ -32,14 +32,15 @@ NEXA_STORED(daemon::JobPlan, request, rules, comparator, limit, value, quote, co
             contract_digest);
 NEXA_STORED(daemon::BatchJob, id, submission, step);
 NEXA_STORED(daemon::ReplicaUsage, wall, core_time, memory_peak_kib);
-NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason);
+NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason, is_rounding);
 NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
             other_nodes, tick, word);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
             other_nodes);
-NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason);
+NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,
+            classes);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);
 NEXA_STORED(daemon::ControlRecord, node, answer);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
@@ -68,8 +69,8 @@ NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, chec
             resting, paused, changing, priced_out, not_earned);
 NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
-            running, last_result, screening, enrolled_key, agent, rating_stars, ratings,
-            reputation);
+            running, last_result, screening, enrolled_key, agent, rating_stars, ratings, reputation,
+            reported_class, classes_introduced);
 NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
 NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
             is_session, parent);

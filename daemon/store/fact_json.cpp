@@ -28,7 +28,7 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "slurm_jobs_billed", "account_restricted", "token_created",   "token_revoked",
     "agent_joined",      "agent_offered",      "agent_seen",      "agent_paused",
     "agent_revoked",     "agent_paid_out",     "replica_ticked",  "job_assigned",
-    "job_rated"};
+    "job_rated",         "host_class_reported"};
 
 using io::JsonRecord;
 
@@ -194,6 +194,11 @@ void fields(JsonRecord& json, NodeFenced& fact) {
 void fields(JsonRecord& json, NodeEnrolled& fact) {
   json.field("node", fact.node);
   json.field("key", fact.key);
+}
+
+void fields(JsonRecord& json, HostClassReported& fact) {
+  json.field("nodes", fact.nodes);
+  json.field("host_class", fact.host_class);
 }
 
 void fields(JsonRecord& json, SlurmJobsBilled& fact) {
@@ -369,6 +374,7 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
     json.field("lean_permille", comparison.lean_permille);
   }
   if (json.has("reason", !comparison.reason.empty())) json.field("reason", comparison.reason);
+  if (json.has("rounding", comparison.is_rounding)) json.field("rounding", comparison.is_rounding);
 }
 
 std::string to_line(const RecordedFact& recorded) {

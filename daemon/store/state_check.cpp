@@ -100,7 +100,7 @@ void check_results(const StateFolder& state, const Cluster& cluster, StateReport
     const bool is_purged = job.purged && job.purged->outputs;
     if (job.phase() != JobPhase::accepted || job.control || is_purged) return;
     for (const ReplicaRecord& replica : job.replicas) {
-      if (!replica.digest || replica.verdict.state != validator::ReplicaState::valid) continue;
+      if (!replica.digest || !replica.agrees()) continue;
       const std::string outputs =
           state.replica(job.id, replica.replica, replica.attempt) + "/outputs";
       if (holds_result(outputs, job, *replica.digest)) {

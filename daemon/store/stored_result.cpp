@@ -27,8 +27,7 @@ StoredResult StoredResult::of_verdict(const Host& host, const JobRecord& job, Fa
   StoredResult stored = of_replica(host, job, canonical);
   for (const ReplicaRecord& other : job.replicas) {
     if (&other == &canonical || !other.digest) continue;
-    const bool is_valid = other.verdict.state == validator::ReplicaState::valid;
-    if (other.digest != canonical.digest && (!is_valid || fallback == Fallback::identical)) {
+    if (other.digest != canonical.digest && (!other.agrees() || fallback == Fallback::identical)) {
       continue;
     }
     stored.copies_.push_back(

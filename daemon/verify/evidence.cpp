@@ -114,7 +114,7 @@ class BundleMaker {
       has_canonical_ = true;
       verdict.outputs = std::move(attestation->outputs);
     }
-    if (replica.state == ReplicaState::valid) {
+    if (replica.state == ReplicaState::valid && replica.ground != Ground::rounding) {
       valid_.push_back(&replica);
     } else if (replica.state == ReplicaState::invalid && is_about_the_result(replica.ground)) {
       verdict.invalid.push_back(replica.invocation);

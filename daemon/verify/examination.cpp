@@ -12,6 +12,7 @@
 
 #include "daemon/verify/printed_comparison.hpp"
 #include "daemon/verify/result_stage.hpp"
+#include "daemon/verify/rounding_comparison.hpp"
 #include "io/attest/dsse.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/crypto/sha256.hpp"
@@ -138,7 +139,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   examined.digest = tree->digest;
   examined.envelope = reveal->envelope;
   if (wanted.earlier.empty()) return examined;
-  io::compare::OutputComparer comparer(wanted.outputs, wanted.folder);
+  io::compare::OutputComparer comparer(wanted.outputs, workplace_of(wanted));
   for (const EarlierResult& earlier : wanted.earlier) {
     if (wanted.exact) break;
     auto comparison = compare_with(comparer, wanted.folder, earlier, stage);
@@ -146,6 +147,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
     examined.comparisons.push_back(std::move(*comparison));
   }
   if (auto done = compare_printed(wanted, examined); !done) return done.error();
+  if (wanted.marks_rounding) mark_rounding(wanted, stage, examined);
   return examined;
 }
 

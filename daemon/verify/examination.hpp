@@ -23,6 +23,7 @@ struct EarlierResult {
   core::ReplicaId replica;
   std::string folder;  ///< of the replica
   core::Digest digest;
+  bool is_of_other_class = false;
   friend bool operator==(const EarlierResult&, const EarlierResult&) = default;
 };
 
@@ -44,6 +45,8 @@ struct Examination {
   /// Of a native job of sbatch or srun: the nodes of all its replicas. Empty for any other job.
   std::vector<std::string> hosts{};
   bool has_several_tasks = false;
+  bool marks_rounding = false;  ///< not under released rule sets
+  std::vector<io::SoftwareDirectory> software{};
   friend bool operator==(const Examination&, const Examination&) = default;
 };
 

@@ -31,6 +31,14 @@ void fields(JsonRecord& json, Examination& wanted) {
     json.field("hosts", wanted.hosts);
     json.field("has_several_tasks", wanted.has_several_tasks);
   }
+  if (json.has("marks_rounding", wanted.marks_rounding))
+    json.field("marks_rounding", wanted.marks_rounding);
+  if (json.has("software", !wanted.software.empty())) {
+    json.list("software", wanted.software, [](JsonRecord& item, io::SoftwareDirectory& directory) {
+      item.field("path", directory.path);
+      item.field("allowed", directory.allowed);
+    });
+  }
   std::size_t index = 0;
   json.list("outputs", wanted.outputs, [&](JsonRecord& item, core::JobOutput& output) {
     protocol::output_fields(item, output);
@@ -43,6 +51,8 @@ void fields(JsonRecord& json, Examination& wanted) {
     item.field("replica", earlier.replica.value);
     item.field("folder", earlier.folder);
     item.field("digest", earlier.digest);
+    if (item.has("other_class", earlier.is_of_other_class))
+      item.field("other_class", earlier.is_of_other_class);
   });
 }
 

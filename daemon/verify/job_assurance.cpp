@@ -29,9 +29,9 @@ bool are_independent(const ReplicaRecord& a, const ReplicaRecord& b) {
 std::uint32_t count_confirmations(const JobRecord& job, const ReplicaRecord& result) {
   std::vector<const ReplicaRecord*> apart{&result};
   for (const ReplicaRecord& other : job.replicas) {
-    if (other.verdict.state == validator::ReplicaState::valid &&
-        std::all_of(apart.begin(), apart.end(),
-                    [&](const ReplicaRecord* one) { return are_independent(*one, other); })) {
+    if (other.agrees() && std::all_of(apart.begin(), apart.end(), [&](const ReplicaRecord* one) {
+          return are_independent(*one, other);
+        })) {
       apart.push_back(&other);
     }
   }
@@ -49,6 +49,7 @@ bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
   return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& other) {
     const bool is_evidence = other.digest && other.purpose != validator::Purpose::rerun &&
                              other.verdict.state != validator::ReplicaState::invalid &&
+                             other.verdict.ground != validator::Ground::rounding &&
                              other.verdict.ground != validator::Ground::expelled;
     return is_evidence && other.digest != result.digest && !was_found_equal(other, result) &&
            !was_found_equal(result, other);
@@ -60,7 +61,7 @@ bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
 core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica) {
   if (job.canonical().value == 0) return {.reason = "no result was accepted"};
   const ReplicaRecord* const result = job.find(replica);
-  if (result == nullptr || result->verdict.state != validator::ReplicaState::valid) {
+  if (result == nullptr || !result->agrees()) {
     return {.reason = "this replica was not accepted"};
   }
   const std::vector<core::JobOutput>& outputs = job.description.outputs;

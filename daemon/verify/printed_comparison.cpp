@@ -10,10 +10,13 @@
 
 #include "daemon/state/printed_difference.hpp"
 #include "daemon/verify/native_findings.hpp"
+#include "daemon/verify/rounding_comparison.hpp"
+#include "io/compare/diagnosis/diagnosis.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/native/changes.hpp"
 #include "io/native/printed_output.hpp"
 #include "io/os/atomic_file.hpp"
+#include "io/os/posix_file.hpp"
 #include "io/os/read_file.hpp"
 
 namespace nexa::daemon {
@@ -64,7 +67,7 @@ class PrintedComparison {
     std::vector<core::JobOutput> others = examination_.outputs;
     std::erase_if(others, [](const auto& one) { return one.path == io::native::printed_name; });
     others.push_back({.path = io::native::printed_name, .optional = true, .compare = false});
-    io::compare::OutputComparer comparer(others, examination_.folder);
+    io::compare::OutputComparer comparer(others, workplace_of(examination_));
     for (std::size_t i = 0; i < examination_.earlier.size(); ++i) {
       const std::string& folder = examination_.earlier[i].folder;
       ResultComparison& comparison = examined_.comparisons[i];
@@ -78,7 +81,11 @@ class PrintedComparison {
       if (examination_.has_several_tasks) {
         for (PrintedLines* lines : {&own, &other}) std::sort(lines->begin(), lines->end());
       }
-      if (are_equivalent(own, other)) set(comparison, true);
+      if (are_equivalent(own, other)) {
+        set(comparison, true);
+      } else {
+        comparison.is_rounding = differ_by_rounding(own, other);
+      }
     }
     return {};
   }
@@ -105,7 +112,9 @@ class PrintedComparison {
     }
     logs = io::native::decisive_lines(std::move(logs));
     for (std::size_t i = 0; i < agreeing.size(); ++i) {
-      if (!are_equivalent(logs[i], logs.back())) set(*agreeing[i], false);
+      if (are_equivalent(logs[i], logs.back())) continue;
+      set(*agreeing[i], false);
+      agreeing[i]->is_rounding = differ_by_rounding(logs[i], logs.back());
     }
     return {};
   }
@@ -116,24 +125,48 @@ class PrintedComparison {
     comparison.reason = is_equal ? std::string_view() : printed_difference;
   }
 
-  /// Equal, or within the job's tolerance for numbers. Other comparators are meant for its files.
-  [[nodiscard]] bool are_equivalent(const PrintedLines& left, const PrintedLines& right) const {
-    if (left == right) return true;
-    if (!comparator_.starts_with("absrel") && !comparator_.starts_with("ulp")) return false;
-    const auto comparer = io::compare::FileComparer::prepare(
-        {.path = io::native::printed_name, .comparator = comparator_}, examination_.folder);
-    const std::string first = examination_.folder + "/printed-1.txt";
-    const std::string second = examination_.folder + "/printed-2.txt";
-    const auto write = [](const std::string& file, const PrintedLines& lines) {
+  /// `judge` gets the two logs as the file `printed_name` in a directory each.
+  template <class Judge>
+  bool as_files(const PrintedLines& left, const PrintedLines& right, Judge judge) const {
+    const std::string first = examination_.folder + "/printed-1";
+    const std::string second = examination_.folder + "/printed-2";
+    const auto write = [](const std::string& directory, const PrintedLines& lines) {
       std::string text;
       for (const std::string& line : lines) text += line + '\n';
-      return io::write_file(file, text).has_value();
+      return io::make_folder(directory) &&
+             io::write_file(directory + '/' + io::native::printed_name, text);
     };
-    const bool is_ready = comparer && write(first, left) && write(second, right);
-    const auto outcome = is_ready ? comparer->compare(first, second) : core::Error();
+    const bool holds = write(first, left) && write(second, right) && judge(first, second);
     std::error_code ignored;
-    for (const std::string& file : {first, second}) std::filesystem::remove(file, ignored);
-    return outcome && outcome->equal;
+    for (const std::string& directory : {first, second})
+      std::filesystem::remove_all(directory, ignored);
+    return holds;
+  }
+
+  /// Other comparators than those for numbers in text are meant for the job's files.
+  [[nodiscard]] core::JobOutput log_rules() const {
+    const bool reads_text = comparator_.starts_with("absrel") || comparator_.starts_with("ulp") ||
+                            comparator_.starts_with("content");
+    return {.path = io::native::printed_name, .comparator = reads_text ? comparator_ : "exact"};
+  }
+
+  /// Equal, or within the job's tolerance.
+  [[nodiscard]] bool are_equivalent(const PrintedLines& left, const PrintedLines& right) const {
+    if (left == right) return true;
+    if (log_rules().comparator == "exact") return false;
+    return as_files(left, right, [this](const std::string& a, const std::string& b) {
+      const auto paths = io::compare::OutputComparer({log_rules()}, examination_.folder)
+                             .compare(a, b, io::compare::OutputComparer::Until::end);
+      return paths && paths->size() == 1 && paths->front().outcome.equal;
+    });
+  }
+
+  [[nodiscard]] bool differ_by_rounding(const PrintedLines& left, const PrintedLines& right) const {
+    return examination_.marks_rounding &&
+           as_files(left, right, [this](const std::string& a, const std::string& b) {
+             return io::compare::closeness_of({log_rules()}, a, b, examination_.folder) ==
+                    io::compare::Closeness::rounding;
+           });
   }
 
   const Examination& examination_;

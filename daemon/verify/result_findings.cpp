@@ -17,6 +17,7 @@
 #include "daemon/verify/job_assurance.hpp"
 #include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
+#include "daemon/verify/rounding_comparison.hpp"
 #include "io/compare/archive_reader.hpp"
 #include "io/compare/diagnosis/diagnosis.hpp"
 #include "io/compare/result_tree.hpp"
@@ -140,7 +141,7 @@ Json native_verdict(const Host& host, const JobRecord& job) {
   };
   Json chosen;
   for (const ReplicaRecord& replica : job.replicas) {
-    if (replica.verdict.state != validator::ReplicaState::valid) continue;
+    if (!replica.agrees()) continue;
     Json findings = read_findings(host.folder_of(job, replica));
     if (rank(findings["native"]) > rank(chosen)) chosen = std::move(findings["native"]);
   }
@@ -169,7 +170,7 @@ core::Result<Json> diagnosis_of(const Examination& examination,
   const auto diagnosis =
       io::compare::diagnose(examination.outputs, others,
                             {examination.invocation.replica, stage.outputs_of(examination.folder)},
-                            examination.folder, std::time(nullptr));
+                            workplace_of(examination), std::time(nullptr));
   if (!diagnosis) return diagnosis.error();
   std::vector<core::JobOutput> submitted = examination.outputs;
   for (const auto& [output, comparator] : examination.submitted_comparators) {
@@ -208,6 +209,39 @@ Json verdict_warnings(const Host& host, const JobRecord& job) {
     }
   }
   return warnings;
+}
+
+/// The tolerance of the latest diagnosis that involves a replica which differs by rounding.
+Json rounding_suggestion(const Host& host, const JobRecord& job) {
+  for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
+    if (std::none_of(replica->comparisons.begin(), replica->comparisons.end(),
+                     [](const ResultComparison& one) { return one.is_rounding; })) {
+      continue;
+    }
+    Json findings = read_findings(host.folder_of(job, *replica));
+    if (findings["diagnosis"].contains("suggestion")) return findings["diagnosis"]["suggestion"];
+  }
+  return {};
+}
+
+void add_host_classes(Json& verdict, const Host& host, const JobRecord& job) {
+  const validator::ClassNote& note = job.decided->classes;
+  if (note.skipped != validator::SkippedCheck::none) {
+    verdict["skipped_check"] =
+        note.skipped == validator::SkippedCheck::spot_check ? "spot_check" : "cross_class";
+  }
+  Json classes;
+  if (note.pairing != validator::HostClassRule::none) classes["paired_by"] = name_of(note.pairing);
+  if (note.learned_from.value != 0) classes["learned_from"] = note.learned_from.value;
+  if (note.diverges) classes["diverges"] = true;
+  const bool is_accepted = job.canonical().value != 0;
+  Json suggestion = is_accepted ? rounding_suggestion(host, job) : Json();
+  const JobRecord* const earlier =
+      note.learned_from.value == 0 ? nullptr : host.cluster().find(note.learned_from);
+  if (is_accepted && suggestion.is_null() && earlier != nullptr)
+    suggestion = rounding_suggestion(host, *earlier);
+  if (!suggestion.is_null()) classes["suggestion"] = std::move(suggestion);
+  if (!classes.is_null()) verdict["host_classes"] = std::move(classes);
 }
 
 }  // namespace
@@ -252,6 +286,7 @@ void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
     if (findings.contains("disputed_stdout"))
       verdict["disputed_stdout"] = findings["disputed_stdout"];
   }
+  add_host_classes(verdict, host, job);
   if (job.canonical().value == 0) return;
   if (!job.description.native.snapshot.empty()) {
     if (Json native = native_verdict(host, job); !native.is_null())

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "io/compare/content/file_format.hpp"
 #include "io/compare/hdf5_type.hpp"
 #include "io/compare/hdf5_values.hpp"
 #include "io/compare/plain_files.hpp"
@@ -92,7 +93,7 @@ class FilePair {
     }
     compare_objects({root_a, root_b}, "/", 0);
     for (std::size_t rule = 0; rule < rule_used_.size(); ++rule) {
-      if (rule_used_[rule]) continue;
+      if (rule_used_[rule] || parameters_.everywhere.by_content) continue;
       comparison_.cannot_compare(
           name_, "no object matches the rule '" + parameters_.rules[rule].pattern + "'");
     }
@@ -166,8 +167,11 @@ class FilePair {
                               const DatasetParameters& rule) {
     // Attributes such as a fill value may be NaN on purpose.
     const Tolerance exact{.rtol = 0, .atol = 0, .ulps = 0, .nan = NanPolicy::bitwise};
-    const std::set<std::string> in_a = attributes_of(objects.a);
-    const std::set<std::string> in_b = attributes_of(objects.b);
+    std::set<std::string> in_a = attributes_of(objects.a);
+    std::set<std::string> in_b = attributes_of(objects.b);
+    for (auto* names : {&in_a, &in_b}) {
+      if (rule.by_content) std::erase_if(*names, is_history);
+    }
     for (const std::string& name : in_a) {
       const std::string where = place(path) + '@' + name;
       if (!in_b.contains(name)) {

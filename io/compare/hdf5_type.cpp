@@ -256,7 +256,9 @@ std::string type_text(Id type) {
 
 Result<ValueLayout> value_layout(Id type) {
   ValueLayout layout;
-  layout.type = Handle(H5Tget_native_type(type, H5T_DIR_ASCEND));
+  layout.is_binary16 = H5Tget_class(type) == H5T_FLOAT && H5Tget_size(type) == 2;
+  layout.type = Handle(layout.is_binary16 ? H5Tcopy(H5T_NATIVE_FLOAT)
+                                          : H5Tget_native_type(type, H5T_DIR_ASCEND));
   if (!layout.type.is_valid())
     return hdf5::last_error("read values of the type " + type_text(type));
   layout.size = H5Tget_size(layout.type.get());

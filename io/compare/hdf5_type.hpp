@@ -37,6 +37,7 @@ struct ValueLayout {
   std::size_t size = 0;
   std::vector<Leaf> leaves;
   bool has_pointers = false;  ///< values refer to memory that the library must free
+  bool is_binary16 = false;   ///< in the file; it is read as binary32
 };
 
 /// What a type of a file is, in words that are the same for the same type and differ for different

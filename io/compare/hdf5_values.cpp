@@ -188,8 +188,8 @@ class DatasetValues {
   DatasetValues(HandlePair datasets, const ValueLayout& layout, Extent size, Extent block)
       : datasets_(datasets), layout_(layout), size_(std::move(size)), block_(std::move(block)) {}
 
-  void compare(const std::string& path, const Tolerance& tolerance, Comparison& comparison) {
-    LeafValues found(layout_, tolerance);
+  void compare(const std::string& path, const DatasetParameters& rule, Comparison& comparison) {
+    LeafValues found(layout_, rule.tolerance(), rule.by_content);
     std::uint64_t most = 1;
     for (const std::uint64_t count : block_) most *= count;
     const Pair<Values> values{Values(most * layout_.size), Values(most * layout_.size)};
@@ -273,8 +273,7 @@ void compare_datasets(HandlePair datasets, const std::string& path, const Datase
   const Extent block =
       block_for(shapes.a.size, storage_a.chunk, storage_b.chunk, layout->size,
                 layout->has_pointers ? compared_block_bytes / 64 : compared_block_bytes);
-  DatasetValues(datasets, *layout, shapes.a.size, block)
-      .compare(path, rule.tolerance(), comparison);
+  DatasetValues(datasets, *layout, shapes.a.size, block).compare(path, rule, comparison);
 }
 
 void compare_attributes(HandlePair attributes, const std::string& place, const Tolerance& tolerance,

@@ -6,7 +6,40 @@
 #include <cerrno>
 #include <utility>
 
+#include "io/compare/output_comparer.hpp"
+
 namespace nexa::io::compare {
+
+namespace {
+
+core::Result<ScratchFile> kept_copy(const std::string& path, const LineFilter& filter,
+                                    const std::string& scratch, WorkBudget& budget) {
+  auto lines = KeptLines::open(path, filter, budget);
+  if (!lines) return lines.error();
+  auto copy = ScratchFile::create(scratch);
+  if (!copy) return copy;
+  while (true) {
+    const auto line = lines->next();
+    if (!line) return line.error();
+    const auto written = line->empty() ? copy->finish() : copy->write(*line);
+    if (!written) return written.error();
+    if (line->empty()) return copy;
+  }
+}
+
+}  // namespace
+
+core::Result<std::pair<ScratchFile, ScratchFile>> without_ignored_lines(
+    const std::string& a, const std::string& b, const LineFilter& filter,
+    const std::string& scratch) {
+  // Ordinary patterns are matched at hundreds of megabytes per second.
+  WorkBudget budget(20 + (size_of_both(a, b) >> 21U));
+  auto kept_a = kept_copy(a, filter, scratch, budget);
+  if (!kept_a) return kept_a.error();
+  auto kept_b = kept_copy(b, filter, scratch, budget);
+  if (!kept_b) return kept_b.error();
+  return std::pair(std::move(*kept_a), std::move(*kept_b));
+}
 
 KeptLines::KeptLines(ResultFile file, const LineFilter& filter, WorkBudget& budget)
     : file_(std::move(file)), filter_(&filter), budget_(&budget) {}

@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "core/result.hpp"
 #include "io/compare/line_filter.hpp"
 #include "io/compare/result_file.hpp"
+#include "io/compare/scratch_file.hpp"
 #include "io/compare/work_budget.hpp"
 
 namespace nexa::io::compare {
@@ -49,5 +51,11 @@ class KeptLines {
   bool in_long_line_ = false;
   bool is_whole_ = true;
 };
+
+/// Copies of two files without what the filter ignores, in `scratch`. Errors: those of `KeptLines`.
+core::Result<std::pair<ScratchFile, ScratchFile>> without_ignored_lines(const std::string& a,
+                                                                        const std::string& b,
+                                                                        const LineFilter& filter,
+                                                                        const std::string& scratch);
 
 }  // namespace nexa::io::compare

@@ -46,10 +46,14 @@ std::string path_of(hdf5::Id object, const std::byte* bytes) {
 
 }  // namespace
 
-LeafValues::LeafValues(const ValueLayout& layout, const Tolerance& tolerance) : layout_(layout) {
+LeafValues::LeafValues(const ValueLayout& layout, const Tolerance& tolerance,
+                       const std::optional<validator::compare::PartParameters>& by_type)
+    : layout_(layout) {
   for (const Leaf& leaf : layout.leaves) {
-    progress_.push_back(
-        {.leaf = &leaf, .numbers = validator::compare::NumberComparison(tolerance), .what = {}});
+    const auto stored = layout.is_binary16 ? validator::compare::NumberType::f16 : leaf.number;
+    validator::compare::NumberComparison numbers(by_type ? by_type->tolerance(stored) : tolerance);
+    if (layout.is_binary16) numbers.set_precision(validator::compare::Precision::binary16);
+    progress_.push_back({.leaf = &leaf, .numbers = std::move(numbers), .what = {}});
   }
 }
 

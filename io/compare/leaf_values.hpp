@@ -9,6 +9,7 @@
 
 #include "io/compare/hdf5_type.hpp"
 #include "validator/compare/comparison.hpp"
+#include "validator/compare/parameters.hpp"
 
 namespace nexa::io::compare {
 
@@ -24,8 +25,9 @@ struct ValueBlock {
 /// Compares values that come block by block, each piece of theirs in its own way.
 class LeafValues {
  public:
-  /// The layout is that of both and must outlive this.
-  LeafValues(const ValueLayout& layout, const validator::compare::Tolerance& tolerance);
+  /// The layout is that of both and must outlive this. `by_type` takes the place of `tolerance`.
+  LeafValues(const ValueLayout& layout, const validator::compare::Tolerance& tolerance,
+             const std::optional<validator::compare::PartParameters>& by_type = std::nullopt);
 
   void add(const ValueBlock& block);
 

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "io/compare/archive_reader.hpp"
+#include "io/compare/content/content_files.hpp"
 #include "io/compare/kept_lines.hpp"
 #include "io/compare/plain_files.hpp"
 #include "io/compare/result_tree.hpp"
@@ -22,19 +23,16 @@ FileOutcome unequal(std::string reason) {
   return {.equal = false, .distance = 0, .reason = std::move(reason)};
 }
 
-Result<ScratchFile> without_ignored_lines(const std::string& path, const LineFilter& filter,
-                                          const std::string& scratch, WorkBudget& budget) {
-  auto lines = KeptLines::open(path, filter, budget);
-  if (!lines) return lines.error();
-  auto copy = ScratchFile::create(scratch);
-  if (!copy) return copy;
-  while (true) {
-    const auto line = lines->next();
-    if (!line) return line.error();
-    const auto written = line->empty() ? copy->finish() : copy->write(*line);
-    if (!written) return written.error();
-    if (line->empty()) return copy;
-  }
+FileOutcome outcome_of(Comparison comparison) {
+  const bool is_equal = comparison.agreement == validator::compare::Agreement::equal;
+  return {is_equal, is_equal ? comparison.distance : 0, comparison.reason(), std::move(comparison)};
+}
+
+/// A damaged file or an exceeded limit makes files differ; other errors are this machine's.
+Result<FileOutcome> unequal_or_error(const core::Error& error) {
+  if (error.code != core::ErrorCode::corrupt && error.code != core::ErrorCode::limit_exceeded)
+    return error;
+  return unequal(error.message);
 }
 
 /// A result without any of its optional outputs may have no directory.
@@ -85,20 +83,20 @@ std::uint64_t size_of_both(const std::string& a, const std::string& b) {
 }
 
 FileComparer::FileComparer(core::JobOutput rules, ResultComparer comparer, LineFilter filter,
-                           std::string scratch)
+                           Workplace workplace)
     : rules_(std::move(rules)),
       comparer_(std::move(comparer)),
       filter_(std::move(filter)),
-      scratch_(std::move(scratch)) {}
+      workplace_(std::move(workplace)) {}
 
-Result<FileComparer> FileComparer::prepare(const core::JobOutput& rules, std::string scratch) {
+Result<FileComparer> FileComparer::prepare(const core::JobOutput& rules, Workplace workplace) {
   auto comparator = validator::compare::parse_comparator(rules.comparator);
   if (!comparator) return comparator.error();
   auto comparer = ResultComparer::prepare(std::move(*comparator));
   if (!comparer) return comparer.error();
   auto filter = LineFilter::compile(rules.ignore_lines);
   if (!filter) return filter.error();
-  return FileComparer(rules, std::move(*comparer), std::move(*filter), std::move(scratch));
+  return FileComparer(rules, std::move(*comparer), std::move(*filter), std::move(workplace));
 }
 
 bool FileComparer::is_script() const {
@@ -106,12 +104,37 @@ bool FileComparer::is_script() const {
 }
 
 Result<FileOutcome> FileComparer::compare(const std::string& a, const std::string& b) const {
+  if (!rules_.print.empty()) return compare_printed(a, b);
   UnpackLimits limits = UnpackLimits::for_archives(size_of_both(a, b));
   return compare_at(a, b, 0, limits);
 }
 
+Result<FileOutcome> FileComparer::compare_printed(const std::string& a,
+                                                  const std::string& b) const {
+  const auto identical = have_same_bytes(a, b);
+  if (!identical) return identical.error();
+  if (*identical) return FileOutcome();
+  // Both are printed under one name, which the output may contain.
+  const auto printed_a = print_file(rules_.print, a, a, workplace_);
+  const auto printed_b = printed_a ? print_file(rules_.print, b, a, workplace_) : printed_a.error();
+  if (!printed_b && printed_b.error().code == core::ErrorCode::not_found)
+    return unequal(printed_b.error().message);
+  if (!printed_b) return unequal_or_error(printed_b.error());
+  UnpackLimits limits =
+      UnpackLimits::for_archives(size_of_both(printed_a->path(), printed_b->path()));
+  auto outcome = compare_at(printed_a->path(), printed_b->path(), 0, limits);
+  if (outcome && !outcome->equal) outcome->reason += " (as printed)";
+  return outcome;
+}
+
 Result<FileOutcome> FileComparer::compare_at(const std::string& a, const std::string& b, int depth,
                                              UnpackLimits& limits) const {
+  if (const auto* content =
+          std::get_if<validator::compare::ContentParameters>(&comparer_.comparator())) {
+    auto comparison = compare_by_content(a, b, *content, filter_, workplace_.scratch);
+    if (!comparison) return comparison.error();
+    return outcome_of(std::move(*comparison));
+  }
   if (!rules_.unpack && filter_.empty()) return compare_content(a, b);
   if (rules_.unpack && depth < deepest_archive) {
     const auto packing_a = packing_of(a);
@@ -123,16 +146,9 @@ Result<FileOutcome> FileComparer::compare_at(const std::string& a, const std::st
     }
   }
   if (filter_.empty()) return compare_content(a, b);
-  // Ordinary patterns are matched at hundreds of megabytes per second.
-  WorkBudget budget(20 + (size_of_both(a, b) >> 21U));
-  const auto kept_a = without_ignored_lines(a, filter_, scratch_, budget);
-  const auto kept_b = without_ignored_lines(b, filter_, scratch_, budget);
-  for (const auto* kept : {&kept_a, &kept_b}) {
-    if (*kept) continue;
-    if (budget.is_used_up()) return unequal(kept->error().message);
-    return kept->error();
-  }
-  auto outcome = compare_content(kept_a->path(), kept_b->path());
+  const auto kept = without_ignored_lines(a, b, filter_, workplace_.scratch);
+  if (!kept) return unequal_or_error(kept.error());
+  auto outcome = compare_content(kept->first.path(), kept->second.path());
   if (outcome && !outcome->equal) outcome->reason += " (after removing ignored lines)";
   return outcome;
 }
@@ -143,14 +159,8 @@ Result<FileOutcome> FileComparer::compare_members(const std::string& a, const st
   if (!identical) return identical.error();
   FileOutcome whole;
   if (*identical) return whole;
-  const auto members = differing_members(a, b, scratch_, limits);
-  if (!members) {
-    const core::ErrorCode code = members.error().code;
-    const bool is_of_file =
-        code == core::ErrorCode::corrupt || code == core::ErrorCode::limit_exceeded;
-    if (is_of_file) return unequal(members.error().message);
-    return members.error();
-  }
+  const auto members = differing_members(a, b, workplace_.scratch, limits);
+  if (!members) return unequal_or_error(members.error());
   for (const DifferingMember& member : *members) {
     auto outcome = member.a ? compare_at(member.a->path(), member.b->path(), depth + 1, limits)
                             : unequal(shown(member.kind_a) + " and " + shown(member.kind_b));
@@ -167,11 +177,8 @@ Result<FileOutcome> FileComparer::compare_members(const std::string& a, const st
 Result<FileOutcome> FileComparer::compare_content(const std::string& a,
                                                   const std::string& b) const {
   using validator::compare::Agreement;
-  const auto comparison = comparer_.compare(a, b);
+  auto comparison = comparer_.compare(a, b);
   if (!comparison) return comparison.error();
-  if (comparison->agreement == Agreement::equal) {
-    return FileOutcome{.equal = true, .distance = comparison->distance, .reason = {}};
-  }
   // A NaN is all that a tolerance can reject in identical files.
   const bool has_tolerance =
       !is_script() &&
@@ -187,15 +194,15 @@ Result<FileOutcome> FileComparer::compare_content(const std::string& a,
                                    "); accepted because the files are identical"};
     }
   }
-  return unequal(comparison->reason());
+  return outcome_of(std::move(*comparison));
 }
 
-OutputComparer::OutputComparer(std::vector<core::JobOutput> outputs, std::string scratch)
-    : outputs_(std::move(outputs)), scratch_(std::move(scratch)) {}
+OutputComparer::OutputComparer(std::vector<core::JobOutput> outputs, Workplace workplace)
+    : outputs_(std::move(outputs)), workplace_(std::move(workplace)) {}
 
 Result<const FileComparer*> OutputComparer::comparer_of(std::size_t output) {
   if (!comparers_.contains(output)) {
-    auto comparer = FileComparer::prepare(outputs_[output], scratch_);
+    auto comparer = FileComparer::prepare(outputs_[output], workplace_);
     if (!comparer) return comparer.error();
     comparers_.emplace(output, std::move(*comparer));
   }
@@ -234,6 +241,7 @@ Result<std::vector<ComparedPath>> OutputComparer::compare(const std::string& a,
       auto outcome = (*comparer)->compare(a + '/' + name, b + '/' + name);
       if (!outcome) return outcome.error();
       path.outcome = std::move(*outcome);
+      path.outcome.comparison = {};  // a result can have a million files
     }
     paths.push_back(std::move(path));
     if (!paths.back().outcome.equal && until == Until::first_difference) break;

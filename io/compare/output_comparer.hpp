@@ -9,6 +9,7 @@
 #include "core/result.hpp"
 #include "io/compare/archive_pair.hpp"
 #include "io/compare/line_filter.hpp"
+#include "io/compare/printed_file.hpp"
 #include "io/compare/result_comparer.hpp"
 
 namespace nexa::io::compare {
@@ -22,14 +23,15 @@ struct FileOutcome {
   double distance = 0;  ///< as in `Comparison`
   /// Why the files differ. For equal ones: a remark, if they are equal only by being identical.
   std::string reason;
+  validator::compare::Comparison comparison{};  ///< of the comparator; not under `unpack`
 };
 
 /// Compares two files by the rules of one entry of a job's `outputs`.
 class FileComparer {
  public:
-  /// Temporary files go to the directory `scratch`. Errors: those of `parse_comparator`,
+  /// Errors: those of `parse_comparator`,
   /// `ResultComparer::prepare` and `LineFilter::compile`.
-  static core::Result<FileComparer> prepare(const core::JobOutput& rules, std::string scratch);
+  static core::Result<FileComparer> prepare(const core::JobOutput& rules, Workplace workplace);
 
   /// Identical files are equal even if they contain NaN, unless the comparator spells out
   /// `nan=reject`. Errors are those of this machine; a damaged archive or an exceeded limit makes
@@ -41,7 +43,9 @@ class FileComparer {
 
  private:
   FileComparer(core::JobOutput rules, ResultComparer comparer, LineFilter filter,
-               std::string scratch);
+               Workplace workplace);
+  [[nodiscard]] core::Result<FileOutcome> compare_printed(const std::string& a,
+                                                          const std::string& b) const;
   [[nodiscard]] core::Result<FileOutcome> compare_at(const std::string& a, const std::string& b,
                                                      int depth, UnpackLimits& limits) const;
   [[nodiscard]] core::Result<FileOutcome> compare_members(const std::string& a,
@@ -53,7 +57,7 @@ class FileComparer {
   core::JobOutput rules_;
   ResultComparer comparer_;
   LineFilter filter_;
-  std::string scratch_;
+  Workplace workplace_;
 };
 
 /// One path of two results, and how it compares.
@@ -69,7 +73,7 @@ struct ComparedPath {
 /// Compares the outputs of two replicas of a job.
 class OutputComparer {
  public:
-  OutputComparer(std::vector<core::JobOutput> outputs, std::string scratch);
+  OutputComparer(std::vector<core::JobOutput> outputs, Workplace workplace);
 
   enum class Until : std::uint8_t { first_difference, end };
 
@@ -82,7 +86,7 @@ class OutputComparer {
   core::Result<const FileComparer*> comparer_of(std::size_t output);
 
   std::vector<core::JobOutput> outputs_;
-  std::string scratch_;
+  Workplace workplace_;
   std::map<std::size_t, FileComparer> comparers_;
 };
 

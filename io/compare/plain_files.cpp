@@ -50,8 +50,7 @@ std::string index_place(const std::string& name, std::uint64_t index) {
   return name + '[' + std::to_string(index) + ']';
 }
 
-std::string shown(std::string_view text) {
-  constexpr std::size_t most_shown = 40;
+std::string shown(std::string_view text, std::size_t most_shown) {
   std::string out = "'";
   for (const char c : text.substr(0, most_shown)) {
     const auto code = static_cast<unsigned char>(c);

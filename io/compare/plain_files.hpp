@@ -42,6 +42,6 @@ core::Result<Comparison> compare_numbers(ResultFile a, ResultFile b, const std::
 std::string index_place(const std::string& name, std::uint64_t index);
 
 /// Text of a result for a person: in quotes, cut where it is long, odd bytes as `\xNN`.
-std::string shown(std::string_view text);
+std::string shown(std::string_view text, std::size_t most_shown = 40);
 
 }  // namespace nexa::io::compare

@@ -1,8 +1,11 @@
 #include "io/compare/result_comparer.hpp"
 
+#include <filesystem>
 #include <optional>
+#include <system_error>
 #include <utility>
 
+#include "io/compare/content/content_files.hpp"
 #include "io/compare/ensemble_files.hpp"
 #include "io/compare/hdf5_files.hpp"
 #include "io/compare/plain_files.hpp"
@@ -35,6 +38,20 @@ std::optional<std::string> own_file(const Comparator& comparator) {
   return std::nullopt;
 }
 
+Result<Comparison> compare_named_by_content(
+    const std::string& a, const std::string& b, const std::string& name,
+    const validator::compare::ContentParameters& parameters) {
+  std::error_code ignored;
+  auto comparison = compare_by_content(std::filesystem::canonical(a, ignored),
+                                       std::filesystem::canonical(b, ignored), parameters, {},
+                                       std::filesystem::temp_directory_path(ignored));
+  if (!comparison || name.empty()) return comparison;
+  for (validator::compare::Difference& difference : comparison->differences) {
+    difference.where = difference.where.empty() ? name : name + ':' + difference.where;
+  }
+  return comparison;
+}
+
 }  // namespace
 
 struct ResultComparer::State {
@@ -59,6 +76,9 @@ Result<Comparison> ResultComparer::State::compare_files(const std::string& a, co
   if (!file_b) return file_b.error();
   if (const auto* ensemble = std::get_if<EnsembleParameters>(&comparator)) {
     return compare_ensembles(a, b, name, summary, *ensemble);
+  }
+  if (const auto* content = std::get_if<validator::compare::ContentParameters>(&comparator)) {
+    return compare_named_by_content(a, b, name, *content);
   }
   if (std::holds_alternative<ExactParameters>(comparator)) {
     return compare_bytes(std::move(*file_a), std::move(*file_b), name);

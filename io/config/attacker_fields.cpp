@@ -42,7 +42,10 @@ Codec<core::Strategy> attacker_codec() {
       .optional("gang", &Strategy::gang, number({1, largest_count}),
                 "number of nodes that collude: each confirms the lies of the others")
       .optional("on_call", &Strategy::on_call_ppm, part_ppm(),
-                "fraction of a gang that is free only while one of its lies awaits a verdict");
+                "fraction of a gang that is free only while one of its lies awaits a verdict")
+      .optional("rare_class", &Strategy::claims_class, boolean(),
+                "whether each gang claims a host class of its own, and changes the last bits of "
+                "its results");
   return table.codec();
 }
 

@@ -96,6 +96,8 @@ BehaviourKind noisy() {
             "standard deviation between host classes, in units of the tolerance")
       .knob("noise", &core::Noisy::noise_permille, factor_permille({0, 1'000'000}),
             "standard deviation within a host class, in units of the tolerance")
+      .knob("families", &core::Noisy::families_ppm, part_ppm(),
+            "fraction of job families whose results are affected")
       .kind();
 }
 BehaviourKind lazy() {

@@ -111,8 +111,8 @@ void add_placement(Table<ClusterNodesEntry>& table) {
                 "site of the nodes; several sites are assigned round-robin")
       .optional("rack", &ClusterNodesEntry::rack, names("a name, or several such as rack-[1-2]"),
                 "rack of the nodes; several racks are assigned round-robin")
-      .optional("host_class", &ClusterNodesEntry::host_class, name(),
-                "host class, such as x86-64-v4; results within a class can be compared bit by bit");
+      .optional("host_class", &ClusterNodesEntry::host_class, host_class_name(),
+                "host class, in place of the one that the nodes report");
 }
 
 Table<ClusterNodesEntry> nodes_table() {

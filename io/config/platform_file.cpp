@@ -77,7 +77,7 @@ Table<GroupFields> group_table() {
                 "number of owners, assigned to the nodes round-robin; their names are the value of "
                 "'owner' (default: owner) followed by a number from 1")
       .optional("rack", &GroupFields::rack, name(), "rack of the nodes")
-      .optional("host_class", &GroupFields::host_class, name(),
+      .optional("host_class", &GroupFields::host_class, host_class_name(),
                 "host class, such as x86-64-v4; results within a class can be compared bit by bit");
   return table;
 }

@@ -69,7 +69,7 @@ struct NodeLabels {
 };
 
 NodeLabels node_labels_of(const ClusterFile& cluster) {
-  NodeLabels labels;
+  NodeLabels labels{.host_class = cluster.validation.rule_set == validator::RuleSet::lottery};
   for (const core::VirtualNode& node : cluster.nodes) {
     labels.host_class = labels.host_class || !node.host_class.empty();
     labels.rack = labels.rack || !node.rack.empty();
@@ -170,9 +170,12 @@ void find_unused_validation(const ValidationSource& source, NodeLabels labels, U
   find_unused_redundancy(source, labels, keys);
   find_unused_checks(source, keys);
   find_unused_penalties(source, keys);
-  keys.add_if(source.host_class == validator::HostClassRule::none || !labels.host_class,
-              {"cross_class", "class_mismatches", "class_clean_samples", "suspected_share"},
-              "without homogeneous redundancy", "set 'hr', and a 'host_class' for each node");
+  const bool lacks_rule = source.host_class == validator::HostClassRule::none || !labels.host_class;
+  const char* const without = "without homogeneous redundancy";
+  const char* const remedy = "set 'hr', and a 'host_class' for each node";
+  keys.add_if(lacks_rule, {"class_mismatches", "suspected_share"}, without, remedy);
+  keys.add_if(lacks_rule && !(is_lottery && labels.host_class),
+              {"cross_class", "class_clean_samples"}, without, remedy);
 }
 
 void find_unused_credits(const CreditSource& credits, const ValidationSource& validation,

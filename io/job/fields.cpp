@@ -139,6 +139,9 @@ Codec<core::JobOutput> output_codec() {
                 "false: the output is delivered, but not compared and not verified")
       .optional("unpack", &O::unpack, boolean(),
                 "compare the content of a tar, zip or compressed file, without its metadata")
+      .optional("print", &O::print, text("a command such as samtools view"),
+                "command that prints the file, given as {} or as its last argument; it runs in a "
+                "sandbox, and its output is compared")
       .optional("ignore_lines", &O::ignore_lines,
                 list_of(text("a regular expression"), "a list of regular expressions",
                         {0, Limits::line_patterns}),

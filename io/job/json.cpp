@@ -69,6 +69,7 @@ Json outputs_json(const core::JobDescription& job) {
     object["optional"] = output.optional;
     if (!output.compare) object["compare"] = false;
     if (output.unpack) object["unpack"] = true;
+    if (!output.print.empty()) object["print"] = output.print;
     if (!output.ignore_lines.empty()) object["ignore_lines"] = output.ignore_lines;
     list.push_back(std::move(object));
   }

@@ -153,8 +153,18 @@ core::Result<OutputTree> hash_job_outputs(const std::string& directory,
 
 std::string unverified_part(const core::JobOutput& output) {
   if (!output.compare) return "all content";
-  if (output.ignore_lines.empty()) return output.unpack ? "archive metadata" : "";
-  return output.unpack ? "archive metadata and ignored lines" : "ignored lines";
+  std::string part;
+  const auto add = [&part](bool applies, const char* text) {
+    if (applies) part += (part.empty() ? "" : " and ") + std::string(text);
+  };
+  const bool is_by_content = output.comparator.starts_with("content");
+  add(!output.print.empty(), "what its command does not print");
+  add(is_by_content, "dates, history and layout");
+  add(is_by_content && output.comparator.find("check=ignore") != std::string::npos,
+      "ignored parts");
+  add(output.unpack && !is_by_content, "archive metadata");
+  add(!output.ignore_lines.empty(), "ignored lines");
+  return part;
 }
 
 }  // namespace nexa::io::job

@@ -161,24 +161,35 @@ bool takes_whole_output(const core::JobOutput& output) {
 /// A path inside a listed directory is useful only to give it other rules.
 bool overrides(const core::JobOutput& outer, const core::JobOutput& inner) {
   const auto rules = [](const core::JobOutput& output) {
-    return std::tie(output.comparator, output.compare, output.unpack, output.ignore_lines);
+    return std::tie(output.comparator, output.compare, output.unpack, output.ignore_lines,
+                    output.print);
   };
   return rules(outer) != rules(inner) && !takes_whole_output(outer);
 }
 
 void check_exclusions(const core::JobOutput& output, std::size_t index,
                       std::vector<Problem>& found) {
-  const bool filters = output.unpack || !output.ignore_lines.empty();
-  const char* const key = output.unpack ? "unpack" : "ignore_lines";
+  const bool filters = output.unpack || !output.ignore_lines.empty() || !output.print.empty();
+  const char* const key = output.unpack          ? "unpack"
+                          : output.print.empty() ? "ignore_lines"
+                                                 : "print";
+  if (auto problem = output.print.empty()
+                         ? std::nullopt
+                         : line_problem(output.print, Limits::comparator_bytes, "the command")) {
+    found.push_back({{member("outputs", index, "print")},
+                     std::move(problem->message),
+                     std::move(problem->hint)});
+  }
   if (!output.compare && (filters || output.comparator != "exact")) {
     found.push_back({{member("outputs", index, "compare")},
                      fmt::format("'{}' has no effect on an output with 'compare: false'",
                                  filters ? key : "comparator"),
                      "remove one of the two"});
   } else if (filters && (takes_whole_output(output) || output.comparator.starts_with("hdf5"))) {
-    found.push_back({{member("outputs", index, key)},
-                     fmt::format("'{}' works only with the comparators exact, ulp and absrel", key),
-                     "remove it, or choose one of these comparators"});
+    found.push_back(
+        {{member("outputs", index, key)},
+         fmt::format("'{}' works only with the comparators exact, ulp, absrel and content", key),
+         "remove it, or choose one of these comparators"});
   } else if (output.unpack && output.comparator.find("nan=reject") != std::string::npos) {
     found.push_back({{member("outputs", index, "unpack")},
                      "'unpack' does not read identical members, so it cannot apply nan=reject",

@@ -117,7 +117,9 @@ class Summary {
     const bool has_plain_name = name_problem(name).empty() && name.size() <= longest_name &&
                                 std::count(name.begin(), name.end(), '/') < deepest;
     if (!has_plain_name) return false;
-    if (rule.comparator != "exact" || rule.unpack || !rule.ignore_lines.empty()) return true;
+    if (rule.comparator != "exact" || rule.unpack || !rule.ignore_lines.empty() ||
+        !rule.print.empty())
+      return true;
     if (entry.bytes > std::min(small_file_bytes, bytes_left_) || files_left_ == 0) return false;
     bytes_left_ -= entry.bytes;
     --files_left_;

@@ -12,6 +12,11 @@ class SharedLibrary {
   /// `file` is its name without a folder. Errors: `unsupported`, with `hint`.
   static core::Result<SharedLibrary> load(const char* file, const std::string& hint);
 
+  /// The newest of `name.NEWEST` down to `name.OLDEST`. The error says that `purpose` needs
+  /// `package`. Errors: `unsupported`.
+  static core::Result<SharedLibrary> load_any(const std::string& name, int newest, int oldest,
+                                              const char* purpose, const char* package);
+
   /// Whether the library has this function, which must be of the given type.
   template <class Function>
   bool find(const char* name, Function& function) const {

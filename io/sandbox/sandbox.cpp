@@ -41,8 +41,11 @@ bool looks_executable(core::Bytes program) {
 /// Watches a sandbox whose program says little.
 class Watch {
  public:
-  Watch(SandboxProcess sandbox, const SandboxLimits& limits, Clock::time_point deadline)
-      : sandbox_(std::move(sandbox)), limits_(limits), deadline_(deadline) {}
+  Watch(SandboxProcess sandbox, const SandboxRun& run, Clock::time_point deadline)
+      : sandbox_(std::move(sandbox)),
+        limits_(run.limits),
+        take_output_(run.take_output),
+        deadline_(deadline) {}
 
   /// Reads what the program says until all of its processes have ended, by themselves or not.
   void run() {
@@ -97,15 +100,30 @@ class Watch {
   }
 
   bool read_some(int fd, std::string& text) {
-    std::array<char, 4096> buffer{};
+    std::array<char, 16384> buffer{};
     const ssize_t count = ::read(fd, buffer.data(), buffer.size());
     if (count < 0 && (errno == EINTR || errno == EAGAIN)) return true;
     if (count <= 0) return false;
+    if (take_output_) {
+      pass_on({buffer.data(), static_cast<std::size_t>(count)}, &text == &outcome_.output);
+      return true;
+    }
     const std::size_t most = limits_.output_bytes;
     const std::size_t room = most - std::min<std::size_t>(most, text.size());
     text.append(buffer.data(), std::min(room, static_cast<std::size_t>(count)));
     if (room < static_cast<std::size_t>(count)) kill(SandboxEnd::output_limit);
     return true;
+  }
+
+  /// Of the standard error only the end is kept.
+  void pass_on(std::string_view bytes, bool is_output) {
+    constexpr std::size_t kept_errors = 4096;
+    passed_ += bytes.size();
+    if (passed_ > limits_.output_bytes) return kill(SandboxEnd::output_limit);
+    if (is_output) return take_output_(bytes);
+    outcome_.errors += bytes;
+    outcome_.errors.erase(0,
+                          outcome_.errors.size() - std::min(outcome_.errors.size(), kept_errors));
   }
 
   void kill(SandboxEnd reason) {
@@ -119,6 +137,8 @@ class Watch {
 
   SandboxProcess sandbox_;
   const SandboxLimits& limits_;
+  const std::function<void(std::string_view)>& take_output_;
+  std::uint64_t passed_ = 0;
   Clock::time_point deadline_;
   Clock::time_point next_look_;
   SandboxOutcome outcome_;
@@ -146,7 +166,7 @@ Result<SandboxOutcome> run_sandboxed(const SandboxRun& run) {
   const Clock::time_point deadline = Clock::now() + run.limits.wall;
   auto sandbox = SandboxProcess::start(launch);
   if (!sandbox) return std::move(sandbox).error();
-  Watch watch(std::move(*sandbox), run.limits, deadline);
+  Watch watch(std::move(*sandbox), run, deadline);
   watch.run();
   return watch.result();
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,8 @@ struct SandboxRun {
   std::vector<std::string> arguments;
   std::vector<SandboxInput> inputs;
   SandboxLimits limits;
+  /// If set, gets the standard output piece by piece, in place of `SandboxOutcome::output`.
+  std::function<void(std::string_view)> take_output{};
 };
 
 enum class SandboxEnd : std::uint8_t {

@@ -130,18 +130,34 @@ std::string quoted_text(const std::string& text) {
   return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-Codec<std::string> name() {
-  Codec<std::string> codec = text("a name of up to 64 letters, digits, '.', '_' and '-'");
-  codec.decode = [expected = codec.shape.expected](const Cursor& at, std::string& out) {
+static Codec<std::string> checked_text(std::string expected, bool (*is_valid)(std::string_view)) {
+  Codec<std::string> codec = text(expected);
+  codec.decode = [expected = std::move(expected), is_valid](const Cursor& at, std::string& out) {
     const std::string* value = scalar_text(at, expected);
     if (value == nullptr) return;
-    if (is_name(*value)) {
+    if (is_valid(*value)) {
       out = *value;
     } else {
       at.mismatch(expected);
     }
   };
   return codec;
+}
+
+Codec<std::string> name() {
+  return checked_text("a name of up to 64 letters, digits, '.', '_' and '-'", is_name);
+}
+
+bool is_host_class(std::string_view value) {
+  for (int parts = 1; parts < 3 && value.find('/') != std::string_view::npos; ++parts) {
+    if (!is_name(value.substr(0, value.find('/')))) return false;
+    value.remove_prefix(value.find('/') + 1);
+  }
+  return is_name(value);
+}
+
+Codec<std::string> host_class_name() {
+  return checked_text("a name, or up to three such as x86-64-v3/amd/glibc-2.36", is_host_class);
 }
 
 Codec<bool> boolean() {

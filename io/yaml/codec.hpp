@@ -48,6 +48,9 @@ Codec<std::string> text(std::string expected = "text");
 /// A name: letters, digits, `.`, `_` and `-`, starting with a letter or digit, 64 at most.
 Codec<std::string> name();
 bool is_name(std::string_view value);
+/// One to three names, separated by `/`.
+Codec<std::string> host_class_name();
+bool is_host_class(std::string_view value);
 
 /// `true` or `false`, and no other spelling.
 Codec<bool> boolean();

@@ -113,6 +113,17 @@ Result<void> check_pattern(std::string_view value) {
   return bad_value("the pattern is empty", "specify a regular expression such as '^Elapsed|^Date'");
 }
 
+Result<void> check_print(std::string_view value) {
+  const std::string_view entry = value.substr(0, value.find(";;"));
+  const std::size_t equals = entry.find('=');
+  if (equals == std::string_view::npos || equals + 1 == entry.size()) {
+    return bad_value(quoted(entry) + " is not a path and a command",
+                     "specify one such as 'reads.bam=samtools view'");
+  }
+  const Result<void> path = check_outputs(entry.substr(0, equals));
+  return !path || entry.size() == value.size() ? path : check_print(value.substr(entry.size() + 2));
+}
+
 Result<void> check_price(std::string_view value) {
   const std::size_t point = value.find('.');
   const std::string_view whole = value.substr(0, point);
@@ -125,7 +136,7 @@ Result<void> check_price(std::string_view value) {
                    "specify a number with at most 6 decimals, such as 2.5");
 }
 
-constexpr std::array<SubmitOption, 14> option_table{{
+constexpr std::array<SubmitOption, 15> option_table{{
     {"nexa-redundancy", "N", "run N replicas of the job on different machines", check_replicas},
     {"nexa-quorum", "M", "accept the result that M replicas agree on", check_replicas},
     {"nexa-tier", "NAME", "lowest acceptable node tier", check_tier},
@@ -139,6 +150,8 @@ constexpr std::array<SubmitOption, 14> option_table{{
     {"nexa-ignore-lines-in", "PATH[,PATH]", "apply --nexa-ignore-lines to these outputs only",
      check_outputs},
     {"nexa-unpack", "PATH[,PATH]", "archives that are compared by their content", check_outputs},
+    {"nexa-print", "PATH=COMMAND",
+     "compare what the command prints of this output; separate several by ;;", check_print},
     {"nexa-no-compare", "PATH[,PATH]", "outputs that are delivered but not compared",
      check_outputs},
     {"nexa-ignore", "GLOB[,GLOB]", "files that may differ or be absent; they are still delivered",

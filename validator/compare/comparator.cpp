@@ -15,10 +15,15 @@ namespace {
 
 using core::Result;
 
-/// Parameters of whatever kind; those of `hdf5` lie in its first rule.
+template <class Kind>
+constexpr bool has_rules = requires(Kind kind) {
+  kind.rules;
+};
+
+/// Parameters of whatever kind, without its rules.
 template <class Kind>
 const auto& table_of(const Kind& kind) {
-  if constexpr (std::is_same_v<Kind, Hdf5Parameters>) {
+  if constexpr (has_rules<Kind>) {
     return kind.everywhere;
   } else {
     return kind;
@@ -35,7 +40,7 @@ ComparatorInfo info_of(std::string_view name, std::string_view doc, std::string_
           .version = reads_text ? 2U : 1U,
           .doc = doc,
           .fields = core::describe_fields<Table>(),
-          .has_rules = std::is_same_v<Kind, Hdf5Parameters>,
+          .has_rules = has_rules<Kind>,
           .example = example};
 }
 
@@ -45,19 +50,6 @@ constexpr std::string_view rule_mark = "+/";
 std::string joined(const std::vector<core::ParameterText>& fields) {
   std::string text;
   for (const auto& [name, value] : fields) text += (text.empty() ? "" : ",") + name + '=' + value;
-  return text;
-}
-
-std::string escaped(std::string_view pattern) {
-  std::string text;
-  for (const char c : pattern) {
-    const auto code = static_cast<unsigned char>(c);
-    if (code > ' ' && code < 127 && std::string_view("%:+,=").find(c) == std::string_view::npos) {
-      text += c;
-    } else {
-      core::append_hex(text += '%', code);
-    }
-  }
   return text;
 }
 
@@ -109,7 +101,8 @@ Result<std::vector<core::ParameterText>> split_fields(std::string_view text,
   return fields;
 }
 
-Result<DatasetRule> parse_rule(std::string_view text, const DatasetParameters& everywhere) {
+template <class Rule>
+Result<Rule> parse_rule(std::string_view text, const decltype(Rule::parameters)& everywhere) {
   const std::size_t colon = text.find(':');
   if (colon == std::string_view::npos) {
     return invalid("the rule '" + std::string(text) + "' changes no parameter",
@@ -120,17 +113,19 @@ Result<DatasetRule> parse_rule(std::string_view text, const DatasetParameters& e
   if (!pattern) return pattern.error();
   const auto fields = split_fields(text.substr(colon + 1), owner);
   if (!fields) return fields.error();
-  DatasetRule rule{.pattern = std::move(*pattern), .parameters = everywhere};
+  Rule rule{.pattern = std::move(*pattern), .parameters = everywhere};
   if (auto status = core::set_parameters(rule.parameters, owner, *fields); !status)
     return status.error();
   return rule;
 }
 
-Result<void> parse_rules(std::string_view text, Hdf5Parameters& parameters) {
+template <class Kind>
+Result<void> parse_rules(std::string_view text, Kind& parameters) {
   while (!text.empty()) {
     text.remove_prefix(1);  // the plus
     const std::size_t end = text.find(rule_mark);
-    auto rule = parse_rule(text.substr(0, end), parameters.everywhere);
+    auto rule = parse_rule<typename decltype(Kind::rules)::value_type>(text.substr(0, end),
+                                                                       parameters.everywhere);
     if (!rule) return rule.error();
     parameters.rules.push_back(std::move(*rule));
     text.remove_prefix(end == std::string_view::npos ? text.size() : end);
@@ -167,11 +162,11 @@ Result<Comparator> parse_kind(std::string_view name, std::string_view rest) {
   const std::string owner = "comparator '" + std::string(name) + "'";
   Kind kind;
   std::size_t end = std::string_view::npos;
-  if constexpr (std::is_same_v<Kind, Hdf5Parameters>) {
+  if constexpr (has_rules<Kind>) {
     end = rest.find(rule_mark);
   } else if (rest.starts_with(rule_mark)) {
     return invalid(owner + " does not support rules for parts of a result",
-                   "only comparator 'hdf5' supports rules");
+                   "only the comparators 'hdf5' and 'content' support rules");
   }
   std::string_view head = rest.substr(0, end);
   const std::string_view rules = end == std::string_view::npos ? "" : rest.substr(end);
@@ -179,7 +174,7 @@ Result<Comparator> parse_kind(std::string_view name, std::string_view rest) {
   const auto fields = split_fields(head, owner);
   if (!fields) return fields.error();
   Result<void> status;
-  if constexpr (std::is_same_v<Kind, Hdf5Parameters>) {
+  if constexpr (has_rules<Kind>) {
     status = core::set_parameters(kind.everywhere, owner, *fields);
     if (status) status = parse_rules(rules, kind);
   } else {
@@ -219,15 +214,39 @@ std::string parameters_text(const Comparator& comparator, bool files) {
     if (files || infos[i].kind != core::FieldKind::file) kept.push_back(std::move(texts[i]));
   }
   std::string text = joined(kept);
-  if (const auto* hdf5 = std::get_if<Hdf5Parameters>(&comparator)) {
-    for (const DatasetRule& rule : hdf5->rules) {
-      text += '+' + escaped(rule.pattern) + ':' + joined(core::field_texts(rule.parameters));
+  const auto add_rules = [&text]<class Kind>(const Kind& kind) {
+    if constexpr (has_rules<Kind>) {
+      for (const auto& rule : kind.rules) {
+        text +=
+            '+' + escaped_pattern(rule.pattern) + ':' + joined(core::field_texts(rule.parameters));
+      }
+    }
+  };
+  std::visit(add_rules, comparator);
+  return text;
+}
+
+}  // namespace
+
+std::string escaped_pattern(std::string_view pattern) {
+  std::string text;
+  for (const char c : pattern) {
+    const auto code = static_cast<unsigned char>(c);
+    if (code > ' ' && code < 127 && std::string_view("%:+,=").find(c) == std::string_view::npos) {
+      text += c;
+    } else {
+      core::append_hex(text += '%', code);
     }
   }
   return text;
 }
 
-}  // namespace
+const PartParameters& ContentParameters::at(std::string_view path) const {
+  const auto rule = std::find_if(rules.rbegin(), rules.rend(), [path](const PartRule& one) {
+    return matches_path(path, one.pattern);
+  });
+  return rule == rules.rend() ? everywhere : rule->parameters;
+}
 
 const DatasetParameters& Hdf5Parameters::at(std::string_view path, std::size_t* rule) const {
   std::size_t found = rules.size();
@@ -239,19 +258,24 @@ const DatasetParameters& Hdf5Parameters::at(std::string_view path, std::size_t* 
 }
 
 std::vector<ComparatorInfo> all_comparators() {
-  return {info_of<ExactParameters>("exact", "byte for byte", "exact"),
-          info_of<UlpParameters>("ulp", "numbers within a given number of units in the last place",
-                                 "ulp:ulps=8,format=f64"),
-          info_of<AbsRelParameters>("absrel", "numbers within an absolute or relative tolerance",
-                                    "absrel:rtol=1e-6,atol=1e-12"),
-          info_of<Hdf5Parameters>(
-              "hdf5", "HDF5 files: exact names, types and shapes; numbers within a tolerance",
-              "hdf5:rtol=1e-6+/log/**:check=presence"),
-          info_of<ScriptParameters>("script", "a user-supplied program, run in a sandbox",
-                                    "script:path=checker.sh,wall=10"),
-          info_of<EnsembleParameters>("ensemble",
-                                      "statistical consistency with an ensemble of trusted runs",
-                                      "ensemble:summary=trusted.json")};
+  return {
+      info_of<ExactParameters>("exact", "byte for byte", "exact"),
+      info_of<UlpParameters>("ulp", "numbers within a given number of units in the last place",
+                             "ulp:ulps=8,format=f64"),
+      info_of<AbsRelParameters>("absrel", "numbers within an absolute or relative tolerance",
+                                "absrel:rtol=1e-6,atol=1e-12"),
+      info_of<Hdf5Parameters>(
+          "hdf5", "HDF5 files: exact names, types and shapes; numbers within a tolerance",
+          "hdf5:rtol=1e-6+/log/**:check=presence"),
+      info_of<ScriptParameters>("script", "a user-supplied program, run in a sandbox",
+                                "script:path=checker.sh,wall=10"),
+      info_of<EnsembleParameters>("ensemble",
+                                  "statistical consistency with an ensemble of trusted runs",
+                                  "ensemble:summary=trusted.json"),
+      info_of<ContentParameters>(
+          "content",
+          "NetCDF, FITS, HDF5, NumPy, safetensors, SQLite, xlsx, archives and text, without dates",
+          "content:rtol=1e-12,rtol32=1e-5")};
 }
 
 Result<Comparator> parse_comparator(std::string_view text) {

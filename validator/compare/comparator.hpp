@@ -16,7 +16,7 @@ namespace nexa::validator::compare {
 
 /// How two results are compared: one of the kinds with its parameters.
 using Comparator = std::variant<ExactParameters, UlpParameters, AbsRelParameters, Hdf5Parameters,
-                                ScriptParameters, EnsembleParameters>;
+                                ScriptParameters, EnsembleParameters, ContentParameters>;
 
 /// A kind of comparator, for lists and help.
 struct ComparatorInfo {
@@ -32,11 +32,14 @@ struct ComparatorInfo {
 /// All kinds, in the order of the alternatives of `Comparator`.
 std::vector<ComparatorInfo> all_comparators();
 
-/// Reads the text form: `NAME`, or `NAME:name=value,name=value`. For `hdf5` rules may follow, which
-/// change parameters for some datasets: `hdf5:rtol=1e-6+/u:atol=1e-9+/log/**:check=presence`. In a
-/// pattern `%XX` stands for the character with that hexadecimal code. Errors: `invalid_argument`
-/// with what is allowed.
+/// Reads the text form: `NAME`, or `NAME:name=value,name=value`. For `hdf5` and `content` rules may
+/// follow, which change parameters for some datasets:
+/// `hdf5:rtol=1e-6+/u:atol=1e-9+/log/**:check=presence`. In a pattern `%XX` stands for the
+/// character with that hexadecimal code. Errors: `invalid_argument` with what is allowed.
 core::Result<Comparator> parse_comparator(std::string_view text);
+
+/// The pattern of a rule as the text form spells it.
+std::string escaped_pattern(std::string_view pattern);
 
 /// The text form with all parameters, which reads back as the same comparator.
 std::string to_text(const Comparator& comparator);

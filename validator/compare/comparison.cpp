@@ -76,6 +76,12 @@ void Comparison::add_part(const std::string& part, const NumberComparison& numbe
   if (progress.first_mismatch) {
     differ(place(progress.first_mismatch->index), mismatch_text(progress));
     distance = before;
+    if (roundings.size() < most_measured) {
+      roundings.push_back(numbers.rounding());
+      roundings.back().part = part;
+      roundings.back().example =
+          place(progress.first_mismatch->index) + ": " + mismatch_text(progress);
+    }
   }
   const double here = progress.distance();
   if (progress.largest && (!largest || here > std::abs(largest->pair.residual))) {
@@ -106,6 +112,9 @@ void Comparison::add(const Comparison& part) {
   };
   append(differences, part.differences);
   append(biases, part.biases);
+  append(texts, part.texts);
+  if (roundings.size() < most_measured)
+    roundings.insert(roundings.end(), part.roundings.begin(), part.roundings.end());
   const auto size = [](const LargestDeviation& deviation) {
     return std::abs(deviation.pair.residual);
   };

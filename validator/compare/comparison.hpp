@@ -28,6 +28,11 @@ struct Difference {
   std::string what;
 };
 
+/// The first line in which an attribute, a column or the like differs.
+struct TextDifference {
+  std::string part, a, b;
+};
+
 /// The pair of numbers with the largest residual.
 struct LargestDeviation {
   std::string where;
@@ -57,7 +62,11 @@ struct Comparison {
   std::optional<LargestDeviation> largest;
   std::uint64_t bias_count = 0;
   std::vector<Bias> biases;  ///< the first `most_listed`
+  // For a diagnosis. Each entry stands for one of `difference_count`.
+  std::vector<Rounding> roundings;    ///< the parts with mismatches, up to `most_measured`
+  std::vector<TextDifference> texts;  ///< the first `most_listed`
 
+  static constexpr std::size_t most_measured = 10'000;
   static constexpr std::size_t most_listed = 20;
 
   /// The first difference for a person, `where: what`; empty where there is none.

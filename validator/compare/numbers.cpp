@@ -144,6 +144,35 @@ std::optional<double> quick_residuals(std::span<const T> a, std::span<const T> b
   }
 }
 
+float from_binary16(std::uint16_t half) {
+  constexpr std::uint32_t infinite = 0x7c00;
+  const std::uint32_t sign = (half & 0x8000U) << 16U;
+  const std::uint32_t rest = half & 0x7fffU;
+  // The product corrects the bias of the exponent, also for subnormal numbers.
+  const std::uint32_t finite =
+      std::bit_cast<std::uint32_t>(std::bit_cast<float>(rest << 13U) * 0x1p112F);
+  return std::bit_cast<float>(sign | (rest >= infinite ? rest << 13U | 0x7f800000U : finite));
+}
+
+void add_halves(NumberComparison& comparison, NumberType type, const std::uint16_t* a,
+                const std::uint16_t* b, std::size_t count) {
+  comparison.set_precision(type == NumberType::f16 ? Precision::binary16 : Precision::bfloat16);
+  using Piece = std::array<float, ResidualCollector::block_size>;
+  const auto widen = [type](const std::uint16_t* halves, std::size_t size, Piece& into) {
+    for (std::size_t i = 0; i < size; ++i) {
+      into[i] = type == NumberType::f16 ? from_binary16(halves[i])
+                                        : std::bit_cast<float>(std::uint32_t{halves[i]} << 16U);
+    }
+    return std::span<const float>(into.data(), size);
+  };
+  Piece wide_a;
+  Piece wide_b;
+  for (std::size_t done = 0; done < count; done += wide_a.size()) {
+    const std::size_t size = std::min(wide_a.size(), count - done);
+    comparison.add(widen(a + done, size, wide_a), widen(b + done, size, wide_b));
+  }
+}
+
 }  // namespace
 
 std::string to_text(const NumberValue& value) {
@@ -219,12 +248,24 @@ bool NumberComparison::add_within(std::span<const T> a, std::span<const T> b) {
 }
 
 template <Number T>
+void NumberComparison::add_to_profile(std::span<const T> a, std::span<const T> b) {
+  if constexpr (std::is_floating_point_v<T>) {
+    if (sizeof(T) == 4 && precision_ == Precision::binary64) precision_ = Precision::binary32;
+    for (std::size_t i = 0; i < a.size(); ++i) profile_.add(a[i], b[i]);
+  } else {
+    profile_.add_other();
+  }
+}
+
+template <Number T>
 void NumberComparison::add_block(std::span<const T> a, std::span<const T> b) {
   const bool identical = std::memcmp(a.data(), b.data(), a.size_bytes()) == 0;
   if (identical && (tolerance_.nan != NanPolicy::reject || !has_nan(a))) {
     residuals_.add_zeros(a.size());
   } else if (!add_within(a, b)) {
+    const std::uint64_t before = progress_.mismatches;
     add_each(a, b);
+    if (progress_.mismatches > before) add_to_profile(a, b);
   }
   progress_.count += a.size();
 }
@@ -241,7 +282,7 @@ void NumberComparison::add(std::span<const T> a, std::span<const T> b) {
 }
 
 std::size_t size_of(NumberType type) {
-  static constexpr std::array<std::uint8_t, 10> sizes{4, 8, 1, 2, 4, 8, 1, 2, 4, 8};
+  static constexpr std::array<std::uint8_t, 12> sizes{4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 2, 2};
   return sizes[static_cast<std::size_t>(type)];
 }
 
@@ -272,6 +313,10 @@ void add_numbers(NumberComparison& comparison, NumberType type, const void* a, c
       return add(std::uint32_t{});
     case NumberType::u64:
       return add(std::uint64_t{});
+    case NumberType::f16:
+    case NumberType::bf16:
+      return add_halves(comparison, type, static_cast<const std::uint16_t*>(a),
+                        static_cast<const std::uint16_t*>(b), count);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "validator/compare/residuals.hpp"
+#include "validator/compare/rounding_profile.hpp"
 #include "validator/compare/tolerance.hpp"
 
 namespace nexa::validator::compare {
@@ -52,6 +53,9 @@ class NumberComparison {
   /// Applies to the numbers that are added from now on.
   void set_tolerance(const Tolerance& tolerance) { tolerance_ = tolerance; }
 
+  /// For binary32 values that were stored in fewer bits.
+  void set_precision(Precision precision) { precision_ = precision; }
+
   /// The next numbers of both; the spans are equally long. O(size), and quickest for binary64,
   /// binary32 and integers of up to 32 bits whose tolerance is either of shares and amounts or of
   /// steps.
@@ -61,8 +65,12 @@ class NumberComparison {
   [[nodiscard]] const ComparisonProgress& progress() const { return progress_; }
   /// Of the pairs that are within the tolerance.
   [[nodiscard]] Residuals residuals() const { return residuals_.result(); }
+  /// Of the pairs that are outside of the tolerance, and those around them.
+  [[nodiscard]] Rounding rounding() const { return profile_.result(precision_); }
 
  private:
+  template <Number T>
+  void add_to_profile(std::span<const T> a, std::span<const T> b);
   template <Number T>
   void add_block(std::span<const T> a, std::span<const T> b);
   template <Number T>
@@ -75,10 +83,12 @@ class NumberComparison {
   Tolerance tolerance_;
   ComparisonProgress progress_;
   ResidualCollector residuals_;
+  RoundingProfile profile_;
+  Precision precision_ = Precision::binary64;
 };
 
 /// The types of numbers in files.
-enum class NumberType : std::uint8_t { f32, f64, i8, i16, i32, i64, u8, u16, u32, u64 };
+enum class NumberType : std::uint8_t { f32, f64, i8, i16, i32, i64, u8, u16, u32, u64, f16, bf16 };
 
 /// Bytes per number.
 std::size_t size_of(NumberType type);

@@ -1,8 +1,10 @@
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -10,6 +12,7 @@
 #include <vector>
 
 #include "core/policy_fields.hpp"
+#include "validator/compare/numbers.hpp"
 #include "validator/compare/tolerance.hpp"
 
 /// The parameters of each comparator, with their one table.
@@ -43,6 +46,9 @@ enum class DatasetCheck : std::uint8_t { values, shape, presence };
 /// not at all.
 enum class AttributeCheck : std::uint8_t { exact, close, ignore };
 
+enum class ContentCheck : std::uint8_t { values, ignore };
+
+inline constexpr std::array<std::string_view, 2> content_checks{"values", "ignore"};
 inline constexpr std::array<std::string_view, 3> nan_policies{"reject", "equal", "bitwise"};
 inline constexpr std::array<std::string_view, 12> file_formats{
     "text", "f32", "f64", "i8", "i16", "i32", "i64", "u8", "u16", "u32", "u64", "text_comma"};
@@ -51,6 +57,9 @@ inline constexpr std::array<std::string_view, 3> attribute_checks{"exact", "clos
 
 constexpr std::span<const std::string_view> choices_of(NanPolicy) {
   return nan_policies;
+}
+constexpr std::span<const std::string_view> choices_of(ContentCheck) {
+  return content_checks;
 }
 constexpr std::span<const std::string_view> choices_of(FileFormat) {
   return file_formats;
@@ -120,6 +129,48 @@ struct AbsRelParameters {
   friend bool operator==(const AbsRelParameters&, const AbsRelParameters&) = default;
 };
 
+/// For `content`: what holds for all parts of a file, or for those that a rule names.
+struct PartParameters {
+  double rtol = 0;
+  double rtol32 = 0;
+  double rtol16 = 0;
+  double atol = 0;
+  NanPolicy nan = NanPolicy::equal;
+  ContentCheck check = ContentCheck::values;
+
+  static constexpr auto fields() {
+    using P = PartParameters;
+    return std::make_tuple(
+        field("rtol", &P::rtol, {0, 1}, "relative tolerance of all floating-point numbers"),
+        field("rtol32", &P::rtol32, {0, 1}, "a larger one for float32 and smaller types"),
+        field("rtol16", &P::rtol16, {0, 1}, "a larger one for float16 and bfloat16"),
+        field("atol", &P::atol, {0, detail::any_size}, detail::atol_doc),
+        field("nan", &P::nan, detail::nan_doc),
+        field("check", &P::check, "whether the values of a part are compared"));
+  }
+  [[nodiscard]] Tolerance tolerance(NumberType type) const {
+    const bool is_half = type == NumberType::f16 || type == NumberType::bf16;
+    double relative = is_half || type == NumberType::f32 || type == NumberType::f64 ? rtol : 0;
+    if (is_half || type == NumberType::f32) relative = std::max(relative, rtol32);
+    if (is_half) relative = std::max(relative, rtol16);
+    return {.rtol = relative, .atol = atol, .ulps = 0, .nan = nan};
+  }
+  friend bool operator==(const PartParameters&, const PartParameters&) = default;
+};
+
+struct PartRule {
+  std::string pattern;  ///< see `matches_path`
+  PartParameters parameters;
+  friend bool operator==(const PartRule&, const PartRule&) = default;
+};
+
+struct ContentParameters {
+  PartParameters everywhere;
+  std::vector<PartRule> rules;  ///< the last one that matches holds
+  [[nodiscard]] const PartParameters& at(std::string_view path) const;
+  friend bool operator==(const ContentParameters&, const ContentParameters&) = default;
+};
+
 /// What holds for the datasets of a file, or for those that a rule names.
 struct DatasetParameters {
   double rtol = 1e-9;
@@ -128,6 +179,7 @@ struct DatasetParameters {
   NanPolicy nan = NanPolicy::reject;
   DatasetCheck check = DatasetCheck::values;
   AttributeCheck attributes = AttributeCheck::exact;
+  std::optional<PartParameters> by_content{};  ///< set where `content` reads an HDF5 file
 
   static constexpr auto fields() {
     using P = DatasetParameters;

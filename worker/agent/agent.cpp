@@ -15,6 +15,7 @@
 
 #include "io/crypto/secrets.hpp"
 #include "io/crypto/sha256.hpp"
+#include "io/hardware/host_class.hpp"
 #include "io/text/json_record.hpp"
 #include "protocol/credentials.hpp"
 #include "worker/replica_folder.hpp"
@@ -150,6 +151,8 @@ class Agent {
     heartbeat.previous = *head_;
     heartbeat.resting = is_resting(config_);
     heartbeat.leaving = is_leaving;
+    heartbeat.host_class =
+        config_.host_class.empty() ? io::detect_host_class() : config_.host_class;
     heartbeat.waits =
         !is_leaving && status_.contains("state") && status_.value("error", "").empty();
     if (config_.offer.revision > assignment_.revision) heartbeat.offer = config_.offer;

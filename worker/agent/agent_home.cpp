@@ -42,6 +42,8 @@ void agent_config_fields(io::JsonRecord& json, AgentConfig& config) {
   json.require(is_within_hours(config.hours, 0).has_value(), "hours",
                "'always' or such as 22:00-06:00");
   json.field("paused", config.paused);
+  if (json.has("host_class", !config.host_class.empty()))
+    json.field("host_class", config.host_class);
 }
 
 /// Of `22`, `6:30` or `24:00`.

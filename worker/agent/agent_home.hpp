@@ -22,6 +22,7 @@ struct AgentConfig {
   std::optional<protocol::AgentOffer> known_terms;  ///< the terms that nexad last had
   std::string hours = "always";
   bool paused = false;
+  std::string host_class;  ///< empty: detected
 };
 
 /// Whether a minute of the day is within `always`, or `22:00-06:00,12:00-13:00`. Errors:

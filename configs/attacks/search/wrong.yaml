@@ -18,6 +18,7 @@ scenario:
     rejoin_after: {tune: [0, 100, 300]}
     gang: {tune: [1, 60]}
     on_call: {tune: [0, 0.5]}
+    rare_class: {tune: [false, true]}
     cores: {tune: [1, 2]}
     memory: {tune: [1, 0.95]}
 

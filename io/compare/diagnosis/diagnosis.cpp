@@ -18,13 +18,15 @@ namespace {
 
 using core::Result;
 
-/// Whether a file is a log or a figure, by its name. Excluding one is a fair suggestion even if the
-/// cause is unknown; for any other file it would hide a wrong result.
+/// Whether a file is a log, a checkpoint or a figure, by its name. Excluding one is a fair
+/// suggestion even if the cause is unknown; for any other file it would hide a wrong result.
 bool is_by_product(std::string_view name) {
   name.remove_prefix(name.rfind('/') + 1);
   const auto has_ending = [&](std::string_view ending) { return name.ends_with(ending); };
   constexpr std::array endings{".log", ".err", ".svg", ".pdf", ".png", ".eps", ".jpg", ".html"};
-  return name == "log" || name.starts_with("log.") ||
+  const bool is_checkpoint =
+      name.ends_with(".cpt") || name.ends_with(".chk") || name.ends_with("restart");
+  return is_checkpoint || name == "log" || name.starts_with("log.") ||
          std::any_of(endings.begin(), endings.end(), has_ending);
 }
 
@@ -35,10 +37,10 @@ class OutputChanges {
 
   void add(const std::string& name, std::size_t output, const Remedy& remedy) {
     const std::string path = path_to_change(name, outputs_[output].path, remedy);
-    auto [change, is_new] = changes_.try_emplace(path, OutputChange{output, outputs_[output]});
-    core::JobOutput& rules = change->second.rules;
-    if (is_new) rules.path = path;
-    rules = with_remedy(rules, remedy);
+    auto& [index, all] = changes_.try_emplace(path, output, Remedy()).first->second;
+    all.merge(remedy);
+    all.unpack = all.unpack || remedy.unpack;
+    if (!remedy.print.empty()) all.print = remedy.print;
   }
 
   /// None if they would not make a valid job file, or a short one.
@@ -46,8 +48,11 @@ class OutputChanges {
     constexpr std::size_t most_changes = 50;
     std::vector<OutputChange> changes;
     std::set<std::string> patterns;
-    for (const auto& [path, change] : changes_) {
+    for (const auto& [path, wanted] : changes_) {
+      OutputChange change{wanted.first, with_remedy(outputs_[wanted.first], wanted.second)};
+      change.rules.path = path;
       const core::JobOutput& rules = change.rules;
+      if (rules.comparator.size() > job::Limits::comparator_bytes) return {};
       const bool filters = rules.unpack || !rules.ignore_lines.empty();
       if (filters && rules.comparator.starts_with("hdf5")) return {};
       if (rules.ignore_lines.size() > job::Limits::line_patterns) return {};
@@ -71,16 +76,16 @@ class OutputChanges {
   }
 
   const std::vector<core::JobOutput>& outputs_;
-  std::map<std::string, OutputChange> changes_;
+  std::map<std::string, std::pair<std::size_t, Remedy>> changes_;  ///< with the entry's index
 };
 
 class ResultDiagnosis {
  public:
-  ResultDiagnosis(const std::vector<core::JobOutput>& outputs, const std::string& scratch,
+  ResultDiagnosis(const std::vector<core::JobOutput>& outputs, const Workplace& workplace,
                   std::time_t now)
       : outputs_(outputs),
-        comparer_(outputs, scratch),
-        context_{scratch, now, WorkBudget(60)},
+        comparer_(outputs, workplace),
+        context_{workplace, now, WorkBudget(60)},
         changes_(outputs) {}
 
   Result<void> add_pair(const ReplicaOutputs& a, const ReplicaOutputs& b) {
@@ -103,7 +108,11 @@ class ResultDiagnosis {
       const bool hides_results = found->remedy.hides_results && !is_by_product(path.name);
       if (!hides_results && (found->has_remedy() || found->remedy.exclude)) {
         changes_.add(path.name, path.output, found->remedy);
-        if (found->remedy.exclude) excluded_.insert(path.name);
+        if (found->remedy.exclude) {
+          excluded_.insert(path.name);
+        } else {
+          shared_.merge(found->remedy);
+        }
       } else {
         has_remedy_ = false;
       }
@@ -124,6 +133,7 @@ class ResultDiagnosis {
     for (auto& [name, file] : differing_) diagnosis.differing.push_back(std::move(file));
     diagnosis.uncompared.assign(uncompared_.begin(), uncompared_.end());
     if (has_remedy_ && excluded_.size() < compared_.size()) diagnosis.changes = changes_.result();
+    diagnosis.shared = shared_;
     return diagnosis;
   }
 
@@ -150,6 +160,7 @@ class ResultDiagnosis {
   OutputChanges changes_;
   std::map<std::string, DifferingFile> differing_;
   std::set<std::string> compared_, uncompared_, excluded_;
+  Remedy shared_;
   bool has_remedy_ = true;
 };
 
@@ -157,14 +168,31 @@ class ResultDiagnosis {
 
 Result<Diagnosis> diagnose(const std::vector<core::JobOutput>& outputs,
                            const std::vector<ReplicaOutputs>& others, const ReplicaOutputs& last,
-                           const std::string& scratch, std::time_t now) {
-  ResultDiagnosis diagnosis(outputs, scratch, now);
+                           const Workplace& workplace, std::time_t now) {
+  ResultDiagnosis diagnosis(outputs, workplace, now);
   for (const ReplicaOutputs& other : others) {
     const bool is_first = other.replica < last.replica;
     const auto added = diagnosis.add_pair(is_first ? other : last, is_first ? last : other);
     if (!added) return added.error();
   }
   return diagnosis.finish();
+}
+
+Closeness closeness_of(const std::vector<core::JobOutput>& outputs, const std::string& a,
+                       const std::string& b, const Workplace& workplace) {
+  const auto paths = OutputComparer(outputs, workplace).compare(a, b, OutputComparer::Until::end);
+  if (!paths) return Closeness::far;
+  DiagnosisContext context{workplace, std::time(nullptr), WorkBudget(60), /*tries_commands=*/false};
+  Closeness closeness = Closeness::equal;
+  for (const ComparedPath& path : *paths) {
+    if (path.outcome.equal) continue;
+    if (!path.is_file || !context.budget.spend(std::uint64_t{1} << 20)) return Closeness::far;
+    const auto found = diagnose_file(a + '/' + path.name, b + '/' + path.name, outputs[path.output],
+                                     path.outcome.reason, context);
+    if (!found || !found->is_only_rounding()) return Closeness::far;
+    closeness = Closeness::rounding;
+  }
+  return closeness;
 }
 
 std::vector<core::JobOutput> with_changes(const std::vector<core::JobOutput>& outputs,

@@ -10,6 +10,7 @@
 #include "core/job_description.hpp"
 #include "core/result.hpp"
 #include "io/compare/diagnosis/finding.hpp"
+#include "io/compare/printed_file.hpp"
 
 /// Why the results of replicas differ, and what to put into the job file so that they agree.
 namespace nexa::io::compare {
@@ -38,15 +39,23 @@ struct Diagnosis {
   std::vector<std::string> uncompared;
   /// Makes all these replicas agree, and leaves something to verify. Empty if no job file can.
   std::vector<OutputChange> changes;
+  Remedy shared;  ///< the remedies of all files together
 };
 
-/// Compares the `last` result with each of `others`. `scratch` is a directory for temporary files.
+/// Compares the `last` result with each of `others`.
 /// After a minute of processor time, the remaining files are listed without a cause. Errors: those
 /// of `OutputComparer`.
 core::Result<Diagnosis> diagnose(const std::vector<core::JobOutput>& outputs,
                                  const std::vector<ReplicaOutputs>& others,
-                                 const ReplicaOutputs& last, const std::string& scratch,
+                                 const ReplicaOutputs& last, const Workplace& workplace,
                                  std::time_t now);
+
+enum class Closeness : std::uint8_t { equal, rounding, far };
+
+/// How two directories of outputs differ. What cannot be judged, within a minute of processor time
+/// or at all, is `far`.
+Closeness closeness_of(const std::vector<core::JobOutput>& outputs, const std::string& a,
+                       const std::string& b, const Workplace& workplace);
 
 /// The outputs of the job with the changes applied.
 std::vector<core::JobOutput> with_changes(const std::vector<core::JobOutput>& outputs,

@@ -63,7 +63,8 @@ Json differing_json(const DifferingFile& file) {
 Json output_json(const core::JobOutput& output) {
   return {{"path", output.path},         {"comparator", output.comparator},
           {"optional", output.optional}, {"compare", output.compare},
-          {"unpack", output.unpack},     {"ignore_lines", output.ignore_lines}};
+          {"unpack", output.unpack},     {"ignore_lines", output.ignore_lines},
+          {"print", output.print}};
 }
 
 /// What a change leaves uncompared, a sentence for each kind.
@@ -75,10 +76,15 @@ std::vector<std::string> warnings_of(const core::JobOutput& before, const core::
     warnings.push_back(path + "the masked fields are not compared; check that none is a result");
   }
   if (after.comparator != before.comparator) {
-    warnings.push_back(path + "results are compared only within the tolerance of " +
-                       yaml_scalar(after.comparator));
+    const std::string uncaught = uncaught_errors(after.comparator);
+    if (!uncaught.empty()) warnings.push_back(path + "the tolerance does not catch " + uncaught);
+    if (after.comparator.starts_with("content") && !before.comparator.starts_with("content")) {
+      warnings.push_back(path + "dates, history and the layout of the file are not compared");
+    }
   }
-  if (after.unpack != before.unpack) warnings.push_back(path + "archive metadata is not compared");
+  if (after.print != before.print)
+    warnings.push_back(path + "only what the command prints is compared");
+  if (after.unpack && !before.unpack) warnings.push_back(path + "archive metadata is not compared");
   return warnings;
 }
 
@@ -93,6 +99,7 @@ std::string outputs_yaml(const std::vector<core::JobOutput>& outputs) {
     }
     if (output.optional) keys += "    optional: true\n";
     if (!output.compare) keys += "    compare: false\n";
+    if (!output.print.empty()) keys += "    print: " + yaml_scalar(output.print) + '\n';
     if (output.unpack) keys += "    unpack: true\n";
     if (!output.ignore_lines.empty()) keys += "    ignore_lines:\n";
     for (const std::string& pattern : output.ignore_lines) {
@@ -130,6 +137,11 @@ Json to_json(const Diagnosis& diagnosis, const std::vector<core::JobOutput>& out
   json["suggestion"] = {{"yaml", comments + outputs_yaml(changed)},
                         {"outputs", Json::array()},
                         {"warnings", warnings}};
+  if (diagnosis.shared.comparator == "content") {
+    // sbatch has one comparator for all outputs.
+    const core::JobOutput& first = outputs[diagnosis.changes.front().output];
+    json["suggestion"]["shared_comparator"] = with_remedy(first, diagnosis.shared).comparator;
+  }
   for (const core::JobOutput& output : changed) {
     json["suggestion"]["outputs"].push_back(output_json(output));
   }

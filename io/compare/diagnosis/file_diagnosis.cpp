@@ -11,8 +11,11 @@
 #include <variant>
 #include <vector>
 
-#include "io/compare/archive_reader.hpp"
+#include "io/compare/content/file_format.hpp"
+#include "io/compare/diagnosis/binary_rounding.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
+#include "io/compare/diagnosis/measured_findings.hpp"
+#include "io/compare/diagnosis/print_commands.hpp"
 #include "io/compare/diagnosis/text_diagnosis.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/compare/result_file.hpp"
@@ -22,40 +25,27 @@ namespace {
 
 using core::Result;
 
-void merge_remedy(Remedy& into, const Remedy& other) {
-  into.exclude = into.exclude || other.exclude;
-  into.hides_results = into.hides_results || other.hides_results;
-  into.ignore_lines.insert(into.ignore_lines.end(), other.ignore_lines.begin(),
-                           other.ignore_lines.end());
-  if (into.comparator.empty()) into.comparator = other.comparator;
-  into.relative = std::max(into.relative, other.relative);
-  into.absolute = std::max(into.absolute, other.absolute);
-  into.nan_equal = into.nan_equal || other.nan_equal;
-}
-
-/// Other data, read as binary64, mostly has magnitudes that no measurement has.
-bool looks_like_doubles(std::string_view bytes) {
-  for (; bytes.size() >= sizeof(double); bytes.remove_prefix(sizeof(double))) {
-    double value = 0;
+/// Other data, read as such numbers, mostly has magnitudes that no measurement has.
+template <class Real>
+bool looks_like_array_of(std::string_view bytes, Real range) {
+  for (; bytes.size() >= sizeof(Real); bytes.remove_prefix(sizeof(Real))) {
+    Real value = 0;
     std::memcpy(&value, bytes.data(), sizeof value);
-    if (value != 0 && (std::abs(value) < 1e-40 || std::abs(value) > 1e40)) return false;
+    if (value != 0 && (std::abs(value) < 1 / range || std::abs(value) > range)) return false;
   }
   return true;
 }
 
-/// The comparators with a tolerance that may fit a file, by its first bytes.
+/// The comparators with a tolerance that may fit a file of no known format, by its first bytes.
 std::vector<std::string> fitting_comparators(const std::string& path, bool is_binary) {
-  std::string head(128, '\0');
+  if (!is_binary) return {"absrel", "absrel:format=text_comma"};
+  std::string head(256, '\0');
   const auto file = open_result_file(path, Links::refuse);
   if (!file || ::pread(file->descriptor.get(), head.data(), head.size(), 0) < 0) return {};
-  if (head.starts_with("\x89HDF")) return {"hdf5"};
-  if (head.starts_with("\x93NUMPY")) {
-    if (head.find("'<f8'") != std::string::npos) return {"absrel:format=f64"};
-    if (head.find("'<f4'") != std::string::npos) return {"absrel:format=f32"};
-  }
-  if (is_binary && looks_like_doubles(head)) return {"absrel:format=f64"};
-  if (is_binary) return {};
-  return {"absrel", "absrel:format=text_comma"};
+  std::vector<std::string> fitting;
+  if (looks_like_array_of(head, 1e40)) fitting.emplace_back("absrel:format=f64");
+  if (looks_like_array_of(head, 1e20F)) fitting.emplace_back("absrel:format=f32");
+  return fitting;
 }
 
 class FileDiagnosis {
@@ -66,10 +56,9 @@ class FileDiagnosis {
 
   Result<FileFindings> run(const std::string& a, const std::string& b, const std::string& reason) {
     const Finding unexplained{.cause = Cause::comparator, .detail = reason};
-    namespace kinds = validator::compare;
     FileFindings found;
-    if (!std::holds_alternative<kinds::ScriptParameters>(comparator_) &&
-        !std::holds_alternative<kinds::EnsembleParameters>(comparator_)) {
+    if (!is<validator::compare::ScriptParameters>() &&
+        !is<validator::compare::EnsembleParameters>()) {
       auto diagnosed = diagnose(a, b, 0);
       if (!diagnosed) return diagnosed;
       found = std::move(*diagnosed);
@@ -86,124 +75,208 @@ class FileDiagnosis {
   }
 
  private:
+  template <class Kind>
+  [[nodiscard]] bool is() const {
+    return std::holds_alternative<Kind>(comparator_);
+  }
+
   static void add_size_of_rounding(Finding& finding, const Remedy& remedy) {
     const auto add = [&](const char* kind, double size) {
       if (size == 0) return;
       finding.detail += fmt::format("{}largest {} difference {:.2g}",
                                     finding.detail.empty() ? "" : "; ", kind, size);
     };
-    add("relative", remedy.relative);
+    add("relative", std::max({remedy.relative, remedy.relative32, remedy.relative16}));
     add("absolute", remedy.absolute);
   }
 
-  [[nodiscard]] std::optional<FileOutcome> outcome_under(const core::JobOutput& rules,
-                                                         const std::string& a,
-                                                         const std::string& b) const {
-    const auto comparer = FileComparer::prepare(rules, context_.scratch);
-    auto outcome = comparer ? comparer->compare(a, b) : comparer.error();
-    if (!outcome || !outcome->equal) return std::nullopt;
-    return std::move(*outcome);
+  [[nodiscard]] Result<FileOutcome> outcome_under(const core::JobOutput& rules,
+                                                  const std::string& a,
+                                                  const std::string& b) const {
+    const auto comparer = FileComparer::prepare(rules, context_.workplace);
+    return comparer ? comparer->compare(a, b) : comparer.error();
   }
 
-  /// Tries the remedy. A tolerance rejects the NaNs that an exact comparison has let through.
+  [[nodiscard]] bool agree_under(const core::JobOutput& rules, const std::string& a,
+                                 const std::string& b) const {
+    const auto outcome = outcome_under(rules, a, b);
+    return outcome && outcome->equal;
+  }
+
+  /// Tries the remedy. A tolerance rejects the NaNs that an exact comparison has let through, and
+  /// a rule cannot name every part, such as a member of a compound type.
   bool confirm(const std::string& a, const std::string& b, FileFindings& found) const {
-    if (outcome_under(with_remedy(rules_, found.remedy), a, b)) return true;
-    if (found.remedy.comparator.empty() || found.remedy.nan_equal) return false;
-    found.remedy.nan_equal = true;
-    return outcome_under(with_remedy(rules_, found.remedy), a, b).has_value();
+    Remedy& remedy = found.remedy;
+    if (agree_under(with_remedy(rules_, remedy), a, b)) return true;
+    if (remedy.comparator.empty() || (remedy.nan_equal && remedy.part_atol.empty())) return false;
+    remedy.nan_equal = true;
+    for (const auto& [part, atol] : std::exchange(remedy.part_atol, {})) {
+      remedy.atol = std::max(remedy.atol, atol);
+    }
+    return agree_under(with_remedy(rules_, remedy), a, b);
+  }
+
+  /// Nothing for a comparator that does not read text with decimal points.
+  [[nodiscard]] std::optional<validator::compare::Tolerance> text_tolerance() const {
+    namespace kinds = validator::compare;
+    if (const auto* absrel = std::get_if<kinds::AbsRelParameters>(&comparator_)) {
+      if (absrel->format == kinds::FileFormat::text) return absrel->tolerance();
+    } else if (const auto* ulp = std::get_if<kinds::UlpParameters>(&comparator_)) {
+      if (ulp->format == kinds::FileFormat::text) return ulp->tolerance();
+    } else if (const auto* content = std::get_if<kinds::ContentParameters>(&comparator_)) {
+      return content->everywhere.tolerance(kinds::NumberType::f64);
+    }
+    return std::nullopt;
   }
 
   Result<FileFindings> diagnose(const std::string& a, const std::string& b, int depth) {
-    namespace kinds = validator::compare;
-    FileFindings found;
-    std::optional<kinds::Tolerance> tolerance;
-    bool reads_text = std::holds_alternative<kinds::ExactParameters>(comparator_);
-    if (const auto* absrel = std::get_if<kinds::AbsRelParameters>(&comparator_)) {
-      tolerance = absrel->tolerance();
-      reads_text = absrel->format == kinds::FileFormat::text;
-    } else if (const auto* ulp = std::get_if<kinds::UlpParameters>(&comparator_)) {
-      tolerance = ulp->tolerance();
-      reads_text = ulp->format == kinds::FileFormat::text;
-    }
-    const auto packing_a = packing_of(a);
-    if (!packing_a) return packing_a.error();
-    const auto packing_b = packing_of(b);
-    if (!packing_b) return packing_b.error();
-    if (!packing_a->empty() && *packing_a == *packing_b && depth < deepest_archive) {
+    const auto format = format_of(a);
+    if (!format) return format.error();
+    const auto other = format_of(b);
+    if (!other) return other.error();
+    const auto tolerance = text_tolerance();
+    const bool reads_text = tolerance || is<validator::compare::ExactParameters>();
+    if (*format == *other && *format == ContentFormat::archive && depth < deepest_archive) {
       return diagnose_archive(a, b, depth);
     }
+    if (*format > ContentFormat::archive && reads_text) return diagnose_content(a, b, *format);
+    FileFindings found;
     if (reads_text) {
       auto in_text = diagnose_text(a, b, rules_, tolerance, context_.now, context_.budget);
       if (!in_text || in_text->has_remedy()) return in_text;
       found = std::move(*in_text);
-    } else if (outcome_under(rules_, a, b)) {
+    } else if (agree_under(rules_, a, b)) {
       return found;  // a member of an archive that is not the one at fault
     } else {
       found.add({.cause = Cause::values});
     }
     try_tolerance(a, b, found);
+    if (found.findings.back().cause == Cause::binary) {
+      found.findings.back().seems_rounding = seem_to_differ_by_rounding(a, b, context_.budget);
+    }
     return found;
   }
 
-  /// For numbers that the lines do not show: binary formats, very long lines, decimal commas.
+  /// Compares without any tolerance, and without the rules for parts but those that ignore one.
+  [[nodiscard]] Result<FileOutcome> measure(std::string comparator, const std::string& a,
+                                            const std::string& b) const {
+    if (comparator.starts_with("ulp")) {
+      comparator = with_parameter(comparator, "ulps", "0");
+    } else {
+      comparator = with_parameter(comparator, "rtol", "0");
+    }
+    comparator = with_parameter(with_parameter(comparator, "atol", "0"), "nan", "equal");
+    return outcome_under(
+        {.path = rules_.path, .comparator = comparator, .ignore_lines = rules_.ignore_lines}, a, b);
+  }
+
+  /// For the formats that `content` reads.
+  FileFindings diagnose_content(const std::string& a, const std::string& b,
+                                ContentFormat format) const {
+    const bool is_content = is<validator::compare::ContentParameters>();
+    if (is_content && agree_under(rules_, a, b)) return {};
+    const auto measured = measure(is_content ? rules_.comparator : "content", a, b);
+    auto found = measured ? findings_from(measured->comparison, true, context_.now) : std::nullopt;
+    if (!found) {
+      const bool is_read =
+          measured && measured->comparison.agreement == validator::compare::Agreement::different;
+      found.emplace().add({.cause = is_read ? Cause::values : Cause::comparator,
+                           .detail = measured ? measured->reason : measured.error().message});
+      return *found;
+    }
+    Remedy& remedy = found->remedy;
+    remedy.comparator = "content";
+    const bool is_hdf5 = format == ContentFormat::hdf5;
+    if (found->findings.empty()) {
+      found->add({.cause = is_content ? Cause::nan
+                           : is_hdf5  ? Cause::hdf5_metadata
+                                      : Cause::file_metadata});
+      remedy.nan_equal = is_content;
+    }
+    // One tolerance is all that `hdf5` offers for the whole file.
+    if (is_hdf5 && rules_.comparator == "exact" && !rules_.unpack && rules_.ignore_lines.empty() &&
+        remedy.relative32 + remedy.relative16 + remedy.absolute == 0) {
+      remedy.comparator = "hdf5";
+      if (!agree_under(with_remedy(rules_, remedy), a, b)) remedy.comparator = "content";
+    }
+    return *found;
+  }
+
+  /// For numbers that the lines do not show: raw arrays, very long lines, decimal commas.
   void try_tolerance(const std::string& a, const std::string& b, FileFindings& found) const {
     const bool is_exact = rules_.comparator == "exact";
     const bool is_binary = found.findings.back().cause == Cause::binary;
     for (const std::string& comparator :
          is_exact ? fitting_comparators(a, is_binary) : std::vector{rules_.comparator}) {
-      // With its margin this gives rtol=1e-4.
       Remedy remedy;
       remedy.comparator = comparator;
-      remedy.relative = largest_rounding / 200;
       remedy.nan_equal = true;
-      const auto outcome = outcome_under(with_remedy(rules_, remedy), a, b);
-      if (!outcome) continue;
-      remedy.relative = outcome->distance * largest_rounding;
-      remedy.nan_equal = !is_exact && remedy.relative == 0;
+      if (is_exact || !agree_under(with_remedy(rules_, remedy), a, b)) {
+        const auto measured = measure(comparator, a, b);
+        const auto numbers =
+            measured ? findings_from(measured->comparison, false, context_.now) : std::nullopt;
+        if (!numbers || !numbers->has_remedy() || !numbers->remedy.ignored_parts.empty()) continue;
+        remedy = numbers->remedy;
+        remedy.comparator = comparator;
+      }
       found.remedy = remedy;
       found.findings.resize(1);
-      Cause& cause = found.findings.front().cause;
-      cause = remedy.nan_equal ? Cause::nan : Cause::last_digits;
-      if (is_exact && remedy.relative == 0 && comparator == "hdf5") cause = Cause::hdf5_metadata;
+      found.findings.front().cause = remedy.nan_equal ? Cause::nan : Cause::last_digits;
       return;
     }
+  }
+
+  Result<FileFindings> diagnose_member(const DifferingMember& member, int depth) {
+    FileFindings inside;
+    if (!member.a || !member.b) {
+      inside.add({.cause = Cause::file_set, .a = member.kind_a, .b = member.kind_b});
+    } else if (!is_document_history(member.name)) {
+      return diagnose(member.a->path(), member.b->path(), depth + 1);
+    } else if (!is<validator::compare::ContentParameters>()) {
+      inside.add({.cause = Cause::file_metadata, .detail = "the dates of the document"});
+      inside.remedy.comparator = "content";
+    }
+    return inside;
   }
 
   Result<FileFindings> diagnose_archive(const std::string& a, const std::string& b, int depth) {
     FileFindings found;
     found.remedy.unpack = true;
-    const auto members = differing_members(a, b, context_.scratch, limits_);
+    const auto members = differing_members(a, b, context_.workplace.scratch, limits_);
     if (!members) {
       if (members.error().code == core::ErrorCode::io) return members.error();
       found.add({.cause = Cause::comparator, .detail = members.error().message});
       return found;
     }
     for (const DifferingMember& member : *members) {
-      FileFindings inside;
-      if (member.a) {
-        auto diagnosed = diagnose(member.a->path(), member.b->path(), depth + 1);
-        if (!diagnosed) return diagnosed;
-        inside = std::move(*diagnosed);
-      } else {
-        inside.add({.cause = Cause::file_set, .a = member.kind_a, .b = member.kind_b});
-      }
-      for (Finding& finding : inside.findings) {
-        const bool has_both = !member.name.empty() && !finding.member.empty();
+      auto inside = diagnose_member(member, depth);
+      if (!inside) return inside;
+      for (Finding& finding : inside->findings) {
+        const bool has_both =
+            !member.name.empty() && !finding.member.empty() && finding.member[0] != '/';
         finding.member = member.name + (has_both ? "/" : "") + finding.member;
         found.add(std::move(finding));
       }
       // A pattern applies to all members, and so does an exclusion.
       if (!member.name.empty() &&
-          (inside.remedy.exclude || may_match_results(inside.remedy.ignore_lines))) {
-        inside.remedy.exclude_with_results();
+          (inside->remedy.exclude || may_match_results(inside->remedy.ignore_lines))) {
+        inside->remedy.exclude_with_results();
       }
-      merge_remedy(found.remedy, inside.remedy);
-      if (found.masked_lines.empty()) found.masked_lines = inside.masked_lines;
-      found.lines += inside.lines;
-      found.ignored_lines += inside.ignored_lines;
-      if (!found.has_remedy() || context_.budget.is_used_up()) break;
+      // The dates of a document, which may have been equal by chance.
+      if (member.name.starts_with("xl/") || member.name.starts_with("word/")) {
+        found.remedy.comparator = "content";
+      }
+      if (inside->remedy.comparator == "hdf5") inside->remedy.comparator = "content";
+      found.remedy.merge(inside->remedy, member.name);
+      if (found.masked_lines.empty()) found.masked_lines = inside->masked_lines;
+      found.lines += inside->lines;
+      found.ignored_lines += inside->ignored_lines;
+      if (context_.budget.is_used_up()) found.remedy.is_large = true;
+      if ((!found.has_remedy() && !found.is_only_rounding()) || context_.budget.is_used_up()) break;
     }
-    if (found.findings.empty() && !rules_.unpack) found.add(metadata_finding(a, b));
+    if (found.findings.empty() && !rules_.unpack && !is<validator::compare::ContentParameters>()) {
+      found.add(metadata_finding(a, b));
+    }
     return found;
   }
 
@@ -220,15 +293,66 @@ class FileDiagnosis {
   DiagnosisContext& context_;
 };
 
+Result<FileFindings> diagnose_bytes(const std::string& a, const std::string& b,
+                                    const core::JobOutput& rules, const std::string& reason,
+                                    DiagnosisContext& context) {
+  auto comparator = validator::compare::parse_comparator(rules.comparator);
+  if (!comparator) return comparator.error();
+  const UnpackLimits limits = UnpackLimits::for_archives(size_of_both(a, b));
+  return FileDiagnosis(rules, std::move(*comparator), limits, context).run(a, b, reason);
+}
+
+/// Diagnoses what `rules.print` prints. `reason` is empty if that is not known to differ.
+Result<FileFindings> diagnose_printed(const std::string& a, const std::string& b,
+                                      core::JobOutput rules, const std::string& reason,
+                                      DiagnosisContext& context) {
+  const std::string command = std::exchange(rules.print, {});
+  const auto printed_a = print_file(command, a, a, context.workplace);
+  const auto printed_b =
+      printed_a ? print_file(command, b, b, context.workplace) : printed_a.error();
+  FileFindings found;
+  if (!printed_b) {
+    found.add({.cause = Cause::comparator, .detail = printed_b.error().message});
+    return found;
+  }
+  const auto comparer = FileComparer::prepare(rules, context.workplace);
+  const auto outcome =
+      comparer ? comparer->compare(printed_a->path(), printed_b->path()) : comparer.error();
+  if (!outcome) return outcome.error();
+  if (!outcome->equal) {
+    return diagnose_bytes(printed_a->path(), printed_b->path(), rules, outcome->reason, context);
+  }
+  found.add({.cause = Cause::file_metadata, .detail = reason});
+  return found;
+}
+
 }  // namespace
 
 Result<FileFindings> diagnose_file(const std::string& a, const std::string& b,
                                    const core::JobOutput& rules, const std::string& reason,
                                    DiagnosisContext& context) {
-  auto comparator = validator::compare::parse_comparator(rules.comparator);
-  if (!comparator) return comparator.error();
-  const UnpackLimits limits = UnpackLimits::for_archives(size_of_both(a, b));
-  return FileDiagnosis(rules, std::move(*comparator), limits, context).run(a, b, reason);
+  if (!rules.print.empty()) return diagnose_printed(a, b, rules, reason, context);
+  auto found = diagnose_bytes(a, b, rules, reason, context);
+  core::JobOutput printing = rules;
+  printing.print = print_command_for(a);
+  if (!found || printing.print.empty() || !context.tries_commands) return found;
+  // Masks and raw tolerances are poor tools for a binary format.
+  const Remedy& direct = found->remedy;
+  if (found->has_remedy() && direct.ignore_lines.empty() &&
+      !direct.comparator.starts_with("absrel"))
+    return found;
+  auto printed = diagnose_printed(a, b, printing, reason, context);
+  if (printed && printed->has_remedy() && !printed->remedy.exclude) {
+    printed->remedy.print = printing.print;
+    return printed;
+  }
+  if (printed && !found->has_remedy() && printed->findings.back().cause != Cause::comparator)
+    return printed;
+  if (printed && !found->has_remedy()) {
+    found->findings.back().detail =
+        printed->findings.back().detail + "; with it, use print: " + printing.print;
+  }
+  return found;
 }
 
 }  // namespace nexa::io::compare

@@ -6,15 +6,17 @@
 #include "core/job_description.hpp"
 #include "core/result.hpp"
 #include "io/compare/diagnosis/finding.hpp"
+#include "io/compare/printed_file.hpp"
 #include "io/compare/work_budget.hpp"
 
 namespace nexa::io::compare {
 
 /// What a diagnosis works with.
 struct DiagnosisContext {
-  std::string scratch;  ///< a directory for temporary files
+  Workplace workplace;
   std::time_t now = 0;
   WorkBudget budget;
+  bool tries_commands = true;  ///< for `print`, on formats that it recognizes
 };
 
 /// Finds out why two regular files differ under `rules`. `reason` is what their comparator

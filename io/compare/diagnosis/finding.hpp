@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/job_description.hpp"
+#include "io/compare/diagnosis/remedy.hpp"
 
 namespace nexa::io::compare {
 
@@ -20,6 +20,7 @@ enum class Cause : std::uint8_t {
   nan,
   archive_metadata,
   hdf5_metadata,
+  file_metadata,
   line_order,
   file_set,    ///< only one replica has the file, or it is of another kind
   values,      ///< none of the above
@@ -43,30 +44,8 @@ struct Finding {
   std::string a{}, b{};                   ///< what each file has there, printable
   std::uint64_t count = 1;                ///< lines or members with this cause
   std::string detail{};                   ///< such as the largest relative difference
+  bool seems_rounding = false;            ///< of `binary`, see `seem_to_differ_by_rounding`
 };
-
-/// A change to the rules of an output that makes replicas agree.
-struct Remedy {
-  bool exclude = false;        ///< only `compare: false` helps
-  bool hides_results = false;  ///< the excluded file holds more than what varies
-  bool unpack = false;
-  std::vector<std::string> ignore_lines;
-  /// The comparator to use instead of `exact`, without tolerances: `absrel`, `hdf5` …
-  std::string comparator;
-  double relative = 0;  ///< the largest relative difference that `rtol` has to cover
-  double absolute = 0;  ///< the same for `atol`, of numbers near zero
-  bool nan_equal = false;
-
-  void exclude_with_results() { exclude = hides_results = true; }
-};
-
-/// The rules with the remedy applied; they only get looser. Tolerances are a power of ten at least
-/// 100 times the observed difference, since the next replicas will differ by another amount.
-core::JobOutput with_remedy(core::JobOutput rules, const Remedy& remedy);
-
-/// The text of a comparator with one parameter set, and all else as it was written.
-std::string with_parameter(std::string_view comparator, const std::string& name,
-                           const std::string& value);
 
 /// What was found out about one pair of files.
 struct FileFindings {
@@ -78,6 +57,8 @@ struct FileFindings {
 
   /// Adds a finding, or counts it if its cause is known already.
   void add(Finding finding);
+  /// Whether the files differ as those of unlike processors do, and in no other way.
+  [[nodiscard]] bool is_only_rounding() const;
   /// Whether a job file can make up for every finding.
   [[nodiscard]] bool has_remedy() const;
 };

@@ -11,6 +11,7 @@
 
 #include "io/compare/diagnosis/field_masks.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
+#include "io/compare/diagnosis/text_rounding.hpp"
 #include "io/compare/diagnosis/timing_lines.hpp"
 #include "io/compare/kept_lines.hpp"
 
@@ -67,6 +68,7 @@ class TextDiagnosis {
   }
 
   Result<FileFindings> run(const std::string& path_a, const std::string& path_b) {
+    survey(path_a, path_b);
     auto a = KeptLines::open(path_a, filter_, budget_);
     if (!a) return a.error();
     auto b = KeptLines::open(path_b, filter_, budget_);
@@ -86,6 +88,21 @@ class TextDiagnosis {
   }
 
  private:
+  /// Errors show in the pass after this one.
+  void survey(const std::string& path_a, const std::string& path_b) {
+    auto a = KeptLines::open(path_a, filter_, budget_);
+    auto b = KeptLines::open(path_b, filter_, budget_);
+    for (std::size_t bytes_left = std::size_t{1} << 20; a && b && bytes_left > 0;) {
+      const auto line_a = a->next();
+      const auto line_b = b->next();
+      if (!line_a || !line_b || line_a->empty() || is_binary_data(*line_a)) return;
+      rounding_.set_line_count(a->number());
+      if (*line_a == *line_b) continue;
+      rounding_.survey(split_line(*line_a, now_), split_line(*line_b, now_));
+      bytes_left -= std::min(bytes_left, line_a->size());
+    }
+  }
+
   void look_at(std::string_view a, std::string_view b, const KeptLines& place, bool is_whole) {
     timing_.advance(a);
     if (a == b) {
@@ -145,11 +162,6 @@ class TextDiagnosis {
     const SplitLine a = split_line(text_a, now_);
     const SplitLine b = split_line(text_b, now_);
     if (!a.has_shape_of(b)) return {Cause::values};
-    for (const LineField& field : a.fields) {
-      if (!field.is_integer && std::isfinite(field.value)) {
-        scale_ = std::max(scale_, std::abs(field.value));
-      }
-    }
     std::set<Cause> causes;
     std::vector<bool> masked;
     for (std::size_t i = 0; i < a.fields.size(); ++i) {
@@ -181,24 +193,15 @@ class TextDiagnosis {
       if (are_integers) allowed.rtol = 0;
       if (validator::compare::deviation(a.value, b.value, allowed).within) return std::nullopt;
     }
-    const double size = std::max(std::abs(a.value), std::abs(b.value));
-    const double apart = std::abs(a.value - b.value);
-    const double relative = size > 0 ? apart / size : 0;
-    // The remainder of a cancellation has no correct digits, but is tiny beside other numbers.
-    const bool is_near_zero =
-        relative > 1e-9 && (apart <= 1e-12 * scale_ || (size < 1e-12 && apart > 1e-18));
-    const bool is_rounding =
-        !are_integers && std::isfinite(apart) && (is_near_zero || relative <= largest_rounding);
-    const bool is_tiny = is_rounding && (is_near_zero || relative < 1e-7);
-    if (!is_tiny && timing_.is_timing(line, i)) return Cause::elapsed_time;
-    if (!is_rounding) return Cause::values;
+    const auto rounding = rounding_.judge(line, i, b);
+    if (!(rounding && rounding->is_tiny) && timing_.is_timing(line, i)) return Cause::elapsed_time;
+    if (!rounding) return Cause::values;
     Remedy& remedy = found_.remedy;
     remedy.comparator = "absrel";
-    if (is_near_zero) {
-      remedy.absolute = std::max(remedy.absolute, apart);
-    } else {
-      remedy.relative = std::max(remedy.relative, relative);
-    }
+    remedy.relative = std::max(remedy.relative, rounding->relative);
+    remedy.absolute = std::max(remedy.absolute, rounding->absolute);
+    remedy.atol = std::max(remedy.atol, rounding->atol);
+    remedy.is_large = remedy.is_large || rounding->is_large;
     return Cause::last_digits;
   }
 
@@ -255,7 +258,7 @@ class TextDiagnosis {
   WorkBudget& budget_;
   std::string year_;
   TimingLines timing_;
-  double scale_ = 0;  ///< the largest magnitude in the differing lines so far
+  TextRounding rounding_;
   FieldMasks masks_;
   FileFindings found_;
 };

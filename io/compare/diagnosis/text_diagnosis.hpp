@@ -12,9 +12,6 @@
 
 namespace nexa::io::compare {
 
-/// A larger relative difference is not called rounding.
-inline constexpr double largest_rounding = 1e-4;
-
 /// Compares two files line by line and classifies each line that differs under `rules`. Stops at
 /// the first difference that a job file cannot make up for. `tolerance` is that of the comparator;
 /// none for `exact`. Errors: those of `KeptLines`.

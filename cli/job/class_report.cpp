@@ -1,0 +1,62 @@
+#include "cli/job/class_report.hpp"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "io/text/words.hpp"
+
+namespace nexa::cli {
+namespace {
+
+std::vector<std::string> rounding_lines(const Answered& verdict) {
+  std::string accepted;
+  const Answered replicas = rows_in(verdict, "replicas");
+  for (const Answered& replica : replicas) {
+    if (number_in(replica, "replica") == number_in(verdict, "canonical")) {
+      accepted = cell(replica, "host_class");
+    }
+  }
+  std::vector<std::string> lines;
+  for (const Answered& replica : replicas) {
+    if (text_in(replica, "ground") != "rounding") continue;
+    const std::string own = cell(replica, "host_class");
+    lines.push_back(
+        fmt::format("replica {} ({}) differs from the result{} in the last bits; it is paid",
+                    cell(replica, "replica"), own == accepted ? "same class" : own,
+                    own == accepted ? "" : " of " + accepted));
+  }
+  return lines;
+}
+
+}  // namespace
+
+std::string host_class_text(const Answered& verdict, SubmittedBy form) {
+  std::vector<std::string> lines = rounding_lines(verdict);
+  const Answered& classes = member(verdict, "host_classes");
+  const bool is_learned = number_in(classes, "learned_from").has_value();
+  if (!text_in(classes, "paired_by").empty() && is_learned) {
+    lines.push_back(
+        fmt::format("replicas of this program are compared within one class ({}), as job {} showed "
+                    "to be necessary",
+                    cell(classes, "paired_by"), cell(classes, "learned_from")));
+  }
+  if (flag_in(classes, "diverges")) {
+    lines.emplace_back(
+        "unlike classes get very different results, so no other class checks this one");
+  }
+  std::string text;
+  for (const std::string& line : lines)
+    text += io::labelled_line(text.empty() ? "hardware" : "", line);
+  if (const std::string skipped = text_in(verdict, "skipped_check"); !skipped.empty()) {
+    text += io::labelled_line(
+        "not checked",
+        skipped == "spot_check"
+            ? "a spot check was drawn, but no trusted node gave a result"
+            : "a check by another host class was drawn, but no such node gave a result");
+  }
+  return text +
+         suggestion_text(member(classes, "suggestion"), form, "to let the job use all nodes alike");
+}
+
+}  // namespace nexa::cli

@@ -1,0 +1,98 @@
+#include "daemon/verify/rounding_comparison.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+#include <system_error>
+
+#include "daemon/state/printed_difference.hpp"
+#include "daemon/verify/result_stage.hpp"
+#include "io/compare/diagnosis/diagnosis.hpp"
+#include "io/native/changes.hpp"
+#include "io/os/read_file.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+bool can_anybody_enter(std::filesystem::path directory) {
+  for (std::error_code error; directory.has_relative_path(); directory = directory.parent_path()) {
+    const auto mode = std::filesystem::status(directory, error).permissions();
+    if (error || (mode & std::filesystem::perms::others_exec) == std::filesystem::perms::none) {
+      return false;
+    }
+  }
+  return true;
+}
+
+/// The list of a native job's changes that were not uploaded, without sizes and digests.
+std::string names_of_large_files(const std::string& outputs) {
+  constexpr std::size_t longest_list = std::size_t{64} << 20;
+  const std::string list =
+      io::read_file(outputs + '/' + io::native::digests_name, longest_list).value_or(std::string());
+  std::string names;
+  for (std::string_view rest = list; !rest.empty();) {
+    const std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    const bool has_digest = line.find(" bytes, sha256 ") != std::string_view::npos;
+    names.append(has_digest ? line.substr(0, line.rfind(": ")) : line).push_back('\n');
+  }
+  return names;
+}
+
+/// The reason for `ResultComparison`; empty if the difference is not rounding.
+std::string_view rounding_between(const Examination& examination, const std::string& own,
+                                  const std::string& other, bool is_of_other_class) {
+  using io::compare::Closeness;
+  std::vector<core::JobOutput> outputs = examination.outputs;
+  // Of a large file nexad has only the digest. The vote within one class then decides.
+  const bool skips_large = is_of_other_class && !examination.hosts.empty() &&
+                           names_of_large_files(own) == names_of_large_files(other);
+  if (skips_large)
+    outputs.push_back({.path = io::native::digests_name, .optional = true, .compare = false});
+  const Closeness found = io::compare::closeness_of(outputs, own, other, workplace_of(examination));
+  if (found == Closeness::far || (found == Closeness::equal && !skips_large)) return {};
+  return found == Closeness::equal ? "unlike host classes; large files were compared only by digest"
+                                   : "they differ only by rounding";
+}
+
+}  // namespace
+
+io::compare::Workplace workplace_of(const Examination& examination) {
+  io::compare::Workplace workplace(examination.folder);
+  for (const io::SoftwareDirectory& software : examination.software) {
+    const auto opened = io::open_software(software, {examination.folder});
+    if (opened && (::geteuid() != 0 || can_anybody_enter(opened->real_path))) {
+      workplace.software.push_back(software.path);
+    }
+  }
+  return workplace;
+}
+
+void mark_rounding(const Examination& examination, const ResultStage& stage, Examined& examined) {
+  std::map<std::pair<core::Digest, bool>, std::string_view> reasons;
+  for (const EarlierResult& earlier : examination.earlier) {
+    auto known =
+        std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
+                     [&](const ResultComparison& one) { return one.other == earlier.replica; });
+    const bool is_known = known != examined.comparisons.end();
+    if (earlier.digest == examined.digest ||
+        (is_known && (known->equal || known->is_rounding || known->reason == printed_difference))) {
+      continue;
+    }
+    const auto [reason, is_new] = reasons.try_emplace({earlier.digest, earlier.is_of_other_class});
+    if (is_new) {
+      reason->second =
+          rounding_between(examination, stage.outputs_of(examination.folder),
+                           stage.outputs_of(earlier.folder), earlier.is_of_other_class);
+    }
+    if (reason->second.empty()) continue;
+    ResultComparison& comparison = is_known ? *known : examined.comparisons.emplace_back();
+    comparison.other = earlier.replica;
+    comparison.is_rounding = true;
+    if (comparison.reason.empty()) comparison.reason = reason->second;
+  }
+}
+
+}  // namespace nexa::daemon
