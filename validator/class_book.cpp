@@ -1,7 +1,6 @@
 #include "validator/class_book.hpp"
 
 #include <algorithm>
-#include <set>
 #include <string_view>
 
 #include "core/digest.hpp"
@@ -28,13 +27,11 @@ void ClassBook::name(const HostClassNamed& fact) {
 void ClassBook::add(core::HostClassId host_class, NodeSlot node) {
   std::vector<NodeSlot>& slots = members_[host_class];
   slots.insert(std::lower_bound(slots.begin(), slots.end(), node), node);
-  counted_owners_.erase(host_class);
 }
 
 void ClassBook::remove(core::HostClassId host_class, NodeSlot node) {
   std::erase(members_[host_class], node);
   if (members_[host_class].empty()) members_.erase(host_class);
-  counted_owners_.erase(host_class);
 }
 
 HostClassRule ClassBook::first_difference(core::HostClassId a, core::HostClassId b) const {
@@ -51,22 +48,23 @@ bool ClassBook::are_alike(core::HostClassId a, core::HostClassId b, HostClassRul
   return a == b || first_difference(a, b) > level;
 }
 
-ClassBook::Owners ClassBook::owners(core::HostClassId host_class, HostClassRule level,
-                                    const NodeBook& nodes) const {
-  Owners found;
-  for (const auto& [other, slots] : members_) {
-    const auto [counted, is_new] = counted_owners_.try_emplace(other);
-    if (is_new) {
-      std::set<core::OwnerId> distinct;
-      for (const NodeSlot slot : slots) {
-        if (!nodes.node(slot).trusted) distinct.insert(nodes.node(slot).owner);
-      }
-      counted->second = distinct.size();
-    }
-    found.all += counted->second;
-    if (are_alike(host_class, other, level)) found.alike += counted->second;
+void ClassBook::note_work(core::HostClassId host_class) {
+  constexpr std::uint32_t half_life = 2048;
+  ++recent_work_[host_class];
+  if (++since_halving_ < half_life) return;
+  since_halving_ = 0;
+  for (auto& [other, replicas] : recent_work_) replicas /= 2;
+  std::erase_if(recent_work_, [](const auto& one) { return one.second == 0; });
+}
+
+std::uint32_t ClassBook::share_ppm(core::HostClassId host_class, HostClassRule level) const {
+  std::uint64_t alike = 0;
+  std::uint64_t all = 0;
+  for (const auto& [other, replicas] : recent_work_) {
+    all += replicas;
+    if (are_alike(host_class, other, level)) alike += replicas;
   }
-  return found;
+  return all == 0 ? 0 : static_cast<std::uint32_t>(1'000'000 * alike / all);
 }
 
 }  // namespace nexa::validator

@@ -7,7 +7,7 @@
 #include "core/ids.hpp"
 #include "core/stored.hpp"
 #include "validator/fact.hpp"
-#include "validator/node_book.hpp"
+#include "validator/job_book.hpp"
 
 namespace nexa::validator {
 
@@ -20,15 +20,11 @@ class ClassBook {
     std::uint64_t isa = 0;
     std::uint64_t uarch = 0;
   };
-  /// Owners of untrusted nodes. One with nodes of several classes counts in each.
-  struct Owners {
-    std::uint64_t alike = 0;
-    std::uint64_t all = 0;
-  };
 
   void name(const HostClassNamed& fact);
   void add(core::HostClassId host_class, NodeSlot node);
   void remove(core::HostClassId host_class, NodeSlot node);
+  void note_work(core::HostClassId host_class);
 
   [[nodiscard]] bool is_mixed() const { return members_.size() > 1; }
   /// Without empty classes. The nodes of each ascend.
@@ -38,8 +34,9 @@ class ClassBook {
   /// The coarsest level that tells two classes apart; `none` if they are one class.
   [[nodiscard]] HostClassRule first_difference(core::HostClassId a, core::HostClassId b) const;
   [[nodiscard]] bool are_alike(core::HostClassId a, core::HostClassId b, HostClassRule level) const;
-  [[nodiscard]] Owners owners(core::HostClassId host_class, HostClassRule level,
-                              const NodeBook& nodes) const;
+  /// The part of the recent work that ran in this class, in millionths. Unlike a count of nodes or
+  /// owners, it cannot be raised by idle identities.
+  [[nodiscard]] std::uint32_t share_ppm(core::HostClassId host_class, HostClassRule level) const;
 
  private:
   template <class>
@@ -47,7 +44,8 @@ class ClassBook {
 
   std::map<core::HostClassId, Kin> kin_;
   std::map<core::HostClassId, std::vector<NodeSlot>> members_;
-  mutable std::map<core::HostClassId, std::uint64_t> counted_owners_;  ///< until a class changes
+  std::map<core::HostClassId, std::uint32_t> recent_work_;  ///< replicas, fading
+  std::uint32_t since_halving_ = 0;
 };
 
 }  // namespace nexa::validator

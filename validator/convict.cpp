@@ -105,11 +105,13 @@ void ValidatorState::withdraw(MachineRecord& machine) {
     // A stored state may have entries of a forgotten job, whose slot another job has taken.
     if (!job.undecided() || entry.replica >= job.replicas.size()) continue;
     ReplicaRecord& replica = job.replicas[entry.replica];
-    if (!is_expelled(replica) || (!replica.votes && !replica.judges)) continue;
+    if (!is_expelled(replica) || (!replica.votes && !replica.judges && replica.aside == Aside::no))
+      continue;
     const bool was_found_wrong = replica.state == ReplicaState::invalid;
     if (was_found_wrong) continue;
     replica.votes = false;
     replica.judges = false;
+    replica.aside = Aside::no;
     replica.ground = Ground::expelled;
     if (!replica.ended && replica.state != ReplicaState::not_needed) {
       replica.state = ReplicaState::not_needed;

@@ -116,6 +116,9 @@ struct Comparison {
   /// mean, in thousandths of the tolerance; zero under an exact comparator.
   std::int32_t lean_permille = 0;
   bool is_rounding = false;  ///< they are not equal, but differ only by rounding
+  /// With `is_rounding`: nobody could tell how far they differ. That spares both nodes, and
+  /// confirms neither result.
+  bool is_unjudged = false;
 };
 
 /// A result has arrived and what it was committed to holds. Results that no comparison names are

@@ -110,6 +110,9 @@ void ValidatorState::on(const ReplicaPlaced& fact) {
   replica->placed = true;
   replica->deadline = core::never;
   replica->node = nodes.find(fact.nodes[0]);
+  replica->host_class = nodes.node(replica->node).host_class;
+  if (replica->purpose == Purpose::work && classes.is_mixed())
+    classes.note_work(replica->host_class);
   replica->more_nodes.reserve(fact.nodes.size() - 1);
   for (const core::NodeId node : fact.nodes.subspan(1)) {
     replica->more_nodes.push_back(nodes.find(node));
@@ -243,7 +246,7 @@ void ValidatorState::on(const ResultReported& fact) {
     if (other == nullptr || other == replica || !other->has_result) continue;
     job.pairs.push_back({static_cast<std::uint8_t>(other - job.replicas.data()), own,
                          comparison.equal, comparison.distance,
-                         comparison.is_rounding && has_class_rules(job)});
+                         comparison.is_rounding && has_class_rules(job), comparison.is_unjudged});
     if (comparison.equal) note_lean(job, *replica, *other, comparison.lean_permille);
   }
   const Policy& policy = policy_of(job.rules.policy);

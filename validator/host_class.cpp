@@ -7,6 +7,8 @@
 namespace nexa::validator {
 namespace {
 
+constexpr std::uint32_t half_ppm = 500'000;
+
 HostClassRecord& record_of(std::vector<HostClassRecord>& records, core::HostClassId id) {
   if (id.value >= records.size()) records.resize(id.value + std::size_t{1});
   return records[id.value];
@@ -35,20 +37,18 @@ Threshold ValidatorState::cross_class_chance(JobRecord& job, const Ruling& rulin
   if (rounding.has_support_within_rounding(job, canonical)) return 0;
   for (std::size_t i = 0; i < results.votes.size(); ++i) {
     if ((ruling.members >> i & 1) == 0) continue;
-    const NodeRecord& node = nodes.node(job.replicas[results.votes[i].entry].node);
-    if (!classes.are_alike(node.host_class, job.host_class, job.pairing)) return 0;
-    if (node.trusted || node.is_of_site) return usual;
+    const ReplicaRecord& member = job.replicas[results.votes[i].entry];
+    if (!classes.are_alike(class_of(member), job.host_class, job.pairing)) return 0;
+    if (member.trusted || nodes.node(member.node).is_of_site) return usual;
   }
   // A small class may consist of accomplices. It meets an outsider as often as without classes.
-  const ClassBook::Owners owners = classes.owners(job.host_class, job.pairing, nodes);
-  if (2 * owners.alike >= owners.all) return usual;
-  return std::max(usual, threshold_of_ppm(1'000'000 * (owners.all - owners.alike) / owners.all));
+  const std::uint32_t share = classes.share_ppm(job.host_class, job.pairing);
+  return share >= half_ppm ? usual : std::max(usual, threshold_of_ppm(1'000'000 - share));
 }
 
 void ValidatorState::note_divergence(const JobRecord& job, core::HostClassId outvoted) {
   // Otherwise a few liars could end the checks of a family by other classes.
-  const ClassBook::Owners owners = classes.owners(outvoted, job.pairing, nodes);
-  if (4 * owners.alike < owners.all) return;
+  if (classes.share_ppm(outvoted, job.pairing) < half_ppm / 2) return;
   ClassEvidence& known = families.family(job.submitter, job.program, now).classes;
   if (++known.divergences != ClassEvidence::divergences_needed) return;
   HostClassRecord& record = record_of(host_classes, outvoted);
@@ -110,7 +110,7 @@ bool ValidatorState::cross_class_wants_more(JobSlot slot, const Ruling& ruling,
     const ReplicaRecord& replica = job.replicas[i];
     if (replica.purpose != Purpose::cross_class) continue;
     if (!replica.ended) return true;
-    if (!replica.has_result) return false;
+    if (!replica.has_result || is_unjudged(job, i, canonical)) return false;
     note_sample(job, rounding.close(job, i, canonical));
   }
   if (!job.cross_mismatch) return false;
@@ -134,19 +134,33 @@ bool ValidatorState::cross_class_wants_more(JobSlot slot, const Ruling& ruling,
 bool ValidatorState::wants_second_opinion(JobSlot slot) {
   JobRecord& job = jobs[slot];
   std::size_t asked = 0;
-  std::size_t contradict = 0;
-  for (const ReplicaRecord& replica : job.replicas) {
-    if (replica.purpose != Purpose::cross_class) continue;
-    if (!replica.ended) return true;
+  core::ShortList<std::size_t, 2> outsiders;
+  for (std::size_t i = 0; i < job.replicas.size(); ++i) {
+    if (job.replicas[i].purpose != Purpose::cross_class) continue;
+    if (!job.replicas[i].ended) return true;
     ++asked;
-    if (replica.has_result) ++contradict;
+    if (job.replicas[i].has_result) outsiders.push_back(i);
   }
   if (asked == 1) {
     send(slot, Purpose::cross_class);
     return true;
   }
-  if (contradict > 1) suspect_class(job);
-  fail(slot, Outcome::failed, FailedBecause::no_agreement);
+  const bool agree = outsiders.size() == 2 && rounding.close(job, outsiders[0], outsiders[1]);
+  if (agree) suspect_class(job);
+  // Outside of the largest class there may be only accomplices; inside of a small one too.
+  if (classes.share_ppm(job.host_class, job.pairing) >= half_ppm) return false;
+  if (!agree) {
+    fail(slot, Outcome::failed, FailedBecause::no_agreement);
+    return true;
+  }
+  for (ReplicaRecord& replica : job.replicas) {
+    if (!replica.votes || !replica.placed) continue;
+    replica.class_is_exhausted = true;
+    replica.set_aside(Aside::vote);
+  }
+  for (const std::size_t outsider : outsiders) job.replicas[outsider].votes = true;
+  job.cross_mismatch = false;
+  mark_dirty(slot);
   return true;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -46,6 +47,8 @@ struct ReplicaRecord {
   bool machines_repeat = false;  ///< several of its nodes are names of one machine
   bool kept_off = false;         ///< was asked for away from nodes that are kept off its submitter
   Aside aside = Aside::no;
+  std::uint8_t reviews = 0;         ///< while it waited, see `ClassPairing::review_confined`
+  core::HostClassId host_class;     ///< when it was placed: a node can claim another at any time
   bool class_is_exhausted = false;  ///< its host class could not complete the quorum
   /// It was restricted by host class: to this one, to those that can supply a quorum as this one
   /// can, or, as a cross-class check, to others than this one.
@@ -83,6 +86,7 @@ struct PairRecord {
   bool equal = false;
   std::uint64_t distance = 0;
   bool is_rounding = false;
+  bool is_unjudged = false;
 };
 
 enum class JobPhase : std::uint8_t { gone, open, decided };
@@ -154,6 +158,13 @@ struct JobRecord {
     return phase == JobPhase::open || (phase == JobPhase::decided && reopened);
   }
 };
+
+/// See `Comparison::is_unjudged`. Replicas are named by index.
+inline bool is_unjudged(const JobRecord& job, std::size_t a, std::size_t b) {
+  return std::any_of(job.pairs.begin(), job.pairs.end(), [a, b](const PairRecord& pair) {
+    return pair.is_unjudged && ((pair.a == a && pair.b == b) || (pair.a == b && pair.b == a));
+  });
+}
 
 /// What is asked of a decided job whenever an entry leaves a vesting window. Windows hold most jobs
 /// for long, so this is kept apart from the record, and close to that of others.

@@ -11,9 +11,9 @@ NEXA_PACKED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_
             cross_class_from, value);
 NEXA_PACKED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
             judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
-            min_trust, machines_repeat, kept_off, aside, class_is_exhausted, confined_to, symptom,
-            weight, checks, against, node, more_nodes, deadline, digest);
-NEXA_PACKED(validator::PairRecord, a, b, equal, distance, is_rounding);
+            min_trust, machines_repeat, kept_off, aside, reviews, host_class, class_is_exhausted,
+            confined_to, symptom, weight, checks, against, node, more_nodes, deadline, digest);
+NEXA_PACKED(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged);
 NEXA_PACKED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
             replicas, rules, value, comparator, job_class, submitter, program, control_of,
             has_known_answer, audited, may_use_kept_off, audit_requested, replicated, drawn,

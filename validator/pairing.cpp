@@ -11,6 +11,11 @@ bool is_voter(const ReplicaRecord& replica) {
   return replica.votes && replica.placed && (replica.has_result || !replica.ended);
 }
 
+bool has_run_on(const JobRecord& job, NodeSlot slot) {
+  return std::any_of(job.replicas.begin(), job.replicas.end(),
+                     [slot](const ReplicaRecord& replica) { return replica.node == slot; });
+}
+
 bool are_independent(const NodeRecord& a, const NodeRecord& b, std::uint8_t distinct) {
   return a.machine != b.machine && ((distinct & distinct_owner) == 0 || a.owner != b.owner) &&
          ((distinct & distinct_site) == 0 || a.site != b.site) &&
@@ -80,7 +85,7 @@ bool ClassPairing::can_supply(const JobRecord& job, core::HostClassId host_class
     if (!state_.classes.are_alike(other, host_class, job.pairing)) continue;
     for (const NodeSlot slot : slots) {
       if (state_.nodes.node(slot).trusted == trusted && state_.nodes.takes_work(slot) &&
-          completes(slot)) {
+          !has_run_on(job, slot) && completes(slot)) {
         return true;
       }
     }
@@ -89,14 +94,20 @@ bool ClassPairing::can_supply(const JobRecord& job, core::HostClassId host_class
 }
 
 bool ClassPairing::has_unlike_node(const JobRecord& job, bool must_take_work) const {
-  return std::any_of(state_.classes.members().begin(), state_.classes.members().end(),
-                     [&](const auto& one) {
-                       return !state_.classes.are_alike(one.first, job.host_class, job.pairing) &&
-                              std::any_of(one.second.begin(), one.second.end(), [&](NodeSlot slot) {
-                                return !state_.nodes.node(slot).trusted &&
-                                       (!must_take_work || state_.nodes.takes_work(slot));
-                              });
-                     });
+  const auto is_outsider = [&](NodeSlot slot) {
+    return std::all_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& one) {
+      return !one.placed || are_independent(state_.nodes.node(slot), state_.nodes.node(one.node),
+                                            job.rules.distinct);
+    });
+  };
+  return std::any_of(
+      state_.classes.members().begin(), state_.classes.members().end(), [&](const auto& one) {
+        return !state_.classes.are_alike(one.first, job.host_class, job.pairing) &&
+               std::any_of(one.second.begin(), one.second.end(), [&](NodeSlot slot) {
+                 return !state_.nodes.node(slot).trusted &&
+                        (!must_take_work || (state_.nodes.takes_work(slot) && is_outsider(slot)));
+               });
+      });
 }
 
 template <class Predicate>
@@ -182,6 +193,13 @@ bool ClassPairing::move_to_other_class(JobRecord& job, const ReplicaRecord& anch
   return true;
 }
 
+bool ClassPairing::has_absent_node(core::HostClassId host_class) const {
+  const auto members = state_.classes.members().find(host_class);
+  return members != state_.classes.members().end() &&
+         !std::all_of(members->second.begin(), members->second.end(),
+                      [this](NodeSlot slot) { return state_.nodes.takes_work(slot); });
+}
+
 bool ClassPairing::leaves_small_class(JobRecord& job) {
   const ReplicaRecord* const anchor = anchor_of(job);
   return anchor != nullptr && !can_supply(job, state_.class_of(*anchor), anchor->trusted) &&
@@ -212,14 +230,22 @@ void ClassPairing::review_confined(JobSlot slot, std::size_t index) {
   JobRecord& job = state_.jobs[slot];
   ReplicaRecord& replica = job.replicas[index];
   const ReplicaRecord* const anchor = anchor_of(job);
+  // The nodes that take work may be too small for the job, which the validator cannot see.
+  constexpr std::uint8_t reviews_per_hour = 60;
+  replica.reviews = std::min<std::uint8_t>(replica.reviews + 1, reviews_per_hour);
+  const bool is_overdue = replica.reviews == reviews_per_hour;
   bool is_stuck = false;
   if (replica.purpose == Purpose::cross_class) {
-    is_stuck = !has_unlike_node(job, true);
+    is_stuck = is_overdue || !has_unlike_node(job, true);
   } else if (anchor == nullptr) {
-    is_stuck = !can_supply(job, replica.confined_to.value(), false);
+    is_stuck = !can_supply(job, replica.confined_to.value_or(core::HostClassId{}), false);
+  } else if (state_.class_of(*anchor) != replica.confined_to) {
+    is_stuck = true;
+  } else if (!can_supply(job, state_.class_of(*anchor), anchor->trusted)) {
+    is_stuck = relax_class(job);
   } else {
-    is_stuck = state_.class_of(*anchor) != replica.confined_to ||
-               (!can_supply(job, state_.class_of(*anchor), anchor->trusted) && relax_class(job));
+    is_stuck = is_overdue && has_absent_node(state_.class_of(*anchor)) &&
+               move_to_other_class(job, *anchor);
   }
   if (!is_stuck) return watch_confined(job, index);
   replica.ended = true;

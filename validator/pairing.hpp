@@ -45,6 +45,8 @@ class ClassPairing {
   std::optional<core::HostClassId> confine_to_quorums(const JobRecord& job, SendReplica& wish);
   bool move_to_other_class(JobRecord& job, const ReplicaRecord& anchor);
 
+  [[nodiscard]] bool has_absent_node(core::HostClassId host_class) const;
+
   ValidatorState& state_;
 };
 

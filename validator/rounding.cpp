@@ -16,6 +16,10 @@ bool is_rounding_pair(const JobRecord& job, std::size_t a, std::size_t b) {
   });
 }
 
+bool can_confirm(const JobRecord& job, std::size_t witness, std::size_t index) {
+  return job.replicas[witness].ground != Ground::expelled && !is_unjudged(job, witness, index);
+}
+
 /// Whether `holds` is true of the index of any replica with a result.
 template <class Predicate>
 bool any_result(const JobRecord& job, Predicate holds) {
@@ -37,12 +41,14 @@ bool RoundingRules::rounds_apart(const JobRecord& job, std::size_t a, std::size_
 }
 
 bool RoundingRules::has_support_within_rounding(const JobRecord& job, std::size_t index) const {
-  return any_result(job, [&](std::size_t other) { return rounds_apart(job, index, other); });
+  return any_result(job, [&](std::size_t other) {
+    return rounds_apart(job, index, other) && can_confirm(job, other, index);
+  });
 }
 
 bool RoundingRules::is_confirmed_by_unlike(const JobRecord& job, std::size_t index) const {
   return any_result(job, [&](std::size_t i) {
-    return close(job, i, index) &&
+    return close(job, i, index) && can_confirm(job, i, index) &&
            !state_.classes.are_alike(state_.class_of(job.replicas[i]),
                                      state_.class_of(job.replicas[index]), job.pairing);
   });
@@ -55,10 +61,13 @@ void RoundingRules::set_aside_judges(JobRecord& job) const {
     const auto has_equal = [&](std::size_t i) {
       return i != j && (job.replicas[i].votes || job.replicas[i].judges) && state_.equal(job, i, j);
     };
-    if (any_result(job, has_equal)) continue;
+    // A judge that overturns a verdict decides by itself: the votes may not reach a quorum again.
+    if (any_result(job, has_equal) || (job.reopened && !close(job, j, job.canonical.value - 1)))
+      continue;
     if (any_result(job, [&](auto i) { return job.replicas[i].votes && rounds_apart(job, i, j); })) {
       judge.set_aside(Aside::judge);
       job.no_arbiter = true;
+      job.replicated = job.replicated || !has_support_within_rounding(job, j);
     } else if (any_result(job, [&](auto i) {
                  return i < j && job.replicas[i].judges && rounds_apart(job, i, j);
                })) {
@@ -85,7 +94,8 @@ void RoundingRules::set_aside_one_of(JobRecord& job, std::size_t a, std::size_t 
   const bool is_audit = job.replicas[b].purpose == Purpose::audit && job.phase == JobPhase::open;
   if (is_audit || job.replicas[a].state == ReplicaState::valid) {
     job.replicas[b].set_aside(Aside::vote);
-    if (is_audit && ValidatorState::lone_replica(job)) job.replicated = false;
+    if (is_audit && !is_unjudged(job, a, b) && ValidatorState::lone_replica(job))
+      job.replicated = false;
     return;
   }
   const auto prospects = [&](std::size_t index) {
@@ -93,9 +103,9 @@ void RoundingRules::set_aside_one_of(JobRecord& job, std::size_t a, std::size_t 
     const bool is_confirmed = any_result(job, [&](std::size_t other) {
       return other != index && job.replicas[other].votes && state_.equal(job, index, other);
     });
-    return std::tuple(
-        state_.pairing.can_supply(job, state_.class_of(replica), replica.trusted), is_confirmed,
-        state_.classes.owners(state_.class_of(replica), job.pairing, state_.nodes).alike);
+    return std::tuple(state_.pairing.can_supply(job, state_.class_of(replica), replica.trusted),
+                      is_confirmed,
+                      state_.classes.share_ppm(state_.class_of(replica), job.pairing));
   };
   job.replicas[prospects(b) > prospects(a) ? a : b].set_aside(Aside::vote);
 }
@@ -117,7 +127,7 @@ bool RoundingRules::upholds_within_rounding(JobSlot slot, const Case& results) {
   const std::size_t canonical = job.canonical.value - 1;
   const bool is_upheld = any_result(job, [&](std::size_t i) {
     return job.replicas[i].state == ReplicaState::revealed && job.replicas[i].aside != Aside::no &&
-           rounds_apart(job, i, canonical);
+           rounds_apart(job, i, canonical) && can_confirm(job, i, canonical);
   });
   if (!is_upheld || !job.replicas[canonical].votes || !results.equality.is_unanimous())
     return false;
@@ -167,7 +177,8 @@ void RoundingRules::learn_from_classes(JobRecord& job) {
     if (!replica.has_result) continue;
     const bool is_rounding =
         replica.state == ReplicaState::valid && rounds_apart(job, i, canonical);
-    job.confirmed_within_rounding |= is_rounding && replica.trusted;
+    job.confirmed_within_rounding |=
+        is_rounding && replica.trusted && can_confirm(job, i, canonical);
     if (state_.class_of(replica) == own) continue;
     ClassEvidence& known = state_.families.family(job.submitter, job.program, state_.now).classes;
     if (is_rounding) {
@@ -177,7 +188,10 @@ void RoundingRules::learn_from_classes(JobRecord& job) {
       known.paired_until = later(state_.now, state_.config.evidence_memory);
       known.learned_from = job.id;
     }
-    if (may_be_chaos(job, i, canonical) && replica.purpose != Purpose::cross_class) {
+    const auto repeats_it = [&](std::size_t other) {
+      return other != i && state_.equal(job, i, other);
+    };
+    if (may_be_chaos(job, i, canonical) && replica.votes && any_result(job, repeats_it)) {
       diverged = state_.class_of(replica);
     } else if (close(job, i, canonical) &&
                !state_.classes.are_alike(state_.class_of(replica), own, job.pairing)) {
@@ -185,6 +199,14 @@ void RoundingRules::learn_from_classes(JobRecord& job) {
     }
   }
   if (diverged) state_.note_divergence(job, *diverged);
+  // A spot check or an audit takes the place of a cross-class check, and clears a class as well.
+  const bool is_doubted =
+      own.value < state_.host_classes.size() && state_.host_classes[own.value].mismatches > 0;
+  if (is_doubted && !job.cross_counted && state_.pairing.is_paired(job) &&
+      is_confirmed_by_unlike(job, canonical)) {
+    job.host_class = own;
+    state_.note_sample(job, true);
+  }
 }
 
 void RoundingRules::ask_to_repeat(JobSlot slot) {
@@ -229,6 +251,8 @@ ClassNote RoundingRules::class_note(const JobRecord& job) const {
   if (family != nullptr && state_.now < family->classes.paired_until) {
     note.learned_from = family->classes.learned_from;
   }
+  note.is_contradicted = job.cross_mismatch && !job.is_final() && job.canonical.value != 0 &&
+                         !is_confirmed_by_unlike(job, job.canonical.value - 1);
   note.diverges = state_.pairing.diverges(job);
   return note;
 }

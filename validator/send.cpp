@@ -57,7 +57,8 @@ std::span<const core::FaultDomain> ValidatorState::domains_to_avoid(const JobRec
     if (!replica.placed) continue;
     const bool gone = replica.ended && !replica.has_result;
     // Trusted nodes are one tier of few owners: among them only the machine has to be another one.
-    const bool whole = replica.votes && !gone && !(replica.trusted && is_for_judge(purpose));
+    const bool whole = (replica.votes || replica.aside == Aside::vote) && !gone &&
+                       !(replica.trusted && is_for_judge(purpose));
     add(replica.node, whole);
     for (const NodeSlot node : replica.more_nodes) add(node, whole);
   }

@@ -119,14 +119,16 @@ struct ValidatorState {
 
   [[nodiscard]] Threshold cross_class_chance(JobRecord& job, const Ruling& ruling,
                                              const Case& results);
-  bool wants_second_opinion(JobSlot slot);  ///< of another class, or fails the job
+  bool wants_second_opinion(JobSlot slot);  ///< of another class, without an arbiter
   void note_divergence(const JobRecord& job, core::HostClassId outvoted);
 
   [[nodiscard]] bool has_class_rules(const JobRecord& job) const {
     return has_lottery_rules() && !job.control_of && attributes(job);
   }
   [[nodiscard]] core::HostClassId class_of(const ReplicaRecord& replica) const {
-    return nodes.node(replica.node).host_class;
+    // A Slurm node reports its class only when it fetches its first replica.
+    const NodeRecord& node = nodes.node(replica.node);
+    return replica.host_class.value == 0 && node.is_of_site ? node.host_class : replica.host_class;
   }
 
   // results.cpp

@@ -13,7 +13,7 @@ namespace nexa::core {
 NEXA_STORED(validator::Quarantine, node, until, why);
 NEXA_STORED(validator::ReplicaVerdict, replica, state, ground, against, class_number, domain,
             weight, trusted);
-NEXA_STORED(validator::ClassNote, pairing, learned_from, diverges, skipped);
+NEXA_STORED(validator::ClassNote, pairing, learned_from, diverges, is_contradicted, skipped);
 NEXA_STORED(validator::Redundancy, policy, target_nresults, min_quorum, max_error_results,
             max_total_results, max_success_results, delay_bound, distinct, host_class,
             strict_quorum);
@@ -32,8 +32,8 @@ NEXA_STORED_BY_HAND(validator::Lottery) {
 NEXA_STORED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
             judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
             min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline, digest,
-            kept_off, symptom, aside, class_is_exhausted, confined_to);
-NEXA_STORED(validator::PairRecord, a, b, equal, distance, is_rounding);
+            kept_off, symptom, aside, reviews, host_class, class_is_exhausted, confined_to);
+NEXA_STORED(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged);
 NEXA_STORED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
             replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
             cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
@@ -153,7 +153,7 @@ NEXA_STORED(validator::HostClassRecord, evidence, samples, mismatches, clean_run
 NEXA_STORED(validator::ClassBook::Kin, isa, uarch);
 
 NEXA_STORED_BY_HAND(validator::ClassBook) {
-  NEXA_STORE_ALL_BUT((members_, counted_owners_), kin_);
+  NEXA_STORE_ALL_BUT((members_), kin_, recent_work_, since_halving_);
 }
 
 NEXA_STORED_BY_HAND(validator::ValidatorState) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <vector>
 
 #include "io/text/words.hpp"
@@ -17,14 +18,18 @@ std::vector<std::string> rounding_lines(const Answered& verdict) {
       accepted = cell(replica, "host_class");
     }
   }
+  const Answered comparisons = rows_in(verdict, "comparisons");
+  const bool is_unjudged =
+      std::any_of(comparisons.begin(), comparisons.end(),
+                  [](const Answered& one) { return flag_in(one, "unjudged"); });
   std::vector<std::string> lines;
   for (const Answered& replica : replicas) {
     if (text_in(replica, "ground") != "rounding") continue;
     const std::string own = cell(replica, "host_class");
-    lines.push_back(
-        fmt::format("replica {} ({}) differs from the result{} in the last bits; it is paid",
-                    cell(replica, "replica"), own == accepted ? "same class" : own,
-                    own == accepted ? "" : " of " + accepted));
+    lines.push_back(fmt::format(
+        "replica {} ({}) differs from the result{} {}; it is paid", cell(replica, "replica"),
+        own == accepted ? "same class" : own, own == accepted ? "" : " of " + accepted,
+        is_unjudged ? "in files that were compared only by digest" : "in the last bits"));
   }
   return lines;
 }
@@ -44,6 +49,11 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
   if (flag_in(classes, "diverges")) {
     lines.emplace_back(
         "unlike classes get very different results, so no other class checks this one");
+  }
+  if (flag_in(classes, "contradicted")) {
+    lines.emplace_back(
+        "WARNING: a node of another class got a different result, far beyond rounding, and no "
+        "trusted node could decide");
   }
   std::string text;
   for (const std::string& line : lines)

@@ -94,7 +94,7 @@ Json comparisons_json(const JobRecord& job) {
     for (const ResultComparison& one : replica.comparisons) {
       Json item{{"a", replica.replica.value}, {"b", one.other.value}, {"equal", one.equal}};
       if (one.distance != 0) item["distance_ppm"] = one.distance;
-      if (one.is_rounding) item["rounding"] = true;
+      if (one.is_rounding) item[one.is_unjudged ? "unjudged" : "rounding"] = true;
       if (!one.reason.empty()) item["reason"] = one.reason;
       list.push_back(std::move(item));
     }

@@ -100,6 +100,7 @@ struct ResultComparison {
   std::int32_t lean_permille = 0;
   std::string reason;        ///< why not, for a person
   bool is_rounding = false;  ///< they are not equal, but differ only by rounding
+  bool is_unjudged = false;  ///< see `validator::Comparison`
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 

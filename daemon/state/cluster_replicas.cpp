@@ -313,7 +313,8 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
                            .equal = one.equal,
                            .distance = one.distance,
                            .lean_permille = one.lean_permille,
-                           .is_rounding = one.is_rounding});
+                           .is_rounding = one.is_rounding,
+                           .is_unjudged = one.is_unjudged});
   }
   coordinator_->tell(validator::ResultReported{.job = fact.job,
                                                .replica = fact.replica,

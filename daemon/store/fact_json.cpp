@@ -375,6 +375,7 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
   }
   if (json.has("reason", !comparison.reason.empty())) json.field("reason", comparison.reason);
   if (json.has("rounding", comparison.is_rounding)) json.field("rounding", comparison.is_rounding);
+  if (json.has("unjudged", comparison.is_unjudged)) json.field("unjudged", comparison.is_unjudged);
 }
 
 std::string to_line(const RecordedFact& recorded) {

@@ -234,6 +234,7 @@ void add_host_classes(Json& verdict, const Host& host, const JobRecord& job) {
   if (note.pairing != validator::HostClassRule::none) classes["paired_by"] = name_of(note.pairing);
   if (note.learned_from.value != 0) classes["learned_from"] = note.learned_from.value;
   if (note.diverges) classes["diverges"] = true;
+  if (note.is_contradicted) classes["contradicted"] = true;
   const bool is_accepted = job.canonical().value != 0;
   Json suggestion = is_accepted ? rounding_suggestion(host, job) : Json();
   const JobRecord* const earlier =

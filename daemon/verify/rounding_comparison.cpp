@@ -41,20 +41,22 @@ std::string names_of_large_files(const std::string& outputs) {
   return names;
 }
 
-/// The reason for `ResultComparison`; empty if the difference is not rounding.
-std::string_view rounding_between(const Examination& examination, const std::string& own,
-                                  const std::string& other, bool is_of_other_class) {
+enum class Distance : std::uint8_t { far, rounding, unknown };
+
+Distance distance_between(const Examination& examination, const std::string& own,
+                          const std::string& other, bool is_of_other_class) {
   using io::compare::Closeness;
+  const auto closeness_under = [&](const std::vector<core::JobOutput>& outputs) {
+    return io::compare::closeness_of(outputs, own, other, workplace_of(examination));
+  };
   std::vector<core::JobOutput> outputs = examination.outputs;
-  // Of a large file nexad has only the digest. The vote within one class then decides.
-  const bool skips_large = is_of_other_class && !examination.hosts.empty() &&
-                           names_of_large_files(own) == names_of_large_files(other);
-  if (skips_large)
-    outputs.push_back({.path = io::native::digests_name, .optional = true, .compare = false});
-  const Closeness found = io::compare::closeness_of(outputs, own, other, workplace_of(examination));
-  if (found == Closeness::far || (found == Closeness::equal && !skips_large)) return {};
-  return found == Closeness::equal ? "unlike host classes; large files were compared only by digest"
-                                   : "they differ only by rounding";
+  if (closeness_under(outputs) == Closeness::rounding) return Distance::rounding;
+  // Of a native job's large files nexad has only the digests. A vote within one class then decides.
+  const std::string large =
+      is_of_other_class && !examination.hosts.empty() ? names_of_large_files(own) : "";
+  if (large.empty() || large != names_of_large_files(other)) return Distance::far;
+  outputs.push_back({.path = io::native::digests_name, .optional = true, .compare = false});
+  return closeness_under(outputs) == Closeness::far ? Distance::far : Distance::unknown;
 }
 
 }  // namespace
@@ -71,7 +73,7 @@ io::compare::Workplace workplace_of(const Examination& examination) {
 }
 
 void mark_rounding(const Examination& examination, const ResultStage& stage, Examined& examined) {
-  std::map<std::pair<core::Digest, bool>, std::string_view> reasons;
+  std::map<std::pair<core::Digest, bool>, Distance> distances;
   for (const EarlierResult& earlier : examination.earlier) {
     auto known =
         std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
@@ -81,17 +83,22 @@ void mark_rounding(const Examination& examination, const ResultStage& stage, Exa
         (is_known && (known->equal || known->is_rounding || known->reason == printed_difference))) {
       continue;
     }
-    const auto [reason, is_new] = reasons.try_emplace({earlier.digest, earlier.is_of_other_class});
+    const auto [distance, is_new] =
+        distances.try_emplace({earlier.digest, earlier.is_of_other_class});
     if (is_new) {
-      reason->second =
-          rounding_between(examination, stage.outputs_of(examination.folder),
+      distance->second =
+          distance_between(examination, stage.outputs_of(examination.folder),
                            stage.outputs_of(earlier.folder), earlier.is_of_other_class);
     }
-    if (reason->second.empty()) continue;
+    if (distance->second == Distance::far) continue;
     ResultComparison& comparison = is_known ? *known : examined.comparisons.emplace_back();
     comparison.other = earlier.replica;
     comparison.is_rounding = true;
-    if (comparison.reason.empty()) comparison.reason = reason->second;
+    comparison.is_unjudged = distance->second == Distance::unknown;
+    if (!comparison.reason.empty()) continue;
+    comparison.reason = comparison.is_unjudged
+                            ? "unlike host classes; large files were compared only by digest"
+                            : "they differ only by rounding";
   }
 }
 

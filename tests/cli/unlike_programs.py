@@ -87,7 +87,6 @@ welcome: 100000
             self.assertIn("suggestion", first.get("diagnosis", {}), json.dumps(first, indent=1))
             outputs = [{key: value for key, value in output.items() if value not in ("", [])}
                        for output in first["diagnosis"]["suggestion"]["outputs"]]
-            print(first["diagnosis"]["suggestion"]["yaml"], flush=True)
             self.assertLessEqual({one["path"] for one in outputs if not one["compare"]},
                                  BY_PRODUCTS)
             second = self.verdict(script, outputs)

@@ -166,7 +166,7 @@ Result<Comparator> parse_kind(std::string_view name, std::string_view rest) {
     end = rest.find(rule_mark);
   } else if (rest.starts_with(rule_mark)) {
     return invalid(owner + " does not support rules for parts of a result",
-                   "only the comparators 'hdf5' and 'content' support rules");
+                   "comparator 'hdf5' supports rules, and so does 'content'");
   }
   std::string_view head = rest.substr(0, end);
   const std::string_view rules = end == std::string_view::npos ? "" : rest.substr(end);

@@ -119,7 +119,18 @@ core::Result<void> read_npy(const ResultFile& file, BlockWriter& out) {
   const std::uint64_t begin = 8 + length_bytes + header->size();
   const arrays::Stretch stretch{begin, file.size - begin,
                                 arrays::number_type(name).value_or(NumberType::u8), order == ">"};
-  if (stretch.bytes % size_of(stretch.type) != 0) return damaged_part("/", "the file is truncated");
+  std::string shape;
+  RE2::PartialMatch(*header, R"('shape': *\(([^)]*)\))", &shape);
+  Extent size;
+  re2::StringPiece rest(shape);
+  for (std::uint64_t length = 0; RE2::FindAndConsume(&rest, R"((\d+))", &length);) {
+    size.push_back(length);
+  }
+  const std::size_t width = size_of(stretch.type);
+  if (stretch.bytes % width != 0 ||
+      (arrays::number_type(name) && stretch.bytes < array_bytes(size, width))) {
+    return damaged_part("/", "the file is truncated");
+  }
   std::string fields = header->substr(0, header->find_last_not_of(" \n") + 1);
   for (std::size_t at = 0; (at = fields.find(", '", at)) != std::string::npos;) fields[at] = '\n';
   out.section("/", fields);

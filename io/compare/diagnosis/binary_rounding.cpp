@@ -41,6 +41,34 @@ double float_at(std::string_view bytes, std::size_t at, const FloatLayout& layou
                            : double{std::bit_cast<float>(static_cast<std::uint32_t>(bits))};
 }
 
+/// Other data, read as such numbers, mostly has magnitudes that no measurement has.
+bool is_array_of(std::string_view bytes, const FloatLayout& layout, double range) {
+  for (std::size_t at = 0; at + layout.width <= bytes.size(); at += layout.width) {
+    const double size = std::abs(float_at(bytes, at, layout));
+    if (size != 0 && (size < 1 / range || size > range)) return false;
+  }
+  return true;
+}
+
+/// Two float32 also read as a plausible float64, and one of them then counts as its last bits. The
+/// low half of a true float64 is random.
+struct LowHalves {
+  std::size_t count = 0;      ///< that are not zero
+  std::size_t plausible = 0;  ///< as float32; half of the random ones are
+  std::size_t alike = 0;      ///< in magnitude to their high half; a sixth of the random ones are
+
+  LowHalves(std::string_view bytes, bool is_big_endian) {
+    const FloatLayout& single = float_layouts.at(is_big_endian ? 3 : 2);
+    for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
+      const double low = std::abs(float_at(bytes, is_big_endian ? at + 4 : at, single));
+      const double high = std::abs(float_at(bytes, is_big_endian ? at : at + 4, single));
+      count += low != 0 ? 1 : 0;
+      plausible += low > 1e-20 && low < 1e20 ? 1 : 0;
+      alike += low > 1e-6 * high && low < 1e6 * high ? 1 : 0;
+    }
+  }
+};
+
 /// The same stretch of both files.
 struct BytePair {
   std::string_view a;
@@ -59,6 +87,13 @@ struct BytePair {
     return layout.width == 8 && a.substr(0, at).ends_with(layout.is_big_endian ? "G" : "C\x08");
   }
 
+  [[nodiscard]] bool is_among_singles(std::size_t at, const FloatLayout& layout) const {
+    const LowHalves halves(a.substr(at - std::min(at, std::size_t{64}) / 8 * 8, 128),
+                           layout.is_big_endian);
+    // Repeated values would be alike by one chance.
+    return halves.alike >= 14 && a.substr(at, 8) != a.substr(at + 8, 8);
+  }
+
   [[nodiscard]] bool is_rounded(std::size_t at, const FloatLayout& layout) const {
     const std::string_view around = a.substr(at - std::min(at, layout.width), 3 * layout.width);
     if (std::all_of(around.begin(), around.end(), [](char c) { return c >= '\t'; }) &&
@@ -68,6 +103,7 @@ struct BytePair {
     const double own = magnitude(at, layout);
     const double apart = std::abs(float_at(a, at, layout) - float_at(b, at, layout));
     if (std::isnan(own) || !std::isfinite(apart)) return false;
+    if (layout.width == 8 && is_among_singles(at, layout)) return false;
     std::size_t plausible = 0;
     double scale = own;
     for (const bool is_after : {false, true}) {
@@ -101,6 +137,26 @@ struct BytePair {
 };
 
 }  // namespace
+
+std::string_view raw_array_format(const std::string& path, std::uint64_t offset) {
+  const auto file = open_result_file(path, Links::refuse);
+  if (!file) return {};
+  const auto read = [&](std::uint64_t begin, std::size_t length) {
+    std::string bytes(length, '\0');
+    const ssize_t count =
+        ::pread(file->descriptor.get(), bytes.data(), length, static_cast<off_t>(begin));
+    bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(count, 0)));
+    return bytes;
+  };
+  const std::string head = read(0, 256);
+  const LowHalves halves(read((offset - std::min<std::uint64_t>(offset, 2048)) / 8 * 8, 4096),
+                         false);
+  const bool are_singles = 2 * halves.alike > halves.count ||
+                           (halves.count >= 16 && 10 * halves.plausible >= 9 * halves.count);
+  const bool fits_singles = is_array_of(head, float_layouts[2], 1e20);
+  if (!(are_singles && fits_singles) && is_array_of(head, float_layouts[0], 1e40)) return "f64";
+  return fits_singles ? "f32" : "";
+}
 
 bool seem_to_differ_by_rounding(const std::string& a, const std::string& b, WorkBudget& budget) {
   constexpr std::uint64_t piece = std::uint64_t{1} << 20;

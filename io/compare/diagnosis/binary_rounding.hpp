@@ -1,10 +1,16 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "io/compare/work_budget.hpp"
 
 namespace nexa::io::compare {
+
+/// `f64` or `f32` if the file looks like a little-endian array, at its start and around `offset`.
+/// Empty otherwise.
+std::string_view raw_array_format(const std::string& path, std::uint64_t offset);
 
 /// Whether two files of an unknown format seem to differ only in the last bits of floating-point
 /// arrays. It is a guess: enough to spare a node, but not to verify a result.

@@ -1,11 +1,8 @@
 #include "io/compare/diagnosis/file_diagnosis.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <cmath>
-#include <cstring>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -25,27 +22,12 @@ namespace {
 
 using core::Result;
 
-/// Other data, read as such numbers, mostly has magnitudes that no measurement has.
-template <class Real>
-bool looks_like_array_of(std::string_view bytes, Real range) {
-  for (; bytes.size() >= sizeof(Real); bytes.remove_prefix(sizeof(Real))) {
-    Real value = 0;
-    std::memcpy(&value, bytes.data(), sizeof value);
-    if (value != 0 && (std::abs(value) < 1 / range || std::abs(value) > range)) return false;
-  }
-  return true;
-}
-
-/// The comparators with a tolerance that may fit a file of no known format, by its first bytes.
-std::vector<std::string> fitting_comparators(const std::string& path, bool is_binary) {
-  if (!is_binary) return {"absrel", "absrel:format=text_comma"};
-  std::string head(256, '\0');
-  const auto file = open_result_file(path, Links::refuse);
-  if (!file || ::pread(file->descriptor.get(), head.data(), head.size(), 0) < 0) return {};
-  std::vector<std::string> fitting;
-  if (looks_like_array_of(head, 1e40)) fitting.emplace_back("absrel:format=f64");
-  if (looks_like_array_of(head, 1e20F)) fitting.emplace_back("absrel:format=f32");
-  return fitting;
+/// The comparators with a tolerance that may fit a file of no known format.
+std::vector<std::string> fitting_comparators(const std::string& path, const Finding& finding) {
+  if (finding.cause != Cause::binary) return {"absrel", "absrel:format=text_comma"};
+  const std::string_view format = raw_array_format(path, finding.offset.value_or(0));
+  if (format.empty()) return {};
+  return {"absrel:format=" + std::string(format)};
 }
 
 class FileDiagnosis {
@@ -205,9 +187,8 @@ class FileDiagnosis {
   /// For numbers that the lines do not show: raw arrays, very long lines, decimal commas.
   void try_tolerance(const std::string& a, const std::string& b, FileFindings& found) const {
     const bool is_exact = rules_.comparator == "exact";
-    const bool is_binary = found.findings.back().cause == Cause::binary;
-    for (const std::string& comparator :
-         is_exact ? fitting_comparators(a, is_binary) : std::vector{rules_.comparator}) {
+    for (const std::string& comparator : is_exact ? fitting_comparators(a, found.findings.back())
+                                                  : std::vector{rules_.comparator}) {
       Remedy remedy;
       remedy.comparator = comparator;
       remedy.nan_equal = true;

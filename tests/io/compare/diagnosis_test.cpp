@@ -42,7 +42,7 @@ struct Diagnosed {
     const std::vector<core::JobOutput> outputs{
         {.path = "out", .comparator = comparator, .ignore_lines = patterns}, {.path = "same"}};
     const Diagnosis diagnosis = *diagnose(outputs, {{1, one.path()}}, {2, two.path()},
-                                          std::filesystem::temp_directory_path(), now);
+                                          std::filesystem::temp_directory_path().string(), now);
     EXPECT_EQ(diagnosis.agreeing, std::vector<std::string>{"same"});
     findings = diagnosis.differing.at(0).found.findings;
     for (const Finding& finding : findings) causes.emplace_back(name_of(finding.cause));
@@ -222,7 +222,7 @@ TEST(Diagnosis, IgnoresBareNumbersOnlyInTheFileThatHasTimes) {
     static_cast<void>(replica->file("result.txt", "42.5\n"));
   }
   const Diagnosis diagnosis = *diagnose({{.path = "*.txt"}}, {{1, one.path()}}, {2, two.path()},
-                                        std::filesystem::temp_directory_path(), now);
+                                        std::filesystem::temp_directory_path().string(), now);
   ASSERT_EQ(diagnosis.changes.size(), 1U);
   EXPECT_EQ(diagnosis.changes[0].rules.path, "time.txt");
 }
