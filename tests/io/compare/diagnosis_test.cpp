@@ -233,7 +233,7 @@ TEST(Diagnosis, SuggestsAToleranceWithAMargin) {
   EXPECT_EQ(sum.findings.at(0).detail, "largest relative difference 2.8e-13");
   EXPECT_EQ(Diagnosed("2.5 3e-17\n", "2.5 -1e-17\n").hint.comparator, "absrel:atol=1e-14");
   EXPECT_EQ(Diagnosed("1.000003\n", "1.000001\n", "absrel:rtol=1e-9,atol=1e-20").hint.comparator,
-            "absrel:rtol=1e-3,atol=1e-20");
+            "absrel:rtol=1e-4,atol=1e-20");
   EXPECT_EQ(Diagnosed("nan 1.0000000003\n", "nan 1.0\n").hint.comparator,
             "absrel:rtol=1e-7,nan=equal");
   EXPECT_EQ(Diagnosed("1,0000000003;2\n", "1,0000000001;2\n").hint.comparator,
