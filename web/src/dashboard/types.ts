@@ -63,6 +63,8 @@ export interface Replica {
   tier: string;
   state: string;
   purpose: string;
+  ground?: string;
+  host_class?: string;
   started_us: number;
   ended_us?: number;
   digest?: string;
@@ -97,7 +99,7 @@ export interface Verdict {
   digest?: string;
   quorum: { agreeing: number; of: number };
   replicas: Replica[];
-  comparisons: { a: number; b: number; equal: boolean; reason?: string }[];
+  comparisons: { a: number; b: number; equal: boolean; reason?: string; unjudged?: boolean }[];
   revised: { time_us: number; canonical_changed: boolean }[];
   assurance: Assurance;
   replaced_us?: number;
@@ -105,6 +107,14 @@ export interface Verdict {
   used_by_complete?: boolean;
   warnings?: { message: string; hint: string }[];
   unverified?: { path: string; part: string }[];
+  host_classes?: {
+    paired_by?: string;
+    learned_from?: number;
+    diverges?: boolean;
+    contradicted?: boolean;
+    suggestion?: { yaml: string };
+  };
+  skipped_check?: 'spot_check' | 'cross_class';
   /** Of a script from sbatch. */
   native?: {
     files: string[];

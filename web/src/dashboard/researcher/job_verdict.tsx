@@ -4,6 +4,7 @@ import { Facts, Problem, Section, State, Verbatim } from '../parts.tsx';
 import { dateTime, sentence, words } from '../text.ts';
 import type { Difference, Verdict } from '../types.ts';
 import { assuranceText, Level } from './assurance.tsx';
+import { hostClassFacts } from './host_classes.ts';
 
 const causes: Record<string, string | undefined> = {
   poison: 'it failed in the same way on several nodes',
@@ -64,10 +65,17 @@ export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
           ['Result', verdict.canonical && `that of replica ${verdict.canonical}`],
           ['Digest', verdict.digest && <code>{verdict.digest}</code>],
           ...nativeFacts(verdict),
+          ...hostClassFacts(verdict),
           ['Not verified', unverified.map(({ path, part }) => `${path}: ${part}`).join('\n')],
           ['Revised', revisions.join('\n')],
         ]}
       />
+      {verdict.host_classes?.suggestion && (
+        <>
+          <p>With these outputs in the job file, the job could use all nodes alike:</p>
+          <Verbatim>{verdict.host_classes.suggestion.yaml}</Verbatim>
+        </>
+      )}
     </Section>
   );
 }
