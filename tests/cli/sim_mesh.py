@@ -83,6 +83,48 @@ class Mesh(MeshTest):
         self.fails(2, "sim", "run", self.mesh(synthetic=f"cores: 2, {MIX}"), says="'mix'")
 
 
+class HostClasses(CommandTest):
+    """Classes of 60, 30 and 10 % of the nodes, which round differently in half of the families."""
+
+    ARBITRATED = "policy: arbitrated, target_nresults: 1, trusted_tier: hpc"
+
+    def run_mesh(self, validation, mixed, extra=""):
+        def host_class(name):
+            return (f"host_class: {name}, behaviours: [{{kind: noisy, noise: 0, families: 0.5}}]"
+                    if mixed else "host_class: a")
+        self.write("platform.yaml", "name: mesh\ngroups:\n" + "".join(
+            f"  - {{name: {name}, count: {count}, owners: {count}, owner: {name}, tier: cpu,\n"
+            f"     cores: 1, memory: 4 GiB, {host_class(name)}}}\n"
+            for name, count in (("a", 180), ("b", 90), ("c", 30)))
+            + f"  - {{name: hpc, count: 4, tier: hpc, cores: 16, memory: 64 GiB, owner: centre,\n"
+              f"     {host_class('b')}}}\n")
+        self.write("mesh.yaml", "name: mesh\nplatform: platform.yaml\nworkload:\n"
+                   "  synthetic: {jobs: 20000, load: 0.3, users: 20, tier: cpu}\n"
+                   f"validation: {{{validation}}}\n{extra}")
+        return self.document("sim", "run", "mesh.yaml")["validation"]
+
+    def test_unlike_classes_cost_little_and_no_node_is_blamed(self):
+        for validation in ("policy: fixed", "policy: adaptive", self.ARBITRATED,
+                           "policy: credibility, trusted_tier: hpc"):
+            with self.subTest(validation):
+                uniform, mixed = (self.run_mesh(validation, mixed) for mixed in (False, True))
+                self.assertGreater(mixed["copies_per_job"], uniform["copies_per_job"] * 0.97)
+                self.assertLessEqual(mixed["copies_per_job"], uniform["copies_per_job"] * 1.1)
+                self.assertEqual((mixed["jobs_without_result"], mixed["honest_convicted"],
+                                  mixed["attribution"]["honest_suspicions"]), (0, 0, 0))
+                for kind in mixed["behaviours"]:
+                    self.assertEqual((kind["replicas"]["invalid"],
+                                      kind["replicas"]["inconclusive"]), (0, 0))
+
+    def test_a_rare_class_is_no_shelter(self):
+        for validation in (self.ARBITRATED, "policy: fixed"):
+            plain, rare = (self.run_mesh(validation, True, (
+                "attacker: {lie_rate: 0.1, lies_when_checked: true, gang: 6, keeps_owner: true, "
+                f"rare_class: {claim}}}")) for claim in ("false", "true"))
+            self.assertLessEqual(rare["wrong_accepted"], plain["wrong_accepted"])
+            self.assertEqual(rare["honest_convicted"], 0)
+
+
 class Seeds(MeshTest):
     def test_means_and_intervals_are_those_of_single_runs(self):
         scenario = self.mesh()

@@ -103,6 +103,15 @@ class SbatchTest(UserTest):
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
         self.assertTrue((self.home / "a.tar").exists() and (self.home / "when").exists())
 
+    def test_a_command_prints_what_is_compared(self):
+        script = "echo 42 $(date +%N) > a; echo $(date +%N) 43 > b"
+        options = ("--nexa-redundancy=2", "--nexa-print=a=cut -d' ' -f1;;b=cut -d' ' -f2 {}")
+        self.assertEqual(self.ending(self.sbatch(script, options=options)), ("COMPLETED", "0:0"),
+                         self.said())
+        self.assertRegex((self.home / "a").read_text(), r"^42 \d+")
+        self.assertRegex(self.said(), "not verified +a: what its command does not print")
+        self.assertIn("is not a path and a command", self.refusal("--nexa-print=cat"))
+
     def test_a_job_may_have_all_the_time_that_its_partition_allows(self):
         self.addCleanup(self.slurm, "scontrol", "update", "partition=main", "maxtime=infinite")
         self.slurm("scontrol", "update", "partition=main", "maxtime=30")

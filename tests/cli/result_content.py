@@ -1,0 +1,196 @@
+"""The comparator `content`: equal content agrees, a changed value does not, damage is located."""
+
+import json
+import random
+import shutil
+import sqlite3
+import struct
+import subprocess
+import unittest
+import zipfile
+from contextlib import closing
+
+import common
+from common import CommandTest
+
+VALUES = [1.5 + i / 7 for i in range(600)]
+
+
+def netcdf(kind):
+    def write(path, values, date):
+        text = (f"netcdf x {{ dimensions: t = 20; x = {len(values) // 20};\n"
+                f'variables: double u(t, x); u:units = "K"; :history = "{date}: made";\n'
+                f"data: u = {', '.join(map(repr, values))}; }}")
+        subprocess.run(["ncgen", "-k", kind, "-o", path], input=text, text=True, check=True)
+    return write
+
+
+def fits_unit(cards, data):
+    header = "".join(f"{key:8}= {value:>20}".ljust(80) for key, value in cards) + "END"
+    return (header.ljust(-(-len(header) // 2880) * 2880).encode()
+            + data.ljust(-(-len(data) // 2880) * 2880, b"\0"))
+
+
+def fits_image(path, values, date):
+    path.write_bytes(fits_unit(
+        [("SIMPLE", "T"), ("BITPIX", -64), ("NAXIS", 2), ("NAXIS1", len(values) // 20),
+         ("NAXIS2", 20), ("DATE", f"'{date}'")], struct.pack(f">{len(values)}d", *values)))
+
+
+def fits_table(path, values, date):
+    path.write_bytes(
+        fits_unit([("SIMPLE", "T"), ("BITPIX", 8), ("NAXIS", 0), ("DATE", f"'{date}'")], b"")
+        + fits_unit([("XTENSION", "'BINTABLE'".ljust(20)), ("BITPIX", 8), ("NAXIS", 2),
+                     ("NAXIS1", 12), ("NAXIS2", len(values)), ("PCOUNT", 0), ("GCOUNT", 1),
+                     ("TFIELDS", 2), ("TTYPE1", "'ID'"), ("TFORM1", "'J'"), ("TTYPE2", "'FLUX'"),
+                     ("TFORM2", "'D'")],
+                    b"".join(struct.pack(">id", *row) for row in enumerate(values))))
+
+
+def safetensors(path, values, date, dtype="F64"):
+    data = struct.pack(f"<{len(values)}{dict(F64='d', F32='f', F16='e')[dtype]}", *values)
+    header = json.dumps({"__metadata__": {"created": date}, "w": {
+        "dtype": dtype, "shape": [20, len(values) // 20], "data_offsets": [0, len(data)]}})
+    path.write_bytes(struct.pack("<Q", len(header)) + header.encode() + data)
+
+
+def npy(path, values, _date):
+    header = f"{{'descr': '<f8', 'fortran_order': False, 'shape': ({len(values)},), }}\n"
+    path.write_bytes(b"\x93NUMPY\1\0" + struct.pack("<H", len(header)) + header.encode()
+                     + struct.pack(f"<{len(values)}d", *values))
+
+
+def database(path, values, date):
+    with closing(sqlite3.connect(path)) as connection, connection:
+        connection.execute(f"PRAGMA page_size = {512 if date < '2026' else 1024}")
+        connection.execute("CREATE TABLE runs (id INTEGER, energy REAL)")
+        connection.executemany("INSERT INTO runs VALUES (?, ?)", enumerate(values))
+
+
+def xlsx(path, values, date):
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as book:
+        book.writestr("docProps/core.xml", f"<created>{date}</created>")
+        book.writestr("xl/worksheets/sheet1.xml", "".join(f"<c><v>{v!r}</v></c>" for v in values))
+
+
+# How each is written, and how the place of value 31 is named.
+FORMATS = {
+    "classic.nc": (netcdf("classic"), "/u[1,1]"),
+    "hdf.nc": (netcdf("nc4"), "/u[1,1]"),
+    "image.fits": (fits_image, "/0[1,1]"),
+    "table.fits": (fits_table, "/1/FLUX[31]"),
+    "model.safetensors": (safetensors, "/w[1,1]"),
+    "array.npy": (npy, "31"),
+    "runs.db": (database, "/runs/energy[31]"),
+    "book.xlsx": (xlsx, "/xl/worksheets/sheet1.xml"),
+}
+
+
+@unittest.skipUnless(shutil.which("ncgen") and shutil.which("fpack"),
+                     "it needs netcdf-bin and libcfitsio-bin")
+class Content(CommandTest):
+    def make(self, side, name, values=VALUES, date="2025-01-01T10:00:00"):
+        path = self.folder / f"{side}-{name}"
+        FORMATS[name][0](path, values, date)
+        return path
+
+    def compare(self, a, b, comparator="content"):
+        done = self.nexa("result", "compare", a, b, "--comparator", comparator, "--json")
+        self.assertIn(done.returncode, (0, 1, 2), done.stderr)
+        return json.loads(done.stdout)
+
+    def test_dates_and_layout_are_no_content(self):
+        for name in FORMATS:
+            with self.subTest(name):
+                later = self.make("b", name, date="2026-02-02T11:11:11")
+                self.assertEqual(self.compare(self.make("a", name), later)["agreement"], "equal")
+
+    def test_rounding_passes_a_tolerance_and_an_error_is_located(self):
+        for name, (_, place) in FORMATS.items():
+            with self.subTest(name):
+                first = self.make("a", name)
+                rounded = self.make("b", name, [v * (1 + 4e-16) for v in VALUES])
+                self.assertEqual(self.compare(first, rounded)["agreement"], "different")
+                self.assertEqual(self.compare(first, rounded, "content:rtol=1e-12")["agreement"],
+                                 "equal")
+                wrong = self.make("c", name, [v * (1 + 1e-6 * (i == 31))
+                                              for i, v in enumerate(VALUES)])
+                found = self.compare(first, wrong, "content:rtol=1e-12")
+                self.assertEqual((found["agreement"], found["mismatches"]), ("different", 1))
+                self.assertIn(place, found["differences"][0]["where"].replace(", ", ","))
+
+    def test_fewer_values_differ(self):
+        for name in FORMATS:
+            with self.subTest(name):
+                found = self.compare(self.make("a", name), self.make("b", name, VALUES[:580]))
+                self.assertEqual(found["agreement"], "different")
+
+    def test_a_truncated_file_is_incomparable_and_its_place_is_named(self):
+        for name in FORMATS:
+            with self.subTest(name):
+                whole = self.make("a", name)
+                cut = self.write("cut", whole.read_bytes()[:whole.stat().st_size * 2 // 3])
+                found = self.compare(whole, cut)
+                self.assertEqual(found["agreement"], "incomparable", found)
+                self.assertTrue(found["differences"][0]["where"] or name == "book.xlsx", found)
+
+    def test_random_damage_never_hides_a_changed_value(self):
+        draw = random.Random(5)
+        for name in FORMATS:
+            whole = self.make("a", name)
+            wrong = self.make("b", name, [v + 1 for v in VALUES]).read_bytes()
+            for _ in range(12):
+                damaged = bytearray(wrong)
+                for _ in range(4):
+                    damaged[draw.randrange(8, min(len(wrong), 600))] = draw.choice([0, 127, 255])
+                found = self.compare(whole, self.write("damaged", bytes(damaged)))
+                self.assertIn(found.get("agreement"), ("different", "incomparable"), (name, found))
+
+    def test_a_small_file_that_declares_terabytes_is_refused(self):
+        for side in "ab":
+            subprocess.run(["ncgen", "-k", "nc4", "-o", self.folder / side], text=True, check=True,
+                           input="netcdf x { dimensions: x = 1000000; variables: double u(x, x); "
+                           f'u:_ChunkSizes = 100, 100; :history = "{side}"; }}')
+        found = self.compare("a", "b")
+        self.assertEqual((found["agreement"], found["differences"][0]["where"]),
+                         ("incomparable", "/u"))
+
+    def test_each_precision_has_its_own_tolerance(self):
+        for dtype, key, step in (("F32", "rtol32", 2e-7), ("F16", "rtol16", 1e-3)):
+            safetensors(self.folder / "a", VALUES, "", dtype)
+            safetensors(self.folder / "b", [v * (1 + step) for v in VALUES], "", dtype)
+            for comparator, agreement in ((f"content:{key}={3 * step}", "equal"),
+                                          ("content:rtol=1e-9", "different")):
+                self.assertEqual(self.compare("a", "b", comparator)["agreement"], agreement)
+
+    def test_a_rule_applies_to_its_part_only(self):
+        first = self.make("a", "runs.db")
+        second = self.make("b", "runs.db", [v + 1 for v in VALUES])
+        for rule, agreement in (("/runs/energy:check=ignore", "equal"),
+                                ("/runs/energy:atol=2", "equal"),
+                                ("/runs/id:check=ignore", "different")):
+            self.assertEqual(self.compare(first, second, f"content+{rule}")["agreement"], agreement)
+
+    def test_compressed_fits_images_are_compared_by_their_pixels(self):
+        for side, values in (("a", VALUES), ("b", [v * (1 + 4e-16) for v in VALUES])):
+            subprocess.run(["fpack", "-g", "-q", "0", "-O", self.folder / side,
+                            self.make(side, "image.fits", values)], check=True, capture_output=True)
+        found = self.compare("a", "b", "content:rtol=1e-12")
+        self.assertEqual((found["agreement"], found["values"]), ("equal", len(VALUES)))
+
+    def test_a_missing_library_is_named_with_its_package(self):
+        for name, library, package in (("classic.nc", "libnetcdf", "libnetcdf19"),
+                                       ("image.fits", "libcfitsio", "libcfitsio10")):
+            files = self.make("a", name), self.make("b", name, date="2026")
+            for version in ["", *(f".{number}" for number in range(40))]:
+                self.write(f"lib/{library}.so{version}", "an unloadable file hides the real one")
+            done = subprocess.run(
+                [common.NEXA, "result", "compare", *files, "--comparator", "content"], text=True,
+                env={**common.ENVIRONMENT, "LD_LIBRARY_PATH": str(self.folder / "lib")},
+                capture_output=True, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(package, done.stdout + done.stderr)
+
+
+if __name__ == "__main__":
+    common.main()
