@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <vector>
 
 #include "io/text/words.hpp"
@@ -34,6 +35,24 @@ std::vector<std::string> rounding_lines(const Answered& verdict) {
   return lines;
 }
 
+/// Whether results of unlike classes were far apart, in a job that is not paired within a class.
+bool may_amplify_rounding(const Answered& verdict) {
+  const Answered& diagnosis = member(verdict, "diagnosis");
+  if (!diagnosis.is_object() || diagnosis.contains("suggestion") ||
+      !text_in(member(verdict, "host_classes"), "paired_by").empty()) {
+    return false;
+  }
+  std::map<std::string, std::string> digests;
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    const std::string digest = text_in(replica, "digest");
+    if (digest.empty()) continue;
+    if (digests.try_emplace(text_in(replica, "host_class"), digest).first->second != digest)
+      return false;
+  }
+  return std::any_of(digests.begin(), digests.end(),
+                     [&](const auto& one) { return one.second != digests.begin()->second; });
+}
+
 }  // namespace
 
 std::string host_class_text(const Answered& verdict, SubmittedBy form) {
@@ -45,6 +64,11 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
         fmt::format("replicas of this program are compared within one class ({}), as job {} showed "
                     "to be necessary",
                     cell(classes, "paired_by"), cell(classes, "learned_from")));
+  }
+  if (may_amplify_rounding(verdict)) {
+    lines.emplace_back(
+        "the results that differ come from unlike host classes; if the program amplifies rounding, "
+        "set 'redundancy: {hr: uarch}'");
   }
   if (flag_in(classes, "diverges")) {
     lines.emplace_back(
@@ -65,6 +89,7 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
             ? "a spot check was drawn, but no trusted node gave a result"
             : "a check by another host class was drawn, but no such node gave a result");
   }
+  if (needs_a_change(verdict)) return text;  // the diagnosis has a hint of its own
   return text +
          suggestion_text(member(classes, "suggestion"), form, "to let the job use all nodes alike");
 }

@@ -10,6 +10,7 @@
 
 #include "cli/job/assurance_report.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
+#include "io/compare/diagnosis/remedy.hpp"
 #include "io/job/rules.hpp"
 #include "io/native/stage.hpp"
 #include "io/text/words.hpp"
@@ -213,7 +214,15 @@ std::string native_text(const Answered& native) {
 std::string option_warnings(const Answered& suggestion, const std::vector<std::string>& options) {
   if (options.empty()) return "";
   std::string text;
-  for (const std::string& warning : texts_in(suggestion, "warnings")) {
+  std::vector<std::string> warnings = texts_in(suggestion, "warnings");
+  const std::string uncaught =
+      io::compare::uncaught_errors(text_in(suggestion, "shared_comparator"));
+  if (!uncaught.empty()) {
+    const std::string begin = "the tolerance does not catch ";
+    std::erase_if(warnings, [&](const auto& one) { return one.find(begin) != std::string::npos; });
+    warnings.push_back(begin + uncaught);
+  }
+  for (const std::string& warning : warnings) {
     text += io::labelled_line(text.empty() ? "with the hint" : "", warning);
   }
   const auto has = [&](const std::string& name) {

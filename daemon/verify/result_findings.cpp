@@ -155,11 +155,16 @@ std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& 
   constexpr std::size_t most_results = 3;
   std::vector<io::compare::ReplicaOutputs> others;
   std::set<core::Digest> seen;
+  std::optional<std::ptrdiff_t> unlike;
   for (const EarlierResult& earlier : examination.earlier) {
     if (differs_only_in_print(examined, earlier)) continue;
     if (agrees_with(examined, earlier) || !seen.insert(earlier.digest).second) continue;
+    if (earlier.is_of_other_class) unlike = std::ssize(others);
     others.push_back({earlier.replica.value, stage.outputs_of(earlier.folder)});
   }
+  // One hint should cover the rounding of another host class too.
+  if (unlike && others.size() > most_results)
+    std::rotate(others.begin() + *unlike, others.begin() + *unlike + 1, others.end());
   while (others.size() > most_results) others.erase(others.begin());
   return others;
 }

@@ -25,11 +25,12 @@ using core::Result;
 using hdf5::Handle;
 using validator::compare::AttributeCheck;
 using validator::compare::Comparison;
+using validator::compare::ContentParameters;
+using validator::compare::DatasetCheck;
 using validator::compare::DatasetParameters;
 using validator::compare::Hdf5Parameters;
-using validator::compare::NanPolicy;
+
 using validator::compare::Side;
-using validator::compare::Tolerance;
 
 /// Groups deeper than this are taken for an attack on the stack.
 constexpr int most_levels = 100;
@@ -78,11 +79,30 @@ std::string link_value(const Handle& group, const std::string& name) {
   return {value.begin(), value.end()};
 }
 
+bool is_text_attribute(const Handle& object, const std::string& name) {
+  const Handle attribute(H5Aopen(object.get(), name.c_str(), H5P_DEFAULT));
+  return H5Tget_class(Handle(H5Aget_type(attribute.get())).get()) == H5T_STRING;
+}
+
+DatasetParameters rule_from(const validator::compare::PartParameters& part) {
+  const bool is_ignored = part.check == validator::compare::ContentCheck::ignore;
+  return {.rtol = part.rtol,
+          .atol = part.atol,
+          .nan = part.nan,
+          .check = is_ignored ? DatasetCheck::presence : DatasetCheck::values,
+          .attributes = AttributeCheck::close,
+          .by_content = part};
+}
+
 /// Walks two files at once.
 class FilePair {
  public:
-  FilePair(std::string name, const Hdf5Parameters& parameters)
-      : name_(std::move(name)), parameters_(parameters), rule_used_(parameters.rules.size()) {}
+  /// `content`, if given, takes the place of `parameters`.
+  FilePair(std::string name, const Hdf5Parameters& parameters, const ContentParameters* content)
+      : name_(std::move(name)),
+        parameters_(parameters),
+        content_(content),
+        rule_used_(parameters.rules.size()) {}
 
   Comparison run(const Handle& a, const Handle& b) {
     const Handle root_a(H5Oopen(a.get(), "/", H5P_DEFAULT));
@@ -93,7 +113,7 @@ class FilePair {
     }
     compare_objects({root_a, root_b}, "/", 0);
     for (std::size_t rule = 0; rule < rule_used_.size(); ++rule) {
-      if (rule_used_[rule] || parameters_.everywhere.by_content) continue;
+      if (rule_used_[rule]) continue;
       comparison_.cannot_compare(
           name_, "no object matches the rule '" + parameters_.rules[rule].pattern + "'");
     }
@@ -113,7 +133,8 @@ class FilePair {
     comparison_.cannot_read(side, place(path), of + what);
   }
 
-  const DatasetParameters& rule_for(const std::string& path) {
+  DatasetParameters rule_for(const std::string& path) {
+    if (content_ != nullptr) return rule_from(content_->at(name_ + path));
     std::size_t rule = 0;
     const DatasetParameters& found = parameters_.at(path, &rule);
     for (std::size_t i = 0; i < rule_used_.size(); ++i) {
@@ -145,7 +166,7 @@ class FilePair {
                          std::string(object_text(kind_a)) + " and " + object_text(kind_b));
       return;
     }
-    const DatasetParameters& rule = rule_for(path);
+    const DatasetParameters rule = rule_for(path);
     // A dataset is compared under each of its names, since they may have different rules.
     if (kind_a != H5I_DATASET && !is_new(objects)) return;
     if (kind_a == H5I_DATASET) {
@@ -165,13 +186,16 @@ class FilePair {
 
   void compare_all_attributes(HandlePair objects, const std::string& path,
                               const DatasetParameters& rule) {
-    // Attributes such as a fill value may be NaN on purpose.
-    const Tolerance exact{.rtol = 0, .atol = 0, .ulps = 0, .nan = NanPolicy::bitwise};
-    std::set<std::string> in_a = attributes_of(objects.a);
-    std::set<std::string> in_b = attributes_of(objects.b);
-    for (auto* names : {&in_a, &in_b}) {
-      if (rule.by_content) std::erase_if(*names, is_history);
-    }
+    const auto compared_in = [&](const Handle& object) {
+      std::set<std::string> names = attributes_of(object);
+      std::erase_if(names, [&](const std::string& name) {
+        return content_ != nullptr && is_history(name, path == "/") &&
+               is_text_attribute(object, name);
+      });
+      return names;
+    };
+    const std::set<std::string> in_a = compared_in(objects.a);
+    const std::set<std::string> in_b = compared_in(objects.b);
     for (const std::string& name : in_a) {
       const std::string where = place(path) + '@' + name;
       if (!in_b.contains(name)) {
@@ -184,9 +208,10 @@ class FilePair {
         report_unreadable(a, b, path + '@' + name, "cannot open the attribute");
         continue;
       }
-      compare_attributes({a, b}, where,
-                         rule.attributes == AttributeCheck::exact ? exact : rule.tolerance(),
-                         comparison_);
+      const DatasetParameters own = content_ != nullptr ? rule_for(path + '@' + name) : rule;
+      if (content_ == nullptr || own.check == DatasetCheck::values) {
+        compare_attributes({a, b}, where, own, comparison_);
+      }
     }
     for (const std::string& name : in_b) {
       if (!in_a.contains(name)) comparison_.differ(place(path) + '@' + name, "only in B");
@@ -241,6 +266,7 @@ class FilePair {
 
   std::string name_;
   const Hdf5Parameters& parameters_;
+  const ContentParameters* content_;
   std::vector<bool> rule_used_;
   std::set<std::pair<haddr_t, haddr_t>> seen_;
   Comparison comparison_;
@@ -255,22 +281,34 @@ Handle open_hdf5(const ResultFile& file) {
   return Handle(H5Fopen(path.c_str(), H5F_ACC_RDONLY, access.get()));
 }
 
-}  // namespace
-
-Result<Comparison> compare_hdf5(const ResultFile& a, const ResultFile& b, const std::string& name,
-                                const Hdf5Parameters& parameters) {
+Comparison compare_files(const ResultFile& a, const ResultFile& b, const std::string& name,
+                         const Hdf5Parameters& parameters, const ContentParameters* content) {
   hdf5::prepare_library();
   const Handle file_a = open_hdf5(a);
   const std::string problem_a = file_a.is_valid() ? "" : hdf5::last_error("open it").message;
   const Handle file_b = open_hdf5(b);
   const std::string problem_b = file_b.is_valid() ? "" : hdf5::last_error("open it").message;
-  if (file_a.is_valid() && file_b.is_valid()) return FilePair(name, parameters).run(file_a, file_b);
+  if (file_a.is_valid() && file_b.is_valid())
+    return FilePair(name, parameters, content).run(file_a, file_b);
   Comparison comparison;
   if (!file_a.is_valid())
     comparison.cannot_read(Side::a, name, "A is not an HDF5 file: " + problem_a);
   if (!file_b.is_valid())
     comparison.cannot_read(Side::b, name, "B is not an HDF5 file: " + problem_b);
   return comparison;
+}
+
+}  // namespace
+
+Result<Comparison> compare_hdf5(const ResultFile& a, const ResultFile& b, const std::string& name,
+                                const Hdf5Parameters& parameters) {
+  return compare_files(a, b, name, parameters, nullptr);
+}
+
+Result<Comparison> compare_hdf5_content(const ResultFile& a, const ResultFile& b,
+                                        const std::string& name,
+                                        const ContentParameters& parameters) {
+  return compare_files(a, b, name, {}, &parameters);
 }
 
 }  // namespace nexa::io::compare

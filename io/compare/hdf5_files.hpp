@@ -18,4 +18,9 @@ core::Result<validator::compare::Comparison> compare_hdf5(
     const ResultFile& a, const ResultFile& b, const std::string& name,
     const validator::compare::Hdf5Parameters& parameters);
 
+/// The same for the comparator `content`. Its rules see each path behind `name`.
+core::Result<validator::compare::Comparison> compare_hdf5_content(
+    const ResultFile& a, const ResultFile& b, const std::string& name,
+    const validator::compare::ContentParameters& parameters);
+
 }  // namespace nexa::io::compare

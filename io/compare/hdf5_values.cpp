@@ -276,8 +276,8 @@ void compare_datasets(HandlePair datasets, const std::string& path, const Datase
   DatasetValues(datasets, *layout, shapes.a.size, block).compare(path, rule, comparison);
 }
 
-void compare_attributes(HandlePair attributes, const std::string& place, const Tolerance& tolerance,
-                        Comparison& comparison) {
+void compare_attributes(HandlePair attributes, const std::string& place,
+                        const DatasetParameters& rule, Comparison& comparison) {
   const Pair<Handle> types{Handle(H5Aget_type(attributes.a.get())),
                            Handle(H5Aget_type(attributes.b.get()))};
   const std::optional<ValueLayout> layout = common_layout(types, place, comparison);
@@ -308,7 +308,11 @@ void compare_attributes(HandlePair attributes, const std::string& place, const T
     return hdf5::last_error("read the attribute").message;
   };
   if (report_problems({read(attributes.a, a), read(attributes.b, b)}, place, comparison)) return;
-  LeafValues found(*layout, tolerance);
+  // Attributes such as a fill value may be NaN on purpose.
+  const Tolerance exact{
+      .rtol = 0, .atol = 0, .ulps = 0, .nan = validator::compare::NanPolicy::bitwise};
+  const bool is_exact = rule.attributes == validator::compare::AttributeCheck::exact;
+  LeafValues found(*layout, is_exact ? exact : rule.tolerance(), rule.by_content);
   found.add({.a = a.bytes.get(),
              .b = b.bytes.get(),
              .count = count,

@@ -28,7 +28,7 @@ void compare_datasets(HandlePair datasets, const std::string& path,
 
 /// Compares two attributes, which are called `place`.
 void compare_attributes(HandlePair attributes, const std::string& place,
-                        const validator::compare::Tolerance& tolerance,
+                        const validator::compare::DatasetParameters& rule,
                         validator::compare::Comparison& comparison);
 
 }  // namespace nexa::io::compare

@@ -113,7 +113,10 @@ void LeafValues::note_other(Progress& progress, std::string what) const {
 void LeafValues::compare_element(const Leaf& leaf, const std::byte* a, const std::byte* b,
                                  const ValueBlock& block, Progress& progress) {
   const auto compare_texts = [&](std::string_view x, std::string_view y) {
-    if (x != y) note_other(progress, shown(x) + " and " + shown(y));
+    if (x == y) return;
+    if (progress.others == 0)
+      progress.texts = {{}, std::string(x.substr(0, 200)), std::string(y.substr(0, 200))};
+    note_other(progress, shown(x) + " and " + shown(y));
   };
   switch (leaf.kind) {
     case LeafKind::number:
@@ -178,6 +181,12 @@ void LeafValues::report(const std::string& path,
                 std::to_string(values_ * leaf.count) + " values differ";
       }
       comparison.differ(name + place(progress.first_other), std::move(what));
+      const bool is_one_text = values_ * leaf.count == 1 &&
+                               (leaf.kind == LeafKind::text || leaf.kind == LeafKind::long_text);
+      if (is_one_text && progress.texts.a.size() < 200 &&
+          comparison.texts.size() < Comparison::most_listed) {
+        comparison.texts.push_back({name, progress.texts.a, progress.texts.b});
+      }
     }
     const auto where = [&](std::uint64_t index) {
       if (leaf.kind == LeafKind::sequence) {

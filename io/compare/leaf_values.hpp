@@ -44,6 +44,7 @@ class LeafValues {
     std::uint64_t others = 0;       ///< values that differ in something that is no number
     std::uint64_t first_other = 0;  ///< index of the first such value
     std::string what;               ///< is different there
+    validator::compare::TextDifference texts{};
     /// In sequences: the values in which the first and the largest number stand.
     std::uint64_t first_value = 0;
     std::uint64_t largest_value = 0;

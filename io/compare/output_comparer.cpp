@@ -113,7 +113,7 @@ Result<FileOutcome> FileComparer::compare_printed(const std::string& a,
                                                   const std::string& b) const {
   const auto identical = have_same_bytes(a, b);
   if (!identical) return identical.error();
-  if (*identical) return FileOutcome();
+  if (*identical && rules_.comparator.find("nan=reject") == std::string::npos) return FileOutcome();
   // Both are printed under one name, which the output may contain.
   const auto printed_a = print_file(rules_.print, a, a, workplace_);
   const auto printed_b = printed_a ? print_file(rules_.print, b, a, workplace_) : printed_a.error();

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+#include <optional>
 #include <string>
 
 #include "core/result.hpp"
@@ -24,6 +26,9 @@ core::Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::s
                                         validator::compare::NumberType type,
                                         const validator::compare::Tolerance& tolerance);
 
+/// By the number of a `ColumnCounter`, in place of the text's tolerance. None: not compared.
+using ColumnTolerances = std::map<std::uint64_t, std::optional<validator::compare::Tolerance>>;
+
 /// As text: numbers within the tolerance, all other words, separators and cells exactly, line by
 /// line. Two integers get `atol` only; an integer and another number are compared as binary64.
 /// What can be read in two ways, like `0,5`, must be equal in both. The first place where one text
@@ -31,7 +36,8 @@ core::Result<Comparison> compare_arrays(ResultFile a, ResultFile b, const std::s
 core::Result<Comparison> compare_texts(
     ResultFile a, ResultFile b, const std::string& name,
     const validator::compare::Tolerance& tolerance,
-    validator::compare::DecimalMark mark = validator::compare::DecimalMark::point);
+    validator::compare::DecimalMark mark = validator::compare::DecimalMark::point,
+    ColumnTolerances columns = {});
 
 /// As whatever `format` says.
 core::Result<Comparison> compare_numbers(ResultFile a, ResultFile b, const std::string& name,

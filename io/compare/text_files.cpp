@@ -53,6 +53,12 @@ class NumberBatches {
  public:
   explicit NumberBatches(const Tolerance& tolerance) : tolerance_(tolerance), numbers_(tolerance) {}
 
+  void use(const Tolerance& tolerance) {
+    if (tolerance == tolerance_) return;
+    flush();
+    tolerance_ = tolerance;
+  }
+
   void add(const TextNumber& a, const TextNumber& b, std::uint64_t line) {
     if (std::holds_alternative<std::int64_t>(a) && std::holds_alternative<std::int64_t>(b)) {
       if (!reals_a_.empty()) flush();
@@ -126,9 +132,11 @@ bool padding_differs(std::string_view a, std::string_view b) {
 class TextComparison {
  public:
   TextComparison(ResultFile a, ResultFile b, std::string name, const Tolerance& tolerance,
-                 DecimalMark mark)
+                 DecimalMark mark, ColumnTolerances columns)
       : name_(std::move(name)),
         tolerance_(tolerance),
+        usual_(tolerance),
+        columns_(std::move(columns)),
         a_(std::move(a), mark),
         b_(std::move(b), mark),
         batches_(tolerance) {}
@@ -147,6 +155,10 @@ class TextComparison {
       }
       if (a->token.kind == TokenKind::end) break;
       compare_gaps(a->token, b->token);
+      if (!columns_.empty() && !enter_column(a->token)) {
+        previous_kind_ = a->token.kind;
+        continue;
+      }
       if (a->number && b->number) {
         compare_values(*a, *b);
       } else if (a->token.text != b->token.text) {
@@ -161,6 +173,16 @@ class TextComparison {
   }
 
  private:
+  /// False for a word that is not compared.
+  bool enter_column(const Token& token) {
+    counter_.advance(token);
+    const auto own = columns_.find(counter_.column());
+    const std::optional<Tolerance> tolerance = own == columns_.end() ? usual_ : own->second;
+    if (token.kind != TokenKind::word) return true;
+    if (tolerance) batches_.use(tolerance_ = *tolerance);
+    return tolerance.has_value();
+  }
+
   void compare_values(const TextValue& a, const TextValue& b) {
     const std::string_view text_a = a.token.text;
     const std::string_view text_b = b.token.text;
@@ -255,7 +277,10 @@ class TextComparison {
   }
 
   std::string name_;
-  Tolerance tolerance_;
+  Tolerance tolerance_;  ///< of the current column
+  Tolerance usual_;
+  ColumnTolerances columns_;
+  validator::compare::ColumnCounter counter_;
   FileValues a_, b_;
   NumberBatches batches_;
   Comparison words_;  ///< what differs besides numbers
@@ -272,8 +297,10 @@ class TextComparison {
 }  // namespace
 
 Result<Comparison> compare_texts(ResultFile a, ResultFile b, const std::string& name,
-                                 const Tolerance& tolerance, DecimalMark mark) {
-  return TextComparison(std::move(a), std::move(b), name, tolerance, mark).run();
+                                 const Tolerance& tolerance, DecimalMark mark,
+                                 ColumnTolerances columns) {
+  return TextComparison(std::move(a), std::move(b), name, tolerance, mark, std::move(columns))
+      .run();
 }
 
 }  // namespace nexa::io::compare

@@ -154,10 +154,10 @@ core::Result<OutputTree> hash_job_outputs(const std::string& directory,
 std::string unverified_part(const core::JobOutput& output) {
   if (!output.compare) return "all content";
   std::string part;
-  const auto add = [&part](bool applies, const char* text) {
-    if (applies) part += (part.empty() ? "" : " and ") + std::string(text);
-  };
   const bool is_by_content = output.comparator.starts_with("content");
+  const auto add = [&](bool applies, const char* text) {
+    if (applies) part += (part.empty() ? "" : is_by_content ? "; " : " and ") + std::string(text);
+  };
   add(!output.print.empty(), "what its command does not print");
   add(is_by_content, "dates, history and layout");
   add(is_by_content && output.comparator.find("check=ignore") != std::string::npos,

@@ -67,10 +67,12 @@ def database(path, values, date):
         connection.executemany("INSERT INTO runs VALUES (?, ?)", enumerate(values))
 
 
-def xlsx(path, values, date):
+def xlsx(path, values, date, label=0):
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as book:
         book.writestr("docProps/core.xml", f"<created>{date}</created>")
-        book.writestr("xl/worksheets/sheet1.xml", "".join(f"<c><v>{v!r}</v></c>" for v in values))
+        book.writestr("xl/worksheets/sheet1.xml", "<worksheet>" + "".join(
+            f'<c r="A{row}" t="s"><v>{label}</v></c><c r="B{row}"><v>{value!r}</v></c>'
+            for row, value in enumerate(values)) + "</worksheet>")
 
 
 # How each is written, and how the place of value 31 is named.
@@ -82,7 +84,7 @@ FORMATS = {
     "model.safetensors": (safetensors, "/w[1,1]"),
     "array.npy": (npy, "31"),
     "runs.db": (database, "/runs/energy[31]"),
-    "book.xlsx": (xlsx, "/xl/worksheets/sheet1.xml"),
+    "book.xlsx": (xlsx, "/xl/worksheets/sheet1.xml/B[31]"),
 }
 
 
@@ -177,6 +179,68 @@ class Content(CommandTest):
                             self.make(side, "image.fits", values)], check=True, capture_output=True)
         found = self.compare("a", "b", "content:rtol=1e-12")
         self.assertEqual((found["agreement"], found["values"]), ("equal", len(VALUES)))
+
+    def test_no_tolerance_applies_to_labels(self):
+        for side, label in (("a", 0), ("b", 1)):
+            xlsx(self.folder / side, VALUES, "", label)
+        self.assertEqual(self.compare("a", "b", "content:atol=5")["agreement"], "different")
+        self.write("a", "version 1.10\n")
+        self.write("b", "version 1.1\n")
+        self.assertEqual(self.compare("a", "b")["agreement"], "different")
+
+    def test_what_only_resembles_history_or_layout_is_compared(self):
+        for parts in ("types: byte enum sky {{ {0} = 0, {1} = 1 }}; variables: sky u;",
+                      'variables: int u; u:date = "{0}";', 'variables: :checksum = "{0}";',
+                      "variables: :history = {2}, 0.5;"):
+            for side, words in (("a", ("clear", "cloud", 0.7)), ("b", ("cloud", "clear", 0.9))):
+                subprocess.run(["ncgen", "-k", "nc4", "-o", self.folder / side], text=True,
+                               check=True, input=f"netcdf x {{ {parts.format(*words)} }}")
+            self.assertEqual(self.compare("a", "b")["agreement"], "different", parts)
+
+    def test_data_behind_the_last_part_are_damage(self):
+        for name in ("image.fits", "model.safetensors"):
+            whole = self.make("a", name)
+            longer = self.write("b", whole.read_bytes() + bytes(2880) + b"data".ljust(2880))
+            self.assertEqual(self.compare(whole, longer)["agreement"], "incomparable", name)
+
+    def test_a_rule_can_name_a_column_of_a_text(self):
+        self.write("a", "x,1.0,2.0\ny,3.0,4.0\n")
+        self.write("b", "x,1.0,2.1\ny,3.0,4.1\n")
+        for rule, agreement in (("/column3:atol=0.2", "equal"), ("/column2:atol=0.2", "different"),
+                                ("/column3:check=ignore", "equal"), ("/@text:atol=0.2", "equal")):
+            self.assertEqual(self.compare("a", "b", f"content+{rule}")["agreement"], agreement)
+
+    def write_with_python(self, program):
+        """The program sees `side` and `k`, which is 0 for the file a and 1 for b."""
+        done = subprocess.run(["/usr/bin/python3", "-c", "import h5py, netCDF4, numpy, zipfile\n"
+                               f"for k, side in enumerate('ab'):\n  {program}"], cwd=self.folder,
+                              capture_output=True, text=True, check=False)
+        if "ModuleNotFoundError" in done.stderr:
+            self.skipTest("it needs python3-h5py and python3-netcdf4")
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_what_netcdf_c_does_not_list_is_not_equal(self):
+        for change in ("f['z'] = numpy.array([1j * k])", "f.attrs['z'] = bool(k)"):
+            self.write_with_python("netCDF4.Dataset(side, 'w').close(); f = h5py.File(side, 'a'); "
+                                   f"{change}; f.close()")
+            found = self.compare("a", "b")
+            self.assertNotEqual(found["agreement"], "equal", change)
+            self.assertIn("z", found["differences"][0]["where"])
+
+    def test_rules_reach_hdf5_attributes_inside_an_archive(self):
+        self.write_with_python("f = h5py.File('m.h5', 'w'); f['v'] = 1.0; "
+                               "f['v'].attrs['n'] = 10**9 + k; f.close(); "
+                               "z = zipfile.ZipFile(side, 'w'); z.write('m.h5'); z.close()")
+        for rule, agreement in ((":rtol=1e-7", "different"), ("+/v@n:check=ignore", "different"),
+                                ("+/*.h5/v@n:check=ignore", "equal")):
+            self.assertEqual(self.compare("a", "b", f"content{rule}")["agreement"], agreement)
+
+    def test_each_field_of_a_numpy_record_has_its_type(self):
+        self.write_with_python("numpy.save(open(side, 'wb'), numpy.array("
+                               "[('ab', 7, 1 + k / 16)] * 3, 'U2,>i4,f8'))")
+        for comparator, agreement in (("content:atol=0.1", "equal"),
+                                      ("content:atol=1+/f2:atol=0.01", "different")):
+            self.assertEqual(self.compare("a", "b", comparator)["agreement"], agreement)
 
     def test_a_missing_library_is_named_with_its_package(self):
         for name, library, package in (("classic.nc", "libnetcdf", "libnetcdf19"),

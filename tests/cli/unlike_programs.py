@@ -96,6 +96,20 @@ welcome: 100000
         self.assertEqual([one["equal"] for one in wrong["comparisons"]], [False])
         self.assertEqual(wrong["outcome"], "failed")
 
+    def test_the_hint_for_a_pickle_covers_every_object_in_it(self):
+        if not is_installed("import joblib, numpy"):
+            self.skipTest("joblib is not installed")
+        script = ("python3 -c 'import pickle, sys, numpy; f = open(\"a.pkl\", \"wb\"); "
+                  "x = float(sys.argv[1]); pickle.dump(numpy.sin(numpy.arange(9999) / 7), f); "
+                  "pickle.dump({}, f)' $F64")
+        first = self.verdict(script.format(0), ["a.pkl"])
+        outputs = [{key: one[key] for key in ("path", "comparator", "print")}
+                   for one in first["diagnosis"]["suggestion"]["outputs"]]
+        for value in ("numpy.array([x * 1j])", "{str(x)}", "str(x).encode()"):
+            wrong = self.verdict(script.format(value), outputs, environment={"INJECT": "1"})
+            self.assertEqual(wrong["outcome"], "failed", value)
+            self.assertIn("(as printed)", wrong["comparisons"][0]["reason"])
+
 
 for program in PROGRAMS:
     setattr(TwoClasses, f"test_{program}", lambda self, name=program: self.check(name))

@@ -252,6 +252,8 @@ void NumberComparison::add_to_profile(std::span<const T> a, std::span<const T> b
   if constexpr (std::is_floating_point_v<T>) {
     if (sizeof(T) == 4 && precision_ == Precision::binary64) precision_ = Precision::binary32;
     for (std::size_t i = 0; i < a.size(); ++i) profile_.add(a[i], b[i]);
+  } else if constexpr (sizeof(T) <= 2) {
+    for (std::size_t i = 0; i < a.size(); ++i) profile_.add_packed(a[i], b[i]);
   } else {
     profile_.add_other();
   }

@@ -62,6 +62,23 @@ class TokenScanner {
   bool carried_is_out_ = false;
 };
 
+/// Numbers the cells of a line from 1: by commas, semicolons and tabs, or before those by words.
+class ColumnCounter {
+ public:
+  static constexpr std::size_t widest_table = 32;
+
+  void advance(const Token& token) {
+    delimiters_ += token.tabs + (token.text == "," || token.text == ";" ? 1 : 0);
+    words_ += token.kind == TokenKind::word ? 1 : 0;
+    if (token.kind == TokenKind::line_end) *this = {};
+  }
+  [[nodiscard]] std::uint64_t column() const { return delimiters_ > 0 ? delimiters_ + 1 : words_; }
+
+ private:
+  std::uint64_t delimiters_ = 0;
+  std::uint64_t words_ = 0;
+};
+
 using TextNumber = std::variant<std::int64_t, double>;
 
 /// The nearest binary64.

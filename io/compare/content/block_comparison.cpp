@@ -30,6 +30,21 @@ std::pair<std::string, std::string> first_differing_lines(std::string_view a, st
   return {line_in(a), line_in(b)};
 }
 
+/// Whether the lines differ only in their numbers, as a column of dates does. One cell then tells
+/// what the others are.
+bool are_of_one_kind(std::string_view lines) {
+  std::string first;
+  while (!lines.empty()) {
+    std::string form(lines.substr(0, lines.find('\n')));
+    lines.remove_prefix(std::min(form.size() + 1, lines.size()));
+    std::erase_if(form, [](char c) { return c >= '0' && c <= '9'; });
+    if (form == "null") continue;
+    if (!first.empty() && first != form + '\n') return false;
+    first = form + '\n';
+  }
+  return true;
+}
+
 class BlockComparison {
  public:
   BlockComparison(const ContentParameters& parameters, const std::string& prefix)
@@ -108,7 +123,10 @@ class BlockComparison {
     } else if (a.data != b.data && !std::exchange(part.text_differs, true)) {
       auto [line_a, line_b] = first_differing_lines(a.data, b.data);
       whole_.differ(name_of_part(a.part), shown(line_a) + " and " + shown(line_b));
-      if (whole_.texts.size() == Comparison::most_listed) return;
+      const bool is_attribute = a.part.find('@') != std::string::npos;
+      if (whole_.texts.size() == Comparison::most_listed ||
+          (!is_attribute && !are_of_one_kind(a.data)))
+        return;
       whole_.texts.push_back({name_of_part(a.part), std::move(line_a), std::move(line_b)});
     }
   }

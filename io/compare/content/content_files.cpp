@@ -1,5 +1,6 @@
 #include "io/compare/content/content_files.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "io/compare/archive_pair.hpp"
@@ -22,29 +23,18 @@ using validator::compare::PartParameters;
 Result<ContentReader> reader_of(ContentFormat format) {
   if (format == ContentFormat::netcdf) return netcdf_reader();
   if (format == ContentFormat::fits) return fits_reader();
+  if (format == ContentFormat::sheet) return ContentReader(read_sheet);
   if (format == ContentFormat::sqlite) return ContentReader(read_sqlite);
   return ContentReader(format == ContentFormat::npy ? read_npy : read_safetensors);
 }
 
-validator::compare::Hdf5Parameters for_hdf5(const ContentParameters& content,
-                                            const std::string& prefix) {
-  using validator::compare::DatasetCheck;
-  const auto converted = [](const PartParameters& part) {
-    return validator::compare::DatasetParameters{
-        .rtol = part.rtol,
-        .atol = part.atol,
-        .nan = part.nan,
-        .check = part.check == ContentCheck::ignore ? DatasetCheck::presence : DatasetCheck::values,
-        .attributes = validator::compare::AttributeCheck::close,
-        .by_content = part};
+bool rejects_nan(const ContentParameters& parameters) {
+  const auto rejects = [](const PartParameters& part) {
+    return part.nan == validator::compare::NanPolicy::reject;
   };
-  validator::compare::Hdf5Parameters parameters{converted(content.everywhere), {}};
-  for (const auto& rule : content.rules) {
-    const bool has_prefix = rule.pattern.starts_with(prefix + '/');
-    parameters.rules.push_back(
-        {rule.pattern.substr(has_prefix ? prefix.size() : 0), converted(rule.parameters)});
-  }
-  return parameters;
+  return rejects(parameters.everywhere) ||
+         std::any_of(parameters.rules.begin(), parameters.rules.end(),
+                     [&](const auto& rule) { return rejects(rule.parameters); });
 }
 
 class ContentComparison {
@@ -62,7 +52,7 @@ class ContentComparison {
     const auto identical = have_same_bytes(a, b);
     if (!identical) return identical.error();
     Comparison comparison;
-    if (*identical && parameters_.everywhere.nan != validator::compare::NanPolicy::reject) {
+    if (*identical && !rejects_nan(parameters_)) {
       return comparison;
     }
     const auto format = format_of(a);
@@ -72,6 +62,11 @@ class ContentComparison {
     if (*format != *other) {
       comparison.differ(prefix, std::string(description_of(*format)) + " and " +
                                     std::string(description_of(*other)));
+      return comparison;
+    }
+    if (*format == ContentFormat::archive && rejects_nan(parameters_)) {
+      comparison.cannot_compare(prefix,
+                                "nan=reject cannot be applied to the members of an archive");
       return comparison;
     }
     if (*format == ContentFormat::archive && depth < deepest_archive) {
@@ -101,18 +96,34 @@ class ContentComparison {
     if (!a) return a.error();
     auto b = open_result_file(path_b, Links::refuse);
     if (!b) return b.error();
-    if (format == ContentFormat::text) {
-      return compare_texts(
-          std::move(*a), std::move(*b), prefix,
-          parameters_.at(prefix.empty() ? "/" : prefix).tolerance(NumberType::f64));
-    }
+    if (format == ContentFormat::text) return compare_as_text(std::move(*a), std::move(*b), prefix);
     if (format <= ContentFormat::archive)
       return compare_bytes(std::move(*a), std::move(*b), prefix);
-    if (format == ContentFormat::hdf5)
-      return compare_hdf5(*a, *b, prefix, for_hdf5(parameters_, prefix));
+    if (format == ContentFormat::hdf5) return compare_hdf5_content(*a, *b, prefix, parameters_);
     const auto reader = reader_of(format);
     if (!reader) return reader.error();
     return compare_blocks(*a, *b, *reader, parameters_, prefix);
+  }
+
+  Result<Comparison> compare_as_text(ResultFile a, ResultFile b, const std::string& prefix) const {
+    const PartParameters& rules =
+        parameters_.at(prefix.empty() ? '/' + std::string(text_part) : prefix);
+    if (rules.check == ContentCheck::ignore) return Comparison();
+    ColumnTolerances columns;
+    for (std::size_t i = 1; i <= validator::compare::ColumnCounter::widest_table; ++i) {
+      const PartParameters& own = parameters_.at(prefix + column_part(i));
+      if (&own == &parameters_.everywhere || own == rules) continue;
+      columns[i] = own.check == ContentCheck::ignore
+                       ? std::nullopt
+                       : std::optional(own.tolerance(NumberType::f64));
+    }
+    // As numbers, 1.10 and 1.1 would be equal, and so would two IDs of twenty digits.
+    const bool is_exact =
+        rules.rtol == 0 && rules.atol == 0 && columns.empty() && !rejects_nan(parameters_);
+    if (is_exact || prefix.ends_with("/xl/sharedStrings.xml"))
+      return compare_bytes(std::move(a), std::move(b), prefix);
+    return compare_texts(std::move(a), std::move(b), prefix, rules.tolerance(NumberType::f64),
+                         validator::compare::DecimalMark::point, std::move(columns));
   }
 
   Result<Comparison> compare_members(const std::string& a, const std::string& b,

@@ -30,7 +30,14 @@ ContentFormat format_by_head(std::string_view head) {
   if (head.size() > 4 && head.substr(4).starts_with("\0\0\0\0{\""sv)) {
     return ContentFormat::safetensors;
   }
-  return head.find('\0') == std::string_view::npos ? ContentFormat::text : ContentFormat::binary;
+  if (head.starts_with('<') && head.substr(0, 100).find("<worksheet") != std::string_view::npos) {
+    return ContentFormat::sheet;
+  }
+  const auto is_binary = [](unsigned char c) {
+    return c < ' ' && c != '\033' && (c < '\a' || c > '\r');
+  };
+  return std::any_of(head.begin(), head.end(), is_binary) ? ContentFormat::binary
+                                                          : ContentFormat::text;
 }
 
 }  // namespace
@@ -49,40 +56,24 @@ core::Result<ContentFormat> format_of(const std::string& path) {
 }
 
 std::string_view description_of(ContentFormat format) {
-  constexpr std::array<std::string_view, 9> descriptions{
-      "a text file", "a binary file", "an archive",         "an HDF5 file",      "a NetCDF file",
-      "a FITS file", "a NumPy file",  "a safetensors file", "an SQLite database"};
+  constexpr std::array<std::string_view, 10> descriptions{
+      "a text file", "a binary file", "an archive",         "an HDF5 file",       "a NetCDF file",
+      "a FITS file", "a NumPy file",  "a safetensors file", "an SQLite database", "a worksheet"};
   return descriptions.at(static_cast<std::size_t>(format));
 }
 
-bool is_history(std::string_view name) {
-  static constexpr std::array<std::string_view, 22> names{"history",
-                                                          "historyofappendedfiles",
-                                                          "date",
-                                                          "datecreated",
-                                                          "datemodified",
-                                                          "dateissued",
-                                                          "datemetadatamodified",
-                                                          "created",
-                                                          "createdat",
-                                                          "createdon",
-                                                          "creationdate",
-                                                          "creationtime",
-                                                          "modified",
-                                                          "trackingid",
-                                                          "uuid",
-                                                          "ncproperties",
-                                                          "ncoopenmpthreadnumber",
-                                                          "checksum",
-                                                          "datasum",
-                                                          "zhecksum",
-                                                          "zdatasum",
-                                                          "iraftlm"};
+bool is_history(std::string_view name, bool is_of_whole_file) {
+  static constexpr std::array<std::string_view, 18> names{
+      "history",      "historyofappendedfiles", "date",     "datecreated", "datemodified",
+      "dateissued",   "datemetadatamodified",   "created",  "createdat",   "createdon",
+      "creationdate", "creationtime",           "modified", "trackingid",  "uuid",
+      "ncproperties", "ncoopenmpthreadnumber",  "iraftlm"};
   std::string letters;
   for (const char character : name) {
     const auto code = static_cast<unsigned char>(character);
     if (character != '_' && character != '-') letters += static_cast<char>(std::tolower(code));
   }
+  if (letters == "date" && !is_of_whole_file) return false;
   return std::find(names.begin(), names.end(), letters) != names.end();
 }
 

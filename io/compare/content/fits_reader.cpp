@@ -1,3 +1,5 @@
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <cstring>
@@ -28,6 +30,7 @@ struct Library {
   int (*card_count)(File, int*, int*, int*) = nullptr;
   int (*card)(File, int, char*, char*, char*, int*) = nullptr;
   int (*card_class)(char*) = nullptr;
+  int (*is_compressed)(File, int*) = nullptr;
   int (*text_key)(File, const char*, char*, char*, int*) = nullptr;
   int (*image)(File, int, int*, int*, Long*, int*) = nullptr;
   int (*scale_image)(File, double, double, int*) = nullptr;
@@ -43,7 +46,10 @@ struct Library {
 constexpr int end_of_file = 107;
 constexpr int image_unit = 0;
 constexpr int ascii_table = 1;
-constexpr int last_layout_class = 20;  ///< of keywords for structure and compression
+constexpr int structure_class = 10;  ///< of keywords, as are the next
+constexpr int compression_class = 20;
+constexpr int checksum_class = 100;
+constexpr int long_code = 81;
 constexpr int bit_code = 1;
 constexpr int string_code = 16;
 
@@ -80,7 +86,8 @@ Result<Library> load() {
       shared->find("ffgpv", ff.read_image) && shared->find("ffgnrwll", ff.row_count) &&
       shared->find("ffgncl", ff.column_count) && shared->find("ffgtclll", ff.column) &&
       shared->find("fftscl", ff.scale_column) && shared->find("ffgdesll", ff.cell_length) &&
-      shared->find("ffgcv", ff.read_column);
+      shared->find("ffgcv", ff.read_column) &&
+      shared->find("fits_is_compressed_image", ff.is_compressed);
   if (complete) return ff;
   return core::make_error(core::ErrorCode::unsupported, "libcfitsio is too old; install CFITSIO 4");
 }
@@ -102,10 +109,14 @@ class FileWalk {
   Result<void> run(const ResultFile& file) {
     bytes_left_ = most_inflated_bytes(file);
     ff_.open(&file_, descriptor_path(file).c_str(), 0, &status_);
+    Long end = 0;
     for (int unit = 0; is_good(); ++unit) {
       part_ = '/' + std::to_string(unit);
       int kind = 0;
-      if (ff_.move_to(file_, unit + 1, &kind, &status_) == end_of_file && unit > 0) return {};
+      if (ff_.move_to(file_, unit + 1, &kind, &status_) == end_of_file && unit > 0)
+        return check_padding(file, end);
+      Long begin = 0;
+      if (is_good()) ff_.offsets(file_, &begin, &begin, &end, &status_);
       const std::string path = part_;
       read_header(path);
       if (is_good()) kind == image_unit ? read_image() : read_table(path, kind == ascii_table);
@@ -117,6 +128,19 @@ class FileWalk {
 
  private:
   [[nodiscard]] bool is_good() const { return status_ == 0 && problem_.empty(); }
+
+  /// CFITSIO takes a header of zeros for the end of the file.
+  [[nodiscard]] Result<void> check_padding(const ResultFile& file, Long offset) const {
+    std::string bytes(std::size_t{1} << 16, '\0');
+    for (ssize_t count = 0;
+         (count = ::pread(file.descriptor.get(), bytes.data(), bytes.size(), offset)) > 0;
+         offset += count) {
+      if (bytes.find_first_not_of(std::string_view("\0 ", 2)) != std::string::npos) {
+        return damaged_part(part_, "data follow without a valid header");
+      }
+    }
+    return {};
+  }
 
   void spend(std::uint64_t bytes) {
     if (bytes > bytes_left_) problem_ = "the file declares more values than it can hold";
@@ -135,8 +159,13 @@ class FileWalk {
       if (ff_.card(file_, i, name.data(), value.data(), comment.data(), &status_) != 0) return;
       std::string record = name.data();
       record.resize(80, ' ');
-      if (is_history(name.data()) || ff_.card_class(record.data()) <= last_layout_class) continue;
+      const int kind = ff_.card_class(record.data());
+      if (is_history(name.data()) || kind == structure_class || kind == checksum_class ||
+          (kind == compression_class && ff_.is_compressed(file_, &status_) != 0)) {
+        continue;
+      }
       const std::string part = path + '@' + name.data();
+      out_.section(part, "a keyword");
       const auto number = validator::compare::number_in(value.data());
       if (number && std::holds_alternative<double>(*number)) {
         std::memcpy(out_.buffer(), &std::get<double>(*number), sizeof(double));
@@ -179,7 +208,7 @@ class FileWalk {
     }
   }
 
-  std::optional<Column> column_of(int number, const std::string& path) {
+  std::optional<Column> column_of(int number, const std::string& path, bool is_ascii) {
     Column column{.number = number, .part = {}};
     Card name{};
     int no_name = 0;
@@ -189,6 +218,7 @@ class FileWalk {
     ff_.column(file_, number, &code, &column.repeat, &column.width, &status_);
     ff_.scale_column(file_, number, 1, 0, &status_);
     column.is_variable = code < 0;
+    if (is_ascii && (code == 21 || code == 41)) code = long_code;  // its width is no limit
     const auto* const type =
         std::find_if(value_types.begin(), value_types.end(),
                      [&](const auto& one) { return one.code == std::abs(code); });
@@ -255,7 +285,7 @@ class FileWalk {
     std::string layout = std::to_string(rows) + " rows\n";
     Long row_bytes = 1;
     for (int number = 1; number <= count; ++number) {
-      const auto column = column_of(number, path);
+      const auto column = column_of(number, path, is_ascii);
       if (!column) return;
       layout += column->part + ": " + std::to_string(column->is_variable ? 0 : column->repeat) +
                 " of type " + std::to_string(column->type.code) + '\n';

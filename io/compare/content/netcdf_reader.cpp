@@ -4,9 +4,11 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <vector>
 
 #include "io/compare/content/file_format.hpp"
+#include "io/compare/content/hdf5_census.hpp"
 #include "io/compare/content/readers.hpp"
 #include "io/os/shared_library.hpp"
 
@@ -36,12 +38,14 @@ struct Library {
   int (*chunking)(int, int, int*, std::size_t*) = nullptr;
   int (*set_cache)(int, int, std::size_t, std::size_t, float) = nullptr;
   int (*user_type)(int, int, char*, std::size_t*, int*, std::size_t*, int*) = nullptr;
+  int (*enum_member)(int, int, int, char*, void*) = nullptr;
 };
 
 constexpr int global = -1;
 constexpr int char_type = 2;
 constexpr int string_type = 12;
 constexpr int enum_class = 15;
+constexpr const char* unsupported_type = "the type is not supported; use the comparator 'hdf5'";
 constexpr std::size_t most_dimensions = 1024;
 constexpr std::size_t cache_bytes = std::size_t{48} << 20;
 
@@ -79,7 +83,8 @@ Result<Library> load() {
       shared->find("nc_get_vara", nc.read) && shared->find("nc_free_string", nc.free_strings) &&
       shared->find("nc_inq_var_chunking", nc.chunking) &&
       shared->find("nc_set_var_chunk_cache", nc.set_cache) &&
-      shared->find("nc_inq_user_type", nc.user_type);
+      shared->find("nc_inq_user_type", nc.user_type) &&
+      shared->find("nc_inq_enum_member", nc.enum_member);
   if (complete) return nc;
   return core::make_error(core::ErrorCode::unsupported, "libnetcdf is too old; install netCDF-C 4");
 }
@@ -94,8 +99,9 @@ void allow_one_more_descriptor() {
 
 class FileWalk {
  public:
-  FileWalk(const Library& library, BlockWriter& out, std::uint64_t most_bytes)
-      : nc_(library), out_(out), bytes_left_(most_bytes) {}
+  FileWalk(const Library& library, BlockWriter& out, std::uint64_t most_bytes,
+           std::set<std::string>& unread)
+      : nc_(library), out_(out), bytes_left_(most_bytes), unread_(unread) {}
 
   /// Everything by name: the order of definition is no content.
   Result<void> read_group(int group, const std::string& path, int depth) {
@@ -155,12 +161,22 @@ class FileWalk {
     return {};
   }
 
-  /// An enumeration is read as its base type.
-  [[nodiscard]] Result<int> plain_type(int group, int type, const std::string& part) const {
+  /// An enumeration is read as its base type, after its members.
+  Result<int> plain_type(int group, int type, const std::string& part) {
+    unread_.erase(part);
     int kind = enum_class;
-    if (type > string_type) nc_.user_type(group, type, nullptr, nullptr, &type, nullptr, &kind);
-    if (kind == enum_class && type >= 1 && type <= string_type) return type;
-    return damaged_part(part, "user-defined types are not supported; use the comparator 'hdf5'");
+    int base = type;
+    std::size_t members = 0;
+    if (type > string_type) nc_.user_type(group, type, nullptr, nullptr, &base, &members, &kind);
+    if (kind != enum_class || base < 1 || base > string_type)
+      return damaged_part(part, unsupported_type);
+    for (std::size_t i = 0; i < members; ++i) {
+      Name name{};
+      std::uint64_t value = 0;
+      nc_.enum_member(group, type, static_cast<int>(i), name.data(), &value);
+      out_.section(part, std::string(name.data()) + " = " + std::to_string(value));
+    }
+    return base;
   }
 
   static const ValueType& value_type(int type) {
@@ -185,6 +201,8 @@ class FileWalk {
     std::size_t count = 0;
     if (const int status = nc_.attribute(group, id, name.c_str(), &stored, &count))
       return failed(part, status);
+    if (is_history(name, part.starts_with("/@")) && (stored == char_type || stored == string_type))
+      return {};
     const auto type = plain_type(group, stored, part);
     if (!type) return type.error();
     if (count > BlockWriter::block_bytes / size_of(value_type(*type).number)) {
@@ -205,7 +223,7 @@ class FileWalk {
       Name name{};
       if (const int status = nc_.attribute_name(group, id, i, name.data()))
         return failed(path, status);
-      if (!is_history(name.data())) names.emplace_back(name.data());
+      names.emplace_back(name.data());
     }
     std::sort(names.begin(), names.end());
     for (const std::string& name : names) {
@@ -282,6 +300,7 @@ class FileWalk {
   const Library& nc_;
   BlockWriter& out_;
   std::uint64_t bytes_left_;
+  std::set<std::string>& unread_;
 };
 
 }  // namespace netcdf
@@ -292,14 +311,17 @@ core::Result<ContentReader> netcdf_reader() {
   return ContentReader([](const ResultFile& file, BlockWriter& out) -> core::Result<void> {
     char first = 0;
     const bool is_classic = ::pread(file.descriptor.get(), &first, 1, 0) == 1 && first == 'C';
+    auto unread = is_classic ? std::set<std::string>() : parts_of_unusual_type(file);
     netcdf::allow_one_more_descriptor();
     int root = 0;
     std::size_t buffer_bytes = std::size_t{256} << 10;
     if (const int status = library->open(descriptor_path(file).c_str(), 0, &buffer_bytes, &root)) {
       return damaged_part("header", library->message(status));
     }
-    return netcdf::FileWalk(*library, out, is_classic ? file.size : most_inflated_bytes(file))
-        .read_group(root, "", 0);
+    const std::uint64_t most_bytes = is_classic ? file.size : most_inflated_bytes(file);
+    auto done = netcdf::FileWalk(*library, out, most_bytes, unread).read_group(root, "", 0);
+    if (done && !unread.empty()) return damaged_part(*unread.begin(), netcdf::unsupported_type);
+    return done;
   });
 }
 

@@ -9,6 +9,7 @@ namespace nexa::io::compare {
 core::Result<ContentReader> netcdf_reader();
 core::Result<ContentReader> fits_reader();
 
+core::Result<void> read_sheet(const ResultFile& file, BlockWriter& out);
 core::Result<void> read_sqlite(const ResultFile& file, BlockWriter& out);
 core::Result<void> read_npy(const ResultFile& file, BlockWriter& out);
 core::Result<void> read_safetensors(const ResultFile& file, BlockWriter& out);

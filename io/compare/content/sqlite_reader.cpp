@@ -108,6 +108,10 @@ core::Result<void> read_sqlite(const ResultFile& file, BlockWriter& out) {
   const std::unique_ptr<sqlite3, int (*)(sqlite3*)> closer(database, sqlite3_close_v2);
   sqlite3_exec(database, "PRAGMA trusted_schema = 0; PRAGMA cell_size_check = 1", nullptr, nullptr,
                nullptr);
+  const sqlite::Statement version = sqlite::prepare(database, "PRAGMA user_version");
+  if (version && sqlite3_step(version.get()) == SQLITE_ROW) {
+    out.text("/@user_version", std::to_string(sqlite3_column_int(version.get(), 0)));
+  }
   const sqlite::Statement objects = sqlite::prepare(
       database,
       "SELECT name, sql, type = 'table' AND rootpage > 0 FROM sqlite_master ORDER BY 1, 2");

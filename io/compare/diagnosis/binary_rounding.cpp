@@ -57,12 +57,15 @@ struct LowHalves {
   std::size_t plausible = 0;  ///< as float32; half of the random ones are
   std::size_t alike = 0;      ///< in magnitude to their high half; a sixth of the random ones are
 
+  std::size_t integers = 0;  ///< below 2^20, as in records of an index and a float32
+
   LowHalves(std::string_view bytes, bool is_big_endian) {
     const FloatLayout& single = float_layouts.at(is_big_endian ? 3 : 2);
     for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
       const double low = std::abs(float_at(bytes, is_big_endian ? at + 4 : at, single));
       const double high = std::abs(float_at(bytes, is_big_endian ? at : at + 4, single));
       count += low != 0 ? 1 : 0;
+      integers += low != 0 && low < 0x1p-129 ? 1 : 0;
       plausible += low > 1e-20 && low < 1e20 ? 1 : 0;
       alike += low > 1e-6 * high && low < 1e6 * high ? 1 : 0;
     }
@@ -91,7 +94,7 @@ struct BytePair {
     const LowHalves halves(a.substr(at - std::min(at, std::size_t{64}) / 8 * 8, 128),
                            layout.is_big_endian);
     // Repeated values would be alike by one chance.
-    return halves.alike >= 14 && a.substr(at, 8) != a.substr(at + 8, 8);
+    return halves.alike + halves.integers >= 14 && a.substr(at, 8) != a.substr(at + 8, 8);
   }
 
   [[nodiscard]] bool is_rounded(std::size_t at, const FloatLayout& layout) const {
@@ -151,6 +154,7 @@ std::string_view raw_array_format(const std::string& path, std::uint64_t offset)
   const std::string head = read(0, 256);
   const LowHalves halves(read((offset - std::min<std::uint64_t>(offset, 2048)) / 8 * 8, 4096),
                          false);
+  if (2 * halves.integers > halves.count && halves.count >= 8) return {};
   const bool are_singles = 2 * halves.alike > halves.count ||
                            (halves.count >= 16 && 10 * halves.plausible >= 9 * halves.count);
   const bool fits_singles = is_array_of(head, float_layouts[2], 1e20);

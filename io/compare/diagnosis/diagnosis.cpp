@@ -7,8 +7,10 @@
 #include <string_view>
 #include <utility>
 
+#include "io/compare/content/file_format.hpp"
 #include "io/compare/diagnosis/file_diagnosis.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
+#include "io/compare/diagnosis/print_commands.hpp"
 #include "io/compare/output_comparer.hpp"
 #include "io/job/output_patterns.hpp"
 #include "io/job/rules.hpp"
@@ -111,7 +113,7 @@ class ResultDiagnosis {
         if (found->remedy.exclude) {
           excluded_.insert(path.name);
         } else {
-          shared_.merge(found->remedy);
+          add_to_shared(found->remedy);
         }
       } else {
         has_remedy_ = false;
@@ -133,11 +135,18 @@ class ResultDiagnosis {
     for (auto& [name, file] : differing_) diagnosis.differing.push_back(std::move(file));
     diagnosis.uncompared.assign(uncompared_.begin(), uncompared_.end());
     if (has_remedy_ && excluded_.size() < compared_.size()) diagnosis.changes = changes_.result();
-    diagnosis.shared = shared_;
+    if (can_share_) diagnosis.shared = shared_;
     return diagnosis;
   }
 
  private:
+  void add_to_shared(const Remedy& remedy) {
+    const bool is_text = remedy.comparator == "absrel" && !remedy.unpack;
+    shared_.merge(remedy, is_text ? std::string(text_part) : "");
+    // `content` reads neither raw arrays nor decimal commas.
+    can_share_ = can_share_ && remedy.comparator.find("format=") == std::string::npos;
+  }
+
   Result<FileFindings> findings_of(const ComparedPath& path, const std::string& a,
                                    const std::string& b) {
     FileFindings found;
@@ -161,6 +170,7 @@ class ResultDiagnosis {
   std::map<std::string, DifferingFile> differing_;
   std::set<std::string> compared_, uncompared_, excluded_;
   Remedy shared_;
+  bool can_share_ = true;
   bool has_remedy_ = true;
 };
 
@@ -182,14 +192,19 @@ Closeness closeness_of(const std::vector<core::JobOutput>& outputs, const std::s
                        const std::string& b, const Workplace& workplace) {
   const auto paths = OutputComparer(outputs, workplace).compare(a, b, OutputComparer::Until::end);
   if (!paths) return Closeness::far;
-  DiagnosisContext context{workplace, std::time(nullptr), WorkBudget(60), /*tries_commands=*/false};
+  DiagnosisContext context{workplace, std::time(nullptr), WorkBudget(60)};
   Closeness closeness = Closeness::equal;
   for (const ComparedPath& path : *paths) {
     if (path.outcome.equal) continue;
     if (!path.is_file || !context.budget.spend(std::uint64_t{1} << 20)) return Closeness::far;
-    const auto found = diagnose_file(a + '/' + path.name, b + '/' + path.name, outputs[path.output],
-                                     path.outcome.reason, context);
-    if (!found || !found->is_only_rounding()) return Closeness::far;
+    const auto is_rounding = [&](bool tries_commands) {
+      context.tries_commands = tries_commands;
+      const auto found = diagnose_file(a + '/' + path.name, b + '/' + path.name,
+                                       outputs[path.output], path.outcome.reason, context);
+      return found && found->is_only_rounding();
+    };
+    if (!is_rounding(false) && (print_command_for(path.name).empty() || !is_rounding(true)))
+      return Closeness::far;
     closeness = Closeness::rounding;
   }
   return closeness;

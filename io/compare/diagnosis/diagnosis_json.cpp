@@ -137,9 +137,10 @@ Json to_json(const Diagnosis& diagnosis, const std::vector<core::JobOutput>& out
   json["suggestion"] = {{"yaml", comments + outputs_yaml(changed)},
                         {"outputs", Json::array()},
                         {"warnings", warnings}};
-  if (diagnosis.shared.comparator == "content") {
-    // sbatch has one comparator for all outputs.
-    const core::JobOutput& first = outputs[diagnosis.changes.front().output];
+  // sbatch has one comparator for all outputs.
+  const core::JobOutput& first = outputs[diagnosis.changes.front().output];
+  if (diagnosis.shared.comparator == "content" ||
+      (!diagnosis.shared.comparator.empty() && first.comparator.starts_with("content"))) {
     json["suggestion"]["shared_comparator"] = with_remedy(first, diagnosis.shared).comparator;
   }
   for (const core::JobOutput& output : changed) {

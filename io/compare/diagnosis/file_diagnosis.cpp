@@ -62,12 +62,13 @@ class FileDiagnosis {
     return std::holds_alternative<Kind>(comparator_);
   }
 
-  static void add_size_of_rounding(Finding& finding, const Remedy& remedy) {
+  static void add_size_of_rounding(Finding& finding, Remedy remedy) {
     const auto add = [&](const char* kind, double size) {
       if (size == 0) return;
       finding.detail += fmt::format("{}largest {} difference {:.2g}",
                                     finding.detail.empty() ? "" : "; ", kind, size);
     };
+    remedy.flatten();
     add("relative", std::max({remedy.relative, remedy.relative32, remedy.relative16}));
     add("absolute", remedy.absolute);
   }
@@ -90,11 +91,10 @@ class FileDiagnosis {
   bool confirm(const std::string& a, const std::string& b, FileFindings& found) const {
     Remedy& remedy = found.remedy;
     if (agree_under(with_remedy(rules_, remedy), a, b)) return true;
-    if (remedy.comparator.empty() || (remedy.nan_equal && remedy.part_atol.empty())) return false;
+    if (remedy.comparator.empty() || (remedy.nan_equal && remedy.parts.empty())) return false;
     remedy.nan_equal = true;
-    for (const auto& [part, atol] : std::exchange(remedy.part_atol, {})) {
-      remedy.atol = std::max(remedy.atol, atol);
-    }
+    if (agree_under(with_remedy(rules_, remedy), a, b)) return true;
+    remedy.flatten();
     return agree_under(with_remedy(rules_, remedy), a, b);
   }
 
@@ -106,7 +106,7 @@ class FileDiagnosis {
     } else if (const auto* ulp = std::get_if<kinds::UlpParameters>(&comparator_)) {
       if (ulp->format == kinds::FileFormat::text) return ulp->tolerance();
     } else if (const auto* content = std::get_if<kinds::ContentParameters>(&comparator_)) {
-      return content->everywhere.tolerance(kinds::NumberType::f64);
+      return content->at('/' + std::string(text_part)).tolerance(kinds::NumberType::f64);
     }
     return std::nullopt;
   }
@@ -145,7 +145,9 @@ class FileDiagnosis {
     if (comparator.starts_with("ulp")) {
       comparator = with_parameter(comparator, "ulps", "0");
     } else {
-      comparator = with_parameter(comparator, "rtol", "0");
+      // Without any tolerance, `content` would not read the numbers of a text.
+      comparator =
+          with_parameter(comparator, "rtol", comparator.starts_with("content") ? "1e-300" : "0");
     }
     comparator = with_parameter(with_parameter(comparator, "atol", "0"), "nan", "equal");
     return outcome_under(
@@ -177,7 +179,7 @@ class FileDiagnosis {
     }
     // One tolerance is all that `hdf5` offers for the whole file.
     if (is_hdf5 && rules_.comparator == "exact" && !rules_.unpack && rules_.ignore_lines.empty() &&
-        remedy.relative32 + remedy.relative16 + remedy.absolute == 0) {
+        remedy.relative32 + remedy.relative16 + remedy.absolute == 0 && remedy.parts.empty()) {
       remedy.comparator = "hdf5";
       if (!agree_under(with_remedy(rules_, remedy), a, b)) remedy.comparator = "content";
     }

@@ -25,7 +25,7 @@ constexpr std::array<CauseTexts, 14> cause_texts{{
     {"archive_metadata", "archive metadata (timestamps, order or compression); the content agrees",
      "compare by content with 'unpack'"},
     {"hdf5_metadata", "HDF5 metadata such as timestamps; the data agree",
-     "use the hdf5 comparator"},
+     "use the hdf5 comparator, or 'content'"},
     {"file_metadata", "the dates, the history or the layout of the file; the data agree",
      "compare its content, with the comparator 'content' or with 'print'"},
     {"line_order", "the same lines in another order, as from parallel workers", "sort the output"},

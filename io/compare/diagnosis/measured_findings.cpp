@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "io/compare/content/file_format.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
 #include "io/compare/diagnosis/timing_lines.hpp"
 #include "io/compare/plain_files.hpp"
@@ -24,6 +25,12 @@ bool is_named_as_timing(const std::string& part, std::time_t now) {
   TimingLines timing;
   timing.advance(line);
   return timing.may_vary(line) && split_line(line, now).fields.size() == 1;
+}
+
+bool is_creation_time(const std::string& part) {
+  const std::size_t at = part.rfind('@');
+  return at != std::string::npos && is_history(part.substr(at + 1)) &&
+         part.find("reat", at) != std::string::npos;
 }
 
 /// A date that is not of this year is a result.
@@ -49,16 +56,21 @@ Cause cause_of_text(const validator::compare::TextDifference& text, std::time_t 
 }
 
 void add_to_remedy(Remedy& remedy, const validator::compare::Rounding& rounding, bool by_part) {
-  double& relative = !by_part || rounding.precision == Precision::binary64 ? remedy.relative
-                     : rounding.precision == Precision::binary32           ? remedy.relative32
-                                                                           : remedy.relative16;
+  // Numbers of binary32 in an array of binary64 must not loosen the tolerance of other arrays.
+  const bool is_widened =
+      by_part && rounding.precision == Precision::binary64 && rounding.is_coarse;
+  double& relative = is_widened
+                         ? remedy.parts[rounding.part.size() > 1 ? rounding.part : ""].relative
+                     : !by_part || rounding.precision == Precision::binary64 ? remedy.relative
+                     : rounding.precision == Precision::binary32             ? remedy.relative32
+                                                                             : remedy.relative16;
   relative = std::max(relative, rounding.relative);
   remedy.is_large = remedy.is_large || rounding.is_large;
   if (rounding.absolute == 0) return;
   remedy.absolute = std::max(remedy.absolute, rounding.absolute);
   double& atol =
-      by_part && rounding.part.size() > 1 ? remedy.part_atol[rounding.part] : remedy.atol;
-  atol = std::max(atol, atol_for(rounding.absolute, rounding.is_coarse));
+      by_part && rounding.part.size() > 1 ? remedy.parts[rounding.part].atol : remedy.atol;
+  atol = std::max(atol, rounding.is_packed ? 1 : atol_for(rounding.absolute, rounding.is_coarse));
 }
 
 }  // namespace
@@ -80,12 +92,13 @@ std::optional<FileFindings> findings_from(const validator::compare::Comparison& 
     if (rounding.is_rounding) {
       finding.cause = Cause::last_digits;
       add_to_remedy(found.remedy, rounding, by_part);
-    } else if (by_part && is_named_as_timing(rounding.part, now)) {
-      finding.cause = Cause::elapsed_time;
+    } else if (by_part &&
+               (is_creation_time(rounding.part) || is_named_as_timing(rounding.part, now))) {
+      finding.cause = is_creation_time(rounding.part) ? Cause::timestamp : Cause::elapsed_time;
       finding.detail = "judged by its name";
       found.remedy.ignored_parts.insert(rounding.part);
     }
-    if (finding.cause != Cause::elapsed_time) finding.detail = rounding.example;
+    if (finding.detail.empty()) finding.detail = rounding.example;
     found.add(std::move(finding));
   }
   return found;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 #include <variant>
 
 #include "validator/compare/comparator.hpp"
@@ -14,7 +15,7 @@ namespace {
 
 namespace kinds = validator::compare;
 
-constexpr std::size_t most_part_rules = 24;
+constexpr std::size_t most_part_rules = 40;
 
 /// `5e-4`, `1.5e-3`.
 std::string tolerance_text(double value) {
@@ -36,7 +37,8 @@ double rounded_up(double value) {
 /// About 100 times the observed difference. It stays a tenth below an error of 1e-6 in binary64, or
 /// of 1e-3 in binary32, as long as the difference allows that.
 double rtol_for(double observed) {
-  const double most = observed <= 2.5e-8 ? 1e-7 : observed <= 2.5e-5 ? 1e-4 : 5e-4;
+  if (observed > 2.5e-4) return 1.5 * observed;  // the last digit of a short number
+  const double most = observed <= fine_rounding ? 1e-7 : observed <= 2.5e-5 ? 1e-4 : 5e-4;
   return std::clamp(100 * power_of_ten_above(observed), 1e-12, most);
 }
 
@@ -60,23 +62,43 @@ kinds::PartParameters bounds_of(const kinds::Comparator& comparator, const std::
   return {.rtol = text.find("rtol=") == std::string::npos ? 0 : bounds.rtol, .atol = bounds.atol};
 }
 
-std::string with_part_rules(std::string text, const Remedy& remedy, double present_atol) {
-  double largest = 0;
-  for (const auto& [part, atol] : remedy.part_atol) {
-    largest = std::max(largest, atol);
-    if (remedy.part_atol.size() > most_part_rules || atol <= present_atol) continue;
-    text += '+' + kinds::escaped_pattern(part) + ":atol=" + tolerance_text(atol);
+std::string with_part_rules(std::string text, const Remedy& remedy) {
+  const auto parsed = kinds::parse_comparator(text);
+  if (!parsed) return text;
+  const auto& content = std::get<kinds::ContentParameters>(*parsed);
+  for (const auto& [part, wanted] : remedy.parts) {
+    // The last rule that matches applies, so the new one keeps the bounds of an earlier one.
+    const kinds::PartParameters& before = content.at(part);
+    kinds::PartParameters own = before;
+    if (wanted.relative > 0) own.rtol = std::max(own.rtol, rtol_for(wanted.relative));
+    own.atol = std::max(own.atol, wanted.atol);
+    if (own == before) continue;
+    std::vector<std::string> bounds;
+    using Part = kinds::PartParameters;
+    for (const auto& [name, bound] : {std::pair("rtol=", &Part::rtol),
+                                      {"rtol32=", &Part::rtol32},
+                                      {"rtol16=", &Part::rtol16},
+                                      {"atol=", &Part::atol}}) {
+      if (own.*bound != content.everywhere.*bound)
+        bounds.push_back(name + tolerance_text(own.*bound));
+    }
+    text +=
+        fmt::format("+{}:{}", kinds::escaped_pattern(part),
+                    bounds.empty() ? "check=values" : fmt::format("{}", fmt::join(bounds, ",")));
   }
-  if (remedy.part_atol.size() > most_part_rules)
-    text = with_at_least(text, "atol", present_atol, largest);
   for (const std::string& part : remedy.ignored_parts) {
     text += '+' + kinds::escaped_pattern(part) + ":check=ignore";
   }
   return text;
 }
 
-std::string comparator_with(std::string text, const Remedy& remedy) {
+std::string comparator_with(std::string text, Remedy remedy) {
   if (text == "exact") text = remedy.comparator;
+  if (const auto whole = remedy.parts.extract("")) {
+    remedy.relative = std::max(remedy.relative, whole.mapped().relative);
+  }
+  const bool has_rules = remedy.comparator == "content" || text.starts_with("content");
+  if (!has_rules || remedy.parts.size() > most_part_rules) remedy.flatten();
   const auto parsed = kinds::parse_comparator(text);
   if (!parsed) return text;
   const kinds::PartParameters present = bounds_of(*parsed, text);
@@ -100,10 +122,17 @@ std::string comparator_with(std::string text, const Remedy& remedy) {
   }
   if (remedy.nan_equal && present.nan != kinds::NanPolicy::equal)
     text = with_parameter(text, "nan", "equal");
-  return with_part_rules(text, remedy, std::max(present.atol, remedy.atol));
+  return with_part_rules(text, remedy);
 }
 
 }  // namespace
+
+void Remedy::flatten() {
+  for (const auto& [part, wanted] : std::exchange(parts, {})) {
+    relative = std::max(relative, wanted.relative);
+    atol = std::max(atol, wanted.atol);
+  }
+}
 
 void Remedy::merge(const Remedy& other, const std::string& member) {
   const std::string prefix = member.empty() ? "" : '/' + member;
@@ -119,16 +148,26 @@ void Remedy::merge(const Remedy& other, const std::string& member) {
       (reads_formats(comparator) || reads_formats(other.comparator))) {
     comparator = "content";
   }
-  relative = std::max(relative, other.relative);
+
   relative32 = std::max(relative32, other.relative32);
   relative16 = std::max(relative16, other.relative16);
   absolute = std::max(absolute, other.absolute);
-  const bool is_own_part = !prefix.empty() && other.comparator == "content" && other.atol > 0;
-  double& bound = is_own_part ? part_atol[prefix] : atol;
-  bound = std::max(bound, other.atol);
-  for (const auto& [part, wanted] : other.part_atol) {
-    part_atol[prefix + part] = std::max(part_atol[prefix + part], wanted);
+  const auto add_part = [this](const std::string& part, const PartBounds& wanted) {
+    PartBounds& own = parts[part];
+    own = {std::max(own.relative, wanted.relative), std::max(own.atol, wanted.atol)};
+  };
+  // The few digits of one text are no reason to loosen the tolerance of other members.
+  if (!prefix.empty() && other.comparator == "absrel" && other.relative > fine_rounding) {
+    add_part(prefix, {.relative = other.relative});
+  } else {
+    relative = std::max(relative, other.relative);
   }
+  if (!prefix.empty() && other.atol > 0) {
+    add_part(prefix, {.atol = other.atol});
+  } else {
+    atol = std::max(atol, other.atol);
+  }
+  for (const auto& [part, wanted] : other.parts) add_part(prefix + part, wanted);
   for (const std::string& part : other.ignored_parts) ignored_parts.insert(prefix + part);
   nan_equal = nan_equal || other.nan_equal;
   is_large = is_large || other.is_large;
@@ -156,9 +195,11 @@ std::string uncaught_errors(const std::string& comparator) {
     const auto& [pattern, part] = content->rules[i];
     if (part.check == kinds::ContentCheck::ignore) {
       errors.push_back("any error in " + kinds::escaped_pattern(pattern));
-    } else if (part.atol > bounds.atol) {
-      add("absolute", part.atol, " in " + kinds::escaped_pattern(pattern));
+      continue;
     }
+    const std::string where = " in " + kinds::escaped_pattern(pattern);
+    if (part.rtol > bounds.rtol) add("relative", part.rtol, where);
+    if (part.atol > bounds.atol) add("absolute", part.atol, where);
   }
   return fmt::format("{}", fmt::join(errors, ", "));
 }

@@ -10,6 +10,9 @@
 
 namespace nexa::io::compare {
 
+/// A tolerance for a relative difference up to this still catches an error of 1e-6.
+inline constexpr double fine_rounding = 2.5e-8;
+
 /// A change to the rules of an output that makes replicas agree.
 struct Remedy {
   bool exclude = false;        ///< only `compare: false` helps
@@ -25,12 +28,19 @@ struct Remedy {
   double relative16 = 0;
   double absolute = 0;  ///< the largest difference of numbers near zero
   double atol = 0;
-  std::map<std::string, double> part_atol;  ///< for the rules of `content`, as are the next
+  struct PartBounds {
+    double relative = 0;
+    double atol = 0;
+  };
+  /// For the rules of `content`, as are the next. The empty name is the whole file.
+  std::map<std::string, PartBounds> parts;
   std::set<std::string> ignored_parts;
   bool nan_equal = false;
   bool is_large = false;  ///< the rounding of binary64 is large enough to be an error
 
   void exclude_with_results() { exclude = hides_results = true; }
+  /// Applies the bounds of the parts to the whole file.
+  void flatten();
   /// Adds the remedy of another file, or of the archive member with this name.
   void merge(const Remedy& other, const std::string& member = {});
 };

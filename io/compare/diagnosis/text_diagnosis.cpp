@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "io/compare/content/file_format.hpp"
 #include "io/compare/diagnosis/field_masks.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
 #include "io/compare/diagnosis/text_rounding.hpp"
@@ -60,8 +61,13 @@ std::string byte_excerpt(std::string_view line, std::size_t at) {
 class TextDiagnosis {
  public:
   TextDiagnosis(const LineFilter& filter, const std::optional<Tolerance>& tolerance,
-                std::time_t now, WorkBudget& budget)
-      : filter_(filter), tolerance_(tolerance), now_(now), budget_(budget), masks_(now) {
+                bool has_columns, std::time_t now, WorkBudget& budget)
+      : filter_(filter),
+        tolerance_(tolerance),
+        has_columns_(has_columns),
+        now_(now),
+        budget_(budget),
+        masks_(now) {
     std::tm date{};
     ::gmtime_r(&now, &date);
     year_ = std::to_string(date.tm_year + 1900);
@@ -92,14 +98,16 @@ class TextDiagnosis {
   void survey(const std::string& path_a, const std::string& path_b) {
     auto a = KeptLines::open(path_a, filter_, budget_);
     auto b = KeptLines::open(path_b, filter_, budget_);
+    std::size_t equal_bytes = 0;
     for (std::size_t bytes_left = std::size_t{1} << 20; a && b && bytes_left > 0;) {
       const auto line_a = a->next();
       const auto line_b = b->next();
       if (!line_a || !line_b || line_a->empty() || is_binary_data(*line_a)) return;
       rounding_.set_line_count(a->number());
-      if (*line_a == *line_b) continue;
+      const bool is_equal = *line_a == *line_b;
+      if (is_equal && (equal_bytes += line_a->size()) > (std::size_t{256} << 10)) continue;
       rounding_.survey(split_line(*line_a, now_), split_line(*line_b, now_));
-      bytes_left -= std::min(bytes_left, line_a->size());
+      if (!is_equal) bytes_left -= std::min(bytes_left, line_a->size());
     }
   }
 
@@ -152,7 +160,7 @@ class TextDiagnosis {
   }
 
   Cause accept_nan() {
-    found_.remedy.comparator = "absrel";
+    if (found_.remedy.comparator.empty()) found_.remedy.comparator = "absrel";
     found_.remedy.nan_equal = true;
     return Cause::nan;
   }
@@ -196,13 +204,23 @@ class TextDiagnosis {
     const auto rounding = rounding_.judge(line, i, b);
     if (!(rounding && rounding->is_tiny) && timing_.is_timing(line, i)) return Cause::elapsed_time;
     if (!rounding) return Cause::values;
-    Remedy& remedy = found_.remedy;
-    remedy.comparator = "absrel";
-    remedy.relative = std::max(remedy.relative, rounding->relative);
-    remedy.absolute = std::max(remedy.absolute, rounding->absolute);
-    remedy.atol = std::max(remedy.atol, rounding->atol);
-    remedy.is_large = remedy.is_large || rounding->is_large;
+    cover(*rounding, line, i);
     return Cause::last_digits;
+  }
+
+  /// A loose bound goes to its column alone, where it could hide errors in the others.
+  void cover(const TextRounding::Difference& rounding, const SplitLine& line, std::size_t field) {
+    Remedy& remedy = found_.remedy;
+    const bool is_loose = rounding.relative > fine_rounding || rounding.atol > 0;
+    const auto column =
+        is_loose && has_columns_ ? rounding_.table_column(line, field) : std::nullopt;
+    if (column || remedy.comparator.empty()) remedy.comparator = column ? "content" : "absrel";
+    double& relative = column ? remedy.parts[column_part(*column)].relative : remedy.relative;
+    double& atol = column ? remedy.parts[column_part(*column)].atol : remedy.atol;
+    relative = std::max(relative, rounding.relative);
+    atol = std::max(atol, rounding.atol);
+    remedy.absolute = std::max(remedy.absolute, rounding.absolute);
+    remedy.is_large = remedy.is_large || rounding.is_large;
   }
 
   /// Masks the fields that have differed, and those that were equal only by chance.
@@ -254,6 +272,7 @@ class TextDiagnosis {
 
   const LineFilter& filter_;
   std::optional<Tolerance> tolerance_;
+  bool has_columns_;  ///< the hint may be `content`
   std::time_t now_;
   WorkBudget& budget_;
   std::string year_;
@@ -271,7 +290,8 @@ Result<FileFindings> diagnose_text(const std::string& a, const std::string& b,
                                    WorkBudget& budget) {
   const auto filter = LineFilter::compile(rules.ignore_lines);
   if (!filter) return filter.error();
-  return TextDiagnosis(*filter, tolerance, now, budget).run(a, b);
+  const bool has_columns = rules.comparator == "exact" || rules.comparator.starts_with("content");
+  return TextDiagnosis(*filter, tolerance, has_columns, now, budget).run(a, b);
 }
 
 }  // namespace nexa::io::compare

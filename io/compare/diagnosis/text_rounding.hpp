@@ -4,7 +4,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <utility>
+#include <string>
+#include <tuple>
 
 #include "io/compare/diagnosis/finding.hpp"
 #include "io/compare/diagnosis/line_fields.hpp"
@@ -12,9 +13,10 @@
 namespace nexa::io::compare {
 
 /// Tells rounding from other differences between the real numbers of two texts. Whether a value is
-/// near zero depends on the others, so the differing lines are surveyed first.
+/// near zero depends on the others, so the lines are surveyed first.
 class TextRounding {
  public:
+  /// Of lines that differ, and of some that do not.
   void survey(const SplitLine& a, const SplitLine& b);
   void set_line_count(std::uint64_t lines) { lines_ = lines; }
 
@@ -29,16 +31,31 @@ class TextRounding {
   [[nodiscard]] std::optional<Difference> judge(const SplitLine& line, std::size_t field,
                                                 const LineField& b) const;
 
- private:
-  /// The values that differ as those of binary32 do.
-  struct Column {
-    std::uint64_t count = 0;
-    double scale = 0;
-  };
+  /// The number of the field's column for the comparator `content`, if the line is a row of a table
+  /// with other columns of real numbers.
+  [[nodiscard]] std::optional<std::uint64_t> table_column(const SplitLine& line,
+                                                          std::size_t field) const;
 
-  double scale_ = 0;
+ private:
+  /// The numbers at one place of lines of one width, or else after one label.
+  struct Column {
+    std::uint64_t rows = 0;
+    double scale = 0;
+    std::uint64_t coarse = 0;  ///< that differ as those of binary32 do
+    double coarse_scale = 0;
+  };
+  using ColumnKey = std::tuple<std::size_t, std::size_t, std::string>;
+
+  static ColumnKey key_of(const SplitLine& line, std::size_t field);
+  [[nodiscard]] Column column_of(const SplitLine& line, std::size_t field) const;
+  [[nodiscard]] std::optional<Difference> judge_short(const LineField& a, const LineField& b,
+                                                      const Column& column) const;
+
+  double scale_ = 0;  ///< of the lines that differ
   std::uint64_t lines_ = 0;
-  std::map<std::pair<std::size_t, std::size_t>, Column> columns_;  ///< by width and index
+  std::uint64_t values_ = 0;
+  std::uint64_t differing_ = 0;
+  std::map<ColumnKey, Column> columns_;
 };
 
 }  // namespace nexa::io::compare

@@ -1,10 +1,13 @@
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <array>
+#include <bit>
 #include <cmath>
 #include <cstdio>
 #include <cstring>
 #include <filesystem>
+#include <numeric>
 #include <string>
 #include <vector>
 
@@ -69,6 +72,103 @@ std::string lines_of(const std::vector<Real>& values, const char* format) {
     text += line.data();
   }
   return text;
+}
+
+/// A table of 50 rows, whose cells are printed with these digits.
+template <class Cell>
+std::string table(const std::vector<int>& digits, Cell cell) {
+  std::string text;
+  for (int row = 0; row < 50; ++row) {
+    for (std::size_t column = 0; column < digits.size(); ++column) {
+      text +=
+          fmt::format("{}{:.{}e}", column > 0 ? "," : "", cell(row, column), digits[column] - 1);
+    }
+    text += '\n';
+  }
+  return text;
+}
+
+TEST(RoundingDiagnosis, ALooseBoundGoesToItsColumnAlone) {
+  // A pressure, a residual, a trace gas and a score in float32.
+  const auto write = [](double noise, std::size_t wrong = 9) {
+    return table({17, 17, 17, 8}, [&](int row, std::size_t column) {
+      const double wave = 1.5 + std::sin(row) / 3;
+      const std::array values{1e5 * wave * (1 + 1e-15 * noise), 1e-11 * std::cos(row * (1 + noise)),
+                              1e-10 * wave, wave * (1 + 3e-7 * noise)};
+      return values.at(column) *
+             (column == wrong && row == 7 ? (column == 3 ? 1.001 : 1.000001) : 1);
+    });
+  };
+  const Replicas close(write(0), write(1));
+  EXPECT_EQ(close.closeness(), Closeness::rounding);
+  const std::string hint = close.hint();
+  EXPECT_EQ(close.closeness(hint), Closeness::equal) << hint;
+  for (const std::size_t column : {0U, 2U, 3U}) {
+    EXPECT_NE(Replicas(write(0), write(1, column)).closeness(hint), Closeness::equal) << hint;
+  }
+}
+
+TEST(RoundingDiagnosis, ALargeColumnExcusesNoErrorInASmallOne) {
+  const auto cell = [](double error) {
+    return [error](int row, std::size_t column) {
+      return column == 0 ? 1.7e12 + 1e9 * row : 20 + std::sin(row) + error;
+    };
+  };
+  const auto matrix = [&](double error) {
+    std::vector<double> values;
+    for (int i = 0; i < 100; ++i) values.push_back(cell(error)(i / 2, i % 2 == 0 ? 0 : 1));
+    return npy("f8", values);
+  };
+  for (const Replicas& far : {Replicas(table({17, 17}, cell(0)), table({17, 17}, cell(0.5))),
+                              Replicas(matrix(0), matrix(0.5))}) {
+    EXPECT_EQ(far.closeness(), Closeness::far);
+    EXPECT_EQ(far.hint(), "");
+  }
+}
+
+TEST(RoundingDiagnosis, CountsAreNotRounded) {
+  EXPECT_EQ(Replicas(npy<double>("f8", {5, 1423364}), npy<double>("f8", {5, 1423360})).closeness(),
+            Closeness::far);
+  const auto records = [](std::uint32_t seventh) {
+    std::vector<std::uint32_t> words;
+    for (std::uint32_t i = 0; i < 100; ++i) {
+      words.insert(words.end(), {i == 7 ? seventh : i,
+                                 std::bit_cast<std::uint32_t>(1 + static_cast<float>(i) / 7)});
+    }
+    return bytes_of(words);
+  };
+  EXPECT_EQ(Replicas(records(17), records(19)).closeness(), Closeness::far);
+}
+
+TEST(RoundingDiagnosis, FindsRoundingInPackedIntegersShortNumbersAndPureNoise) {
+  std::vector<std::int16_t> packed(400);
+  std::iota(packed.begin(), packed.end(), std::int16_t{1000});
+  std::vector<std::int16_t> other = packed;
+  ++other[17];
+  EXPECT_EQ(Replicas(npy("i2", packed), npy("i2", other)).hint(), "content:atol=1e0");
+  ++other[17];
+  EXPECT_EQ(Replicas(npy("i2", packed), npy("i2", other)).closeness(), Closeness::far);
+
+  const auto with = [](double last) {
+    std::vector<double> values(2000, 6.25);
+    values.back() = last;
+    return lines_of(values, "%.3g\n");
+  };
+  EXPECT_EQ(Replicas(with(6.01), with(6.02)).closeness(), Closeness::rounding);
+  EXPECT_EQ(Replicas(with(6.01), with(6.03)).closeness(), Closeness::far);
+
+  const auto scalar = [](double value) { return npy<double>("f8", {value}); };
+  EXPECT_EQ(Replicas(scalar(1.8e-14), scalar(2.5e-14)).closeness(), Closeness::rounding);
+  EXPECT_EQ(Replicas(scalar(1.8e-10), scalar(1.8e-9)).closeness(), Closeness::far);
+}
+
+TEST(RoundingDiagnosis, AHintKeepsAStricterRule) {
+  Remedy remedy;
+  remedy.comparator = "content";
+  remedy.parts["/v"].atol = 1e-14;
+  EXPECT_EQ(with_remedy({.path = "out", .comparator = "content:rtol=1e-2+/v:rtol=1e-12"}, remedy)
+                .comparator,
+            "content:rtol=1e-2+/v:rtol=1e-12+/v:rtol=1e-12,atol=1e-14");
 }
 
 TEST(RoundingDiagnosis, CoversValuesNearZeroAndStillCatchesAnError) {
