@@ -46,6 +46,8 @@ class Unpacked:
             self.assertEqual(len(found), len(expected), path)
             for index, (one, other) in enumerate(zip(found, expected)):
                 self.assert_contains(one, other, f"{path}[{index}]")
+        elif path.endswith(".host_class") and expected == "":
+            self.assertRegex(found, r"^$|/glibc-", path)  # virtual nodes report theirs at start
         else:
             self.assertEqual(found, expected, path)
 
