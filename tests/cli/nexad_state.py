@@ -147,7 +147,7 @@ class FinalJobs(State):
         (self.state / f"jobs/{job}/2/outputs/out.txt").unlink()
         self.check("replica 2 of job 1 are missing or changed")
         change("facts.jsonl", b'"job_asked"', b'"job_axed"')
-        self.check("facts.jsonl:3: error", "from a backup")
+        self.check("facts.jsonl:4: error", "from a backup")
 
 
 class Keys(State):

@@ -139,8 +139,8 @@ class Mistakes(ResultTest):
             for parameter in document["parameters"]:
                 self.assertRegex(text, rf"(?m)^{parameter['name']} ")
         listed = self.document("result", "comparators")["comparators"]
-        self.assertEqual(len(listed), 6)
-        self.assertEqual(len(self.succeeds("result", "comparators").splitlines()), 7)
+        self.assertEqual(len(listed), 7)
+        self.assertEqual(len(self.succeeds("result", "comparators").splitlines()), 8)
 
 
 class Scripts(ResultTest):

@@ -48,7 +48,7 @@ class Cluster(DaemonTest):
     def test_unused_keys_of_a_job_are_reported_at_their_place(self):
         self.write("cluster.yaml", cluster("min_quorum: 2"))
         self.start_daemon()
-        for keys in ("target_nresults: 1", "hr: uarch", "distinct: [rack]", "policy: arbitrated",
+        for keys in ("target_nresults: 1", "distinct: [rack]", "policy: arbitrated",
                      "policy: adaptive", "max_total_results: 1, policy: adaptive, min_quorum: 1",
                      "target_nresults: 2, policy: adaptive, min_quorum: 1"):
             with self.subTest(keys):
@@ -56,6 +56,8 @@ class Cluster(DaemonTest):
                 self.assertIn(f"job.yaml:4:14: 'redundancy.{keys.split(':')[0]}' has no effect",
                               self.nexa("submit", "job.yaml", "--dry-run").stderr)
         warnings = self.document("submit", "job.yaml")["warnings"]
+        self.write("paired.yaml", JOB + "redundancy: {hr: uarch}")
+        self.assertEqual(self.nexa("submit", "paired.yaml", "--dry-run").stderr, "")
         self.assertEqual([one["pointer"] for one in warnings], ["/redundancy/target_nresults"])
 
     def test_nexad_reports_unused_keys_when_it_starts(self):
