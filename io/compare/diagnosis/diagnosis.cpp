@@ -197,15 +197,18 @@ Closeness closeness_of(const std::vector<core::JobOutput>& outputs, const std::s
   for (const ComparedPath& path : *paths) {
     if (path.outcome.equal) continue;
     if (!path.is_file || !context.budget.spend(std::uint64_t{1} << 20)) return Closeness::far;
-    const auto is_rounding = [&](bool tries_commands) {
+    const auto findings = [&](bool tries_commands) {
       context.tries_commands = tries_commands;
-      const auto found = diagnose_file(a + '/' + path.name, b + '/' + path.name,
-                                       outputs[path.output], path.outcome.reason, context);
-      return found && found->is_only_rounding();
+      return diagnose_file(a + '/' + path.name, b + '/' + path.name, outputs[path.output],
+                           path.outcome.reason, context)
+          .value_or(FileFindings());
     };
-    if (!is_rounding(false) && (print_command_for(path.name).empty() || !is_rounding(true)))
-      return Closeness::far;
-    closeness = Closeness::rounding;
+    FileFindings found = findings(false);
+    if (!found.is_only_rounding() && !print_command_for(path.name).empty()) found = findings(true);
+    if (!found.is_only_rounding() && !found.is_only_metadata()) return Closeness::far;
+    // Dates alone are no evidence about processors.
+    if (closeness != Closeness::rounding)
+      closeness = found.is_only_rounding() ? Closeness::rounding : Closeness::far;
   }
   return closeness;
 }

@@ -42,6 +42,10 @@ constexpr std::array<CauseTexts, 14> cause_texts{{
 }};
 static_assert(cause_texts.size() == static_cast<std::size_t>(Cause::comparator) + 1);
 
+bool is_metadata(const Finding& finding) {
+  return finding.cause >= Cause::archive_metadata && finding.cause <= Cause::file_metadata;
+}
+
 }  // namespace
 
 std::string_view name_of(Cause cause) {
@@ -67,10 +71,15 @@ void FileFindings::add(Finding finding) {
   }
 }
 
+bool FileFindings::is_only_metadata() const {
+  return !findings.empty() && std::all_of(findings.begin(), findings.end(), is_metadata);
+}
+
 bool FileFindings::is_only_rounding() const {
-  return !findings.empty() && !remedy.is_large &&
+  return !findings.empty() && !remedy.is_large && !is_only_metadata() &&
          std::all_of(findings.begin(), findings.end(), [](const Finding& finding) {
-           return finding.cause == Cause::last_digits || finding.seems_rounding;
+           return finding.cause == Cause::last_digits || finding.seems_rounding ||
+                  is_metadata(finding);
          });
 }
 

@@ -57,7 +57,8 @@ struct FileFindings {
 
   /// Adds a finding, or counts it if its cause is known already.
   void add(Finding finding);
-  /// Whether the files differ as those of unlike processors do, and in no other way.
+  [[nodiscard]] bool is_only_metadata() const;
+  /// Whether the files differ as those of unlike processors do, and at most in metadata besides.
   [[nodiscard]] bool is_only_rounding() const;
   /// Whether a job file can make up for every finding.
   [[nodiscard]] bool has_remedy() const;

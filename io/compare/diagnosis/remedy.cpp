@@ -21,7 +21,8 @@ constexpr std::size_t most_part_rules = 40;
 std::string tolerance_text(double value) {
   const std::string text = fmt::format("{:.1e}", value);
   const std::string mantissa = text.substr(0, text[2] == '0' ? 1 : 3);
-  return mantissa + 'e' + std::to_string(std::stoi(text.substr(4)));
+  const int exponent = std::stoi(text.substr(4));
+  return exponent == 0 ? mantissa : mantissa + 'e' + std::to_string(exponent);
 }
 
 double power_of_ten_above(double value) {

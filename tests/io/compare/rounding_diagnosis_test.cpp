@@ -145,7 +145,7 @@ TEST(RoundingDiagnosis, FindsRoundingInPackedIntegersShortNumbersAndPureNoise) {
   std::iota(packed.begin(), packed.end(), std::int16_t{1000});
   std::vector<std::int16_t> other = packed;
   ++other[17];
-  EXPECT_EQ(Replicas(npy("i2", packed), npy("i2", other)).hint(), "content:atol=1e0");
+  EXPECT_EQ(Replicas(npy("i2", packed), npy("i2", other)).hint(), "content:atol=1");
   ++other[17];
   EXPECT_EQ(Replicas(npy("i2", packed), npy("i2", other)).closeness(), Closeness::far);
 
