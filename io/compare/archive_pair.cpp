@@ -1,6 +1,8 @@
 #include "io/compare/archive_pair.hpp"
 
 #include <algorithm>
+#include <array>
+#include <future>
 #include <map>
 #include <utility>
 
@@ -79,6 +81,24 @@ Result<void> extract_members(const std::string& path, const Extractions& wanted,
                           "'" + path + "' changed while it was being read");
 }
 
+/// Runs `read(is_first, limits)` for both archives at once. Each may use half of the scratch space.
+template <class Read>
+Result<void> read_both(UnpackLimits& limits, Read read) {
+  UnpackLimits start = limits;
+  start.scratch_bytes /= 2;
+  std::array<UnpackLimits, 2> left{start, start};
+  auto second = std::async([&] { return read(false, left[1]); });
+  Result<void> done = read(true, left[0]);
+  if (const Result<void> other = second.get(); done) done = other;
+  for (const UnpackLimits& side : left) {
+    if (done) done = take_from(limits.members, start.members - side.members, "members");
+    if (done)
+      done = take_from(limits.read_bytes, start.read_bytes - side.read_bytes, "unpacked size");
+    limits.scratch_bytes -= start.scratch_bytes - side.scratch_bytes;
+  }
+  return done;
+}
+
 }  // namespace
 
 UnpackLimits UnpackLimits::for_archives(std::uint64_t bytes) {
@@ -91,10 +111,14 @@ UnpackLimits UnpackLimits::for_archives(std::uint64_t bytes) {
 Result<std::vector<DifferingMember>> differing_members(const std::string& a, const std::string& b,
                                                        const std::string& scratch,
                                                        UnpackLimits& limits) {
-  const auto in_a = list_members(a, limits);
-  if (!in_a) return in_a.error();
-  const auto in_b = list_members(b, limits);
-  if (!in_b) return in_b.error();
+  Result<MemberListing> in_a = MemberListing();
+  Result<MemberListing> in_b = MemberListing();
+  auto done = read_both(limits, [&](bool is_first, UnpackLimits& own) -> Result<void> {
+    const auto& listed = (is_first ? in_a : in_b) = list_members(is_first ? a : b, own);
+    if (!listed) return listed.error();
+    return {};
+  });
+  if (!done) return done.error();
   MemberListing all = *in_a;
   all.insert(in_b->begin(), in_b->end());
   const ListedMember missing{.kind = "missing", .digest = {}, .position = 0};
@@ -114,8 +138,10 @@ Result<std::vector<DifferingMember>> differing_members(const std::string& a, con
     from_a[one.position] = &member.a;
     from_b[other.position] = &member.b;
   }
-  if (auto done = extract_members(a, from_a, scratch, limits); !done) return done.error();
-  if (auto done = extract_members(b, from_b, scratch, limits); !done) return done.error();
+  done = read_both(limits, [&](bool is_first, UnpackLimits& own) {
+    return extract_members(is_first ? a : b, is_first ? from_a : from_b, scratch, own);
+  });
+  if (!done) return done.error();
   return differing;
 }
 

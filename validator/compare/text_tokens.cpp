@@ -38,7 +38,8 @@ std::size_t word_length(std::string_view text, DecimalMark mark) {
 
 /// Fortran writes the exponent of a double behind a D.
 std::string_view with_e(std::string_view word, std::array<char, 64>& buffer) {
-  const std::size_t mark = word.find_first_of("dD");
+  // find_first_of would search the two letters once for each character.
+  const std::size_t mark = std::min(word.find('d'), word.find('D'));
   if (mark == std::string_view::npos || word.size() > buffer.size()) return word;
   // "infinity" and "nan" have no d, so this can be but an exponent or no number at all.
   std::copy(word.begin(), word.end(), buffer.begin());

@@ -17,7 +17,7 @@ namespace sqlite {
 using core::Result;
 using Statement = std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)>;
 
-/// The cells of one column in some rows. A real number has a mark in `lines`.
+/// The cells of one column in some rows. A real number has an empty line in `lines`.
 struct Cells {
   std::string part;
   std::string lines{};
@@ -51,6 +51,7 @@ void append_bytes(std::string& lines, std::string_view bytes) {
 void add_cell(Cells& cells, sqlite3_value* value) {
   const int type = sqlite3_value_type(value);
   cells.reals.push_back(type == SQLITE_FLOAT ? sqlite3_value_double(value) : 0);
+  if (type == SQLITE_FLOAT) return cells.lines.push_back('\n');
   if (type == SQLITE_INTEGER) {
     std::array<char, 24> digits{};
     cells.lines.append(digits.data(),
@@ -58,7 +59,7 @@ void add_cell(Cells& cells, sqlite3_value* value) {
   } else if (type == SQLITE_TEXT || type == SQLITE_BLOB) {
     append_bytes(cells.lines += type == SQLITE_TEXT ? "text " : "blob ", bytes_in(value));
   } else {
-    cells.lines += type == SQLITE_FLOAT ? "real" : "null";
+    cells.lines += "null";
   }
   cells.lines += '\n';
 }
