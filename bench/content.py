@@ -5,10 +5,13 @@ usage: content.py BUILD_DIRECTORY [--quick]
 
 Needs netcdf-bin and python3-numpy.
 """
+# `measure` has no type annotations.
+# mypy: allow-untyped-calls
 
 import hashlib
 import json
 import multiprocessing
+import operator
 import sqlite3
 import struct
 import subprocess
@@ -112,7 +115,7 @@ def row_for(name: str, nexa: str, size: int) -> list[str]:
                    "content:rtol=1e-12,rtol32=1e-5,rtol16=2e-3"]
         rounds = [(hashing_time(paths), measure.run(command)) for _ in range(2)]
     hashing = min(seconds for seconds, _ in rounds)
-    cost = min((cost for _, cost in rounds), key=lambda one: one.wall)
+    cost: measure.Cost = min((cost for _, cost in rounds), key=operator.attrgetter("wall"))
     return [name, measure.seconds(cost.wall), f"{cost.wall / hashing:.1f}",
             f"{cost.cpu / hashing:.1f}", f"{cost.peak_kib / 1024:.0f}"]
 

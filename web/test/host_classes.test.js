@@ -34,7 +34,7 @@ it('says that a replica differs in the last bits', { skip }, async (test) => {
     await user.see(/live \S+ Sign out/);
     await user.go(`jobs/${id}`);
     await user.see(/Hardware replica \d \(v\d\/amd\/glibc\) differs from the result in the last/);
-    await user.see(/use all nodes alike: .*rtol=1e-12/s);
+    await user.see(/With these outputs in the job file.*rtol=1e-12/s);
     const folder = process.env.NEXA_SCREENSHOTS;
     if (folder) await user.saveScreenshot(join(folder, 'host-classes.png'));
   } finally {

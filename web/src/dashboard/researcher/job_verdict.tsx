@@ -70,7 +70,7 @@ export function VerdictFacts({ verdict }: { verdict: Verdict }): VNode {
           ['Revised', revisions.join('\n')],
         ]}
       />
-      {verdict.host_classes?.suggestion && (
+      {verdict.host_classes?.suggestion && !verdict.diagnosis?.suggestion && (
         <>
           <p>With these outputs in the job file, the job could use all nodes alike:</p>
           <Verbatim>{verdict.host_classes.suggestion.yaml}</Verbatim>
