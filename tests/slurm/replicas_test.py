@@ -162,7 +162,9 @@ class Outcomes(ReplicasTest):
             self.write("signed", b"DSSEv1 %d %s %d %s" % (len(kind), kind, len(payload), payload))
             self.write("signature", base64.b64decode(envelope["signatures"][0]["sig"]))
             node = json.loads(payload)["predicate"]["runDetails"]["builder"]["id"].split("/")[-1]
-            key = self.document("node", "show", node)["key"]
+            shown = self.document("node", "show", node)
+            self.assertRegex(shown["host_class"], r"/glibc-2\.\d+$")  # reported by the node
+            key = shown["key"]
             self.write("key.pem", self.succeeds("key", "show", key, "--as", "pem"))
             subprocess.run(["openssl", "pkeyutl", "-verify", "-pubin", "-inkey", "key.pem",
                             "-rawin", "-in", "signed", "-sigfile", "signature"], check=True,

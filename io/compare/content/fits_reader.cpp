@@ -202,7 +202,7 @@ class FileWalk {
     for (std::uint64_t first = 0; first < pixels && is_good(); first += step) {
       const std::uint64_t count = std::min(step, pixels - first);
       int has_null = 0;
-      ff_.read_image(file_, type->read_as, static_cast<Long>(first + 1), static_cast<Long>(count),
+      ff_.read_image(file_, type->read_as, static_cast<Long>(first) + 1, static_cast<Long>(count),
                      nullptr, out_.buffer(), &has_null, &status_);
       if (is_good()) out_.numbers(part_, type->number, count);
     }
