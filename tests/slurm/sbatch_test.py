@@ -110,7 +110,9 @@ class SbatchTest(UserTest):
                          self.said())
         self.assertRegex((self.home / "a").read_text(), r"^42 \d+")
         self.assertRegex(self.said(), "not verified +a: what its command does not print")
-        self.assertIn("is not a path and a command", self.refusal("--nexa-print=cat"))
+        refused = self.call_sbatch("--nexa-print=cat", "--wrap", "true")
+        self.assertEqual(refused.returncode, 255)
+        self.assertIn("is not a path and a command", refused.stderr)
 
     def test_a_job_may_have_all_the_time_that_its_partition_allows(self):
         self.addCleanup(self.slurm, "scontrol", "update", "partition=main", "maxtime=infinite")
