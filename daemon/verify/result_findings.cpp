@@ -169,13 +169,35 @@ std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& 
   return others;
 }
 
+/// If no hint covers another host class, as for a chaotic model, it covers the examined one.
+core::Result<io::compare::Diagnosis> diagnose_classes(
+    const Examination& examination, const std::vector<io::compare::ReplicaOutputs>& others,
+    const ResultStage& stage) {
+  const auto diagnose = [&](const std::vector<io::compare::ReplicaOutputs>& against) {
+    return io::compare::diagnose(
+        examination.outputs, against,
+        {examination.invocation.replica, stage.outputs_of(examination.folder)},
+        workplace_of(examination), std::time(nullptr));
+  };
+  auto whole = diagnose(others);
+  std::vector<io::compare::ReplicaOutputs> alike = others;
+  for (const EarlierResult& earlier : examination.earlier) {
+    std::erase_if(alike, [&](const auto& one) {
+      return earlier.is_of_other_class && one.replica == earlier.replica.value;
+    });
+  }
+  if (!whole || !whole->changes.empty() || alike.empty() || alike.size() == others.size())
+    return whole;
+  auto within = diagnose(alike);
+  if (!within || within->changes.empty()) return whole;
+  within->leaves_other_class = true;
+  return within;
+}
+
 core::Result<Json> diagnosis_of(const Examination& examination,
                                 const std::vector<io::compare::ReplicaOutputs>& others,
                                 const ResultStage& stage) {
-  const auto diagnosis =
-      io::compare::diagnose(examination.outputs, others,
-                            {examination.invocation.replica, stage.outputs_of(examination.folder)},
-                            workplace_of(examination), std::time(nullptr));
+  const auto diagnosis = diagnose_classes(examination, others, stage);
   if (!diagnosis) return diagnosis.error();
   std::vector<core::JobOutput> submitted = examination.outputs;
   for (const auto& [output, comparator] : examination.submitted_comparators) {

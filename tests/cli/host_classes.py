@@ -30,9 +30,9 @@ welcome: 100000
         self.old = Agent(self, "old", "--host-class", OLD,
                          prefix=["taskset", "-c", str(CPUS[-1])]).start()
 
-    def run_job(self, on_old="0.30000000000000004", **keys):
+    def run_job(self, on_old="0.30000000000000004", tail="", **keys):
         script = (f"if grep -q 'Cpus_allowed_list:.{CPUS[-1]}$' /proc/self/status; "
-                  f"then echo {on_old}; else echo 0.29999999999999999; fi > y.txt")
+                  f"then echo {on_old}; else echo 0.29999999999999999; fi > y.txt{tail}")
         job = self.submit(json.dumps({
             "name": "model", "script": script, "outputs": ["y.txt"], "offsite": True,
             "resources": {"memory": "64 MiB", "disk": "16 MiB"}, **keys}))
@@ -88,6 +88,18 @@ welcome: 100000
         _, verdict = self.until_old_takes_part(on_old="0.3000003")
         self.assertEqual(self.states(verdict),
                          {"old": "invalid", "new-1": "valid", "new-2": "valid"})
+
+    def test_a_chaotic_model_with_a_dated_log_gets_a_hint_and_then_a_rule(self):
+        keys = {"outputs": ["y.txt", "run.log"], "tail": "; date +%FT%T.%N > run.log"}
+        _, verdict = self.run_job(on_old="0.7", provider="old", **keys)
+        suggestion = verdict["diagnosis"]["suggestion"]
+        self.assertIn("also set 'redundancy: {hr: uarch}'", suggestion["yaml"])
+        keys["outputs"] = [{key: one[key] for key in ("path", "compare")}
+                           for one in suggestion["outputs"]]
+        for _ in range(3):
+            _, verdict = self.run_job(on_old="0.7", redundancy={"hr": "uarch"}, **keys)
+            self.assertEqual(verdict["outcome"], "accepted")
+            self.assertNotIn("invalid", self.states(verdict).values())
 
 
 class Printing(daemon_lab.DaemonTest):

@@ -39,7 +39,8 @@ struct Diagnosis {
   std::vector<std::string> uncompared;
   /// Makes all these replicas agree, and leaves something to verify. Empty if no job file can.
   std::vector<OutputChange> changes;
-  Remedy shared;  ///< the remedies of all files together
+  bool leaves_other_class = false;  ///< its results differ even with the changes
+  Remedy shared;                    ///< the remedies of all files together
 };
 
 /// Compares the `last` result with each of `others`.

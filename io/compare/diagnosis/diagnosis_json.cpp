@@ -134,6 +134,13 @@ Json to_json(const Diagnosis& diagnosis, const std::vector<core::JobOutput>& out
       warnings.push_back(warning);
     }
   }
+  if (diagnosis.leaves_other_class) {
+    const std::string warning =
+        "another host class still differs; if the program amplifies rounding, also set "
+        "'redundancy: {hr: uarch}'";
+    comments += "# " + warning + '\n';
+    warnings.push_back(warning);
+  }
   json["suggestion"] = {{"yaml", comments + outputs_yaml(changed)},
                         {"outputs", Json::array()},
                         {"warnings", warnings}};
