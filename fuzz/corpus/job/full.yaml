@@ -18,6 +18,7 @@ outputs:
   - {path: plots, comparator: "script:path=bin/judge", optional: true}
   - {path: "logs/*.log", ignore_lines: ["^Loop time"]}
   - {path: frames.tar.gz, unpack: true}
+  - {path: reads.bam, print: samtools view, comparator: "content:rtol32=1e-5+/column2:atol=1e-9"}
   - {path: timing.txt, compare: false}
 network: true
 redundancy: {policy: adaptive, target_nresults: 2, min_quorum: 2, max_error_results: 4, max_total_results: 8, max_success_results: 5, delay_bound: 2h, distinct: [machine, site], hr: uarch}

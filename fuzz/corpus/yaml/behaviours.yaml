@@ -3,7 +3,7 @@ name: behaviours
 groups:
   - {name: a, count: 20, tier: cpu, cores: 1, memory: 4 GiB, owners: 20, owner: v, site: s,
      rack: r1, host_class: x86-64-v4, behaviours: [
-      {kind: noisy, class_offset: 0.2, noise: 0.05},
+      {kind: noisy, class_offset: 0.2, noise: 0.05, families: 0.5},
       {kind: sdc, count: 3, min_rate: 0.01, max_rate: 0.1, repeatable: 0.5},
       {kind: class_defect, defect: 1, jobs: 0.01, job_class: 2},
       {kind: flaky, mtbf: 10h},

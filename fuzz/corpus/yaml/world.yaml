@@ -31,4 +31,5 @@ coordinator:
 validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
 attacker: {share: 0.1, lie_rate: 0.01, lies_when_checked: true, honest_results: 20, gang: 3,
            when_outvoted: rejoins, rejoin_after: 100, keeps_owner: true, delay: 1.5, delayed: 0.5,
-           delays_checks: true, cores: 2, memory: 0.9, speed: 2, price: 0.5, on_call: 0.5}
+           delays_checks: true, cores: 2, memory: 0.9, speed: 2, price: 0.5, on_call: 0.5,
+           rare_class: true}
