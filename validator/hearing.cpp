@@ -36,6 +36,14 @@ std::uint64_t value_weight(std::int64_t value, std::int64_t mean, std::uint32_t 
   return std::min(weight, std::uint64_t{most} * unit);
 }
 
+/// Only two policies start with more replicas than the quorum.
+std::uint32_t first_replicas(const Redundancy& rules, RuleSet rule_set) {
+  const bool has_target = rule_set != RuleSet::lottery || rules.policy == RedundancyPolicy::fixed ||
+                          rules.policy == RedundancyPolicy::boinc_adaptive;
+  return has_target ? rules.target_nresults
+                    : std::min(rules.target_nresults, std::max(2U, rules.min_quorum));
+}
+
 }  // namespace
 
 void ValidatorState::mark_dirty(JobSlot slot) {
@@ -216,7 +224,8 @@ void ValidatorState::carry_out(JobSlot slot, const Hearing& hearing, const Rulin
       if (one_waits && (!config.replicas_wait_together || awaits_class)) return;
       if (!one_waits && pairing.leaves_small_class(job)) return mark_dirty(slot);
       if (hearing.outstanding > 0 || !results.votes.empty()) job.replicated = true;
-      const bool at_first = hearing.issued < hearing.rules.target_nresults && results.votes.empty();
+      const bool at_first =
+          hearing.issued < first_replicas(hearing.rules, config.rule_set) && results.votes.empty();
       send(slot, hearing.issued == 0 || at_first ? Purpose::work : Purpose::quorum);
       if (config.replicas_wait_together) mark_dirty(slot);  // until none is missing
       return;

@@ -118,10 +118,14 @@ void find_unused_checks(const ValidationSource& source, UnusedKeys& keys) {
               under, "only the policies adaptive and arbitrated audit single results");
   keys.add_if(!policy.has_lottery(), {"p_trusted", "p_trusted_newcomers"}, under,
               "only the policies adaptive, arbitrated and credibility make spot checks");
-  keys.add_if(!policy.has_lottery(),
-              {"newcomer_share", "cross_class", "class_mismatches", "class_clean_samples",
-               "suspected_share"},
-              under, "only the policies adaptive, arbitrated and credibility use it");
+  const char* const only = "only the policies adaptive, arbitrated and credibility use it";
+  keys.add_if(!policy.has_lottery(), {"newcomer_share"}, under, only);
+  const bool checks_classes =
+      policy.has_lottery() ||
+      (source.policy == RedundancyPolicy::fixed && source.rule_set == validator::RuleSet::lottery);
+  keys.add_if(!checks_classes,
+              {"cross_class", "class_mismatches", "class_clean_samples", "suspected_share"}, under,
+              only);
   keys.add_if(source.policy != RedundancyPolicy::credibility,
               {"theta", "assumed_faulty", "odds_per_domain"}, under,
               "only policy credibility uses it");
