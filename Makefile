@@ -29,7 +29,7 @@ test-all: setup-test setup-slurm ## like test, with the long tests
 	cmake --preset test
 	cmake --build --preset test --parallel $(JOBS)
 	ctest --preset test-all --parallel $(JOBS)
-	fuzz/run.sh smoke
+	tests/fuzz/run.sh smoke
 
 build: setup ## release binaries only
 	cmake --preset release
@@ -56,7 +56,7 @@ bench: setup-test ## build and run the benchmarks; nothing else should run meanw
 	bench/run.sh build/release
 
 fuzz: setup-test ## fuzz each reader for a minute
-	fuzz/run.sh 60
+	tests/fuzz/run.sh 60
 
 format: ## format the sources in place
 	git ls-files '*.cpp' '*.hpp' | xargs clang-format -i

@@ -19,9 +19,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/tidy"
-OUTSIDE_PRODUCT = ("tests/", "bench/", "fuzz/")
+OUTSIDE_PRODUCT = ("tests/", "bench/", "tests/fuzz/")
 # These define functions of the same name in several files, such as main, or Slurm's macros.
-CHECKED_ALONE = ("bench/", "fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
+CHECKED_ALONE = ("bench/", "tests/fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
                  "plugins/slurm/scheduling/controller_")
 
 

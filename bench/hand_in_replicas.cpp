@@ -16,9 +16,9 @@
 #include <thread>
 #include <vector>
 
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/os/atomic_file.hpp"
+#include "base/crypto/key_file.hpp"
+#include "base/os/atomic_file.hpp"
+#include "formats/config/node_link_file.hpp"
 #include "worker/executor.hpp"
 #include "worker/node_client.hpp"
 
@@ -43,10 +43,10 @@ Value need(core::Result<Value> result) {
 struct Node {
   Node(const std::string& config, std::string its_name, Replicas its_replicas)
       : name(std::move(its_name)), replicas(std::move(its_replicas)) {
-    io::Diagnostics diagnostics;
-    link = need(io::load_node_link(config, name, diagnostics));
-    key = std::make_unique<io::NoteSigner>(need(io::read_key_file(link.key)));
-    munge = std::make_unique<io::Munge>(link.munge_socket);
+    base::Diagnostics diagnostics;
+    link = need(formats::load_node_link(config, name, diagnostics));
+    key = std::make_unique<base::NoteSigner>(need(base::read_key_file(link.key)));
+    munge = std::make_unique<base::Munge>(link.munge_socket);
   }
 
   [[nodiscard]] worker::NodeClient connect() const {
@@ -61,9 +61,9 @@ struct Node {
 
   std::string name;
   Replicas replicas;
-  io::NodeLinkFile link;
-  std::unique_ptr<io::NoteSigner> key;
-  std::unique_ptr<io::Munge> munge;
+  formats::NodeLinkFile link;
+  std::unique_ptr<base::NoteSigner> key;
+  std::unique_ptr<base::Munge> munge;
 };
 
 /// Each executor has a process of its own, since it changes that for good.
@@ -74,7 +74,7 @@ void run(const Node& node) {
     fs::create_directories(folder + "/input");
     protocol::ReplicaTask task = need(client.fetch_task(replica, folder + "/input"));
     task.node_key_file = node.link.key;
-    const auto written = io::write_file(folder + "/task.json", to_json(task));
+    const auto written = base::write_file(folder + "/task.json", to_json(task));
     require(written.has_value(), "the task cannot be written");
     const pid_t child = ::fork();
     if (child == 0) {

@@ -16,9 +16,9 @@
 #include <string>
 #include <vector>
 
-#include "ledger/check.hpp"
-#include "ledger/job_money.hpp"
-#include "ledger/ledger_bank.hpp"
+#include "ledger/accounts/check.hpp"
+#include "ledger/accounts/ledger_bank.hpp"
+#include "ledger/escrow/job_money.hpp"
 
 namespace {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace {
 
@@ -59,9 +59,9 @@ double seconds_since(Clock::time_point start) {
 double read_all(const std::vector<std::string>& texts, std::size_t& arguments) {
   const auto start = Clock::now();
   for (const std::string& text : texts) {
-    io::Diagnostics diagnostics;
-    const auto source = std::make_shared<const io::Source>("job.yaml", text);
-    const auto file = io::decode_job(source, diagnostics);
+    base::Diagnostics diagnostics;
+    const auto source = std::make_shared<const base::Source>("job.yaml", text);
+    const auto file = formats::decode_job(source, diagnostics);
     if (!file) {
       std::fputs(diagnostics.to_text().c_str(), stderr);
       std::exit(1);

@@ -24,8 +24,8 @@
 #include <vector>
 
 #include "core/rng.hpp"
-#include "io/journal/ledger_audit.hpp"
-#include "io/journal/ledger_journal.hpp"
+#include "journal/ledger_audit.hpp"
+#include "journal/ledger_journal.hpp"
 
 namespace {
 
@@ -84,7 +84,8 @@ std::vector<Transfer> some_transfers(std::size_t count, Ids ids, std::uint64_t r
 class Ours {
  public:
   explicit Ours(const std::string& path) {
-    auto opened = nexa::io::LedgerJournal::open(nexa::io::posix_storage(), {path, "", ""}, ledger_);
+    auto opened =
+        nexa::journal::LedgerJournal::open(nexa::base::posix_storage(), {path, "", ""}, ledger_);
     if (!opened) give_up(opened.error().message);
     journal_ = std::move(*opened);
     ledger_.attach(journal_.get());
@@ -119,7 +120,7 @@ class Ours {
   }
 
   nexa::ledger::Ledger ledger_;
-  std::unique_ptr<nexa::io::LedgerJournal> journal_;
+  std::unique_ptr<nexa::journal::LedgerJournal> journal_;
   Time now_;
 };
 
@@ -258,7 +259,7 @@ double sodium_rate(const std::string& bytes) {
 
 double verify_rate(const std::string& path, bool replay, std::size_t bytes) {
   const auto start = Clock::now();
-  const auto audit = nexa::io::audit_ledger(path, {}, {.replay = replay, .table_key = 0});
+  const auto audit = nexa::journal::audit_ledger(path, {}, {.replay = replay, .table_key = 0});
   const double seconds = seconds_since(start);
   if (!audit || !audit->holds()) give_up("the journal does not hold");
   return static_cast<double>(bytes) / 1e6 / seconds;
@@ -274,7 +275,7 @@ Json verification(const std::filesystem::path& folder, std::size_t entries, int 
       side.add(std::span(transfers).subspan(at, count));
     }
   }
-  const auto text = nexa::io::read_all(nexa::io::posix_storage(), path, std::size_t{4} << 30);
+  const auto text = nexa::base::read_all(nexa::base::posix_storage(), path, std::size_t{4} << 30);
   if (!text) give_up(text.error().message);
   std::vector<double> replayed;
   std::vector<double> chained;

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "daemon/store/state_store.hpp"
-#include "io/crypto/sha256.hpp"
 
 namespace {
 
@@ -34,7 +34,7 @@ void run_job(daemon::StateStore& store, core::Time now) {
   asked.description.command = {"sh", "-c", "seq 1000 > digits.txt"};
   asked.description.outputs = {{.path = "digits.txt"}};
   asked.description.time_limit = core::seconds(60);
-  const core::Digest digest = io::sha256(std::to_string(asked.job.value));
+  const core::Digest digest = base::sha256(std::to_string(asked.job.value));
 
   std::vector<daemon::ClusterFact> events{asked};
   for (std::size_t next = 0; next < events.size(); ++next) {
@@ -66,11 +66,11 @@ int main(int argc, char** argv) {
   const auto epoch = std::chrono::system_clock::now().time_since_epoch();
   core::Time now{std::chrono::duration_cast<core::Duration>(epoch) - jobs * interval};
 
-  io::Diagnostics diagnostics;
-  const io::ClusterText setup = must(io::read_cluster_text(argv[1], diagnostics));
+  base::Diagnostics diagnostics;
+  const formats::ClusterText setup = must(formats::read_cluster_text(argv[1], diagnostics));
   const daemon::StateFolder state = must(daemon::StateFolder::open(argv[2]));
-  const auto store = must(daemon::StateStore::open(io::posix_storage(), state, {}));
-  must(store->found({.setup = setup, .secret = io::sha256("a benchmark")}, now));
+  const auto store = must(daemon::StateStore::open(base::posix_storage(), state, {}));
+  must(store->found({.setup = setup, .secret = base::sha256("a benchmark")}, now));
   const daemon::Cluster& cluster = *store->cluster();
   const std::string& name = cluster.setup().name;
   must(state.key("coordinator.key", daemon::coordinator_name(name)));

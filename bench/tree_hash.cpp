@@ -13,8 +13,8 @@
 #include <thread>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
-#include "io/tree/output_tree.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/tree/output_tree.hpp"
 
 namespace {
 
@@ -58,7 +58,7 @@ double hash_memory(std::size_t bytes, unsigned threads) {
   std::vector<std::thread> all;
   for (unsigned thread = 0; thread < threads; ++thread) {
     all.emplace_back([&] {
-      io::Sha256Stream stream;
+      base::Sha256Stream stream;
       for (std::size_t done = 0; done < bytes / threads; done += piece.size()) {
         stream.add(piece);
       }
@@ -93,7 +93,7 @@ int main(int argc, char** argv) {
   for (int round = 0; round < rounds; ++round) {
     memory.push_back(hash_memory(gib << 30U, threads));
     const auto start = Clock::now();
-    const auto hashed = io::hash_tree(folder.string(), {"."});
+    const auto hashed = base::hash_tree(folder.string(), {"."});
     if (!hashed) {
       std::fprintf(stderr, "tree_hash: %s\n", hashed.error().message.c_str());
       return 1;

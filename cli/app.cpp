@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/agent/agent_commands.hpp"
 #include "cli/common/command.hpp"
 #include "cli/common/daemon_link.hpp"
@@ -21,9 +22,9 @@
 #include "cli/job/run.hpp"
 #include "cli/job/submit.hpp"
 #include "cli/job/token.hpp"
+#include "cli/ledger/ledger.hpp"
 #include "cli/ledger/attest.hpp"
 #include "cli/ledger/key.hpp"
-#include "cli/ledger/ledger.hpp"
 #include "cli/manual/manual.hpp"
 #include "cli/node/cluster_init.hpp"
 #include "cli/node/node.hpp"
@@ -38,7 +39,6 @@
 #include "cli/slurm/slurm_step.hpp"
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -192,7 +192,7 @@ core::Error to_error(const CLI::App& root, const CLI::ParseError& error,
   if (command.app->get_require_subcommand_min() > 0) {
     const std::vector<std::string> known = subcommands_of(*command.app);
     return usage_error("'" + command.name + "' requires a subcommand",
-                       "one of: " + io::comma_separated(known));
+                       "one of: " + base::comma_separated(known));
   }
   std::string message = error.what();
   if (!message.empty() && message[0] >= 'A' && message[0] <= 'Z') {

@@ -66,23 +66,23 @@ nexa_pkg_config(seccomp 2.5 libseccomp-dev libseccomp)
 nexa_find(OpenSSL 3.0 OpenSSL::SSL libssl-dev)
 # For signatures, and what makes and keeps their keys.
 nexa_pkg_config(sodium 1.0.18 libsodium-dev libsodium)
-# Its headers only: the library is loaded when something is fetched (io/net/curl_library.hpp).
+# Its headers only: the library is loaded when something is fetched (base/net/curl_library.hpp).
 nexa_pkg_config(libcurl 7.61 libcurl4-openssl-dev libcurl)
 add_library(nexa_curl_headers INTERFACE)
 target_include_directories(nexa_curl_headers SYSTEM INTERFACE ${NEXA_libcurl_INCLUDE_DIRS})
 target_link_libraries(nexa_curl_headers INTERFACE ${CMAKE_DL_LIBS})
-# Likewise, for nodes of a Slurm cluster (io/crypto/munge.hpp).
+# Likewise, for nodes of a Slurm cluster (base/crypto/munge.hpp).
 nexa_pkg_config(munge 0.5.13 libmunge-dev munge)
 add_library(nexa_munge_headers INTERFACE)
 target_include_directories(nexa_munge_headers SYSTEM INTERFACE ${NEXA_munge_INCLUDE_DIRS})
 target_link_libraries(nexa_munge_headers INTERFACE ${CMAKE_DL_LIBS})
-# Likewise, for outputs that are compared by their content (io/compare/archive_reader.hpp).
+# Likewise, for outputs that are compared by their content (verify/compare/archive_reader.hpp).
 nexa_pkg_config(libarchive 3.3 libarchive-dev libarchive)
 add_library(nexa_archive_headers INTERFACE)
 target_include_directories(nexa_archive_headers SYSTEM INTERFACE ${NEXA_libarchive_INCLUDE_DIRS})
 # For the history of nexad.
 nexa_find(SQLite3 3.34 SQLite::SQLite3 libsqlite3-dev)
-# Its headers only: the library is loaded for `nexad --database` (io/sql/postgresql.cpp).
+# Its headers only: the library is loaded for `nexad --database` (base/sql/postgresql.cpp).
 nexa_pkg_config(libpq 12 libpq-dev libpq)
 add_library(nexa_libpq_headers INTERFACE)
 target_include_directories(nexa_libpq_headers SYSTEM INTERFACE ${NEXA_libpq_INCLUDE_DIRS})

@@ -17,7 +17,7 @@ function(nexa_module name)
   target_sources(nexa_${name} PUBLIC
     FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
   nexa_unity(nexa_${name})
-  if(name MATCHES "^(io|protocol|worker|daemon|daemon_state|experiment|cli)$")
+  if(NOT name MATCHES "^(core|tier|ledger|validator|scheduler|coordinator|simulator|tuner)$")
     target_compile_options(nexa_${name} PRIVATE ${NEXA_HOST_CODE_OPTIONS})
   elseif(name MATCHES "^(core|validator|scheduler|simulator)$")
     target_compile_options(nexa_${name} PRIVATE ${NEXA_TESTED_CODE_OPTIONS})
@@ -33,4 +33,13 @@ endfunction()
 function(nexa_unity)
   set_target_properties(${ARGN} PROPERTIES
     UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 24)
+endfunction()
+
+# nexa_for_plugins(TARGET...)
+#
+# Lets the Slurm plugins link these libraries. With hidden symbols the code is as fast as that of a
+# program.
+function(nexa_for_plugins)
+  set_target_properties(${ARGN} PROPERTIES POSITION_INDEPENDENT_CODE ON
+    CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON)
 endfunction()

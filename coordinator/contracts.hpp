@@ -4,13 +4,13 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/chunks.hpp"
-#include "core/fault_domain.hpp"
-#include "core/interval_set.hpp"
-#include "core/packed_table.hpp"
+#include "core/containers/chunks.hpp"
+#include "core/containers/interval_set.hpp"
+#include "core/containers/packed_table.hpp"
+#include "core/containers/short_list.hpp"
+#include "core/model/fault_domain.hpp"
 #include "core/request.hpp"
-#include "core/short_list.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/decision.hpp"
 
 namespace nexa::coordinator {

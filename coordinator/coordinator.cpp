@@ -5,7 +5,7 @@
 
 #include "coordinator/coordinator_state.hpp"
 #include "core/assert.hpp"
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 
 namespace nexa::coordinator {
 namespace {

@@ -10,9 +10,9 @@
 #include <variant>
 #include <vector>
 
+#include "core/bytes/sha256_port.hpp"
 #include "core/request.hpp"
-#include "core/sha256_port.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/explanation.hpp"
 #include "scheduler/policy_set.hpp"

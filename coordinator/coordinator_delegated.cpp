@@ -2,7 +2,7 @@
 #include <utility>
 
 #include "coordinator/coordinator_state.hpp"
-#include "scheduler/suitability.hpp"
+#include "scheduler/placement/suitability.hpp"
 
 namespace nexa::coordinator {
 

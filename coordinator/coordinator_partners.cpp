@@ -5,7 +5,7 @@
 #include <iterator>
 
 #include "coordinator/coordinator_state.hpp"
-#include "scheduler/suitability.hpp"
+#include "scheduler/placement/suitability.hpp"
 
 namespace nexa::coordinator {
 namespace {

@@ -13,8 +13,8 @@
 #include "coordinator/delegated_queue.hpp"
 #include "coordinator/meetings.hpp"
 #include "coordinator/restrictions.hpp"
-#include "core/digest.hpp"
-#include "scheduler/engine.hpp"
+#include "core/bytes/digest.hpp"
+#include "scheduler/engine/engine.hpp"
 
 namespace nexa::coordinator {
 

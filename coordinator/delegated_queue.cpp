@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "core/assert.hpp"
-#include "scheduler/queue_rank.hpp"
-#include "scheduler/suitability.hpp"
+#include "scheduler/placement/suitability.hpp"
+#include "scheduler/queue/queue_rank.hpp"
 
 namespace nexa::coordinator {
 namespace {

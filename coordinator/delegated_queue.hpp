@@ -7,14 +7,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/fault_domain.hpp"
+#include "core/model/fault_domain.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/event.hpp"
+#include "scheduler/placement/scored_classes.hpp"
 #include "scheduler/policy_set.hpp"
-#include "scheduler/scored_classes.hpp"
 
 namespace nexa::coordinator {
 

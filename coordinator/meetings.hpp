@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/fault_domain.hpp"
-#include "core/stored.hpp"
+#include "core/model/fault_domain.hpp"
+#include "core/storage/stored.hpp"
 
 namespace nexa::coordinator {
 

@@ -1,4 +1,4 @@
-#include "ledger/packed_fields.hpp"
+#include "ledger/contracts/packed_fields.hpp"
 
 #include "coordinator/contracts.hpp"
 #include "coordinator/paid_job.hpp"

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "coordinator/replica_use.hpp"
-#include "core/packed_table.hpp"
+#include "core/containers/packed_table.hpp"
 
 namespace nexa::coordinator {
 

@@ -13,9 +13,9 @@
 #include "coordinator/paid_job.hpp"
 #include "coordinator/replica_use.hpp"
 #include "coordinator/work_meter.hpp"
-#include "core/stored.hpp"
-#include "ledger/credit_rules.hpp"
-#include "ledger/job_money.hpp"
+#include "core/storage/stored.hpp"
+#include "ledger/contracts/credit_rules.hpp"
+#include "ledger/escrow/job_money.hpp"
 
 namespace nexa::coordinator {
 

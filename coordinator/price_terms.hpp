@@ -8,8 +8,8 @@
 #include "core/ids.hpp"
 #include "core/request.hpp"
 #include "core/time.hpp"
-#include "ledger/credit_rules.hpp"
-#include "ledger/job_terms.hpp"
+#include "ledger/contracts/credit_rules.hpp"
+#include "ledger/contracts/job_terms.hpp"
 #include "ledger/payment.hpp"
 
 namespace nexa::coordinator {

@@ -6,7 +6,7 @@
 #include "core/ids.hpp"
 #include "core/request.hpp"
 #include "core/time.hpp"
-#include "ledger/job_terms.hpp"
+#include "ledger/contracts/job_terms.hpp"
 #include "validator/decision.hpp"
 
 namespace nexa::coordinator {

@@ -8,7 +8,7 @@
 #include "coordinator/coordinator_state.hpp"
 #include "core/assert.hpp"
 #include "ledger/stored_fields.hpp"
-#include "scheduler/engine_image.hpp"
+#include "scheduler/engine/engine_image.hpp"
 #include "validator/stored_fields.hpp"
 
 namespace nexa::core {

@@ -3,7 +3,7 @@
 #include "coordinator/coordinator.hpp"
 #include "coordinator/paymaster.hpp"
 #include "coordinator/verdict_notes.hpp"
-#include "core/stored_fields.hpp"
+#include "core/storage/stored_fields.hpp"
 
 namespace nexa::core {
 

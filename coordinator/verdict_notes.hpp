@@ -9,8 +9,8 @@
 
 #include "coordinator/coordinator.hpp"
 #include "core/ids.hpp"
-#include "core/stored.hpp"
-#include "ledger/ledger.hpp"
+#include "core/storage/stored.hpp"
+#include "ledger/accounts/ledger.hpp"
 #include "validator/lottery.hpp"
 
 namespace nexa::coordinator {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "core/time.hpp"
 
 namespace nexa::coordinator {

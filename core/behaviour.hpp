@@ -169,8 +169,8 @@ struct StolenKey {
 };
 
 /// Answers wrongly without computing whenever that pays by its own record, and computes when it
-/// does not. The reckoning is that of `simulator/provider_economics.hpp`; a simulation without an
-/// economy leaves it honest.
+/// does not. The reckoning is that of `simulator/model/provider_economics.hpp`; a simulation
+/// without an economy leaves it honest.
 struct Opportunist {
   std::uint32_t rate_ppm = 1'000'000;  ///< of its replicas while cheating pays
   friend constexpr bool operator==(const Opportunist&, const Opportunist&) = default;

@@ -1,8 +1,8 @@
 add_subdirectory(state)
 
 # The program is main.cpp; the rest is a library, so that tests and `nexa` can link it.
-nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator io protocol worker
-  daemon_state EXCEPT main.cpp state/
+nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator base journal formats
+  isolation verify protocol worker daemon_state EXCEPT main.cpp state/
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt spdlog::spdlog
             Threads::Threads nexa_build_info Boost::headers nexa::prometheus)
 set_source_files_properties(http/request_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -6,13 +6,13 @@
 #include <cstdint>
 #include <cstdio>
 
+#include "base/crypto/secrets.hpp"
+#include "base/os/read_file.hpp"
 #include "daemon/api/relay.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/verify/examination.hpp"
 #include "daemon/verify/result_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/os/read_file.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/executor.hpp"
 #include "worker/replica_folder.hpp"
@@ -40,7 +40,7 @@ constexpr rlim_t most_examiner_memory = std::uint64_t{16} << 30;
 constexpr int examiner_niceness = 10;
 
 int run_sandbox_trial(const std::string& folder) {
-  io::protect_secrets();
+  base::protect_secrets();
   const auto done = worker::try_sandbox(folder);
   if (done) return 0;
   std::fprintf(stderr, "%s\n%s\n", done.error().message.c_str(), done.error().hint.c_str());
@@ -57,7 +57,7 @@ int run_examiner(const std::string& folder) {
   ::setrlimit(RLIMIT_CORE, &core);
   // Nodes wait until nexad has taken their results, and must not wait for examinations of others.
   static_cast<void>(::nice(examiner_niceness));
-  const auto text = io::read_file(folder + "/examination.json", largest_examination);
+  const auto text = base::read_file(folder + "/examination.json", largest_examination);
   if (!text) {
     std::fprintf(stderr, "%s\n", text.error().message.c_str());
     return 1;

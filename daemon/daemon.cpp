@@ -10,6 +10,8 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/crypto/secrets.hpp"
+#include "base/os/workers.hpp"
 #include "core/build_info.hpp"
 #include "daemon/api/relay.hpp"
 #include "daemon/api/server.hpp"
@@ -19,9 +21,7 @@
 #include "daemon/service_manager.hpp"
 #include "daemon/store/retention.hpp"
 #include "daemon/verify/screener.hpp"
-#include "io/config/unused_settings.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/os/workers.hpp"
+#include "formats/config/unused_settings.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -41,8 +41,8 @@ class Signals {
     for (const int number : {SIGTERM, SIGINT, SIGHUP}) ::sigaddset(&set, number);
     ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
     ::signal(SIGPIPE, SIG_IGN);
-    io::FileDescriptor descriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
-    if (!descriptor.is_open()) return io::system_error("create", "a signal descriptor", errno);
+    base::FileDescriptor descriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
+    if (!descriptor.is_open()) return base::system_error("create", "a signal descriptor", errno);
     return Signals(std::move(descriptor));
   }
   [[nodiscard]] int descriptor() const { return descriptor_.get(); }
@@ -54,8 +54,8 @@ class Signals {
   }
 
  private:
-  explicit Signals(io::FileDescriptor descriptor) : descriptor_(std::move(descriptor)) {}
-  io::FileDescriptor descriptor_;
+  explicit Signals(base::FileDescriptor descriptor) : descriptor_(std::move(descriptor)) {}
+  base::FileDescriptor descriptor_;
 };
 
 void log_error(const core::Error& error) {
@@ -66,7 +66,7 @@ void log_error(const core::Error& error) {
 }
 
 void log_unused_settings(const std::string& file) {
-  for (const std::string& line : io::cluster_file_warnings(file)) spdlog::warn("{}", line);
+  for (const std::string& line : formats::cluster_file_warnings(file)) spdlog::warn("{}", line);
 }
 
 class Daemon {
@@ -76,11 +76,11 @@ class Daemon {
   Result<void> run() {
     auto signals = Signals::catch_all();
     if (!signals) return signals.error();
-    auto created = io::Poller::create();
+    auto created = base::Poller::create();
     if (!created) return created.error();
-    io::Poller& poller = poller_.emplace(std::move(*created));
-    io::Diagnostics diagnostics;
-    const auto setup = io::read_cluster_text(options_.cluster, diagnostics);
+    base::Poller& poller = poller_.emplace(std::move(*created));
+    base::Diagnostics diagnostics;
+    const auto setup = formats::read_cluster_text(options_.cluster, diagnostics);
     if (!setup) return setup.error();
     auto host = Host::open(
         {.state = options_.state,
@@ -90,12 +90,12 @@ class Daemon {
          .version = std::string(core::build_version()),
          .is_private = options_.for_one,
          .replace_lost_keys = options_.replace_lost_keys,
-         .serve_user = [this](io::FileDescriptor connection,
+         .serve_user = [this](base::FileDescriptor connection,
                               std::uint32_t user) { relays_->start(std::move(connection), user); }},
         poller);
     if (!host) return host.error();
     host_ = std::move(*host);
-    auto workers = io::Workers::create(poller, worker_threads);
+    auto workers = base::Workers::create(poller, worker_threads);
     if (!workers) return workers.error();
     workers_ = std::move(*workers);
     screener_ = std::make_unique<Screener>(*host_, *workers_);
@@ -103,7 +103,7 @@ class Daemon {
     retention_.emplace(*host_, *workers_);
     billing_.emplace(*host_, poller);
     if (auto opened = open_transports(poller); !opened) return opened;
-    const auto added = poller.add(signals->descriptor(), [&](const io::Poller::Happened&) {
+    const auto added = poller.add(signals->descriptor(), [&](const base::Poller::Happened&) {
       for (int number = signals->take(); number != 0; number = signals->take()) on_signal(number);
     });
     if (!added) return added;
@@ -124,7 +124,7 @@ class Daemon {
   }
 
  private:
-  Result<void> open_transports(io::Poller& poller) {
+  Result<void> open_transports(base::Poller& poller) {
     auto api =
         Api::create(poller, *host_, *workers_, {options_.database, options_.rebuild_database});
     if (!api) return api.error();
@@ -165,11 +165,11 @@ class Daemon {
   }
 
   void reload() {
-    io::Diagnostics diagnostics;
-    const auto setup = io::read_cluster_text(options_.cluster, diagnostics);
+    base::Diagnostics diagnostics;
+    const auto setup = formats::read_cluster_text(options_.cluster, diagnostics);
     if (setup && *setup == host_->cluster().setup_text()) return;
-    const bool is_sound =
-        setup && io::decode_cluster(*setup, options_.cluster, tier::default_catalog(), diagnostics);
+    const bool is_sound = setup && formats::decode_cluster(*setup, options_.cluster,
+                                                           tier::default_catalog(), diagnostics);
     if (!is_sound) {
       spdlog::error("reload failed; keeping the current configuration\n{}", diagnostics.to_text());
       return;
@@ -189,15 +189,15 @@ class Daemon {
 
   /// After an error the control jobs stay as they were.
   void load_named_controls() {
-    io::Diagnostics diagnostics;
+    base::Diagnostics diagnostics;
     auto named =
-        io::load_controls(host_->cluster().setup().controls, options_.cluster, diagnostics);
+        formats::load_controls(host_->cluster().setup().controls, options_.cluster, diagnostics);
     if (named) return screener_->use(std::move(*named));
     spdlog::error("cannot read the control jobs\n{}", diagnostics.to_text());
   }
 
   /// Without this, a node that lies in each `nexa run` would never get to fail a control job.
-  Result<void> finish_controls(io::Poller& poller) {
+  Result<void> finish_controls(base::Poller& poller) {
     const core::Time end = host_->now() + time_for_controls;
     while (!was_signalled_ && screener_->is_busy()) {
       const core::Duration left = end - host_->now();
@@ -209,7 +209,7 @@ class Daemon {
     return {};
   }
 
-  Result<void> loop(io::Poller& poller) {
+  Result<void> loop(base::Poller& poller) {
     screener_->advance();
     while (!api_->is_asked_to_stop()) {
       std::optional<core::Duration> timeout = host_->until_next_event();
@@ -252,12 +252,12 @@ class Daemon {
   DaemonOptions options_;
   bool was_signalled_ = false;
   // In the order in which they depend on each other, also when `run` fails halfway.
-  std::optional<io::Poller> poller_;
+  std::optional<base::Poller> poller_;
   std::unique_ptr<Host> host_;
   std::unique_ptr<Screener> screener_;
   std::optional<RetentionSweeper> retention_;
   std::optional<SlurmBilling> billing_;
-  std::unique_ptr<io::Workers> workers_;
+  std::unique_ptr<base::Workers> workers_;
   std::unique_ptr<Api> api_;
   std::unique_ptr<HttpGateway> gateway_;
   std::unique_ptr<Server> server_;
@@ -267,19 +267,19 @@ class Daemon {
 }  // namespace
 
 std::string faults_of_cluster_file(const std::string& path, const std::string& state) {
-  if (!io::check_readable(path)) return {};
-  io::Diagnostics diagnostics;
-  const auto cluster = io::load_cluster(path, tier::default_catalog(), diagnostics);
+  if (!base::check_readable(path)) return {};
+  base::Diagnostics diagnostics;
+  const auto cluster = formats::load_cluster(path, tier::default_catalog(), diagnostics);
   // The copy that `nexa run` keeps in the state directory has no job files beside it.
   const bool is_copy = path == state + "/cluster.yaml";
   if (cluster && !is_copy) {
-    static_cast<void>(io::load_controls(cluster->controls, path, diagnostics).has_value());
+    static_cast<void>(formats::load_controls(cluster->controls, path, diagnostics).has_value());
   }
   return diagnostics.to_text();
 }
 
 Result<void> run_daemon(const DaemonOptions& options) {
-  for (const std::string& warning : io::protect_secrets()) spdlog::warn("{}", warning);
+  for (const std::string& warning : base::protect_secrets()) spdlog::warn("{}", warning);
   if (!options.for_one) log_unused_settings(options.cluster);  // `nexa run` prints them itself
   // A daemon of one command must not outlive it, even if that is killed.
   if (options.for_one) ::prctl(PR_SET_PDEATHSIG, SIGTERM);

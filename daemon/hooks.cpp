@@ -8,7 +8,7 @@
 namespace nexa::daemon {
 
 void Hooks::start(const std::vector<std::string>& words, core::Time now) {
-  auto process = io::Subprocess::spawn({.arguments = words});
+  auto process = base::Subprocess::spawn({.arguments = words});
   if (!process) return spdlog::error("cannot run the notify program: {}", process.error().message);
   running_.push_back({std::move(*process), words.front(), now + core::seconds(60)});
 }

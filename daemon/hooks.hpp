@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
+#include "base/os/subprocess.hpp"
 #include "core/time.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -18,7 +18,7 @@ class Hooks {
 
  private:
   struct Running {
-    io::Subprocess process;
+    base::Subprocess process;
     std::string program;
     core::Time deadline{};
   };

@@ -26,14 +26,14 @@ Result<core::Digest> random_secret() {
   core::Digest secret;
   const auto wanted = static_cast<ssize_t>(secret.bytes.size());
   if (::getrandom(secret.bytes.data(), secret.bytes.size(), 0) == wanted) return secret;
-  return io::system_error("read", "random bytes", errno);
+  return base::system_error("read", "random bytes", errno);
 }
 
 }  // namespace
 
-Host::Host(const HostOptions& options, io::Poller& poller, StateFolder state,
-           std::unique_ptr<StateStore> store, io::ContentCache cache,
-           io::NoteSigner coordinator_key, io::NoteSigner ledger_key)
+Host::Host(const HostOptions& options, base::Poller& poller, StateFolder state,
+           std::unique_ptr<StateStore> store, base::ContentCache cache,
+           base::NoteSigner coordinator_key, base::NoteSigner ledger_key)
     : is_private_(options.is_private),
       state_(std::move(state)),
       cache_(std::move(cache)),
@@ -46,16 +46,16 @@ Host::Host(const HostOptions& options, io::Poller& poller, StateFolder state,
                                        const Result<Examined>& result) { examined(key, result); });
 }
 
-Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, io::Poller& poller) {
+Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, base::Poller& poller) {
   auto state = StateFolder::open(options.state);
   if (!state) return state.error();
-  auto cache = io::ContentCache::open(state->cache());
+  auto cache = base::ContentCache::open(state->cache());
   if (!cache) return cache.error();
-  io::Diagnostics diagnostics;
-  const auto setup =
-      io::decode_cluster(options.setup, options.setup_file, tier::default_catalog(), diagnostics);
+  base::Diagnostics diagnostics;
+  const auto setup = formats::decode_cluster(options.setup, options.setup_file,
+                                             tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
-  auto store = StateStore::open(io::posix_storage(), *state, {});
+  auto store = StateStore::open(base::posix_storage(), *state, {});
   if (!store) return store.error();
   if (const Cluster* const known = (*store)->cluster()) {
     if (const auto keys = check_keys(*state, *known); !keys) {
@@ -74,7 +74,7 @@ Result<std::unique_ptr<Host>> Host::open(const HostOptions& options, io::Poller&
   return host;
 }
 
-Result<void> Host::recover(const HostOptions& options, io::Poller& poller) {
+Result<void> Host::recover(const HostOptions& options, base::Poller& poller) {
   const auto& fault = store_->snapshot_fault();
   if (fault) {
     spdlog::warn("{}: {}; the state was rebuilt from the event log", fault->where.file,
@@ -107,7 +107,7 @@ Result<void> Host::recover(const HostOptions& options, io::Poller& poller) {
   return resume_replicas();
 }
 
-Result<void> Host::open_backend(const HostOptions& options, io::Poller& poller) {
+Result<void> Host::open_backend(const HostOptions& options, base::Poller& poller) {
   agents_ = std::make_unique<AgentBackend>(*this);
   if (!cluster_->setup().slurm) {
     backend_ = std::make_unique<LocalBackend>(*this, executors_);
@@ -119,11 +119,12 @@ Result<void> Host::open_backend(const HostOptions& options, io::Poller& poller) 
   return {};
 }
 
-Result<void> Host::found(const io::ClusterText& setup) {
+Result<void> Host::found(const formats::ClusterText& setup) {
   const auto secret = random_secret();
   if (!secret) return secret.error();
-  io::Diagnostics diagnostics;
-  const auto file = io::decode_cluster(setup, "cluster.yaml", tier::default_catalog(), diagnostics);
+  base::Diagnostics diagnostics;
+  const auto file =
+      formats::decode_cluster(setup, "cluster.yaml", tier::default_catalog(), diagnostics);
   if (!file) return file.error();
   const Founded fact{.setup = setup,
                      .secret = *secret,
@@ -157,13 +158,13 @@ Result<void> Host::make_node_keys() {
   return {};
 }
 
-Result<io::NoteKey> Host::node_note_key(const std::string& node) const {
+Result<base::NoteKey> Host::node_note_key(const std::string& node) const {
   const auto key = node_keys_.find(node);
   if (key != node_keys_.end()) return key->second;
   const NodeRecord* const record = cluster_->find_node(node);
   // What an agent has uploaded before its key was revoked is still verified.
   if (record != nullptr && !record->enrolled_key.empty() && (!record->removed || record->agent)) {
-    return io::NoteKey::parse(record->enrolled_key);
+    return base::NoteKey::parse(record->enrolled_key);
   }
   return core::make_error(core::ErrorCode::not_found, "unknown node '" + node + '\'');
 }
@@ -293,13 +294,13 @@ void Host::snapshot_before_stop() {
   }
 }
 
-Result<void> Host::change_setup(const io::ClusterText& setup) {
+Result<void> Host::change_setup(const formats::ClusterText& setup) {
   if (auto done = tell(SetupChanged{setup}); !done) return done;
   if (auto done = follow_rule_set(); !done) return done;
   return make_node_keys();
 }
 
-Result<io::SignedCheckpoint> Host::sign_ledger() {
+Result<journal::SignedCheckpoint> Host::sign_ledger() {
   if (auto done = commit(); !done) return done.error();
   if (auto done = commit_ledger(); !done) return done.error();
   if (last_signed_ && last_signed_->checkpoint.tree.size == committed_entries())

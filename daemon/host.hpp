@@ -8,6 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/note_key.hpp"
+#include "base/os/poller.hpp"
+#include "base/tree/content_cache.hpp"
 #include "core/result.hpp"
 #include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/backend.hpp"
@@ -17,22 +20,19 @@
 #include "daemon/state/cluster.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "daemon/store/state_store.hpp"
-#include "io/crypto/note_key.hpp"
-#include "io/os/poller.hpp"
-#include "io/tree/content_cache.hpp"
 
 namespace nexa::daemon {
 
 struct HostOptions {
   std::string state;  ///< folder
-  io::ClusterText setup;
+  formats::ClusterText setup;
   std::string setup_file;  ///< name of the cluster's file, for messages
   std::string program;     ///< that runs executors: nexad itself
   std::string version;
   bool is_private = false;  ///< started by `nexa run`, for its user alone
   bool replace_lost_keys = false;
   /// Takes the connection of a user who calls from another machine of a Slurm cluster.
-  std::function<void(io::FileDescriptor, std::uint32_t)> serve_user{};
+  std::function<void(base::FileDescriptor, std::uint32_t)> serve_user{};
 };
 
 /// A cluster on this machine: facts come in, are decided on by `Cluster`, put on disk, and only
@@ -47,17 +47,17 @@ class Host {
   /// this process. `poller` must outlive the host. Errors: `conflict` where another daemon has the
   /// folder; `corrupt` for a journal that makes other decisions than it says, or other entries of
   /// the ledger; `unsupported` for files that `Cluster::accepts` not; those of the parts.
-  static core::Result<std::unique_ptr<Host>> open(const HostOptions& options, io::Poller& poller);
+  static core::Result<std::unique_ptr<Host>> open(const HostOptions& options, base::Poller& poller);
 
   [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
   [[nodiscard]] bool is_private() const { return is_private_; }
   [[nodiscard]] const HistoryFile& history() const { return store_->history(); }
   [[nodiscard]] const StateFolder& state() const { return state_; }
-  [[nodiscard]] const io::ContentCache& cache() const { return cache_; }
-  [[nodiscard]] const io::NoteSigner& coordinator_key() const { return coordinator_key_; }
-  [[nodiscard]] const io::NoteSigner& ledger_key() const { return ledger_key_; }
+  [[nodiscard]] const base::ContentCache& cache() const { return cache_; }
+  [[nodiscard]] const base::NoteSigner& coordinator_key() const { return coordinator_key_; }
+  [[nodiscard]] const base::NoteSigner& ledger_key() const { return ledger_key_; }
   /// The public key of a node. Errors: `not_found`.
-  [[nodiscard]] core::Result<io::NoteKey> node_note_key(const std::string& node) const;
+  [[nodiscard]] core::Result<base::NoteKey> node_note_key(const std::string& node) const;
   [[nodiscard]] core::Time now() const { return clock_->now(); }
   [[nodiscard]] core::Duration clock_was_behind() const { return clock_->was_behind(); }
 
@@ -75,9 +75,9 @@ class Host {
   /// Before a stop, so that the next start, perhaps of another release, has nothing to replay.
   void snapshot_before_stop();
   /// Goes on by other files, which `Cluster::accepts`.
-  core::Result<void> change_setup(const io::ClusterText& setup);
-  /// Signs the ledger as it is. Errors: those of `io::LedgerJournal::sign_checkpoint`.
-  core::Result<io::SignedCheckpoint> sign_ledger();
+  core::Result<void> change_setup(const formats::ClusterText& setup);
+  /// Signs the ledger as it is. Errors: those of `journal::LedgerJournal::sign_checkpoint`.
+  core::Result<journal::SignedCheckpoint> sign_ledger();
   /// How many entries the ledger's file has.
   [[nodiscard]] std::uint64_t committed_entries() const {
     return store_->ledger().committed_entries();
@@ -110,13 +110,13 @@ class Host {
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
 
  private:
-  Host(const HostOptions& options, io::Poller& poller, StateFolder state,
-       std::unique_ptr<StateStore> store, io::ContentCache cache, io::NoteSigner coordinator_key,
-       io::NoteSigner ledger_key);
+  Host(const HostOptions& options, base::Poller& poller, StateFolder state,
+       std::unique_ptr<StateStore> store, base::ContentCache cache,
+       base::NoteSigner coordinator_key, base::NoteSigner ledger_key);
 
-  core::Result<void> recover(const HostOptions& options, io::Poller& poller);
-  core::Result<void> open_backend(const HostOptions& options, io::Poller& poller);
-  core::Result<void> found(const io::ClusterText& setup);
+  core::Result<void> recover(const HostOptions& options, base::Poller& poller);
+  core::Result<void> open_backend(const HostOptions& options, base::Poller& poller);
+  core::Result<void> found(const formats::ClusterText& setup);
   core::Result<void> follow_rule_set();
   core::Result<void> make_node_keys();
   core::Result<void> resume_replicas();
@@ -143,10 +143,10 @@ class Host {
 
   bool is_private_;
   StateFolder state_;
-  io::ContentCache cache_;
-  io::NoteSigner coordinator_key_;
-  io::NoteSigner ledger_key_;
-  std::map<std::string, io::NoteKey> node_keys_;
+  base::ContentCache cache_;
+  base::NoteSigner coordinator_key_;
+  base::NoteSigner ledger_key_;
+  std::map<std::string, base::NoteKey> node_keys_;
   std::unique_ptr<StateStore> store_;
   const Cluster* cluster_;  ///< of the store
   std::optional<HostClock> clock_;
@@ -154,7 +154,7 @@ class Host {
   std::unique_ptr<Backend> backend_;
   std::unique_ptr<AgentBackend> agents_;
   std::vector<core::ReplicaAttempt> to_unqueue_;
-  std::optional<io::SignedCheckpoint> last_signed_;
+  std::optional<journal::SignedCheckpoint> last_signed_;
   Histogram commit_times_{{0.001, 0.004, 0.016, 0.064, 0.25, 1, 4}};
   Histogram verdict_times_{{1, 10, 60, 600, 3600, 21'600, 86'400}};
   std::vector<ClusterEffect> pending_;

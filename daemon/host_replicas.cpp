@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/tree/output_tree.hpp"
 #include "core/assert.hpp"
 #include "daemon/api/job_sources.hpp"
 #include "daemon/host.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "daemon/verify/native_findings.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/job/job_source.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/tree/output_tree.hpp"
+#include "formats/job/job_source.hpp"
 #include "validator/compare/comparator.hpp"
 #include "worker/result_statement.hpp"
 
@@ -31,7 +31,7 @@ core::ReplicaAttempt key_of(const JobRecord& job, const ReplicaRecord& replica) 
   return {job.id, replica.replica, replica.attempt};
 }
 
-io::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica) {
+verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica) {
   return {.job = std::to_string(job.id.value),
           .replica = replica.replica.value,
           .attempt = replica.attempt};
@@ -56,7 +56,7 @@ void bound_by(const core::JobDescription& job, validator::compare::ScriptParamet
 
 /// The comparator as it is used here: what names an input of the job names a file of the cache.
 Result<std::string> local_comparator(const std::string& text, const core::JobDescription& job,
-                                     const io::ContentCache& cache) {
+                                     const base::ContentCache& cache) {
   auto comparator = validator::compare::parse_comparator(text);
   if (!comparator) return comparator.error();
   std::string* file = nullptr;
@@ -98,7 +98,7 @@ protocol::TaskLimits limits_of(const core::JobDescription& job) {
                               .processes = job.resources.processes,
                               .files = job.resources.files};
   if (job.is_native()) {
-    limits.disk_bytes = io::TreeLimits{}.bytes;  // the file systems are the limit
+    limits.disk_bytes = base::TreeLimits{}.bytes;  // the file systems are the limit
     limits.log_bytes = native_log_bytes;
   }
   return limits;
@@ -157,7 +157,7 @@ protocol::ReplicaTask Host::task_of(const JobRecord& job, const ReplicaRecord& r
   task.images = state_.images();
   task.environment = environment_of(job);
   for (const core::JobInput& input : job.description.inputs) {
-    if (io::job::is_job_source(input.source)) continue;
+    if (formats::job::is_job_source(input.source)) continue;
     const auto path = input.sha256 ? cache_.find(*input.sha256) : std::nullopt;
     task.inputs.push_back({.name = input.name,
                            .path = path.value_or(cache_.folder() + "/absent"),
@@ -231,7 +231,7 @@ void Host::replica_ended(const core::ReplicaAttempt& key) {
   ClusterFact left = what_is_left(folder_of(*job, *replica), key, replica->stopped);
   auto* const lost = std::get_if<ReplicaLost>(&left);
   if (lost != nullptr && lost->message.size() > longest_failure_message) {
-    lost->message = io::plain_line(lost->message.substr(0, longest_failure_message));
+    lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
   }
   if (lost == nullptr || !backend_of(*replica).retry(key, *lost))
     static_cast<void>(tell(left).has_value());

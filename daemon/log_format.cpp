@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "io/text/plain_text.hpp"
+#include "base/text/plain_text.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -18,7 +18,7 @@ class PlainMessage final : public spdlog::custom_flag_formatter {
  public:
   void format(const spdlog::details::log_msg& message, const std::tm& /*time*/,
               spdlog::memory_buf_t& out) override {
-    const std::string plain = io::plain_line({message.payload.data(), message.payload.size()});
+    const std::string plain = base::plain_line({message.payload.data(), message.payload.size()});
     out.append(plain.data(), plain.data() + plain.size());
   }
   [[nodiscard]] std::unique_ptr<custom_flag_formatter> clone() const override {

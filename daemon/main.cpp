@@ -9,15 +9,15 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/database.hpp"
+#include "base/text/man_page.hpp"
+#include "base/text/plain_text.hpp"
 #include "core/build_info.hpp"
 #include "daemon/child_main.hpp"
 #include "daemon/daemon.hpp"
 #include "daemon/http/http_front.hpp"
 #include "daemon/log_format.hpp"
 #include "daemon/store/state_check.hpp"
-#include "io/sql/database.hpp"
-#include "io/text/man_page.hpp"
-#include "io/text/plain_text.hpp"
 #include "worker/fork_server.hpp"
 #include "worker/node_replica.hpp"
 
@@ -40,8 +40,8 @@ void print_error(const nexa::core::Error& error) {
   std::string text = error.where.file.empty() ? "nexad" : error.where.file;
   if (error.where.line > 0) text += ':' + std::to_string(error.where.line);
   if (error.where.column > 0) text += ':' + std::to_string(error.where.column);
-  text = nexa::io::plain_line(text + ": error: " + error.message) + '\n';
-  if (!error.hint.empty()) text += "     = help: " + nexa::io::plain_lines(error.hint) + '\n';
+  text = nexa::base::plain_line(text + ": error: " + error.message) + '\n';
+  if (!error.hint.empty()) text += "     = help: " + nexa::base::plain_lines(error.hint) + '\n';
   std::fputs(text.c_str(), stderr);
 }
 
@@ -69,8 +69,8 @@ int run_check(const std::string& state) {
 
 int print_manual(const CLI::App& app) {
   const std::string page =
-      nexa::io::command_man_page(nexa::io::describe_command(app, "nexad"), 8,
-                                 nexa::core::build_version(), "nexa(1), nexapod-cluster(5)");
+      nexa::base::command_man_page(nexa::base::describe_command(app, "nexad"), 8,
+                                   nexa::core::build_version(), "nexa(1), nexapod-cluster(5)");
   return std::fputs(page.c_str(), stdout) < 0 ? exit_failed : 0;
 }
 
@@ -179,7 +179,7 @@ int run(int argc, char** argv) {
   if (manual) return print_manual(app);
   nexa::daemon::start_log();
   if (check) return run_check(options.state);
-  if (!options.database.empty() && !nexa::io::is_postgresql_uri(options.database)) {
+  if (!options.database.empty() && !nexa::base::is_postgresql_uri(options.database)) {
     std::fputs("nexad: error: --database takes a URI that starts with postgresql://\n", stderr);
     return exit_usage;
   }

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "io/os/posix_file.hpp"
+#include "base/os/posix_file.hpp"
 
 namespace nexa::daemon {
 
@@ -22,7 +22,7 @@ void tell_service_manager(std::string_view state) {
   std::memcpy(address.sun_path, path.data(), path.size());
   // An abstract socket is written with an at sign in place of its zero byte.
   if (address.sun_path[0] == '@') address.sun_path[0] = '\0';
-  const io::FileDescriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  const base::FileDescriptor socket(::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size());
   static_cast<void>(::sendto(socket.get(), state.data(), state.size(), MSG_NOSIGNAL,
                              reinterpret_cast<const sockaddr*>(&address), length));

@@ -1,5 +1,5 @@
 #include "ledger/amount.hpp"
-#include "core/hex.hpp"
+#include "core/bytes/hex.hpp"
 
 #include <algorithm>
 

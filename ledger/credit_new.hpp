@@ -6,7 +6,7 @@
 #include <span>
 #include <utility>
 #include <vector>
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 
 /// BOINC's CreditNew, for comparison with the other rewards: the one place of the ledger where
 /// real numbers stand for an amount, as they do in BOINC. They become micro-credits at the very end

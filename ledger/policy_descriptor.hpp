@@ -9,7 +9,7 @@
 
 #include "core/policy_fields.hpp"
 #include "core/result.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "ledger/policy.hpp"
 
 namespace nexa::ledger {

@@ -2,11 +2,11 @@
 
 #include <memory>
 
-#include "core/stored_fields.hpp"
-#include "ledger/chain.hpp"
+#include "core/storage/stored_fields.hpp"
+#include "ledger/accounts/ledger.hpp"
 #include "ledger/credit_new.hpp"
-#include "ledger/job_money.hpp"
-#include "ledger/ledger.hpp"
+#include "ledger/escrow/job_money.hpp"
+#include "ledger/proofs/chain.hpp"
 
 namespace nexa::core {
 

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "core/result.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "core/time.hpp"
 #include "ledger/amount.hpp"
 

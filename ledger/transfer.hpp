@@ -12,7 +12,7 @@
 namespace nexa::ledger {
 
 /// An account, numbered from 1 by the ledger in the order in which accounts were opened; zero
-/// names none. Its name is `kind:name`, see `ledger/account.hpp`.
+/// names none. Its name is `kind:name`, see `ledger/accounts/account.hpp`.
 using AccountId = core::Id<struct AccountTag>;
 
 /// Chosen by whoever asks for a transfer, and the key of its idempotency: the same id again is the

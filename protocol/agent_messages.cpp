@@ -2,26 +2,26 @@
 
 #include <string>
 
-#include "io/text/json_record.hpp"
-#include "io/text/values.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
 
 namespace nexa::protocol {
 namespace {
 
-void credits_field(io::JsonRecord& json, const char* name, core::Credits& value) {
+void credits_field(base::JsonRecord& json, const char* name, core::Credits& value) {
   if (!json.has(name)) return;
-  std::string text = io::to_text(value);
+  std::string text = base::to_text(value);
   json.field(name, text);
-  const auto read = io::parse_credits(text);
+  const auto read = base::parse_credits(text);
   const bool is_valid = read && read->micro() >= 0 && *read <= core::Credits::whole(1'000'000'000);
   json.require(is_valid, name, "an amount of credits such as \"1.5\"");
   if (json.is_reading() && is_valid) value = *read;
 }
 
-void ticks_field(io::JsonRecord& json, std::optional<Ticks>& ticks) {
+void ticks_field(base::JsonRecord& json, std::optional<Ticks>& ticks) {
   if (!json.has("ticks", ticks.has_value())) return;
   Ticks& value = ticks ? *ticks : ticks.emplace();
-  json.object("ticks", [&](io::JsonRecord& part) {
+  json.object("ticks", [&](base::JsonRecord& part) {
     part.field("anchor", value.anchor);
     part.field("tick", value.tick);
     part.field("word", value.word);
@@ -30,13 +30,13 @@ void ticks_field(io::JsonRecord& json, std::optional<Ticks>& ticks) {
 
 }  // namespace
 
-void offer_terms_fields(io::JsonRecord& json, AgentOffer& offer) {
+void offer_terms_fields(base::JsonRecord& json, AgentOffer& offer) {
   credits_field(json, "price", offer.price);
   credits_field(json, "stake", offer.stake);
   if (json.has("listed")) json.field("listed", offer.is_listed);
 }
 
-void offer_fields(io::JsonRecord& json, AgentOffer& offer) {
+void offer_fields(base::JsonRecord& json, AgentOffer& offer) {
   json.field("cores", offer.cores, 1, 4096);
   json.field("memory_kib", offer.memory_kib, 1024, std::uint64_t{1} << 36);
   offer_terms_fields(json, offer);
@@ -44,18 +44,18 @@ void offer_fields(io::JsonRecord& json, AgentOffer& offer) {
   if (json.has("revision")) json.field("revision", offer.revision);
 }
 
-void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat) {
+void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
   json.field("previous", heartbeat.previous);
   if (json.has("resting", heartbeat.resting)) json.field("resting", heartbeat.resting);
   if (json.has("leaving", heartbeat.leaving)) json.field("leaving", heartbeat.leaving);
   if (json.has("wait", !heartbeat.waits)) json.field("wait", heartbeat.waits);
   if (json.has("offer", heartbeat.offer.has_value())) {
     AgentOffer& offer = heartbeat.offer ? *heartbeat.offer : heartbeat.offer.emplace();
-    json.object("offer", [&](io::JsonRecord& part) { offer_fields(part, offer); });
+    json.object("offer", [&](base::JsonRecord& part) { offer_fields(part, offer); });
   }
   if (json.has("host_class", !heartbeat.host_class.empty()))
     json.field("host_class", heartbeat.host_class);
-  json.list("replicas", heartbeat.replicas, [](io::JsonRecord& item, HeldReplica& replica) {
+  json.list("replicas", heartbeat.replicas, [](base::JsonRecord& item, HeldReplica& replica) {
     std::string text = to_text(replica.key);
     item.field("replica", text);
     const auto key = core::parse_replica_attempt(text);
@@ -65,7 +65,7 @@ void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat) {
   });
 }
 
-void upload_end_fields(io::JsonRecord& json, UploadEnd& end) {
+void upload_end_fields(base::JsonRecord& json, UploadEnd& end) {
   json.field("sha256", end.sha256);
   ticks_field(json, end.ticks);
 }

@@ -5,13 +5,13 @@
 #include <string>
 #include <vector>
 
+#include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
-#include "core/digest.hpp"
-#include "core/replica_attempt.hpp"
+#include "core/model/replica_attempt.hpp"
 
 // What an agent sends to nexad. `docs/reference/agent-protocol.md` describes the exchange.
 
-namespace nexa::io {
+namespace nexa::base {
 class JsonRecord;
 }
 
@@ -59,10 +59,10 @@ struct UploadEnd {
   std::optional<Ticks> ticks;
 };
 
-void offer_fields(io::JsonRecord& json, AgentOffer& offer);
+void offer_fields(base::JsonRecord& json, AgentOffer& offer);
 /// The part of an offer that its owner can also change through the API.
-void offer_terms_fields(io::JsonRecord& json, AgentOffer& offer);
-void heartbeat_fields(io::JsonRecord& json, Heartbeat& heartbeat);
-void upload_end_fields(io::JsonRecord& json, UploadEnd& end);
+void offer_terms_fields(base::JsonRecord& json, AgentOffer& offer);
+void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat);
+void upload_end_fields(base::JsonRecord& json, UploadEnd& end);
 
 }  // namespace nexa::protocol

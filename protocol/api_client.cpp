@@ -12,9 +12,9 @@
 #include <thread>
 #include <utility>
 
+#include "base/net/tls.hpp"
+#include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
-#include "io/net/tls.hpp"
-#include "io/text/strict_json.hpp"
 #include "protocol/credentials.hpp"
 
 namespace nexa::protocol {
@@ -25,7 +25,7 @@ using core::make_error;
 using core::Result;
 using Json = nlohmann::ordered_json;
 
-constexpr io::JsonLimits reply_limits{.depth = 32, .values = 20'000'000};
+constexpr base::JsonLimits reply_limits{.depth = 32, .values = 20'000'000};
 
 std::string percent_encoded(const Json& value) {
   std::string text;
@@ -39,7 +39,7 @@ std::string percent_encoded(const Json& value) {
 }
 
 /// Puts the parameters into the path, the query and the body.
-void address_request(const Route& route, Json with, io::HttpExchange& exchange) {
+void address_request(const Route& route, Json with, base::HttpExchange& exchange) {
   exchange.method = route.method;
   exchange.target = route.path;
   std::string query;
@@ -64,7 +64,7 @@ void address_request(const Route& route, Json with, io::HttpExchange& exchange) 
 }
 
 Result<Json> object_in(std::string_view text) {
-  auto json = io::parse_strict_json(text, "the response", reply_limits);
+  auto json = base::parse_strict_json(text, "the response", reply_limits);
   if (json && json->is_object()) return json;
   return make_error(ErrorCode::corrupt, "invalid response from nexad: it is not a JSON object",
                     "check that the URL is that of nexad");
@@ -84,7 +84,7 @@ std::string pin_of(const ApiServer& server) {
 }
 
 Result<std::unique_ptr<ApiClient>> ApiClient::create(const ApiServer& server, Authorize authorize) {
-  auto url = io::parse_server_url(server.url);
+  auto url = base::parse_server_url(server.url);
   if (!url) return url.error();
   if (!authorize && !parse_token(server.token)) {
     return make_error(
@@ -93,10 +93,10 @@ Result<std::unique_ptr<ApiClient>> ApiClient::create(const ApiServer& server, Au
         "set $NEXA_TOKEN to what 'nexa token create' prints on nexad's machine");
   }
   const std::string pin = pin_of(server);
-  if (const auto valid = pin.empty() ? Result<void>() : io::check_fingerprint(pin); !valid) {
+  if (const auto valid = pin.empty() ? Result<void>() : base::check_fingerprint(pin); !valid) {
     return valid.error();
   }
-  auto http = io::HttpClient::create(std::move(*url), pin);
+  auto http = base::HttpClient::create(std::move(*url), pin);
   if (!http) return http.error();
   if (!authorize) {
     authorize = [token = server.token](std::string_view, const Json&) { return "Bearer " + token; };
@@ -118,7 +118,7 @@ core::Error ApiClient::error_in(const Json& problem) {
 }
 
 Result<Json> ApiClient::request(std::string_view name, const Json& with,
-                                io::HttpExchange exchange) {
+                                base::HttpExchange exchange) {
   constexpr int most_waits = 300;
   pointer_.clear();
   status_ = 0;
@@ -151,14 +151,14 @@ Result<Json> ApiClient::download(std::string_view name, const Json& with, int fi
     const std::uint64_t from = before == 0 ? 0 : before - 1;
     ::lseek(file, static_cast<off_t>(from), SEEK_SET);
     int failure = 0;
-    io::HttpExchange exchange;
+    base::HttpExchange exchange;
     if (from > 0) exchange.headers.push_back(fmt::format("Range: bytes={}-", from));
     exchange.sink = [&](std::string_view bytes) {
-      failure = io::write_all(file, bytes) ? 0 : errno;
+      failure = base::write_all(file, bytes) ? 0 : errno;
       return failure == 0;
     };
     auto result = request(name, with, std::move(exchange));
-    if (failure != 0) return io::system_error("write", "a download", failure);
+    if (failure != 0) return base::system_error("write", "a download", failure);
     const bool may_resume = !result && result.error().code == ErrorCode::unreachable &&
                             size_of_file(file) > before && name != "job.archive";
     if (!may_resume) return result;
@@ -169,7 +169,7 @@ Result<Json> ApiClient::follow_stream(std::string_view name, const Json& with,
                                       const std::function<void(const Json&)>& on_event) {
   std::string unread;
   std::optional<Result<Json>> last;
-  io::HttpExchange exchange;
+  base::HttpExchange exchange;
   exchange.sink = [&](std::string_view bytes) {
     unread += bytes;
     for (std::size_t end = 0; (end = unread.find("\n\n")) != std::string::npos;
@@ -195,7 +195,7 @@ Result<Json> ApiClient::follow_stream(std::string_view name, const Json& with,
 }
 
 Result<Json> ApiClient::all_pages(const Route& route, Json with) {
-  io::HttpExchange exchange;
+  base::HttpExchange exchange;
   exchange.may_repeat = route.method == "GET";
   const bool wants_all = !with.contains("limit");
   auto all = request(route.call, with, exchange);
@@ -216,19 +216,19 @@ Result<Json> ApiClient::all_pages(const Route& route, Json with) {
   return all;
 }
 
-Result<Answer> ApiClient::call(std::string_view name, Json with, const io::FileDescriptor& file,
+Result<Answer> ApiClient::call(std::string_view name, Json with, const base::FileDescriptor& file,
                                const std::function<void(const Json&)>& on_event) {
   const Route* const route = route_of_call(name);
   Answer answer;
   Result<Json> result = Json();
   if (route == nullptr || file.is_open()) {
-    io::HttpExchange exchange;
+    base::HttpExchange exchange;
     exchange.file = file.get();
     exchange.file_bytes = size_of_file(file.get());
     exchange.stall_seconds = 3600;  // nexad hashes and copies the whole file before it responds
     result = request(name, with, std::move(exchange));
   } else if (route->reply == Route::Reply::file) {
-    auto made = io::make_unnamed_file();
+    auto made = base::make_unnamed_file();
     if (!made) return made.error();
     answer.descriptor = std::move(*made);
     result = download(name, with, answer.descriptor.get());

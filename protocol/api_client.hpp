@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/net/http_client.hpp"
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "io/net/http_client.hpp"
-#include "io/os/posix_file.hpp"
 #include "protocol/routes.hpp"
 
 namespace nexa::protocol {
@@ -16,7 +16,7 @@ namespace nexa::protocol {
 /// What a call was answered with.
 struct Answer {  // NOLINT(bugprone-exception-escape): a null JSON value cannot throw
   nlohmann::ordered_json result;
-  io::FileDescriptor descriptor;  ///< a file that came along; not open: none
+  base::FileDescriptor descriptor;  ///< a file that came along; not open: none
 };
 
 struct ApiServer {
@@ -42,11 +42,11 @@ class ApiClient {
   void set_tick(std::function<bool()> tick) { tick_ = std::move(tick); }
 
   /// As over the Unix socket: lists are complete, and `file` is uploaded whole.
-  core::Result<Answer> call(std::string_view name, Json with, const io::FileDescriptor& file = {},
+  core::Result<Answer> call(std::string_view name, Json with, const base::FileDescriptor& file = {},
                             const std::function<void(const Json&)>& on_event = {});
   /// One request, with the body, sink and headers of `exchange`. It waits if it is rate-limited.
-  /// Errors: what nexad answers; those of `io::HttpClient::send`.
-  core::Result<Json> request(std::string_view name, const Json& with, io::HttpExchange exchange);
+  /// Errors: what nexad answers; those of `base::HttpClient::send`.
+  core::Result<Json> request(std::string_view name, const Json& with, base::HttpExchange exchange);
   /// Appends to `file` what it lacks of a download, for as long as attempts make progress.
   core::Result<Json> download(std::string_view name, const Json& with, int file);
 
@@ -55,14 +55,14 @@ class ApiClient {
   [[nodiscard]] long status() const { return status_; }
 
  private:
-  ApiClient(std::unique_ptr<io::HttpClient> http, Authorize authorize)
+  ApiClient(std::unique_ptr<base::HttpClient> http, Authorize authorize)
       : http_(std::move(http)), authorize_(std::move(authorize)) {}
   core::Result<Json> follow_stream(std::string_view name, const Json& with,
                                    const std::function<void(const Json&)>& on_event);
   core::Result<Json> all_pages(const Route& route, Json with);
   core::Error error_in(const Json& problem);
 
-  std::unique_ptr<io::HttpClient> http_;
+  std::unique_ptr<base::HttpClient> http_;
   Authorize authorize_;
   std::function<bool()> tick_;
   std::string pointer_;

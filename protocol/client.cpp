@@ -58,13 +58,13 @@ Result<Client> Client::connect(const std::string& path) {
 Result<Client> Client::connect(const ApiServer& server) {
   auto api = ApiClient::create(server);
   if (!api) return api.error();
-  Client client{io::FileDescriptor()};
+  Client client{base::FileDescriptor()};
   client.api_ = std::move(*api);
   return client;
 }
 
-Result<Client> Client::connect_remotely(const io::NodeLinkFile& nexad) {
-  io::Munge munge(nexad.munge_socket);
+Result<Client> Client::connect_remotely(const formats::NodeLinkFile& nexad) {
+  base::Munge munge(nexad.munge_socket);
   const UserIdentity identity{.user = ::geteuid(), .may_be_nexad = [&nexad](std::uint32_t user) {
                                 return is_trusted(user) || user == nexad.nexad_user;
                               }};
@@ -83,7 +83,7 @@ Result<void> Client::wait_for(short events) {
     pollfd watched{.fd = channel_.descriptor(), .events = events, .revents = 0};
     const int ready = ::poll(&watched, 1, tick_ ? tick_ms : -1);
     if (ready > 0) return {};
-    if (ready < 0 && errno != EINTR) return io::system_error("wait for", "nexad", errno);
+    if (ready < 0 && errno != EINTR) return base::system_error("wait for", "nexad", errno);
   }
 }
 
@@ -108,13 +108,13 @@ Result<Line> Client::next_line() {
   }
 }
 
-Result<Answer> Client::call(std::string_view name, Json with, io::FileDescriptor descriptor) {
+Result<Answer> Client::call(std::string_view name, Json with, base::FileDescriptor descriptor) {
   return stream(name, std::move(with), {}, std::move(descriptor));
 }
 
 Result<Answer> Client::stream(std::string_view name, Json with,
                               const std::function<void(const Json&)>& on_event,
-                              io::FileDescriptor descriptor) {
+                              base::FileDescriptor descriptor) {
   pointer_.clear();
   if (api_) {
     api_->set_tick(tick_);

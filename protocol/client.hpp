@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
 #include "protocol/api_client.hpp"
 #include "protocol/connection.hpp"
 #include "protocol/protocol.hpp"
@@ -28,7 +28,7 @@ class Client {
   static core::Result<Client> connect(const ApiServer& server);
 
   /// Makes a client of a socket that is connected.
-  explicit Client(io::FileDescriptor socket) : channel_(std::move(socket)) {}
+  explicit Client(base::FileDescriptor socket) : channel_(std::move(socket)) {}
 
   /// While a call waits, `tick` is asked at least every 50 ms and after each signal; where it says
   /// false, the call ends with `conflict`, and the client is of no more use.
@@ -37,17 +37,17 @@ class Client {
   /// Calls and waits for the answer. Errors: what the daemon answers; `unreachable` where the
   /// connection ends before; `corrupt` where it does not speak the protocol.
   core::Result<Answer> call(std::string_view name, nlohmann::ordered_json with,
-                            io::FileDescriptor descriptor = {});
+                            base::FileDescriptor descriptor = {});
   /// The same for a call that tells events before its result.
   core::Result<Answer> stream(std::string_view name, nlohmann::ordered_json with,
                               const std::function<void(const nlohmann::ordered_json&)>& on_event,
-                              io::FileDescriptor descriptor = {});
+                              base::FileDescriptor descriptor = {});
 
   /// Of the last call that failed: which part of what was asked is to blame, as a JSON pointer.
   [[nodiscard]] const std::string& error_pointer() const { return pointer_; }
 
  private:
-  static core::Result<Client> connect_remotely(const io::NodeLinkFile& nexad);
+  static core::Result<Client> connect_remotely(const formats::NodeLinkFile& nexad);
   core::Result<Line> next_line();
   core::Result<void> send_all();
   core::Result<void> wait_for(short events);

@@ -67,7 +67,7 @@ void close_elsewhere(int descriptor) {
 
 /// The first descriptor of a message; the others are closed and counted.
 struct TakenDescriptors {
-  io::FileDescriptor first;
+  base::FileDescriptor first;
   std::size_t count = 0;
 };
 
@@ -85,7 +85,7 @@ TakenDescriptors take_descriptors(msghdr& message) {
         close_elsewhere(fd);
         continue;
       }
-      io::FileDescriptor owned(fd);
+      base::FileDescriptor owned(fd);
       if (taken.count == 1) taken.first = std::move(owned);
     }
   }
@@ -94,7 +94,7 @@ TakenDescriptors take_descriptors(msghdr& message) {
 
 }  // namespace
 
-LineChannel::LineChannel(io::FileDescriptor socket, const ChannelLimits& limits)
+LineChannel::LineChannel(base::FileDescriptor socket, const ChannelLimits& limits)
     : socket_(std::move(socket)), limits_(limits), chunk_(chunk_bytes, '\0') {}
 
 Result<LineChannel::Received> LineChannel::receive(int flags) {
@@ -125,7 +125,7 @@ Result<LineChannel::Received> LineChannel::receive(int flags) {
   return Received{.bytes = bytes, .would_block = false};
 }
 
-Result<void> LineChannel::take(std::string_view bytes, io::FileDescriptor descriptor) {
+Result<void> LineChannel::take(std::string_view bytes, base::FileDescriptor descriptor) {
   while (!bytes.empty()) {
     const std::size_t end = bytes.find('\n');
     const std::size_t length = end == std::string_view::npos ? bytes.size() : end + 1;
@@ -168,7 +168,7 @@ std::optional<Line> LineChannel::next() {
   return line;
 }
 
-Result<void> LineChannel::send(std::string line, io::FileDescriptor descriptor) {
+Result<void> LineChannel::send(std::string line, base::FileDescriptor descriptor) {
   if (line.size() > limits_.line_bytes) {
     return make_error(
         ErrorCode::limit_exceeded,

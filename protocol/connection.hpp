@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
 #include "protocol/protocol.hpp"
 
 namespace nexa::protocol {
@@ -16,7 +16,7 @@ namespace nexa::protocol {
 /// A line without its line break, and the file that came with it.
 struct Line {
   std::string text;
-  io::FileDescriptor descriptor;  ///< not open: none came, or one that may not be looked at
+  base::FileDescriptor descriptor;  ///< not open: none came, or one that may not be looked at
 };
 
 struct ChannelLimits {
@@ -38,7 +38,7 @@ struct ChannelLimits {
 /// other side cannot be trusted to keep lines apart, or is gone.
 class LineChannel {
  public:
-  explicit LineChannel(io::FileDescriptor socket, const ChannelLimits& limits = {});
+  explicit LineChannel(base::FileDescriptor socket, const ChannelLimits& limits = {});
 
   [[nodiscard]] int descriptor() const { return socket_.get(); }
 
@@ -56,7 +56,7 @@ class LineChannel {
   /// Puts a line (with its line break) into the queue, and a descriptor with it. Errors:
   /// `limit_exceeded` where the line is too long, or where the reader does not read and the queue
   /// is full: whoever does not read is dropped.
-  core::Result<void> send(std::string line, io::FileDescriptor descriptor = {});
+  core::Result<void> send(std::string line, base::FileDescriptor descriptor = {});
   /// Sends what the socket takes. Errors: `io`.
   core::Result<void> flush();
   /// True while something waits in the queue.
@@ -68,16 +68,16 @@ class LineChannel {
   struct Outgoing {
     std::string line;
     std::size_t sent = 0;
-    io::FileDescriptor descriptor;
+    base::FileDescriptor descriptor;
   };
   struct Received {
     std::size_t bytes = 0;
     bool would_block = false;
   };
   core::Result<Received> receive(int flags);
-  core::Result<void> take(std::string_view bytes, io::FileDescriptor descriptor);
+  core::Result<void> take(std::string_view bytes, base::FileDescriptor descriptor);
 
-  io::FileDescriptor socket_;
+  base::FileDescriptor socket_;
   ChannelLimits limits_;
   std::string chunk_;  ///< what one call of the kernel gives
   Line unfinished_;
@@ -98,10 +98,10 @@ core::Result<PeerCredentials> peer_of(int socket);
 /// A socket that listens at a path, close-on-exec and not blocking, of the given mode. What is at
 /// that path is replaced if it is a socket at which nobody listens. Errors: `conflict` where
 /// somebody does, or where something else is there; `not_found`, `io`.
-core::Result<io::FileDescriptor> listen_at(const std::string& path, unsigned mode);
+core::Result<base::FileDescriptor> listen_at(const std::string& path, unsigned mode);
 
 /// A socket that is connected to who listens at a path, close-on-exec, blocking. Errors:
 /// `unreachable` where nobody listens, or nothing is there, or it may not be opened.
-core::Result<io::FileDescriptor> connect_to(const std::string& path);
+core::Result<base::FileDescriptor> connect_to(const std::string& path);
 
 }  // namespace nexa::protocol

@@ -5,12 +5,12 @@
 #include <chrono>
 #include <cstdint>
 
-#include "core/big_endian.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/hardware/control_kernels.hpp"
-#include "io/text/hex.hpp"
-#include "io/text/values.hpp"
-#include "io/tree/output_tree.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/hex.hpp"
+#include "base/text/values.hpp"
+#include "base/tree/output_tree.hpp"
+#include "core/bytes/big_endian.hpp"
+#include "formats/hardware/control_kernels.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -23,11 +23,11 @@ constexpr const char* timed_command = "nexapod-control-timed-v1";
 constexpr std::uint64_t timed_puzzles = 256;
 
 core::Digest digest_of_output(const std::string& text) {
-  return io::digest_of({{.name = control_output,
-                         .kind = io::TreeEntryKind::file,
-                         .executable = false,
-                         .bytes = text.size(),
-                         .sha256 = io::sha256(text)}});
+  return base::digest_of({{.name = control_output,
+                           .kind = base::TreeEntryKind::file,
+                           .executable = false,
+                           .bytes = text.size(),
+                           .sha256 = base::sha256(text)}});
 }
 
 }  // namespace
@@ -47,16 +47,16 @@ core::JobDescription sweep_control(const core::Digest& seed, core::Duration dura
   core::JobDescription job = builtin_control(seed);
   const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(duration);
   job.command = {sweep_command, core::to_hex(seed), std::to_string(milliseconds.count()),
-                 core::to_hex(io::sha256(io::run_control_kernels(seed)))};
+                 core::to_hex(base::sha256(formats::run_control_kernels(seed)))};
   job.time_limit += std::chrono::ceil<std::chrono::seconds>(duration);
   return job;
 }
 
 std::optional<Sweep> sweep_of(const std::vector<std::string>& command) {
   if (command.size() != 4 || command.front() != sweep_command) return std::nullopt;
-  const auto seed = io::digest_of_hex(command[1]);
-  const auto duration = io::parse_duration(command[2] + "ms");
-  const auto correct = io::digest_of_hex(command[3]);
+  const auto seed = base::digest_of_hex(command[1]);
+  const auto duration = base::parse_duration(command[2] + "ms");
+  const auto correct = base::digest_of_hex(command[3]);
   if (!seed || !duration || !correct) return std::nullopt;
   return Sweep{*seed, *duration, *correct};
 }
@@ -77,7 +77,7 @@ std::uint64_t puzzle_of(const core::Digest& seed, std::uint64_t index, std::uint
   const auto index_bytes = core::big_endian(index);
   const auto number_bytes = core::big_endian(number);
   const std::array<core::Bytes, 3> parts{seed.bytes, index_bytes, number_bytes};
-  const core::Digest digest = io::sha256_of_parts(parts);
+  const core::Digest digest = base::sha256_of_parts(parts);
   std::uint64_t start = 0;
   for (std::size_t i = 0; i < sizeof start; ++i) start = start << 8U | digest.bytes[i];
   return start >> 1U;
@@ -91,7 +91,7 @@ std::string solution_text(const std::vector<std::uint64_t>& numbers) {
 
 std::pair<core::JobDescription, core::Digest> timed_control(const core::Digest& secret,
                                                             std::uint64_t hashes) {
-  const core::Digest seed = io::sha256(core::to_hex(secret));
+  const core::Digest seed = base::sha256(core::to_hex(secret));
   const std::uint64_t range = 2 * hashes / timed_puzzles + 1;
   core::JobDescription job = builtin_control(seed);
   job.name = timed_name;
@@ -106,11 +106,11 @@ std::pair<core::JobDescription, core::Digest> timed_control(const core::Digest& 
 
 std::optional<TimedControl> timed_control_of(const std::vector<std::string>& command) {
   if (command.size() != 3 + timed_puzzles || command.front() != timed_command) return std::nullopt;
-  const auto seed = io::digest_of_hex(command[1]);
+  const auto seed = base::digest_of_hex(command[1]);
   if (!seed) return std::nullopt;
   TimedControl timed{.seed = *seed, .range = 0, .puzzles = {}};
   for (std::size_t i = 2; i < command.size(); ++i) {
-    const auto number = io::parse_integer(command[i]);
+    const auto number = base::parse_integer(command[i]);
     if (!number || *number < 0) return std::nullopt;
     (i == 2 ? timed.range : timed.puzzles.emplace_back()) = static_cast<std::uint64_t>(*number);
   }
@@ -121,11 +121,11 @@ std::optional<core::Digest> control_seed_of(const std::vector<std::string>& comm
   if (const auto sweep = sweep_of(command)) return sweep->seed;
   if (const auto timed = timed_control_of(command)) return timed->seed;
   if (command.size() != 2 || command.front() != control_command) return std::nullopt;
-  return io::digest_of_hex(command.back());
+  return base::digest_of_hex(command.back());
 }
 
 core::Digest builtin_control_answer(const core::Digest& seed) {
-  return digest_of_output(io::run_control_kernels(seed));
+  return digest_of_output(formats::run_control_kernels(seed));
 }
 
 }  // namespace nexa::protocol

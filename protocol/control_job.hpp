@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
-#include "core/digest.hpp"
-#include "core/job_description.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/model/job_description.hpp"
 
 // The built-in control job. Its command names no program: the executor recognizes it and runs
-// `io::run_control_kernels` itself, so a node needs no software besides nexad.
+// `formats::run_control_kernels` itself, so a node needs no software besides nexad.
 
 namespace nexa::protocol {
 

@@ -4,10 +4,10 @@
 #include <map>
 #include <utility>
 
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/base64.hpp"
-#include "io/text/hex.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/hex.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -36,7 +36,7 @@ nlohmann::ordered_json with_sorted_keys(const nlohmann::ordered_json& value) {
 }  // namespace
 
 Token new_token(std::string fingerprint) {
-  const std::string digits = core::to_hex(io::random_digest());
+  const std::string digits = core::to_hex(base::random_digest());
   return {digits.substr(0, id_digits), digits.substr(id_digits, secret_digits),
           std::move(fingerprint)};
 }
@@ -45,7 +45,7 @@ std::string to_text(const Token& token) {
   std::string text = std::string(token_prefix) + token.id + '_' + token.secret;
   if (token.fingerprint.empty()) return text;
   return text + '_' +
-         core::to_hex(io::from_base64(token.fingerprint.substr(pin_prefix.size())).value());
+         core::to_hex(base::from_base64(token.fingerprint.substr(pin_prefix.size())).value());
 }
 
 std::optional<Token> parse_token(std::string_view text) {
@@ -56,16 +56,16 @@ std::optional<Token> parse_token(std::string_view text) {
   Token token{std::string(text.substr(0, id_digits)),
               std::string(text.substr(id_digits + 1, secret_digits)),
               {}};
-  if (!io::bytes_of_hex(token.id + token.secret)) return std::nullopt;
+  if (!base::bytes_of_hex(token.id + token.secret)) return std::nullopt;
   if (text.size() == length) return token;
-  const auto pin = io::digest_of_hex(text.substr(length + 1));
+  const auto pin = base::digest_of_hex(text.substr(length + 1));
   if (!pin || text[length] != '_') return std::nullopt;
-  token.fingerprint = std::string(pin_prefix) + io::to_base64(pin->bytes);
+  token.fingerprint = std::string(pin_prefix) + base::to_base64(pin->bytes);
   return token;
 }
 
 std::string secret_of_csrf(std::string_view csrf) {
-  return core::to_hex(io::sha256(csrf)).substr(0, secret_digits);
+  return core::to_hex(base::sha256(csrf)).substr(0, secret_digits);
 }
 
 std::string signed_request(const std::string& cluster, std::string_view call,
@@ -84,7 +84,7 @@ std::optional<NodeSignature> parse_node_authorization(std::string_view header) {
   if (!header.starts_with(node_scheme) || colon == std::string_view::npos) return std::nullopt;
   NodeSignature parsed;
   parsed.node = header.substr(node_scheme.size(), colon - node_scheme.size());
-  const auto bytes = io::bytes_of_hex(header.substr(colon + 1));
+  const auto bytes = base::bytes_of_hex(header.substr(colon + 1));
   if (!bytes || bytes->size() != parsed.signature.bytes.size()) return std::nullopt;
   std::transform(bytes->begin(), bytes->end(), parsed.signature.bytes.begin(),
                  [](char c) { return static_cast<std::uint8_t>(c); });

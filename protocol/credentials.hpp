@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "io/crypto/ed25519.hpp"
+#include "base/crypto/ed25519.hpp"
 
 // The two kinds of `Authorization` header: `Bearer TOKEN` and `Node NAME:SIGNATURE`.
 
@@ -32,7 +32,7 @@ std::string signed_request(const std::string& cluster, std::string_view call,
 
 struct NodeSignature {
   std::string node;
-  io::Signature signature;
+  base::Signature signature;
 };
 std::string to_authorization(const NodeSignature& signature);
 std::optional<NodeSignature> parse_node_authorization(std::string_view header);

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
 #include "protocol/node_stream.hpp"
 #include "protocol/replica_task.hpp"
 
@@ -35,7 +35,7 @@ bool has_room(int file, std::uint64_t bytes, bool of_result);
 
 /// Sends the bytes of an open file from `at` to `end`, and exactly those, which were promised.
 /// `path` is for errors: `io`, those of the stream.
-core::Result<void> send_part(NodeStream& stream, const io::FileDescriptor& file,
+core::Result<void> send_part(NodeStream& stream, const base::FileDescriptor& file,
                              const std::string& path, off_t at, off_t end);
 
 /// Sends a file that is an input. Errors as above.

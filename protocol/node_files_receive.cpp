@@ -13,19 +13,19 @@
 #include <string_view>
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/json_fields.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/json_fields.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/node_link.hpp"
 
 namespace nexa::protocol {
 namespace {
 
+using base::JsonFields;
 using core::ErrorCode;
 using core::make_error;
 using core::Result;
-using io::JsonFields;
 using Json = nlohmann::ordered_json;
 
 /// Of commit.json, reveal.json and failed.json each, as their readers have it.
@@ -52,9 +52,9 @@ class GrowingFile {
  public:
   /// Makes it at a name of a folder, where nothing may be.
   static Result<GrowingFile> make(int folder, const std::string& leaf, mode_t mode) {
-    io::FileDescriptor file(
+    base::FileDescriptor file(
         ::openat(folder, leaf.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
-    if (!file.is_open()) return io::system_error("create", leaf, errno);
+    if (!file.is_open()) return base::system_error("create", leaf, errno);
     return GrowingFile(std::move(file), leaf);
   }
 
@@ -63,34 +63,34 @@ class GrowingFile {
       const ssize_t count =
           ::pwrite(file_.get(), bytes.data(), bytes.size(), static_cast<off_t>(at));
       if (count < 0 && errno == EINTR) continue;
-      if (count < 0) return io::system_error("write", name_, errno);
+      if (count < 0) return base::system_error("write", name_, errno);
       bytes.remove_prefix(static_cast<std::size_t>(count));
       at += static_cast<std::uint64_t>(count);
       unwritten_ += static_cast<std::uint64_t>(count);
     }
     if (unwritten_ < most_unwritten) return {};
     unwritten_ = 0;
-    if (::fdatasync(file_.get()) != 0) return io::system_error("write", name_, errno);
+    if (::fdatasync(file_.get()) != 0) return base::system_error("write", name_, errno);
     return {};
   }
 
   Result<void> set_size(std::uint64_t size) {
     if (::ftruncate(file_.get(), static_cast<off_t>(size)) == 0) return {};
-    return io::system_error("write", name_, errno);
+    return base::system_error("write", name_, errno);
   }
 
  private:
-  GrowingFile(io::FileDescriptor file, std::string name)
+  GrowingFile(base::FileDescriptor file, std::string name)
       : file_(std::move(file)), name_(std::move(name)) {}
 
-  io::FileDescriptor file_;
+  base::FileDescriptor file_;
   std::string name_;
   std::uint64_t unwritten_ = 0;
 };
 
 class ReplicaReceiver {
  public:
-  ReplicaReceiver(NodeStream& stream, io::FileDescriptor root, const TaskLimits& limits)
+  ReplicaReceiver(NodeStream& stream, base::FileDescriptor root, const TaskLimits& limits)
       : stream_(stream), root_(std::move(root)), limits_(limits) {}
 
   Result<void> receive() {
@@ -132,19 +132,19 @@ class ReplicaReceiver {
   Result<void> take_folder(const std::string& name) {
     if (name == outputs_folder) {
       if (::mkdirat(root_.get(), name.c_str(), 0700) == 0) return {};
-      return io::system_error("create", name, errno);
+      return base::system_error("create", name, errno);
     }
     const auto place = place_of(name);
     if (!place) return place.error();
     if (::mkdirat(place->folder, place->leaf.c_str(), 0700) == 0) return {};
-    return io::system_error("create", name, errno);
+    return base::system_error("create", name, errno);
   }
 
   Result<void> take_link(const std::string& name, const std::string& target) {
     const auto place = place_of(name);
     if (!place) return place.error();
     if (::symlinkat(target.c_str(), place->folder, place->leaf.c_str()) == 0) return {};
-    return io::system_error("create", name, errno);
+    return base::system_error("create", name, errno);
   }
 
   Result<void> take_file(JsonFields& fields, bool executable) {
@@ -231,15 +231,15 @@ class ReplicaReceiver {
     return Place{parent_.get(), std::move(leaf)};
   }
 
-  Result<io::FileDescriptor> open_folder(const std::string& name) const {
-    io::FileDescriptor folder;
+  Result<base::FileDescriptor> open_folder(const std::string& name) const {
+    base::FileDescriptor folder;
     std::string_view rest = name;
     while (true) {
       const std::size_t slash = rest.find('/');
       const std::string part(rest.substr(0, slash));
       if (!is_plain_part(part)) return refused_file(name, "is not a path in the outputs directory");
       const int above = folder.is_open() ? folder.get() : root_.get();
-      folder = io::FileDescriptor(
+      folder = base::FileDescriptor(
           ::openat(above, part.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
       if (!folder.is_open())
         return refused_file(name, "is not in a directory that was sent earlier");
@@ -260,12 +260,12 @@ class ReplicaReceiver {
 
   const std::string what_ = "the result file";
   NodeStream& stream_;
-  io::FileDescriptor root_;
+  base::FileDescriptor root_;
   const TaskLimits& limits_;
   std::uint64_t entries_ = 0;
   std::uint64_t output_bytes_ = 0;
   std::string parent_name_;
-  io::FileDescriptor parent_;
+  base::FileDescriptor parent_;
   std::optional<GrowingFile> file_;  ///< that came last
   std::uint64_t size_ = 0;           ///< of it
   std::uint64_t at_ = 0;             ///< where its next bytes go
@@ -281,15 +281,16 @@ bool has_room(int file, std::uint64_t bytes, bool of_result) {
   if (::fstatvfs(file, &found) != 0) return true;
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
   const std::uint64_t kept =
-      io::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize) / (of_result ? 2 : 1);
+      base::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize) / (of_result ? 2 : 1);
   return free >= kept && free - kept >= bytes;
 }
 
 Result<void> receive_replica_files(NodeStream& stream, const std::string& folder,
                                    const TaskLimits& limits) {
-  if (::mkdir(folder.c_str(), 0700) != 0) return io::system_error("create", folder, errno);
-  io::FileDescriptor root(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-  if (!root.is_open()) return io::system_error("open", folder, errno);
+  if (::mkdir(folder.c_str(), 0700) != 0) return base::system_error("create", folder, errno);
+  base::FileDescriptor root(
+      ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  if (!root.is_open()) return base::system_error("open", folder, errno);
   return ReplicaReceiver(stream, std::move(root), limits).receive();
 }
 
@@ -303,7 +304,7 @@ Result<void> receive_input(NodeStream& stream, const TaskInput& input) {
   // A job is another user than root.
   auto file = GrowingFile::make(AT_FDCWD, input.path, input.executable ? 0555 : 0444);
   if (!file) return file.error();
-  io::Sha256Stream digest;
+  base::Sha256Stream digest;
   std::uint64_t at = 0;
   auto received = stream.read_bytes(count, [&](std::string_view bytes) {
     digest.add(bytes);

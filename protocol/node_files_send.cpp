@@ -11,7 +11,7 @@
 #include <system_error>
 #include <vector>
 
-#include "io/os/chunk_bytes.hpp"
+#include "base/os/chunk_bytes.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/node_link.hpp"
 
@@ -27,7 +27,7 @@ std::string line_of_entry(const Json& entry) {
 }
 
 struct OpenFile {
-  io::FileDescriptor file;
+  base::FileDescriptor file;
   struct stat status {};
 };
 
@@ -35,7 +35,7 @@ Result<OpenFile> open_to_send(const std::string& path) {
   OpenFile opened;
   opened.file.reset(::open(path.c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   if (!opened.file.is_open() || ::fstat(opened.file.get(), &opened.status) != 0) {
-    return io::system_error("open", path, errno);
+    return base::system_error("open", path, errno);
   }
   if (S_ISREG(opened.status.st_mode)) return opened;
   return core::make_error(core::ErrorCode::io, "'" + path + "' is not a regular file");
@@ -60,14 +60,14 @@ class FolderSender {
     if (fs::is_regular_file(status)) return send_file(name, path);
     if (fs::is_symlink(status)) return send_link(name, path);
     if (fs::is_directory(status)) return send_folder(name, path);
-    return io::system_error("send", path, error ? error.value() : EINVAL);
+    return base::system_error("send", path, error ? error.value() : EINVAL);
   }
 
  private:
   Result<void> send_link(const std::string& name, const std::string& path) {
     std::error_code error;
     const fs::path target = fs::read_symlink(path, error);
-    if (error) return io::system_error("read the link", path, error.value());
+    if (error) return base::system_error("read the link", path, error.value());
     return stream_.write(line_of_entry({{"link", name}, {"target", target.string()}}));
   }
 
@@ -78,7 +78,7 @@ class FolderSender {
     for (; !error && at != fs::directory_iterator(); at.increment(error)) {
       if (auto sent = send(name + '/' + at->path().filename().string()); !sent) return sent;
     }
-    if (error) return io::system_error("read the directory", path, error.value());
+    if (error) return base::system_error("read the directory", path, error.value());
     return {};
   }
 
@@ -99,7 +99,7 @@ class FolderSender {
       const off_t begin = ::lseek(opened.file.get(), at, SEEK_DATA);
       if (begin < 0 && errno == ENXIO) return {};
       const off_t end = begin < 0 ? -1 : ::lseek(opened.file.get(), begin, SEEK_HOLE);
-      if (end < 0) return io::system_error("read", path, errno);
+      if (end < 0) return base::system_error("read", path, errno);
       at = std::min(end, opened.status.st_size);
       auto sent = stream_.write(line_of_entry({{"at", begin}, {"bytes", at - begin}}));
       if (sent) sent = send_part(stream_, opened.file, path, begin, at);
@@ -114,15 +114,15 @@ class FolderSender {
 
 }  // namespace
 
-Result<void> send_part(NodeStream& stream, const io::FileDescriptor& file, const std::string& path,
-                       off_t at, off_t end) {
+Result<void> send_part(NodeStream& stream, const base::FileDescriptor& file,
+                       const std::string& path, off_t at, off_t end) {
   std::vector<char> buffer(
-      static_cast<std::size_t>(std::min<off_t>(end - at, static_cast<off_t>(io::chunk_bytes))));
+      static_cast<std::size_t>(std::min<off_t>(end - at, static_cast<off_t>(base::chunk_bytes))));
   while (at < end) {
     const auto wanted = std::min<std::size_t>(buffer.size(), static_cast<std::size_t>(end - at));
     const ssize_t count = ::pread(file.get(), buffer.data(), wanted, at);
     if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return io::system_error("read", path, count < 0 ? errno : EIO);
+    if (count <= 0) return base::system_error("read", path, count < 0 ? errno : EIO);
     auto sent = stream.write({buffer.data(), static_cast<std::size_t>(count)});
     if (!sent) return sent;
     at += count;

@@ -8,18 +8,18 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/text/hex.hpp"
+#include "base/text/json_fields.hpp"
+#include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
-#include "io/text/hex.hpp"
-#include "io/text/json_fields.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::protocol {
 namespace {
 
+using base::JsonFields;
 using core::ErrorCode;
 using core::make_error;
 using core::Result;
-using io::JsonFields;
 using Json = nlohmann::ordered_json;
 
 constexpr std::size_t challenge_bytes = 32;
@@ -38,9 +38,9 @@ std::string signed_text(std::string_view nexads, std::string_view nodes, std::st
   return text;
 }
 
-std::optional<io::Signature> signature_of(std::string_view hex) {
-  const auto bytes = io::bytes_of_hex(hex);
-  io::Signature signature;
+std::optional<base::Signature> signature_of(std::string_view hex) {
+  const auto bytes = base::bytes_of_hex(hex);
+  base::Signature signature;
   if (!bytes || bytes->size() != signature.bytes.size()) return std::nullopt;
   std::transform(bytes->begin(), bytes->end(), signature.bytes.begin(),
                  [](char c) { return static_cast<std::uint8_t>(c); });
@@ -87,13 +87,13 @@ Result<void> check_link_version(std::uint64_t version) {
 Result<std::string> new_challenge() {
   std::array<std::uint8_t, challenge_bytes> bytes{};
   if (::getrandom(bytes.data(), bytes.size(), 0) != std::ssize(bytes)) {
-    return io::system_error("read", "random bytes", errno);
+    return base::system_error("read", "random bytes", errno);
   }
   return core::to_hex(bytes);
 }
 
 bool is_challenge(std::string_view text) {
-  return text.size() == 2 * challenge_bytes && io::bytes_of_hex(text).has_value();
+  return text.size() == 2 * challenge_bytes && base::bytes_of_hex(text).has_value();
 }
 
 Result<void> send_message(NodeStream& stream, const Json& message) {
@@ -112,7 +112,7 @@ void send_error(NodeStream& stream, const core::Error& error) {
 Result<Json> read_message(NodeStream& stream, std::size_t most_bytes) {
   const auto line = stream.read_line(most_bytes);
   if (!line) return line.error();
-  auto message = io::parse_strict_json(*line, "the message");
+  auto message = base::parse_strict_json(*line, "the message");
   if (!message) return message;
   if (!message->is_object())
     return make_error(ErrorCode::corrupt, "the message is not a JSON object");
@@ -143,7 +143,7 @@ Result<std::string> hear_nexad(NodeStream& stream) {
   return challenge;
 }
 
-Result<std::uint32_t> user_of_credential(io::CredentialService& credentials,
+Result<std::uint32_t> user_of_credential(base::CredentialService& credentials,
                                          const std::string& credential,
                                          const std::string& payload) {
   const auto read = credentials.decode(credential);
@@ -153,7 +153,7 @@ Result<std::uint32_t> user_of_credential(io::CredentialService& credentials,
                     "connect to an address of nexad's own machine, without a proxy");
 }
 
-Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialService& credentials,
+Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, base::CredentialService& credentials,
                                          const std::string& payload) {
   const auto message = read_message(stream);
   if (!message) return message.error();
@@ -165,7 +165,7 @@ Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream, io::CredentialServi
 }
 
 Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
-                                 io::CredentialService& credentials, const KeyOfNode& key_of,
+                                 base::CredentialService& credentials, const KeyOfNode& key_of,
                                  const KeyOffer& offer) {
   const std::string what = "the node's handshake";
   JsonFields fields(said.message, what, "");
@@ -181,14 +181,14 @@ Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
   if (!user) return user.error();
   if (auto root = check_user(*user, 0); !root) return root.error();
   const std::string text = signed_text(said.challenge, nodes, name);
-  if (const auto bytes = io::digest_of_hex(fields.has("key") ? fields.text("key") : "");
+  if (const auto bytes = base::digest_of_hex(fields.has("key") ? fields.text("key") : "");
       bytes && offer) {
-    const io::PublicKey presented{bytes->bytes};
-    if (io::verify(presented, core::bytes_of(text), *signature)) offer(name, presented);
+    const base::PublicKey presented{bytes->bytes};
+    if (base::verify(presented, core::bytes_of(text), *signature)) offer(name, presented);
   }
   const auto key = key_of(name);
   if (!key) return key.error();
-  if (!io::verify(*key, core::bytes_of(text), *signature)) {
+  if (!base::verify(*key, core::bytes_of(text), *signature)) {
     return make_error(
         ErrorCode::refused,
         "authentication of node '" + name + "' failed: the handshake is not signed with its key",
@@ -201,7 +201,7 @@ Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
   return name;
 }
 
-Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentials,
+Result<void> introduce_node(NodeStream& stream, base::CredentialService& credentials,
                             const NodeIdentity& node) {
   const auto nexads = hear_nexad(stream);
   if (!nexads) return nexads.error();

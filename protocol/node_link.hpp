@@ -8,10 +8,10 @@
 #include <string>
 #include <string_view>
 
-#include "core/replica_attempt.hpp"
+#include "base/crypto/ed25519.hpp"
+#include "base/crypto/munge.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "io/crypto/ed25519.hpp"
-#include "io/crypto/munge.hpp"
 #include "protocol/node_stream.hpp"
 
 // What the nodes of a Slurm cluster and nexad say to each other over TCP: JSON documents of one
@@ -59,33 +59,33 @@ core::Result<std::string> hear_nexad(NodeStream& stream);
 
 /// The user of a credential, if it was made for just this payload, and so for this connection.
 /// Errors: `refused`; those of the credentials.
-core::Result<std::uint32_t> user_of_credential(io::CredentialService& credentials,
+core::Result<std::uint32_t> user_of_credential(base::CredentialService& credentials,
                                                const std::string& credential,
                                                const std::string& payload);
 /// The same of the credential with which nexad answers an introduction.
 core::Result<std::uint32_t> hear_user_of_nexad(NodeStream& stream,
-                                               io::CredentialService& credentials,
+                                               base::CredentialService& credentials,
                                                const std::string& payload);
 
 /// Which node calls. The node's key has signed the challenge, which is also in a credential of
 /// root. Errors: `refused`; those of `key_of`, of the credentials and of the stream. Nothing was
 /// said to the node after an error.
-using KeyOfNode = std::function<core::Result<io::PublicKey>(const std::string& node)>;
+using KeyOfNode = std::function<core::Result<base::PublicKey>(const std::string& node)>;
 /// Is offered the key that a node has presented and signed with, before `KeyOfNode` is asked.
-using KeyOffer = std::function<void(const std::string& node, const io::PublicKey& key)>;
+using KeyOffer = std::function<void(const std::string& node, const base::PublicKey& key)>;
 core::Result<std::string> receive_node(NodeStream& stream, const Introduction& said,
-                                       io::CredentialService& credentials, const KeyOfNode& key_of,
-                                       const KeyOffer& offer = nullptr);
+                                       base::CredentialService& credentials,
+                                       const KeyOfNode& key_of, const KeyOffer& offer = nullptr);
 
 /// Who a node is, and whom it believes to be nexad.
 struct NodeIdentity {
   std::string name;
-  const io::SigningKey& key;
+  const base::SigningKey& key;
   std::uint32_t nexad_user = 0;  ///< besides root
   std::string host_class{};      ///< empty: unknown
 };
 /// The node's side. Errors: `refused` where the other side is not nexad; what nexad says.
-core::Result<void> introduce_node(NodeStream& stream, io::CredentialService& credentials,
+core::Result<void> introduce_node(NodeStream& stream, base::CredentialService& credentials,
                                   const NodeIdentity& node);
 
 }  // namespace nexa::protocol

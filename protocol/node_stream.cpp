@@ -17,8 +17,8 @@
 #include <system_error>
 #include <utility>
 
-#include "io/net/http_client.hpp"
-#include "io/os/chunk_bytes.hpp"
+#include "base/net/http_client.hpp"
+#include "base/os/chunk_bytes.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -60,8 +60,8 @@ Result<Addresses> addresses_of(const std::string& address, int flags) {
                     "cannot resolve the host of '" + address + "': " + ::gai_strerror(status));
 }
 
-io::FileDescriptor socket_for(const addrinfo& address) {
-  return io::FileDescriptor(::socket(
+base::FileDescriptor socket_for(const addrinfo& address) {
+  return base::FileDescriptor(::socket(
       address.ai_family, address.ai_socktype | SOCK_CLOEXEC | SOCK_NONBLOCK, address.ai_protocol));
 }
 
@@ -70,7 +70,7 @@ void set_option(int socket, int level, int option, int value) {
 }
 
 /// Zero once it is connected, or else why not.
-int finish_connecting(const io::FileDescriptor& socket, const addrinfo& address,
+int finish_connecting(const base::FileDescriptor& socket, const addrinfo& address,
                       core::Duration longest) {
   if (::connect(socket.get(), address.ai_addr, address.ai_addrlen) == 0) return 0;
   if (errno != EINPROGRESS) return errno;
@@ -85,7 +85,7 @@ int finish_connecting(const io::FileDescriptor& socket, const addrinfo& address,
 
 }  // namespace
 
-NodeStream::NodeStream(io::FileDescriptor socket, core::Duration patience)
+NodeStream::NodeStream(base::FileDescriptor socket, core::Duration patience)
     : socket_(std::move(socket)), patience_(patience), received_(first_room, '\0') {
   set_option(socket_.get(), IPPROTO_TCP, TCP_NODELAY, 1);
   struct stat status {};
@@ -93,7 +93,7 @@ NodeStream::NodeStream(io::FileDescriptor socket, core::Duration patience)
 }
 
 Result<void> NodeStream::start_tls(const std::string& host, const std::string& fingerprint) {
-  tls_ = std::make_unique<io::TlsClient>(host, fingerprint);
+  tls_ = std::make_unique<base::TlsClient>(host, fingerprint);
   const auto until = deadline();
   while (true) {
     const auto is_done = tls_->handshake();
@@ -126,7 +126,7 @@ Result<void> NodeStream::wait_for(short events, Clock::time_point until) const {
 /// Takes what has come, once all that was there has been used.
 Result<void> NodeStream::fill(Clock::time_point until) {
   // Most connections bring little.
-  if (end_ == received_.size()) received_.resize(io::chunk_bytes);
+  if (end_ == received_.size()) received_.resize(base::chunk_bytes);
   begin_ = end_ = 0;
   while (true) {
     const auto count = tls_ ? tls_->read(received_) : receive_raw(until);
@@ -196,7 +196,7 @@ Result<void> NodeStream::read_bytes(std::uint64_t count, const Use& use) {
 }
 
 Result<void> NodeStream::write(std::string_view bytes) {
-  if (to_send_.size() + bytes.size() <= io::chunk_bytes) {
+  if (to_send_.size() + bytes.size() <= base::chunk_bytes) {
     to_send_ += bytes;
     return {};
   }
@@ -212,8 +212,8 @@ Result<void> NodeStream::flush() {
 
 Result<void> NodeStream::send(std::string_view bytes) {
   if (is_file_) {
-    if (io::write_all(socket_.get(), bytes)) return {};
-    return io::system_error("write", "the packed result", errno);
+    if (base::write_all(socket_.get(), bytes)) return {};
+    return base::system_error("write", "the packed result", errno);
   }
   if (!tls_) return send_raw(bytes);
   if (auto encrypted = tls_->write(bytes); !encrypted) return encrypted;
@@ -241,23 +241,23 @@ Result<void> NodeStream::send_raw(std::string_view bytes) {
   return {};
 }
 
-Result<io::FileDescriptor> listen_for_nodes(const std::string& address) {
+Result<base::FileDescriptor> listen_for_nodes(const std::string& address) {
   const auto addresses = addresses_of(address, AI_PASSIVE);
   if (!addresses) return addresses.error();
-  io::FileDescriptor socket = socket_for(**addresses);
-  if (!socket.is_open()) return io::system_error("create a socket for", address, errno);
+  base::FileDescriptor socket = socket_for(**addresses);
+  if (!socket.is_open()) return base::system_error("create a socket for", address, errno);
   // The port of a daemon that has just ended can be had at once.
   set_option(socket.get(), SOL_SOCKET, SO_REUSEADDR, 1);
   if (::bind(socket.get(), (*addresses)->ai_addr, (*addresses)->ai_addrlen) != 0 ||
       ::listen(socket.get(), SOMAXCONN) != 0) {
-    if (errno != EADDRINUSE) return io::system_error("listen on", address, errno);
+    if (errno != EADDRINUSE) return base::system_error("listen on", address, errno);
     return make_error(ErrorCode::conflict, "another process is listening on '" + address + "'",
                       "stop it, or choose another port");
   }
   return socket;
 }
 
-unsigned port_of(const io::FileDescriptor& listener) {
+unsigned port_of(const base::FileDescriptor& listener) {
   sockaddr_storage address{};
   socklen_t size = sizeof address;
   // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): how the interface wants it.
@@ -289,7 +289,7 @@ std::string address_of_nexad(const NodeStream& stream, int (*ask)(int, sockaddr*
   return std::string(text.substr(0, text.find('%'))) + ' ' + port.data();
 }
 
-Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Duration longest) {
+Result<base::FileDescriptor> connect_to_nexad(const std::string& address, core::Duration longest) {
   const auto addresses = addresses_of(address, 0);
   if (!addresses && addresses.error().code == ErrorCode::invalid_argument) {
     return addresses.error();
@@ -297,7 +297,7 @@ Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Du
   std::string reason = addresses ? "" : addresses.error().message;
   for (const addrinfo* at = addresses ? addresses->get() : nullptr; at != nullptr;
        at = at->ai_next) {
-    io::FileDescriptor socket = socket_for(*at);
+    base::FileDescriptor socket = socket_for(*at);
     const int status = socket.is_open() ? finish_connecting(socket, *at, longest) : errno;
     if (status == 0) return socket;
     reason = std::generic_category().message(status);
@@ -309,8 +309,8 @@ Result<io::FileDescriptor> connect_to_nexad(const std::string& address, core::Du
 
 Result<NodeStream> open_link(const std::string& address, const std::string& fingerprint,
                              core::Duration longest) {
-  const bool is_url = io::is_server_url(address);
-  const auto url = is_url ? io::parse_server_url(address) : io::ServerUrl{};
+  const bool is_url = base::is_server_url(address);
+  const auto url = is_url ? base::parse_server_url(address) : base::ServerUrl{};
   if (!url) return url.error();
   if (!url->is_secure) {
     return make_error(ErrorCode::invalid_argument, "the node link needs https://, not " + address,

@@ -10,10 +10,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/net/tls.hpp"
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
-#include "io/net/tls.hpp"
-#include "io/os/posix_file.hpp"
 
 namespace nexa::protocol {
 
@@ -25,15 +25,15 @@ namespace nexa::protocol {
 class NodeStream {
  public:
   /// `socket` must be one that does not block, or a regular file.
-  NodeStream(io::FileDescriptor socket, core::Duration patience);
+  NodeStream(base::FileDescriptor socket, core::Duration patience);
 
-  /// Encrypts all that follows. Errors: also those of `io::TlsClient::handshake`.
+  /// Encrypts all that follows. Errors: also those of `base::TlsClient::handshake`.
   core::Result<void> start_tls(const std::string& host, const std::string& fingerprint);
   [[nodiscard]] bool has_tls() const { return tls_ != nullptr; }
 
   [[nodiscard]] int descriptor() const { return socket_.get(); }
   /// Gives the socket away. The stream is of no more use.
-  io::FileDescriptor release() { return std::move(socket_); }
+  base::FileDescriptor release() { return std::move(socket_); }
   void set_patience(core::Duration patience) { patience_ = patience; }
 
   /// Waits for more, and says whether the other side has ended the connection instead.
@@ -62,22 +62,22 @@ class NodeStream {
   core::Result<void> exchange_records(Clock::time_point until);
   core::Result<void> wait_for(short events, Clock::time_point until) const;
 
-  io::FileDescriptor socket_;
+  base::FileDescriptor socket_;
   core::Duration patience_;
   std::string received_;  ///< room for what has come
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
   std::string to_send_;
-  std::unique_ptr<io::TlsClient> tls_;
+  std::unique_ptr<base::TlsClient> tls_;
   bool is_file_ = false;
 };
 
 /// Listens at `host:port`; the host may be `[::]` or `0.0.0.0` for all addresses of this machine.
 /// The socket does not block. Errors: `invalid_argument` for another text; `not_found` for a host
 /// that is not known; `conflict` where another program has the port; `io`.
-core::Result<io::FileDescriptor> listen_for_nodes(const std::string& address);
+core::Result<base::FileDescriptor> listen_for_nodes(const std::string& address);
 /// The port that a socket listens at.
-unsigned port_of(const io::FileDescriptor& listener);
+unsigned port_of(const base::FileDescriptor& listener);
 
 /// The address of nexad's end of a connection, which both ends write in the same way, unless
 /// somebody stands between them. `ask` is `getsockname` for nexad, and `getpeername` for the other
@@ -85,8 +85,8 @@ unsigned port_of(const io::FileDescriptor& listener);
 std::string address_of_nexad(const NodeStream& stream, int (*ask)(int, sockaddr*, socklen_t*));
 
 /// Connects to `host:port`. Errors: `invalid_argument` for another text; `unreachable`.
-core::Result<io::FileDescriptor> connect_to_nexad(const std::string& address,
-                                                  core::Duration longest);
+core::Result<base::FileDescriptor> connect_to_nexad(const std::string& address,
+                                                    core::Duration longest);
 
 /// Opens the node link at `host:port`, or through the HTTPS server at `https://host:port`. Errors:
 /// as above; `refused` for an untrusted server.

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::protocol {
 namespace {
@@ -16,7 +16,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr std::size_t most_call_bytes = 64;
 /// A description of a job with as many inputs as fit into a line must be readable.
-constexpr io::JsonLimits line_limits{.depth = 32, .values = 500'000};
+constexpr base::JsonLimits line_limits{.depth = 32, .values = 500'000};
 
 bool is_call_name(std::string_view name) {
   const auto is_letter = [](char c) { return (c >= 'a' && c <= 'z') || c == '_'; };
@@ -31,7 +31,7 @@ Result<Json> parse_object(std::string_view line, const char* what) {
                       std::string(what) + " has " + std::to_string(line.size()) + " bytes",
                       "a line must be shorter than " + std::to_string(most_line_bytes) + " bytes");
   }
-  auto document = io::parse_strict_json(line, what, line_limits);
+  auto document = base::parse_strict_json(line, what, line_limits);
   if (!document) return std::move(document).error();
   if (!document->is_object()) {
     return make_error(ErrorCode::corrupt, std::string(what) + " is not a JSON object",

@@ -21,22 +21,22 @@ constexpr core::Duration patience_with_relay = core::seconds(1200);
 
 }  // namespace
 
-Result<std::optional<io::NodeLinkFile>> find_remote_nexad(const std::string& named) {
+Result<std::optional<formats::NodeLinkFile>> find_remote_nexad(const std::string& named) {
   if (named.starts_with(remote_prefix)) {
-    io::NodeLinkFile link;
+    formats::NodeLinkFile link;
     link.nexad = named.substr(remote_prefix.size());
     return std::optional(std::move(link));
   }
-  if (!named.ends_with(".yaml")) return std::optional<io::NodeLinkFile>();
-  io::Diagnostics diagnostics;
+  if (!named.ends_with(".yaml")) return std::optional<formats::NodeLinkFile>();
+  base::Diagnostics diagnostics;
   // No path in it is one of a node.
-  auto link = io::load_node_link(named, "user", diagnostics);
+  auto link = formats::load_node_link(named, "user", diagnostics);
   if (!link) return link.error();
   return std::optional(std::move(*link));
 }
 
-RemoteClient::RemoteClient(NodeStream remote, io::FileDescriptor passed_on,
-                           io::FileDescriptor socket)
+RemoteClient::RemoteClient(NodeStream remote, base::FileDescriptor passed_on,
+                           base::FileDescriptor socket)
     : remote_(std::move(remote)),
       passed_on_(std::move(passed_on)),
       socket_(std::move(socket)),
@@ -47,7 +47,7 @@ RemoteClient::RemoteClient(NodeStream remote, io::FileDescriptor passed_on,
       }) {}
 
 Result<std::unique_ptr<RemoteClient>> RemoteClient::connect(const std::string& address,
-                                                            io::CredentialService& credentials,
+                                                            base::CredentialService& credentials,
                                                             const UserIdentity& identity,
                                                             const std::string& fingerprint) {
   auto connected = open_link(address, fingerprint, longest_greeting_of_nexad);
@@ -57,10 +57,10 @@ Result<std::unique_ptr<RemoteClient>> RemoteClient::connect(const std::string& a
   remote.set_patience(patience_with_relay);
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("create", "a socket", errno);
+    return base::system_error("create", "a socket", errno);
   }
   return std::unique_ptr<RemoteClient>(new RemoteClient(
-      std::move(remote), io::FileDescriptor(ends[0]), io::FileDescriptor(ends[1])));
+      std::move(remote), base::FileDescriptor(ends[0]), base::FileDescriptor(ends[1])));
 }
 
 RemoteClient::~RemoteClient() {

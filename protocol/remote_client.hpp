@@ -7,9 +7,9 @@
 #include <string>
 #include <thread>
 
+#include "base/crypto/munge.hpp"
 #include "core/result.hpp"
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/munge.hpp"
+#include "formats/config/node_link_file.hpp"
 #include "protocol/connection.hpp"
 #include "protocol/node_stream.hpp"
 #include "protocol/remote_user.hpp"
@@ -18,8 +18,8 @@ namespace nexa::protocol {
 
 /// Where the nexad of a cluster is, if a text that names its socket means another machine:
 /// `tcp:HOST:PORT`, or a file `….yaml` such as /etc/nexapod/client.yaml, which says that in the
-/// keys of `io::NodeLinkFile`. Nothing for the path of a socket. Errors: those of the file.
-core::Result<std::optional<io::NodeLinkFile>> find_remote_nexad(const std::string& named);
+/// keys of `formats::NodeLinkFile`. Nothing for the path of a socket. Errors: those of the file.
+core::Result<std::optional<formats::NodeLinkFile>> find_remote_nexad(const std::string& named);
 
 /// A connection to the nexad of another machine. What speaks to it has a Unix socket before it, as
 /// if nexad were here; a thread passes on what goes over it.
@@ -27,7 +27,7 @@ class RemoteClient {
  public:
   /// Errors: those of `connect_to_nexad` and `introduce_user`.
   static core::Result<std::unique_ptr<RemoteClient>> connect(const std::string& address,
-                                                             io::CredentialService& credentials,
+                                                             base::CredentialService& credentials,
                                                              const UserIdentity& identity,
                                                              const std::string& fingerprint = {});
   RemoteClient(const RemoteClient&) = delete;
@@ -36,14 +36,14 @@ class RemoteClient {
   ~RemoteClient();
 
   /// The socket, once.
-  io::FileDescriptor take_socket() { return std::move(socket_); }
+  base::FileDescriptor take_socket() { return std::move(socket_); }
 
  private:
-  RemoteClient(NodeStream remote, io::FileDescriptor passed_on, io::FileDescriptor socket);
+  RemoteClient(NodeStream remote, base::FileDescriptor passed_on, base::FileDescriptor socket);
 
   NodeStream remote_;
   LineChannel passed_on_;
-  io::FileDescriptor socket_;
+  base::FileDescriptor socket_;
   std::thread thread_;
 };
 

@@ -55,7 +55,7 @@ class ReceivedFile {
     std::string path = folder_ + "/nexa-XXXXXX";
     file_.reset(::mkostemp(path.data(), O_CLOEXEC));
     if (!file_.is_open()) {
-      fault_ = io::system_error("create a file in", folder_, errno);
+      fault_ = base::system_error("create a file in", folder_, errno);
       return;
     }
     ::unlink(path.c_str());
@@ -73,7 +73,7 @@ class ReceivedFile {
   }
 
   [[nodiscard]] const std::optional<core::Error>& fault() const { return fault_; }
-  io::FileDescriptor take() { return std::move(file_); }
+  base::FileDescriptor take() { return std::move(file_); }
 
  private:
   void keep(std::string_view piece) {
@@ -83,15 +83,15 @@ class ReceivedFile {
                               std::to_string(left_ >> 20U) + " MiB between machines",
                           "free space there, or set $TMPDIR to a directory with more space");
     }
-    if (!fault_ && !io::write_all(file_.get(), piece)) {
-      fault_ = io::system_error("write to", folder_, errno);
+    if (!fault_ && !base::write_all(file_.get(), piece)) {
+      fault_ = base::system_error("write to", folder_, errno);
     }
     if (fault_) file_.reset(-1);
   }
 
   std::uint64_t left_;
   std::string folder_;
-  io::FileDescriptor file_;
+  base::FileDescriptor file_;
   std::optional<core::Error> fault_;
 };
 
@@ -103,7 +103,7 @@ class LineRelay {
   Result<void> run() {
     // Where nothing blocks, this side still hears a nexad that does not read before it is heard.
     if (::fcntl(local_.descriptor(), F_SETFL, O_NONBLOCK) != 0) {
-      return io::system_error("set up", "a socket", errno);
+      return base::system_error("set up", "a socket", errno);
     }
     while (true) {
       const bool is_full = local_.wants_to_write();
@@ -112,7 +112,7 @@ class LineRelay {
       const int timeout = remote_.has_more() && !is_full ? 0 : -1;
       if (::poll(ends.data(), ends.size(), timeout) < 0) {
         if (errno == EINTR) continue;
-        return io::system_error("wait for", "a connection", errno);
+        return base::system_error("wait for", "a connection", errno);
       }
       if (ends[1].revents != 0) {
         const auto open = local_.feed();
@@ -180,7 +180,7 @@ class LineRelay {
     return pass_on(std::move(*line), file.take());
   }
 
-  Result<void> pass_on(std::string line, io::FileDescriptor file) {
+  Result<void> pass_on(std::string line, base::FileDescriptor file) {
     line += '\n';
     if (auto queued = local_.send(std::move(line), std::move(file)); !queued) return queued;
     return local_.flush();

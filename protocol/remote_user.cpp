@@ -5,15 +5,15 @@
 #include <string>
 #include <string_view>
 
-#include "io/text/json_fields.hpp"
+#include "base/text/json_fields.hpp"
 
 namespace nexa::protocol {
 namespace {
 
+using base::JsonFields;
 using core::ErrorCode;
 using core::make_error;
 using core::Result;
-using io::JsonFields;
 
 // No credential that is made here may be taken for one of a node, or the other way round.
 constexpr std::string_view made_by_user = "nexapod user at ";
@@ -34,7 +34,7 @@ bool is_of_user(const Introduction& said) {
 }
 
 Result<std::uint32_t> receive_user(NodeStream& stream, const Introduction& said,
-                                   io::CredentialService& credentials) {
+                                   base::CredentialService& credentials) {
   const std::string what = "the user's handshake";
   JsonFields fields(said.message, what, "");
   const std::uint64_t version = fields.number("user");
@@ -53,7 +53,7 @@ Result<std::uint32_t> receive_user(NodeStream& stream, const Introduction& said,
   return user;
 }
 
-Result<void> introduce_user(NodeStream& stream, io::CredentialService& credentials,
+Result<void> introduce_user(NodeStream& stream, base::CredentialService& credentials,
                             const UserIdentity& identity) {
   const auto nexads = hear_nexad(stream);
   if (!nexads) return nexads.error();

@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <functional>
 
+#include "base/crypto/munge.hpp"
 #include "core/result.hpp"
-#include "io/crypto/munge.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
 
@@ -29,7 +29,7 @@ bool is_of_user(const Introduction& said);
 /// nexad's side: who the user is, by a credential that was made for this connection. Errors:
 /// `refused`, `unsupported`; those of the credentials and of the stream.
 core::Result<std::uint32_t> receive_user(NodeStream& stream, const Introduction& said,
-                                         io::CredentialService& credentials);
+                                         base::CredentialService& credentials);
 
 /// Who a user is, and whom he believes to be nexad, which gets his files and orders.
 struct UserIdentity {
@@ -37,7 +37,7 @@ struct UserIdentity {
   std::function<bool(std::uint32_t)> may_be_nexad;
 };
 /// The user's side. Errors: `refused` where the other side is not nexad; what nexad says; as above.
-core::Result<void> introduce_user(NodeStream& stream, io::CredentialService& credentials,
+core::Result<void> introduce_user(NodeStream& stream, base::CredentialService& credentials,
                                   const UserIdentity& identity);
 
 }  // namespace nexa::protocol

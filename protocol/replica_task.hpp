@@ -8,14 +8,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster_setup.hpp"
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/model/cluster_setup.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
-#include "io/attest/statement.hpp"
-#include "io/native/changes.hpp"
-#include "io/native/view.hpp"
-#include "io/sandbox/software_directory.hpp"
+#include "isolation/native/changes.hpp"
+#include "isolation/native/view.hpp"
+#include "isolation/sandbox/software_directory.hpp"
+#include "verify/attest/statement.hpp"
 
 // What passes between nexad and the executor of one replica, as files of the replica's folder:
 //
@@ -31,7 +31,7 @@
 // Files appear whole under their names (written under another name and renamed). An executor that
 // no longer holds its lock and left neither commit nor failure was killed.
 
-namespace nexa::io {
+namespace nexa::base {
 class JsonRecord;
 }
 
@@ -67,15 +67,15 @@ struct TaskLimits {
 
 /// What a native replica needs besides.
 struct NativeTask {
-  io::native::View view;
-  io::native::ComparedChanges compared;  ///< only with a snapshot
+  isolation::native::View view;
+  isolation::native::ComparedChanges compared;  ///< only with a snapshot
   friend bool operator==(const NativeTask&, const NativeTask&) = default;
 };
 
 /// One execution of a job on one virtual node.
 struct ReplicaTask {
-  io::Invocation invocation;
-  io::JobBinding binding;
+  verify::Invocation invocation;
+  verify::JobBinding binding;
   std::string node_name;
   std::string node_uri;
   std::string node_key_file;
@@ -92,7 +92,7 @@ struct ReplicaTask {
   core::VirtualMisbehaviour misbehaviour;
   std::string
       copy_from;  ///< folder of another replica, for a node that copies or replays; or empty
-  std::vector<io::SoftwareDirectory> software{};
+  std::vector<isolation::SoftwareDirectory> software{};
   std::string unavailable{};  ///< why the replica cannot run, such as a missing input; or empty
   std::optional<NativeTask> native{};
   friend bool operator==(const ReplicaTask&, const ReplicaTask&) = default;
@@ -101,8 +101,8 @@ struct ReplicaTask {
 /// `commit.json`: no digest of the result can be read from it.
 struct ReplicaCommit {
   core::Digest commitment;
-  io::Usage usage;
-  std::string boot;  ///< `io::boot_id` of when it was written
+  isolation::Usage usage;
+  std::string boot;  ///< `base::boot_id` of when it was written
   friend bool operator==(const ReplicaCommit&, const ReplicaCommit&) = default;
 };
 
@@ -112,7 +112,7 @@ struct ReplicaReveal {
   std::array<std::uint8_t, 32> salt{};
   std::string envelope;  ///< the node's signed statement, one line
   int exit_status = 0;
-  io::Usage usage;
+  isolation::Usage usage;
   friend bool operator==(const ReplicaReveal&, const ReplicaReveal&) = default;
 };
 
@@ -139,12 +139,12 @@ struct ReplicaFailure {
   int exit_status = 0;  ///< of the job, or the number of the signal
   std::string message;  ///< for a person, starting in lower case
   std::string hint;
-  io::Usage usage;
+  isolation::Usage usage;
   friend bool operator==(const ReplicaFailure&, const ReplicaFailure&) = default;
 };
 
 /// The members of an output with all its rules.
-void output_fields(io::JsonRecord& json, core::JobOutput& output);
+void output_fields(base::JsonRecord& json, core::JobOutput& output);
 
 /// JSON of each, one document with a schema, and back. Errors: `corrupt` with what is wrong.
 std::string to_json(const ReplicaTask& task);

@@ -1,15 +1,15 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "io/text/json_record.hpp"
-#include "io/text/strict_json.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/strict_json.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::protocol {
 namespace {
 
+using base::JsonRecord;
 using core::Result;
-using io::JsonRecord;
 
 constexpr std::array<std::string_view, 8> fault_names{"none",    "lies",   "flips",    "slow",
                                                       "crashes", "copies", "colludes", "replays"};
@@ -24,7 +24,7 @@ void schema_field(JsonRecord& json, const std::string& schema) {
   json.require(text == schema, "schema", '\'' + schema + '\'');
 }
 
-void fields(JsonRecord& json, io::Usage& usage) {
+void fields(JsonRecord& json, isolation::Usage& usage) {
   json.object("usage", [&](JsonRecord& part) {
     part.field("wall_us", usage.wall_us);
     part.field("core_us", usage.core_us);
@@ -68,7 +68,7 @@ void fields(JsonRecord& json, NativeTask& native) {
   json.object("native", [&](JsonRecord& part) {
     std::string view = to_text(native.view);
     part.field("view", view);
-    const auto parsed = io::native::parse_view(view);
+    const auto parsed = isolation::native::parse_view(view);
     part.require(parsed.has_value(), "view", "a view");
     if (part.is_reading() && parsed) native.view = *parsed;
     part.list("outputs", native.compared.outputs, output_fields);
@@ -119,10 +119,11 @@ void fields(JsonRecord& json, ReplicaTask& task) {
   fields(json, task.misbehaviour);
   json.field("copy_from", task.copy_from);
   if (json.has("software")) {
-    json.list("software", task.software, [](JsonRecord& item, io::SoftwareDirectory& directory) {
-      item.field("path", directory.path);
-      item.field("allowed", directory.allowed);
-    });
+    json.list("software", task.software,
+              [](JsonRecord& item, isolation::SoftwareDirectory& directory) {
+                item.field("path", directory.path);
+                item.field("allowed", directory.allowed);
+              });
   }
   if (json.has("unavailable")) json.field("unavailable", task.unavailable);
 }
@@ -154,15 +155,17 @@ void fields(JsonRecord& json, ReplicaFailure& failure) {
 
 template <class Record>
 std::string line_of(const Record& record) {
-  return io::write_json([&](JsonRecord& json) { fields(json, io::for_writing(record)); }) + '\n';
+  return base::write_json([&](JsonRecord& json) { fields(json, base::for_writing(record)); }) +
+         '\n';
 }
 
 template <class Record>
 Result<Record> parse_record(std::string_view text, const std::string& file) {
-  const auto document = io::parse_strict_json(text, file, {.depth = 8, .values = 1'000'000});
+  const auto document = base::parse_strict_json(text, file, {.depth = 8, .values = 1'000'000});
   if (!document) return document.error();
   Record record;
-  const auto read = io::read_json(*document, file, [&](JsonRecord& json) { fields(json, record); });
+  const auto read =
+      base::read_json(*document, file, [&](JsonRecord& json) { fields(json, record); });
   if (!read) return read.error();
   return record;
 }

@@ -5,11 +5,11 @@
 #include <memory>
 #include <utility>
 
+#include "base/text/values.hpp"
+#include "base/yaml/document.hpp"
 #include "core/assert.hpp"
-#include "io/text/values.hpp"
-#include "io/yaml/document.hpp"
 
-namespace nexa::io {
+namespace nexa::protocol {
 extern const std::string_view openapi_yaml;
 }
 
@@ -18,15 +18,15 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json json_of_yaml(const io::YamlNode& node) {
-  if (node.kind == io::YamlKind::scalar) {
+Json json_of_yaml(const base::YamlNode& node) {
+  if (node.kind == base::YamlKind::scalar) {
     if (node.plain && (node.text == "true" || node.text == "false")) return node.text == "true";
-    const auto number = io::parse_integer(node.text);
+    const auto number = base::parse_integer(node.text);
     return node.plain && number ? Json(*number) : Json(node.text);
   }
-  Json json = node.kind == io::YamlKind::sequence ? Json::array() : Json::object();
-  for (const io::YamlNode* item : node.items) json.push_back(json_of_yaml(*item));
-  for (const io::YamlEntry& entry : node.entries) json[entry.key] = json_of_yaml(*entry.value);
+  Json json = node.kind == base::YamlKind::sequence ? Json::array() : Json::object();
+  for (const base::YamlNode* item : node.items) json.push_back(json_of_yaml(*item));
+  for (const base::YamlEntry& entry : node.entries) json[entry.key] = json_of_yaml(*entry.value);
   return json;
 }
 
@@ -57,7 +57,7 @@ Route route_in(const std::string& path, std::string method, const Json& operatio
                                                         : Route::Body::file;
   }
   const auto success = operation["responses"].begin();
-  route.status = static_cast<int>(io::parse_integer(success.key()).value());
+  route.status = static_cast<int>(base::parse_integer(success.key()).value());
   const Json content = followed(success.value()).value("content", Json::object());
   if (content.contains("application/octet-stream")) route.reply = Route::Reply::file;
   if (content.contains("text/event-stream")) route.reply = Route::Reply::stream;
@@ -69,9 +69,9 @@ Route route_in(const std::string& path, std::string method, const Json& operatio
 
 const Json& openapi_document() {
   static const Json document = [] {
-    io::Diagnostics diagnostics;
-    const auto yaml = io::parse_yaml(
-        std::make_shared<const io::Source>("openapi.yaml", std::string(io::openapi_yaml)),
+    base::Diagnostics diagnostics;
+    const auto yaml = base::parse_yaml(
+        std::make_shared<const base::Source>("openapi.yaml", std::string(openapi_yaml)),
         diagnostics);
     NEXA_ASSERT(yaml && diagnostics.ok(), "the built-in OpenAPI document is valid YAML");
     return json_of_yaml(yaml->root());

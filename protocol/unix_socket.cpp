@@ -22,7 +22,7 @@ using core::Result;
 /// The address of a socket at a path of any length: it is named from its folder, which is held
 /// open, since an address has room for 107 bytes only.
 struct SocketAddress {
-  io::FileDescriptor folder;
+  base::FileDescriptor folder;
   std::string name;  ///< in the folder
   sockaddr_un address{};
 };
@@ -32,8 +32,8 @@ Result<SocketAddress> address_of(const std::string& path) {
   const std::size_t slash = path.rfind('/');
   const std::string folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
   found.name = slash == std::string::npos ? path : path.substr(slash + 1);
-  found.folder = io::FileDescriptor(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
-  if (!found.folder.is_open()) return io::system_error("open the directory", folder, errno);
+  found.folder = base::FileDescriptor(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+  if (!found.folder.is_open()) return base::system_error("open the directory", folder, errno);
   const std::string text = "/proc/self/fd/" + std::to_string(found.folder.get()) + '/' + found.name;
   if (found.name.empty() || text.size() >= sizeof(found.address.sun_path)) {
     return make_error(ErrorCode::invalid_argument, "'" + path + "' is not a valid socket path",
@@ -54,7 +54,7 @@ Result<void> clear_stale_socket(const SocketAddress& at, const std::string& path
   struct stat status {};
   if (::fstatat(at.folder.get(), at.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
     if (errno == ENOENT) return {};
-    return io::system_error("stat", path, errno);
+    return base::system_error("stat", path, errno);
   }
   if (!S_ISSOCK(status.st_mode)) {
     return make_error(ErrorCode::conflict, "'" + path + "' exists and is not a socket",
@@ -65,7 +65,7 @@ Result<void> clear_stale_socket(const SocketAddress& at, const std::string& path
                       "stop it, or choose another path with --socket");
   }
   if (::unlinkat(at.folder.get(), at.name.c_str(), 0) != 0 && errno != ENOENT) {
-    return io::system_error("remove", path, errno);
+    return base::system_error("remove", path, errno);
   }
   return {};
 }
@@ -82,24 +82,24 @@ Result<PeerCredentials> peer_of(int socket) {
   return PeerCredentials{.user = found.uid, .group = found.gid, .process = found.pid};
 }
 
-Result<io::FileDescriptor> listen_at(const std::string& path, unsigned mode) {
+Result<base::FileDescriptor> listen_at(const std::string& path, unsigned mode) {
   const auto at = address_of(path);
   if (!at) return at.error();
   if (auto cleared = clear_stale_socket(*at, path); !cleared) return cleared.error();
-  io::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!socket.is_open()) return io::system_error("create a socket for", path, errno);
+  base::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
+  if (!socket.is_open()) return base::system_error("create a socket for", path, errno);
   // Nobody can connect before it listens, so the mode is set in time.
   if (::bind(socket.get(), as_generic(at->address), sizeof(at->address)) != 0) {
-    return io::system_error("bind a socket to", path, errno);
+    return base::system_error("bind a socket to", path, errno);
   }
   if (::fchmodat(at->folder.get(), at->name.c_str(), static_cast<mode_t>(mode), 0) != 0) {
-    return io::system_error("set the mode of", path, errno);
+    return base::system_error("set the mode of", path, errno);
   }
-  if (::listen(socket.get(), SOMAXCONN) != 0) return io::system_error("listen on", path, errno);
+  if (::listen(socket.get(), SOMAXCONN) != 0) return base::system_error("listen on", path, errno);
   return socket;
 }
 
-Result<io::FileDescriptor> connect_to(const std::string& path) {
+Result<base::FileDescriptor> connect_to(const std::string& path) {
   const auto unreachable = [&path](int error_number) {
     return make_error(ErrorCode::unreachable,
                       "cannot connect to nexad at '" + path +
@@ -111,8 +111,8 @@ Result<io::FileDescriptor> connect_to(const std::string& path) {
     if (at.error().code == ErrorCode::invalid_argument) return at.error();
     return unreachable(ENOENT);
   }
-  io::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!socket.is_open()) return io::system_error("create a socket for", path, errno);
+  base::FileDescriptor socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!socket.is_open()) return base::system_error("create a socket for", path, errno);
   if (::connect(socket.get(), as_generic(at->address), sizeof(at->address)) != 0) {
     return unreachable(errno);
   }

@@ -5,9 +5,9 @@
 #include <string>
 #include <variant>
 
-#include "core/digest.hpp"
-#include "core/interval_set.hpp"
-#include "core/outcome.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/containers/interval_set.hpp"
+#include "core/model/outcome.hpp"
 #include "scheduler/reject.hpp"
 
 namespace nexa::scheduler {

@@ -6,7 +6,7 @@
 #include <type_traits>
 #include <variant>
 
-#include "core/fault_domain.hpp"
+#include "core/model/fault_domain.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "core/time.hpp"
-#include "scheduler/engine_state.hpp"
+#include "scheduler/engine/engine_state.hpp"
 
 namespace nexa::scheduler {
 

@@ -33,7 +33,7 @@ class Policy {
   virtual void run(Pass& pass) const = 0;
   /// The order of the backfill pass; empty: the order of the queue.
   [[nodiscard]] virtual std::string_view backfill_order() const = 0;
-  /// True if the policy plans a start for every waiting job (see `scheduler/plan.hpp`).
+  /// True if the policy plans a start for every waiting job (see `scheduler/backfill/plan.hpp`).
   [[nodiscard]] virtual bool plans_reservations() const = 0;
   /// Not null if the policy is the model of Slurm (see `scheduler/slurm/slurm_scheduler.hpp`).
   [[nodiscard]] virtual const core::SlurmSettings* slurm_settings() const { return nullptr; }

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/model/site.hpp"
 #include "core/result.hpp"
-#include "core/site.hpp"
 #include "scheduler/policy_descriptor.hpp"
 
 namespace nexa::scheduler {

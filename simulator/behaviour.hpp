@@ -6,8 +6,8 @@
 
 #include "core/behaviour.hpp"
 #include "core/credits.hpp"
-#include "core/defences.hpp"
 #include "core/ids.hpp"
+#include "core/model/defences.hpp"
 #include "core/time.hpp"
 #include "simulator/answer.hpp"
 

@@ -41,7 +41,7 @@ timed "g++ tests" run_tests optimised --preset optimised --parallel $((jobs + 1)
 cmake --preset dev --log-level=WARNING
 timed "ASan build" cmake --build --preset dev --parallel "$jobs" --target sanitized_tests
 timed "ASan tests" run_tests asan --preset sanitized --parallel "$jobs" || failed=1
-timed "fuzz smoke test" fuzz/run.sh smoke || failed=1
+timed "fuzz smoke test" tests/fuzz/run.sh smoke || failed=1
 
 wait $clusters || failed=1
 cat "$results/clusters.log"

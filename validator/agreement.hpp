@@ -4,9 +4,9 @@
 #include <span>
 #include <vector>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/containers/short_list.hpp"
 #include "core/ids.hpp"
-#include "core/short_list.hpp"
 
 namespace nexa::validator {
 

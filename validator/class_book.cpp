@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 
 namespace nexa::validator {
 namespace {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/fact.hpp"
 #include "validator/job_book.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "core/big_endian.hpp"
+#include "core/bytes/big_endian.hpp"
 
 namespace nexa::validator {
 namespace {

@@ -3,9 +3,9 @@
 #include <array>
 #include <cstdint>
 
-#include "core/bytes.hpp"
-#include "core/digest.hpp"
-#include "core/sha256_port.hpp"
+#include "core/bytes/bytes.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/bytes/sha256_port.hpp"
 
 namespace nexa::validator {
 

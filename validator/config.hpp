@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 

@@ -4,7 +4,7 @@
 #include <deque>
 #include <span>
 #include <vector>
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 
 namespace nexa::validator {
 

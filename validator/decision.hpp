@@ -7,9 +7,9 @@
 #include <string_view>
 #include <variant>
 
-#include "core/digest.hpp"
-#include "core/fault_domain.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/ids.hpp"
+#include "core/model/fault_domain.hpp"
 #include "core/time.hpp"
 #include "validator/class_note.hpp"
 #include "validator/lottery.hpp"

@@ -7,8 +7,8 @@
 #include <type_traits>
 #include <variant>
 
+#include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
-#include "core/digest.hpp"
 #include "core/ids.hpp"
 #include "core/time.hpp"
 #include "validator/redundancy.hpp"

@@ -4,7 +4,7 @@
 #include <map>
 #include <vector>
 
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
 

@@ -7,10 +7,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/id_table.hpp"
-#include "core/packed_table.hpp"
-#include "core/short_list.hpp"
-#include "core/stored.hpp"
+#include "core/containers/id_table.hpp"
+#include "core/containers/packed_table.hpp"
+#include "core/containers/short_list.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"
 

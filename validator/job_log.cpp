@@ -3,8 +3,8 @@
 #include <limits>
 
 #include "core/assert.hpp"
-#include "core/big_endian.hpp"
-#include "core/wipe.hpp"
+#include "core/bytes/big_endian.hpp"
+#include "core/bytes/wipe.hpp"
 
 namespace nexa::validator {
 namespace {

@@ -7,15 +7,15 @@
 #include <string>
 #include <string_view>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/bytes/sha256_port.hpp"
 #include "core/result.hpp"
-#include "core/sha256_port.hpp"
 #include "core/time.hpp"
 
 namespace nexa::validator {
 
 /// The key of one entry of a job log. The node and the coordinator derive the first one of a job
-/// from a secret that they share (`io::job_log_key`).
+/// from a secret that they share (`base::job_log_key`).
 using LogKey = std::array<std::uint8_t, 32>;
 
 /// One message of a running job.
@@ -46,7 +46,7 @@ LogKey next_log_key(core::Sha256 sha256, const LogKey& key);
 /// Source of the idea: Bellare and Yee, "Forward integrity for secure audit logs", 1997.
 class JobLogSigner {
  public:
-  /// `sha256` should leave nothing of what it hashed in memory (`io::sha256_of_secrets`). The
+  /// `sha256` should leave nothing of what it hashed in memory (`base::sha256_of_secrets`). The
   /// caller wipes its own copy of the key.
   JobLogSigner(core::Sha256 sha256, const LogKey& first_key);
   JobLogSigner(const JobLogSigner&) = delete;

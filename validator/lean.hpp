@@ -3,7 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 
 namespace nexa::validator {
 

@@ -2,10 +2,10 @@
 
 #include <cstdint>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/bytes/sha256_port.hpp"
 #include "core/ids.hpp"
-#include "core/sha256_port.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 
 namespace nexa::validator {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/crowd_blame.hpp"
 #include "validator/job_book.hpp"

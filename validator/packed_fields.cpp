@@ -1,4 +1,4 @@
-#include "core/packed_fields.hpp"
+#include "core/storage/packed_fields.hpp"
 
 #include "validator/job_book.hpp"
 

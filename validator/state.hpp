@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/short_list.hpp"
+#include "core/containers/short_list.hpp"
 #include "validator/agreement.hpp"
 #include "validator/class_book.hpp"
 #include "validator/config.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/stored_fields.hpp"
+#include "core/storage/stored_fields.hpp"
 #include "validator/validator.hpp"
 
 namespace nexa::core {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <span>
 
+#include "core/bytes/sha256_port.hpp"
 #include "core/result.hpp"
-#include "core/sha256_port.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/decision.hpp"
 #include "validator/fact.hpp"

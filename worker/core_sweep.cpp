@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
-#include "io/hardware/control_kernels.hpp"
+#include "base/crypto/sha256.hpp"
+#include "formats/hardware/control_kernels.hpp"
 #include "worker/replica_fault.hpp"
 
 namespace nexa::worker {
@@ -45,9 +45,9 @@ std::optional<std::string> sweep_cores(const protocol::Sweep& sweep,
   for (std::uint64_t round = 0;; ++round) {
     if (is_cancelled()) return std::nullopt;
     if (!cores.empty()) pin_to(cores[round % cores.size()]);
-    output = io::run_control_kernels(sweep.seed);
+    output = formats::run_control_kernels(sweep.seed);
     if (flips_in_round(task, round)) output.front() ^= 1;
-    if (io::sha256(output) != sweep.correct) {
+    if (base::sha256(output) != sweep.correct) {
       output.insert(0, protocol::wrong_core_line(static_cast<unsigned>(::sched_getcpu())));
       break;
     }

@@ -16,23 +16,23 @@
 #include <system_error>
 #include <variant>
 
-#include "core/gpu_variables.hpp"
-#include "io/attest/dsse.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/hardware/control_kernels.hpp"
-#include "io/hardware/gpu_devices.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/os/boot_id.hpp"
-#include "io/os/read_file.hpp"
-#include "io/sandbox/job_sandbox.hpp"
-#include "io/sandbox/oci_image.hpp"
-#include "io/tree/output_tree.hpp"
-#include "io/tree/tree_copy.hpp"
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/boot_id.hpp"
+#include "base/os/read_file.hpp"
+#include "base/tree/output_tree.hpp"
+#include "base/tree/tree_copy.hpp"
+#include "core/model/gpu_variables.hpp"
+#include "formats/hardware/control_kernels.hpp"
+#include "formats/hardware/gpu_devices.hpp"
+#include "formats/job/output_patterns.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
+#include "isolation/sandbox/oci_image.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/commit.hpp"
+#include "verify/attest/dsse.hpp"
 #include "worker/core_sweep.hpp"
 #include "worker/executor.hpp"
 #include "worker/native_replica.hpp"
@@ -69,7 +69,7 @@ class Cancellation {
     sigaddset(&signals, SIGTERM);
     sigaddset(&signals, SIGINT);
     ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
-    signals_ = io::FileDescriptor(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
+    signals_ = base::FileDescriptor(::signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK));
   }
 
   [[nodiscard]] int descriptor() const { return signals_.get(); }
@@ -90,12 +90,12 @@ class Cancellation {
   }
 
  private:
-  io::FileDescriptor signals_;
+  base::FileDescriptor signals_;
 };
 
-io::JobSandboxLimits sandbox_limits(const protocol::TaskLimits& limits) {
+isolation::JobSandboxLimits sandbox_limits(const protocol::TaskLimits& limits) {
   const auto wall_s = std::chrono::ceil<std::chrono::seconds>(limits.wall).count();
-  io::JobSandboxLimits out;
+  isolation::JobSandboxLimits out;
   out.wall = limits.wall;
   // More than this it can only use with more cores than it has asked for.
   out.cpu_s = static_cast<std::uint64_t>(wall_s + 1) * std::max(limits.cores, 1U);
@@ -113,10 +113,11 @@ io::JobSandboxLimits sandbox_limits(const protocol::TaskLimits& limits) {
 constexpr core::Duration patience_with_signals{200'000};
 
 /// What a shell says of a program that a signal has ended is a status above 128.
-core::Duration patience_after(const io::SandboxedRun& outcome) {
+core::Duration patience_after(const isolation::SandboxedRun& outcome) {
   constexpr int ended_by_signal = 128;
-  const bool by_signal = outcome.end == io::JobEnd::signalled ||
-                         (outcome.end == io::JobEnd::exited && outcome.status > ended_by_signal);
+  const bool by_signal =
+      outcome.end == isolation::JobEnd::signalled ||
+      (outcome.end == isolation::JobEnd::exited && outcome.status > ended_by_signal);
   return by_signal ? patience_with_signals : core::Duration{};
 }
 
@@ -125,22 +126,22 @@ std::string absolute_copy_from(const protocol::ReplicaTask& task, const std::str
   return (fs::path(folder).parent_path() / task.copy_from).string();
 }
 
-io::JobRun run_of(const protocol::ReplicaTask& task, const ReplicaFolder& folder,
-                  const io::OciImage& image, int cancel_fd) {
+isolation::JobRun run_of(const protocol::ReplicaTask& task, const ReplicaFolder& folder,
+                         const isolation::OciImage& image, int cancel_fd) {
   const std::string cores = std::to_string(task.limits.cores);
-  io::JobRun run{.command = task.command,
-                 .script = task.script,
-                 .environment = image.environment,
-                 .inputs = {},
-                 .root = image.root,
-                 .limits = sandbox_limits(task.limits),
-                 .network = task.network,
-                 .output_file = folder.file("stdout"),
-                 .error_file = folder.file("stderr"),
-                 .cancel_fd = cancel_fd,
-                 .used = {folder.path()},
-                 .software = task.software,
-                 .secrets = {task.node_key_file, folder.path()}};
+  isolation::JobRun run{.command = task.command,
+                        .script = task.script,
+                        .environment = image.environment,
+                        .inputs = {},
+                        .root = image.root,
+                        .limits = sandbox_limits(task.limits),
+                        .network = task.network,
+                        .output_file = folder.file("stdout"),
+                        .error_file = folder.file("stderr"),
+                        .cancel_fd = cancel_fd,
+                        .used = {folder.path()},
+                        .software = task.software,
+                        .secrets = {task.node_key_file, folder.path()}};
   // Of two values of one name, the later one holds.
   const auto add = [&run](const auto& more) {
     run.environment.insert(run.environment.end(), more.begin(), more.end());
@@ -158,7 +159,7 @@ io::JobRun run_of(const protocol::ReplicaTask& task, const ReplicaFolder& folder
     run.inputs.push_back({.name = input.name, .path = input.path, .executable = input.executable});
   }
   if (task.limits.gpus != 0) {
-    run.devices = io::gpu_device_files();
+    run.devices = formats::gpu_device_files();
     for (const char* const name : core::gpu_variables) {
       // NOLINTNEXTLINE(concurrency-mt-unsafe): an executor has one thread.
       if (const char* value = std::getenv(name)) run.environment.emplace_back(name, value);
@@ -175,7 +176,7 @@ Result<void> prepare_sources(const protocol::ReplicaTask& task) {
   }
   for (const protocol::TaskInput& input : task.inputs) {
     if (!input.from_job) continue;
-    const auto digest = io::sha256_file(input.path);
+    const auto digest = base::sha256_file(input.path);
     if (!digest || *digest != input.sha256) {
       return core::make_error(
           core::ErrorCode::refused,
@@ -186,7 +187,7 @@ Result<void> prepare_sources(const protocol::ReplicaTask& task) {
     struct stat status {};
     if (::stat(input.path.c_str(), &status) != 0 ||
         ::chmod(input.path.c_str(), (status.st_mode & S_IXUSR) != 0 ? 0755 : 0644) != 0) {
-      return io::system_error("change the mode of", input.path, errno);
+      return base::system_error("change the mode of", input.path, errno);
     }
   }
   return {};
@@ -204,30 +205,32 @@ class Executor {
 
   Ending execute() {
     if (auto ready = prepare_sources(task_); !ready) return failure_of_source(ready.error());
-    io::OciImage image;
+    isolation::OciImage image;
     if (!task_.container.empty()) {
-      auto provided = io::provide_image(task_.images, task_.container, cancellation_.descriptor());
+      auto provided =
+          isolation::provide_image(task_.images, task_.container, cancellation_.descriptor());
       if (cancellation_.within({})) return failure_by_cancellation();
       if (!provided) return failure_of_image(provided.error());
       image = std::move(*provided);
     }
     fault_ = fault_of(task_);
     if (task_.native) return run_native();
-    auto key = io::read_key_file(task_.node_key_file);
+    auto key = base::read_key_file(task_.node_key_file);
     if (!key) return failure_of_node(key.error());
     if (const auto seed = protocol::control_seed_of(task_.command)) {
       return run_control(*seed, key->signing_key());
     }
-    auto ran = io::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
+    auto ran =
+        isolation::run_job_sandboxed(run_of(task_, folder_, image, cancellation_.descriptor()));
     if (!ran && cancellation_.within(patience_with_signals)) return failure_by_cancellation();
     if (!ran) return failure_of_source(ran.error());
-    for (const io::JobStage::Software& software : ran->stage.software()) {
+    for (const isolation::JobStage::Software& software : ran->stage.software()) {
       software_.push_back({.name = "software:" + software.path,
                            .uri = "file://" + software.real_path,
                            .sha256 = software.listing});
     }
-    const io::SandboxedRun& outcome = ran->outcome;
-    if (outcome.end != io::JobEnd::exited || outcome.status != 0) {
+    const isolation::SandboxedRun& outcome = ran->outcome;
+    if (outcome.end != isolation::JobEnd::exited || outcome.status != 0) {
       if (cancellation_.within(patience_after(outcome))) return failure_by_cancellation();
       return failure_of_job(outcome, task_.limits);
     }
@@ -235,8 +238,8 @@ class Executor {
   }
 
  private:
-  Ending collect_or_clear(const std::string& work, const io::SandboxedRun& outcome,
-                          const io::SigningKey& key) {
+  Ending collect_or_clear(const std::string& work, const isolation::SandboxedRun& outcome,
+                          const base::SigningKey& key) {
     Ending ending = collect(work, outcome, key);
     if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ending)) {
       failure->usage = outcome.usage;
@@ -252,14 +255,14 @@ class Executor {
     if (auto* const failure = std::get_if<protocol::ReplicaFailure>(&ran)) {
       return cancellation_.within({}) ? failure_by_cancellation() : std::move(*failure);
     }
-    const io::SandboxedRun& outcome = std::get<io::SandboxedRun>(ran);
-    if (outcome.end != io::JobEnd::exited || outcome.status != 0) {
-      const bool is_late = outcome.end == io::JobEnd::wall_limit;
+    const isolation::SandboxedRun& outcome = std::get<isolation::SandboxedRun>(ran);
+    if (outcome.end != isolation::JobEnd::exited || outcome.status != 0) {
+      const bool is_late = outcome.end == isolation::JobEnd::wall_limit;
       if (!is_late && cancellation_.within(patience_after(outcome)))
         return failure_by_cancellation();
       return failure_of_native_job(outcome, task_);
     }
-    const auto key = io::read_key_file(task_.node_key_file);
+    const auto key = base::read_key_file(task_.node_key_file);
     if (!key) return failure_of_node(key.error());
     Ending ending = collect_or_clear(work, outcome, key->signing_key());
     std::error_code ignored;
@@ -268,8 +271,8 @@ class Executor {
   }
 
   /// The kernels are nexad's own code and read nothing but the seed, so they need no sandbox.
-  Ending run_control(const core::Digest& seed, const io::SigningKey& key) {
-    io::SandboxedRun outcome;
+  Ending run_control(const core::Digest& seed, const base::SigningKey& key) {
+    isolation::SandboxedRun outcome;
     outcome.started = time_now();
     const auto sweep = protocol::sweep_of(task_.command);
     const auto timed = protocol::timed_control_of(task_.command);
@@ -279,7 +282,7 @@ class Executor {
     };
     const auto answer = sweep   ? sweep_cores(*sweep, task_, is_over)
                         : timed ? solve_puzzles(*timed, task_.limits.cores, is_over)
-                                : io::run_control_kernels(seed);
+                                : formats::run_control_kernels(seed);
     if (!answer) return failure_by_cancellation();
     if (sweep && fault_ == VirtualFault::flips) fault_ = VirtualFault::none;  // drawn in each round
     const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});
@@ -294,8 +297,8 @@ class Executor {
   }
 
   /// Copies the outputs and hashes the copy, so that what is kept is what was hashed.
-  Ending collect(const std::string& work, const io::SandboxedRun& outcome,
-                 const io::SigningKey& key) {
+  Ending collect(const std::string& work, const isolation::SandboxedRun& outcome,
+                 const base::SigningKey& key) {
     std::set<std::string> declared;
     const std::string outputs = folder_.file("outputs");
     for (const protocol::TaskOutput& output : task_.outputs) {
@@ -306,19 +309,20 @@ class Executor {
         }
         continue;
       }
-      const auto paths = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
-                                                       : std::vector{output.path};
+      const auto paths = formats::job::is_glob(output.path)
+                             ? formats::job::expand_glob(work, output.path)
+                             : std::vector{output.path};
       if (!paths) return failure_of_outputs(paths.error(), outputs);
       if (paths->empty() && !output.optional) return failure_of_missing_output(output.path);
       declared.insert(paths->begin(), paths->end());
     }
     const auto found =
-        io::copy_tree(work, outputs, std::vector(declared.begin(), declared.end()),
-                      {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
+        base::copy_tree(work, outputs, std::vector(declared.begin(), declared.end()),
+                        {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
     if (!found) return failure_of_outputs(found.error(), outputs);
     for (const protocol::TaskOutput& output : task_.outputs) {
       const bool is_there = std::find(found->begin(), found->end(), output.path) != found->end();
-      if (is_there || output.optional || io::job::is_glob(output.path)) continue;
+      if (is_there || output.optional || formats::job::is_glob(output.path)) continue;
       return failure_of_missing_output(output.path);
     }
     if (fault_ == VirtualFault::lies || fault_ == VirtualFault::flips ||
@@ -331,13 +335,13 @@ class Executor {
     for (const protocol::TaskOutput& output : task_.outputs) {
       wanted.push_back({.path = output.path, .optional = output.optional});
     }
-    const auto tree = io::job::hash_job_outputs(outputs, wanted, task_.limits.files);
+    const auto tree = formats::job::hash_job_outputs(outputs, wanted, task_.limits.files);
     if (!tree) return failure_of_outputs(tree.error(), outputs);
     return hand_in(outcome, *tree, key);
   }
 
-  Ending hand_in(const io::SandboxedRun& outcome, const io::OutputTree& tree,
-                 const io::SigningKey& key) {
+  Ending hand_in(const isolation::SandboxedRun& outcome, const base::OutputTree& tree,
+                 const base::SigningKey& key) {
     if (fault_ == VirtualFault::crashes) ::kill(::getpid(), SIGKILL);
     if (fault_ == VirtualFault::slow && cancellation_.within(task_.misbehaviour.delay)) {
       return failure_by_cancellation();
@@ -367,9 +371,9 @@ class Executor {
     }
   }
 
-  Ending own_result(const io::SandboxedRun& outcome, const io::OutputTree& tree,
-                    const io::SigningKey& key) {
-    io::ResultAttestation attestation;
+  Ending own_result(const isolation::SandboxedRun& outcome, const base::OutputTree& tree,
+                    const base::SigningKey& key) {
+    verify::ResultAttestation attestation;
     attestation.outputs = subjects_of(tree);
     attestation.build_type = task_.build_type;
     attestation.invocation = task_.invocation;
@@ -385,20 +389,20 @@ class Executor {
     protocol::ReplicaReveal reveal;
     reveal.result = tree.digest;
     if (::getrandom(reveal.salt.data(), reveal.salt.size(), 0) != std::ssize(reveal.salt)) {
-      return failure_of_node(io::system_error("read", "random bytes", errno));
+      return failure_of_node(base::system_error("read", "random bytes", errno));
     }
     auto envelope = sign_result(std::move(attestation), key);
     if (!envelope) return failure_of_outputs(envelope.error(), folder_.file("outputs"));
     reveal.envelope = std::move(*envelope);
     reveal.usage = outcome.usage;
     const core::Digest commitment =
-        validator::commitment(io::sha256_of_parts,
+        validator::commitment(base::sha256_of_parts,
                               {.task = task_.binding.contract,
                                .node_key = key.public_key().bytes,
                                .attempt = task_.invocation.attempt},
                               {.result = reveal.result, .salt = reveal.salt});
     return HandedIn{.commit = protocol::to_json(protocol::ReplicaCommit{
-                        .commitment = commitment, .usage = outcome.usage, .boot = io::boot_id()}),
+                        .commitment = commitment, .usage = outcome.usage, .boot = base::boot_id()}),
                     .reveal = protocol::to_json(reveal)};
   }
 
@@ -406,7 +410,7 @@ class Executor {
   const protocol::ReplicaTask& task_;
   Cancellation cancellation_;
   VirtualFault fault_ = VirtualFault::none;
-  std::vector<io::Material> software_;
+  std::vector<verify::Material> software_;
 };
 
 Result<void> write_ending(const ReplicaFolder& folder, const Ending& ending) {
@@ -425,7 +429,7 @@ Result<void> execute_replica(const std::string& path) {
   const auto folder = ReplicaFolder::take(path);
   if (!folder) return folder.error();
   const std::string file = folder->file("task.json");
-  const auto text = io::read_file(file, most_task_bytes);
+  const auto text = base::read_file(file, most_task_bytes);
   if (!text) return text.error();
   const auto task = protocol::parse_replica_task(*text, file);
   if (!task) return write_ending(*folder, failure_of_node(task.error()));
@@ -433,7 +437,7 @@ Result<void> execute_replica(const std::string& path) {
 }
 
 int run_executor(const std::string& folder) {
-  io::protect_secrets();
+  base::protect_secrets();
   const auto done = execute_replica(folder);
   if (done) return 0;
   std::fprintf(stderr, "nexad: %s\n", done.error().message.c_str());

@@ -23,7 +23,7 @@ namespace {
 using core::Result;
 
 /// The server's end of the socket.
-constexpr int server_fd = io::Subprocess::passed_as;
+constexpr int server_fd = base::Subprocess::passed_as;
 /// Two paths and a word.
 constexpr std::size_t longest_request = 16'384;
 /// Room for the words of a child in the server's command line.
@@ -123,24 +123,24 @@ void ForkServer::close() {
 Result<void> ForkServer::open() {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("create", "a socket", errno);
+    return base::system_error("create", "a socket", errno);
   }
   socket_.reset(ends[0]);
-  const io::FileDescriptor theirs(ends[1]);
+  const base::FileDescriptor theirs(ends[1]);
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVTIMEO, &longest_answer, sizeof longest_answer);
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &longest_answer, sizeof longest_answer);
-  auto server = io::Subprocess::start(
+  auto server = base::Subprocess::start(
       {program_, std::string(fork_server_mode), std::string(title_room, ' ')}, theirs.get());
   if (!server) return server.error();
   server_ = std::move(*server);
   return {};
 }
 
-Result<io::Subprocess> ForkServer::start(std::string_view mode, const std::string& folder,
-                                         const std::string& output) {
+Result<base::Subprocess> ForkServer::start(std::string_view mode, const std::string& folder,
+                                           const std::string& output) {
   const std::string request = to_request(mode, folder, output);
   if (request.size() > longest_request)
-    return io::system_error("start a process for", folder, ENAMETOOLONG);
+    return base::system_error("start a process for", folder, ENAMETOOLONG);
   // A server that somebody has killed is noticed only when it is asked.
   constexpr int most_servers = 2;
   int reason = 0;
@@ -153,13 +153,13 @@ Result<io::Subprocess> ForkServer::start(std::string_view mode, const std::strin
         ::send(socket_.get(), request.data(), request.size(), MSG_NOSIGNAL) == std::ssize(request);
     const ssize_t got = asked ? ::recv(socket_.get(), &number, sizeof number, 0) : -1;
     if (got == sizeof number) {
-      if (number < 0) return io::system_error("start a process for", folder, -number);
-      return io::Subprocess::adopt(number);
+      if (number < 0) return base::system_error("start a process for", folder, -number);
+      return base::Subprocess::adopt(number);
     }
     reason = got == 0 ? ECONNRESET : errno;
     close();
   }
-  return io::system_error("reach the fork server for", folder, reason);
+  return base::system_error("reach the fork server for", folder, reason);
 }
 
 int serve_forks(int count, char** arguments, ChildMain run_child) {

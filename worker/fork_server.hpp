@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::worker {
 
@@ -29,16 +29,16 @@ class ForkServer {
 
   /// Starts `run_child` in a session of its own, with nothing as its input and `output` (appended
   /// to) as what it prints. It goes on when this process ends. Errors: `io`.
-  core::Result<io::Subprocess> start(std::string_view mode, const std::string& folder,
-                                     const std::string& output);
+  core::Result<base::Subprocess> start(std::string_view mode, const std::string& folder,
+                                       const std::string& output);
 
  private:
   core::Result<void> open();
   void close();
 
   std::string program_;
-  io::FileDescriptor socket_;
-  std::optional<io::Subprocess> server_;
+  base::FileDescriptor socket_;
+  std::optional<base::Subprocess> server_;
 };
 
 /// Returns the exit status of a forked process; nothing for an unknown mode.

@@ -15,18 +15,18 @@
 #include <utility>
 #include <vector>
 
-#include "io/native/capture.hpp"
-#include "io/native/file_list.hpp"
-#include "io/native/live_log.hpp"
-#include "io/native/records.hpp"
-#include "io/native/warning_signal.hpp"
-#include "io/os/run_program.hpp"
-#include "io/text/values.hpp"
+#include "base/os/run_program.hpp"
+#include "base/text/values.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/live_log.hpp"
+#include "isolation/native/records.hpp"
+#include "isolation/native/warning_signal.hpp"
 
 namespace nexa::worker {
 namespace {
 
-namespace native = io::native;
+namespace native = isolation::native;
 
 std::array<std::string, 2> output_files_of(const native::Stage& stage) {
   Variables exported = read_variables(stage.environment());
@@ -40,7 +40,7 @@ core::Result<std::string> run_slurm_commands(const NativeRun& run, const std::st
   std::vector<std::string> words{"env", "PATH=" + exported["PATH"] + ":/usr/bin:/bin"};
   if (own.contains("SLURM_CONF")) words.push_back("SLURM_CONF=" + own["SLURM_CONF"]);
   words.insert(words.end(), {"/bin/sh", "-c", script, own["SLURM_JOB_ID"]});
-  return io::run_program({.words = words, .folder = {}, .longest = core::seconds(120)});
+  return base::run_program({.words = words, .folder = {}, .longest = core::seconds(120)});
 }
 
 void send_warning(const NativeRun& run, const native::WarningSignal& warning, pid_t script) {
@@ -75,10 +75,10 @@ std::vector<std::pair<std::string, std::string>> own_log_links(const native::Vie
 
 /// Becomes readable when a program has read the replica's standard output. Closed if that has all
 /// that the job's output file would have.
-io::FileDescriptor watch_incomplete_log(const native::Stage& stage, std::uint32_t replica) {
+base::FileDescriptor watch_incomplete_log(const native::Stage& stage, std::uint32_t replica) {
   const std::array<std::string, 2> files = output_files_of(stage);
   if (files[0] != files[1] || ::access(stage.named_log("stdout").c_str(), F_OK) == 0) return {};
-  io::FileDescriptor events(::inotify_init1(IN_CLOEXEC));
+  base::FileDescriptor events(::inotify_init1(IN_CLOEXEC));
   ::inotify_add_watch(events.get(), stage.log(replica, "stdout").c_str(), IN_CLOSE_NOWRITE);
   return events;
 }
@@ -87,8 +87,8 @@ io::FileDescriptor watch_incomplete_log(const native::Stage& stage, std::uint32_
 
 core::Duration time_limit_of(const NativeRun& run) {
   Variables exported = read_variables(native::stages_of(run.view).front().environment());
-  const auto minutes =
-      io::parse_integer(core::value_in_request(exported["SLURM_SPANK_NEXA_REQUEST"], "time_limit"));
+  const auto minutes = base::parse_integer(
+      core::value_in_request(exported["SLURM_SPANK_NEXA_REQUEST"], "time_limit"));
   constexpr std::int64_t year_min = std::int64_t{365} * 24 * 60;
   return minutes && *minutes >= year_min ? core::seconds(60 * year_min) : run.task.limits.wall;
 }
@@ -97,7 +97,7 @@ void accompany_script(const NativeRun& run, pid_t script, int end_fd) {
   // Each look costs the file server a few requests, and most refusals come early.
   constexpr int longest_pause_ms = 2000;
   const native::Stage stage = native::stages_of(run.view).front();
-  const io::FileDescriptor log_reads = watch_incomplete_log(stage, run.view.replica);
+  const base::FileDescriptor log_reads = watch_incomplete_log(stage, run.view.replica);
   native::LiveLog log(stage, run.view.replica, output_files_of(stage));
   auto warning =
       native::parse_warning_signal(read_variables(stage.environment())[native::signal_variable]);
@@ -140,7 +140,7 @@ core::Result<void> abandon_run(const NativeRun& run) {
 
 void link_own_logs(const native::View& view) {
   for (const auto& [log, name] : own_log_links(view)) {
-    const io::FileDescriptor created(::open(log.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+    const base::FileDescriptor created(::open(log.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
     std::error_code ignored;  // the log's directory may be beyond the snapshot
     std::filesystem::create_hard_link(log, name, ignored);
   }

@@ -17,12 +17,12 @@ core::Duration time_limit_of(const NativeRun& run);
 void accompany_script(const NativeRun& run, pid_t script, int end_fd);
 
 /// Prepares the next run: ends the replica's steps on all nodes, and erases its live log.
-/// Errors: those of `io::run_program`.
+/// Errors: those of `base::run_program`.
 core::Result<void> abandon_run(const NativeRun& run);
 
 /// Lets the script read its own log under the name of the job's output file, as in a plain job, and
 /// removes that name again so that it is no change. If the script has moved it, the delivery will.
-void link_own_logs(const io::native::View& view);
-void unlink_own_logs(const io::native::View& view);
+void link_own_logs(const isolation::native::View& view);
+void unlink_own_logs(const isolation::native::View& view);
 
 }  // namespace nexa::worker

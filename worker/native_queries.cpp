@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -67,10 +67,10 @@ echo
 }  // namespace
 
 core::Result<void> write_query_wrappers(const std::string& directory) {
-  if (auto made = io::make_folder(directory); !made) return made;
+  if (auto made = base::make_folder(directory); !made) return made;
   for (const auto& [name, text] :
        {std::pair("/squeue", squeue_wrapper), {"/scontrol", scontrol_wrapper}}) {
-    auto written = io::write_file(directory + name, std::string(wrapper_start) + text);
+    auto written = base::write_file(directory + name, std::string(wrapper_start) + text);
     if (!written) return written;
     ::chmod((directory + name).c_str(), S_IRWXU);
   }

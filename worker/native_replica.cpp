@@ -10,19 +10,19 @@
 #include <filesystem>
 #include <utility>
 
-#include "io/job/output_patterns.hpp"
-#include "io/native/capture.hpp"
-#include "io/native/file_list.hpp"
-#include "io/native/live_log.hpp"
-#include "io/native/monitor/viewed_path.hpp"
-#include "io/native/records.hpp"
-#include "io/native/script_text.hpp"
-#include "io/native/snapshot.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/sandbox/job_log.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/tree/tree_copy.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/tree/tree_copy.hpp"
+#include "formats/job/output_patterns.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/live_log.hpp"
+#include "isolation/native/monitor/viewed_path.hpp"
+#include "isolation/native/records.hpp"
+#include "isolation/native/script_text.hpp"
+#include "isolation/native/snapshot.hpp"
+#include "isolation/sandbox/job_log.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/native_queries.hpp"
 #include "worker/native_script.hpp"
@@ -33,7 +33,7 @@ namespace nexa::worker {
 namespace {
 
 using core::Result;
-namespace native = io::native;
+namespace native = isolation::native;
 
 /// How often a script starts again because it writes to a further directory.
 constexpr int most_captures = 16;
@@ -48,8 +48,8 @@ class NativeReplica {
         stages_(native::stages_of(view_)),
         declared_(stages_.size()) {}
 
-  std::variant<io::SandboxedRun, protocol::ReplicaFailure> run(const std::string& outputs,
-                                                               int cancel_fd) {
+  std::variant<isolation::SandboxedRun, protocol::ReplicaFailure> run(const std::string& outputs,
+                                                                      int cancel_fd) {
     auto ending = run_and_collect(outputs, cancel_fd);
     native::remove_scratch(job_.scratch);
     if (view_.has_snapshot) return ending;
@@ -66,18 +66,18 @@ class NativeReplica {
  private:
   [[nodiscard]] const native::Stage& stage() const { return stages_.front(); }
 
-  std::variant<io::SandboxedRun, protocol::ReplicaFailure> run_and_collect(
+  std::variant<isolation::SandboxedRun, protocol::ReplicaFailure> run_and_collect(
       const std::string& outputs, int cancel_fd) {
     const auto outcome = run_in_sufficient_view(cancel_fd);
     if (!outcome) return failure_of_node(outcome.error());
     if (!refusal_.empty()) {
       return protocol::ReplicaFailure{.how = protocol::FailedHow::output_refused,
                                       .exit_status = 0,
-                                      .message = io::plain_line(refusal_),
+                                      .message = base::plain_line(refusal_),
                                       .hint = {},
                                       .usage = outcome->usage};
     }
-    if (outcome->end != io::JobEnd::exited || outcome->status != 0) return *outcome;
+    if (outcome->end != isolation::JobEnd::exited || outcome->status != 0) return *outcome;
     const auto collected = collect(outputs);
     if (collected) return *outcome;
     protocol::ReplicaFailure failure = collected.error().code == core::ErrorCode::not_found
@@ -88,7 +88,7 @@ class NativeReplica {
   }
 
   /// Runs the script again after each refused write whose directory can be captured.
-  Result<io::SandboxedRun> run_in_sufficient_view(int cancel_fd) {
+  Result<isolation::SandboxedRun> run_in_sufficient_view(int cancel_fd) {
     const auto start = std::chrono::steady_clock::now();
     const auto current_run = [&] {
       const auto used = std::chrono::steady_clock::now() - start;
@@ -100,7 +100,8 @@ class NativeReplica {
       if (auto ready = prepare(); !ready) return ready.error();
       auto outcome = run_native_script(current_run(), cancel_fd);
       if (!outcome) return outcome;
-      const bool may_restart = captures < most_captures && outcome->end != io::JobEnd::cancelled;
+      const bool may_restart =
+          captures < most_captures && outcome->end != isolation::JobEnd::cancelled;
       const auto wider =
           view_.has_snapshot
               ? ask_as(job_.user, [&] { return finish_run(current_run(), may_restart); })
@@ -163,7 +164,7 @@ class NativeReplica {
       is_written = is_written && native::append_record(stage().captured(replica), directory);
       captured += (captured.empty() ? "" : ",") + directory;
     }
-    if (!is_written) return io::system_error("write to", stage().replica(replica), errno);
+    if (!is_written) return base::system_error("write to", stage().replica(replica), errno);
     if (!captured.empty()) {
       native::append_record(
           stage().notes(replica),
@@ -178,7 +179,7 @@ class NativeReplica {
   }
 
   Result<void> prepare() {
-    io::FileDescriptor inputs;
+    base::FileDescriptor inputs;
     if (!task_.inputs.empty()) {
       const std::string directory = std::filesystem::path(task_.inputs.front().path).parent_path();
       ::chmod(directory.c_str(), S_IRWXU | S_IXOTH | S_IXGRP);
@@ -207,7 +208,7 @@ class NativeReplica {
   /// Only where they are needed, since they change `PATH`.
   [[nodiscard]] Result<void> provide_wrappers() const {
     const std::string input = stage().input(view_.replica);
-    const auto script = io::read_file(input + "/script", native::largest_script_bytes);
+    const auto script = base::read_file(input + "/script", native::largest_script_bytes);
     if (!script || !native::asks_about_jobs(*script)) return {};
     return write_query_wrappers(input + native::wrappers_name);
   }
@@ -218,44 +219,44 @@ class NativeReplica {
       const std::string path = from + '/' + std::filesystem::path(input.path).filename().string();
       const native::FileEntry entry{.kind = native::FileKind::file,
                                     .mode = input.executable ? 0700U : 0600U};
-      if (auto made = io::make_folder_of(to + input.name); !made) return made;
+      if (auto made = base::make_folder_of(to + input.name); !made) return made;
       if (auto done = native::copy_entry(path, to + input.name, entry); !done) return done;
     }
     if (task_.script.empty()) return {};
     const std::string first = task_.script.starts_with("#!") ? "" : "#!/bin/bash -eu\n";
-    const auto written = io::write_file(to + native_script_name, first + task_.script);
+    const auto written = base::write_file(to + native_script_name, first + task_.script);
     ::chmod((to + native_script_name).c_str(), S_IRWXU);
     return written;
   }
 
   /// Each log goes to nexad, and the end of the errors into the failure.
-  void fetch_logs(io::SandboxedRun& outcome) const {
+  void fetch_logs(isolation::SandboxedRun& outcome) const {
     for (const char* const stream : {"stdout", "stderr"}) {
-      const io::FileDescriptor to(
+      const base::FileDescriptor to(
           ::open(folder_.file(stream).c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
       static_cast<void>(run_as(job_.user, [&] {
                           const std::string log = stage().log(view_.replica, stream);
-                          const io::FileDescriptor from(
+                          const base::FileDescriptor from(
                               ::open(log.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
-                          io::copy_log(from.get(), to.get(), task_.limits.log_bytes);
+                          isolation::copy_log(from.get(), to.get(), task_.limits.log_bytes);
                           return Result<void>();
                         }).has_value());
     }
     constexpr std::size_t tail_bytes = 4096;
     constexpr std::size_t longest_line = 200;
-    const auto errors = io::read_file(folder_.file("stderr"), task_.limits.log_bytes);
+    const auto errors = base::read_file(folder_.file("stderr"), task_.limits.log_bytes);
     if (!errors) return;
     outcome.error_tail = errors->substr(errors->size() - std::min(errors->size(), tail_bytes));
     std::string tail = outcome.error_tail;
     tail.erase(tail.find_last_not_of(" \t\r\n") + 1);
-    outcome.last_words = io::plain_line(tail.substr(tail.rfind('\n') + 1, longest_line));
+    outcome.last_words = base::plain_line(tail.substr(tail.rfind('\n') + 1, longest_line));
   }
 
   Result<void> collect(const std::string& outputs) const {
-    if (auto made = io::make_folder(outputs); !made) return made;
-    const io::FileDescriptor to(::open(outputs.c_str(), O_RDONLY | O_CLOEXEC));
+    if (auto made = base::make_folder(outputs); !made) return made;
+    const base::FileDescriptor to(::open(outputs.c_str(), O_RDONLY | O_CLOEXEC));
     if (::fchown(to.get(), job_.user.uid, job_.user.gid) != 0) {
-      return io::system_error("hand over", outputs, errno);
+      return base::system_error("hand over", outputs, errno);
     }
     return run_as(job_.user, [&]() -> Result<void> {
       if (view_.has_snapshot) {
@@ -272,8 +273,9 @@ class NativeReplica {
     const std::string work = stage().work(view_.replica);
     std::vector<std::string> paths;
     for (const protocol::TaskOutput& output : task_.outputs) {
-      const auto found = io::job::is_glob(output.path) ? io::job::expand_glob(work, output.path)
-                                                       : std::vector{output.path};
+      const auto found = formats::job::is_glob(output.path)
+                             ? formats::job::expand_glob(work, output.path)
+                             : std::vector{output.path};
       if (!found) return found.error();
       paths.insert(paths.end(), found->begin(), found->end());
     }
@@ -281,7 +283,7 @@ class NativeReplica {
     paths.erase(std::unique(paths.begin(), paths.end()), paths.end());
     // `copy_tree` creates its target, which the user can do only below `to`.
     const std::string copy = to + '/' + std::string(native::stages_name);
-    const auto copied = io::copy_tree(
+    const auto copied = base::copy_tree(
         work, copy, paths, {.bytes = task_.limits.disk_bytes, .entries = task_.limits.files});
     if (!copied) return copied.error();
     std::error_code error;
@@ -289,7 +291,7 @@ class NativeReplica {
       if (!error) std::filesystem::rename(entry, to / entry.path().filename(), error);
     }
     if (!error) std::filesystem::remove(copy, error);
-    return error ? io::system_error("move", copy, error.value()) : Result<void>();
+    return error ? base::system_error("move", copy, error.value()) : Result<void>();
   }
 
   const protocol::ReplicaTask& task_;
@@ -304,7 +306,7 @@ class NativeReplica {
 
 }  // namespace
 
-std::variant<io::SandboxedRun, protocol::ReplicaFailure> run_native_replica(
+std::variant<isolation::SandboxedRun, protocol::ReplicaFailure> run_native_replica(
     const protocol::ReplicaTask& task, const ReplicaFolder& folder, const std::string& outputs,
     int cancel_fd) {
   auto job = this_replica_job();

@@ -3,7 +3,7 @@
 #include <string>
 #include <variant>
 
-#include "io/sandbox/job_sandbox.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -13,7 +13,7 @@ namespace nexa::worker {
 /// thread. Writes the logs into `folder`. After a success, the directory `outputs` holds the
 /// declared outputs, or with a snapshot the summary of the changes. The job's user controls its
 /// content. The job is killed as soon as `cancel_fd` can be read.
-std::variant<io::SandboxedRun, protocol::ReplicaFailure> run_native_replica(
+std::variant<isolation::SandboxedRun, protocol::ReplicaFailure> run_native_replica(
     const protocol::ReplicaTask& task, const ReplicaFolder& folder, const std::string& outputs,
     int cancel_fd);
 

@@ -16,19 +16,19 @@
 #include <csignal>
 #include <utility>
 
-#include "io/native/live_log.hpp"
-#include "io/native/monitor/monitor.hpp"
-#include "io/native/monitor/viewed_path.hpp"
-#include "io/os/process_family.hpp"
-#include "io/os/read_file.hpp"
-#include "io/os/subprocess.hpp"
+#include "base/os/process_family.hpp"
+#include "base/os/read_file.hpp"
+#include "base/os/subprocess.hpp"
+#include "isolation/native/live_log.hpp"
+#include "isolation/native/monitor/monitor.hpp"
+#include "isolation/native/monitor/viewed_path.hpp"
 #include "worker/native_companion.hpp"
 
 namespace nexa::worker {
 namespace {
 
 using core::Result;
-namespace native = io::native;
+namespace native = isolation::native;
 
 core::Duration duration_of(const timeval& time) {
   return core::seconds(time.tv_sec) + core::Duration{time.tv_usec};
@@ -39,24 +39,24 @@ class NativeScript {
   explicit NativeScript(const NativeRun& run)
       : run_(run), stage_(run.view.directories.front(), run.view.stage) {}
 
-  Result<io::SandboxedRun> run_script(int cancel_fd) {
-    const io::FileDescriptor report(::memfd_create("nexapod", MFD_CLOEXEC));
+  Result<isolation::SandboxedRun> run_script(int cancel_fd) {
+    const base::FileDescriptor report(::memfd_create("nexapod", MFD_CLOEXEC));
     sigset_t ends;
     ::sigemptyset(&ends);
     ::sigaddset(&ends, SIGCHLD);
     ::pthread_sigmask(SIG_BLOCK, &ends, nullptr);
-    const io::FileDescriptor child_ended(::signalfd(-1, &ends, SFD_CLOEXEC | SFD_NONBLOCK));
+    const base::FileDescriptor child_ended(::signalfd(-1, &ends, SFD_CLOEXEC | SFD_NONBLOCK));
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
-    io::SandboxedRun outcome;
+    isolation::SandboxedRun outcome;
     outcome.started = core::Time{std::chrono::duration_cast<core::Duration>(
         std::chrono::system_clock::now().time_since_epoch())};
-    const auto child = io::run_in_child("the script", [&] {
-      io::write_all(report.get(), become_script().error().message);
+    const auto child = base::run_in_child("the script", [&] {
+      base::write_all(report.get(), become_script().error().message);
       return 1;
     });
     if (!child) return child.error();
-    const io::FileDescriptor ended(::eventfd(0, EFD_CLOEXEC));
-    const auto companion = io::run_in_child("a helper of the replica", [&] {
+    const base::FileDescriptor ended(::eventfd(0, EFD_CLOEXEC));
+    const auto companion = base::run_in_child("a helper of the replica", [&] {
       if (!run_.view.has_snapshot || !become(run_.job.user)) return 1;
       accompany_script(run_, child->number(), ended.get());
       return 0;
@@ -67,14 +67,14 @@ class NativeScript {
       ::eventfd_write(ended.get(), 1);
       companion->wait();
     }
-    io::kill_descendants();
+    base::kill_descendants();
     if (!companion) return companion.error();
     rusage used{};
     ::getrusage(RUSAGE_CHILDREN, &used);
     outcome.usage.core_us = static_cast<std::uint64_t>(
         (duration_of(used.ru_utime) + duration_of(used.ru_stime)).count());
     outcome.usage.memory_peak_kib = static_cast<std::uint64_t>(used.ru_maxrss);
-    const auto problem = io::read_file(native::descriptor_path(report), std::size_t{1} << 16);
+    const auto problem = base::read_file(native::descriptor_path(report), std::size_t{1} << 16);
     if (!problem || problem->empty()) return outcome;
     return core::make_error(core::ErrorCode::unsupported, *problem);
   }
@@ -93,7 +93,7 @@ class NativeScript {
   /// In a child, which becomes the script. The logs and the environment lie in the stage, which the
   /// view hides, so they are opened through a descriptor from before.
   Result<void> become_script() {
-    const io::FileDescriptor outside(::open("/", O_PATH | O_CLOEXEC));
+    const base::FileDescriptor outside(::open("/", O_PATH | O_CLOEXEC));
     if (auto done = enter_view(); !done) return done;
     if (auto done = become(run_.job.user); !done) return done;
     const std::string root = native::descriptor_path(outside);
@@ -110,17 +110,17 @@ class NativeScript {
     variables[native::view_variable] = to_text(run_.view);
     const std::string directory =
         run_.view.has_snapshot ? stage_.directory() : native::empty_work_path;
-    if (::chdir(directory.c_str()) != 0) return io::system_error("enter", directory, errno);
+    if (::chdir(directory.c_str()) != 0) return base::system_error("enter", directory, errno);
     const auto input = variables.extract(native::stdin_variable);
     const std::string input_path = input ? input.mapped() : "/dev/null";
     if (::dup2(::open(input_path.c_str(), O_RDONLY | O_CLOEXEC), STDIN_FILENO) < 0) {
-      return io::system_error("read", input_path, errno);
+      return base::system_error("read", input_path, errno);
     }
     for (const auto& [stream, number] : {std::pair("stdout", 1), {"stderr", 2}}) {
       const std::string log = stage_.log(run_.view.replica, joins_logs ? "stdout" : stream);
       const int flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
       if (::dup2(::open((root + log).c_str(), flags, 0600), number) < 0) {
-        return io::system_error("create", log, errno);
+        return base::system_error("create", log, errno);
       }
     }
     apply_limits(variables);
@@ -141,13 +141,14 @@ class NativeScript {
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
     // NOLINTEND(concurrency-mt-unsafe)
     ::execvp(arguments.front(), arguments.data());
-    io::write_all(STDERR_FILENO, io::system_error("run", words.front(), errno).message + '\n');
+    base::write_all(STDERR_FILENO, base::system_error("run", words.front(), errno).message + '\n');
     ::_exit(127);
   }
 
   /// `events`: a cancellation, and the end of any child. Slurm enforces the time limit of a job of
   /// sbatch, which may be none.
-  void wait_for(pid_t script, std::array<pollfd, 2> events, io::SandboxedRun& outcome) const {
+  void wait_for(pid_t script, std::array<pollfd, 2> events,
+                isolation::SandboxedRun& outcome) const {
     constexpr core::Duration slurm_tolerance = core::seconds(120);
     const auto start = std::chrono::steady_clock::now() - run_.used;
     for (bool runs = true; runs;) {
@@ -159,21 +160,21 @@ class NativeScript {
       for (pid_t ended = 0; (ended = ::waitpid(-1, &status, WNOHANG)) > 0;) {
         if (ended != script) continue;
         runs = false;
-        outcome.end = WIFEXITED(status) ? io::JobEnd::exited : io::JobEnd::signalled;
+        outcome.end = WIFEXITED(status) ? isolation::JobEnd::exited : isolation::JobEnd::signalled;
         outcome.status = WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status);
       }
       const auto wall =
           std::chrono::duration_cast<core::Duration>(std::chrono::steady_clock::now() - start);
       outcome.usage.wall_us = static_cast<std::uint64_t>(wall.count());
       const core::Duration late = wall - run_.task.limits.wall;
-      const bool was_signalled = !runs && outcome.end == io::JobEnd::signalled;
+      const bool was_signalled = !runs && outcome.end == isolation::JobEnd::signalled;
       const bool is_cancelled = ::poll(events.data(), 1, was_signalled ? 200 : 0) > 0;
       const bool is_at_limit =
           run_.view.has_snapshot
               ? is_cancelled && late > -slurm_tolerance / 4 && late < slurm_tolerance
               : runs && late > core::Duration{};
       if (!is_at_limit && !is_cancelled) continue;
-      outcome.end = is_at_limit ? io::JobEnd::wall_limit : io::JobEnd::cancelled;
+      outcome.end = is_at_limit ? isolation::JobEnd::wall_limit : isolation::JobEnd::cancelled;
       return;
     }
   }
@@ -184,7 +185,7 @@ class NativeScript {
 
 }  // namespace
 
-Result<io::SandboxedRun> run_native_script(const NativeRun& run, int cancel_fd) {
+Result<isolation::SandboxedRun> run_native_script(const NativeRun& run, int cancel_fd) {
   return NativeScript(run).run_script(cancel_fd);
 }
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "core/result.hpp"
-#include "io/native/view.hpp"
-#include "io/sandbox/job_sandbox.hpp"
+#include "isolation/native/view.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/native_user.hpp"
 
@@ -15,12 +15,12 @@ inline constexpr const char* native_script_name = ".nexapod-script";
 struct NativeRun {
   const protocol::ReplicaTask& task;
   const ReplicaJob& job;
-  const io::native::View& view;
+  const isolation::native::View& view;
   core::Duration used;  ///< of the time limit, before this run
 };
 
 /// Runs the script until it ends, is cancelled through `cancel_fd`, or meets a `Refusal`. Then it
 /// kills all that the script has left on this node. Errors: those of the node.
-core::Result<io::SandboxedRun> run_native_script(const NativeRun& run, int cancel_fd);
+core::Result<isolation::SandboxedRun> run_native_script(const NativeRun& run, int cancel_fd);
 
 }  // namespace nexa::worker

@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/gpu_variables.hpp"
-#include "io/native/records.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
+#include "core/model/gpu_variables.hpp"
+#include "isolation/native/records.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -75,7 +75,7 @@ Variables job_file_environment(const ReplicaJob& job, const protocol::ReplicaTas
           {"USER", job.user_name},
           {"LOGNAME", job.user_name},
           {"LC_ALL", "C.UTF-8"},
-          {"NEXA_INPUT", io::native::input_path},
+          {"NEXA_INPUT", isolation::native::input_path},
           {"NEXA_CORES", cores},
           {"OMP_NUM_THREADS", cores},
           {"SRUN_CPUS_PER_TASK", cores}};
@@ -88,21 +88,21 @@ Result<ReplicaJob> this_replica_job() {
   Variables own;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     std::string_view text = *entry;
-    Variables& into = text.starts_with(io::native::step_prefix) ? job.variables : own;
-    if (&into != &own) text.remove_prefix(io::native::step_prefix.size());
+    Variables& into = text.starts_with(isolation::native::step_prefix) ? job.variables : own;
+    if (&into != &own) text.remove_prefix(isolation::native::step_prefix.size());
     const std::size_t equals = text.find('=');
     if (equals != std::string_view::npos)
       into.emplace(text.substr(0, equals), text.substr(equals + 1));
   }
-  job.scratch = own[io::native::scratch_variable];
+  job.scratch = own[isolation::native::scratch_variable];
   if (job.scratch.empty()) {
     return core::make_error(core::ErrorCode::unsupported,
                             "native replicas need the SPANK plugin of the same release as nexad");
   }
   job.user.uid =
-      static_cast<uid_t>(std::strtoul(own[io::native::uid_variable].c_str(), nullptr, 10));
+      static_cast<uid_t>(std::strtoul(own[isolation::native::uid_variable].c_str(), nullptr, 10));
   job.user.gid =
-      static_cast<gid_t>(std::strtoul(own[io::native::gid_variable].c_str(), nullptr, 10));
+      static_cast<gid_t>(std::strtoul(own[isolation::native::gid_variable].c_str(), nullptr, 10));
   // NOLINTNEXTLINE(concurrency-mt-unsafe): an executor has one thread.
   const passwd* const entry = ::getpwuid(job.user.uid);
   if (entry == nullptr) {
@@ -119,14 +119,15 @@ Result<ReplicaJob> this_replica_job() {
   return job;
 }
 
-Result<void> become(const io::native::JobUser& user) {
+Result<void> become(const isolation::native::JobUser& user) {
   const bool is_done = ::setgroups(user.groups.size(), user.groups.data()) == 0 &&
                        ::setresgid(user.gid, user.gid, user.gid) == 0 &&
                        ::setresuid(user.uid, user.uid, user.uid) == 0;
-  return is_done ? Result<void>() : io::system_error("become", "the job's user", errno);
+  return is_done ? Result<void>() : base::system_error("become", "the job's user", errno);
 }
 
-Result<void> run_as(const io::native::JobUser& user, const std::function<Result<void>()>& work) {
+Result<void> run_as(const isolation::native::JobUser& user,
+                    const std::function<Result<void>()>& work) {
   const auto answer = ask_as(user, [&]() -> Result<std::string> {
     if (auto done = work(); !done) return done.error();
     return std::string();
@@ -134,16 +135,16 @@ Result<void> run_as(const io::native::JobUser& user, const std::function<Result<
   return answer ? Result<void>() : answer.error();
 }
 
-Result<std::string> ask_as(const io::native::JobUser& user,
+Result<std::string> ask_as(const isolation::native::JobUser& user,
                            const std::function<Result<std::string>()>& work) {
-  const io::FileDescriptor report(::memfd_create("nexapod", MFD_CLOEXEC));
-  if (!report.is_open()) return io::system_error("create", "a file in memory", errno);
-  const auto child = io::run_in_child("a helper of the replica", [&] {
+  const base::FileDescriptor report(::memfd_create("nexapod", MFD_CLOEXEC));
+  if (!report.is_open()) return base::system_error("create", "a file in memory", errno);
+  const auto child = base::run_in_child("a helper of the replica", [&] {
     ::umask(0);  // copies get the mode of their originals
     const auto became = become(user);
     const auto done = became ? work() : became.error();
-    if (done) return io::write_all(report.get(), *done) ? 0 : 1;
-    io::write_all(report.get(), static_cast<char>(done.error().code) + done.error().message);
+    if (done) return base::write_all(report.get(), *done) ? 0 : 1;
+    base::write_all(report.get(), static_cast<char>(done.error().code) + done.error().message);
     return 1;
   });
   if (!child) return child.error();
@@ -158,7 +159,7 @@ Result<std::string> ask_as(const io::native::JobUser& user,
 
 Variables read_variables(const std::string& file) {
   Variables variables;
-  for (const std::string& record : io::native::read_records(file)) {
+  for (const std::string& record : isolation::native::read_records(file)) {
     const std::size_t equals = record.find('=');
     variables[record.substr(0, equals)] = record.substr(equals + 1);
   }
@@ -167,7 +168,7 @@ Variables read_variables(const std::string& file) {
 
 Variables script_environment(Variables exported, const ReplicaJob& job,
                              const protocol::ReplicaTask& task) {
-  const io::native::View& view = task.native->view;
+  const isolation::native::View& view = task.native->view;
   Variables variables = view.has_snapshot ? std::move(exported) : job_file_environment(job, task);
   std::erase_if(variables, [](const auto& variable) { return is_of_submitter(variable.first); });
   for (const auto& [name, value] : job.variables) {
@@ -178,8 +179,8 @@ Variables script_environment(Variables exported, const ReplicaJob& job,
   describe_node(task.node_name, job, variables);
   for (const auto& [name, value] : task.environment) variables[name] = value;
   if (const auto own = job.variables.find("SLURM_JOB_ID"); own != job.variables.end()) {
-    variables[io::native::replica_job_variable] = own->second;
-    variables[io::native::submitting_job_variable] = variables["SLURM_JOB_ID"];
+    variables[isolation::native::replica_job_variable] = own->second;
+    variables[isolation::native::submitting_job_variable] = variables["SLURM_JOB_ID"];
   }
   // Any other directory is read-only, or does not exist in the private /tmp.
   const std::string& temporary = variables["TMPDIR"];

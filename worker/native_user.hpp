@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/result.hpp"
-#include "io/native/view.hpp"
+#include "isolation/native/view.hpp"
 #include "protocol/replica_task.hpp"
 
 // The user of a native replica, and the environment in which that user's script runs.
@@ -16,7 +16,7 @@ using Variables = std::map<std::string, std::string>;
 
 /// The Slurm job in which this process runs, as the SPANK plugin has described it.
 struct ReplicaJob {
-  io::native::JobUser user;
+  isolation::native::JobUser user;
   std::string user_name;
   std::string home;
   std::string scratch;
@@ -27,14 +27,14 @@ struct ReplicaJob {
 core::Result<ReplicaJob> this_replica_job();
 
 /// Drops root's privileges for good. Errors: `io`.
-core::Result<void> become(const io::native::JobUser& user);
+core::Result<void> become(const isolation::native::JobUser& user);
 
 /// Runs `work` in a child process with the user's privileges, and returns its result.
-core::Result<void> run_as(const io::native::JobUser& user,
+core::Result<void> run_as(const isolation::native::JobUser& user,
                           const std::function<core::Result<void>()>& work);
 
 /// The same for work that returns a text.
-core::Result<std::string> ask_as(const io::native::JobUser& user,
+core::Result<std::string> ask_as(const isolation::native::JobUser& user,
                                  const std::function<core::Result<std::string>()>& work);
 
 /// Reads `Stage::environment`.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "io/text/json_fields.hpp"
+#include "base/text/json_fields.hpp"
 #include "protocol/node_files.hpp"
 
 namespace nexa::worker {
@@ -21,7 +21,7 @@ constexpr std::uint64_t most_task_text = std::uint64_t{64} << 20;
 
 Result<NodeClient> NodeClient::connect(const std::string& address,
                                        const protocol::NodeIdentity& node,
-                                       io::CredentialService& credentials,
+                                       base::CredentialService& credentials,
                                        const std::string& fingerprint) {
   auto stream = protocol::open_link(address, fingerprint, longest_connecting);
   if (!stream) return stream.error();
@@ -47,7 +47,7 @@ Result<protocol::ReplicaTask> NodeClient::fetch_task(const core::ReplicaAttempt&
   const auto message = protocol::read_message(stream_);
   if (!message) return message.error();
   const std::string what = "the task";
-  io::JsonFields fields(*message, what, "");
+  base::JsonFields fields(*message, what, "");
   const std::uint64_t size = fields.number("bytes");
   if (size > most_task_text) fields.fail("bytes", "a size of at most 64 MiB");
   if (fields.error()) return *fields.error();
@@ -76,7 +76,7 @@ Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {
   auto answer = protocol::read_message(stream_);
   if (!answer) return answer.error();
   const std::string what = "nexad's response";
-  io::JsonFields fields(*answer, what, "");
+  base::JsonFields fields(*answer, what, "");
   const Json& wanted = fields.array("send");
   if (fields.error()) return *fields.error();
   for (const Json& key : wanted) {

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/replica_attempt.hpp"
+#include "base/crypto/munge.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "io/crypto/munge.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
 #include "protocol/replica_task.hpp"
@@ -21,7 +21,7 @@ class NodeClient {
   /// Connects to `host:port`, and proves who calls. Errors: also those of `introduce_node`.
   static core::Result<NodeClient> connect(const std::string& address,
                                           const protocol::NodeIdentity& node,
-                                          io::CredentialService& credentials,
+                                          base::CredentialService& credentials,
                                           const std::string& fingerprint = {});
 
   /// The task of a replica, with its inputs as new files of an empty folder. Errors: also `io`.

@@ -16,13 +16,13 @@
 #include <utility>
 #include <vector>
 
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/hardware/host_class.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/os/subprocess.hpp"
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/os/subprocess.hpp"
+#include "formats/config/node_link_file.hpp"
+#include "formats/hardware/host_class.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/executor.hpp"
 #include "worker/node_client.hpp"
@@ -65,36 +65,36 @@ void create_missing_key(const std::string& path, const std::string& node) {
   std::error_code ignored;
   if (std::filesystem::exists(path, ignored)) return;
   std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
-  const io::NoteSigner key("enrolled/node/" + node, io::NoteAlgorithm::ed25519,
-                           io::SigningKey::generate());
-  const auto written = io::write_key_file(path, key);
+  const base::NoteSigner key("enrolled/node/" + node, base::NoteAlgorithm::ed25519,
+                             base::SigningKey::generate());
+  const auto written = base::write_key_file(path, key);
   if (!written && written.error().code != ErrorCode::conflict) say(written.error());
 }
 
 /// What a node is, by its configuration.
 struct Node {
   std::string name;
-  io::NodeLinkFile link;
-  io::NoteSigner key;
-  std::unique_ptr<io::Munge> credentials;
+  formats::NodeLinkFile link;
+  base::NoteSigner key;
+  std::unique_ptr<base::Munge> credentials;
 
   static std::optional<Node> open(const std::string& config, const std::string& name) {
-    io::protect_secrets();
+    base::protect_secrets();
     // Jobs, which are nobody's, read the inputs.
     ::umask(0022);
-    io::Diagnostics diagnostics;
-    auto link = io::load_node_link(config, name, diagnostics);
+    base::Diagnostics diagnostics;
+    auto link = formats::load_node_link(config, name, diagnostics);
     if (!link) {
       std::fputs(diagnostics.to_text().c_str(), stderr);
       return std::nullopt;
     }
     if (link->enrol) create_missing_key(link->key, name);
-    auto key = io::read_key_file(link->key);
+    auto key = base::read_key_file(link->key);
     std::error_code ignored;  // what cannot be made is missed at once
     std::filesystem::create_directories(std::filesystem::path(link->spool).parent_path(), ignored);
-    const auto spool = io::make_folder(link->spool);
+    const auto spool = base::make_folder(link->spool);
     if (key && spool) {
-      auto munge = std::make_unique<io::Munge>(link->munge_socket);
+      auto munge = std::make_unique<base::Munge>(link->munge_socket);
       return Node{name, std::move(*link), std::move(*key), std::move(munge)};
     }
     say(key ? spool.error() : key.error());
@@ -105,7 +105,7 @@ struct Node {
     const protocol::NodeIdentity identity{.name = name,
                                           .key = key.signing_key(),
                                           .nexad_user = link.nexad_user,
-                                          .host_class = io::detect_host_class()};
+                                          .host_class = formats::detect_host_class()};
     return NodeClient::connect(link.nexad, identity, *credentials, link.fingerprint);
   }
 };
@@ -198,7 +198,7 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
   const sigset_t child_alone = signals;
   for (const int number : {SIGTERM, SIGINT}) ::sigaddset(&signals, number);
   ::sigprocmask(SIG_BLOCK, &signals, nullptr);
-  const auto child = io::run_in_child("the executor in " + entry.replica(), [&] {
+  const auto child = base::run_in_child("the executor in " + entry.replica(), [&] {
     nexad.close();
     ::sigprocmask(SIG_UNBLOCK, &child_alone, nullptr);
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -226,7 +226,7 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
 
 /// The exit status that a shell would give for what an executor has left.
 int status_of(const std::string& result) {
-  const auto text = io::read_file(result + "/failed.json", longest_failure);
+  const auto text = base::read_file(result + "/failed.json", longest_failure);
   if (!text) return 0;
   const auto failure = protocol::parse_replica_failure(*text, "failed.json");
   if (!failure) return exit_no_success;

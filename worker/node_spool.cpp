@@ -11,8 +11,8 @@
 #include <filesystem>
 #include <system_error>
 
-#include "io/os/group_commit.hpp"
-#include "io/os/posix_file.hpp"
+#include "base/os/group_commit.hpp"
+#include "base/os/posix_file.hpp"
 #include "protocol/node_link.hpp"
 
 namespace nexa::worker {
@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 using core::Result;
 
 /// Whether a folder is still the one that was opened, and not another one of its name.
-bool is_still_at(const std::string& path, const io::FileDescriptor& folder) {
+bool is_still_at(const std::string& path, const base::FileDescriptor& folder) {
   struct stat there {};
   struct stat here {};
   return ::lstat(path.c_str(), &there) == 0 && ::fstat(folder.get(), &here) == 0 &&
@@ -36,16 +36,16 @@ Result<std::optional<SpoolEntry>> SpoolEntry::take(const std::string& spool,
   const std::string path = spool + '/' + to_text(key);
   while (true) {
     if (may_make) {
-      if (auto made = io::make_folder(path); !made) return made.error();
+      if (auto made = base::make_folder(path); !made) return made.error();
     }
-    io::FileDescriptor folder(
+    base::FileDescriptor folder(
         ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (!folder.is_open() && errno != ENOENT) return io::system_error("open", path, errno);
+    if (!folder.is_open() && errno != ENOENT) return base::system_error("open", path, errno);
     if (!folder.is_open() && may_make) continue;
     if (!folder.is_open()) return std::optional<SpoolEntry>();
     if (::flock(folder.get(), LOCK_EX | LOCK_NB) != 0) {
       if (errno == EWOULDBLOCK) return std::optional<SpoolEntry>();
-      return io::system_error("lock", path, errno);
+      return base::system_error("lock", path, errno);
     }
     if (is_still_at(path, folder)) return std::optional(SpoolEntry(key, path, std::move(folder)));
   }
@@ -59,8 +59,8 @@ Result<void> SpoolEntry::clear() const {
   for (const std::string& folder : {replica(), input()}) {
     std::error_code error;
     fs::remove_all(folder, error);
-    if (error) return io::system_error("remove", folder, error.value());
-    if (auto made = io::make_folder(folder); !made) return made;
+    if (error) return base::system_error("remove", folder, error.value());
+    if (auto made = base::make_folder(folder); !made) return made;
   }
   return {};
 }
@@ -68,7 +68,7 @@ Result<void> SpoolEntry::clear() const {
 Result<void> SpoolEntry::keep() const {
   std::error_code ignored;
   fs::remove_all(input(), ignored);
-  const auto disk = io::GroupCommit::open(path_);
+  const auto disk = base::GroupCommit::open(path_);
   if (!disk) return disk.error();
   return (*disk)->move({{.from = replica(), .to = result()}});
 }
@@ -88,7 +88,7 @@ Result<std::vector<core::ReplicaAttempt>> replicas_in(const std::string& spool) 
     if (const auto key = core::parse_replica_attempt(at->path().filename().string()))
       keys.push_back(*key);
   }
-  if (error) return io::system_error("read the directory", spool, error.value());
+  if (error) return base::system_error("read the directory", spool, error.value());
   std::sort(keys.begin(), keys.end());
   return keys;
 }

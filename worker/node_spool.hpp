@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/replica_attempt.hpp"
+#include "base/os/posix_file.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
 
 namespace nexa::worker {
 
@@ -41,12 +41,12 @@ class SpoolEntry {
   void remove() const;
 
  private:
-  SpoolEntry(core::ReplicaAttempt key, std::string path, io::FileDescriptor lock)
+  SpoolEntry(core::ReplicaAttempt key, std::string path, base::FileDescriptor lock)
       : key_(key), path_(std::move(path)), lock_(std::move(lock)) {}
 
   core::ReplicaAttempt key_;
   std::string path_;
-  io::FileDescriptor lock_;
+  base::FileDescriptor lock_;
 };
 
 /// The replicas that a spool has folders of, in their order. Errors: `io`.

@@ -6,7 +6,7 @@
 #include <cstring>
 #include <initializer_list>
 
-#include "io/text/values.hpp"
+#include "base/text/values.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -18,14 +18,15 @@ std::string signal_text(int number) {
   return fmt::format("signal {} (SIG{}: {})", number, name, meaning);
 }
 
-std::string with_last_words(std::string message, const io::SandboxedRun& outcome) {
+std::string with_last_words(std::string message, const isolation::SandboxedRun& outcome) {
   if (outcome.last_words.empty()) return message;
   return message +
          fmt::format("; the last line of its standard error was '{}'", outcome.last_words);
 }
 
 /// Names the limit or the missing software behind a program's own error message.
-std::string likely_cause(const io::SandboxedRun& outcome, const protocol::TaskLimits& limits) {
+std::string likely_cause(const isolation::SandboxedRun& outcome,
+                         const protocol::TaskLimits& limits) {
   const auto said = [&](std::initializer_list<const char*> texts) {
     return std::any_of(texts.begin(), texts.end(), [&](const char* text) {
       return outcome.error_tail.find(text) != std::string::npos;
@@ -38,7 +39,7 @@ std::string likely_cause(const io::SandboxedRun& outcome, const protocol::TaskLi
   }
   if (said({"MemoryError", "bad_alloc", "annot allocate", "ut of memory", "memory exhausted"})) {
     return fmt::format("; it ran out of memory, and its memory limit is {} (resources.memory)",
-                       io::memory_text(limits.memory_bytes >> 10U));
+                       base::memory_text(limits.memory_bytes >> 10U));
   }
   constexpr int command_not_found = 127;
   const bool lacks_directory = said({"/opt/", "/home/", "/etc/"}) && said({"No such file"});
@@ -48,24 +49,24 @@ std::string likely_cause(const io::SandboxedRun& outcome, const protocol::TaskLi
   return {};
 }
 
-std::string disk_limit_text(io::DiskFull which, const protocol::TaskLimits& limits) {
-  if (which == io::DiskFull::files) {
+std::string disk_limit_text(isolation::DiskFull which, const protocol::TaskLimits& limits) {
+  if (which == isolation::DiskFull::files) {
     return fmt::format("the job exceeded its limit of {} files on disk (raise resources.files)",
                        limits.files);
   }
   return fmt::format("the job exceeded its disk limit of {} (raise resources.disk)",
-                     io::memory_text(limits.disk_bytes >> 10U));
+                     base::memory_text(limits.disk_bytes >> 10U));
 }
 
 }  // namespace
 
-protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
+protocol::ReplicaFailure failure_of_job(const isolation::SandboxedRun& outcome,
                                         const protocol::TaskLimits& limits) {
   protocol::ReplicaFailure failure;
   failure.usage = outcome.usage;
   failure.exit_status = outcome.status;
   switch (outcome.end) {
-    case io::JobEnd::exited:
+    case isolation::JobEnd::exited:
       failure.how = protocol::FailedHow::exit_status;
       failure.message =
           with_last_words(fmt::format("the job exited with status {}", outcome.status), outcome) +
@@ -76,32 +77,32 @@ protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
                 "is declared as executable"
               : "see the job's stdout and stderr for its full output";
       break;
-    case io::JobEnd::signalled:
+    case isolation::JobEnd::signalled:
       failure.how = protocol::FailedHow::signal;
       failure.message =
           with_last_words("the job was killed by " + signal_text(outcome.status), outcome) +
           likely_cause(outcome, limits);
       failure.hint = "see the job's stdout and stderr for its full output";
       break;
-    case io::JobEnd::wall_limit:
+    case isolation::JobEnd::wall_limit:
       failure.how = protocol::FailedHow::wall_limit;
       failure.message =
-          fmt::format("the job was killed after its time limit of {}", io::to_text(limits.wall));
+          fmt::format("the job was killed after its time limit of {}", base::to_text(limits.wall));
       failure.hint = "raise the time limit, or reduce the job's work";
       break;
-    case io::JobEnd::memory_limit:
+    case isolation::JobEnd::memory_limit:
       failure.how = protocol::FailedHow::memory_limit;
       failure.message =
           fmt::format("the job exceeded its memory limit of {} (raise resources.memory)",
-                      io::memory_text(limits.memory_bytes >> 10U));
+                      base::memory_text(limits.memory_bytes >> 10U));
       failure.hint = "raise the memory limit, or reduce the job's memory use";
       break;
-    case io::JobEnd::disk_limit:
+    case isolation::JobEnd::disk_limit:
       failure.how = protocol::FailedHow::disk_limit;
       failure.message = with_last_words(disk_limit_text(outcome.disk, limits), outcome);
       failure.hint = "raise the disk or file limit, or write less to /work and /tmp";
       break;
-    case io::JobEnd::cancelled:
+    case isolation::JobEnd::cancelled:
       failure = failure_by_cancellation();
       failure.usage = outcome.usage;
       break;
@@ -109,17 +110,17 @@ protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
   return failure;
 }
 
-protocol::ReplicaFailure failure_of_native_job(const io::SandboxedRun& outcome,
+protocol::ReplicaFailure failure_of_native_job(const isolation::SandboxedRun& outcome,
                                                const protocol::ReplicaTask& task) {
   protocol::ReplicaFailure failure = failure_of_job(outcome, task.limits);
   const bool has_snapshot = task.native->view.has_snapshot;
   // Without the advice on the limits of a sandbox.
-  if (outcome.end == io::JobEnd::exited) {
+  if (outcome.end == isolation::JobEnd::exited) {
     failure.message = fmt::format("the job exited with status {}", outcome.status);
-  } else if (outcome.end == io::JobEnd::signalled) {
+  } else if (outcome.end == isolation::JobEnd::signalled) {
     failure.message = "the job was killed by " + signal_text(outcome.status);
-  } else if (outcome.end == io::JobEnd::wall_limit && has_snapshot) {
-    failure.message = "the job reached its time limit of " + io::to_text(task.limits.wall);
+  } else if (outcome.end == isolation::JobEnd::wall_limit && has_snapshot) {
+    failure.message = "the job reached its time limit of " + base::to_text(task.limits.wall);
     return failure;
   } else {
     return failure;

@@ -1,16 +1,16 @@
 #pragma once
 
 #include "core/result.hpp"
-#include "io/sandbox/job_sandbox.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::worker {
 
 /// Why a replica has no result, in words for the researcher whose job it is. The first is for jobs
 /// that ended otherwise than with exit status 0.
-protocol::ReplicaFailure failure_of_job(const io::SandboxedRun& outcome,
+protocol::ReplicaFailure failure_of_job(const isolation::SandboxedRun& outcome,
                                         const protocol::TaskLimits& limits);
-protocol::ReplicaFailure failure_of_native_job(const io::SandboxedRun& outcome,
+protocol::ReplicaFailure failure_of_native_job(const isolation::SandboxedRun& outcome,
                                                const protocol::ReplicaTask& task);
 /// Of what could not be set up or written on the node.
 protocol::ReplicaFailure failure_of_node(const core::Error& error);

@@ -13,9 +13,9 @@
 #include <system_error>
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -28,7 +28,7 @@ using core::VirtualFault;
 core::Digest drawn(const std::vector<std::string>& words) {
   std::string text = "nexapod/virtual-fault/v1";
   for (const std::string& word : words) text.append(1, '\0').append(word);
-  return io::sha256(text);
+  return base::sha256(text);
 }
 
 std::uint64_t number_of(const core::Digest& digest) {
@@ -74,8 +74,8 @@ Result<void> change_bytes(const std::string& path, std::uint64_t size, VirtualFa
   const fs::perms before = fs::status(path).permissions();
   std::error_code ignored;
   fs::permissions(path, fs::perms::owner_write, fs::perm_options::add, ignored);
-  const io::FileDescriptor file(::open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC));
-  if (!file.is_open()) return io::system_error("falsify", path, errno);
+  const base::FileDescriptor file(::open(path.c_str(), O_RDWR | O_NOFOLLOW | O_CLOEXEC));
+  if (!file.is_open()) return base::system_error("falsify", path, errno);
   std::array<std::uint8_t, 8> bytes{};
   const std::uint64_t number = number_of(falsehood);
   const bool is_flip = fault == VirtualFault::flips && size > 0;
@@ -85,14 +85,14 @@ Result<void> change_bytes(const std::string& path, std::uint64_t size, VirtualFa
       is_flip ? (number >> 3U) % size : (size - std::min(size, std::uint64_t{count})) / 2;
   const auto place = static_cast<off_t>(at);
   if (::pread(file.get(), bytes.data(), count, place) < 0) {
-    return io::system_error("falsify", path, errno);
+    return base::system_error("falsify", path, errno);
   }
   for (std::size_t i = 0; i < count; ++i) {
     const unsigned change = is_flip ? 1U << (number & 7U) : falsehood.bytes[8 + i] | 1U;
     bytes[i] = static_cast<std::uint8_t>(bytes[i] ^ change);
   }
   if (::pwrite(file.get(), bytes.data(), count, place) != static_cast<ssize_t>(count)) {
-    return io::system_error("falsify", path, errno);
+    return base::system_error("falsify", path, errno);
   }
   fs::permissions(path, before, ignored);
   return {};
@@ -133,9 +133,9 @@ Result<void> falsify(const protocol::ReplicaTask& task, VirtualFault fault,
 
 std::optional<OthersResult> result_of_other(const std::string& folder) {
   constexpr std::size_t most = std::size_t{16} << 20;
-  auto commit = io::read_file(folder + "/commit.json", most);
+  auto commit = base::read_file(folder + "/commit.json", most);
   if (!commit) return std::nullopt;
-  auto reveal = io::read_file(folder + "/reveal.json", most);
+  auto reveal = base::read_file(folder + "/reveal.json", most);
   if (!reveal) return std::nullopt;
   return OthersResult{.commit = std::move(*commit), .reveal = std::move(*reveal)};
 }
@@ -143,7 +143,7 @@ std::optional<OthersResult> result_of_other(const std::string& folder) {
 bool has_no_result(const std::string& folder) {
   if (::access((folder + "/commit.json").c_str(), F_OK) == 0) return false;
   if (::access((folder + "/failed.json").c_str(), F_OK) == 0) return true;
-  const io::FileDescriptor lock(::open((folder + "/lock").c_str(), O_RDONLY | O_CLOEXEC));
+  const base::FileDescriptor lock(::open((folder + "/lock").c_str(), O_RDONLY | O_CLOEXEC));
   // Without a lock its executor has not started yet, if there is a folder at all.
   if (!lock.is_open()) return ::access(folder.c_str(), F_OK) != 0;
   if (::flock(lock.get(), LOCK_SH | LOCK_NB) != 0) return false;

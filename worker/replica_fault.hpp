@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster_setup.hpp"
+#include "core/model/cluster_setup.hpp"
 #include "core/result.hpp"
 #include "protocol/replica_task.hpp"
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::worker {
 
@@ -33,11 +33,11 @@ class ReplicaFolder {
   }
 
  private:
-  ReplicaFolder(std::string path, io::FileDescriptor lock)
+  ReplicaFolder(std::string path, base::FileDescriptor lock)
       : path_(std::move(path)), lock_(std::move(lock)) {}
 
   std::string path_;
-  io::FileDescriptor lock_;
+  base::FileDescriptor lock_;
 };
 
 /// Whether this machine has run since the executor committed to its result. If not, outputs may
@@ -47,6 +47,6 @@ bool is_of_this_boot(const std::string& folder);
 /// The process ID that an executor has left in the lock of its folder.
 std::optional<pid_t> last_holder_of(const std::string& folder);
 /// The executor that holds the lock of a folder; nothing where nobody does.
-std::optional<io::Subprocess> holder_of(const std::string& folder);
+std::optional<base::Subprocess> holder_of(const std::string& folder);
 
 }  // namespace nexa::worker

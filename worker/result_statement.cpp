@@ -3,38 +3,38 @@
 #include <span>
 #include <vector>
 
-#include "io/attest/statement_names.hpp"
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
+#include "verify/attest/statement_names.hpp"
 
 namespace nexa::worker {
 namespace {
 
-core::Result<std::string> sign_if_readable(const io::ResultAttestation& attestation,
-                                           const io::SigningKey& key) {
-  std::string line = io::to_json(
-      io::sign_envelope(std::string(io::statement_payload_type), io::to_json(attestation), key));
-  const auto envelope = io::parse_envelope(line, "envelope");
+core::Result<std::string> sign_if_readable(const verify::ResultAttestation& attestation,
+                                           const base::SigningKey& key) {
+  std::string line = verify::to_json(verify::sign_envelope(
+      std::string(verify::statement_payload_type), verify::to_json(attestation), key));
+  const auto envelope = verify::parse_envelope(line, "envelope");
   if (!envelope) return envelope.error();
-  const io::PublicKey signer = key.public_key();
-  const auto payload = io::verify_envelope(*envelope, std::span(&signer, 1));
+  const base::PublicKey signer = key.public_key();
+  const auto payload = verify::verify_envelope(*envelope, std::span(&signer, 1));
   if (!payload) return payload.error();
-  if (const auto read = io::parse_statement(*payload, "statement"); !read) return read.error();
+  if (const auto read = verify::parse_statement(*payload, "statement"); !read) return read.error();
   return line;
 }
 
 }  // namespace
 
 std::string bound_comparator(std::string text) {
-  if (io::is_short_text(text)) return text;
-  return "sha256:" + core::to_hex(io::sha256(text));
+  if (verify::is_short_text(text)) return text;
+  return "sha256:" + core::to_hex(base::sha256(text));
 }
 
-core::Result<std::string> sign_result(io::ResultAttestation attestation,
-                                      const io::SigningKey& key) {
+core::Result<std::string> sign_result(verify::ResultAttestation attestation,
+                                      const base::SigningKey& key) {
   if (auto envelope = sign_if_readable(attestation, key)) return envelope;
   // Materials with a URI are software directories, which only the statement records.
-  io::Sha256Stream list;
-  std::erase_if(attestation.materials, [&](const io::Material& material) {
+  base::Sha256Stream list;
+  std::erase_if(attestation.materials, [&](const verify::Material& material) {
     if (!material.uri.empty()) return false;
     list.add(core::to_hex(material.sha256) + "  " + material.name + '\n');
     return true;

@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "io/attest/statement.hpp"
-#include "io/tree/output_tree.hpp"
+#include "base/tree/output_tree.hpp"
+#include "verify/attest/statement.hpp"
 
 namespace nexa::worker {
 
@@ -11,6 +11,6 @@ namespace nexa::worker {
 /// than a reader of statements takes, is named as a whole: one subject `outputs.tree` with the
 /// digest of its tree, since a statement about nothing would be none (in-toto, statement.md:
 /// `subject` has at least one element).
-std::vector<io::OutputFile> subjects_of(const io::OutputTree& tree);
+std::vector<verify::OutputFile> subjects_of(const base::OutputTree& tree);
 
 }  // namespace nexa::worker

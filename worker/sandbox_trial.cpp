@@ -5,9 +5,9 @@
 
 #include <cerrno>
 
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/sandbox/job_sandbox.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -17,7 +17,7 @@ using core::Result;
 constexpr std::size_t longest_report = 4096;
 constexpr int longest_trial_ms = 30'000;
 
-bool ends_in_time(const io::Subprocess& process) {
+bool ends_in_time(const base::Subprocess& process) {
   pollfd polled{process.handle(), POLLIN, 0};
   int ready = 0;
   do {
@@ -40,7 +40,7 @@ core::Error unable(const std::string& report) {
 }  // namespace
 
 Result<void> try_sandbox(const std::string& folder) {
-  io::JobRun run;
+  isolation::JobRun run;
   run.command = {"true"};
   run.output_file = folder + "/stdout";
   run.error_file = folder + "/stderr";
@@ -52,16 +52,16 @@ Result<void> try_sandbox(const std::string& folder) {
   run.limits.files = 16;
   run.limits.processes = 16;
   run.limits.log_bytes = longest_report;
-  const auto ran = io::run_job_sandboxed(run);
+  const auto ran = isolation::run_job_sandboxed(run);
   if (!ran) return ran.error();
-  if (ran->outcome.end == io::JobEnd::exited && ran->outcome.status == 0) return {};
+  if (ran->outcome.end == isolation::JobEnd::exited && ran->outcome.status == 0) return {};
   return core::make_error(core::ErrorCode::unsupported,
                           "'true' failed in a sandbox: " + ran->outcome.last_words);
 }
 
 Result<void> SandboxTrial::run(ForkServer& fork_server) {
   if (has_worked_) return {};
-  if (auto made = io::make_folder(folder_); !made) return made;
+  if (auto made = base::make_folder(folder_); !made) return made;
   const std::string report = folder_ + "/report";
   ::unlink(report.c_str());
   const auto process = fork_server.start(try_sandbox_mode, folder_, report);
@@ -74,7 +74,7 @@ Result<void> SandboxTrial::run(ForkServer& fork_server) {
     has_worked_ = true;
     return {};
   }
-  const auto text = io::read_file(report, longest_report);
+  const auto text = base::read_file(report, longest_report);
   return unable(text ? *text : std::string());
 }
 

@@ -12,7 +12,7 @@ namespace nexa::worker {
 inline constexpr std::string_view try_sandbox_mode = "--try-sandbox";
 
 /// Runs `true` as a job of this process, which is one of its own for that. Errors: those of
-/// `io::run_job_sandboxed`.
+/// `isolation::run_job_sandboxed`.
 core::Result<void> try_sandbox(const std::string& folder);
 
 /// Finds out whether jobs can be run on this machine at all, before any is taken.

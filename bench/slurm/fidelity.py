@@ -30,7 +30,7 @@ RULES = {"policy": "arbitrated", "target_nresults": 2, "min_quorum": 2, "trusted
 # Of real time, so that a trace in whole seconds can say when a job came.
 SIMULATED_SECONDS_PER_SECOND = 1000
 SEEDS = 25
-REWARD = 6  # as ids of a job's transfers say it: ledger/money_id.hpp
+REWARD = 6  # as ids of a job's transfers say it: ledger/contracts/money_id.hpp
 
 
 class Lab(NexapodCluster):

@@ -11,15 +11,15 @@
 #include <memory>
 #include <thread>
 
+#include "base/os/read_file.hpp"
+#include "base/text/values.hpp"
+#include "base/yaml/codec.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/machine_nodes.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "daemon/child_main.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/values.hpp"
-#include "io/yaml/codec.hpp"
 #include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"
 
@@ -38,7 +38,7 @@ core::Error beyond_machine(const std::string& asked, const std::string& there) {
 int change_agent(const std::string& state, const AgentChange& change,
                  const GlobalOptions& options) {
   const worker::AgentHome home = agent_home(state);
-  const auto reported = [&] { return io::read_file(home.status_file(), 1 << 20).value_or(""); };
+  const auto reported = [&] { return base::read_file(home.status_file(), 1 << 20).value_or(""); };
   const std::string before = reported();
   auto config = home.load();
   Result<void> done = config ? change(*config) : config.error();
@@ -131,10 +131,10 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
     return beyond_machine(fmt::format("{} cores", given.cores), std::to_string(machine.cores));
   if (given.cores != 0) offer.cores = given.cores;
   if (!given.memory.empty()) {
-    const auto kib = io::parse_memory_kib(given.memory);
+    const auto kib = base::parse_memory_kib(given.memory);
     if (!kib) return kib.error();
     if (*kib > machine.memory_kib) {
-      return beyond_machine(io::memory_text(*kib),
+      return beyond_machine(base::memory_text(*kib),
                             fmt::format("{} MiB", machine.memory_kib >> 10U));
     }
     if (*kib < 1024)
@@ -143,7 +143,7 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
   }
   for (const auto& [text, amount] :
        {std::pair(&given.price, &offer.price), {&given.stake, &offer.stake}}) {
-    const auto credits = text->empty() ? *amount : io::parse_credits(*text);
+    const auto credits = text->empty() ? *amount : base::parse_credits(*text);
     if (!credits) return credits.error();
     if (credits->micro() < 0 || *credits > core::Credits::whole(1'000'000'000)) {
       return core::make_error(core::ErrorCode::invalid_argument,
@@ -152,7 +152,7 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
     *amount = *credits;
   }
   offer.is_listed = given.is_listed.value_or(offer.is_listed);
-  if (!given.host_class.empty() && !io::is_host_class(given.host_class)) {
+  if (!given.host_class.empty() && !base::is_host_class(given.host_class)) {
     return core::make_error(core::ErrorCode::invalid_argument,
                             "'" + given.host_class + "' is not a valid host class",
                             "use a name, or up to three such as x86-64-v3/amd/glibc-2.36");

@@ -6,18 +6,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/crypto/key_file.hpp"
+#include "base/os/run_program.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/agent/agent_commands.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/machine_nodes.hpp"
 #include "cli/node/node_join_registration.hpp"
-#include "core/hex.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/os/run_program.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
+#include "core/bytes/hex.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -28,7 +28,7 @@ using core::Result;
 Result<worker::AgentConfig> config_to_join_with(const worker::AgentHome& home,
                                                 const AgentArguments& given,
                                                 const std::string& host_name) {
-  const auto url = io::parse_server_url(given.url);
+  const auto url = base::parse_server_url(given.url);
   if (!url) return url.error();
   auto config = home.load();
   if (!config && config.error().code != core::ErrorCode::not_found) return config;
@@ -46,16 +46,18 @@ Result<worker::AgentConfig> config_to_join_with(const worker::AgentHome& home,
   }
   config->server = url->text();
   config->fingerprint = protocol::pin_of(api_server_at(given.url));
-  config->offer.runs_containers = !io::find_in_path("podman", io::PathFolders::absolute).empty();
+  config->offer.runs_containers =
+      !base::find_in_path("podman", base::PathFolders::absolute).empty();
   if (auto applied = apply_agent_limits(given, *config); !applied) return applied.error();
   return config;
 }
 
-Result<io::NoteSigner> own_or_new_key(const worker::AgentHome& home, const std::string& name) {
-  auto key = io::read_key_file(home.key_file());
+Result<base::NoteSigner> own_or_new_key(const worker::AgentHome& home, const std::string& name) {
+  auto key = base::read_key_file(home.key_file());
   if (key || key.error().code != core::ErrorCode::not_found) return key;
-  io::NoteSigner made("agent/" + name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
-  if (auto written = io::write_key_file(home.key_file(), made); !written) return written.error();
+  base::NoteSigner made("agent/" + name, base::NoteAlgorithm::ed25519,
+                        base::SigningKey::generate());
+  if (auto written = base::write_key_file(home.key_file(), made); !written) return written.error();
   return made;
 }
 
@@ -65,10 +67,10 @@ Answered registration_of(worker::AgentConfig& config, const NodeRegistration& me
   if (const Answered& gpus = member(measured.entry, "gpus"); gpus.is_object()) {
     with["gpus"] = gpus["count"];
     with["gpu_type"] = gpus["type"];
-    with["gpu_memory_mib"] = io::parse_memory_kib(text_in(gpus, "memory")).value_or(0) >> 10U;
+    with["gpu_memory_mib"] = base::parse_memory_kib(text_in(gpus, "memory")).value_or(0) >> 10U;
   }
-  io::JsonRecord(with).object(
-      "offer", [&](io::JsonRecord& json) { protocol::offer_fields(json, config.offer); });
+  base::JsonRecord(with).object(
+      "offer", [&](base::JsonRecord& json) { protocol::offer_fields(json, config.offer); });
   if (!has_stake) with["offer"].erase("stake");  // nexad then takes the least that it allows
   return with;
 }
@@ -100,8 +102,8 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   const worker::AgentHome home = agent_home(given.state);
   auto config = config_to_join_with(home, given, measured->name);
   if (!config) return config.error();
-  Result<void> done = io::make_folder_of(home.path);
-  if (done) done = io::make_folder(home.path);
+  Result<void> done = base::make_folder_of(home.path);
+  if (done) done = base::make_folder(home.path);
   if (done) done = try_agent_sandbox(home);
   if (!done) return done.error();
   const bool has_stake = !given.stake.empty() || config->offer.stake.micro() != 0;
@@ -110,7 +112,7 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   config->cluster = text_in(*joined, "cluster");
   if (!has_stake) {
     config->offer.stake =
-        io::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
+        base::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
   }
   if (!config->known_terms) config->known_terms = config->offer;
   if (done = home.save(*config); !done) return done.error();
@@ -125,28 +127,28 @@ int join_agent(const AgentArguments& given, CommandContext& context) {
   if (!catalog) return context.exit_code;
   const auto joined = join_with(given, *catalog);
   if (!joined) return report_error(joined.error(), options);
-  if (options.json) io::print(document_text(document_of("nexa.agent_join/1", *joined)));
+  if (options.json) base::print(document_text(document_of("nexa.agent_join/1", *joined)));
   if (options.json || options.quiet) return exit_done;
   const Answered& node = member(*joined, "node");
   const Answered& agent = member(node, "agent");
-  io::print(fmt::format(
+  base::print(fmt::format(
       "{} has joined {} for {}, as tier {} at {} credits per core hour\n", cell(node, "name"),
       cell(*joined, "cluster"), cell(node, "owner"), cell(node, "tier"),
       node.contains("listed_price") ? cell(node, "listed_price") : cell(agent, "rate")));
   const auto amount = [](const std::string& text) {
-    return io::parse_credits(text).value_or(core::Credits{});
+    return base::parse_credits(text).value_or(core::Credits{});
   };
   if (amount(text_in(agent, "price")) > amount(text_in(agent, "rate"))) {
-    io::print(fmt::format(
+    base::print(fmt::format(
         "the cluster's rate is {}; above its limit, by default the rate, an agent gets no work\n",
         cell(agent, "rate")));
   }
   if (cell(agent, "claimed_tier") != cell(node, "tier")) {
-    io::print(fmt::format("it becomes tier {} when it passes a timed control job\n",
-                          cell(agent, "claimed_tier")));
+    base::print(fmt::format("it becomes tier {} when it passes a timed control job\n",
+                            cell(agent, "claimed_tier")));
   }
-  io::print(fmt::format("start it with: nexa agent run{}\n",
-                        given.state.empty() ? "" : " --state " + shown(given.state)));
+  base::print(fmt::format("start it with: nexa agent run{}\n",
+                          given.state.empty() ? "" : " --state " + shown(given.state)));
   return exit_done;
 }
 

@@ -9,17 +9,17 @@
 #include <thread>
 #include <utility>
 
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/agent/agent_commands.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "daemon/metric_sheet.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 #include "worker/agent/agent.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -40,7 +40,7 @@ std::string agent_metrics(const Answered& status) {
   sheet.add("agent_replicas_total", "", count("failures"), {{"outcome", "failure"}});
   sheet.add("agent_core_seconds_total", "Core time of uploaded replicas.", count("core_seconds"));
   for (const char* const kind : {"earned", "unvested", "withdrawable", "stake"}) {
-    const auto credits = io::parse_credits(text_in(member(status, "earnings"), kind));
+    const auto credits = base::parse_credits(text_in(member(status, "earnings"), kind));
     if (!credits) continue;
     sheet.add("agent_credits", "Credits, as nexad last reported.",
               static_cast<double>(credits->micro()) / 1e6, {{"kind", kind}});
@@ -55,14 +55,14 @@ Answered agent_status(const worker::AgentHome& home, const worker::AgentConfig& 
                   {"server", config.server},
                   {"state", "starting"}};
   const Answered last =
-      Answered::parse(io::read_file(home.status_file(), 1 << 20).value_or(""), nullptr, false);
+      Answered::parse(base::read_file(home.status_file(), 1 << 20).value_or(""), nullptr, false);
   if (last.is_object()) status.update(last);
   if (home.lock()) status.update({{"state", "stopped"}, {"running", 0}, {"idle", ""}});
   status.update({{"paused", config.paused},
                  {"hours", config.hours},
                  {"cores", config.offer.cores},
                  {"memory_kib", config.offer.memory_kib},
-                 {"price", io::to_text(config.offer.price)},
+                 {"price", base::to_text(config.offer.price)},
                  {"listed", config.offer.is_listed}});
   return status;
 }
@@ -71,29 +71,29 @@ std::string agent_status_text(const Answered& status, const worker::AgentConfig&
   std::string text;
   for (const char* const name :
        {"name", "cluster", "server", "state", "paused", "hours", "cores"}) {
-    text += io::labelled_line(name, cell(status, name));
+    text += base::labelled_line(name, cell(status, name));
   }
-  text += io::labelled_line("memory", io::memory_text(config.offer.memory_kib));
+  text += base::labelled_line("memory", base::memory_text(config.offer.memory_kib));
   const std::string listed = text_in(status, "listed_price");
   const bool is_other = !listed.empty() && listed != cell(status, "price");
-  text +=
-      io::labelled_line("price", cell(status, "price") + (is_other ? ", listed at " + listed : ""));
-  text += io::labelled_line("speed", cell(status, "measured_speed"));
+  text += base::labelled_line("price",
+                              cell(status, "price") + (is_other ? ", listed at " + listed : ""));
+  text += base::labelled_line("speed", cell(status, "measured_speed"));
   for (const char* const name : {"tier", "rate", "running", "results", "failures"}) {
-    text += io::labelled_line(name, cell(status, name));
+    text += base::labelled_line(name, cell(status, name));
   }
   for (const char* const name : {"earned", "unvested", "withdrawable", "stake"}) {
-    text += io::labelled_line(name, cell(member(status, "earnings"), name));
+    text += base::labelled_line(name, cell(member(status, "earnings"), name));
   }
-  if (!text_in(status, "idle").empty()) text += io::labelled_line("idle", cell(status, "idle"));
+  if (!text_in(status, "idle").empty()) text += base::labelled_line("idle", cell(status, "idle"));
   for (const char* const name : {"error", "offer_error"}) {
-    if (!text_in(status, name).empty()) text += io::labelled_line("problem", cell(status, name));
+    if (!text_in(status, name).empty()) text += base::labelled_line("problem", cell(status, name));
   }
   return text;
 }
 
 /// `nexa agent status` takes the lock for an instant.
-core::Result<io::FileDescriptor> lock_patiently(const worker::AgentHome& home) {
+core::Result<base::FileDescriptor> lock_patiently(const worker::AgentHome& home) {
   auto lock = home.lock();
   if (lock) return lock;
   std::this_thread::sleep_for(std::chrono::milliseconds(100));
@@ -106,9 +106,9 @@ int show_agent(const worker::AgentHome& home, bool as_metrics, const GlobalOptio
   const auto config = home.load();
   if (!config) return report_error(config.error(), options);
   const Answered status = agent_status(home, *config);
-  io::print(as_metrics     ? agent_metrics(status)
-            : options.json ? document_text(document_of("nexa.agent_status/1", status))
-                           : agent_status_text(status, *config));
+  base::print(as_metrics     ? agent_metrics(status)
+              : options.json ? document_text(document_of("nexa.agent_status/1", status))
+                             : agent_status_text(status, *config));
   return exit_done;
 }
 
@@ -118,11 +118,11 @@ int run_agent(const worker::AgentHome& home, const std::string& metrics_file,
   const auto lock = lock_patiently(home);
   if (!lock) return report_error(lock.error(), options);
   if (const auto able = try_agent_sandbox(home); !able) return report_error(able.error(), options);
-  io::protect_secrets();
-  auto key = io::read_key_file(home.key_file());
+  base::protect_secrets();
+  auto key = base::read_key_file(home.key_file());
   if (!key) return report_error(key.error(), options);
   if (!metrics_file.empty()) {
-    if (const auto written = io::write_file(metrics_file, ""); !written)
+    if (const auto written = base::write_file(metrics_file, ""); !written)
       return report_error(written.error(), options);
   }
   const auto& faults = core::virtual_fault_names;
@@ -146,7 +146,7 @@ int run_agent(const worker::AgentHome& home, const std::string& metrics_file,
         static_cast<void>(
             worker::write_record(home.status_file(), document_text(status)).has_value());
         if (!metrics_file.empty())
-          static_cast<void>(io::write_file(metrics_file, agent_metrics(status)).has_value());
+          static_cast<void>(base::write_file(metrics_file, agent_metrics(status)).has_value());
       });
   return done ? exit_done : report_error(done.error(), options);
 }

@@ -8,8 +8,8 @@
 #include <ctime>
 #include <utility>
 
-#include "io/text/plain_text.hpp"
-#include "io/text/rfc3339.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/rfc3339.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -42,7 +42,7 @@ std::pair<std::string, Answered> converted(const std::string& name, const Answer
   if (std::find(lengths.begin(), lengths.end(), name) != lengths.end()) {
     return {stem + "_s", seconds_of(us)};
   }
-  return {stem, io::utc_text(core::Time{core::Duration{us}})};
+  return {stem, base::utc_text(core::Time{core::Duration{us}})};
 }
 
 Answered for_programs(const Answered& value) {
@@ -63,7 +63,7 @@ Answered for_programs(const Answered& value) {
 }  // namespace
 
 std::string shown(std::string_view text) {
-  return io::plain_line(text);
+  return base::plain_line(text);
 }
 
 std::string cell(const Answered& object, const char* name) {

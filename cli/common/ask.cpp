@@ -2,9 +2,9 @@
 
 #include <csignal>
 
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -21,8 +21,8 @@ int print_answer(const Question& question, const Answered& answer, const GlobalO
   if (auto complete = need(answer, question.needs); !complete) {
     return report_error(complete.error(), options);
   }
-  io::print(options.json ? document_text(document_of(question.schema, answer))
-                         : question.text(answer));
+  base::print(options.json ? document_text(document_of(question.schema, answer))
+                           : question.text(answer));
   return exit_done;
 }
 

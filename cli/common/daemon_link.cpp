@@ -90,7 +90,7 @@ std::string socket_path(const std::string& given) {
 }
 
 std::string server_url(const std::string& given) {
-  if (!given.empty()) return io::is_server_url(given) ? given : "";
+  if (!given.empty()) return base::is_server_url(given) ? given : "";
   if (!server_options().url.empty()) return server_options().url;
   return environment_value("NEXA_SOCKET").empty() ? environment_value("NEXA_SERVER") : "";
 }

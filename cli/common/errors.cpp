@@ -4,9 +4,9 @@
 #include <iostream>
 #include <nlohmann/json.hpp>
 
+#include "base/text/plain_text.hpp"
+#include "base/yaml/diagnostics.hpp"
 #include "core/error_names.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/yaml/diagnostics.hpp"
 
 namespace nexa::cli {
 
@@ -57,7 +57,7 @@ Json to_json(const core::Error& error) {
               {"hint", error.hint}};
 }
 
-Json to_json(const io::Diagnostic& entry) {
+Json to_json(const base::Diagnostic& entry) {
   Json json{{"code", to_string(entry.code)},
             {"message", entry.message},
             {"where", where_json(entry.file, entry.line, entry.column)},
@@ -83,8 +83,8 @@ std::string error_text(const core::Error& error) {
     text += ':' + std::to_string(error.where.line);
     if (error.where.column > 0) text += ':' + std::to_string(error.where.column);
   }
-  text = io::plain_line(text + ": error: " + error.message) + '\n';
-  if (!error.hint.empty()) text += "     = help: " + io::plain_lines(error.hint) + '\n';
+  text = base::plain_line(text + ": error: " + error.message) + '\n';
+  if (!error.hint.empty()) text += "     = help: " + base::plain_lines(error.hint) + '\n';
   return text;
 }
 
@@ -101,7 +101,7 @@ int report_error(const core::Error& error, const GlobalOptions& options) {
   return exit_code_of(error.code);
 }
 
-int report_errors(const io::Diagnostics& diagnostics, const GlobalOptions& options) {
+int report_errors(const base::Diagnostics& diagnostics, const GlobalOptions& options) {
   const core::Error first = diagnostics.first_error();
   // An error of no file is one of the command line.
   if (diagnostics.count() == 1 && first.where.file.empty()) return report_error(first, options);
@@ -112,7 +112,8 @@ int report_errors(const io::Diagnostics& diagnostics, const GlobalOptions& optio
   Json error = to_json(first);
   error["count"] = diagnostics.count();
   error["all"] = Json::array();
-  for (const io::Diagnostic& entry : diagnostics.entries()) error["all"].push_back(to_json(entry));
+  for (const base::Diagnostic& entry : diagnostics.entries())
+    error["all"].push_back(to_json(entry));
   std::cout << dump(Json{{"error", std::move(error)}}) << std::flush;
   return exit_code_of(first.code);
 }

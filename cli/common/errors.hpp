@@ -5,7 +5,7 @@
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
 
-namespace nexa::io {
+namespace nexa::base {
 class Diagnostics;
 }
 
@@ -28,6 +28,6 @@ int report_error(const core::Error& error, const GlobalOptions& options);
 
 /// The same for all errors of the files that were read; there must be one. The JSON form lists
 /// them under `error.all`.
-int report_errors(const io::Diagnostics& diagnostics, const GlobalOptions& options);
+int report_errors(const base::Diagnostics& diagnostics, const GlobalOptions& options);
 
 }  // namespace nexa::cli

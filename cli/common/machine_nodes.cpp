@@ -12,9 +12,9 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/os/read_file.hpp"
 #include "daemon/state/job_plan.hpp"
-#include "io/config/cluster_file.hpp"
-#include "io/os/read_file.hpp"
+#include "formats/config/cluster_file.hpp"
 #include "tier/catalog.hpp"
 
 namespace nexa::cli {
@@ -30,13 +30,13 @@ constexpr std::uint32_t sized_workers = 3;
 /// The smallest `memory.max` from this process's cgroup up to the root, in KiB.
 std::uint64_t cgroup_memory_kib() {
   std::uint64_t least = UINT64_MAX;
-  const auto groups = io::read_file("/proc/self/cgroup", 65'536);
+  const auto groups = base::read_file("/proc/self/cgroup", 65'536);
   const std::size_t at = groups ? groups->find("0::/") : std::string::npos;
   if (at == std::string::npos) return least;
   std::filesystem::path group = groups->substr(at + 3, groups->find('\n', at) - at - 3);
   for (bool is_root = false; !is_root; group = group.parent_path()) {
     is_root = !group.has_relative_path();
-    const auto text = io::read_file("/sys/fs/cgroup" + group.string() + "/memory.max", 64);
+    const auto text = base::read_file("/sys/fs/cgroup" + group.string() + "/memory.max", 64);
     std::uint64_t bytes = 0;
     if (text &&
         std::from_chars(text->data(), text->data() + text->size(), bytes).ec == std::errc{}) {
@@ -53,9 +53,9 @@ std::string without_sized_nodes(std::string cluster) {
   return cluster;
 }
 
-std::optional<io::ClusterFile> decoded_default_cluster(const std::string& text) {
-  io::Diagnostics ignored;
-  auto cluster = io::decode_cluster({.file = text}, "", tier::default_catalog(), ignored);
+std::optional<formats::ClusterFile> decoded_default_cluster(const std::string& text) {
+  base::Diagnostics ignored;
+  auto cluster = formats::decode_cluster({.file = text}, "", tier::default_catalog(), ignored);
   if (!cluster || cluster->name != default_cluster_name || cluster->slurm) return std::nullopt;
   return *std::move(cluster);
 }

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/resources.hpp"
 
 namespace nexa::cli {

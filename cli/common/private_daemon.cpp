@@ -17,13 +17,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/os/run_program.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/common/machine_nodes.hpp"
 #include "cli/common/stop_signals.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/os/run_program.hpp"
 #include "protocol/client.hpp"
 
 namespace nexa::cli {
@@ -70,10 +70,10 @@ Result<std::string> default_cluster() {
 }
 
 Result<void> size_cluster_for(const std::string& file, const core::JobDescription& job) {
-  const auto text = io::read_file(file, largest_cluster);
+  const auto text = base::read_file(file, largest_cluster);
   if (!text) return text.error();
   const std::string sized = with_machine_nodes(*text, job, machine_resources());
-  return sized == *text ? Result<void>{} : io::write_file(file, sized);
+  return sized == *text ? Result<void>{} : base::write_file(file, sized);
 }
 
 /// Waits with growing pauses until `done` says true, at most so long. False: it never did.
@@ -89,7 +89,7 @@ bool wait_until(milliseconds longest, Done done) {
 
 /// What nexad said last.
 std::string end_of_log(const std::string& file) {
-  const auto text = io::read_file(file, most_log_bytes);
+  const auto text = base::read_file(file, most_log_bytes);
   if (!text) return "";
   std::string end =
       text->substr(text->size() > most_quoted_bytes ? text->size() - most_quoted_bytes : 0);
@@ -121,9 +121,9 @@ int become(const std::vector<char*>& words, int log, pid_t parent) {
 Result<std::string> find_nexad() {
   for (const char* beside : {"", "/../sbin", "/../daemon"}) {
     std::string program = own_folder() + beside + "/nexad";
-    if (io::is_program(program)) return program;
+    if (base::is_program(program)) return program;
   }
-  std::string in_path = io::find_in_path("nexad", io::PathFolders::all);
+  std::string in_path = base::find_in_path("nexad", base::PathFolders::all);
   if (!in_path.empty()) return in_path;
   return make_error(ErrorCode::not_found, "cannot find nexad next to this program or in $PATH",
                     "install nexad, or specify the socket of a running nexad with --socket");
@@ -142,7 +142,7 @@ std::string own_private_state(const std::string& cluster) {
   const fs::path file = fs::absolute(cluster, ignored).lexically_normal();
   constexpr std::size_t digits = 8;
   return folder + '-' + file.stem().string() + '-' +
-         core::to_hex(io::sha256(file.string())).substr(0, digits);
+         core::to_hex(base::sha256(file.string())).substr(0, digits);
 }
 
 std::string socket_of_run(const std::string& state) {
@@ -189,12 +189,12 @@ Result<PrivateDaemon> PrivateDaemon::start(const PrivateDaemonOptions& options) 
 }
 
 Result<void> PrivateDaemon::lock_state() {
-  if (auto made = io::make_folder_of(state_); !made) return made;
-  if (auto made = io::make_folder(state_); !made) return made;
+  if (auto made = base::make_folder_of(state_); !made) return made;
+  if (auto made = base::make_folder(state_); !made) return made;
   const std::string file = state_ + "/run.lock";
-  lock_ = io::FileDescriptor(
+  lock_ = base::FileDescriptor(
       ::open(file.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
-  if (!lock_.is_open()) return io::system_error("open", file, errno);
+  if (!lock_.is_open()) return base::system_error("open", file, errno);
   // Commands that only ask have the folder for a moment, and take turns with each other and with
   // runs. A run can be told by its socket, and is not waited for.
   int failure = 0;
@@ -204,7 +204,7 @@ Result<void> PrivateDaemon::lock_state() {
            protocol::connect_to(socket_of_run(state_)).has_value();
   });
   if (failure == 0) return {};
-  if (failure != EWOULDBLOCK) return io::system_error("lock", file, failure);
+  if (failure != EWOULDBLOCK) return base::system_error("lock", file, failure);
   return make_error(ErrorCode::conflict, "another 'nexa run' is using '" + state_ + "'",
                     "wait for it to finish, or specify another directory with --state");
 }
@@ -215,7 +215,7 @@ Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
     // Whatever happens to the current folder, nexad and this process mean the same.
     std::error_code failure;
     state_ = fs::absolute(options.state, failure).string();
-    if (failure) return io::system_error("find", options.state, failure.value());
+    if (failure) return base::system_error("find", options.state, failure.value());
     socket_ = options.only_asks ? state_ + "/questions" : socket_of_run(state_);
     return lock_state();
   }
@@ -229,7 +229,7 @@ Result<void> PrivateDaemon::choose_state(const PrivateDaemonOptions& options) {
   const std::string runtime = daemon_variable("XDG_RUNTIME_DIR");
   std::string pattern = (runtime.empty() ? std::string("/tmp") : runtime) + "/nexa-run-XXXXXX";
   if (::mkdtemp(pattern.data()) == nullptr) {
-    return io::system_error("create the directory", pattern, errno);
+    return base::system_error("create the directory", pattern, errno);
   }
   temporary_ = true;
   state_ = pattern;
@@ -250,23 +250,23 @@ Result<std::string> PrivateDaemon::keep_default_cluster() {
 Result<void> PrivateDaemon::keep_cluster(const std::string& file) {
   const std::string kept = kept_cluster_of(state_);
   if (file == kept) return {};
-  const auto text = io::read_file(file, largest_cluster);
+  const auto text = base::read_file(file, largest_cluster);
   if (!text) return text.error();
-  return io::write_file(kept, *text);
+  return base::write_file(kept, *text);
 }
 
 Result<void> PrivateDaemon::launch(const std::string& program, const std::string& cluster) {
   const std::string log_file = state_ + "/nexad.log";
-  const io::FileDescriptor log(::open(
+  const base::FileDescriptor log(::open(
       log_file.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, S_IRUSR | S_IWUSR));
-  if (!log.is_open()) return io::system_error("open", log_file, errno);
+  if (!log.is_open()) return base::system_error("open", log_file, errno);
   std::vector<std::string> words{program,     "--private", "--state",  state_,
                                  "--cluster", cluster,     "--socket", socket_};
   std::vector<char*> arguments;
   for (std::string& word : words) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   const pid_t parent = ::getpid();
-  auto process = io::run_in_child(program, [&] { return become(arguments, log.get(), parent); });
+  auto process = base::run_in_child(program, [&] { return become(arguments, log.get(), parent); });
   if (!process) return process.error();
   process_ = std::move(*process);
   return {};

@@ -3,10 +3,10 @@
 #include <optional>
 #include <string>
 
-#include "core/job_description.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::cli {
 
@@ -74,8 +74,8 @@ class PrivateDaemon {
   bool temporary_ = false;
   bool in_use_ = false;
   bool keep_ = false;
-  io::FileDescriptor lock_;
-  std::optional<io::Subprocess> process_;
+  base::FileDescriptor lock_;
+  std::optional<base::Subprocess> process_;
   int status_ = 0;  ///< as it ended
 };
 

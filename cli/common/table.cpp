@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "io/text/plain_text.hpp"
+#include "base/text/plain_text.hpp"
 
 namespace nexa::cli {
 
@@ -35,7 +35,7 @@ std::string parsable(const Row& row) {
   std::string line;
   for (const std::string& cell : row) {
     if (&cell != row.data()) line += '|';
-    for (const char c : io::plain_cell(cell)) {
+    for (const char c : base::plain_cell(cell)) {
       line += c == '|' ? std::string_view("\\x7c") : std::string_view(&c, 1);
     }
   }
@@ -71,7 +71,7 @@ std::string Table::text(const GlobalOptions& options, std::size_t width) const {
   std::vector<std::size_t> widths(header_.size());
   for (Row& row : rows) {
     for (std::size_t i = 0; i < row.size(); ++i) {
-      row[i] = io::plain_line(row[i]);
+      row[i] = base::plain_line(row[i]);
       widths[i] = std::max(widths[i], character_count(row[i]));
     }
   }

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
@@ -18,7 +19,6 @@
 #include "cli/doctor/doctor_nexad.hpp"
 #include "cli/doctor/doctor_node.hpp"
 #include "cli/doctor/doctor_slurm.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -80,8 +80,8 @@ std::string examination_text(const std::vector<Examined>& examined) {
   }
   const std::uint64_t problems = count_of(examined, Health::problem);
   const std::uint64_t warnings = count_of(examined, Health::warning);
-  text += problems == 0 ? "no problems" : io::counted(problems, "problem");
-  if (warnings > 0) text += ", " + io::counted(warnings, "warning");
+  text += problems == 0 ? "no problems" : base::counted(problems, "problem");
+  if (warnings > 0) text += ", " + base::counted(warnings, "warning");
   return text + '\n';
 }
 
@@ -90,9 +90,10 @@ int examine(const DoctorPlaces& places, const GlobalOptions& options) {
   if (!machine) return report_error(machine.error(), options);
   const std::vector<Examined> examined = examine_machine(*machine);
   if (options.json) {
-    io::print(examination_json(examined, *machine));
+    base::print(examination_json(examined, *machine));
   } else {
-    io::print(options.parsable ? examination_table(examined, options) : examination_text(examined));
+    base::print(options.parsable ? examination_table(examined, options)
+                                 : examination_text(examined));
   }
   return count_of(examined, Health::problem) == 0 ? exit_done : exit_failed;
 }

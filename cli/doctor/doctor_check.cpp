@@ -14,8 +14,8 @@
 #include <string_view>
 #include <utility>
 
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -24,8 +24,8 @@ using Clock = std::chrono::steady_clock;
 
 /// The process of a check, and the pipe into which it writes what it has found.
 struct Looking {
-  std::optional<io::Subprocess> process;
-  io::FileDescriptor pipe;
+  std::optional<base::Subprocess> process;
+  base::FileDescriptor pipe;
 };
 
 /// The finding as text: its health as a digit, what was found, a zero byte, what to do.
@@ -47,7 +47,7 @@ int look_and_report(const Check& check, int pipe) {
   } catch (const std::exception& error) {
     finding = {Health::problem, std::string("the check failed: ") + error.what(), ""};
   }
-  io::write_all(pipe, packed(finding));
+  base::write_all(pipe, packed(finding));
   return 0;
 }
 
@@ -56,8 +56,9 @@ Looking start(const Check& check) {
   std::array<int, 2> ends{-1, -1};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0) return looking;
   looking.pipe.reset(ends[0]);
-  const io::FileDescriptor theirs(ends[1]);
-  auto process = io::run_in_child("a check", [&] { return look_and_report(check, theirs.get()); });
+  const base::FileDescriptor theirs(ends[1]);
+  auto process =
+      base::run_in_child("a check", [&] { return look_and_report(check, theirs.get()); });
   if (process) looking.process = std::move(*process);
   return looking;
 }

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "base/os/run_program.hpp"
 #include "cli/doctor/doctor_slurm_conf.hpp"
 #include "cli/node/slurm_features.hpp"
-#include "io/os/run_program.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -67,12 +67,12 @@ Finding look_at_node_in_slurm(const core::VirtualNode& node, const NodeInSlurm& 
 
 }  // namespace
 
-Finding look_at_features(const io::ClusterFile& cluster) {
+Finding look_at_features(const formats::ClusterFile& cluster) {
   // Also those of partitions that are hidden from users.
   const auto answer =
-      io::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %f"},
-                       .folder = "",
-                       .longest = longest_sinfo});
+      base::run_program({.words = {"sinfo", "--all", "--noheader", "--Node", "--format=%N %P %f"},
+                         .folder = "",
+                         .longest = longest_sinfo});
   if (!answer) return {Health::skipped, "cannot get the node features from sinfo", ""};
   const auto known = parse_sinfo(*answer, cluster.slurm ? cluster.slurm->partition : "");
   std::optional<Finding> warning;

@@ -9,8 +9,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/os/read_file.hpp"
 #include "cli/common/daemon_link.hpp"
-#include "io/os/read_file.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -35,7 +35,7 @@ bool is_running(const std::string& name) {
   std::error_code error;
   fs::directory_iterator at("/proc", error);
   for (; !error && at != fs::directory_iterator(); at.increment(error)) {
-    const auto found = io::read_file(at->path().string() + "/comm", longest_program_name);
+    const auto found = base::read_file(at->path().string() + "/comm", longest_program_name);
     if (found && *found == name + '\n') return true;
   }
   return false;

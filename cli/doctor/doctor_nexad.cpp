@@ -6,12 +6,12 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/run_program.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/doctor/doctor_features.hpp"
 #include "cli/doctor/doctor_sandbox.hpp"
 #include "cli/doctor/doctor_screening.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/run_program.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
 #include "tier/catalog.hpp"
@@ -28,8 +28,9 @@ constexpr core::Duration longest_greeting = core::seconds(3);
 Finding look_at_cluster_file(const Machine& machine) {
   const auto cluster = cluster_of(machine);
   if (cluster) {
-    io::Diagnostics diagnostics;
-    const auto controls = io::load_controls(cluster->controls, machine.places.cluster, diagnostics);
+    base::Diagnostics diagnostics;
+    const auto controls =
+        formats::load_controls(cluster->controls, machine.places.cluster, diagnostics);
     if (!controls) {
       return {Health::problem, controls.error().where.file + ": " + controls.error().message,
               controls.error().hint};
@@ -63,9 +64,10 @@ Finding look_at_port(const std::string& address) {
 }
 
 Finding look_at_gateway(const std::string& gateway) {
-  const auto found = io::run_program({.words = {"/bin/sh", "-c", R"(command -v -- "$0")", gateway},
-                                      .folder = "",
-                                      .longest = longest_greeting});
+  const auto found =
+      base::run_program({.words = {"/bin/sh", "-c", R"(command -v -- "$0")", gateway},
+                         .folder = "",
+                         .longest = longest_greeting});
   if (found) return {Health::ok, *found, ""};
   return {Health::problem, fmt::format("cannot find the Slurm gateway '{}'", gateway),
           "install nexapod with its Slurm plugins on this machine"};
@@ -73,9 +75,9 @@ Finding look_at_gateway(const std::string& gateway) {
 
 }  // namespace
 
-Result<io::ClusterFile> cluster_of(const Machine& machine) {
-  io::Diagnostics diagnostics;
-  return io::load_cluster(machine.places.cluster, tier::default_catalog(), diagnostics);
+Result<formats::ClusterFile> cluster_of(const Machine& machine) {
+  base::Diagnostics diagnostics;
+  return formats::load_cluster(machine.places.cluster, tier::default_catalog(), diagnostics);
 }
 
 Result<void> greet_nexad(const std::string& address, const std::string& fingerprint) {
@@ -99,7 +101,7 @@ std::vector<Check> nexad_checks(const Machine& machine) {
     }
     const auto cluster = cluster_of(machine);
     if (cluster && cluster->slurm) {
-      const io::SlurmSettings& slurm = *cluster->slurm;
+      const formats::SlurmSettings& slurm = *cluster->slurm;
       if (slurm.listen != "off")
         checks.push_back({"port", [listen = slurm.listen] { return look_at_port(listen); }});
       checks.push_back({"gateway", [name = slurm.gateway] { return look_at_gateway(name); }});

@@ -6,7 +6,7 @@
 #include "cli/doctor/doctor_check.hpp"
 #include "cli/doctor/doctor_machine.hpp"
 #include "core/result.hpp"
-#include "io/config/cluster_file.hpp"
+#include "formats/config/cluster_file.hpp"
 
 namespace nexa::cli {
 
@@ -14,8 +14,8 @@ namespace nexa::cli {
 /// must outlive the checks.
 std::vector<Check> nexad_checks(const Machine& machine);
 
-/// The cluster file of this machine. Errors: those of `io::load_cluster`.
-core::Result<io::ClusterFile> cluster_of(const Machine& machine);
+/// The cluster file of this machine. Errors: those of `formats::load_cluster`.
+core::Result<formats::ClusterFile> cluster_of(const Machine& machine);
 
 /// Connects to where nexad should listen for nodes, and waits for its greeting. Errors:
 /// `unreachable`, `corrupt` for another program.

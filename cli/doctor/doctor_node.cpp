@@ -12,13 +12,13 @@
 #include <string>
 #include <system_error>
 
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/munge.hpp"
+#include "base/crypto/secrets.hpp"
 #include "cli/doctor/doctor_nexad.hpp"
-#include "io/config/cluster_file.hpp"
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/munge.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/hardware/host_class.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "formats/config/node_link_file.hpp"
+#include "formats/hardware/host_class.hpp"
 #include "worker/node_client.hpp"
 #include "worker/node_spool.hpp"
 
@@ -33,9 +33,9 @@ constexpr std::chrono::minutes longest_delivery{5};
 constexpr const char* how_to_join =
     "nexa node join --cluster NAME --owner NAME --nexad HOST:PORT, as root";
 
-core::Result<io::NodeLinkFile> settings_of(const Machine& machine) {
-  io::Diagnostics diagnostics;
-  return io::load_node_link(machine.places.settings, machine.places.node, diagnostics);
+core::Result<formats::NodeLinkFile> settings_of(const Machine& machine) {
+  base::Diagnostics diagnostics;
+  return formats::load_node_link(machine.places.settings, machine.places.node, diagnostics);
 }
 
 Finding look_at_settings(const Machine& machine) {
@@ -68,7 +68,7 @@ std::optional<Finding> openness_of(const std::string& path, const struct stat& a
 }
 
 /// Whether the cluster file of this machine, if it has one, names another key for the node.
-std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::NoteKey& key) {
+std::optional<Finding> conflict_with_cluster(const Machine& machine, const base::NoteKey& key) {
   const auto cluster = cluster_of(machine);
   if (!cluster || !cluster->slurm) return std::nullopt;
   const auto known = cluster->slurm->keys.find(machine.places.node);
@@ -82,19 +82,19 @@ std::optional<Finding> conflict_with_cluster(const Machine& machine, const io::N
       fmt::format("add {} to 'slurm.keys' in that file", key.to_text())};
 }
 
-Finding look_at_key(const Machine& machine, const io::NodeLinkFile& link) {
+Finding look_at_key(const Machine& machine, const formats::NodeLinkFile& link) {
   struct stat about {};
   if (::lstat(link.key.c_str(), &about) != 0) {
     if (link.enrol) return {Health::ok, link.key + ", to be created by the first replica", ""};
-    return {Health::problem, io::system_error("find the key", link.key, errno).message,
+    return {Health::problem, base::system_error("find the key", link.key, errno).message,
             how_to_join};
   }
   if (auto open = openness_of(link.key, about, "600")) return *std::move(open);
   if (::geteuid() != 0) return {Health::ok, link.key + ", readable by root only", ""};
-  io::protect_secrets();
-  const auto signer = io::read_key_file(link.key);
+  base::protect_secrets();
+  const auto signer = base::read_key_file(link.key);
   if (!signer) return problem_of(signer.error());
-  const io::NoteKey& key = signer->key();
+  const base::NoteKey& key = signer->key();
   if (!key.name().ends_with("/node/" + machine.places.node)) {
     return {
         Health::problem, fmt::format("the key in '{}' belongs to '{}'", link.key, key.name()),
@@ -128,14 +128,14 @@ Waiting waiting_in(const std::string& spool) {
   return waiting;
 }
 
-Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
+Finding look_at_spool(const Machine& machine, const formats::NodeLinkFile& link) {
   struct stat about {};
   if (::stat(link.spool.c_str(), &about) != 0) {
     const std::string above = fs::path(link.spool).parent_path().string();
     if (errno == ENOENT && (link.enrol || ::access(above.c_str(), F_OK) == 0)) {
       return {Health::ok, link.spool + ", to be created by the first replica", ""};
     }
-    return {Health::problem, io::system_error("find the directory", link.spool, errno).message,
+    return {Health::problem, base::system_error("find the directory", link.spool, errno).message,
             fmt::format("install -d -m 700 {}", link.spool)};
   }
   if (!S_ISDIR(about.st_mode)) {
@@ -157,21 +157,21 @@ Finding look_at_spool(const Machine& machine, const io::NodeLinkFile& link) {
 }
 
 /// Calls nexad as the node does, and asks for nothing.
-Finding look_at_link(const Machine& machine, const io::NodeLinkFile& link) {
+Finding look_at_link(const Machine& machine, const formats::NodeLinkFile& link) {
   if (::geteuid() != 0) {
     if (auto there = greet_nexad(link.nexad, link.fingerprint); !there)
       return problem_of(there.error());
     return {Health::ok, link.nexad + " responds; run as root to test this node's authentication",
             ""};
   }
-  io::protect_secrets();
-  const auto signer = io::read_key_file(link.key);
+  base::protect_secrets();
+  const auto signer = base::read_key_file(link.key);
   if (!signer) return {Health::skipped, "cannot connect to nexad without a key", ""};
-  io::Munge munge(link.munge_socket);
+  base::Munge munge(link.munge_socket);
   const protocol::NodeIdentity identity{.name = machine.places.node,
                                         .key = signer->signing_key(),
                                         .nexad_user = link.nexad_user,
-                                        .host_class = io::detect_host_class()};
+                                        .host_class = formats::detect_host_class()};
   const auto client = worker::NodeClient::connect(link.nexad, identity, munge, link.fingerprint);
   if (!client) return problem_of(client.error());
   return {Health::ok, link.nexad + " authenticated this node", ""};

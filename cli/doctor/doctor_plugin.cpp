@@ -9,7 +9,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "io/os/read_file.hpp"
+#include "base/os/read_file.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -52,7 +52,7 @@ std::optional<std::uint32_t> version_in(std::string_view file, const Elf64_Ehdr&
 }  // namespace
 
 core::Result<std::uint32_t> plugin_version(const std::string& plugin) {
-  const auto file = io::read_file(plugin, most_plugin_bytes);
+  const auto file = base::read_file(plugin, most_plugin_bytes);
   if (!file) return file.error();
   const auto header = part_at<Elf64_Ehdr>(*file, 0);
   if (header && std::memcmp(header->e_ident, ELFMAG, SELFMAG) == 0 &&

@@ -9,7 +9,7 @@ namespace nexa::cli {
 
 /// The version of Slurm that a plugin was built for, as `SLURM_VERSION_NUMBER` has it. The file is
 /// only read: a plugin that is loaded looks for the program that it was made for. Errors: those of
-/// `io::read_file`; `corrupt` for what is no plugin of this machine's kind.
+/// `base::read_file`; `corrupt` for what is no plugin of this machine's kind.
 core::Result<std::uint32_t> plugin_version(const std::string& plugin);
 
 /// `22.05.8`.

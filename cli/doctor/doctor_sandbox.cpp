@@ -6,10 +6,10 @@
 #include <string>
 #include <system_error>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/run_program.hpp"
 #include "cli/doctor/doctor_slurm_conf.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/run_program.hpp"
-#include "io/sandbox/sandbox_support.hpp"
+#include "isolation/sandbox/sandbox_support.hpp"
 #include "worker/sandbox_trial.hpp"
 
 namespace nexa::cli {
@@ -25,14 +25,14 @@ Finding look_at_sandbox() {
   const fs::path nexad = fs::read_symlink("/proc/self/exe", ignored).parent_path() / "nexad";
   std::string folder = (fs::temp_directory_path(ignored) / "nexa-doctor-XXXXXX").string();
   if (::mkdtemp(folder.data()) == nullptr) {
-    return problem_of(io::system_error("create the directory", folder, errno));
+    return problem_of(base::system_error("create the directory", folder, errno));
   }
   // Where it fails it prints what is wrong, and in the next line what to do.
-  const auto report =
-      io::run_program({.words = {"/bin/sh", "-c", R"("$0" "$1" "$2" 2>&1 || echo "it has failed")",
-                                 nexad.string(), std::string(worker::try_sandbox_mode), folder},
-                       .folder = "",
-                       .longest = longest_trial});
+  const auto report = base::run_program(
+      {.words = {"/bin/sh", "-c", R"("$0" "$1" "$2" 2>&1 || echo "it has failed")", nexad.string(),
+                 std::string(worker::try_sandbox_mode), folder},
+       .folder = "",
+       .longest = longest_trial});
   fs::remove_all(folder, ignored);
   if (!report) return problem_of(report.error());
   if (report->empty()) return {Health::ok, "jobs can run in a sandbox", ""};
@@ -55,7 +55,7 @@ Finding note_old_bubblewrap() {
 }  // namespace
 
 std::vector<Check> sandbox_checks() {
-  const io::SandboxSupport& support = io::sandbox_support();
+  const isolation::SandboxSupport& support = isolation::sandbox_support();
   std::vector<Check> checks{{"sandbox", look_at_sandbox}};
   if (!support.has_network_namespaces) checks.push_back({"sandbox network", note_denied_sockets});
   if (!support.bwrap.empty() && !support.has_recent_bwrap) {

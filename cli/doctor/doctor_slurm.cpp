@@ -16,9 +16,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/crypto/munge.hpp"
+#include "base/os/run_program.hpp"
 #include "cli/doctor/doctor_plugin.hpp"
-#include "io/crypto/munge.hpp"
-#include "io/os/run_program.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -258,7 +258,7 @@ Finding look_at_spank(const Machine& machine) {
   Finding finding = look_at_file(conf, plugin, Match::release);
   if (finding.health != Health::ok || !machine.is_node) return finding;
   const std::string program = line.argument("program", "/usr/bin/nexad");
-  if (!io::is_program(program)) {
+  if (!base::is_program(program)) {
     return {Health::problem,
             fmt::format("{} specifies the program '{}', which is missing or not executable",
                         line.file, program),
@@ -275,7 +275,7 @@ Finding look_at_spank(const Machine& machine) {
 }
 
 Finding look_at_munge(const SlurmConf& conf) {
-  io::Munge munge(munge_socket_of(conf));
+  base::Munge munge(munge_socket_of(conf));
   const auto credential = munge.encode("nexa doctor");
   if (!credential) {
     const bool is_down = credential.error().code == core::ErrorCode::unreachable;
@@ -290,7 +290,7 @@ Finding look_at_munge(const SlurmConf& conf) {
 Finding look_at_slurmctld(const SlurmConf& conf) {
   constexpr const char* script =
       "command -v scontrol >/dev/null || exit 0; scontrol ping 2>&1 || true";
-  const auto answer = io::run_program(
+  const auto answer = base::run_program(
       {.words = {"/bin/sh", "-c", script}, .folder = "", .longest = longest_slurm_command});
   const std::vector<std::string> lines =
       items_of(answer ? *answer : "no response within 5 s", '\n');
@@ -324,7 +324,7 @@ std::int64_t seconds_now() {
 Finding look_at_clock() {
   const std::int64_t before = seconds_now();
   const auto answer =
-      io::run_program({.words = {"sdiag"}, .folder = "", .longest = longest_slurm_command});
+      base::run_program({.words = {"sdiag"}, .folder = "", .longest = longest_slurm_command});
   const std::int64_t after = seconds_now();
   const auto theirs = answer ? time_of_sdiag(*answer) : std::nullopt;
   if (!theirs) return {Health::skipped, "cannot get the time from slurmctld", ""};

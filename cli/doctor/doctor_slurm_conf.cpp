@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "io/os/read_file.hpp"
+#include "base/os/read_file.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -60,7 +60,7 @@ std::string included_file(const std::string& line, const std::string& from) {
 }
 
 Result<void> read_settings(const std::string& file, SlurmConf& conf, int depth) {
-  const auto text = io::read_file(file, most_conf_bytes);
+  const auto text = base::read_file(file, most_conf_bytes);
   if (!text) return text.error();
   for (const std::string& line : conf_lines(*text)) {
     const std::string included = included_file(line, conf.file);
@@ -102,7 +102,7 @@ std::vector<std::string> matching_files(const std::string& pattern) {
 
 std::optional<SpankLine> spank_line_in(const std::string& file, std::string_view plugin,
                                        int depth) {
-  const auto text = io::read_file(file, most_conf_bytes);
+  const auto text = base::read_file(file, most_conf_bytes);
   if (!text) return std::nullopt;
   for (const std::string& line : conf_lines(*text)) {
     const std::string included = included_file(line, file);

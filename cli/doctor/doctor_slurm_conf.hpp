@@ -26,7 +26,7 @@ struct SlurmConf {
 
 /// Reads the slurm.conf of this machine: $SLURM_CONF, else the one in /etc/slurm, else the one that
 /// slurmd was given by slurmctld. Nothing if there is none of the latter. Errors: those of
-/// `io::read_file`.
+/// `base::read_file`.
 core::Result<std::optional<SlurmConf>> read_slurm_conf();
 
 /// The parts of a list that are not empty.

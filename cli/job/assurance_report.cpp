@@ -5,20 +5,20 @@
 
 #include <vector>
 
-#include "io/attest/assurance.hpp"
-#include "io/text/words.hpp"
+#include "base/text/words.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::cli {
 namespace {
 
 std::string used_by_lines(const Answered& response) {
   if (!response.contains("used_by")) {
-    return io::labelled_line("", fmt::format("'nexa job verdict {}' lists the jobs that used it",
-                                             cell(response, "job")));
+    return base::labelled_line("", fmt::format("'nexa job verdict {}' lists the jobs that used it",
+                                               cell(response, "job")));
   }
   std::string text;
   const auto add = [&](const std::string& line) {
-    text += io::labelled_line(text.empty() ? "used by" : "", line);
+    text += base::labelled_line(text.empty() ? "used by" : "", line);
   };
   for (const Answered& job : rows_in(response, "used_by")) {
     add(fmt::format("job {} ({}): {}", cell(job, "job"), cell(job, "name"), cell(job, "use")));
@@ -31,26 +31,26 @@ std::string used_by_lines(const Answered& response) {
 }  // namespace
 
 bool lacks_comparison(const Answered& response) {
-  const auto assurance = io::assurance_in(response);
+  const auto assurance = verify::assurance_in(response);
   return assurance && !assurance->is_verified();
 }
 
 std::string assurance_lines(const Answered& response) {
-  const auto assurance = io::assurance_in(response);
+  const auto assurance = verify::assurance_in(response);
   if (!assurance) return "";
-  std::string text = io::labelled_line("assurance", io::assurance_text(*assurance));
+  std::string text = base::labelled_line("assurance", verify::assurance_text(*assurance));
   if (assurance->level == core::AssuranceLevel::node_record) {
-    text += io::labelled_line("", io::comparison_hint);
+    text += base::labelled_line("", verify::comparison_hint);
   }
   if (!number_in(response, "replaced_us")) return text;
   return text +
-         io::labelled_line("replaced", time_cell(response, "replaced_us") +
-                                           ": the earlier result was WRONG; discard its copies") +
+         base::labelled_line("replaced", time_cell(response, "replaced_us") +
+                                             ": the earlier result was WRONG; discard its copies") +
          used_by_lines(response);
 }
 
 std::string assurance_cell(const Answered& job) {
-  const auto assurance = io::assurance_in(job);
+  const auto assurance = verify::assurance_in(job);
   if (!assurance) return "-";
   return std::string(assurance->level_name()) + (assurance->partial ? ",partial" : "") +
          (number_in(job, "replaced_us") ? ",replaced" : "");
@@ -58,9 +58,9 @@ std::string assurance_cell(const Answered& job) {
 
 std::string uncompared_note(const Answered& list) {
   for (const Answered& job : rows_in(list, "jobs")) {
-    const auto assurance = io::assurance_in(job);
+    const auto assurance = verify::assurance_in(job);
     if (assurance && assurance->level == core::AssuranceLevel::node_record) {
-      return fmt::format("note: {}\n", io::comparison_hint);
+      return fmt::format("note: {}\n", verify::comparison_hint);
     }
   }
   return "";

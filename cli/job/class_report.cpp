@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "io/text/words.hpp"
+#include "base/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -81,9 +81,9 @@ std::string host_class_text(const Answered& verdict, SubmittedBy form) {
   }
   std::string text;
   for (const std::string& line : lines)
-    text += io::labelled_line(text.empty() ? "hardware" : "", line);
+    text += base::labelled_line(text.empty() ? "hardware" : "", line);
   if (const std::string skipped = text_in(verdict, "skipped_check"); !skipped.empty()) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "not checked",
         skipped == "spot_check"
             ? "a spot check was drawn, but no trusted node gave a result"

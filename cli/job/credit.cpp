@@ -8,14 +8,14 @@
 #include <string>
 #include <vector>
 
+#include "base/text/rfc3339.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
-#include "io/text/rfc3339.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -30,10 +30,10 @@ struct CreditArguments {
 std::string balance_text(const Answered& answer) {
   std::string text;
   for (const char* const name : {"account", "balance", "held", "available"}) {
-    text += io::labelled_line(name, cell(answer, name));
+    text += base::labelled_line(name, cell(answer, name));
   }
   for (const char* const name : {"debt", "restriction"}) {
-    if (answer.contains(name)) text += io::labelled_line(name, cell(answer, name));
+    if (answer.contains(name)) text += base::labelled_line(name, cell(answer, name));
   }
   return text;
 }
@@ -52,10 +52,10 @@ std::string statement_text(const Answered& answer, const GlobalOptions& options)
     table.add(std::move(row));
   }
   if (options.parsable) return table.text(options);
-  std::string text = io::labelled_line("account", cell(answer, "account")) +
-                     io::labelled_line("opening", cell(answer, "opening")) + table.text(options);
-  text += io::labelled_line("held", cell(answer, "held"));
-  return text + io::labelled_line("closing", cell(answer, "closing"));
+  std::string text = base::labelled_line("account", cell(answer, "account")) +
+                     base::labelled_line("opening", cell(answer, "opening")) + table.text(options);
+  text += base::labelled_line("held", cell(answer, "held"));
+  return text + base::labelled_line("closing", cell(answer, "closing"));
 }
 
 int show_balance(const CreditArguments& given, const GlobalOptions& options) {
@@ -74,11 +74,11 @@ int show_balance(const CreditArguments& given, const GlobalOptions& options) {
 /// `invalid_argument`.
 core::Result<std::int64_t> since_of(const std::string& text, std::int64_t now_us) {
   if (text.starts_with('-')) {
-    const auto length = io::parse_duration(std::string_view(text).substr(1));
+    const auto length = base::parse_duration(std::string_view(text).substr(1));
     if (!length) return length.error();
     return now_us - length->count();
   }
-  if (const auto time = io::parse_utc(text)) return time->time_since_epoch().count();
+  if (const auto time = base::parse_utc(text)) return time->time_since_epoch().count();
   return core::make_error(core::ErrorCode::invalid_argument, "'" + text + "' is not a valid time",
                           "use a time such as 2026-11-30T12:00:00Z, or -6h for six hours ago");
 }
@@ -105,9 +105,9 @@ int show_statement(const CreditArguments& given, const GlobalOptions& options) {
 /// `call` is `credit.grant` or `credit.transfer`, `to` the name of the member that says to whom.
 int move_credits(const CreditArguments& given, const char* call, const char* to, const char* schema,
                  const GlobalOptions& options) {
-  const auto amount = io::parse_credits(given.amount);
+  const auto amount = base::parse_credits(given.amount);
   if (!amount) return report_error(amount.error(), options);
-  const std::string text = io::to_text(*amount);
+  const std::string text = base::to_text(*amount);
   const Question question{.call = call,
                           .with = Answered{{to, given.account}, {"amount", text}},
                           .schema = schema,

@@ -6,10 +6,10 @@
 #include <memory>
 #include <string>
 
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -41,11 +41,11 @@ int print_sign_in_link(const DashboardArguments& given, const GlobalOptions& opt
                         {"expires_us", member(answer->result, "expires_us")}};
   const auto text = [&](const Answered& shown_result) {
     if (!options.quiet) {
-      io::print_note("note", fmt::format("this link signs {} in once, until {}",
-                                         cell(result, "user"), time_cell(result, "expires_us")));
+      base::print_note("note", fmt::format("this link signs {} in once, until {}",
+                                           cell(result, "user"), time_cell(result, "expires_us")));
       if (flag_in(answer->result, "self_signed")) {
-        io::print_note("note",
-                       "nexad's certificate is self-signed, so the browser will warn of it");
+        base::print_note("note",
+                         "nexad's certificate is self-signed, so the browser will warn of it");
       }
     }
     return cell(shown_result, "link") + '\n';

@@ -8,12 +8,12 @@
 #include <sstream>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/job/assurance_report.hpp"
-#include "io/compare/diagnosis/line_fields.hpp"
-#include "io/compare/diagnosis/remedy.hpp"
-#include "io/job/rules.hpp"
-#include "io/native/stage.hpp"
-#include "io/text/words.hpp"
+#include "formats/job/rules.hpp"
+#include "isolation/native/stage.hpp"
+#include "verify/compare/diagnosis/line_fields.hpp"
+#include "verify/compare/diagnosis/remedy.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -22,7 +22,7 @@ constexpr std::size_t most_explained_files = 5;
 constexpr std::size_t most_named_files = 50;
 
 std::string continued_line(const std::string& text) {
-  return io::labelled_line("", text);
+  return base::labelled_line("", text);
 }
 
 std::string difference_text(const Answered& difference) {
@@ -33,7 +33,7 @@ std::string difference_text(const Answered& difference) {
   for (const char* unit : {"line", "offset"}) {
     if (number_in(difference, unit)) place.push_back(unit + (' ' + cell(difference, unit)));
   }
-  std::string where = io::comma_separated(place);
+  std::string where = base::comma_separated(place);
   if (const auto count = number_in(difference, "count").value_or(1); count > 1) {
     where += fmt::format(" (and {} more like it)", count - 1);
   }
@@ -53,9 +53,9 @@ std::string difference_text(const Answered& difference) {
 std::string names_line(const char* label, std::vector<std::string> names, std::size_t count) {
   if (names.empty()) return "";
   names.resize(std::min(names.size(), most_named_files));
-  std::string text = io::comma_separated(names);
+  std::string text = base::comma_separated(names);
   if (count > names.size()) text += fmt::format(" and {} more", count - names.size());
-  return io::labelled_line(label, text);
+  return base::labelled_line(label, text);
 }
 
 std::size_t count_in(const Answered& diagnosis, const std::string& list) {
@@ -80,7 +80,7 @@ std::string differing_files_text(const Answered& diagnosis) {
       continue;
     }
     ++explained;
-    text += io::labelled_line("differs", cell(file, "name"));
+    text += base::labelled_line("differs", cell(file, "name"));
     for (const Answered& difference : rows_in(file, "differences")) {
       text += difference_text(difference);
     }
@@ -109,7 +109,8 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   for (const Answered& output : rows_in(suggestion, "outputs")) {
     const std::string path = text_in(output, "path");
     compares_all = compares_all || (path == "." && flag_in(output, "compare"));
-    if (path == "." || path.starts_with(io::native::stages_name)) continue;  // of a native job
+    if (path == "." || path.starts_with(isolation::native::stages_name))
+      continue;  // of a native job
     for (const std::string& pattern : texts_in(output, "ignore_lines")) {
       if (std::count(patterns.begin(), patterns.end(), pattern) == 0) patterns.push_back(pattern);
     }
@@ -124,9 +125,9 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
       excluded.push_back(cell(output, "path"));
     }
   }
-  const bool endangers_others = (compared > 1 && io::compare::may_match_results(patterns)) ||
+  const bool endangers_others = (compared > 1 && verify::compare::may_match_results(patterns)) ||
                                 (compares_all && std::any_of(patterns.begin(), patterns.end(),
-                                                             io::compare::masks_bare_numbers));
+                                                             verify::compare::masks_bare_numbers));
   if (!endangers_others) filtered.clear();
   // Only the first alternative that matches a line applies. A later hint includes the masks of an
   // earlier one, and any other mask includes that of a leading date, which ends with its group.
@@ -146,7 +147,7 @@ std::vector<std::string> suggested_options(const Answered& suggestion) {
   bool is_possible = true;
   const auto add = [&](const char* name, const auto& values, const char* separator) {
     const std::string value = fmt::format("{}", fmt::join(values, separator));
-    is_possible = is_possible && value.size() <= io::job::Limits::line_pattern_bytes &&
+    is_possible = is_possible && value.size() <= formats::job::Limits::line_pattern_bytes &&
                   value.find('\'') == std::string::npos;
     if (!value.empty()) options.push_back(fmt::format("--nexa-{}='{}'", name, value));
   };
@@ -177,14 +178,14 @@ std::string disputed_text(const Answered& verdict) {
   const Answered& printed = member(verdict, "disputed_stdout");
   if (!printed.is_object()) return "";
   if (text_in(verdict, "outcome") == "accepted") {
-    return io::labelled_line("note", "a replica was outvoted on its standard output") +
+    return base::labelled_line("note", "a replica was outvoted on its standard output") +
            printed_lines_text(printed);
   }
-  return io::labelled_line("differs", "standard output, although the files agree") +
+  return base::labelled_line("differs", "standard output, although the files agree") +
          printed_lines_text(printed) +
-         io::labelled_line("hint",
-                           "--nexa-ignore=stdout.txt compares only the files, and leaves all "
-                           "printed results unverified");
+         base::labelled_line("hint",
+                             "--nexa-ignore=stdout.txt compares only the files, and leaves all "
+                             "printed results unverified");
 }
 
 /// What a native job's result covers, and how the standard outputs of its replicas differ.
@@ -192,7 +193,7 @@ std::string native_text(const Answered& native) {
   if (!native.is_object()) return "";
   std::vector<std::string> files = texts_in(native, "files");
   const auto count = static_cast<std::size_t>(number_in(native, "file_count").value_or(0));
-  std::string text = files.empty() ? io::labelled_line("verified", "only the exit status")
+  std::string text = files.empty() ? base::labelled_line("verified", "only the exit status")
                                    : names_line("verified", files, count);
   const Answered& printed = member(native, "stdout");
   if (!printed.is_object()) return text;
@@ -205,8 +206,8 @@ std::string native_text(const Answered& native) {
                "standard output agrees{}{}", part,
                flag_in(printed, "order_differs") ? ", apart from the order of its lines" : ""));
   }
-  text += io::labelled_line("not verified", fmt::format("standard output differs in {}{}",
-                                                        io::counted(differing, "line"), part));
+  text += base::labelled_line("not verified", fmt::format("standard output differs in {}{}",
+                                                          base::counted(differing, "line"), part));
   return text + printed_lines_text(printed);
 }
 
@@ -216,14 +217,14 @@ std::string option_warnings(const Answered& suggestion, const std::vector<std::s
   std::string text;
   std::vector<std::string> warnings = texts_in(suggestion, "warnings");
   const std::string uncaught =
-      io::compare::uncaught_errors(text_in(suggestion, "shared_comparator"));
+      verify::compare::uncaught_errors(text_in(suggestion, "shared_comparator"));
   if (!uncaught.empty()) {
     const std::string begin = "the tolerance does not catch ";
     std::erase_if(warnings, [&](const auto& one) { return one.find(begin) != std::string::npos; });
     warnings.push_back(begin + uncaught);
   }
   for (const std::string& warning : warnings) {
-    text += io::labelled_line(text.empty() ? "with the hint" : "", warning);
+    text += base::labelled_line(text.empty() ? "with the hint" : "", warning);
   }
   const auto has = [&](const std::string& name) {
     return std::any_of(options.begin(), options.end(),
@@ -262,7 +263,7 @@ std::string suggestion_text(const Answered& suggestion, SubmittedBy form,
                              : form == SubmittedBy::sbatch ? "add to the top of the script"
                                                            : "add to the options of srun";
   return option_warnings(suggestion, options) +
-         io::labelled_line("hint", fmt::format("{}, {}:", purpose, action)) + '\n' + lines + '\n';
+         base::labelled_line("hint", fmt::format("{}, {}:", purpose, action)) + '\n' + lines + '\n';
 }
 
 bool needs_a_change(const Answered& verdict) {
@@ -286,7 +287,7 @@ std::string diagnosis_text(const Answered& verdict, SubmittedBy form) {
   const bool is_accepted = text_in(verdict, "outcome") == "accepted";
   const Answered suggestion =
       needs_a_change(verdict) ? member(diagnosis, "suggestion") : Answered();
-  return (is_accepted ? io::labelled_line("note", note) : "") + differing_files_text(diagnosis) +
+  return (is_accepted ? base::labelled_line("note", note) : "") + differing_files_text(diagnosis) +
          names_line("agrees", texts_in(diagnosis, "agreeing"), count_in(diagnosis, "agreeing")) +
          names_line("not compared", texts_in(diagnosis, "uncompared"),
                     count_in(diagnosis, "uncompared")) +
@@ -309,7 +310,7 @@ std::string replica_outputs_text(const Answered& verdict) {
   if (text_in(verdict, "outcome") == "accepted") return "";
   for (const Answered& replica : rows_in(verdict, "replicas")) {
     if (text_in(replica, "digest").empty()) continue;
-    return io::labelled_line(
+    return base::labelled_line(
         "unverified", fmt::format("'nexa job result {} --replica {} --output DIR' fetches the "
                                   "outputs of one replica",
                                   cell(verdict, "job"), cell(replica, "replica")));
@@ -320,9 +321,9 @@ std::string replica_outputs_text(const Answered& verdict) {
 std::string unverified_text(const Answered& verdict) {
   std::string text;
   for (const Answered& part : rows_in(verdict, "unverified")) {
-    text += io::labelled_line(text.empty() ? "not verified" : "",
-                              (cell(part, "path") == "." ? "other files" : cell(part, "path")) +
-                                  ": " + cell(part, "part"));
+    text += base::labelled_line(text.empty() ? "not verified" : "",
+                                (cell(part, "path") == "." ? "other files" : cell(part, "path")) +
+                                    ": " + cell(part, "part"));
   }
   if (lacks_comparison(verdict)) return text;
   return native_text(member(verdict, "native")) + text;

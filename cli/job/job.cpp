@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
@@ -21,7 +22,6 @@
 #include "cli/job/job_purge.hpp"
 #include "cli/job/verdict_report.hpp"
 #include "cli/sim/scenario_options.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -51,22 +51,22 @@ std::string job_text(const Answered& job, const GlobalOptions& options) {
   }
   if (options.parsable) return table.text(options);
   std::string text =
-      io::labelled_line("job", fmt::format("{} ({}, {})", cell(job, "job"), cell(job, "name"),
-                                           cell(job, "user"))) +
-      io::labelled_line("state", text_in(job, "reason").empty()
-                                     ? cell(job, "state")
-                                     : cell(job, "state") + ": " + cell(job, "reason")) +
-      assurance_lines(job) + io::labelled_line("submitted", time_cell(job, "submitted_us"));
+      base::labelled_line("job", fmt::format("{} ({}, {})", cell(job, "job"), cell(job, "name"),
+                                             cell(job, "user"))) +
+      base::labelled_line("state", text_in(job, "reason").empty()
+                                       ? cell(job, "state")
+                                       : cell(job, "state") + ": " + cell(job, "reason")) +
+      assurance_lines(job) + base::labelled_line("submitted", time_cell(job, "submitted_us"));
   for (const auto& [label, name] :
        {std::pair("started", "started_us"), std::pair("ended", "ended_us")}) {
-    if (number_in(job, name)) text += io::labelled_line(label, time_cell(job, name));
+    if (number_in(job, name)) text += base::labelled_line(label, time_cell(job, name));
   }
-  text += io::labelled_line("cores", cell(job, "cores")) +
-          io::labelled_line("tier", cell(job, "tier")) +
-          io::labelled_line("contract", cell(job, "contract")) +
-          io::labelled_line("maximum cost", cell(member(job, "quote"), "worst_case"));
+  text += base::labelled_line("cores", cell(job, "cores")) +
+          base::labelled_line("tier", cell(job, "tier")) +
+          base::labelled_line("contract", cell(job, "contract")) +
+          base::labelled_line("maximum cost", cell(member(job, "quote"), "worst_case"));
   const std::string money = money_text(job);
-  if (!money.empty()) text += io::labelled_line("credits", money);
+  if (!money.empty()) text += base::labelled_line("credits", money);
   return text + purged_line(job) + table.text(options);
 }
 
@@ -146,11 +146,11 @@ int fetch_result(const JobArguments& given, const GlobalOptions& options) {
     add_verification(document, written->listing);
     if (!options.json) fmt::print(stderr, "{}", listing_warning(written->listing));
     const bool is_unverified = is_unverified_listing(written->listing);
-    text +=
-        fmt::format("wrote {} to {}\n",
-                    io::counted(written->names.size(), is_unverified ? "unverified file" : "file"),
-                    written->folder) +
-        assurance_lines(written->listing) + partly_verified_text(written->listing);
+    text += fmt::format(
+                "wrote {} to {}\n",
+                base::counted(written->names.size(), is_unverified ? "unverified file" : "file"),
+                written->folder) +
+            assurance_lines(written->listing) + partly_verified_text(written->listing);
   }
   if (!given.archive.empty()) {
     const auto written = write_result_archive(link->client, given.job, given.archive);
@@ -164,7 +164,7 @@ int fetch_result(const JobArguments& given, const GlobalOptions& options) {
     }
   }
   if (!options.json) fmt::print(stderr, "{}", warnings_text(document));
-  io::print(options.json ? document_text(document) : text);
+  base::print(options.json ? document_text(document) : text);
   return exit_done;
 }
 
@@ -185,13 +185,13 @@ int show_log(const JobArguments& named, const GlobalOptions& options) {
   const auto text = read_log(given, options);
   if (!text) return report_call_error(text.error(), options);
   if (options.json) {
-    io::print(document_text(Answered{{"schema", "nexa.job_log/1"},
-                                     {"job", given.job},
-                                     {"replica", given.replica},
-                                     {"stream", given.standard_error ? "stderr" : "stdout"},
-                                     {"text", *text}}));
+    base::print(document_text(Answered{{"schema", "nexa.job_log/1"},
+                                       {"job", given.job},
+                                       {"replica", given.replica},
+                                       {"stream", given.standard_error ? "stderr" : "stdout"},
+                                       {"text", *text}}));
   } else {
-    io::print(*text);
+    base::print(*text);
   }
   return exit_done;
 }

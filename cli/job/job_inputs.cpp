@@ -12,15 +12,15 @@
 #include <optional>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/net/fetch.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/hex.hpp"
+#include "base/tree/content_cache.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/sim/progress.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/job/job_source.hpp"
-#include "io/net/fetch.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/hex.hpp"
-#include "io/tree/content_cache.hpp"
+#include "formats/job/job_source.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -44,12 +44,12 @@ std::string cache_folder() {
 }
 
 /// A regular file that is open for reading.
-Result<io::FileDescriptor> open_input(const std::string& path) {
+Result<base::FileDescriptor> open_input(const std::string& path) {
   // A pipe must not keep the command waiting for somebody who writes to it.
-  io::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
-  if (!file.is_open()) return io::system_error("open the input", path, errno);
+  base::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
+  if (!file.is_open()) return base::system_error("open the input", path, errno);
   struct stat status {};
-  if (::fstat(file.get(), &status) != 0) return io::system_error("stat", path, errno);
+  if (::fstat(file.get(), &status) != 0) return base::system_error("stat", path, errno);
   if (!S_ISREG(status.st_mode)) {
     return make_error(ErrorCode::unsupported, "the input '" + path + "' is not a regular file",
                       "an input must be a file or a directory of files");
@@ -59,7 +59,7 @@ Result<io::FileDescriptor> open_input(const std::string& path) {
 
 class InputFinder {
  public:
-  InputFinder(const io::JobFile& file, const std::string& path, bool fetch,
+  InputFinder(const formats::JobFile& file, const std::string& path, bool fetch,
               const GlobalOptions& options)
       : file_(file),
         folder_(fs::path(path).parent_path().string()),
@@ -69,14 +69,14 @@ class InputFinder {
     job_.description.inputs.clear();
   }
 
-  Result<PreparedJob> run(io::Diagnostics& diagnostics) {
+  Result<PreparedJob> run(base::Diagnostics& diagnostics) {
     for (at_ = 0; at_ < file_.job.inputs.size(); ++at_) {
       const JobInput& input = file_.job.inputs[at_];
-      if (io::job::is_job_source(input.source)) {
+      if (formats::job::is_job_source(input.source)) {
         add(input, "");  // nexad has the files
         continue;
       }
-      auto found = io::is_remote(input.source) ? add_remote(input) : add_local(input);
+      auto found = base::is_remote(input.source) ? add_remote(input) : add_local(input);
       if (!found && StopSignals::stop_wanted()) return found.error();
       if (!found) diagnostics.add(file_.inputs.at(at_), found.error());
     }
@@ -101,7 +101,7 @@ class InputFinder {
       return {};
     }
     if (!cache_) {
-      auto cache = io::ContentCache::open(cache_folder());
+      auto cache = base::ContentCache::open(cache_folder());
       if (!cache) return cache.error();
       cache_ = *std::move(cache);
     }
@@ -109,13 +109,13 @@ class InputFinder {
       fmt::print(stderr, "note: fetching {}\n", shown(input.source));
     }
     DownloadMeter meter(options_);
-    const auto progress = [&](const io::FetchProgress& now) {
+    const auto progress = [&](const base::FetchProgress& now) {
       if (!now.retry.empty() && !options_.quiet) meter.note(shown(now.retry));
       meter.update(now.bytes, now.of);
       return !StopSignals::stop_wanted();
     };
-    const io::FetchLimits limits = io::fetch_limits_from_environment();
-    if (auto done = io::fetch(input.source, *input.sha256, *cache_, limits, progress); !done) {
+    const base::FetchLimits limits = base::fetch_limits_from_environment();
+    if (auto done = base::fetch(input.source, *input.sha256, *cache_, limits, progress); !done) {
       return done;
     }
     const auto path = cache_->find(*input.sha256);
@@ -134,7 +134,7 @@ class InputFinder {
                                  : folder_ + '/' + input.source;
     struct stat status {};
     if (::stat(path.c_str(), &status) != 0) {
-      return io::system_error("open the input", path, errno);
+      return base::system_error("open the input", path, errno);
     }
     if (S_ISDIR(status.st_mode)) return add_folder(input, path);
     JobInput file = input;
@@ -161,7 +161,7 @@ class InputFinder {
                           "pack them into an archive that the job unpacks");
       }
     }
-    if (failure) return io::system_error("read the directory", path, failure.value());
+    if (failure) return base::system_error("read the directory", path, failure.value());
     if (names.empty()) {
       return make_error(ErrorCode::invalid_argument,
                         "the directory '" + path + "' contains no files",
@@ -172,7 +172,7 @@ class InputFinder {
       const std::string below = path + '/' + name;
       struct stat status {};
       if (::stat(below.c_str(), &status) != 0) {
-        return io::system_error("open the input", below, errno);
+        return base::system_error("open the input", below, errno);
       }
       if (!S_ISREG(status.st_mode)) {
         return make_error(ErrorCode::unsupported,
@@ -188,12 +188,12 @@ class InputFinder {
     return {};
   }
 
-  const io::JobFile& file_;
+  const formats::JobFile& file_;
   std::string folder_;  ///< of the job file; empty: the current one
   bool fetch_;
   const GlobalOptions& options_;
   PreparedJob job_;
-  std::optional<io::ContentCache> cache_;
+  std::optional<base::ContentCache> cache_;
   std::size_t at_ = 0;
 };
 
@@ -213,11 +213,11 @@ Result<void> send_input(protocol::Client& client, JobInput& input, const std::st
   auto file = open_input(path);
   if (!file) return std::move(file).error();
   struct stat status {};
-  if (::fstat(file->get(), &status) != 0) return io::system_error("stat", path, errno);
+  if (::fstat(file->get(), &status) != 0) return base::system_error("stat", path, errno);
   const auto answer =
       client.call("input.put", Answered{{"bytes", status.st_size}}, *std::move(file));
   if (!answer) return answer.error();
-  const auto digest = io::digest_of_hex(text_in(answer->result, "sha256"));
+  const auto digest = base::digest_of_hex(text_in(answer->result, "sha256"));
   if (!digest) {
     return make_error(ErrorCode::corrupt,
                       "invalid response from nexad: missing SHA-256 of '" + path + "'");
@@ -227,8 +227,8 @@ Result<void> send_input(protocol::Client& client, JobInput& input, const std::st
 
 /// Does something with each input.
 template <class Do>
-Result<void> for_each_input(PreparedJob& job, const io::JobFile& file, io::Diagnostics& diagnostics,
-                            Do what) {
+Result<void> for_each_input(PreparedJob& job, const formats::JobFile& file,
+                            base::Diagnostics& diagnostics, Do what) {
   for (std::size_t i = 0; i < job.files.size(); ++i) {
     auto done = what(job.description.inputs[i], job.files[i].path);
     if (done) continue;
@@ -242,23 +242,24 @@ Result<void> for_each_input(PreparedJob& job, const io::JobFile& file, io::Diagn
 
 }  // namespace
 
-Result<PreparedJob> find_inputs(const io::JobFile& file, const std::string& path, bool fetch,
-                                const GlobalOptions& options, io::Diagnostics& diagnostics) {
+Result<PreparedJob> find_inputs(const formats::JobFile& file, const std::string& path, bool fetch,
+                                const GlobalOptions& options, base::Diagnostics& diagnostics) {
   return InputFinder(file, path, fetch, options).run(diagnostics);
 }
 
-Result<void> send_inputs(protocol::Client& client, PreparedJob& job, const io::JobFile& file,
-                         io::Diagnostics& diagnostics) {
+Result<void> send_inputs(protocol::Client& client, PreparedJob& job, const formats::JobFile& file,
+                         base::Diagnostics& diagnostics) {
   return for_each_input(job, file, diagnostics, [&](JobInput& input, const std::string& path) {
     return path.empty() ? Result<void>{} : send_input(client, input, path);
   });
 }
 
-Result<void> hash_inputs(PreparedJob& job, const io::JobFile& file, io::Diagnostics& diagnostics) {
+Result<void> hash_inputs(PreparedJob& job, const formats::JobFile& file,
+                         base::Diagnostics& diagnostics) {
   return for_each_input(job, file, diagnostics,
                         [](JobInput& input, const std::string& path) -> Result<void> {
                           if (path.empty()) return {};  // pinned, or from another job
-                          const auto digest = io::sha256_file(path);
+                          const auto digest = base::sha256_file(path);
                           if (!digest) return digest.error();
                           return note_digest(input, path, *digest);
                         });

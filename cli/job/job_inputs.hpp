@@ -5,7 +5,7 @@
 
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 #include "protocol/client.hpp"
 
 namespace nexa::cli {
@@ -28,16 +28,17 @@ struct PreparedJob {
 /// $NEXA_IPFS_GATEWAY and $NEXA_S3_ENDPOINT say where `ipfs://` and `s3://` are served, and the
 /// variables of AWS who asks. All errors go to `diagnostics`, at the place of the input; the result
 /// repeats the first. A signal ends it with `conflict`, which is no fault of an input.
-core::Result<PreparedJob> find_inputs(const io::JobFile& file, const std::string& path, bool fetch,
-                                      const GlobalOptions& options, io::Diagnostics& diagnostics);
+core::Result<PreparedJob> find_inputs(const formats::JobFile& file, const std::string& path,
+                                      bool fetch, const GlobalOptions& options,
+                                      base::Diagnostics& diagnostics);
 
 /// Hands all files to nexad, and notes what each of them is. Errors as above: `refused` for one
 /// that is not what its pin says.
-core::Result<void> send_inputs(protocol::Client& client, PreparedJob& job, const io::JobFile& file,
-                               io::Diagnostics& diagnostics);
+core::Result<void> send_inputs(protocol::Client& client, PreparedJob& job,
+                               const formats::JobFile& file, base::Diagnostics& diagnostics);
 
 /// Computes what each file is without sending it.
-core::Result<void> hash_inputs(PreparedJob& job, const io::JobFile& file,
-                               io::Diagnostics& diagnostics);
+core::Result<void> hash_inputs(PreparedJob& job, const formats::JobFile& file,
+                               base::Diagnostics& diagnostics);
 
 }  // namespace nexa::cli

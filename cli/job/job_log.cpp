@@ -5,8 +5,8 @@
 
 #include <cerrno>
 
+#include "base/os/posix_file.hpp"
 #include "cli/common/answer.hpp"
-#include "io/os/posix_file.hpp"
 
 namespace nexa::cli {
 
@@ -42,7 +42,7 @@ core::Result<std::string> read_job_log(protocol::Client& client, std::uint32_t j
                                   static_cast<off_t>(text.size()));
     if (count == 0) return text;
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return io::system_error("read", "the log", errno);
+    if (count < 0) return base::system_error("read", "the log", errno);
     text.append(buffer, 0, static_cast<std::size_t>(count));
   }
 }

@@ -12,25 +12,25 @@
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/hex.hpp"
 #include "cli/common/answer.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/attest/statement_names.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/hex.hpp"
+#include "verify/attest/assurance.hpp"
+#include "verify/attest/statement_names.hpp"
 
 namespace nexa::cli {
 namespace {
 
-/// Part by part, since a path in a result may be longer than `io::is_relative_path` allows.
+/// Part by part, since a path in a result may be longer than `verify::is_relative_path` allows.
 bool stays_below(std::string_view path) {
   for (std::size_t slash = path.find('/'); slash != std::string_view::npos;
        slash = path.find('/')) {
-    if (!io::is_relative_path(path.substr(0, slash))) return false;
+    if (!verify::is_relative_path(path.substr(0, slash))) return false;
     path.remove_prefix(slash + 1);
   }
-  return io::is_relative_path(path);
+  return verify::is_relative_path(path);
 }
 
 using core::ErrorCode;
@@ -44,14 +44,14 @@ constexpr mode_t plain_mode = 0666;
 constexpr mode_t executable_mode = 0777;
 
 /// Hands over all bytes of a file from its beginning.
-Result<void> read_all(const io::FileDescriptor& from, const std::string& what,
+Result<void> read_all(const base::FileDescriptor& from, const std::string& what,
                       const std::function<Result<void>(std::string_view)>& use) {
   std::string buffer(copy_bytes, '\0');
   for (off_t at = 0;;) {
     const ssize_t count = ::pread(from.get(), buffer.data(), buffer.size(), at);
     if (count == 0) return {};
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return io::system_error("read", what, errno);
+    if (count < 0) return base::system_error("read", what, errno);
     at += count;
     auto used = use(std::string_view(buffer).substr(0, static_cast<std::size_t>(count)));
     if (!used) return used;
@@ -85,7 +85,7 @@ class OutputWriter {
     if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
     const Answered entries = rows_in(answer->result, "files");
     if (entries.empty()) return std::move(written_);
-    if (auto made = io::make_folders(written_.folder); !made) return made.error();
+    if (auto made = base::make_folders(written_.folder); !made) return made.error();
     // Links come last, so that no file can be written through one.
     for (const bool links : {false, true}) {
       for (const Answered& entry : entries) {
@@ -107,8 +107,8 @@ class OutputWriter {
     }
     const std::string path = written_.folder + '/' + name;
     const std::string kind = text_in(entry, "kind");
-    if (kind == "folder") return io::make_folders(path);
-    if (auto made = io::make_folders(fs::path(path).parent_path().string()); !made) return made;
+    if (kind == "folder") return base::make_folders(path);
+    if (auto made = base::make_folders(fs::path(path).parent_path().string()); !made) return made;
     auto done = kind == "link" ? write_link(entry, name, path) : write_file(entry, name, path);
     if (done) written_.names.push_back(name);
     return done;
@@ -116,14 +116,14 @@ class OutputWriter {
 
   Result<void> write_link(const Answered& entry, const std::string& name, const std::string& path) {
     const std::string target = text_in(entry, "target");
-    if (!stays_inside(name, target) || to_hex(io::sha256(target)) != text_in(entry, "sha256")) {
+    if (!stays_inside(name, target) || to_hex(base::sha256(target)) != text_in(entry, "sha256")) {
       return make_error(ErrorCode::corrupt,
                         "the output '" + name + "' is a link to '" + target + "'",
                         "the link was not written because it does not match the accepted result");
     }
     std::error_code failure;
     fs::create_symlink(target, path, failure);
-    if (failure) return io::system_error("create the link", path, failure.value());
+    if (failure) return base::system_error("create the link", path, failure.value());
     return {};
   }
 
@@ -137,14 +137,14 @@ class OutputWriter {
                         "invalid response from nexad: missing output '" + name + "'");
     }
     const mode_t mode = flag_in(entry, "executable") ? executable_mode : plain_mode;
-    const io::FileDescriptor to(
+    const base::FileDescriptor to(
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
-    if (!to.is_open()) return io::system_error("write", path, errno);
-    io::Sha256Stream digest;
+    if (!to.is_open()) return base::system_error("write", path, errno);
+    base::Sha256Stream digest;
     auto copied = read_all(answer->descriptor, name, [&](std::string_view bytes) -> Result<void> {
       digest.add(bytes);
       written_.bytes += bytes.size();
-      if (!io::write_all(to.get(), bytes)) return io::system_error("write", path, errno);
+      if (!base::write_all(to.get(), bytes)) return base::system_error("write", path, errno);
       return {};
     });
     if (!copied) return copied;
@@ -190,7 +190,7 @@ Answered result_request(std::uint32_t job, std::uint32_t replica) {
 }
 
 bool is_unverified_listing(const Answered& listing) {
-  const auto assurance = io::assurance_in(listing);
+  const auto assurance = verify::assurance_in(listing);
   return assurance ? assurance->level == core::AssuranceLevel::unverified
                    : member(listing, "verified") == false;
 }
@@ -214,7 +214,7 @@ Result<WrittenOutputs> write_outputs(protocol::Client& client, std::uint32_t job
 Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t job,
                                       const std::string& file) {
   // A file that cannot be written is found before nexad packs anything.
-  auto archive = io::AtomicFile::create(file);
+  auto archive = base::AtomicFile::create(file);
   if (!archive) return archive.error();
   const auto answer = client.call("job.archive", Answered{{"job", job}});
   if (!answer) return answer.error();
@@ -234,7 +234,7 @@ Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t jo
     return make_error(ErrorCode::corrupt, "the archive has " + std::to_string(bytes) +
                                               " bytes instead of " + cell(answer->result, "bytes"));
   }
-  if (auto signed_it = io::write_file(file + ".minisig", text_in(answer->result, "signature"));
+  if (auto signed_it = base::write_file(file + ".minisig", text_in(answer->result, "signature"));
       !signed_it) {
     return signed_it.error();
   }

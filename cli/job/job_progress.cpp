@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "cli/common/table.hpp"
 #include "cli/sim/progress.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -118,7 +118,7 @@ std::string JobProgress::summary() const {
 std::vector<std::string> JobProgress::lines() const {
   const Clock::time_point now = Clock::now();
   const auto elapsed = [&](const State& state) {
-    return io::clock_text(std::chrono::duration<double>(now - state.since).count());
+    return base::clock_text(std::chrono::duration<double>(now - state.since).count());
   };
   std::vector<std::string> lines;
   if (jobs_count_ > most_lines) return {summary()};

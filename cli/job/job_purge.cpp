@@ -8,11 +8,11 @@
 #include <memory>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/sim/scenario_options.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -37,7 +37,7 @@ int purge_jobs(const PurgeArguments& given, const GlobalOptions& options) {
       deferred +=
           (deferred.empty() ? "" : " and ") + std::string(kind == "inputs" ? "inputs" : "outputs");
     }
-    io::print(
+    base::print(
         deferred.empty()
             ? fmt::format("job {}: purged\n", job)
             : fmt::format(
@@ -45,7 +45,7 @@ int purge_jobs(const PurgeArguments& given, const GlobalOptions& options) {
                   job, deferred));
   }
   if (options.json)
-    io::print(document_text(Answered{{"schema", "nexa.job_purge/1"}, {"purged", purged}}));
+    base::print(document_text(Answered{{"schema", "nexa.job_purge/1"}, {"purged", purged}}));
   return exit_done;
 }
 
@@ -76,8 +76,8 @@ std::string purged_line(const Answered& job) {
   }
   const std::string by =
       text_in(purged, "by").empty() ? "the retention limits" : cell(purged, "by");
-  return io::labelled_line("purged", fmt::format("{}, by {} at {}", fmt::join(kinds, ", "), by,
-                                                 time_cell(purged, "time_us")));
+  return base::labelled_line("purged", fmt::format("{}, by {} at {}", fmt::join(kinds, ", "), by,
+                                                   time_cell(purged, "time_us")));
 }
 
 }  // namespace nexa::cli

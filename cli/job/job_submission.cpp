@@ -6,15 +6,15 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
+#include "base/yaml/document.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/job/job_inputs.hpp"
 #include "core/error_names.hpp"
-#include "io/config/unused_settings.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
-#include "io/yaml/document.hpp"
+#include "formats/config/unused_settings.hpp"
 #include "tier/catalog.hpp"
 
 namespace nexa::cli {
@@ -27,32 +27,32 @@ constexpr std::string_view inputs_pointer = "/inputs/";
 
 /// The node that the last part of a pointer is about: an entry of a mapping, or an item.
 struct Step {
-  const io::YamlNode* node = nullptr;
-  io::YamlMark mark;
+  const base::YamlNode* node = nullptr;
+  base::YamlMark mark;
   int width = 1;
 };
 
-std::optional<Step> step_into(const io::YamlNode& node, const std::string& part) {
-  for (const io::YamlEntry& entry : node.entries) {
+std::optional<Step> step_into(const base::YamlNode& node, const std::string& part) {
+  for (const base::YamlEntry& entry : node.entries) {
     if (entry.key != part || entry.value == nullptr) continue;
     return Step{.node = entry.value, .mark = entry.mark, .width = static_cast<int>(part.size())};
   }
-  const auto index = io::parse_integer(part);
+  const auto index = base::parse_integer(part);
   if (!index || *index < 0 || static_cast<std::size_t>(*index) >= node.items.size()) {
     return std::nullopt;
   }
-  const io::YamlNode* const item = node.items[static_cast<std::size_t>(*index)];
+  const base::YamlNode* const item = node.items[static_cast<std::size_t>(*index)];
   return Step{.node = item, .mark = item->mark, .width = 1};
 }
 
 /// Where the deepest part of a pointer stands that the file has; the file where it has none of it.
-io::Place place_in(const io::JobFile& file, const std::string& pointer) {
-  io::Diagnostics ignored;
-  const auto document = io::parse_yaml(file.source, ignored);
+base::Place place_in(const formats::JobFile& file, const std::string& pointer) {
+  base::Diagnostics ignored;
+  const auto document = base::parse_yaml(file.source, ignored);
   if (!document || document->is_empty()) return file.whole;
-  io::Place place = file.whole;
+  base::Place place = file.whole;
   place.line = 0;
-  const io::YamlNode* at = &document->root();
+  const base::YamlNode* at = &document->root();
   for (std::size_t begin = 1; begin <= pointer.size();) {
     const std::size_t end = std::min(pointer.find('/', begin), pointer.size());
     const auto step = step_into(*at, pointer.substr(begin, end - begin));
@@ -76,8 +76,8 @@ std::vector<std::size_t> inputs_of(const PreparedJob& job) {
 }  // namespace
 
 bool JobSubmission::load() {
-  auto file = io::load_job(path_, diagnostics_, [](const std::string& image) {
-    return io::look_up_image(image, false);
+  auto file = formats::load_job(path_, diagnostics_, [](const std::string& image) {
+    return formats::look_up_image(image, false);
   });
   if (!file) {
     if (diagnostics_.ok()) diagnostics_.add(file.error());
@@ -117,7 +117,8 @@ Result<Answered> JobSubmission::try_out(protocol::Client& client) {
 Result<Answered> JobSubmission::ask(protocol::Client& client,
                                     const core::JobDescription& description,
                                     const std::vector<std::size_t>& input_of, bool dry_run) {
-  Answered with{{"description", Answered::parse(io::to_json(description))}, {"dry_run", dry_run}};
+  Answered with{{"description", Answered::parse(formats::to_json(description))},
+                {"dry_run", dry_run}};
   // Whoever is interrupted now has to know which jobs to cancel: the answer comes at once, since
   // the inputs are there.
   client.set_tick({});
@@ -125,9 +126,9 @@ Result<Answered> JobSubmission::ask(protocol::Client& client,
   client.set_tick([] { return !StopSignals::stop_wanted(); });
   if (answer) {
     for (const Answered& warning : rows_in(answer->result, "warnings")) {
-      const io::UnusedSetting setting{place_of(text_in(warning, "pointer"), input_of),
-                                      text_in(warning, "message"), text_in(warning, "hint")};
-      if (!options_.quiet) io::print_note("warning", io::warning_line(setting));
+      const formats::UnusedSetting setting{place_of(text_in(warning, "pointer"), input_of),
+                                           text_in(warning, "message"), text_in(warning, "hint")};
+      if (!options_.quiet) base::print_note("warning", formats::warning_line(setting));
     }
     return std::move(answer->result);
   }
@@ -157,14 +158,14 @@ core::ErrorCode JobSubmission::code_of(core::ErrorCode told, const std::string& 
   return is_known ? core::ErrorCode::unsatisfiable : told;
 }
 
-io::Place JobSubmission::place_of(const std::string& given,
-                                  const std::vector<std::size_t>& input_of) const {
+base::Place JobSubmission::place_of(const std::string& given,
+                                    const std::vector<std::size_t>& input_of) const {
   const bool with_description = given.starts_with(description_pointer);
   const std::string pointer = with_description ? given.substr(description_pointer.size()) : given;
   if (pointer.starts_with(inputs_pointer)) {
     // Inputs are numbered as they were sent, where a folder is as many as it has files.
     const std::string rest = pointer.substr(inputs_pointer.size());
-    const auto index = io::parse_integer(rest.substr(0, rest.find('/')));
+    const auto index = base::parse_integer(rest.substr(0, rest.find('/')));
     if (index && *index >= 0 && static_cast<std::size_t>(*index) < input_of.size()) {
       return file_->inputs.at(input_of[static_cast<std::size_t>(*index)]);
     }

@@ -8,7 +8,7 @@
 #include "cli/common/answer.hpp"
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 #include "protocol/client.hpp"
 
 namespace nexa::cli {
@@ -33,7 +33,7 @@ class JobSubmission {
   [[nodiscard]] std::optional<core::ErrorCode> refusal_of(const Answered& tried) const;
 
   [[nodiscard]] const core::JobDescription& job() const { return file_->job; }
-  [[nodiscard]] const io::Diagnostics& diagnostics() const { return diagnostics_; }
+  [[nodiscard]] const base::Diagnostics& diagnostics() const { return diagnostics_; }
   /// Prints what went wrong, and gives the exit code.
   [[nodiscard]] int report(const core::Error& error) const;
 
@@ -41,13 +41,13 @@ class JobSubmission {
   core::Result<Answered> ask(protocol::Client& client, const core::JobDescription& description,
                              const std::vector<std::size_t>& input_of, bool dry_run);
   [[nodiscard]] core::ErrorCode code_of(core::ErrorCode told, const std::string& pointer) const;
-  [[nodiscard]] io::Place place_of(const std::string& pointer,
-                                   const std::vector<std::size_t>& input_of) const;
+  [[nodiscard]] base::Place place_of(const std::string& pointer,
+                                     const std::vector<std::size_t>& input_of) const;
 
   std::string path_;
   const GlobalOptions& options_;
-  std::optional<io::JobFile> file_;
-  io::Diagnostics diagnostics_;
+  std::optional<formats::JobFile> file_;
+  base::Diagnostics diagnostics_;
 };
 
 /// The numbers of the jobs of an answer to `job.submit`.

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
@@ -16,7 +17,6 @@
 #include "cli/job/assurance_report.hpp"
 #include "cli/job/verdict_report.hpp"
 #include "cli/sim/scenario_options.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -145,11 +145,12 @@ int cancel_jobs(const JobsArguments& given, const GlobalOptions& options) {
     if (!answer) return report_call_error(answer.error(), options);
     cancelled.push_back(Answered{{"job", job}, {"state", member(answer->result, "state")}});
     if (!options.json && !options.quiet) {
-      io::print(fmt::format("job {}: {}\n", job, cell(answer->result, "state")));
+      base::print(fmt::format("job {}: {}\n", job, cell(answer->result, "state")));
     }
   }
   if (options.json) {
-    io::print(document_text(Answered{{"schema", "nexa.cancel/1"}, {"jobs", std::move(cancelled)}}));
+    base::print(
+        document_text(Answered{{"schema", "nexa.cancel/1"}, {"jobs", std::move(cancelled)}}));
   }
   return exit_done;
 }

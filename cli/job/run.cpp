@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
@@ -25,8 +26,7 @@
 #include "cli/job/job_submission.hpp"
 #include "cli/job/job_wait.hpp"
 #include "cli/job/verdict_report.hpp"
-#include "io/config/unused_settings.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/unused_settings.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -97,8 +97,8 @@ class RunCommand {
     }
     const std::string cluster =
         wanted.cluster.empty() ? kept_cluster_of(own_->state()) : wanted.cluster;
-    for (const std::string& line : io::cluster_file_warnings(cluster)) {
-      if (!options_.quiet) io::print_note("warning", line);
+    for (const std::string& line : formats::cluster_file_warnings(cluster)) {
+      if (!options_.quiet) base::print_note("warning", line);
     }
     return connect_daemon(own_->socket());
   }
@@ -123,7 +123,7 @@ class RunCommand {
         return report_call_error(told.error(), options_);
       }
     }
-    if (options_.json) io::print(document_text(document_));
+    if (options_.json) base::print(document_text(document_));
     return all_accepted(*waited) ? exit_done : exit_failed;
   }
 
@@ -137,8 +137,8 @@ class RunCommand {
       }
     }
     const core::Error error = core::make_error(
-        core::ErrorCode::conflict,
-        fmt::format("interrupted; {} of {} cancelled", cancelled, io::counted(jobs.size(), "job")));
+        core::ErrorCode::conflict, fmt::format("interrupted; {} of {} cancelled", cancelled,
+                                               base::counted(jobs.size(), "job")));
     report_error(error, options_);
     return interrupted_exit_code();
   }
@@ -164,24 +164,24 @@ class RunCommand {
       row["files"] = written->names;
       text +=
           written->names.empty()
-              ? io::labelled_line("outputs", "none")
-              : io::labelled_line(
-                    "outputs", fmt::format("{} in {}", io::counted(written->names.size(), "file"),
+              ? base::labelled_line("outputs", "none")
+              : base::labelled_line(
+                    "outputs", fmt::format("{} in {}", base::counted(written->names.size(), "file"),
                                            written->folder));
       if (!given_.archive.empty()) {
         if (auto done = write_result_archive(client, job, given_.archive); !done) {
           return done.error();
         }
         row["archive"] = given_.archive;
-        text += io::labelled_line("archive", given_.archive);
+        text += base::labelled_line("archive", given_.archive);
       }
     }
     text += assurance_lines(verdict) + unverified_text(verdict) +
             host_class_text(verdict, SubmittedBy::job_file) +
-            io::labelled_line("cost", cost_cell(verdict));
+            base::labelled_line("cost", cost_cell(verdict));
     row["verdict"] = document_of("nexa.job_verdict/1", verdict);
     document_["jobs"].push_back(std::move(row));
-    if (!options_.json && !options_.quiet) io::print(text);
+    if (!options_.json && !options_.quiet) base::print(text);
     std::fflush(stdout);
     if (!options_.json) fmt::print(stderr, "{}", warnings);
     return {};

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
@@ -16,8 +17,7 @@
 #include "cli/job/assurance_report.hpp"
 #include "cli/job/job_submission.hpp"
 #include "cli/job/job_wait.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/text/words.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -33,8 +33,8 @@ struct SubmitArguments {
 std::string quote_text(const Answered& answer) {
   const Answered& quote = member(answer, "quote");
   if (!quote.is_object()) return "";
-  return io::labelled_line("maximum cost", cell(quote, "worst_case")) +
-         io::labelled_line("per replica", cell(quote, "per_replica"));
+  return base::labelled_line("maximum cost", cell(quote, "worst_case")) +
+         base::labelled_line("per replica", cell(quote, "per_replica"));
 }
 
 std::string dry_run_text(const Answered& answer, bool is_refused) {
@@ -71,8 +71,8 @@ std::string submitted_text(const std::vector<std::uint32_t>& jobs, const GlobalO
 
 std::string ended_job_line(const Answered& job) {
   std::string text = fmt::format("job {}: {}", cell(job, "job"), cell(job, "outcome"));
-  if (const auto assurance = io::assurance_in(job)) {
-    text += ", " + shown(io::assurance_text(*assurance));
+  if (const auto assurance = verify::assurance_in(job)) {
+    text += ", " + shown(verify::assurance_text(*assurance));
   }
   return text + '\n';
 }
@@ -98,21 +98,21 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
         core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID"),
         options);
   }
-  if (!options.json) io::print(submitted_text(jobs, options));
+  if (!options.json) base::print(submitted_text(jobs, options));
   if (!given.wait) {
-    if (options.json) io::print(document_text(document_of("nexa.submit/1", *answer)));
+    if (options.json) base::print(document_text(document_of("nexa.submit/1", *answer)));
     return exit_done;
   }
   const auto waited = wait_for_jobs(link->client, jobs, options);
   if (!waited) return report_call_error(waited.error(), options);
   if (options.json) {
     (*answer)["ended"] = rows_in(*waited, "jobs");
-    io::print(document_text(document_of("nexa.submit/1", *answer)));
+    base::print(document_text(document_of("nexa.submit/1", *answer)));
   } else if (!options.quiet && !options.parsable) {
     for (const Answered& job : rows_in(*waited, "jobs")) {
-      io::print(ended_job_line(job));
+      base::print(ended_job_line(job));
     }
-    io::print(uncompared_note(*waited));
+    base::print(uncompared_note(*waited));
   }
   return all_accepted(*waited) ? exit_done : exit_failed;
 }

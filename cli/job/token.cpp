@@ -8,12 +8,12 @@
 #include <memory>
 #include <string>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 #include "protocol/credentials.hpp"
 
 namespace nexa::cli {
@@ -30,7 +30,7 @@ struct TokenArguments {
 
 int create_token(const TokenArguments& given, const GlobalOptions& options) {
   const bool is_for_ever = given.expires == "never";
-  const auto lifetime = is_for_ever ? core::Duration{} : io::parse_duration(given.expires);
+  const auto lifetime = is_for_ever ? core::Duration{} : base::parse_duration(given.expires);
   if (!lifetime) return report_error(lifetime.error(), options);
   const std::int64_t seconds =
       std::max<std::int64_t>(std::chrono::ceil<std::chrono::seconds>(*lifetime).count(), 1);
@@ -39,10 +39,10 @@ int create_token(const TokenArguments& given, const GlobalOptions& options) {
   if (!given.user.empty()) with["user"] = given.user;
   const auto text = [&](const Answered& token) {
     if (!options.quiet) {
-      io::print_note("note",
-                     fmt::format("token {} of {}, valid until {}; it is not shown again",
-                                 cell(token, "id"), cell(token, "user"),
-                                 is_for_ever ? "it is revoked" : time_cell(token, "expires_us")));
+      base::print_note("note",
+                       fmt::format("token {} of {}, valid until {}; it is not shown again",
+                                   cell(token, "id"), cell(token, "user"),
+                                   is_for_ever ? "it is revoked" : time_cell(token, "expires_us")));
     }
     return cell(token, "token") + '\n';
   };

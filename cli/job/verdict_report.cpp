@@ -8,13 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/table.hpp"
 #include "cli/job/assurance_report.hpp"
 #include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_purge.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -47,7 +47,7 @@ std::string ground_cell(const Answered& replica) {
 std::string ledger_text(const Answered& verdict, const GlobalOptions& options) {
   const Answered& ledger = member(verdict, "ledger");
   if (!ledger.is_object()) return "";
-  std::string text = io::labelled_line("ledger", cell(ledger, "journal"));
+  std::string text = base::labelled_line("ledger", cell(ledger, "journal"));
   Table table({"ENTRY", "WHAT", "KIND", "AMOUNT", "FROM", "TO"});
   for (const Answered& entry : rows_in(ledger, "entries")) {
     table.add({cell(entry, "entry"), cell(entry, "what"), cell(entry, "kind"),
@@ -94,8 +94,8 @@ std::string verdict_comparisons(const Answered& verdict, bool all) {
     std::string line = fmt::format("{} {} {}", cell(each, "a"), flag_in(each, "equal") ? "=" : "≠",
                                    cell(each, "b"));
     if (!text_in(each, "reason").empty()) line += "  " + cell(each, "reason");
-    if (distance) line += "  distance " + io::decimal_text(*distance, 6);
-    text += io::labelled_line(text.empty() ? "compared" : "", line);
+    if (distance) line += "  distance " + base::decimal_text(*distance, 6);
+    text += base::labelled_line(text.empty() ? "compared" : "", line);
   }
   return text;
 }
@@ -133,34 +133,34 @@ std::string cost_cell(const Answered& verdict) {
   core::Credits cost;
   bool any = false;
   for (const char* name : {"reward", "fee", "arbitration", "bounty_paid"}) {
-    const auto amount = io::parse_credits(text_in(money, name));
+    const auto amount = base::parse_credits(text_in(money, name));
     if (!amount) continue;
     cost += *amount;
     any = true;
   }
   if (!any) return "-";
-  const auto held = io::parse_credits(text_in(money, "in_escrow"));
-  return io::to_text(cost) + (held && *held > core::Credits{} ? " so far" : "");
+  const auto held = base::parse_credits(text_in(money, "in_escrow"));
+  return base::to_text(cost) + (held && *held > core::Credits{} ? " so far" : "");
 }
 
 std::string verdict_text(const Answered& verdict, const GlobalOptions& options) {
   if (options.parsable) return verdict_replicas(verdict, options);
   std::string text = verdict_line(verdict) + assurance_lines(verdict);
   if (!text_in(verdict, "digest").empty()) {
-    text += io::labelled_line("digest", cell(verdict, "digest"));
-    text += io::labelled_line("canonical", "replica " + cell(verdict, "canonical"));
+    text += base::labelled_line("digest", cell(verdict, "digest"));
+    text += base::labelled_line("canonical", "replica " + cell(verdict, "canonical"));
   }
-  text += io::labelled_line("decided", time_cell(verdict, "decided_us")) + purged_line(verdict);
+  text += base::labelled_line("decided", time_cell(verdict, "decided_us")) + purged_line(verdict);
   text += verdict_replicas(verdict, options);
   text += verdict_comparisons(verdict, true);
   text += diagnosis_text(verdict, SubmittedBy::job_file) +
           host_class_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
           unverified_text(verdict) + warnings_text(verdict);
   const std::string money = money_text(verdict);
-  if (!money.empty()) text += io::labelled_line("credits", money);
+  if (!money.empty()) text += base::labelled_line("credits", money);
   text += ledger_text(verdict, options);
   for (const Answered& revised : rows_in(verdict, "revised")) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "revised",
         fmt::format("{}  {}: the result {}", time_cell(revised, "time_us"), cell(revised, "why"),
                     flag_in(revised, "canonical_changed") ? "was replaced" : "stands"));

@@ -6,17 +6,17 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "base/crypto/minisign.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/ledger/attest_verify.hpp"
 #include "cli/ledger/signing.hpp"
-#include "io/attest/archive.hpp"
-#include "io/attest/statement.hpp"
-#include "io/crypto/minisign.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/words.hpp"
+#include "verify/attest/archive.hpp"
+#include "verify/attest/statement.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -32,16 +32,16 @@ struct SignArguments {
 };
 
 int sign_statement(const SignArguments& arguments, const GlobalOptions& options) {
-  Result<std::string> text = io::read_file(arguments.statement, most_statement_bytes);
+  Result<std::string> text = base::read_file(arguments.statement, most_statement_bytes);
   if (!text) return report_error(text.error(), options);
   // A statement that nobody could read is not worth a signature.
-  const auto statement = io::parse_unverified_statement(*text, arguments.statement);
+  const auto statement = verify::parse_unverified_statement(*text, arguments.statement);
   if (!statement) return report_error(statement.error(), options);
-  const Result<io::NoteSigner> signer = load_document_signer(arguments.key, options);
+  const Result<base::NoteSigner> signer = load_document_signer(arguments.key, options);
   if (!signer) return report_error(signer.error(), options);
-  const io::Envelope envelope = io::sign_envelope(std::string(io::statement_payload_type),
-                                                  *std::move(text), signer->signing_key());
-  std::fputs((io::to_json(envelope) + '\n').c_str(), stdout);
+  const verify::Envelope envelope = verify::sign_envelope(
+      std::string(verify::statement_payload_type), *std::move(text), signer->signing_key());
+  std::fputs((verify::to_json(envelope) + '\n').c_str(), stdout);
   return exit_done;
 }
 
@@ -51,24 +51,24 @@ struct ArchiveArguments {
   std::string key;
 };
 
-Result<void> sign_archive(const ArchiveArguments& arguments, const io::NoteSigner& signer) {
-  const io::PublicKey& key = signer.key().key();
+Result<void> sign_archive(const ArchiveArguments& arguments, const base::NoteSigner& signer) {
+  const base::PublicKey& key = signer.key().key();
   const std::string name = arguments.file.substr(arguments.file.rfind('/') + 1);
-  auto signature = io::minisign_sign(
-      arguments.file, signer.signing_key(), io::minisign_id(key), "nexapod result archive",
+  auto signature = base::minisign_sign(
+      arguments.file, signer.signing_key(), base::minisign_id(key), "nexapod result archive",
       "file:" + name + "\tsigner:" + signer.key().name() + "\thashed");
   if (!signature) return signature.error();
-  return io::write_file(arguments.file + ".minisig", *signature);
+  return base::write_file(arguments.file + ".minisig", *signature);
 }
 
 int archive_result(const ArchiveArguments& arguments, const GlobalOptions& options) {
-  std::optional<io::NoteSigner> signer;
+  std::optional<base::NoteSigner> signer;
   if (!arguments.key.empty()) {
-    Result<io::NoteSigner> loaded = load_document_signer(arguments.key, options);
+    Result<base::NoteSigner> loaded = load_document_signer(arguments.key, options);
     if (!loaded) return report_error(loaded.error(), options);
     signer = *std::move(loaded);
   }
-  const Result<void> written = io::write_archive(arguments.folder, arguments.file);
+  const Result<void> written = verify::write_archive(arguments.folder, arguments.file);
   if (!written) return report_error(written.error(), options);
   if (signer) {
     if (auto done = sign_archive(arguments, *signer); !done) {
@@ -82,8 +82,8 @@ int archive_result(const ArchiveArguments& arguments, const GlobalOptions& optio
                         {"signature", signer ? Json(signature) : Json(nullptr)}};
     std::fputs((document.dump(2) + '\n').c_str(), stdout);
   } else {
-    io::print(io::plain_line("wrote " + arguments.file + (signer ? " and " + signature : "")) +
-              '\n');
+    base::print(base::plain_line("wrote " + arguments.file + (signer ? " and " + signature : "")) +
+                '\n');
   }
   return exit_done;
 }

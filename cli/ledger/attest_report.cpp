@@ -4,74 +4,74 @@
 
 #include <nlohmann/json.hpp>
 
-#include "io/attest/assurance.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/rfc3339.hpp"
-#include "io/text/words.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/rfc3339.hpp"
+#include "base/text/words.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-const std::string* job_of(const io::BundleReport& found) {
+const std::string* job_of(const verify::BundleReport& found) {
   if (found.verdict) return &found.verdict->verdict.job;
   return found.attestations.empty() ? nullptr
                                     : &found.attestations.front().attestation.invocation.job;
 }
 
-std::string conclusion(const io::BundleReport& found) {
+std::string conclusion(const verify::BundleReport& found) {
   if (!found.holds()) {
     const std::size_t count = found.failures.size();
-    return fmt::format("NOT VERIFIED: {} failed\n", io::counted(count, "check"));
+    return fmt::format("NOT VERIFIED: {} failed\n", base::counted(count, "check"));
   }
   if (!found.verdict) {
     return fmt::format("valid: {}, no verdict, so the result is unverified\n",
-                       io::counted(found.attestations.size(), "attestation"));
+                       base::counted(found.attestations.size(), "attestation"));
   }
-  const io::JobVerdict& verdict = found.verdict->verdict;
-  const core::Assurance assurance = io::proven_assurance(found);
+  const verify::JobVerdict& verdict = found.verdict->verdict;
+  const core::Assurance assurance = verify::proven_assurance(found);
   if (!assurance.is_verified()) {
     const bool is_alone = assurance.level == core::AssuranceLevel::node_record;
     return fmt::format("all checks passed, but the result {} is {}\n{}", to_text(verdict.canonical),
-                       io::assurance_text(assurance),
-                       is_alone ? fmt::format("     = help: {}\n", io::comparison_hint) : "");
+                       verify::assurance_text(assurance),
+                       is_alone ? fmt::format("     = help: {}\n", verify::comparison_hint) : "");
   }
   std::string text = fmt::format(
       "verified{}: {} for the canonical result {}\n", verdict.unverified.empty() ? "" : " in part",
-      io::counted(assurance.compared_with + 1, "node"), to_text(verdict.canonical));
-  for (const io::UnverifiedPart& each : verdict.unverified) {
+      base::counted(assurance.compared_with + 1, "node"), to_text(verdict.canonical));
+  for (const verify::UnverifiedPart& each : verdict.unverified) {
     text += fmt::format("  not compared, so not verified: {}: {}\n", each.path, each.part);
   }
   return text;
 }
 
-std::string bundle_failure_text(const AttestReport& report, const io::BundleFailure& failure) {
+std::string bundle_failure_text(const AttestReport& report, const verify::BundleFailure& failure) {
   std::string text = report.bundle;
   if (failure.line > 0) text += ':' + std::to_string(failure.line);
-  text = io::plain_line(text + ": " + failure.check + ": " + failure.message) + '\n';
+  text = base::plain_line(text + ": " + failure.check + ": " + failure.message) + '\n';
   if (!failure.hint.empty()) text += "     = help: " + failure.hint + '\n';
   return text;
 }
 
-Json outputs_json(const std::vector<io::OutputFile>& outputs) {
+Json outputs_json(const std::vector<verify::OutputFile>& outputs) {
   Json list = Json::array();
-  for (const io::OutputFile& output : outputs) {
+  for (const verify::OutputFile& output : outputs) {
     list.push_back(Json{{"name", output.name}, {"sha256", to_hex(output.sha256)}});
   }
   return list;
 }
 
 Json optional_time(const std::optional<core::Time>& time) {
-  return time ? Json(io::utc_text(*time)) : Json(nullptr);
+  return time ? Json(base::utc_text(*time)) : Json(nullptr);
 }
 
-Json to_json(const io::CheckedAttestation& checked) {
-  const io::ResultAttestation& attestation = checked.attestation;
+Json to_json(const verify::CheckedAttestation& checked) {
+  const verify::ResultAttestation& attestation = checked.attestation;
   Json json{{"line", checked.line},
             {"invocation", to_text(attestation.invocation)},
             {"node", attestation.node},
-            {"key_id", io::envelope_key_id(checked.key)},
+            {"key_id", verify::envelope_key_id(checked.key)},
             {"outputs", outputs_json(attestation.outputs)}};
   json["contract"] = nullptr;
   json["comparator"] = nullptr;
@@ -84,18 +84,18 @@ Json to_json(const io::CheckedAttestation& checked) {
   return json;
 }
 
-Json invocations_json(const std::vector<io::Invocation>& invocations) {
+Json invocations_json(const std::vector<verify::Invocation>& invocations) {
   Json list = Json::array();
-  for (const io::Invocation& each : invocations) list.push_back(to_text(each));
+  for (const verify::Invocation& each : invocations) list.push_back(to_text(each));
   return list;
 }
 
-Json to_json(const io::CheckedVerdict& checked, std::uint32_t quorum) {
-  const io::JobVerdict& verdict = checked.verdict;
+Json to_json(const verify::CheckedVerdict& checked, std::uint32_t quorum) {
+  const verify::JobVerdict& verdict = checked.verdict;
   Json json{{"line", checked.line},
             {"verifier", verdict.verifier},
-            {"key_id", io::envelope_key_id(checked.key)},
-            {"time", io::utc_text(verdict.time)},
+            {"key_id", verify::envelope_key_id(checked.key)},
+            {"time", base::utc_text(verdict.time)},
             {"contract", to_hex(verdict.contract)},
             {"policy", to_hex(verdict.policy)},
             {"properties", verdict.properties},
@@ -104,7 +104,7 @@ Json to_json(const io::CheckedVerdict& checked, std::uint32_t quorum) {
             {"invalid", invocations_json(verdict.invalid)},
             {"outputs", outputs_json(verdict.outputs)},
             {"nodes_behind", quorum}};
-  for (const io::UnverifiedPart& each : verdict.unverified) {
+  for (const verify::UnverifiedPart& each : verdict.unverified) {
     json["unverified"].push_back(Json{{"path", each.path}, {"part", each.part}});
   }
   return json;
@@ -113,20 +113,20 @@ Json to_json(const io::CheckedVerdict& checked, std::uint32_t quorum) {
 }  // namespace
 
 std::string to_text(const AttestReport& report) {
-  const io::BundleReport& found = report.found;
+  const verify::BundleReport& found = report.found;
   const std::string* job = job_of(found);
   std::string text =
       fmt::format("{}: {}\n", report.bundle, job != nullptr ? "job " + *job : "unknown job");
-  for (const io::CheckedAttestation& each : found.attestations) {
+  for (const verify::CheckedAttestation& each : found.attestations) {
     text +=
         fmt::format("  line {}  {}  {}, {}\n", each.line, to_text(each.attestation.invocation),
-                    each.attestation.node, io::counted(each.attestation.outputs.size(), "file"));
+                    each.attestation.node, base::counted(each.attestation.outputs.size(), "file"));
   }
   if (found.verdict) {
-    const io::JobVerdict& verdict = found.verdict->verdict;
+    const verify::JobVerdict& verdict = found.verdict->verdict;
     text += fmt::format("  line {}  verdict by {}, {}\n", found.verdict->line, verdict.verifier,
-                        io::utc_text(verdict.time));
-    for (const io::OutputFile& output : verdict.outputs) {
+                        base::utc_text(verdict.time));
+    for (const verify::OutputFile& output : verdict.outputs) {
       text += fmt::format("  sha256 {}  {}\n", to_hex(output.sha256), output.name);
     }
   }
@@ -134,16 +134,16 @@ std::string to_text(const AttestReport& report) {
     text += "  archive signed: " + report.archive_comment + '\n';
   }
   for (const std::string& note : found.notes) text += "  note: " + note + '\n';
-  for (const io::BundleFailure& failure : found.failures) {
+  for (const verify::BundleFailure& failure : found.failures) {
     text += bundle_failure_text(report, failure);
   }
   return text + conclusion(found);
 }
 
 std::string to_json(const AttestReport& report) {
-  const io::BundleReport& found = report.found;
+  const verify::BundleReport& found = report.found;
   const std::string* job = job_of(found);
-  const core::Assurance assurance = io::proven_assurance(found);
+  const core::Assurance assurance = verify::proven_assurance(found);
   Json document{{"schema", "nexa.attest_verify/1"},
                 {"verified", found.verdict ? assurance.is_verified() : found.holds()},
                 {"bundle", report.bundle},
@@ -154,7 +154,7 @@ std::string to_json(const AttestReport& report) {
                 {"failures", Json::array()},
                 {"notes", found.notes},
                 {"checks_passed", found.holds()},
-                {"assurance", io::assurance_json(assurance)}};
+                {"assurance", verify::assurance_json(assurance)}};
   if (found.verdict) document["verdict"] = to_json(*found.verdict, found.quorum);
   for (const auto& each : found.attestations) document["attestations"].push_back(to_json(each));
   if (report.archive) {
@@ -162,7 +162,7 @@ std::string to_json(const AttestReport& report) {
         {"path", *report.archive},
         {"signed", report.archive_comment.empty() ? Json(nullptr) : Json(report.archive_comment)}};
   }
-  for (const io::BundleFailure& each : found.failures) {
+  for (const verify::BundleFailure& each : found.failures) {
     document["failures"].push_back(Json{{"check", each.check},
                                         {"line", each.line > 0 ? Json(each.line) : Json(nullptr)},
                                         {"message", each.message},

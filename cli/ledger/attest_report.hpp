@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "io/attest/check.hpp"
+#include "verify/attest/check.hpp"
 
 namespace nexa::cli {
 
@@ -13,7 +13,7 @@ struct AttestReport {
   std::optional<std::string> archive;
   /// What the archive's signature says of itself; empty where there is no signature.
   std::string archive_comment;
-  io::BundleReport found;
+  verify::BundleReport found;
 };
 
 /// Lines for a person. What does not hold stands at the end, with its place in the bundle.

@@ -4,15 +4,15 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/crypto/minisign.hpp"
+#include "base/crypto/public_key_text.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/ledger/attest_report.hpp"
-#include "io/attest/archive.hpp"
-#include "io/attest/key_records.hpp"
-#include "io/crypto/minisign.hpp"
-#include "io/crypto/public_key_text.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/words.hpp"
+#include "verify/attest/archive.hpp"
+#include "verify/attest/key_records.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -31,17 +31,17 @@ Error usage(std::string message, std::string hint) {
           .where = {}};
 }
 
-Result<std::vector<io::NoteKey>> all_keys(const std::vector<std::string>& arguments) {
-  std::vector<io::NoteKey> keys;
+Result<std::vector<base::NoteKey>> all_keys(const std::vector<std::string>& arguments) {
+  std::vector<base::NoteKey> keys;
   for (const std::string& argument : arguments) {
-    const auto read = io::read_public_keys(argument);
+    const auto read = base::read_public_keys(argument);
     if (!read) return read.error();
     keys.insert(keys.end(), read->begin(), read->end());
   }
   return keys;
 }
 
-Result<void> read_registry(const AttestVerifyArguments& arguments, io::BundleTrust& trust) {
+Result<void> read_registry(const AttestVerifyArguments& arguments, verify::BundleTrust& trust) {
   if (arguments.registry.empty()) {
     if (arguments.log.empty() && arguments.registrar.empty() && !arguments.log_index) return {};
     return usage("--log, --registrar and --index require --registry",
@@ -51,21 +51,21 @@ Result<void> read_registry(const AttestVerifyArguments& arguments, io::BundleTru
     return usage("--registry requires --log, --registrar and --index",
                  "they specify the log name, the registrar's key and the result's log index");
   }
-  const auto registrar = io::read_public_keys(arguments.registrar);
+  const auto registrar = base::read_public_keys(arguments.registrar);
   if (!registrar) return registrar.error();
   if (registrar->size() != 1) return usage("--registrar specifies more than one key", "");
-  const auto text = io::read_file(arguments.registry, most_registry_bytes);
+  const auto text = base::read_file(arguments.registry, most_registry_bytes);
   if (!text) return text.error();
-  auto registry =
-      io::parse_key_registry(*text, arguments.registry, arguments.log, registrar->front().key());
+  auto registry = verify::parse_key_registry(*text, arguments.registry, arguments.log,
+                                             registrar->front().key());
   if (!registry) return registry.error();
   trust.registry = *std::move(registry);
   trust.log_index = *arguments.log_index;
   return {};
 }
 
-Result<io::BundleTrust> read_trust(const AttestVerifyArguments& arguments) {
-  io::BundleTrust trust;
+Result<verify::BundleTrust> read_trust(const AttestVerifyArguments& arguments) {
+  verify::BundleTrust trust;
   auto nodes = all_keys(arguments.keys);
   if (!nodes) return nodes.error();
   trust.nodes = *std::move(nodes);
@@ -84,17 +84,17 @@ Result<io::BundleTrust> read_trust(const AttestVerifyArguments& arguments) {
   return trust;
 }
 
-Result<std::vector<io::HeldFile>> hash_artifacts(const std::vector<std::string>& arguments) {
-  std::vector<io::HeldFile> files;
+Result<std::vector<verify::HeldFile>> hash_artifacts(const std::vector<std::string>& arguments) {
+  std::vector<verify::HeldFile> files;
   for (const std::string& argument : arguments) {
-    io::HeldFile file{.path = argument, .name = {}, .sha256 = {}};
+    verify::HeldFile file{.path = argument, .name = {}, .sha256 = {}};
     std::error_code ignored;
     const std::size_t equals = argument.find('=');
     if (equals != std::string::npos && !std::filesystem::exists(argument, ignored)) {
       file.name = argument.substr(0, equals);
       file.path = argument.substr(equals + 1);
     }
-    const auto digest = io::sha256_file(file.path);
+    const auto digest = base::sha256_file(file.path);
     if (!digest) return digest.error();
     file.sha256 = *digest;
     files.push_back(std::move(file));
@@ -103,36 +103,36 @@ Result<std::vector<io::HeldFile>> hash_artifacts(const std::vector<std::string>&
 }
 
 /// Keys for the archive's signature: those that were given for it, and those of verifiers.
-Result<std::vector<io::PublicKey>> archive_keys(const AttestVerifyArguments& arguments,
-                                                const io::BundleTrust& trust) {
-  std::vector<io::PublicKey> keys;
-  for (const io::NoteKey& key : trust.verifiers) keys.push_back(key.key());
+Result<std::vector<base::PublicKey>> archive_keys(const AttestVerifyArguments& arguments,
+                                                  const verify::BundleTrust& trust) {
+  std::vector<base::PublicKey> keys;
+  for (const base::NoteKey& key : trust.verifiers) keys.push_back(key.key());
   for (const std::string& argument : arguments.archive_keys) {
     std::error_code ignored;
     std::string text = argument;
     if (std::filesystem::exists(argument, ignored)) {
-      auto read = io::read_file(argument, most_signature_bytes);
+      auto read = base::read_file(argument, most_signature_bytes);
       if (!read) return read.error();
       text = *std::move(read);
     }
-    if (const auto minisign = io::parse_minisign_key(text)) {
+    if (const auto minisign = base::parse_minisign_key(text)) {
       keys.push_back(minisign->key);
       continue;
     }
-    const auto named = io::read_public_keys(argument);
+    const auto named = base::read_public_keys(argument);
     if (!named) return named.error();
-    for (const io::NoteKey& key : *named) keys.push_back(key.key());
+    for (const base::NoteKey& key : *named) keys.push_back(key.key());
   }
   return keys;
 }
 
 /// Checks `<archive>.minisig` where it is, and must be if a key for it was given.
-Result<void> check_signature(const AttestVerifyArguments& arguments, const io::BundleTrust& trust,
-                             AttestReport& report) {
+Result<void> check_signature(const AttestVerifyArguments& arguments,
+                             const verify::BundleTrust& trust, AttestReport& report) {
   const auto keys = archive_keys(arguments, trust);
   if (!keys) return keys.error();
   const std::string path = arguments.archive + ".minisig";
-  const auto text = io::read_file(path, most_signature_bytes);
+  const auto text = base::read_file(path, most_signature_bytes);
   if (!text && text.error().code != ErrorCode::not_found) return text.error();
   if (!text) {
     if (arguments.archive_keys.empty()) {
@@ -145,7 +145,7 @@ Result<void> check_signature(const AttestVerifyArguments& arguments, const io::B
     }
     return {};
   }
-  const auto seal = io::minisign_verify(arguments.archive, *text, *keys);
+  const auto seal = base::minisign_verify(arguments.archive, *text, *keys);
   if (seal) {
     report.archive_comment = seal->trusted_comment.empty() ? "no comment" : seal->trusted_comment;
     return {};
@@ -165,9 +165,9 @@ struct BundleText {
 };
 
 Result<BundleText> read_bundle_text(const AttestVerifyArguments& arguments,
-                                    const std::optional<io::Archive>& archive) {
+                                    const std::optional<verify::Archive>& archive) {
   if (!arguments.bundle.empty()) {
-    auto text = io::read_file(arguments.bundle, io::most_bundle_bytes);
+    auto text = base::read_file(arguments.bundle, verify::most_bundle_bytes);
     if (!text) return text.error();
     return BundleText{arguments.bundle, *std::move(text)};
   }
@@ -184,27 +184,27 @@ Result<BundleText> read_bundle_text(const AttestVerifyArguments& arguments,
 Result<AttestReport> verify(const AttestVerifyArguments& arguments) {
   const auto trust = read_trust(arguments);
   if (!trust) return trust.error();
-  std::optional<io::Archive> archive;
+  std::optional<verify::Archive> archive;
   if (!arguments.archive.empty()) {
-    auto read = io::read_archive(arguments.archive);
+    auto read = verify::read_archive(arguments.archive);
     if (!read) return read.error();
     archive = *std::move(read);
   }
   const auto bundle = read_bundle_text(arguments, archive);
   if (!bundle) return bundle.error();
-  const auto lines = io::parse_bundle(bundle->text, bundle->name);
+  const auto lines = verify::parse_bundle(bundle->text, bundle->name);
   if (!lines) return lines.error();
   const auto files = hash_artifacts(arguments.artifacts);
   if (!files) return files.error();
 
   AttestReport report;
   report.bundle = bundle->name;
-  const io::BundleDemands demands{.verdict = !arguments.without_verdict,
-                                  .least_quorum = arguments.least_quorum};
-  report.found = io::check_bundle(*lines, *trust, demands, *files);
+  const verify::BundleDemands demands{.verdict = !arguments.without_verdict,
+                                      .least_quorum = arguments.least_quorum};
+  report.found = verify::check_bundle(*lines, *trust, demands, *files);
   if (archive) {
     report.archive = arguments.archive;
-    io::check_archive(*archive, io::sha256(bundle->text), report.found);
+    verify::check_archive(*archive, base::sha256(bundle->text), report.found);
     if (auto checked = check_signature(arguments, *trust, report); !checked) {
       return checked.error();
     }
@@ -218,7 +218,7 @@ int verify_attestations(const AttestVerifyArguments& arguments, const GlobalOpti
   const Result<AttestReport> report = verify(arguments);
   if (!report) return report_error(report.error(), options);
   const std::string text = options.json ? to_json(*report) : to_text(*report);
-  io::print(text);
+  base::print(text);
   return report->found.holds() ? exit_done : exit_failed;
 }
 

@@ -8,15 +8,15 @@
 #include <optional>
 #include <string>
 
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/minisign.hpp"
+#include "base/crypto/public_key_text.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/ledger/signing.hpp"
-#include "io/attest/dsse.hpp"
-#include "io/attest/key_records.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/minisign.hpp"
-#include "io/crypto/public_key_text.hpp"
-#include "io/text/words.hpp"
+#include "verify/attest/dsse.hpp"
+#include "verify/attest/key_records.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -24,28 +24,28 @@ namespace {
 using core::Result;
 using Json = nlohmann::ordered_json;
 
-std::string minisign_text(const io::PublicKey& key) {
-  return io::to_text(io::MinisignKey{.id = io::minisign_id(key), .key = key});
+std::string minisign_text(const base::PublicKey& key) {
+  return base::to_text(base::MinisignKey{.id = base::minisign_id(key), .key = key});
 }
 
-void print_public(const io::NoteKey& key, const std::string& form, const GlobalOptions& options) {
+void print_public(const base::NoteKey& key, const std::string& form, const GlobalOptions& options) {
   if (options.json) {
-    io::print(Json{{"schema", "nexa.key/1"},
-                   {"name", key.name()},
-                   {"key", key.to_text()},
-                   {"key_id", io::envelope_key_id(key.key())},
-                   {"minisign", minisign_text(key.key())},
-                   {"pem", io::to_pem(key.key())}}
-                  .dump(2) +
-              '\n');
+    base::print(Json{{"schema", "nexa.key/1"},
+                     {"name", key.name()},
+                     {"key", key.to_text()},
+                     {"key_id", verify::envelope_key_id(key.key())},
+                     {"minisign", minisign_text(key.key())},
+                     {"pem", base::to_pem(key.key())}}
+                    .dump(2) +
+                '\n');
   } else if (form == "minisign") {
-    io::print(minisign_text(key.key()));
+    base::print(minisign_text(key.key()));
   } else if (form == "pem") {
-    io::print(io::to_pem(key.key()));
+    base::print(base::to_pem(key.key()));
   } else if (form == "id") {
-    io::print(io::envelope_key_id(key.key()) + '\n');
+    base::print(verify::envelope_key_id(key.key()) + '\n');
   } else {
-    io::print(key.to_text() + '\n');
+    base::print(key.to_text() + '\n');
   }
 }
 
@@ -56,7 +56,7 @@ struct NewKey {
 };
 
 int make_key(const NewKey& wanted, const GlobalOptions& options) {
-  if (!io::is_note_key_name(wanted.name)) {
+  if (!base::is_note_key_name(wanted.name)) {
     return report_error({.code = core::ErrorCode::invalid_argument,
                          .message = "'" + wanted.name + "' is not a valid key name",
                          .hint = "use a name without spaces or '+', such as 'example.org/node/n01'",
@@ -65,10 +65,10 @@ int make_key(const NewKey& wanted, const GlobalOptions& options) {
   }
   protect_private_keys(options);
   const auto algorithm =
-      wanted.is_witness ? io::NoteAlgorithm::cosignature_v1 : io::NoteAlgorithm::ed25519;
-  const io::NoteSigner signer(wanted.name, algorithm, io::SigningKey::generate());
+      wanted.is_witness ? base::NoteAlgorithm::cosignature_v1 : base::NoteAlgorithm::ed25519;
+  const base::NoteSigner signer(wanted.name, algorithm, base::SigningKey::generate());
   warn_if_not_locked(signer, options);
-  const Result<void> written = io::write_key_file(wanted.file, signer);
+  const Result<void> written = base::write_key_file(wanted.file, signer);
   if (!written) return report_error(written.error(), options);
   print_public(signer.key(), "vkey", options);
   return exit_done;
@@ -80,17 +80,17 @@ struct ShownKey {
 };
 
 /// A private key's file, or a public key as `--key` of other commands takes it.
-Result<io::NoteKey> public_key_of(const std::string& text_or_path, const GlobalOptions& options) {
-  const Result<std::vector<io::NoteKey>> keys = io::read_public_keys(text_or_path);
+Result<base::NoteKey> public_key_of(const std::string& text_or_path, const GlobalOptions& options) {
+  const Result<std::vector<base::NoteKey>> keys = base::read_public_keys(text_or_path);
   if (keys && keys->size() == 1) return keys->front();
-  const Result<io::NoteSigner> signer = load_signer(text_or_path, options);
+  const Result<base::NoteSigner> signer = load_signer(text_or_path, options);
   if (signer) return signer->key();
   if (!keys && keys.error().code == core::ErrorCode::not_found) return keys.error();
   return signer.error();
 }
 
 int show_key(const ShownKey& wanted, const GlobalOptions& options) {
-  const Result<io::NoteKey> key = public_key_of(wanted.key, options);
+  const Result<base::NoteKey> key = public_key_of(wanted.key, options);
   if (!key) return report_error(key.error(), options);
   print_public(*key, wanted.form, options);
   return exit_done;
@@ -107,24 +107,24 @@ struct RecordArguments {
 };
 
 int print_addition(const RecordArguments& arguments, const GlobalOptions& options) {
-  const Result<io::NoteSigner> key = load_document_signer(arguments.key, options);
+  const Result<base::NoteSigner> key = load_document_signer(arguments.key, options);
   if (!key) return report_error(key.error(), options);
-  const Result<io::NoteSigner> voucher = load_document_signer(arguments.signer, options);
+  const Result<base::NoteSigner> voucher = load_document_signer(arguments.signer, options);
   if (!voucher) return report_error(voucher.error(), options);
-  const auto record = io::sign_key_add(arguments.log, arguments.identity, key->signing_key(),
-                                       voucher->signing_key());
-  io::print(io::to_json_line(arguments.index, record) + '\n');
+  const auto record = verify::sign_key_add(arguments.log, arguments.identity, key->signing_key(),
+                                           voucher->signing_key());
+  base::print(verify::to_json_line(arguments.index, record) + '\n');
   return exit_done;
 }
 
 int print_revocation(const RecordArguments& arguments, const GlobalOptions& options) {
-  const Result<io::NoteKey> key = public_key_of(arguments.key, options);
+  const Result<base::NoteKey> key = public_key_of(arguments.key, options);
   if (!key) return report_error(key.error(), options);
-  const Result<io::NoteSigner> signer = load_document_signer(arguments.signer, options);
+  const Result<base::NoteSigner> signer = load_document_signer(arguments.signer, options);
   if (!signer) return report_error(signer.error(), options);
-  const auto record = io::sign_key_revoke(arguments.log, arguments.identity, key->key(),
-                                          arguments.from, signer->signing_key());
-  io::print(io::to_json_line(arguments.index, record) + '\n');
+  const auto record = verify::sign_key_revoke(arguments.log, arguments.identity, key->key(),
+                                              arguments.from, signer->signing_key());
+  base::print(verify::to_json_line(arguments.index, record) + '\n');
   return exit_done;
 }
 

@@ -6,7 +6,7 @@
 #include <random>
 #include <system_error>
 
-#include "io/crypto/public_key_text.hpp"
+#include "base/crypto/public_key_text.hpp"
 
 namespace nexa::cli {
 
@@ -18,11 +18,11 @@ core::Time now() {
   return core::Time{std::chrono::duration_cast<core::Duration>(since_epoch)};
 }
 
-Result<std::vector<io::NoteKey>> note_keys(const std::vector<std::string>& arguments,
-                                           io::NoteAlgorithm algorithm) {
-  std::vector<io::NoteKey> keys;
+Result<std::vector<base::NoteKey>> note_keys(const std::vector<std::string>& arguments,
+                                             base::NoteAlgorithm algorithm) {
+  std::vector<base::NoteKey> keys;
   for (const std::string& argument : arguments) {
-    const auto read = io::read_public_keys(argument, algorithm);
+    const auto read = base::read_public_keys(argument, algorithm);
     if (!read) return read.error();
     keys.insert(keys.end(), read->begin(), read->end());
   }

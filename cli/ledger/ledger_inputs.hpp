@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/note_key.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
-#include "io/crypto/note_key.hpp"
 
 namespace nexa::cli {
 
@@ -14,8 +14,8 @@ namespace nexa::cli {
 core::Time now();
 
 /// The public keys that options name, all of one algorithm.
-core::Result<std::vector<io::NoteKey>> note_keys(const std::vector<std::string>& arguments,
-                                                 io::NoteAlgorithm algorithm);
+core::Result<std::vector<base::NoteKey>> note_keys(const std::vector<std::string>& arguments,
+                                                   base::NoteAlgorithm algorithm);
 
 /// Random bits for a ledger's table of ids.
 std::uint64_t table_key();

@@ -4,15 +4,15 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/os/atomic_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/table.hpp"
 #include "cli/ledger/ledger_inputs.hpp"
 #include "cli/ledger/ledger_report.hpp"
 #include "core/suggest.hpp"
-#include "io/journal/ledger_proof.hpp"
-#include "io/journal/ledger_tiles.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/text/words.hpp"
+#include "journal/ledger_proof.hpp"
+#include "journal/ledger_tiles.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -29,24 +29,24 @@ struct Proof {
 };
 
 Result<Proof> make_proof(const LedgerProveArguments& arguments) {
-  auto checkpoint = io::read_signed_checkpoint(arguments.checkpoint);
+  auto checkpoint = journal::read_signed_checkpoint(arguments.checkpoint);
   if (!checkpoint) return std::move(checkpoint).error();
   Json about{{"schema", "nexa.ledger_proof/1"},
              {"origin", checkpoint->checkpoint.origin},
              {"entries", checkpoint->checkpoint.tree.size}};
   if (arguments.index) {
     const auto proven =
-        io::prove_entry(arguments.journal, *arguments.index, std::move(*checkpoint));
+        journal::prove_entry(arguments.journal, *arguments.index, std::move(*checkpoint));
     if (!proven) return proven.error();
     about["index"] = *arguments.index;
     about["entry"] = proven->line;
-    return Proof{io::to_text(proven->receipt), std::move(about)};
+    return Proof{journal::to_text(proven->receipt), std::move(about)};
   }
-  const auto request = io::prove_continuation(arguments.journal, arguments.old_size.value_or(0),
-                                              std::move(*checkpoint));
+  const auto request = journal::prove_continuation(
+      arguments.journal, arguments.old_size.value_or(0), std::move(*checkpoint));
   if (!request) return request.error();
   about["old_size"] = arguments.old_size.value_or(0);
-  return Proof{io::to_text(*request), std::move(about)};
+  return Proof{journal::to_text(*request), std::move(about)};
 }
 
 }  // namespace
@@ -63,7 +63,7 @@ int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& opt
   Result<Proof> proof = make_proof(arguments);
   if (!proof) return report_error(proof.error(), options);
   if (!arguments.output.empty()) {
-    if (const auto written = io::write_file(arguments.output, proof->text); !written) {
+    if (const auto written = base::write_file(arguments.output, proof->text); !written) {
       return report_error(written.error(), options);
     }
     proof->about["file"] = arguments.output;
@@ -75,15 +75,15 @@ int prove_ledger(const LedgerProveArguments& arguments, const GlobalOptions& opt
   } else if (arguments.output.empty()) {
     std::fputs(proof->text.c_str(), stdout);
   } else {
-    io::print("wrote " + arguments.output + '\n');
+    base::print("wrote " + arguments.output + '\n');
   }
   return exit_done;
 }
 
 int export_ledger(const LedgerExportArguments& arguments, const GlobalOptions& options) {
-  const auto checkpoint = io::read_signed_checkpoint(arguments.checkpoint);
+  const auto checkpoint = journal::read_signed_checkpoint(arguments.checkpoint);
   if (!checkpoint) return report_error(checkpoint.error(), options);
-  const auto done = io::export_tiles(arguments.journal, arguments.folder, *checkpoint);
+  const auto done = journal::export_tiles(arguments.journal, arguments.folder, *checkpoint);
   if (!done) return report_error(done.error(), options);
   if (options.json) {
     const Json document{{"schema", "nexa.ledger_export/1"},
@@ -93,8 +93,8 @@ int export_ledger(const LedgerExportArguments& arguments, const GlobalOptions& o
     std::fputs((document.dump(2, ' ', false, Json::error_handler_t::replace) + '\n').c_str(),
                stdout);
   } else {
-    io::print("wrote " + std::to_string(done->entries) + " entries as " +
-              std::to_string(done->files) + " files in " + arguments.folder + '\n');
+    base::print("wrote " + std::to_string(done->entries) + " entries as " +
+                std::to_string(done->files) + " files in " + arguments.folder + '\n');
   }
   return exit_done;
 }
@@ -122,10 +122,10 @@ Error unknown_account(const std::string& name, const ledger::AccountNames& names
 
 Result<std::vector<AccountRow>> balances(const LedgerBalanceArguments& arguments) {
   const auto audit =
-      io::audit_ledger(arguments.journal, {}, {.replay = true, .table_key = table_key()});
+      journal::audit_ledger(arguments.journal, {}, {.replay = true, .table_key = table_key()});
   if (!audit) return audit.error();
   if (!audit->holds()) {
-    const io::LedgerFinding& finding = audit->findings.front();
+    const journal::LedgerFinding& finding = audit->findings.front();
     return Error{.code = ErrorCode::corrupt,
                  .message = finding.message,
                  .hint = "run 'nexa ledger verify' for details",

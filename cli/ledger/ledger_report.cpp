@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/text/base64.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/rfc3339.hpp"
 #include "cli/common/errors.hpp"
-#include "io/text/base64.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/rfc3339.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -29,8 +29,8 @@ std::string place(const core::SourcePos& where) {
 }
 
 std::string to_text(const LedgerProblem& problem) {
-  std::string text = fmt::format("{}: {}: {}\n", io::plain_line(place(problem.where)), problem.kind,
-                                 io::plain_line(problem.message));
+  std::string text = fmt::format("{}: {}: {}\n", base::plain_line(place(problem.where)),
+                                 problem.kind, base::plain_line(problem.message));
   if (!problem.expected.empty()) text += fmt::format("     = expected {}\n", problem.expected);
   if (!problem.found.empty()) text += fmt::format("     = found    {}\n", problem.found);
   if (!problem.hint.empty()) text += fmt::format("     = help: {}\n", problem.hint);
@@ -43,7 +43,8 @@ std::string to_text(const CheckedCheckpoint& checked) {
   text += fmt::format("the first {} entries", checked.checkpoint.tree.size);
   for (const std::string& name : checked.signed_by) text += ", signed by " + name;
   for (const auto& cosignature : checked.cosigned_by) {
-    text += fmt::format(", cosigned by {} at {}", cosignature.name, io::utc_text(cosignature.time));
+    text +=
+        fmt::format(", cosigned by {} at {}", cosignature.name, base::utc_text(cosignature.time));
   }
   return text + '\n';
 }
@@ -70,7 +71,7 @@ Json to_json(const CheckedCheckpoint& checked) {
             {"cosigned_by", Json::array()}};
   for (const auto& cosignature : checked.cosigned_by) {
     json["cosigned_by"].push_back(
-        {{"name", cosignature.name}, {"time", io::utc_text(cosignature.time)}});
+        {{"name", cosignature.name}, {"time", base::utc_text(cosignature.time)}});
   }
   if (checked.entry) json["entry"] = *checked.entry;
   return json;
@@ -93,8 +94,8 @@ std::string credits_text(const ledger::Balance& balance) {
   return (balance.negative ? "-" : "") + digits;
 }
 
-LedgerProblem to_problem(const io::LedgerFinding& finding) {
-  return {std::string(io::name(finding.tampering)),
+LedgerProblem to_problem(const journal::LedgerFinding& finding) {
+  return {std::string(journal::name(finding.tampering)),
           finding.where,
           finding.message,
           "",
@@ -120,7 +121,7 @@ std::string to_text(const LedgerReport& report) {
   if (!report.problems.empty()) {
     return text + "NOT VERIFIED: " + things(report.problems.size()) + '\n';
   }
-  return text + "verified: the root is " + io::to_base64(report.audit.tree.root.bytes) + '\n';
+  return text + "verified: the root is " + base::to_base64(report.audit.tree.root.bytes) + '\n';
 }
 
 std::string to_json(const LedgerReport& report) {

@@ -7,8 +7,8 @@
 
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
-#include "io/journal/ledger_audit.hpp"
-#include "ledger/check.hpp"
+#include "journal/ledger_audit.hpp"
+#include "ledger/accounts/check.hpp"
 
 namespace nexa::cli {
 
@@ -23,13 +23,13 @@ struct LedgerProblem {
   std::optional<std::uint64_t> entry;
 };
 
-LedgerProblem to_problem(const io::LedgerFinding& finding);
+LedgerProblem to_problem(const journal::LedgerFinding& finding);
 
 /// A checkpoint that was looked at, alone or in a receipt.
 struct CheckedCheckpoint {
   std::string file;
   std::string role;  ///< `checkpoint`, `older` or `receipt`
-  io::Checkpoint checkpoint;
+  journal::Checkpoint checkpoint;
   std::vector<std::string> signed_by;
   struct Cosignature {
     std::string name;
@@ -48,7 +48,7 @@ struct ReplayedBooks {
 
 struct LedgerReport {
   std::string journal;
-  io::LedgerAudit audit;
+  journal::LedgerAudit audit;
   std::vector<CheckedCheckpoint> checkpoints;
   std::vector<LedgerProblem> problems;
   std::vector<std::string> notes;

@@ -5,18 +5,18 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/line_reader.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/ledger/ledger_inputs.hpp"
 #include "cli/ledger/ledger_report.hpp"
 #include "cli/ledger/signing.hpp"
-#include "io/journal/checkpoint_memory.hpp"
-#include "io/journal/ledger_audit.hpp"
-#include "io/journal/ledger_walk.hpp"
-#include "io/journal/witness.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/line_reader.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/words.hpp"
+#include "journal/checkpoint_memory.hpp"
+#include "journal/ledger_audit.hpp"
+#include "journal/ledger_walk.hpp"
+#include "journal/witness.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -38,8 +38,8 @@ std::string beside(const std::string& journal) {
 }
 
 /// The journal, held still: nobody may write it, and its bytes are on disk.
-Result<std::unique_ptr<io::StorageFile>> hold(const std::string& journal) {
-  auto file = io::posix_storage().open(journal, io::Storage::Mode::read);
+Result<std::unique_ptr<base::StorageFile>> hold(const std::string& journal) {
+  auto file = base::posix_storage().open(journal, base::Storage::Mode::read);
   if (!file) return file;
   if (const auto locked = (*file)->lock(); !locked) {
     Error error = locked.error();
@@ -54,14 +54,14 @@ Result<std::unique_ptr<io::StorageFile>> hold(const std::string& journal) {
 
 /// What the journal must continue: the last checkpoint that was signed here, and the one that is
 /// published.
-Result<io::LedgerEvidence> earlier_checkpoints(io::CheckpointMemory& memory,
-                                               const std::string& origin,
-                                               const std::string& published) {
-  io::LedgerEvidence evidence;
+Result<journal::LedgerEvidence> earlier_checkpoints(journal::CheckpointMemory& memory,
+                                                    const std::string& origin,
+                                                    const std::string& published) {
+  journal::LedgerEvidence evidence;
   const auto last = memory.last(origin);
   if (!last) return last.error();
   if (*last) evidence.trees.push_back({memory.path_of(origin), (*last)->checkpoint.tree});
-  const auto there = io::read_signed_checkpoint(published);
+  const auto there = journal::read_signed_checkpoint(published);
   if (!there && there.error().code == ErrorCode::not_found) return evidence;
   if (!there) return there.error();
   if (there->checkpoint.origin != origin) {
@@ -73,15 +73,15 @@ Result<io::LedgerEvidence> earlier_checkpoints(io::CheckpointMemory& memory,
   return evidence;
 }
 
-Result<void> check(const io::LedgerAudit& audit, const io::LedgerEvidence& evidence,
+Result<void> check(const journal::LedgerAudit& audit, const journal::LedgerEvidence& evidence,
                    const std::string& origin) {
   if (!audit.contradicted.empty()) {
-    const io::TreeEvidence& signed_before = evidence.trees[audit.contradicted.front()];
+    const journal::TreeEvidence& signed_before = evidence.trees[audit.contradicted.front()];
     const auto finding = std::find_if(audit.findings.begin(), audit.findings.end(),
-                                      [](const io::LedgerFinding& found) {
-                                        return found.tampering == io::Tampering::truncated ||
-                                               found.tampering == io::Tampering::rewritten ||
-                                               found.tampering == io::Tampering::changed;
+                                      [](const journal::LedgerFinding& found) {
+                                        return found.tampering == journal::Tampering::truncated ||
+                                               found.tampering == journal::Tampering::rewritten ||
+                                               found.tampering == journal::Tampering::changed;
                                       });
     return wrong(ErrorCode::refused, signed_before.file,
                  "signing the journal would contradict this checkpoint of " +
@@ -111,10 +111,10 @@ Result<void> check(const io::LedgerAudit& audit, const io::LedgerEvidence& evide
 
 Result<std::string> origin_of(const LedgerCheckpointArguments& arguments) {
   if (!arguments.origin.empty()) return arguments.origin;
-  auto source = io::open_bytes(arguments.journal);
+  auto source = base::open_bytes(arguments.journal);
   if (!source) return std::move(source).error();
-  io::LineReader lines(std::move(*source), io::longest_ledger_line);
-  io::LedgerWalk walk(nullptr);
+  base::LineReader lines(std::move(*source), journal::longest_ledger_line);
+  journal::LedgerWalk walk(nullptr);
   std::string line;
   const auto more = lines.next(line);
   if (more && *more) static_cast<void>(walk.add(line));
@@ -124,34 +124,34 @@ Result<std::string> origin_of(const LedgerCheckpointArguments& arguments) {
                "specify the name with --origin");
 }
 
-Result<io::SignedCheckpoint> sign(const LedgerCheckpointArguments& arguments,
-                                  const io::NoteSigner& signer, const std::string& output) {
+Result<journal::SignedCheckpoint> sign(const LedgerCheckpointArguments& arguments,
+                                       const base::NoteSigner& signer, const std::string& output) {
   const auto held = hold(arguments.journal);
   if (!held) return held.error();
   const auto origin = origin_of(arguments);
   if (!origin) return origin.error();
   const auto folder = state_folder(arguments.state, "log");
   if (!folder) return folder.error();
-  auto memory = io::CheckpointMemory::open(io::posix_storage(), *folder);
+  auto memory = journal::CheckpointMemory::open(base::posix_storage(), *folder);
   if (!memory) return std::move(memory).error();
   const auto evidence = earlier_checkpoints(*memory, *origin, output);
   if (!evidence) return evidence.error();
-  const auto audit =
-      io::audit_ledger(arguments.journal, *evidence, {.replay = true, .table_key = table_key()});
+  const auto audit = journal::audit_ledger(arguments.journal, *evidence,
+                                           {.replay = true, .table_key = table_key()});
   if (!audit) return audit.error();
   if (const auto checked = check(*audit, *evidence, *origin); !checked) {
     return checked.error();
   }
-  return io::publish_checkpoint(io::posix_storage(), *memory, output, {*origin, audit->tree, {}},
-                                signer, now());
+  return journal::publish_checkpoint(base::posix_storage(), *memory, output,
+                                     {*origin, audit->tree, {}}, signer, now());
 }
 
-Json about(const io::SignedCheckpoint& made, const char* schema) {
+Json about(const journal::SignedCheckpoint& made, const char* schema) {
   return {{"schema", schema},
           {"origin", made.checkpoint.origin},
           {"entries", made.checkpoint.tree.size},
           {"root", core::to_hex(made.checkpoint.tree.root)},
-          {"note", io::to_text(made.note)}};
+          {"note", base::to_text(made.note)}};
 }
 
 void print_document(const Json& document) {
@@ -172,33 +172,33 @@ int sign_ledger(const LedgerCheckpointArguments& arguments, const GlobalOptions&
     document["file"] = output;
     print_document(document);
   } else {
-    io::print("wrote " + output + ": " + std::to_string(made->checkpoint.tree.size) +
-              " entries of " + made->checkpoint.origin + '\n');
+    base::print("wrote " + output + ": " + std::to_string(made->checkpoint.tree.size) +
+                " entries of " + made->checkpoint.origin + '\n');
   }
   return exit_done;
 }
 
 namespace {
 
-Result<io::SignedCheckpoint> cosign(const LedgerWitnessArguments& arguments,
-                                    const io::NoteSigner& witness) {
-  const auto log_keys = note_keys(arguments.log_keys, io::NoteAlgorithm::ed25519);
+Result<journal::SignedCheckpoint> cosign(const LedgerWitnessArguments& arguments,
+                                         const base::NoteSigner& witness) {
+  const auto log_keys = note_keys(arguments.log_keys, base::NoteAlgorithm::ed25519);
   if (!log_keys) return log_keys.error();
-  constexpr std::size_t most_bytes = io::most_note_bytes + 4096;
-  const auto bytes = io::read_file(arguments.checkpoint, most_bytes);
+  constexpr std::size_t most_bytes = base::most_note_bytes + 4096;
+  const auto bytes = base::read_file(arguments.checkpoint, most_bytes);
   if (!bytes) return bytes.error();
-  auto request = io::parse_witness_request(*bytes, arguments.checkpoint);
+  auto request = journal::parse_witness_request(*bytes, arguments.checkpoint);
   if (!request) return std::move(request).error();
   const auto folder = state_folder(arguments.state, "witness");
   if (!folder) return folder.error();
-  auto memory = io::CheckpointMemory::open(io::posix_storage(), *folder);
+  auto memory = journal::CheckpointMemory::open(base::posix_storage(), *folder);
   if (!memory) return std::move(memory).error();
   const core::Time time = arguments.time ? core::at_seconds(*arguments.time) : now();
-  auto signature = io::cosign(*memory, *request, *log_keys, witness, time);
+  auto signature = journal::cosign(*memory, *request, *log_keys, witness, time);
   if (!signature) return std::move(signature).error();
-  std::vector<io::NoteSignature>& all = request->checkpoint.note.signatures;
+  std::vector<base::NoteSignature>& all = request->checkpoint.note.signatures;
   all.erase(std::remove_if(all.begin(), all.end(),
-                           [&](const io::NoteSignature& one) {
+                           [&](const base::NoteSignature& one) {
                              return one.name == signature->name && one.key_id == signature->key_id;
                            }),
             all.end());
@@ -217,9 +217,9 @@ int witness_ledger(const LedgerWitnessArguments& arguments, const GlobalOptions&
     if (error.where.file.empty()) error.where.file = arguments.checkpoint;
     return report_error(error, options);
   }
-  const std::string text = io::to_text(made->note);
+  const std::string text = base::to_text(made->note);
   if (!arguments.output.empty()) {
-    if (const auto written = io::write_file(arguments.output, text); !written) {
+    if (const auto written = base::write_file(arguments.output, text); !written) {
       return report_error(written.error(), options);
     }
   }
@@ -228,7 +228,7 @@ int witness_ledger(const LedgerWitnessArguments& arguments, const GlobalOptions&
   } else if (arguments.output.empty()) {
     std::fputs(text.c_str(), stdout);
   } else {
-    io::print("wrote " + arguments.output + '\n');
+    base::print("wrote " + arguments.output + '\n');
   }
   return exit_done;
 }

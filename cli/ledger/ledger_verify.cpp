@@ -5,19 +5,19 @@
 #include <span>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/ledger/ledger_inputs.hpp"
 #include "cli/ledger/ledger_report.hpp"
-#include "io/journal/ledger_audit.hpp"
-#include "io/journal/receipt.hpp"
-#include "io/text/words.hpp"
-#include "ledger/ledger.hpp"
+#include "journal/ledger_audit.hpp"
+#include "journal/receipt.hpp"
+#include "ledger/accounts/ledger.hpp"
 
 namespace nexa::cli {
 namespace {
 
+using base::NoteKey;
 using core::Result;
-using io::NoteKey;
 
 /// Gathers the evidence, and what is wrong with its signatures.
 class Evidence {
@@ -33,7 +33,7 @@ class Evidence {
       if (const auto done = add_checkpoint(file, "older"); !done) return done;
     }
     for (const std::string& file : arguments.receipts) {
-      auto receipt = io::read_receipt(file);
+      auto receipt = journal::read_receipt(file);
       if (!receipt) return std::move(receipt).error();
       add(file, "receipt", receipt->checkpoint);
       report_.checkpoints.back().entry = receipt->index;
@@ -45,7 +45,7 @@ class Evidence {
     return {};
   }
 
-  [[nodiscard]] const io::LedgerEvidence& gathered() const { return evidence_; }
+  [[nodiscard]] const journal::LedgerEvidence& gathered() const { return evidence_; }
 
   /// To be called when the journal has been read.
   void check_origins() {
@@ -63,13 +63,14 @@ class Evidence {
 
  private:
   Result<void> add_checkpoint(const std::string& file, const std::string& role) {
-    auto checkpoint = io::read_signed_checkpoint(file);
+    auto checkpoint = journal::read_signed_checkpoint(file);
     if (!checkpoint) return std::move(checkpoint).error();
     add(file, role, *checkpoint);
     return {};
   }
 
-  void add(const std::string& file, const std::string& role, const io::SignedCheckpoint& found) {
+  void add(const std::string& file, const std::string& role,
+           const journal::SignedCheckpoint& found) {
     CheckedCheckpoint checked{file, role, found.checkpoint, {}, {}, std::nullopt};
     if (!log_keys_.empty()) check_signatures(found.note, checked);
     // Witnesses come late to a checkpoint, so that an older one need not have them.
@@ -78,20 +79,20 @@ class Evidence {
     evidence_.trees.push_back({file, found.checkpoint.tree});
   }
 
-  void check_signatures(const io::Note& note, CheckedCheckpoint& checked) {
-    const auto trusted = io::verify_note(note, log_keys_, now());
+  void check_signatures(const base::Note& note, CheckedCheckpoint& checked) {
+    const auto trusted = base::verify_note(note, log_keys_, now());
     if (!trusted) {
       add_problem("signature", checked.file, trusted.error());
       return;
     }
-    for (const io::TrustedSignature& signature : *trusted) {
+    for (const base::TrustedSignature& signature : *trusted) {
       checked.signed_by.push_back(log_keys_[signature.key].name());
     }
   }
 
-  void check_cosignatures(const io::Note& note, CheckedCheckpoint& checked) {
+  void check_cosignatures(const base::Note& note, CheckedCheckpoint& checked) {
     for (const NoteKey& witness : witnesses_) {
-      const auto trusted = io::verify_note(note, std::span(&witness, 1), now());
+      const auto trusted = base::verify_note(note, std::span(&witness, 1), now());
       if (!trusted) {
         core::Error error = trusted.error();
         error.message = "witness '" + witness.name() + "': " + error.message;
@@ -120,24 +121,25 @@ class Evidence {
   std::vector<NoteKey> log_keys_;
   std::vector<NoteKey> witnesses_;
   LedgerReport& report_;
-  io::LedgerEvidence evidence_;
+  journal::LedgerEvidence evidence_;
 };
 
 Result<LedgerReport> verify(const LedgerVerifyArguments& arguments) {
   LedgerReport report;
   report.journal = arguments.journal;
-  auto log_keys = note_keys(arguments.keys, io::NoteAlgorithm::ed25519);
+  auto log_keys = note_keys(arguments.keys, base::NoteAlgorithm::ed25519);
   if (!log_keys) return std::move(log_keys).error();
-  auto witnesses = note_keys(arguments.witnesses, io::NoteAlgorithm::cosignature_v1);
+  auto witnesses = note_keys(arguments.witnesses, base::NoteAlgorithm::cosignature_v1);
   if (!witnesses) return std::move(witnesses).error();
   Evidence evidence(std::move(*log_keys), std::move(*witnesses), report);
   if (const auto read = evidence.read(arguments); !read) return read.error();
 
-  auto audit = io::audit_ledger(arguments.journal, evidence.gathered(),
-                                {.replay = !arguments.without_replay, .table_key = table_key()});
+  auto audit =
+      journal::audit_ledger(arguments.journal, evidence.gathered(),
+                            {.replay = !arguments.without_replay, .table_key = table_key()});
   if (!audit) return std::move(audit).error();
   report.audit = std::move(*audit);
-  for (const io::LedgerFinding& finding : report.audit.findings) {
+  for (const journal::LedgerFinding& finding : report.audit.findings) {
     report.problems.push_back(to_problem(finding));
   }
   evidence.check_origins();
@@ -160,7 +162,7 @@ Result<LedgerReport> verify(const LedgerVerifyArguments& arguments) {
 int verify_ledger(const LedgerVerifyArguments& arguments, const GlobalOptions& options) {
   const Result<LedgerReport> report = verify(arguments);
   if (!report) return report_error(report.error(), options);
-  io::print(options.json ? to_json(*report) : to_text(*report));
+  base::print(options.json ? to_json(*report) : to_text(*report));
   return report->problems.empty() ? exit_done : exit_failed;
 }
 

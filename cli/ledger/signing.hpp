@@ -2,9 +2,9 @@
 
 #include <string>
 
+#include "base/crypto/note_key.hpp"
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
-#include "io/crypto/note_key.hpp"
 
 namespace nexa::cli {
 
@@ -13,14 +13,14 @@ namespace nexa::cli {
 void protect_private_keys(const GlobalOptions& options);
 
 /// Reads a private key for signing, and warns if it cannot be kept out of swap.
-core::Result<io::NoteSigner> load_signer(const std::string& path, const GlobalOptions& options);
+core::Result<base::NoteSigner> load_signer(const std::string& path, const GlobalOptions& options);
 
 /// The same for whatever is signed but checkpoints. A witness's key is refused
 /// (`invalid_argument`): it says that a log was seen, and nothing else may bear its signature.
-core::Result<io::NoteSigner> load_document_signer(const std::string& path,
-                                                  const GlobalOptions& options);
+core::Result<base::NoteSigner> load_document_signer(const std::string& path,
+                                                    const GlobalOptions& options);
 
 /// The same warning for a key that was made just now.
-void warn_if_not_locked(const io::NoteSigner& signer, const GlobalOptions& options);
+void warn_if_not_locked(const base::NoteSigner& signer, const GlobalOptions& options);
 
 }  // namespace nexa::cli

@@ -10,8 +10,8 @@
 namespace nexa::cli {
 namespace {
 
-using io::CommandDoc;
-using io::OptionDoc;
+using base::CommandDoc;
+using base::OptionDoc;
 
 /// Both scripts look their words up in `_nexa_words KEY`. The key is a command, alone or followed
 /// by `-` or by an option that takes a value. It sets `reply`, and fails for any other key.

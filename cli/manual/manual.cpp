@@ -7,21 +7,21 @@
 #include <memory>
 #include <string>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/man_page.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/manual/completion.hpp"
 #include "core/build_info.hpp"
-#include "io/config/cluster_file.hpp"
-#include "io/config/node_link_file.hpp"
-#include "io/config/platform_file.hpp"
-#include "io/config/scenario_file.hpp"
-#include "io/config/study_file.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/job/job_file.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/man_page.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "formats/config/node_link_file.hpp"
+#include "formats/config/platform_file.hpp"
+#include "formats/config/scenario_file.hpp"
+#include "formats/config/study_file.hpp"
+#include "formats/config/tier_file.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -33,23 +33,23 @@ struct FileKind {
 };
 
 constexpr std::array<FileKind, 7> file_kinds{{
-    {"nexapod-job", "job file for nexa run and nexa submit", io::job_reference},
-    {"nexapod-cluster", "configuration of nexad", io::cluster_reference},
-    {"nexapod-node", "configuration of a Slurm node", io::node_link_reference},
-    {"nexapod-tiers", "catalogue of hardware tiers", io::tiers_reference},
-    {"nexapod-scenario", "scenario for nexa sim run", io::scenario_reference},
-    {"nexapod-platform", "nodes of a simulation", io::platform_reference},
-    {"nexapod-study", "study for nexa tune", io::study_reference},
+    {"nexapod-job", "job file for nexa run and nexa submit", formats::job_reference},
+    {"nexapod-cluster", "configuration of nexad", formats::cluster_reference},
+    {"nexapod-node", "configuration of a Slurm node", formats::node_link_reference},
+    {"nexapod-tiers", "catalogue of hardware tiers", formats::tiers_reference},
+    {"nexapod-scenario", "scenario for nexa sim run", formats::scenario_reference},
+    {"nexapod-platform", "nodes of a simulation", formats::platform_reference},
+    {"nexapod-study", "study for nexa tune", formats::study_reference},
 }};
 
 using PagesByPath = std::map<std::string, std::string>;
 
-void add_command_pages(const io::CommandDoc& command, const std::string& see_also,
+void add_command_pages(const base::CommandDoc& command, const std::string& see_also,
                        PagesByPath& pages) {
-  pages["man1/" + io::man_page_name(command) + ".1"] =
-      io::command_man_page(command, 1, core::build_version(), see_also);
-  for (const io::CommandDoc& sub : command.commands) {
-    add_command_pages(sub, io::man_page_name(command) + "(1)", pages);
+  pages["man1/" + base::man_page_name(command) + ".1"] =
+      base::command_man_page(command, 1, core::build_version(), see_also);
+  for (const base::CommandDoc& sub : command.commands) {
+    add_command_pages(sub, base::man_page_name(command) + "(1)", pages);
   }
 }
 
@@ -58,14 +58,14 @@ core::Result<void> write_manual(const CLI::App& root, const std::string& folder)
   std::string see_also;
   for (const FileKind& kind : file_kinds) {
     pages[fmt::format("man5/{}.5", kind.name)] =
-        io::file_man_page(kind.name, kind.summary, kind.reference(), core::build_version());
+        base::file_man_page(kind.name, kind.summary, kind.reference(), core::build_version());
     see_also += fmt::format("{}(5), ", kind.name);
   }
-  add_command_pages(io::describe_command(root, "nexa"), see_also + "nexad(8)", pages);
+  add_command_pages(base::describe_command(root, "nexa"), see_also + "nexad(8)", pages);
   for (const auto& [name, page] : pages) {
     const std::string path = fmt::format("{}/{}", folder, name);
-    if (auto made = io::make_folder_of(path); !made) return made;
-    if (auto written = io::write_file(path, page); !written) return written;
+    if (auto made = base::make_folder_of(path); !made) return made;
+    if (auto written = base::write_file(path, page); !written) return written;
   }
   return {};
 }
@@ -85,8 +85,8 @@ void add_manual_commands(CLI::App& root, CommandContext& context) {
       ->type_name("SHELL")
       ->required();
   completion->callback([word, &root] {
-    const io::CommandDoc nexa = io::describe_command(root, "nexa");
-    io::print(*word == "bash" ? bash_completion(nexa) : zsh_completion(nexa));
+    const base::CommandDoc nexa = base::describe_command(root, "nexa");
+    base::print(*word == "bash" ? bash_completion(nexa) : zsh_completion(nexa));
   });
   CLI::App* manual = root.add_subcommand("manual", "Write the manual pages")->group("");
   manual->add_option("directory", *word)->required();

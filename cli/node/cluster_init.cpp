@@ -11,19 +11,19 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/munge.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/run_program.hpp"
+#include "base/os/slurm_command.hpp"
+#include "base/text/slurm_config.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/doctor/doctor_plugin.hpp"
 #include "cli/node/slurm_inventory.hpp"
-#include "io/config/cluster_file.hpp"
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/munge.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/run_program.hpp"
-#include "io/os/slurm_command.hpp"
-#include "io/text/slurm_config.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "formats/config/node_link_file.hpp"
 
 namespace nexa::cli {
 
@@ -56,7 +56,7 @@ struct InitArguments {
 using InitFiles = std::vector<std::pair<std::string, std::string>>;
 
 Result<std::string> read_from_slurm(std::vector<std::string> words) {
-  auto output = io::run_slurm_command(std::move(words));
+  auto output = base::run_slurm_command(std::move(words));
   if (output) return output;
   return core::make_error(output.error().code, output.error().message,
                           "run this on a machine of the Slurm cluster, while slurmctld is up");
@@ -64,19 +64,19 @@ Result<std::string> read_from_slurm(std::vector<std::string> words) {
 
 /// `head(10.0.0.1)` gives the address, `head` the name.
 std::string controller_address(const std::string& config) {
-  const std::string host = io::slurm_setting(config, "SlurmctldHost[0]");
+  const std::string host = base::slurm_setting(config, "SlurmctldHost[0]");
   const std::size_t open = host.find('(');
   return open == std::string::npos ? host : host.substr(open + 1, host.find(')') - open - 1);
 }
 
 Result<std::string> working_munge_socket(const std::string& config) {
   constexpr std::string_view key = "socket=";
-  const std::string info = io::slurm_setting(config, "AuthInfo");
+  const std::string info = base::slurm_setting(config, "AuthInfo");
   std::string socket;
   for (const std::string_view item : core::split(info, ',')) {
     if (item.starts_with(key)) socket = item.substr(key.size());
   }
-  const auto credential = io::Munge(socket).encode("nexa cluster init");
+  const auto credential = base::Munge(socket).encode("nexa cluster init");
   if (credential) return socket;
   return core::make_error(credential.error().code, credential.error().message,
                           "nexapod needs munged on all machines, also where Slurm uses auth/slurm");
@@ -86,7 +86,7 @@ Result<InitFiles> files_for_cluster(const InitArguments& given, const std::strin
   const auto sinfo = read_from_slurm({"sinfo", "--all", "--local", "--Node", "--noheader",
                                       std::string("--format=") + inventory_format});
   if (!sinfo) return sinfo.error();
-  const std::string slurm_name = io::slurm_setting(config, "ClusterName");
+  const std::string slurm_name = base::slurm_setting(config, "ClusterName");
   const auto nodes = node_entries(*sinfo, given.owner.empty() ? slurm_name : given.owner);
   if (!nodes) return nodes.error();
   const auto socket = working_munge_socket(config);
@@ -101,9 +101,9 @@ Result<InitFiles> files_for_cluster(const InitArguments& given, const std::strin
       "credits:\n  price: \"{}\"  # verified jobs are free\n"
       "screening:\n  share: 0.001\n  period: 1d\n"
       "slurm:\n  listen: \"0.0.0.0:{}\"\n  enrol: true\n{}{}",
-      given.name.empty() ? "nexapod/" + slurm_name : given.name, *nodes, io::free_price,
+      given.name.empty() ? "nexapod/" + slurm_name : given.name, *nodes, formats::free_price,
       address.substr(address.rfind(':') + 1),
-      io::is_program(gateway) ? fmt::format("  gateway: \"{}\"\n", gateway) : "",
+      base::is_program(gateway) ? fmt::format("  gateway: \"{}\"\n", gateway) : "",
       munge.empty() ? "" : "  " + munge);
   const std::string client = fmt::format("nexad: \"{}\"\n{}", address, munge);
   const std::string node =
@@ -128,17 +128,17 @@ Result<void> write_new_files(const InitFiles& files) {
   ::umask(0022);  // the commands of all users read client.yaml
   for (const auto& [path, text] : files) {
     fs::create_directories(fs::path(path).parent_path(), ignored);
-    if (auto written = io::write_file(path, text); !written) return written;
+    if (auto written = base::write_file(path, text); !written) return written;
   }
   return {};
 }
 
 void print_next_steps(const InitArguments& given, const InitFiles& files, const std::string& config,
                       std::size_t nodes, const GlobalOptions& options) {
-  std::string plugstack = io::slurm_setting(config, "PlugStackConfig");
+  std::string plugstack = base::slurm_setting(config, "PlugStackConfig");
   if (plugstack.empty()) {
     plugstack =
-        fs::path(io::slurm_setting(config, "SLURM_CONF")).replace_filename("plugstack.conf");
+        fs::path(base::slurm_setting(config, "SLURM_CONF")).replace_filename("plugstack.conf");
   }
   const std::string line = plugstack_line(given.folder + "/node.yaml") + " options=on";
   std::vector<std::string> paths;
@@ -146,16 +146,16 @@ void print_next_steps(const InitArguments& given, const InitFiles& files, const 
   if (options.json) {
     const Answered answer{
         {"nodes", nodes}, {"files", paths}, {"plugstack_file", plugstack}, {"plugstack", line}};
-    return io::print(document_text(document_of("nexa.cluster_init/1", answer)));
+    return base::print(document_text(document_of("nexa.cluster_init/1", answer)));
   }
-  io::print(
+  base::print(
       fmt::format("Found {} in Slurm, and wrote:\n  {}\n\n"
                   "1. Add this line to {}:\n     {}\n"
                   "2. Copy that file, node.yaml and client.yaml to all compute and login nodes.\n"
                   "3. scontrol reconfigure\n"
                   "4. systemctl enable --now nexad\n\n"
                   "Then verify a job with: sbatch --nexa-redundancy=2 job.sh\n",
-                  io::counted(nodes, "node"), fmt::join(paths, "\n  "), plugstack, line));
+                  base::counted(nodes, "node"), fmt::join(paths, "\n  "), plugstack, line));
 }
 
 int init_cluster(InitArguments given, const GlobalOptions& options) {
@@ -165,11 +165,11 @@ int init_cluster(InitArguments given, const GlobalOptions& options) {
   if (!config) return report_error(config.error(), options);
   const auto files = files_for_cluster(given, *config);
   if (!files) return report_error(files.error(), options);
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const auto& [path, text] = files->front();
-  const auto cluster = io::decode_cluster({text}, path, tier::default_catalog(), diagnostics);
-  const auto link = std::make_shared<const io::Source>((*files)[1].first, (*files)[1].second);
-  if (!cluster || !io::decode_node_link(link, "node", diagnostics))
+  const auto cluster = formats::decode_cluster({text}, path, tier::default_catalog(), diagnostics);
+  const auto link = std::make_shared<const base::Source>((*files)[1].first, (*files)[1].second);
+  if (!cluster || !formats::decode_node_link(link, "node", diagnostics))
     return report_errors(diagnostics, options);
   if (auto written = write_new_files(*files); !written)
     return report_error(written.error(), options);

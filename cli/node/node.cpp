@@ -14,7 +14,7 @@
 #include "cli/node/node_screen.hpp"
 #include "cli/node/node_show.hpp"
 #include "cli/node/node_slurm.hpp"
-#include "io/hardware/hwloc_probe.hpp"
+#include "formats/hardware/hwloc_probe.hpp"
 
 namespace nexa::cli {
 
@@ -29,7 +29,7 @@ struct ProfileOptions {
 
 core::Result<NodeReport> measure_node(const ProfileOptions& options, tier::Catalog catalog) {
   auto profile = options.hwloc_xml.empty() ? measure_this_machine(options.measure)
-                                           : io::profile_from_hwloc_xml(options.hwloc_xml);
+                                           : formats::profile_from_hwloc_xml(options.hwloc_xml);
   if (!profile) return profile.error();
   if (!options.name.empty()) profile->hostname = options.name;
   warn_of_unknown_gpus(*profile, catalog);

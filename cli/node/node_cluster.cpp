@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -28,13 +28,13 @@ struct ClusterNodeArguments {
 
 std::string memory_cell(const Answered& node) {
   const auto kib = number_in(node, "memory_kib");
-  return kib && *kib >= 0 ? io::memory_text(static_cast<std::uint64_t>(*kib)) : "-";
+  return kib && *kib >= 0 ? base::memory_text(static_cast<std::uint64_t>(*kib)) : "-";
 }
 
 /// `0.987` of 987000 millionths.
 std::string reputation_cell(const Answered& node) {
   const auto ppm = number_in(node, "reputation_ppm");
-  return ppm ? io::decimal_text(*ppm, 6) : "-";
+  return ppm ? base::decimal_text(*ppm, 6) : "-";
 }
 
 /// Evidence is long: people get it below the table, programs in two more columns.
@@ -86,10 +86,10 @@ std::string members_text(const Answered& object, const std::string& indent) {
     if (value.is_object()) {
       text += indent + shown(name) + '\n' + members_text(value, indent + "  ");
     } else if (name.ends_with("_us") && value.is_number_integer()) {
-      text += indent + io::labelled_line(shown(name.substr(0, name.size() - 3)),
-                                         time_cell(object, name.c_str()));
+      text += indent + base::labelled_line(shown(name.substr(0, name.size() - 3)),
+                                           time_cell(object, name.c_str()));
     } else {
-      text += indent + io::labelled_line(shown(name), cell(object, name.c_str()));
+      text += indent + base::labelled_line(shown(name), cell(object, name.c_str()));
     }
   }
   return text;
@@ -121,7 +121,7 @@ int revoke_agent(const ClusterNodeArguments& given, const GlobalOptions& options
 
 int withdraw_earnings(const ClusterNodeArguments& given, const GlobalOptions& options) {
   const auto text = [](const Answered& node) {
-    return io::labelled_line("withdrawn", cell(node, "withdrawn")) +
+    return base::labelled_line("withdrawn", cell(node, "withdrawn")) +
            members_text(member(node, "earnings"), "");
   };
   return ask_daemon(

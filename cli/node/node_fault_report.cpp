@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "base/os/slurm_command.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
 #include "core/policy_component.hpp"
-#include "io/os/slurm_command.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -31,8 +31,8 @@ Answered jobs_since(const std::string& lines, std::int64_t since_s) {
   for (const std::string_view line : core::split(lines, '\n')) {
     const auto fields = core::split(line, '|');
     if (fields.size() < 6) continue;
-    const auto start = io::parse_integer(fields[2]);
-    const auto end = io::parse_integer(fields[3]);
+    const auto start = base::parse_integer(fields[2]);
+    const auto end = base::parse_integer(fields[3]);
     if (!start || (end && *end < since_s)) continue;
     const std::string_view state = fields[4].substr(0, fields[4].find(' '));
     Answered job{{"job", fields[0]}, {"user", fields[1]}, {"start_us", *start * 1'000'000}};
@@ -48,7 +48,7 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
   const std::string node = text_in(report, "node");
   report["source"] = "sacct";
   // To sacct, a start time of zero means today.
-  auto lines = io::run_slurm_command(
+  auto lines = base::run_slurm_command(
       {"sacct", "--allusers", "--allocations", "--duplicates", "--noheader", "--parsable2",
        "--nodelist=" + node,
        fmt::format("--starttime=uts{}", std::max<std::int64_t>(since_s, 1'000'000)),
@@ -56,8 +56,8 @@ core::Result<void> add_jobs_of_node(Answered& report, std::int64_t since_s) {
   if (!lines) {
     report["source"] = "squeue";
     report["warning"] = "only recent jobs are listed: " + lines.error().message;
-    lines = io::run_slurm_command({"squeue", "--all", "--states=all", "--noheader",
-                                   "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
+    lines = base::run_slurm_command({"squeue", "--all", "--states=all", "--noheader",
+                                     "--nodelist=" + node, "--format=%i|%u|%S|%e|%T|%j"});
   }
   if (!lines) return lines.error();
   report["jobs"] = jobs_since(*lines, since_s);
@@ -77,13 +77,14 @@ std::string fault_report_text(const Answered& report, const GlobalOptions& optio
   const std::string last_clean =
       number_in(report, "last_clean_us") ? time_cell(report, "last_clean_us") : "never";
   std::string text =
-      io::labelled_line("node", fmt::format("{}: {}, {} in Slurm", cell(report, "node"),
-                                            cell(report, "status"), cell(report, "slurm_state")));
-  if (report.contains("evidence")) text += io::labelled_line("evidence", cell(report, "evidence"));
-  text += io::labelled_line("last clean", last_clean);
-  text += io::labelled_line(
-      "users", shown(io::comma_separated(report["users"].get<std::vector<std::string>>())));
-  if (report.contains("warning")) text += io::labelled_line("warning", cell(report, "warning"));
+      base::labelled_line("node", fmt::format("{}: {}, {} in Slurm", cell(report, "node"),
+                                              cell(report, "status"), cell(report, "slurm_state")));
+  if (report.contains("evidence"))
+    text += base::labelled_line("evidence", cell(report, "evidence"));
+  text += base::labelled_line("last clean", last_clean);
+  text += base::labelled_line(
+      "users", shown(base::comma_separated(report["users"].get<std::vector<std::string>>())));
+  if (report.contains("warning")) text += base::labelled_line("warning", cell(report, "warning"));
   return text + "\nJobs on the node since its last clean screening:\n" + table.text(options);
 }
 

@@ -15,6 +15,12 @@
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/key_file.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
+#include "base/yaml/codec.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
@@ -23,13 +29,7 @@
 #include "cli/node/node_join_registration.hpp"
 #include "cli/node/node_measure.hpp"
 #include "daemon/store/state_folder.hpp"
-#include "io/config/node_link_file.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
-#include "io/yaml/codec.hpp"
+#include "formats/config/node_link_file.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -53,14 +53,14 @@ struct JoinArguments {
 
 /// The settings of the node, and their text where they have still to be written.
 struct Settings {
-  io::NodeLinkFile link;
+  formats::NodeLinkFile link;
   std::string text;
 };
 
-Result<io::NodeLinkFile> decode_settings(const std::string& text, const std::string& node) {
-  io::Diagnostics diagnostics;
-  auto link =
-      io::decode_node_link(std::make_shared<io::Source>("settings", text), node, diagnostics);
+Result<formats::NodeLinkFile> decode_settings(const std::string& text, const std::string& node) {
+  base::Diagnostics diagnostics;
+  auto link = formats::decode_node_link(std::make_shared<base::Source>("settings", text), node,
+                                        diagnostics);
   if (link) return link;
   core::Error error = link.error();
   error.where = {};  // it is of the command line
@@ -72,11 +72,11 @@ Result<Settings> wanted_settings(const JoinArguments& arguments, const std::stri
                                  const std::string& nexad) {
   Settings wanted;
   wanted.text = fmt::format("# How this node reaches nexad.\nnexad: {}\n",
-                            io::quoted_text(arguments.nexad.empty() ? nexad : arguments.nexad));
+                            base::quoted_text(arguments.nexad.empty() ? nexad : arguments.nexad));
   if (!arguments.key.empty())
-    wanted.text += fmt::format("key: {}\n", io::quoted_text(arguments.key));
+    wanted.text += fmt::format("key: {}\n", base::quoted_text(arguments.key));
   if (!arguments.fingerprint.empty())
-    wanted.text += fmt::format("fingerprint: {}\n", io::quoted_text(arguments.fingerprint));
+    wanted.text += fmt::format("fingerprint: {}\n", base::quoted_text(arguments.fingerprint));
   auto link = decode_settings(wanted.text, node);
   if (!link) return link.error();
   wanted.link = std::move(*link);
@@ -93,8 +93,8 @@ Result<Settings> settle(const JoinArguments& arguments, const std::string& node)
         "'" + file + "' does not exist, so the address of nexad is unknown",
         "specify --nexad https://HOST:PORT, or HOST:PORT as in 'slurm.listen' of the cluster file");
   }
-  io::Diagnostics diagnostics;
-  auto known = io::load_node_link(file, node, diagnostics);
+  base::Diagnostics diagnostics;
+  auto known = formats::load_node_link(file, node, diagnostics);
   if (!known) return known.error();
   const auto wanted = wanted_settings(arguments, node, known->nexad);
   if (!wanted) return wanted.error();
@@ -111,10 +111,10 @@ Result<Settings> settle(const JoinArguments& arguments, const std::string& node)
 }
 
 /// The key that is there; nothing where there is none.
-Result<std::optional<io::NoteSigner>> known_key(const std::string& file, const std::string& name,
-                                                const GlobalOptions& options) {
+Result<std::optional<base::NoteSigner>> known_key(const std::string& file, const std::string& name,
+                                                  const GlobalOptions& options) {
   auto key = load_document_signer(file, options);
-  if (!key && key.error().code == ErrorCode::not_found) return std::optional<io::NoteSigner>();
+  if (!key && key.error().code == ErrorCode::not_found) return std::optional<base::NoteSigner>();
   if (!key) return key.error();
   if (key->key().name() == name) return std::optional(std::move(*key));
   return make_error(
@@ -124,7 +124,7 @@ Result<std::optional<io::NoteSigner>> known_key(const std::string& file, const s
 }
 
 void tell_made(const std::string& file, const GlobalOptions& options) {
-  if (!options.quiet) io::print_note("note", "created " + file);
+  if (!options.quiet) base::print_note("note", "created " + file);
 }
 
 /// Makes what is missing, and gives the public key.
@@ -139,15 +139,15 @@ Result<std::string> make_files(const JoinArguments& arguments, const std::string
   // Root alone may change what is made, and everybody may read the settings.
   ::umask(S_IWGRP | S_IWOTH);
   if (!*key) {
-    if (auto made = io::make_folder_of(key_file); !made) return made.error();
-    key->emplace(name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
+    if (auto made = base::make_folder_of(key_file); !made) return made.error();
+    key->emplace(name, base::NoteAlgorithm::ed25519, base::SigningKey::generate());
     warn_if_not_locked(**key, options);
-    if (auto made = io::write_key_file(key_file, **key); !made) return made.error();
+    if (auto made = base::write_key_file(key_file, **key); !made) return made.error();
     tell_made(key_file, options);
   }
   if (!settings->text.empty()) {
-    if (auto made = io::make_folder_of(arguments.settings); !made) return made.error();
-    auto written = io::write_file(arguments.settings, settings->text);
+    if (auto made = base::make_folder_of(arguments.settings); !made) return made.error();
+    auto written = base::write_file(arguments.settings, settings->text);
     if (!written) return written.error();
     tell_made(arguments.settings, options);
   }
@@ -191,7 +191,7 @@ bool is_cluster_name(const std::string& name) {
   std::size_t begin = 0;
   while (true) {
     const std::size_t end = std::min(name.find('/', begin), name.size());
-    if (!io::is_name(std::string_view(name).substr(begin, end - begin))) return false;
+    if (!base::is_name(std::string_view(name).substr(begin, end - begin))) return false;
     if (end == name.size()) return true;
     begin = end + 1;
   }
@@ -203,9 +203,9 @@ Result<NodeRegistration> measure(JoinArguments& arguments, const tier::Catalog& 
                       "'" + arguments.cluster + "' is not a valid cluster name",
                       "use the value of 'name' in the cluster file, such as example.org/lab");
   }
-  const auto price = io::parse_credits(arguments.price);
+  const auto price = base::parse_credits(arguments.price);
   if (!price) return price.error();
-  const auto stake = io::parse_credits(arguments.stake);
+  const auto stake = base::parse_credits(arguments.stake);
   if (!stake) return stake.error();
   arguments.claims.price = *price;
   arguments.claims.stake = *stake;
@@ -224,8 +224,8 @@ int join_node(JoinArguments arguments, CommandContext& context) {
   const auto key = make_files(arguments, node->name, options);
   if (!key) return report_error(key.error(), options);
   const std::string plugstack = plugstack_line(fs::absolute(arguments.settings).string());
-  io::print(options.json ? document_text(join_document(*node, *key, plugstack))
-                         : join_text(*node, *key, plugstack));
+  base::print(options.json ? document_text(join_document(*node, *key, plugstack))
+                           : join_text(*node, *key, plugstack));
   return exit_done;
 }
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/values.hpp"
+#include "base/yaml/codec.hpp"
 #include "cli/node/slurm_features.hpp"
-#include "io/text/values.hpp"
-#include "io/yaml/codec.hpp"
 #include "tier/gpu_class.hpp"
 
 namespace nexa::cli {
@@ -28,7 +28,7 @@ Result<void> check_names(const std::string& node, const NodeClaims& claims) {
       {"a node", node}, {"an owner", claims.owner}, {"a site", claims.site}};
   if (!claims.rack.empty()) names.emplace_back("a rack", claims.rack);
   for (const auto& [what, name] : names) {
-    if (io::is_name(name)) continue;
+    if (base::is_name(name)) continue;
     return core::make_error(ErrorCode::invalid_argument,
                             fmt::format("'{}' is not a valid name for {}", name, what),
                             "Slurm and the cluster file accept up to 64 letters, digits, '.', '_' "
@@ -59,7 +59,7 @@ Json gpus_json(const tier::Profile& profile, const tier::GpuModels& models) {
   if (most == sizes.end()) return {};
   Json gpus{{"type", most->first.empty() ? "gpu" : most->first}, {"count", most->second.size()}};
   const std::uint64_t least = *std::min_element(most->second.begin(), most->second.end());
-  if (least != 0) gpus["memory"] = io::memory_text(nominal_gpu_kib(least));
+  if (least != 0) gpus["memory"] = base::memory_text(nominal_gpu_kib(least));
   return gpus;
 }
 
@@ -69,10 +69,10 @@ Json entry_of(const NodeClaims& claims, const std::string& tier, const SlurmNode
   Json entry{{"name", node.name}, {"tier", tier}, {"owner", claims.owner}, {"site", claims.site}};
   if (!claims.rack.empty()) entry["rack"] = claims.rack;
   entry["cores"] = node.cpus();
-  entry["memory"] = io::memory_text(node.memory_mib * 1024);
+  entry["memory"] = base::memory_text(node.memory_mib * 1024);
   if (!gpus.is_null()) entry["gpus"] = std::move(gpus);
-  entry["price"] = Json::parse(io::decimal_text(claims.price.micro(), 6));
-  entry["stake"] = Json::parse(io::decimal_text(claims.stake.micro(), 6));
+  entry["price"] = Json::parse(base::decimal_text(claims.price.micro(), 6));
+  entry["stake"] = Json::parse(base::decimal_text(claims.stake.micro(), 6));
   if (!capabilities.empty()) entry["capabilities"] = capabilities;
   return entry;
 }
@@ -81,7 +81,8 @@ Json entry_of(const NodeClaims& claims, const std::string& tier, const SlurmNode
 std::string flow_text(const Json& value) {
   if (value.is_string()) return value.get<std::string>();
   // Money, of which the files know no exponents.
-  if (value.is_number_float()) return io::decimal_text(std::llround(value.get<double>() * 1e6), 6);
+  if (value.is_number_float())
+    return base::decimal_text(std::llround(value.get<double>() * 1e6), 6);
   if (!value.is_structured()) return value.dump();
   std::string text;
   for (const auto& [key, part] : value.items()) {
@@ -116,7 +117,7 @@ Result<NodeRegistration> register_node(const NodeClaims& claims, const tier::Pro
   const std::string gres = node->gres.empty() ? "" : "Gres=" + node->gres + ' ';
   Json entry =
       entry_of(claims, tier, *node, measured.capabilities, gpus_json(profile, catalog.gpu_models));
-  if (profile.benchmark) entry["speed"] = Json::parse(io::decimal_text(*profile.benchmark, 3));
+  if (profile.benchmark) entry["speed"] = Json::parse(base::decimal_text(*profile.benchmark, 3));
   return NodeRegistration{
       .name = node->name,
       .tier = std::move(tier),

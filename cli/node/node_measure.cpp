@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "base/text/plain_text.hpp"
 #include "cli/common/errors.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/hardware/hwloc_probe.hpp"
-#include "io/hardware/node_benchmark.hpp"
-#include "io/text/plain_text.hpp"
+#include "formats/config/tier_file.hpp"
+#include "formats/hardware/hwloc_probe.hpp"
+#include "formats/hardware/node_benchmark.hpp"
 #include "tier/gpu_class.hpp"
 
 namespace nexa::cli {
@@ -23,8 +23,8 @@ void add_measure_options(CLI::App& command, MeasureOptions& options) {
 
 std::optional<tier::Catalog> load_catalog(const MeasureOptions& options, CommandContext& context) {
   if (options.catalog.empty()) return tier::default_catalog();
-  io::Diagnostics diagnostics;
-  auto catalog = io::load_tiers(options.catalog, diagnostics);
+  base::Diagnostics diagnostics;
+  auto catalog = formats::load_tiers(options.catalog, diagnostics);
   if (catalog) return std::move(*catalog);
   context.exit_code = diagnostics.ok() ? report_error(catalog.error(), context.options)
                                        : report_errors(diagnostics, context.options);
@@ -32,8 +32,8 @@ std::optional<tier::Catalog> load_catalog(const MeasureOptions& options, Command
 }
 
 core::Result<tier::Profile> measure_this_machine(const MeasureOptions& options) {
-  auto profile = io::probe_this_machine();
-  if (profile && options.bench) io::run_node_benchmark(*profile);
+  auto profile = formats::probe_this_machine();
+  if (profile && options.bench) formats::run_node_benchmark(*profile);
   return profile;
 }
 
@@ -51,7 +51,8 @@ void warn_of_unknown_gpus(const tier::Profile& profile, const tier::Catalog& cat
         "nexa: warning: unknown GPU '{}'; the tier may be too low\n"
         "     = help: add this to a copy of tiers.yaml, and pass it with --catalog:\n"
         "             gpu_overrides: [{{model: \"{}\", class: datacenter}}]  # or consumer\n",
-        io::plain_line(gpu_name(gpu)), io::plain_line(gpu.pci_id.empty() ? gpu.model : gpu.pci_id));
+        base::plain_line(gpu_name(gpu)),
+        base::plain_line(gpu.pci_id.empty() ? gpu.model : gpu.pci_id));
   }
 }
 

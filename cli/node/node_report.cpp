@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/node/node_measure.hpp"
-#include "io/text/words.hpp"
 #include "tier/gpu_class.hpp"
 
 namespace nexa::cli {
@@ -150,7 +150,7 @@ std::string to_text(const NodeReport& report) {
   std::string text = row("node", name + architecture + ", " + report.source);
   text += processor_rows(profile);
   text += row("memory", size_text(profile.memory_kib) + " in " +
-                            io::counted(profile.numa_nodes, "NUMA node"));
+                            base::counted(profile.numa_nodes, "NUMA node"));
   text += cache_row(profile);
   text += gpu_rows(report);
   text += network_rows(profile);

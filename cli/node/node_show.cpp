@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
@@ -15,10 +17,8 @@
 #include "cli/sim/progress.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "experiment/run/sim_validation.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
-#include "simulator/population.hpp"
-#include "simulator/validated_simulation.hpp"
+#include "simulator/model/population.hpp"
+#include "simulator/run/validated_simulation.hpp"
 
 namespace nexa::cli {
 
@@ -43,7 +43,7 @@ core::Error error_at(core::ErrorCode code, const std::string& file, std::string 
 
 core::Result<core::Time> time_of(const std::string& text) {
   if (text.empty()) return core::never;
-  auto length = io::parse_duration(text);
+  auto length = base::parse_duration(text);
   if (!length) {
     core::Error error = length.error();
     error.where.file = "--at";
@@ -109,7 +109,7 @@ class Show {
   int run() {
     const auto at = time_of(options_.at);
     if (!at) return report_error(at.error(), global_);
-    io::Diagnostics diagnostics;
+    base::Diagnostics diagnostics;
     inputs_ = experiment::load_sim_inputs(options_.flags, diagnostics);
     if (!inputs_) return report_errors(diagnostics, global_);
     if (!inputs_->spec.validation) {
@@ -120,7 +120,7 @@ class Show {
           global_);
     }
     if (!global_.quiet) {
-      for (const std::string& note : inputs_->notes) io::print_note("note", note);
+      for (const std::string& note : inputs_->notes) base::print_note("note", note);
     }
     return show(*at);
   }
@@ -149,7 +149,7 @@ class Show {
     if (run.is_over() && at != core::never && history.last_instant() < at) {
       return report_error(
           error_at(core::ErrorCode::invalid_argument, "--at",
-                   "the run ends at " + io::to_text(history.last_instant().time_since_epoch()) +
+                   "the run ends at " + base::to_text(history.last_instant().time_since_epoch()) +
                        ", before " + options_.at,
                    "specify an earlier time, or omit --at for the end of the run"),
           global_);
@@ -174,7 +174,7 @@ class Show {
                         .host_class = validator.standing(group.spec.host_class),
                         .behaviours = {behaviours.begin(), behaviours.end()}};
     const std::string text = global_.json ? json_text(to_json(show)) : to_text(show, global_);
-    io::print(text);
+    base::print(text);
     return exit_done;
   }
 
@@ -194,7 +194,7 @@ int show(ShowOptions& options, const GlobalOptions& global) {
   if (options.flags.scenario.empty()) {
     return show_cluster_node(options.daemon, options.name, global);
   }
-  const auto number = io::parse_integer(options.name);
+  const auto number = base::parse_integer(options.name);
   if (!number || *number < 0 || *number >= UINT32_MAX) {
     return report_error(core::make_error(core::ErrorCode::invalid_argument,
                                          "'" + options.name + "' is not a valid node ID",

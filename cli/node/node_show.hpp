@@ -6,8 +6,8 @@
 
 #include "cli/common/command.hpp"
 #include "experiment/run/sim_inputs.hpp"
-#include "simulator/node_history.hpp"
-#include "simulator/validation_setup.hpp"
+#include "simulator/model/validation_setup.hpp"
+#include "simulator/results/node_history.hpp"
 
 namespace CLI {
 class App;

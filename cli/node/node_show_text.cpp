@@ -5,11 +5,11 @@
 #include <chrono>
 #include <string_view>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/table.hpp"
 #include "cli/node/node_show.hpp"
 #include "cli/node/node_show_words.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -25,7 +25,7 @@ constexpr std::size_t most_mismatches_shown = 5;
 
 /// Whole seconds are enough for people; `--json` has the rest.
 std::string whole_seconds_text(core::Time time) {
-  return io::to_text(std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()));
+  return base::to_text(std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()));
 }
 
 std::string percent(std::uint32_t ppm) {
@@ -60,10 +60,10 @@ std::string bucket_row(const NodeShow& show) {
                       standing.earned_needed, level);
   }
   std::string text =
-      io::labelled_line("bucket", fmt::format("{}: {}", to_text(standing.bucket), why));
+      base::labelled_line("bucket", fmt::format("{}: {}", to_text(standing.bucket), why));
   const std::uint32_t usual = show.setup.config.newcomer_results;
   if (standing.earned_needed > usual) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "", fmt::format("{} are needed instead of {} because machines of its owner were expelled",
                         standing.earned_needed, usual));
   }
@@ -86,10 +86,10 @@ std::string earned_rows(const NodeShow& show) {
                             percent(audit_share_ppm(config, entry.checked)));
       }
     }
-    text += io::labelled_line(text.empty() ? "earned" : "", line);
+    text += base::labelled_line(text.empty() ? "earned" : "", line);
   }
   return text.empty()
-             ? io::labelled_line(
+             ? base::labelled_line(
                    "earned",
                    "none: no result was compared since the node joined or received a strike")
              : text;
@@ -97,19 +97,19 @@ std::string earned_rows(const NodeShow& show) {
 
 std::string evidence_row(std::string_view label, std::uint32_t reputation_ppm, double good,
                          double bad) {
-  return io::labelled_line(label,
-                           fmt::format("{}, the lower 5 % quantile of Beta({:.1f} + 1, {:.1f} + 1)",
-                                       share_text(reputation_ppm), good, bad));
+  return base::labelled_line(
+      label, fmt::format("{}, the lower 5 % quantile of Beta({:.1f} + 1, {:.1f} + 1)",
+                         share_text(reputation_ppm), good, bad));
 }
 
 std::string reputation_rows(const NodeShow& show) {
   const NodeStanding& standing = show.standing;
   std::string text =
       evidence_row("reputation", standing.reputation_ppm, standing.good, standing.bad);
-  text += io::labelled_line(
+  text += base::labelled_line(
       "", fmt::format("each checked result decays good and bad by {}, then adds 1 to one of them",
                       percent(show.setup.config.forget_permille * 1000)));
-  text += io::labelled_line(
+  text += base::labelled_line(
       "results",
       fmt::format("{} valid, {} invalid, {} inconclusive; {} have not vested, and a strike "
                   "would reopen them",
@@ -122,10 +122,10 @@ std::string strike_rows(const NodeShow& show, const std::vector<validator::Strik
   for (const validator::Strike& strike : strikes) {
     const auto other = show.history.node_of(strike.job, strike.against);
     text +=
-        io::labelled_line("", fmt::format("{} at {}, its result {}: {}, {}", to_text(strike.kind),
-                                          whole_seconds_text(strike.time), strike.at_result,
-                                          replica_text(strike.job, strike.replica),
-                                          against_text(strike.replica, strike.against, other)));
+        base::labelled_line("", fmt::format("{} at {}, its result {}: {}, {}", to_text(strike.kind),
+                                            whole_seconds_text(strike.time), strike.at_result,
+                                            replica_text(strike.job, strike.replica),
+                                            against_text(strike.replica, strike.against, other)));
   }
   return text;
 }
@@ -133,7 +133,7 @@ std::string strike_rows(const NodeShow& show, const std::vector<validator::Strik
 std::string strikes_rows(const NodeShow& show) {
   const NodeStanding& standing = show.standing;
   const validator::ValidatorConfig& config = show.setup.config;
-  std::string text = io::labelled_line(
+  std::string text = base::labelled_line(
       "strikes", fmt::format("{} in its last {} results{}; expelled at {}",
                              standing.strikes_that_count, config.strike_memory,
                              standing.inherited_strikes == 0
@@ -143,28 +143,28 @@ std::string strikes_rows(const NodeShow& show) {
                              config.strikes_to_expel));
   text += strike_rows(show, standing.strikes);
   if (!standing.soft_strikes.empty()) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "soft strikes",
         fmt::format("{}; {} in {} results count as a hard strike", standing.soft_strikes.size(),
                     config.soft_strikes_to_hard, config.soft_strike_window));
     text += strike_rows(show, standing.soft_strikes);
   }
   if (standing.wrong_crowds > 0) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "multi-node",
         fmt::format("part of {} wrong multi-node results, suspicion {}; soft strike at {}",
                     standing.wrong_crowds, share_text(standing.suspicion_ppm),
                     share_text(config.crowd_blame_ppm)));
   }
   if (standing.lean_comparisons > 0) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "bias", fmt::format("{} thousandths of the tolerance, averaged over {} comparisons, {}",
                             standing.lean_permille, standing.lean_comparisons,
                             standing.leans ? "statistically significant" : "not significant"));
   }
   if (standing.intermittent > 0) {
-    text +=
-        io::labelled_line("", fmt::format("disagreed with itself {} times", standing.intermittent));
+    text += base::labelled_line(
+        "", fmt::format("disagreed with itself {} times", standing.intermittent));
   }
   return text;
 }
@@ -174,9 +174,9 @@ std::string run_row(std::string_view label, const validator::Run& run,
   std::string text = fmt::format("{}, {} in a row", run.total, run.length);
   if (rule.first > core::Duration{}) {
     text += fmt::format("; quarantined at {} in a row, next time for {}", rule.after,
-                        io::to_text(next_rest(rule, run)));
+                        base::to_text(next_rest(rule, run)));
   }
-  return io::labelled_line(label, text);
+  return base::labelled_line(label, text);
 }
 
 std::string rest_row(const NodeShow& show) {
@@ -196,16 +196,16 @@ std::string rest_row(const NodeShow& show) {
     text += fmt::format(" of at most {} = {} + checked results", standing.in_flight_cap,
                         show.setup.config.in_flight_at_first);
   }
-  return io::labelled_line("work", text);
+  return base::labelled_line("work", text);
 }
 
 std::string mismatch_rows(const std::vector<simulator::NodeHistory::Suspicion>& all) {
   if (all.empty()) return "";
   const std::size_t shown = std::min(all.size(), most_mismatches_shown);
-  std::string text = io::labelled_line(
+  std::string text = base::labelled_line(
       "", fmt::format("{} mismatches since the run began, the last {}:", all.size(), shown));
   for (std::size_t i = all.size() - shown; i < all.size(); ++i) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "", fmt::format("job {} at {}", all[i].said.job.value, whole_seconds_text(all[i].time)));
   }
   return text;
@@ -218,7 +218,7 @@ std::string host_class_rows(const NodeShow& show) {
                                ? show.inputs.platform.host_classes[standing.host_class.value]
                                : std::string();
   if (standing.host_class == core::HostClassId{}) return "";
-  std::string text = io::labelled_line(
+  std::string text = base::labelled_line(
       "host class",
       fmt::format(
           "{}: {}, {} mismatches in {} results recomputed by another class; suspected at {}", name,
@@ -227,7 +227,7 @@ std::string host_class_rows(const NodeShow& show) {
   if (standing.samples == 0) return text;
   text += evidence_row("", standing.reputation_ppm, standing.good, standing.bad);
   if (standing.suspected) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         "",
         fmt::format("{} correct results since the last mismatch; the suspicion is cleared at {}",
                     standing.clean_run, config.class_clean_samples));
@@ -240,7 +240,7 @@ std::string name_rows(const NodeShow& show) {
   std::string text;
   for (const simulator::NodeHistory::Name& name : show.history.names()) {
     if (!name.one_record || name.node == show.standing.node) continue;
-    text += io::labelled_line(
+    text += base::labelled_line(
         text.empty() ? "same machine" : "",
         fmt::format("node {} of owner {} since {}, with the same record", name.node.value,
                     name.owner.value, whole_seconds_text(name.since)));
@@ -257,8 +257,8 @@ std::string truth_rows(const NodeShow& show) {
                     core::name_of(core::intent_of(share.behaviour)));
   }
   std::string text = "\nknown to the simulation only\n";
-  text += io::labelled_line("behaviour", behaviours.empty() ? "honest" : behaviours);
-  text += io::labelled_line(
+  text += base::labelled_line("behaviour", behaviours.empty() ? "honest" : behaviours);
+  text += base::labelled_line(
       "answers", fmt::format("{} of {} uploaded results were wrong{}", history.wrong_results(),
                              history.results(),
                              history.first_wrong()
@@ -266,7 +266,7 @@ std::string truth_rows(const NodeShow& show) {
                                  : std::string()));
   for (const simulator::NodeHistory::Name& name : history.names()) {
     if (name.one_record) continue;
-    text += io::labelled_line(
+    text += base::labelled_line(
         "", fmt::format("is also node {} of owner {} since {}, unknown to the validator",
                         name.node.value, name.owner.value, whole_seconds_text(name.since)));
   }
@@ -361,21 +361,21 @@ std::string change_table(const NodeShow& show, const GlobalOptions& options) {
 std::string to_text(const NodeShow& show, const GlobalOptions& options) {
   const NodeStanding& standing = show.standing;
   const validator::ValidatorConfig& config = show.setup.config;
-  const io::ScenarioSpec& spec = show.inputs.spec;
-  std::string text = io::labelled_line(
+  const formats::ScenarioSpec& spec = show.inputs.spec;
+  std::string text = base::labelled_line(
       "node",
       fmt::format("{}: {}, tier {}, owner {}", standing.node.value, show.group.name,
                   show.inputs.platform.tiers[show.group.spec.tier.value], standing.owner.value));
-  text += io::labelled_line("scenario", fmt::format("{}, policy {}, seed {}, at {}", spec.name,
-                                                    validator::name_of(show.setup.rules.policy),
-                                                    spec.seed, whole_seconds_text(show.at)));
+  text += base::labelled_line("scenario", fmt::format("{}, policy {}, seed {}, at {}", spec.name,
+                                                      validator::name_of(show.setup.rules.policy),
+                                                      spec.seed, whole_seconds_text(show.at)));
   text += name_rows(show) + bucket_row(show) + earned_rows(show) + reputation_rows(show) +
           strikes_rows(show);
   text += run_row("errors", standing.errors, config.errors);
   text += run_row("wrong", standing.wrong, config.wrong);
   text += run_row("late", standing.late, config.late);
   if (standing.aborted > 0) {
-    text += io::labelled_line("aborted", fmt::format("{}, not counted", standing.aborted));
+    text += base::labelled_line("aborted", fmt::format("{}, not counted", standing.aborted));
   }
   text += rest_row(show) + host_class_rows(show) + truth_rows(show);
   return text + change_table(show, options);

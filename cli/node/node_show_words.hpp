@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "core/behaviour.hpp"
-#include "simulator/node_history.hpp"
+#include "simulator/results/node_history.hpp"
 
 namespace nexa::cli {
 

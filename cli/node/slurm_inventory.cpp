@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/name_list.hpp"
+#include "base/text/values.hpp"
+#include "base/yaml/codec.hpp"
 #include "core/policy_component.hpp"
-#include "io/slurm/slurm_values.hpp"
-#include "io/text/name_list.hpp"
-#include "io/text/values.hpp"
-#include "io/yaml/codec.hpp"
+#include "formats/slurm/slurm_values.hpp"
 
 namespace nexa::cli {
 
@@ -28,16 +28,17 @@ std::string feature_value(std::string_view features, std::string_view prefix,
 /// All of an entry but its name.
 core::Result<std::string> node_properties(const std::vector<std::string_view>& fields,
                                           const std::string& owner) {
-  const auto cpus = io::parse_integer(fields[1]);
-  const auto memory_mib = io::parse_integer(fields[2]);
+  const auto cpus = base::parse_integer(fields[1]);
+  const auto memory_mib = base::parse_integer(fields[2]);
   if (!cpus || !memory_mib) {
     return core::make_error(core::ErrorCode::corrupt,
                             fmt::format("sinfo gives no size for the node {}", fields[0]));
   }
-  const std::vector<io::GpuCount> gpus = io::gpus_in_gres(fields[3]);
-  std::string text = fmt::format("    tier: {}\n    owner: \"{}\"\n",
-                                 feature_value(fields[4], "nexa_tier_", io::tier_by_gpus(gpus)),
-                                 feature_value(fields[4], "nexa_owner_", owner));
+  const std::vector<formats::GpuCount> gpus = formats::gpus_in_gres(fields[3]);
+  std::string text =
+      fmt::format("    tier: {}\n    owner: \"{}\"\n",
+                  feature_value(fields[4], "nexa_tier_", formats::tier_by_gpus(gpus)),
+                  feature_value(fields[4], "nexa_owner_", owner));
   for (const std::string key : {"site", "rack"}) {
     const std::string value = feature_value(fields[4], "nexa_" + key + '_', "");
     if (!value.empty()) text += fmt::format("    {}: \"{}\"\n", key, value);
@@ -46,11 +47,11 @@ core::Result<std::string> node_properties(const std::vector<std::string_view>& f
   constexpr std::int64_t assumed_mib_per_cpu = 1024;
   const std::int64_t mib = *memory_mib > 1 ? *memory_mib : *cpus * assumed_mib_per_cpu;
   text += fmt::format("    cores: {}\n    memory: {}\n", *cpus,
-                      io::memory_text(static_cast<std::uint64_t>(mib) << 10U));
+                      base::memory_text(static_cast<std::uint64_t>(mib) << 10U));
   if (gpus.empty()) return text;
   std::uint64_t count = 0;
-  for (const io::GpuCount& some : gpus) count += some.count;
-  const std::string type = io::is_name(gpus.front().type) ? gpus.front().type : "gpu";
+  for (const formats::GpuCount& some : gpus) count += some.count;
+  const std::string type = base::is_name(gpus.front().type) ? gpus.front().type : "gpu";
   return text + fmt::format("    gpus: {{type: \"{}\", count: {}}}\n", type, count);
 }
 
@@ -75,7 +76,7 @@ core::Result<std::string> node_entries(std::string_view sinfo, const std::string
   }
   std::string text;
   for (const auto& [properties, names] : groups) {
-    text += fmt::format("  - name: \"{}\"\n{}", io::compress_names(names), properties);
+    text += fmt::format("  - name: \"{}\"\n{}", base::compress_names(names), properties);
   }
   return text;
 }

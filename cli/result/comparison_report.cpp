@@ -5,8 +5,8 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "io/text/plain_text.hpp"
-#include "io/text/words.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -22,21 +22,21 @@ using validator::compare::to_text;
 using Json = nlohmann::ordered_json;
 
 std::string line_of(const Difference& difference) {
-  return io::plain_line(difference.where + (difference.where.empty() ? "" : ": ") +
-                        difference.what);
+  return base::plain_line(difference.where + (difference.where.empty() ? "" : ": ") +
+                          difference.what);
 }
 
 std::string verdict_text(const Comparison& comparison, const ComparatorIdentity& comparator) {
   std::string text = to_string(comparison.agreement);
   if (!comparison.differences.empty()) return text + ": " + line_of(comparison.differences.front());
-  if (comparison.values > 0) text += ": " + io::counted(comparison.values, "number");
+  if (comparison.values > 0) text += ": " + base::counted(comparison.values, "number");
   return text + ", by " + comparator.name;
 }
 
 std::string largest_text(const LargestDeviation& largest) {
   const auto& pair = largest.pair;
   std::string text = fmt::format("  largest deviation: {}: {} and {}",
-                                 io::plain_line(largest.where), to_text(pair.a), to_text(pair.b));
+                                 base::plain_line(largest.where), to_text(pair.a), to_text(pair.b));
   const double apart = pair.absolute_difference();
   if (std::isfinite(apart)) text += fmt::format(", {:.6g} apart", apart);
   const double ratio = std::abs(pair.residual);
@@ -46,12 +46,12 @@ std::string largest_text(const LargestDeviation& largest) {
 
 std::string bias_text(const Bias& bias) {
   const auto& residuals = bias.residuals;
-  const std::string where = bias.where.empty() ? "" : io::plain_line(bias.where) + ": ";
+  const std::string where = bias.where.empty() ? "" : base::plain_line(bias.where) + ": ";
   const std::string errors = std::isfinite(residuals.score)
                                  ? fmt::format("{:.1f} standard errors", residuals.score)
                                  : "identical for all";
   return fmt::format("  biased: {}A - B averages {:.3g} of the tolerance over {}, {}\n", where,
-                     residuals.mean, io::counted(residuals.count, "number"), errors);
+                     residuals.mean, base::counted(residuals.count, "number"), errors);
 }
 
 const char* side_word(Side side) {
@@ -97,7 +97,7 @@ std::string comparison_text(const Comparison& comparison, const ComparatorIdenti
   }
   if (comparison.values > 0 && !comparison.differences.empty()) {
     text += fmt::format("  {} compared, {} outside the tolerance\n",
-                        io::counted(comparison.values, "number"), comparison.mismatches);
+                        base::counted(comparison.values, "number"), comparison.mismatches);
   }
   if (comparison.largest) text += largest_text(*comparison.largest);
   for (const Bias& bias : comparison.biases) text += bias_text(bias);

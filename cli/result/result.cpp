@@ -10,15 +10,15 @@
 #include <string_view>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
 #include "cli/result/comparison_report.hpp"
 #include "core/suggest.hpp"
-#include "io/compare/ensemble_files.hpp"
-#include "io/compare/result_comparer.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/text/words.hpp"
+#include "verify/compare/ensemble_files.hpp"
+#include "verify/compare/result_comparer.hpp"
 
 namespace nexa::cli {
 
@@ -55,13 +55,13 @@ int run_compare(const CompareArguments& arguments, const GlobalOptions& options)
     error.message = "--comparator: " + error.message;
     return report_error(error, options);
   }
-  const auto comparer = io::compare::ResultComparer::prepare(std::move(*comparator));
+  const auto comparer = verify::compare::ResultComparer::prepare(std::move(*comparator));
   if (!comparer) return report_error(comparer.error(), options);
   const auto found = comparer->compare(arguments.a, arguments.b);
   if (!found) return report_error(found.error(), options);
   const std::string text = options.json ? comparison_json(*found, comparer->identity())
                                         : comparison_text(*found, comparer->identity());
-  io::print(text);
+  base::print(text);
   return verdict_exit_code(found->agreement);
 }
 
@@ -107,7 +107,7 @@ int list_comparators(const GlobalOptions& options) {
   if (options.json) {
     Json document{{"schema", "nexa.comparator_list/1"}, {"comparators", Json::array()}};
     for (const ComparatorInfo& info : all) document["comparators"].push_back(to_json(info));
-    io::print(document.dump(2) + '\n');
+    base::print(document.dump(2) + '\n');
     return exit_done;
   }
   Table table({"NAME", "VERSION", "WHAT IT COMPARES", "EXAMPLE"});
@@ -115,7 +115,7 @@ int list_comparators(const GlobalOptions& options) {
     table.add({std::string(info.name), std::to_string(info.version), std::string(info.doc),
                std::string(info.example)});
   }
-  io::print(table.text(options));
+  base::print(table.text(options));
   return exit_done;
 }
 
@@ -149,9 +149,9 @@ int describe_comparator(const std::string& name, const GlobalOptions& options) {
     if (options.json) {
       Json document{{"schema", "nexa.comparator/1"}};
       document.update(to_json(info));
-      io::print(document.dump(2) + '\n');
+      base::print(document.dump(2) + '\n');
     } else {
-      io::print(doc_text(info, options));
+      base::print(doc_text(info, options));
     }
     return exit_done;
   }
@@ -168,7 +168,7 @@ struct EnsembleArguments {
 };
 
 int run_ensemble(const EnsembleArguments& arguments, const GlobalOptions& options) {
-  const auto runs = io::compare::read_runs(arguments.runs);
+  const auto runs = verify::compare::read_runs(arguments.runs);
   if (!runs) return report_error(runs.error(), options);
   const auto summary = validator::compare::summarize(*runs);
   if (!summary) {
@@ -176,21 +176,21 @@ int run_ensemble(const EnsembleArguments& arguments, const GlobalOptions& option
     error.where.file = arguments.runs;
     return report_error(error, options);
   }
-  if (auto written = io::write_file(arguments.output, io::compare::summary_json(*summary));
+  if (auto written = base::write_file(arguments.output, verify::compare::summary_json(*summary));
       !written) {
     return report_error(written.error(), options);
   }
   if (options.json) {
-    io::print(Json{{"schema", "nexa.result_ensemble/1"},
-                   {"file", arguments.output},
-                   {"runs", summary->runs},
-                   {"variables", summary->variables.size()},
-                   {"constants", summary->constants.size()},
-                   {"components", summary->components.size()}}
-                  .dump(2, ' ', false, Json::error_handler_t::replace) +
-              '\n');
+    base::print(Json{{"schema", "nexa.result_ensemble/1"},
+                     {"file", arguments.output},
+                     {"runs", summary->runs},
+                     {"variables", summary->variables.size()},
+                     {"constants", summary->constants.size()},
+                     {"components", summary->components.size()}}
+                    .dump(2, ' ', false, Json::error_handler_t::replace) +
+                '\n');
   } else {
-    io::print(
+    base::print(
         fmt::format("wrote {}: {} runs, {} varying and {} constant variables, {} components\n",
                     arguments.output, summary->runs, summary->variables.size(),
                     summary->constants.size(), summary->components.size()));

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
@@ -18,10 +19,9 @@
 #include "core/policy_component.hpp"
 #include "core/suggest.hpp"
 #include "experiment/run/sim_inputs.hpp"
-#include "io/config/policy_check.hpp"
-#include "io/config/policy_sections.hpp"
-#include "io/config/policy_text.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/policy_check.hpp"
+#include "formats/config/policy_sections.hpp"
+#include "formats/config/policy_text.hpp"
 #include "ledger/policy_descriptor.hpp"
 #include "scheduler/policy_set.hpp"
 
@@ -108,7 +108,7 @@ int list_policies(const GlobalOptions& options) {
     for (const ListedPolicy& policy : listed_policies()) {
       document["policies"].push_back(to_json(policy));
     }
-    io::print(document.dump(2) + '\n');
+    base::print(document.dump(2) + '\n');
     return exit_done;
   }
   Table table({"NAME", "KIND", "WHAT IT DOES"});
@@ -117,10 +117,10 @@ int list_policies(const GlobalOptions& options) {
     for (const ListedPolicy& policy : policies) {
       if (policy.kinds.front() != kind) continue;
       table.add(
-          {std::string(policy.name), io::comma_separated(policy.kinds), std::string(policy.doc)});
+          {std::string(policy.name), base::comma_separated(policy.kinds), std::string(policy.doc)});
     }
   }
-  io::print(table.text(options));
+  base::print(table.text(options));
   return exit_done;
 }
 
@@ -137,7 +137,7 @@ std::string use_text(const ListedPolicy& policy) {
 
 std::string doc_text(const ListedPolicy& policy, const GlobalOptions& options) {
   std::string text =
-      fmt::format("{} ({})\n{}\n", policy.name, io::comma_separated(policy.kinds), policy.doc);
+      fmt::format("{} ({})\n{}\n", policy.name, base::comma_separated(policy.kinds), policy.doc);
   if (policy.fields.empty()) return text + "\nIt has no parameters.\n" + use_text(policy);
   Table table({"PARAMETER", "TYPE", "RANGE", "DEFAULT", "MEANING"});
   for (const FieldInfo& field : policy.fields) {
@@ -163,19 +163,19 @@ int document_policy(const std::string& name, const GlobalOptions& options) {
   if (options.json) {
     Json document{{"schema", "nexa.policy/1"}};
     document.update(to_json(*policy));
-    io::print(document.dump(2) + '\n');
+    base::print(document.dump(2) + '\n');
   } else {
-    io::print(doc_text(*policy, options));
+    base::print(doc_text(*policy, options));
   }
   return exit_done;
 }
 
 int report_checked(const std::string& text, const GlobalOptions& options) {
   if (options.json) {
-    io::print(Json{{"schema", "nexa.policy_check/1"}, {"ok", true}, {"policy", text}}.dump(2) +
-              '\n');
+    base::print(Json{{"schema", "nexa.policy_check/1"}, {"ok", true}, {"policy", text}}.dump(2) +
+                '\n');
   } else {
-    io::print("ok: " + text + '\n');
+    base::print("ok: " + text + '\n');
   }
   return exit_done;
 }
@@ -199,10 +199,10 @@ int check_money_policy(const ledger::PolicyDescriptor& policy, const std::string
 int check_one_policy(const std::string& text_or_file, const GlobalOptions& options) {
   const auto* money = ledger::find_policy(core::policy_name_of(text_or_file));
   if (money != nullptr) return check_money_policy(*money, text_or_file, options);
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const auto policy = experiment::load_policy_option("policy", text_or_file, diagnostics);
-  if (policy) io::check_policy(*policy, io::check_policy_component, diagnostics);
-  if (policy) io::check_sections(*policy, diagnostics);
+  if (policy) formats::check_policy(*policy, formats::check_policy_component, diagnostics);
+  if (policy) formats::check_sections(*policy, diagnostics);
   if (!diagnostics.ok()) return report_errors(diagnostics, options);
   const auto set = scheduler::parse_policy_set(policy->text);
   if (!set) return report_error(set.error(), options);
@@ -213,10 +213,10 @@ int start_policy(const NewPolicy& policy, const GlobalOptions& options) {
   const auto path = write_new_policy(policy);
   if (!path) return report_error(path.error(), options);
   if (options.json) {
-    io::print(Json{{"schema", "nexa.policy_new/1"}, {"file", *path}}.dump(2) + '\n');
+    base::print(Json{{"schema", "nexa.policy_new/1"}, {"file", *path}}.dump(2) + '\n');
   } else {
-    io::print(fmt::format("wrote {}\nnext: edit it, run 'make build', try --policy {}\n", *path,
-                          policy.name));
+    base::print(fmt::format("wrote {}\nnext: edit it, run 'make build', try --policy {}\n", *path,
+                            policy.name));
   }
   return exit_done;
 }

@@ -7,7 +7,7 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "io/os/posix_file.hpp"
+#include "base/os/posix_file.hpp"
 #include "scheduler/policy_descriptor.hpp"
 
 namespace nexa::cli {
@@ -205,17 +205,17 @@ core::Result<std::string> write_new_policy(const NewPolicy& policy) {
   }
   const std::string path = (std::filesystem::path(policy.folder) / (policy.name + ".cpp")).string();
   const int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;
-  const io::FileDescriptor file(::open(path.c_str(), flags, 0666));
+  const base::FileDescriptor file(::open(path.c_str(), flags, 0666));
   if (!file.is_open() && errno == EEXIST) {
     return refuse("'" + path + "' already exists and will not be overwritten",
                   "choose another name", core::ErrorCode::invalid_argument);
   }
-  if (!file.is_open()) return io::system_error("write", path, errno);
+  if (!file.is_open()) return base::system_error("write", path, errno);
   const std::string source = policy_source(policy.name, policy.kind);
-  if (io::write_all(file.get(), source)) return path;
+  if (base::write_all(file.get(), source)) return path;
   const int reason = errno;
   ::unlink(path.c_str());
-  return io::system_error("write", path, reason);
+  return base::system_error("write", path, reason);
 }
 
 }  // namespace nexa::cli

@@ -6,8 +6,8 @@
 #include <cmath>
 #include <cstdio>
 
+#include "base/text/words.hpp"
 #include "cli/common/stop_signals.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -70,10 +70,10 @@ std::string ProgressMeter::line(const simulator::Progress& progress, bool with_b
   std::string text = fmt::format("sim {:3.0f} % ", share * 100);
   if (with_bar) text += status_.bar(share);
   text += fmt::format("{:.1f} of {:.1f} days  {} events/s  queue {}", days, all_days,
-                      io::short_count(events_per_second_), progress.queue_length);
+                      base::short_count(events_per_second_), progress.queue_length);
   if (jobs_per_second_ > 0) {
     const auto left = static_cast<double>(progress.jobs_total - progress.jobs_submitted);
-    text += "  ETA " + io::clock_text(left / jobs_per_second_);
+    text += "  ETA " + base::clock_text(left / jobs_per_second_);
   }
   return text;
 }
@@ -108,7 +108,7 @@ void DownloadMeter::update(std::uint64_t bytes, std::uint64_t of) {
   std::string text = fmt::format("{:.1f} MB", megabytes(bytes));
   if (of > 0) text = fmt::format("{:.1f} of {:.1f} MB", megabytes(bytes), megabytes(of));
   const double elapsed = std::chrono::duration<double>(now - begin_).count();
-  fmt::print(stderr, "\r\033[K{}  {}", text, io::clock_text(elapsed));
+  fmt::print(stderr, "\r\033[K{}  {}", text, base::clock_text(elapsed));
   std::fflush(stderr);
   line_is_open_ = true;
 }

@@ -8,7 +8,7 @@
 #include "cli/common/command.hpp"
 #include "cli/common/status_line.hpp"
 #include "core/time.hpp"
-#include "simulator/simulation.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::cli {
 

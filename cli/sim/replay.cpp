@@ -9,14 +9,14 @@
 #include <optional>
 #include <string>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/sim/replay_explain.hpp"
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "daemon/store/fact_replay.hpp"
 #include "experiment/replay/job_history.hpp"
 #include "experiment/replay/replay.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -52,7 +52,7 @@ std::string to_json(const experiment::ReplayResult& result) {
 
 std::string command_list(const char* label, const std::vector<std::string>& commands,
                          std::size_t same) {
-  std::string text = fmt::format("  {} ({}):\n", label, io::counted(commands.size(), "command"));
+  std::string text = fmt::format("  {} ({}):\n", label, base::counted(commands.size(), "command"));
   constexpr std::size_t most_shown = 10;
   // What both have in common at the front says nothing.
   for (std::size_t i = same; i < commands.size(); ++i) {
@@ -109,7 +109,7 @@ struct ReplayArguments {
 int run_explain(const ReplayArguments& arguments, const GlobalOptions& options) {
   std::optional<core::Time> at;
   if (!arguments.at.empty()) {
-    auto since_origin = io::parse_duration(arguments.at);
+    auto since_origin = base::parse_duration(arguments.at);
     if (!since_origin) {
       core::Error error = since_origin.error();
       error.message = "--at: " + error.message;
@@ -127,7 +127,7 @@ int run_explain(const ReplayArguments& arguments, const GlobalOptions& options) 
     text = options.json ? history_json(*history, at.has_value())
                         : history_text(*history, at.has_value());
   }
-  io::print(text);
+  base::print(text);
   return replayed.divergence ? exit_failed : exit_done;
 }
 
@@ -151,15 +151,15 @@ int run_fact_replay(const std::string& path, const GlobalOptions& options) {
       document["divergence"] = {{"line", replayed->divergence->line},
                                 {"what", replayed->divergence->what}};
     }
-    io::print(document.dump(2) + '\n');
+    base::print(document.dump(2) + '\n');
   } else if (replayed->divergence) {
-    io::print(fmt::format("{}:{}: the recorded {} differ from the replayed ones\n", path,
-                          replayed->divergence->line, replayed->divergence->what));
+    base::print(fmt::format("{}:{}: the recorded {} differ from the replayed ones\n", path,
+                            replayed->divergence->line, replayed->divergence->what));
   } else {
-    io::print(fmt::format("identical: {}, {}, {}, decisions {}\n",
-                          io::counted(replayed->facts, "event"), io::counted(jobs, "job"),
-                          io::counted(cluster.entries(), "ledger line"),
-                          core::to_hex(cluster.decisions())));
+    base::print(fmt::format("identical: {}, {}, {}, decisions {}\n",
+                            base::counted(replayed->facts, "event"), base::counted(jobs, "job"),
+                            base::counted(cluster.entries(), "ledger line"),
+                            core::to_hex(cluster.decisions())));
   }
   return replayed->divergence ? exit_failed : exit_done;
 }
@@ -169,7 +169,7 @@ int run_replay(const std::string& path, const GlobalOptions& options) {
   const auto result = experiment::replay(path);
   if (!result) return report_error(result.error(), options);
   const std::string text = options.json ? to_json(*result) : to_text(*result, path);
-  io::print(text);
+  base::print(text);
   print_notes(*result, options);
   return result->divergence ? exit_failed : exit_done;
 }

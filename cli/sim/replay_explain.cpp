@@ -5,9 +5,9 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "io/text/plain_text.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
+#include "base/text/plain_text.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 
 namespace nexa::cli {
 
@@ -21,11 +21,12 @@ using scheduler::Explanation;
 std::string request_text(const core::Job& job) {
   const core::Request& request = job.request;
   std::string text =
-      io::counted(request.slots, "slot") + " of " + io::counted(request.per_slot.cores, "core");
-  if (request.per_slot.gpus > 0) text += ", " + io::counted(request.per_slot.gpus, "GPU");
-  if (request.per_slot.memory_kib > 0) text += ", " + io::memory_text(request.per_slot.memory_kib);
+      base::counted(request.slots, "slot") + " of " + base::counted(request.per_slot.cores, "core");
+  if (request.per_slot.gpus > 0) text += ", " + base::counted(request.per_slot.gpus, "GPU");
+  if (request.per_slot.memory_kib > 0)
+    text += ", " + base::memory_text(request.per_slot.memory_kib);
   if (request.sharing == core::Sharing::whole_nodes) text += " on exclusive nodes";
-  return text + ", time limit " + io::to_text(job.time_limit);
+  return text + ", time limit " + base::to_text(job.time_limit);
 }
 
 /// What could end the wait: "a running job ends, or nodes come or change".
@@ -56,7 +57,7 @@ std::string happened(const experiment::JobMoment& moment) {
     case Kind::started:
       return fmt::format("starts on nodes {} by {}, replica {}, until {} at the latest",
                          moment.detail, scheduler::to_text(moment.selected_by),
-                         moment.replica.value, io::time_text(moment.until));
+                         moment.replica.value, base::time_text(moment.until));
     case Kind::cancelled:
       return "cancelled by a user";
     case Kind::kill:
@@ -76,25 +77,25 @@ constexpr std::string_view indent = "      ";
 std::string place_text(const Explanation& why) {
   std::string text;
   if (why.priority) text += fmt::format("{}priority {}\n", indent, *why.priority);
-  if (!why.limit.empty()) text += fmt::format("{}limit {}\n", indent, io::plain_line(why.limit));
+  if (!why.limit.empty()) text += fmt::format("{}limit {}\n", indent, base::plain_line(why.limit));
   if (why.blocked_by) {
     text += fmt::format("{}first in the queue is job {}", indent, why.blocked_by->value);
     if (why.blocked_until) {
-      text += ", which starts at " + io::time_text(*why.blocked_until) + " at the latest";
+      text += ", which starts at " + base::time_text(*why.blocked_until) + " at the latest";
     }
     text += '\n';
   }
   if (why.start_estimate) {
     text +=
-        fmt::format("{}starts at {} at the latest\n", indent, io::time_text(*why.start_estimate));
+        fmt::format("{}starts at {} at the latest\n", indent, base::time_text(*why.start_estimate));
   }
   return text;
 }
 
 std::string need_text(const Explanation& why) {
   return fmt::format("{}needs {}; {} available now on {}\n", indent,
-                     io::counted(why.slots_needed, "slot"), why.slots_available,
-                     io::counted(why.nodes_suitable, "suitable node"));
+                     base::counted(why.slots_needed, "slot"), why.slots_available,
+                     base::counted(why.nodes_suitable, "suitable node"));
 }
 
 std::string hint_text(scheduler::RejectCode code) {
@@ -112,7 +113,7 @@ std::string wait_text(const experiment::JobMoment& wait) {
   std::string text = fmt::format("{}position {} of {}", indent, why.position, why.queue_length);
   if (wait.steps > 1) {
     text += fmt::format("; unchanged for {} until {}, then at position {}",
-                        io::counted(wait.steps, "step"), io::time_text(wait.last_time),
+                        base::counted(wait.steps, "step"), base::time_text(wait.last_time),
                         wait.last_position);
   }
   return text + '\n' + need_text(why) + place_text(why) + cure_text(why);
@@ -121,7 +122,7 @@ std::string wait_text(const experiment::JobMoment& wait) {
 std::string life_text(const experiment::JobHistory& history) {
   std::string text;
   for (const experiment::JobMoment& moment : history.moments) {
-    text += "  " + io::time_text(moment.time) + "  " + happened(moment) + '\n';
+    text += "  " + base::time_text(moment.time) + "  " + happened(moment) + '\n';
     if (moment.kind == Kind::waits) text += wait_text(moment);
     if (moment.kind == Kind::rejected) text += hint_text(moment.reason);
   }
@@ -131,23 +132,23 @@ std::string life_text(const experiment::JobHistory& history) {
 std::string state_text(const experiment::JobHistory& history) {
   if (!history.now || history.now->state != ExplainedState::waiting) {
     const experiment::JobMoment& last = history.moments.back();
-    return "  " + io::time_text(last.time) + "  " + happened(last) + '\n';
+    return "  " + base::time_text(last.time) + "  " + happened(last) + '\n';
   }
   const Explanation& why = *history.now;
   std::string text =
       fmt::format("  waits: {}\n{}position {} of {}, since {}\n", reason_text(why.decisive), indent,
-                  why.position, why.queue_length, io::time_text(why.since));
+                  why.position, why.queue_length, base::time_text(why.since));
   text += need_text(why);
   for (const scheduler::NodeReason& reason : why.nodes) {
-    text += fmt::format("{}{}: {}\n", indent, io::counted(reason.nodes, "node"),
+    text += fmt::format("{}{}: {}\n", indent, base::counted(reason.nodes, "node"),
                         info(reason.code).sentence);
   }
   text += place_text(why) + cure_text(why);
   for (const core::Job& job : history.would_start_as) {
     text += fmt::format("{}would start now if it were changed to ", indent);
     text += job.request != history.job.request
-                ? io::counted(job.request.slots, "slot") + '\n'
-                : "a time limit of " + io::to_text(job.time_limit) + '\n';
+                ? base::counted(job.request.slots, "slot") + '\n'
+                : "a time limit of " + base::to_text(job.time_limit) + '\n';
   }
   return text;
 }
@@ -252,7 +253,7 @@ Json to_json(const experiment::JobMoment& moment) {
 
 std::string history_text(const experiment::JobHistory& history, bool at) {
   std::string text = fmt::format("job {}: {}\n", history.job.id.value, request_text(history.job));
-  if (at) text += fmt::format("  at {}:\n", io::time_text(history.until));
+  if (at) text += fmt::format("  at {}:\n", base::time_text(history.until));
   return text + (at ? state_text(history) : life_text(history));
 }
 

@@ -10,13 +10,13 @@
 
 #include "cli/common/errors.hpp"
 #include "core/suggest.hpp"
-#include "io/config/cluster_file.hpp"
-#include "io/config/platform_file.hpp"
-#include "io/config/policy_sections.hpp"
-#include "io/config/scenario_file.hpp"
-#include "io/config/study_file.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/job/job_file.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "formats/config/platform_file.hpp"
+#include "formats/config/policy_sections.hpp"
+#include "formats/config/scenario_file.hpp"
+#include "formats/config/study_file.hpp"
+#include "formats/config/tier_file.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::cli {
 
@@ -26,13 +26,13 @@ constexpr std::array<std::string_view, 7> kinds{"job",   "scenario", "platform",
                                                 "tiers", "cluster",  "study"};
 
 std::string schema_of(std::string_view kind) {
-  if (kind == "job") return io::job_json_schema();
-  if (kind == "scenario") return io::scenario_json_schema();
-  if (kind == "platform") return io::platform_json_schema();
-  if (kind == "policy") return io::policy_json_schema();
-  if (kind == "cluster") return io::cluster_json_schema();
-  if (kind == "study") return io::study_json_schema();
-  return io::tiers_json_schema();
+  if (kind == "job") return formats::job_json_schema();
+  if (kind == "scenario") return formats::scenario_json_schema();
+  if (kind == "platform") return formats::platform_json_schema();
+  if (kind == "policy") return formats::policy_json_schema();
+  if (kind == "cluster") return formats::cluster_json_schema();
+  if (kind == "study") return formats::study_json_schema();
+  return formats::tiers_json_schema();
 }
 
 int print_schema(const std::string& kind, const GlobalOptions& options) {

@@ -9,13 +9,13 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text/plain_text.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/sim/document_list.hpp"
 #include "cli/sim/sim_run.hpp"
 #include "experiment/run/run_pool.hpp"
 #include "experiment/run/seed_summary.hpp"
-#include "io/text/plain_text.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -25,7 +25,7 @@ std::string scenario_name(const std::string& scenario) {
   for (const std::string_view ending : {".yaml", ".yml"}) {
     if (name.ends_with(ending)) name.resize(name.size() - ending.size());
   }
-  return name.empty() ? "run" : io::plain_line(name);
+  return name.empty() ? "run" : base::plain_line(name);
 }
 
 std::string table_head() {

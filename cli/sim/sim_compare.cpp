@@ -8,15 +8,15 @@
 #include <memory>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/text/loose_text.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "experiment/compare/comparison_outputs.hpp"
 #include "experiment/run/run_pool.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/loose_text.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -44,12 +44,12 @@ core::Result<void> change_variant(std::string_view text, std::vector<SimVariant>
       {"reservations", &SimFlags::reservations},
       {"set", nullptr}};
   std::string_view value = text;
-  const std::string name(io::take_until(value, ':'));
-  const auto option = options.find(io::take_until(value, '='));
+  const std::string name(base::take_until(value, ':'));
+  const auto option = options.find(base::take_until(value, '='));
   if (name.empty() || option == options.end() || value.empty()) {
     return core::make_error(
         core::ErrorCode::invalid_argument,
-        fmt::format("--variant {} is not NAME:OPTION=VALUE", io::in_quotes(text)),
+        fmt::format("--variant {} is not NAME:OPTION=VALUE", base::in_quotes(text)),
         "OPTION is policy, platform, set, verify, qos, associations, reservations or outages, "
         "as in --variant fifo:policy=fcfs");
   }
@@ -78,22 +78,22 @@ int run_comparison(const SimCompareArguments& given, const GlobalOptions& option
                          "give a second scenario, or --variant NAME:OPTION=VALUE"),
         options);
   }
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const auto comparison = experiment::compare_variants(variants, given.seeds, diagnostics);
   if (experiment::RunPool::is_helper()) return exit_done;
   if (!comparison) return report_errors(diagnostics, options);
   for (const std::string& note : comparison->notes) {
-    if (!options.quiet) io::print_note("note", note);
+    if (!options.quiet) base::print_note("note", note);
   }
   if (!given.report.empty()) {
-    auto written = io::make_folder_of(given.report);
+    auto written = base::make_folder_of(given.report);
     if (written) {
-      written =
-          io::write_file(given.report, experiment::to_page(*comparison, given.flags.command_line));
+      written = base::write_file(given.report,
+                                 experiment::to_page(*comparison, given.flags.command_line));
     }
     if (!written) return report_error(written.error(), options);
   }
-  io::print(options.json ? experiment::to_json(*comparison) : experiment::to_text(*comparison));
+  base::print(options.json ? experiment::to_json(*comparison) : experiment::to_text(*comparison));
   return exit_done;
 }
 

@@ -9,6 +9,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/text/plain_text.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/sim/progress.hpp"
@@ -16,9 +18,7 @@
 #include "experiment/run/sim_outputs.hpp"
 #include "experiment/run/sim_summary.hpp"
 #include "experiment/run/simulate.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/words.hpp"
-#include "simulator/simulation.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::cli {
 
@@ -36,8 +36,8 @@ double peak_rss_mib() {
   return static_cast<double>(usage.ru_maxrss) / 1024;
 }
 
-io::RunMeta describe(const experiment::SimInputs& inputs, const experiment::SimFlags& flags) {
-  io::RunMeta meta;
+formats::RunMeta describe(const experiment::SimInputs& inputs, const experiment::SimFlags& flags) {
+  formats::RunMeta meta;
   meta.format_version = "1";
   meta.command_line = flags.command_line;
   meta.config_yaml = experiment::config_yaml(inputs.spec);
@@ -136,14 +136,14 @@ class SimRun {
   Clock::time_point begin_;
   double read_s_;
   double simulate_s_ = 0;
-  io::RunMeta meta_;
+  formats::RunMeta meta_;
 };
 
 }  // namespace
 
 void print_notes(const experiment::SimInputs& inputs, const GlobalOptions& options) {
   if (options.quiet) return;
-  for (const std::string& note : inputs.notes) io::print_note("note", note);
+  for (const std::string& note : inputs.notes) base::print_note("note", note);
 }
 
 std::string check_text(const experiment::SimInputs& inputs, bool as_json) {
@@ -157,7 +157,7 @@ std::string check_text(const experiment::SimInputs& inputs, bool as_json) {
         inputs.platform.core_count());
   }
   return fmt::format("ok: {}, {} jobs, {} repairs, on {} nodes with {} cores, policy {}\n",
-                     io::plain_line(inputs.workload_name), inputs.workload.jobs.size(), repairs,
+                     base::plain_line(inputs.workload_name), inputs.workload.jobs.size(), repairs,
                      inputs.platform.node_count(), inputs.platform.core_count(),
                      inputs.policies.text);
 }
@@ -165,7 +165,7 @@ std::string check_text(const experiment::SimInputs& inputs, bool as_json) {
 int run_simulation(const experiment::SimFlags& flags, const GlobalOptions& options,
                    const ShowSummary& show) {
   const Clock::time_point begin = Clock::now();
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   std::optional<experiment::SimInputs> inputs = experiment::load_sim_inputs(flags, diagnostics);
   if (!inputs) return report_errors(diagnostics, options);
   print_notes(*inputs, options);
@@ -177,7 +177,7 @@ core::Result<int> run_one_of_several(experiment::SimFlags flags, bool is_first_s
                                      const GlobalOptions& options, const ShowSummary& show) {
   const Clock::time_point begin = Clock::now();
   if (!is_first_seed) flags.out = flags.csv = flags.report = flags.ledger = flags.event_log = "";
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   std::optional<experiment::SimInputs> inputs = experiment::load_sim_inputs(flags, diagnostics);
   if (!inputs) return diagnostics.first_error();
   if (is_first_seed) {

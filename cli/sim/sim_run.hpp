@@ -6,7 +6,7 @@
 #include "cli/common/command.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "experiment/run/sim_summary.hpp"
-#include "simulator/simulation.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::cli {
 

@@ -38,14 +38,14 @@ core::Result<void> check_outputs(const experiment::SimFlags& flags) {
   return {};
 }
 
-std::vector<std::string> files_of(const io::OutputFiles& outputs) {
+std::vector<std::string> files_of(const formats::OutputFiles& outputs) {
   std::vector<std::string> files{outputs.hdf5, outputs.csv, outputs.json, outputs.report};
   std::erase(files, "");
   return files;
 }
 
 /// Two runs under one name would leave the second alone.
-core::Result<void> check_files(const std::string& scenario, const io::OutputFiles& outputs,
+core::Result<void> check_files(const std::string& scenario, const formats::OutputFiles& outputs,
                                std::map<std::string, std::string>& written_by) {
   for (const std::string& file : files_of(outputs)) {
     const std::string name = std::filesystem::path(file).lexically_normal();
@@ -68,7 +68,7 @@ experiment::SimFlags flags_for(const std::string& scenario, const experiment::Si
 std::optional<int> find_errors(const std::vector<std::string>& scenarios,
                                const experiment::SimFlags& flags, const GlobalOptions& options,
                                std::vector<std::uint64_t>& seeds) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   std::map<std::string, std::string> written_by;
   DocumentList documents("nexa.sim_checks/1", "checks", "check");
   std::string lines;
@@ -101,7 +101,7 @@ int run_one(const experiment::SimFlags& flags, const GlobalOptions& options) {
       fmt::print("{}", options.json ? experiment::to_json(summary) : experiment::to_text(summary));
     });
   }
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const std::optional<experiment::SimInputs> inputs =
       experiment::load_sim_inputs(flags, diagnostics);
   if (!inputs) return report_errors(diagnostics, options);
@@ -125,7 +125,7 @@ int run_simulations(const std::vector<std::string>& scenarios, const experiment:
     return is_helper ? exit_done : report_error(outputs.error(), options);
   }
   std::vector<std::uint64_t> seeds;
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   if (is_helper) {
     for (const std::string& scenario : all) {
       const auto inputs = experiment::load_sim_inputs(flags_for(scenario, flags), diagnostics);

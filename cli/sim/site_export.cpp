@@ -10,16 +10,16 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/slurm_command.hpp"
+#include "base/text/loose_text.hpp"
+#include "base/text/slurm_config.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/slurm_command.hpp"
-#include "io/slurm/anonymizer.hpp"
-#include "io/slurm/conf_lines.hpp"
-#include "io/text/loose_text.hpp"
-#include "io/text/slurm_config.hpp"
-#include "io/text/words.hpp"
+#include "formats/slurm/anonymizer.hpp"
+#include "formats/slurm/conf_lines.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -46,7 +46,7 @@ policy: slurm
 /// Times are in UTC, which has no daylight saving.
 Result<std::string> export_from_slurm(std::vector<std::string> words) {
   words.insert(words.begin(), {"TZ=UTC", "SLURM_TIME_FORMAT=standard"});
-  auto output = io::run_slurm_command(std::move(words));
+  auto output = base::run_slurm_command(std::move(words));
   if (output) return *output + '\n';
   return core::make_error(
       output.error().code, output.error().message,
@@ -57,20 +57,21 @@ Result<std::string> export_from_slurm(std::vector<std::string> words) {
 Result<std::string> flat_slurm_conf(const std::string& config) {
   const char* const chosen =
       std::getenv("SLURM_CONF");  // NOLINT(concurrency-mt-unsafe): one thread
-  auto text = io::open_text(chosen != nullptr ? chosen : io::slurm_setting(config, "SLURM_CONF"));
+  auto text =
+      base::open_text(chosen != nullptr ? chosen : base::slurm_setting(config, "SLURM_CONF"));
   if (!text && chosen == nullptr) {
-    if (auto cached = io::open_text("/run/slurm/conf/slurm.conf"))
+    if (auto cached = base::open_text("/run/slurm/conf/slurm.conf"))
       text = std::move(cached);  // configless
   }
   if (!text) return text.error();
   std::vector<std::string> included;
-  const auto lines = io::read_conf_lines(std::move(*text), included);
+  const auto lines = formats::read_conf_lines(std::move(*text), included);
   if (!lines) return lines.error();
   std::string flat;
-  for (const io::ConfLine& line : *lines) {
+  for (const formats::ConfLine& line : *lines) {
     std::vector<std::string> pairs;
-    for (const io::ConfPair& pair : line) {
-      const std::string key = io::lower_case(pair.key);
+    for (const formats::ConfPair& pair : line) {
+      const std::string key = base::lower_case(pair.key);
       if (key.ends_with("pass") || key.starts_with("auth")) continue;
       const char* const quote = pair.value.find_first_of(" \t") == std::string::npos ? "" : "\"";
       pairs.push_back(pair.key + '=' + quote + pair.value + quote);
@@ -84,8 +85,8 @@ Result<std::string> flat_slurm_conf(const std::string& config) {
 std::string reservation_times(std::string_view lines) {
   std::string kept;
   while (!lines.empty()) {
-    for (std::string_view line = io::take_until(lines, '\n'); !line.empty();) {
-      const std::string_view pair = io::take_until(line, ' ');
+    for (std::string_view line = base::take_until(lines, '\n'); !line.empty();) {
+      const std::string_view pair = base::take_until(line, ' ');
       for (const char* key : {"ReservationName=", "StartTime=", "EndTime=", "Nodes=", "Flags="}) {
         if (pair.starts_with(key)) kept.append(pair).append(" ");
       }
@@ -114,7 +115,7 @@ Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
       {"slurm.conf", flat_slurm_conf(*config)},
       {"associations.txt",
        export_from_slurm({"sacctmgr", "--parsable2", "show", "association",
-                          "cluster=" + io::slurm_setting(*config, "ClusterName"),
+                          "cluster=" + base::slurm_setting(*config, "ClusterName"),
                           association_format})},
       {"sacct.txt", export_from_slurm({"sacct", "--allusers", "--allocations", "--duplicates",
                                        "--parsable2", "--noconvert", "--starttime=" + given.since,
@@ -122,7 +123,7 @@ Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
       {"qos.txt", export_from_slurm({"sacctmgr", "--parsable2", "show", "qos"})},
       {"reservations.txt", export_from_slurm({"scontrol", "--oneliner", "show", "reservation"})}};
   SiteFiles files;
-  io::Anonymizer anonymizer;
+  formats::Anonymizer anonymizer;
   for (const auto& [name, output] : parts) {
     const std::string_view file = name;
     Result<std::string> text = output;
@@ -148,19 +149,19 @@ int export_site(const SiteExportArguments& given, const GlobalOptions& options) 
   }
   const auto files = collect_site_files(given);
   if (!files) return report_error(files.error(), options);
-  if (auto made = io::make_folders(given.directory); !made)
+  if (auto made = base::make_folders(given.directory); !made)
     return report_error(made.error(), options);
   std::vector<std::string> paths;
   for (const auto& [name, text] : *files) {
     paths.push_back(directory / name);
-    if (auto written = io::write_file(paths.back(), text); !written)
+    if (auto written = base::write_file(paths.back(), text); !written)
       return report_error(written.error(), options);
   }
   const nlohmann::json document{{"schema", "nexa.site_export/1"}, {"files", paths}};
-  io::print(options.json
-                ? document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'
-                : io::labelled_line("files", io::comma_separated(paths)) +
-                      io::labelled_line("next", "nexa sim run " + paths.back()));
+  base::print(options.json
+                  ? document.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + '\n'
+                  : base::labelled_line("files", base::comma_separated(paths)) +
+                        base::labelled_line("next", "nexa sim run " + paths.back()));
   return exit_done;
 }
 

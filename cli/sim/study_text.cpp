@@ -7,15 +7,15 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/table.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 
 namespace {
 
-std::string judgement(const io::Study& study, const experiment::HoldoutRow& row) {
+std::string judgement(const formats::Study& study, const experiment::HoldoutRow& row) {
   const tuner::Comparison& comparison = row.to_default;
   if (row.strands_jobs) return "leaves jobs unfinished";
   if (row.violation > 0) {
@@ -27,7 +27,7 @@ std::string judgement(const io::Study& study, const experiment::HoldoutRow& row)
                                                                 : "worse than the default";
 }
 
-std::string holdout_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+std::string holdout_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {
   std::vector<std::string> header{"HOLD-OUT"};
   header.insert(header.end(), outcome.instances.begin(), outcome.instances.end());
   header.insert(header.end(), {"VS DEFAULT", "95 % INTERVAL", "ASSESSMENT"});
@@ -49,32 +49,32 @@ std::string holdout_text(const io::Study& study, const experiment::StudyOutcome&
   return table.text({}, 0);
 }
 
-std::string responses_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+std::string responses_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {
   std::string text;
   for (const experiment::HoldoutRow& row : outcome.holdout) {
     for (std::size_t i = 0; i < row.responses.size(); ++i) {
       text += fmt::format("\nbest response to {}: {} is {:.4g} on the hold-out\n", row.name,
                           study.adversary().objectives[i].figure.value, row.responses[i].figure);
       for (const auto& [name, value] : study.attack_at(row.responses[i].attack)) {
-        text += io::labelled_line("", fmt::format("{}: {}", name, value));
+        text += base::labelled_line("", fmt::format("{}: {}", name, value));
       }
     }
   }
   return text;
 }
 
-std::string point_text(const io::Study& study, const tuner::SearchResult& result,
+std::string point_text(const formats::Study& study, const tuner::SearchResult& result,
                        std::size_t index) {
   const tuner::Candidate& candidate = result.candidates[index];
-  std::string text = io::labelled_line(
+  std::string text = base::labelled_line(
       experiment::point_name(index),
       fmt::format("{} in training, {}", experiment::difference_text(candidate.scores.front()),
-                  io::counted(candidate.blocks, "block")));
+                  base::counted(candidate.blocks, "block")));
   if (candidate.violation > 0) {
-    text += io::labelled_line("", "violates the constraints, as do all other points");
+    text += base::labelled_line("", "violates the constraints, as do all other points");
   }
   for (const auto& [name, value] : study.values_at(candidate.point)) {
-    text += io::labelled_line("", fmt::format("{}: {}", name, value));
+    text += base::labelled_line("", fmt::format("{}: {}", name, value));
   }
   return text;
 }
@@ -97,7 +97,7 @@ void show_progress(StatusLine& status, const tuner::SearchState& state, std::uin
     text += fmt::format("  best {:+.1f} %", (tuner::ratio_of(state.best_score) - 1) * 100);
   }
   if (made > 0 && share > 0 && share < 1) {
-    text += "  ETA " + io::clock_text(status.elapsed_s() / share * (1 - share));
+    text += "  ETA " + base::clock_text(status.elapsed_s() / share * (1 - share));
   }
   if (is_asked) {
     status.print_plain(text);
@@ -108,16 +108,17 @@ void show_progress(StatusLine& status, const tuner::SearchState& state, std::uin
 
 }  // namespace
 
-std::string to_text(const io::Study& study, const experiment::StudyOutcome& outcome) {
+std::string to_text(const formats::Study& study, const experiment::StudyOutcome& outcome) {
   const tuner::SearchResult& result = outcome.search;
-  std::string text = io::labelled_line(
-      "study", fmt::format("{}, {}, {} for training and {} for hold-out", study.options().name,
-                           io::counted(study.open_values().size(), "tuned parameter"),
-                           io::counted(study.training().size(), "block"), study.holdout().size()));
-  text +=
-      io::labelled_line("search", fmt::format("{}, {}, {} more saved by racing",
-                                              io::counted(result.candidates.size(), "point"),
-                                              io::counted(result.runs, "run"), result.runs_saved));
+  std::string text = base::labelled_line(
+      "study",
+      fmt::format("{}, {}, {} for training and {} for hold-out", study.options().name,
+                  base::counted(study.open_values().size(), "tuned parameter"),
+                  base::counted(study.training().size(), "block"), study.holdout().size()));
+  text += base::labelled_line("search",
+                              fmt::format("{}, {}, {} more saved by racing",
+                                          base::counted(result.candidates.size(), "point"),
+                                          base::counted(result.runs, "run"), result.runs_saved));
   for (const std::size_t best : result.best) text += point_text(study, result, best);
   if (!outcome.holdout.empty()) text += '\n' + holdout_text(study, outcome);
   return text + responses_text(study, outcome);

@@ -8,7 +8,7 @@
 namespace nexa::cli {
 
 /// For a person.
-std::string to_text(const io::Study& study, const experiment::StudyOutcome& outcome);
+std::string to_text(const formats::Study& study, const experiment::StudyOutcome& outcome);
 
 /// Shows the progress of a search on `status`, which must outlive the result.
 experiment::StudyRuns::Progress progress_on(StatusLine& status);

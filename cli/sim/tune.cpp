@@ -15,6 +15,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/common/subcommand.hpp"
@@ -27,10 +29,8 @@
 #include "experiment/study/study_schedule.hpp"
 #include "experiment/study/study_session.hpp"
 #include "experiment/study/tuned_policy.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/config/unused_settings.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/tier_file.hpp"
+#include "formats/config/unused_settings.hpp"
 #include "tier/catalog.hpp"
 
 namespace nexa::cli {
@@ -59,27 +59,29 @@ struct ApplyFlags {
 
 /// A study with what is known of its runs.
 struct KnownStudy {
-  io::Study study;
-  io::StudyJournal journal;
+  formats::Study study;
+  formats::StudyJournal journal;
 };
 
-std::optional<KnownStudy> read_study(const std::string& file, io::Diagnostics& diagnostics) {
-  auto study = io::Study::load(file, io::tier_names(tier::default_catalog()), diagnostics);
+std::optional<KnownStudy> read_study(const std::string& file, base::Diagnostics& diagnostics) {
+  auto study =
+      formats::Study::load(file, formats::tier_names(tier::default_catalog()), diagnostics);
   if (!study) return std::nullopt;
-  auto journal = io::StudyJournal::read(study->options().journal);
+  auto journal = formats::StudyJournal::read(study->options().journal);
   if (journal) return KnownStudy{std::move(*study), std::move(*journal)};
   diagnostics.add(journal.error());
   return std::nullopt;
 }
 
-io::JournalHeader header_of(const io::Study& study) {
-  io::JournalHeader header = study.texts();
+formats::JournalHeader header_of(const formats::Study& study) {
+  formats::JournalHeader header = study.texts();
   header["nexa"] = fmt::format("{} (commit {})", core::build_version(), core::build_commit());
   return header;
 }
 
 /// `training[0].seeds: 5, now 8`, a line each.
-std::string changes_between(const io::JournalHeader& before, const io::JournalHeader& now) {
+std::string changes_between(const formats::JournalHeader& before,
+                            const formats::JournalHeader& now) {
   std::string text;
   for (const auto& [place, value] : before) {
     const auto found = now.find(place);
@@ -96,13 +98,13 @@ std::string changes_between(const io::JournalHeader& before, const io::JournalHe
 }
 
 /// Whether this process may go on with the journal.
-Result<void> check_journal(const io::StudyJournal& journal, const io::JournalHeader& header,
-                           const TuneFlags& flags) {
+Result<void> check_journal(const formats::StudyJournal& journal,
+                           const formats::JournalHeader& header, const TuneFlags& flags) {
   if (journal.header().empty()) return {};
   if (!flags.resume) {
     return core::make_error(core::ErrorCode::conflict,
                             fmt::format("'{}' already contains {} of this study", journal.path(),
-                                        io::counted(journal.size(), "run")),
+                                        base::counted(journal.size(), "run")),
                             "use --resume to continue, or set another 'journal' to start again");
   }
   const std::string changes = changes_between(journal.header(), header);
@@ -118,16 +120,16 @@ std::size_t worker_count(const TuneFlags& flags) {
   return flags.workers > 0 ? flags.workers : std::max(1U, std::thread::hardware_concurrency());
 }
 
-std::string check_text(const io::Study& study) {
+std::string check_text(const formats::Study& study) {
   return fmt::format("ok: {}, {}, {} for training and {} for hold-out\n", study.options().name,
-                     io::counted(study.open_values().size(), "tuned parameter"),
-                     io::counted(study.training().size(), "block"), study.holdout().size());
+                     base::counted(study.open_values().size(), "tuned parameter"),
+                     base::counted(study.training().size(), "block"), study.holdout().size());
 }
 
 std::string next_step(const TuneFlags& flags, const experiment::StudyOutcome& outcome) {
   if (!outcome.is_complete) return {};
-  return '\n' + io::labelled_line("next",
-                                  fmt::format("nexa tune apply {} --out policy.yaml", flags.study));
+  return '\n' + base::labelled_line(
+                    "next", fmt::format("nexa tune apply {} --out policy.yaml", flags.study));
 }
 
 int report_end(const experiment::StudyRuns& runs, const TuneFlags& flags,
@@ -138,7 +140,7 @@ int report_end(const experiment::StudyRuns& runs, const TuneFlags& flags,
 }
 
 /// The page. One of an interrupted study shows no single runs, which would take a while.
-Result<void> write_page(const io::Study& study, const experiment::StudyOutcome& outcome,
+Result<void> write_page(const formats::Study& study, const experiment::StudyOutcome& outcome,
                         const TuneFlags& flags) {
   std::vector<experiment::StudySchedule> schedules;
   if (outcome.is_complete) {
@@ -150,27 +152,27 @@ Result<void> write_page(const io::Study& study, const experiment::StudyOutcome& 
 }
 
 /// Searches with whoever makes the runs, and says what was found.
-int search(const io::Study& study, experiment::StudyRuns& runs, const TuneFlags& flags,
+int search(const formats::Study& study, experiment::StudyRuns& runs, const TuneFlags& flags,
            const GlobalOptions& options) {
   const experiment::StudyOutcome outcome = experiment::conclude(study, runs);
   for (const std::string& problem : runs.problems()) {
-    io::print_note("note", "a run failed: " + problem);
+    base::print_note("note", "a run failed: " + problem);
   }
   if (outcome.search.is_complete || !outcome.search.best.empty()) {
     if (!flags.report.empty()) {
       const auto written = write_page(study, outcome, flags);
       if (!written) return report_error(written.error(), options);
     }
-    io::print(options.json ? experiment::to_json(study, outcome)
-                           : cli::to_text(study, outcome) + next_step(flags, outcome));
+    base::print(options.json ? experiment::to_json(study, outcome)
+                             : cli::to_text(study, outcome) + next_step(flags, outcome));
   }
   return outcome.is_complete ? exit_done : report_end(runs, flags, options);
 }
 
 /// What only one process does before any run is made.
-Result<void> begin(const io::Study& study, io::StudyJournal& journal, experiment::StudyRuns& runs,
-                   const TuneFlags& flags) {
-  const io::JournalHeader header = header_of(study);
+Result<void> begin(const formats::Study& study, formats::StudyJournal& journal,
+                   experiment::StudyRuns& runs, const TuneFlags& flags) {
+  const formats::JournalHeader header = header_of(study);
   if (auto good = check_journal(journal, header, flags); !good) return good;
   if (auto tried = runs.try_out(); !tried) return tried;
   return journal.begin(header);
@@ -183,21 +185,21 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
   // One that only another rank has, such as a missing file, is told after a while.
   const auto fail = [&](const auto& errors) {
     if (!is_first) std::this_thread::sleep_for(std::chrono::seconds(2));
-    if constexpr (std::is_same_v<std::decay_t<decltype(errors)>, io::Diagnostics>) {
+    if constexpr (std::is_same_v<std::decay_t<decltype(errors)>, base::Diagnostics>) {
       return report_errors(errors, options);
     } else {
       return report_error(errors, options);
     }
   };
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return fail(diagnostics);
-  const io::Study& study = known->study;
-  for (const io::UnusedSetting& setting : io::unused_settings(study)) {
-    if (is_first && !options.quiet) io::print_note("note", io::warning_line(setting));
+  const formats::Study& study = known->study;
+  for (const formats::UnusedSetting& setting : formats::unused_settings(study)) {
+    if (is_first && !options.quiet) base::print_note("note", formats::warning_line(setting));
   }
   if (flags.check) {
-    if (is_first) io::print(check_text(study));
+    if (is_first) base::print(check_text(study));
     return exit_done;
   }
   StopSignals::install();
@@ -218,14 +220,14 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
     runs.use(**ranks);
     return search(study, runs, flags, options);
   }
-  io::WorkerProcesses workers(worker_count(flags), runs.handler());
+  base::WorkerProcesses workers(worker_count(flags), runs.handler());
   runs.use(workers);
   return search(study, runs, flags, options);
 }
 
 /// Answers lines until there are no more.
 int evaluate(const TuneFlags& flags, const GlobalOptions& options) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return report_errors(diagnostics, options);
   StopSignals::install();
@@ -237,36 +239,36 @@ int evaluate(const TuneFlags& flags, const GlobalOptions& options) {
     return report_error(begun.error(), options);
   }
   if (auto read = runs.read_workloads(); !read) return report_error(read.error(), options);
-  io::WorkerProcesses workers(worker_count(flags), runs.handler());
+  base::WorkerProcesses workers(worker_count(flags), runs.handler());
   runs.use(workers);
   experiment::StudyEvaluator evaluator(known->study, runs);
-  io::print(evaluator.space());
+  base::print(evaluator.space());
   std::fflush(stdout);
   for (std::string line; std::getline(std::cin, line);) {
     const std::string answer = evaluator.answer(line);
     if (answer.empty()) return report_end(runs, flags, options);
-    io::print(answer);
+    base::print(answer);
     std::fflush(stdout);
   }
   return exit_done;
 }
 
 int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   auto known = read_study(flags.study, diagnostics);
   if (!known) return report_errors(diagnostics, options);
   experiment::StudyRuns runs(known->study, known->journal, StopSignals::stop_wanted());
   const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
   const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);
   if (!policy) return report_error(policy.error(), options);
-  io::print(policy->slurm_conf);
+  base::print(policy->slurm_conf);
   if (flags.out.empty()) {
-    if (policy->slurm_conf.empty()) io::print(policy->file);
-  } else if (auto written = io::write_file(flags.out, policy->file); !written) {
+    if (policy->slurm_conf.empty()) base::print(policy->file);
+  } else if (auto written = base::write_file(flags.out, policy->file); !written) {
     return report_error(written.error(), options);
   }
   if (!flags.scenario.empty()) {
-    const auto written = io::write_file(flags.scenario, policy->scenario);
+    const auto written = base::write_file(flags.scenario, policy->scenario);
     if (!written) return report_error(written.error(), options);
   }
   return exit_done;

@@ -6,10 +6,10 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
+#include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
 #include "experiment/run/audit_plan.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -31,7 +31,7 @@ core::Result<experiment::AuditPlan> checked_plan(const experiment::AuditGoal& go
   return core::make_error(
       core::ErrorCode::unsatisfiable,
       fmt::format("no audit rate reaches an error rate below {:.2g} with {} per node",
-                  plan.error_rate, io::counted(goal.results_per_node, "result")),
+                  plan.error_rate, base::counted(goal.results_per_node, "result")),
       "compare every result with 'min_quorum: 2', or run the jobs on trusted nodes");
 }
 
@@ -46,11 +46,11 @@ int print_audit_plan(const experiment::AuditGoal& goal, const GlobalOptions& opt
         {"schema", "nexa.audits/1"},      {"error_rate", plan->error_rate},
         {"check_rate", plan->check_rate}, {"p_min", audit_min},
         {"vest_results", window},         {"replicas_per_job", plan->replicas_per_job}};
-    io::print(document.dump(2) + '\n');
+    base::print(document.dump(2) + '\n');
     return exit_done;
   }
   const auto line = [](const char* label, const std::string& text) {
-    io::print(io::labelled_line(label, text));
+    base::print(base::labelled_line(label, text));
   };
   line("wrong", fmt::format("about {:.2g} of all results at the worst lie rate, by a formula",
                             plan->error_rate));

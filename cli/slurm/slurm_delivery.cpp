@@ -11,24 +11,24 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/posix_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/slurm/slurm_failed_job.hpp"
 #include "cli/slurm/slurm_rerun.hpp"
 #include "cli/slurm/slurm_snapshot.hpp"
-#include "io/native/capture.hpp"
-#include "io/native/changes.hpp"
-#include "io/native/delivery.hpp"
-#include "io/native/file_list.hpp"
-#include "io/native/live_log.hpp"
-#include "io/native/records.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/words.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/changes.hpp"
+#include "isolation/native/delivery.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/live_log.hpp"
+#include "isolation/native/records.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using core::Result;
-using io::native::Stage;
+using isolation::native::Stage;
 
 std::uint32_t number_of_replica(const Answered& replica) {
   return static_cast<std::uint32_t>(number_in(replica, "replica").value_or(0));
@@ -39,17 +39,17 @@ std::string print_logs(const Stage& stage, std::uint32_t replica) {
   std::string chunk(std::size_t{1} << 20, '\0');
   for (const auto& [name, stream] : {std::pair("stdout", stdout), {"stderr", stderr}}) {
     std::ifstream log(stage.log(replica, name), std::ios::binary);
-    log.seekg(static_cast<std::streamoff>(io::native::start_of_log(stage, replica, name)));
+    log.seekg(static_cast<std::streamoff>(isolation::native::start_of_log(stage, replica, name)));
     while (log.read(chunk.data(), std::ssize(chunk)).gcount() > 0) {
-      io::print(chunk.substr(0, static_cast<std::size_t>(log.gcount())), stream);
+      base::print(chunk.substr(0, static_cast<std::size_t>(log.gcount())), stream);
     }
     std::fflush(stream);
   }
-  const std::vector<std::string> records = io::native::read_records(stage.notes(replica));
+  const std::vector<std::string> records = isolation::native::read_records(stage.notes(replica));
   std::string notes;
   for (const std::string& note : std::set(records.begin(), records.end()))
     notes += shown(note) + '\n';
-  const bool is_monitored = io::native::entry_at(stage.refusals(replica)).bytes != 0;
+  const bool is_monitored = isolation::native::entry_at(stage.refusals(replica)).bytes != 0;
   if (replica == 0 || is_monitored) return notes;
   return notes +
          "warning: the replica ran on a node with nexapod 0.2.0, which does not detect "
@@ -68,7 +68,7 @@ std::string first_names(const Names& names) {
   return text;
 }
 
-std::string delivery_notes(const Stage& stage, const io::native::Delivered& delivered) {
+std::string delivery_notes(const Stage& stage, const isolation::native::Delivered& delivered) {
   std::string notes;
   for (const auto& [verb, names] :
        {std::pair("replaced", &delivered.replaced), {"deleted", &delivered.deleted}}) {
@@ -77,12 +77,12 @@ std::string delivery_notes(const Stage& stage, const io::native::Delivered& deli
   }
   if (!notes.empty()) {
     notes += fmt::format("the earlier content is kept for {} days in {}/\n",
-                         io::native::backup_time.count(), shown(stage.backup()));
+                         isolation::native::backup_time.count(), shown(stage.backup()));
   }
   return notes;
 }
 
-std::string conflict_note(const io::native::Conflict& conflict, bool fails_job) {
+std::string conflict_note(const isolation::native::Conflict& conflict, bool fails_job) {
   const bool is_same = conflict.kept_as == conflict.path;
   if (is_same && !fails_job) return {};
   return fmt::format("{}: '{}' changed while the job ran; {}\n", fails_job ? "error" : "warning",
@@ -100,10 +100,10 @@ std::string conflict_note(const io::native::Conflict& conflict, bool fails_job) 
 
 /// If some files differ, only the new ones among the others: a part of the replacements and
 /// deletions could destroy the last consistent checkpoint.
-Result<io::native::FileList> changes_to_deliver(const Stage& first, const Stage& stage,
-                                                std::uint32_t replica,
-                                                const std::set<std::string>& differing) {
-  auto changes = io::native::read_list(stage.changes(replica));
+Result<isolation::native::FileList> changes_to_deliver(const Stage& first, const Stage& stage,
+                                                       std::uint32_t replica,
+                                                       const std::set<std::string>& differing) {
+  auto changes = isolation::native::read_list(stage.changes(replica));
   if (!changes && changes.error().code == core::ErrorCode::not_found) {
     return core::make_error(
         core::ErrorCode::io,
@@ -113,22 +113,23 @@ Result<io::native::FileList> changes_to_deliver(const Stage& first, const Stage&
   if (!changes) return changes;
   std::erase_if(*changes, [&](const auto& change) {
     const std::string& name = change.first;
-    return !differing.empty() && (differing.contains(io::native::result_name(first, stage, name)) ||
-                                  io::native::entry_at(stage.directory() + '/' + name).kind !=
-                                      io::native::FileKind::deleted);
+    return !differing.empty() &&
+           (differing.contains(isolation::native::result_name(first, stage, name)) ||
+            isolation::native::entry_at(stage.directory() + '/' + name).kind !=
+                isolation::native::FileKind::deleted);
   });
-  const auto checked = io::native::check_unmodified(stage, replica, *changes);
+  const auto checked = isolation::native::check_unmodified(stage, replica, *changes);
   return checked ? changes : checked.error();
 }
 
 /// Renames the job's output files as its script did. This process goes on writing to them.
 std::string move_logs(const Stage& stage, std::uint32_t replica) {
-  const std::vector<std::string> names = io::native::read_records(stage.moved_logs(replica));
+  const std::vector<std::string> names = isolation::native::read_records(stage.moved_logs(replica));
   std::string notes;
   for (std::size_t i = 0; i + 1 < names.size(); i += 2) {
     const std::string to = stage.directory() + '/' + names[i + 1];
-    if (io::native::rename_to_new(stage.directory() + '/' + names[i], to)) continue;
-    notes += "warning: " + io::system_error("move this log to", shown(to), errno).message + '\n';
+    if (isolation::native::rename_to_new(stage.directory() + '/' + names[i], to)) continue;
+    notes += "warning: " + base::system_error("move this log to", shown(to), errno).message + '\n';
   }
   return notes;
 }
@@ -138,33 +139,36 @@ Result<DeliveryReport> deliver_replica(const core::JobDescription& description,
                                        const std::set<std::string>& differing,
                                        const SlurmJob& job) {
   const std::vector<Stage> stages =
-      io::native::with_captured(stages_of(description.native), replica);
+      isolation::native::with_captured(stages_of(description.native), replica);
   const auto undelivered = [&](core::Error error) {
     std::vector<std::string> copies;
     for (const Stage& stage : stages) {
-      io::native::append_record(stage.undelivered(), "");
+      isolation::native::append_record(stage.undelivered(), "");
       copies.push_back(stage.work(replica));
     }
     error.hint = "the files that were not delivered are in " + first_names(copies);
     return error;
   };
-  std::vector<io::native::FileList> changes;
+  std::vector<isolation::native::FileList> changes;
   for (const Stage& stage : stages) {
     auto list = changes_to_deliver(stages.front(), stage, replica, differing);
     if (!list) return undelivered(list.error());
     changes.push_back(std::move(*list));
   }
-  const auto rules = io::native::delivery_rules(stages.front(), replica, ".nexapod-" + job.name());
+  const auto rules =
+      isolation::native::delivery_rules(stages.front(), replica, ".nexapod-" + job.name());
   DeliveryReport report;
   // The working directory comes last, since workflow engines look there for the job's end.
   for (std::size_t i = stages.size(); i-- > 0;) {
-    const auto delivered = io::native::deliver_changes(stages[i], replica, changes[i], rules);
+    const auto delivered =
+        isolation::native::deliver_changes(stages[i], replica, changes[i], rules);
     if (!delivered) return undelivered(delivered.error());
     report.notes += delivery_notes(stages[i], *delivered);
-    for (const io::native::Conflict& conflict : delivered->conflicts) {
-      const std::string name = io::native::result_name(
+    for (const isolation::native::Conflict& conflict : delivered->conflicts) {
+      const std::string name = isolation::native::result_name(
           stages.front(), stages[i], conflict.path.substr(stages[i].directory().size() + 1));
-      const bool fails_job = io::native::comparing_rule(description.outputs, name) != nullptr;
+      const bool fails_job =
+          isolation::native::comparing_rule(description.outputs, name) != nullptr;
       report.notes += conflict_note(conflict, fails_job);
       report.is_complete = report.is_complete && !fails_job;
     }
@@ -185,16 +189,17 @@ std::string failed_alike_note(const FailedAlike& alike) {
 /// The files of the replica `delivered` are copied, and the others moved.
 Result<std::string> keep_unverified(const std::vector<Stage>& declared, const Answered& verdict,
                                     std::uint32_t delivered, const SlurmJob& job) {
-  const std::string kept = free_folder(std::string(io::native::unverified_prefix) + job.name());
+  const std::string kept =
+      free_folder(std::string(isolation::native::unverified_prefix) + job.name());
   bool has_any = false;
   bool is_spread = false;
   for (const Answered& row : rows_in(verdict, "replicas")) {
     const std::uint32_t replica = number_of_replica(row);
     const std::string name = fmt::format("{}/replica-{}", kept, replica);
-    const std::vector<Stage> stages = io::native::with_captured(declared, replica);
+    const std::vector<Stage> stages = isolation::native::with_captured(declared, replica);
     for (const Stage& stage : stages) {
-      const auto count = io::native::keep_changes(stage, replica, stage.directory() + '/' + name,
-                                                  replica == delivered);
+      const auto count = isolation::native::keep_changes(
+          stage, replica, stage.directory() + '/' + name, replica == delivered);
       // A replica that the verdict has cancelled may still be deleting files.
       if (!count && count.error().code == core::ErrorCode::not_found) continue;
       if (!count) return count.error();
@@ -204,9 +209,9 @@ Result<std::string> keep_unverified(const std::vector<Stage>& declared, const An
     for (const char* stream : {"stdout", "stderr"}) {
       const std::string log = stages.front().log(replica, stream);
       const std::string to = stages.front().directory() + '/' + name + '.' + stream;
-      if (io::native::entry_at(log).bytes == 0) continue;
-      if (auto made = io::make_folder_of(to); !made) return made.error();
-      if (std::rename(log.c_str(), to.c_str()) != 0) return io::system_error("write", to, errno);
+      if (isolation::native::entry_at(log).bytes == 0) continue;
+      if (auto made = base::make_folder_of(to); !made) return made.error();
+      if (std::rename(log.c_str(), to.c_str()) != 0) return base::system_error("write", to, errno);
       has_any = true;
     }
   }
@@ -233,7 +238,8 @@ std::uint32_t replica_with_log(const Stage& stage, const Answered& verdict) {
 Result<DeliveryReport> deliver_native_job(const core::JobDescription& description,
                                           const Answered& verdict, const SlurmJob& job) {
   const std::vector<Stage> stages = stages_of(description.native);
-  if (io::native::entry_at(stages.front().path()).kind == io::native::FileKind::deleted) {
+  if (isolation::native::entry_at(stages.front().path()).kind ==
+      isolation::native::FileKind::deleted) {
     return core::make_error(
         core::ErrorCode::conflict,
         "the job's files were delivered before, or '" + stages.front().path() + "' was deleted",
@@ -241,8 +247,8 @@ Result<DeliveryReport> deliver_native_job(const core::JobDescription& descriptio
   }
   auto canonical = static_cast<std::uint32_t>(number_in(verdict, "canonical").value_or(0));
   const FailedAlike alike = compare_failed_replicas(description, verdict);
-  const auto locks = io::native::lock_for_delivery(
-      io::native::with_captured(stages, canonical != 0 ? canonical : alike.replica));
+  const auto locks = isolation::native::lock_for_delivery(
+      isolation::native::with_captured(stages, canonical != 0 ? canonical : alike.replica));
   const auto outdated =
       canonical != 0 && !job.step ? reason_to_rerun(description, canonical, job) : std::string();
   if (!outdated) return outdated.error();
@@ -255,7 +261,7 @@ Result<DeliveryReport> deliver_native_job(const core::JobDescription& descriptio
   if (canonical == 0 && replica != 0) {
     notes = fmt::format("the log above is from replica {} and is UNVERIFIED\n", replica) + notes;
   }
-  for (const std::string& note : io::native::read_records(stages.front().reruns())) {
+  for (const std::string& note : isolation::native::read_records(stages.front().reruns())) {
     notes += note + '\n';
   }
   const auto kept =

@@ -4,7 +4,7 @@
 
 #include "cli/common/answer.hpp"
 #include "cli/slurm/slurm_request.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 
 namespace nexa::cli {

@@ -6,17 +6,17 @@
 #include <vector>
 
 #include "cli/slurm/slurm_snapshot.hpp"
-#include "io/compare/output_comparer.hpp"
-#include "io/native/bookkeeping.hpp"
-#include "io/native/capture.hpp"
-#include "io/native/changes.hpp"
-#include "io/native/file_transfer.hpp"
-#include "io/native/records.hpp"
+#include "isolation/native/bookkeeping.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/changes.hpp"
+#include "isolation/native/file_transfer.hpp"
+#include "isolation/native/records.hpp"
+#include "verify/compare/output_comparer.hpp"
 
 namespace nexa::cli {
 namespace {
 
-namespace native = io::native;
+namespace native = isolation::native;
 
 struct FailedReplica {
   std::uint32_t number = 0;
@@ -62,7 +62,7 @@ bool changes_agree(const core::JobDescription& job, const std::string& name,
   if (kind != native::entry_at(right).kind) return false;
   if (kind == native::FileKind::link) return native::has_same_content(left, right);
   if (kind != native::FileKind::file || native::has_same_content(left, right)) return true;
-  const auto comparer = io::compare::FileComparer::prepare(
+  const auto comparer = verify::compare::FileComparer::prepare(
       *native::comparing_rule(job.outputs, name), stages_of(job.native).front().path());
   const auto outcome = comparer ? comparer->compare(left, right) : comparer.error();
   return outcome && outcome->equal;

@@ -14,6 +14,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/posix_file.hpp"
+#include "base/text/values.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
@@ -21,10 +23,8 @@
 #include "cli/slurm/slurm_rerun.hpp"
 #include "cli/slurm/slurm_result.hpp"
 #include "cli/slurm/slurm_submission.hpp"
-#include "io/native/file_list.hpp"
-#include "io/native/warning_signal.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/text/values.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/warning_signal.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -65,7 +65,7 @@ class SlurmJobCommand {
     }
     rejoin_shared_log();
     // The signal of --signal is meant for the script.
-    const auto warning = io::native::parse_warning_signal(job_.wish("SBATCH_SIGNAL"));
+    const auto warning = isolation::native::parse_warning_signal(job_.wish("SBATCH_SIGNAL"));
     if (warning) std::signal(warning->number, SIG_IGN);
     // Whoever has said --no-requeue wants no work done twice, and it is not.
     const auto allowed = change_job(job_, "update requeue=1", {});
@@ -135,7 +135,7 @@ class SlurmJobCommand {
   /// The ID of the task of this array that is `places` open tasks before this one; empty if there
   /// is none.
   [[nodiscard]] Result<std::string> earlier_task(std::size_t places) const {
-    const auto own = io::parse_integer(job_.variable("SLURM_ARRAY_TASK_ID"));
+    const auto own = base::parse_integer(job_.variable("SLURM_ARRAY_TASK_ID"));
     if (!own) return std::string();
     const std::string array = job_.variable("SLURM_ARRAY_JOB_ID");
     const auto open = ask_squeue(job_, {"--array", "--job=" + array, "--format=%K"});
@@ -158,7 +158,7 @@ class SlurmJobCommand {
     if (!task) return task.error();
     if (!task->empty()) return defer(reason, "dependency=afterany:" + *task);
     const std::int64_t restarts =
-        io::parse_integer(job_.variable("SLURM_RESTART_COUNT")).value_or(0);
+        base::parse_integer(job_.variable("SLURM_RESTART_COUNT")).value_or(0);
     const int pause_s = 10 << std::clamp<std::int64_t>(restarts, 0, 6);
     return defer(reason, "starttime=now+" + std::to_string(pause_s));
   }
@@ -198,19 +198,20 @@ class SlurmJobCommand {
   /// Slurm truncates the output file for the second run, which would erase what other tasks have
   /// delivered to it. So that run gets this file instead. Empty if there is no need.
   [[nodiscard]] std::string stand_in_log() const {
-    const std::string log = io::native::link_target("/proc/self/fd/1");
-    const bool is_file = io::native::entry_at(log).kind == io::native::FileKind::file;
+    const std::string log = isolation::native::link_target("/proc/self/fd/1");
+    const bool is_file = isolation::native::entry_at(log).kind == isolation::native::FileKind::file;
     return job_.shares_log() && is_file ? log + stand_in_suffix() : std::string();
   }
 
   void rejoin_shared_log() const {
-    const std::string stand_in = io::native::link_target("/proc/self/fd/1");
+    const std::string stand_in = isolation::native::link_target("/proc/self/fd/1");
     if (!stand_in.ends_with(stand_in_suffix())) return;
     const std::string path = stand_in.substr(0, stand_in.size() - stand_in_suffix().size());
-    const io::FileDescriptor log(
+    const base::FileDescriptor log(
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666));
     if (!log.is_open()) return;
-    if (io::native::link_target("/proc/self/fd/2") == stand_in) ::dup2(log.get(), STDERR_FILENO);
+    if (isolation::native::link_target("/proc/self/fd/2") == stand_in)
+      ::dup2(log.get(), STDERR_FILENO);
     ::dup2(log.get(), STDOUT_FILENO);
     ::unlink(stand_in.c_str());
   }
@@ -219,7 +220,7 @@ class SlurmJobCommand {
   [[nodiscard]] std::string minutes_to_deliver() const {
     constexpr std::int64_t most_minutes = 60;
     const std::string request = job_.wish("REQUEST");
-    const auto own = io::parse_integer(core::value_in_request(request, "time_limit"));
+    const auto own = base::parse_integer(core::value_in_request(request, "time_limit"));
     return std::to_string(std::min(own.value_or(most_minutes), most_minutes));
   }
 

@@ -12,11 +12,11 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text/values.hpp"
+#include "base/tree/output_tree.hpp"
 #include "daemon/state/job_plan.hpp"
-#include "io/native/stage.hpp"
-#include "io/native/view.hpp"
-#include "io/text/values.hpp"
-#include "io/tree/output_tree.hpp"
+#include "isolation/native/stage.hpp"
+#include "isolation/native/view.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -134,7 +134,7 @@ Json outputs_of_job(const SlurmJob& job) {
   if (job.is_native) {
     outputs.push_back(paths.empty() ? compared_output(job, ".")
                                     : Json{{"path", "."}, {"compare", false}});
-    outputs.push_back({{"path", io::native::stages_name}, {"optional", true}});
+    outputs.push_back({{"path", isolation::native::stages_name}, {"optional", true}});
   } else if (paths.empty()) {
     paths.emplace_back(printed_output);
   }
@@ -189,7 +189,7 @@ Json resources_of_native_job(const SlurmJob& job) {
   const std::uint64_t tasks = std::max(requested("tasks"), nodes);
   Json resources{{"cores", std::max<std::uint64_t>(requested("cpus") / tasks, 1)},
                  {"memory", "1 MiB"},
-                 {"files", io::TreeLimits{}.entries},
+                 {"files", base::TreeLimits{}.entries},
                  {"tasks", tasks}};
   // Without --nodes, Slurm may spread the tasks of each replica differently.
   const bool has_any_nodes =
@@ -222,7 +222,7 @@ Json resources_of_job(const SlurmJob& job) {
 std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
   // sched/backfill writes YEAR_MINUTES into a job without a limit when it starts that.
   constexpr std::chrono::days unlimited{365};
-  const auto limit = io::parse_duration(job.time_limit);
+  const auto limit = base::parse_duration(job.time_limit);
   if (!limit || *limit == unlimited) return std::nullopt;
   return job.is_native ? *limit : without_overhead(*limit, daemon::hand_over_time);
 }
@@ -281,7 +281,7 @@ Json command_of_job(const SlurmJob& job) {
     if (job.wish("OUTPUT").empty()) shell += keep_printed;
     command = {"/bin/sh", "-c", shell, "script"};
   } else if (!job.script.empty()) {
-    command.push_back(std::string(io::native::input_path) + "/script");
+    command.push_back(std::string(isolation::native::input_path) + "/script");
   }
   for (const std::string& argument : job.arguments) command.push_back(argument);
   return command;
@@ -416,7 +416,7 @@ core::Result<std::string> job_file_of(const SlurmJob& job) {
   if (const Json environment = environment_of_job(job); !environment.empty()) {
     file["environment"] = environment;
   }
-  if (const auto limit = time_limit_of_job(job)) file["time_limit"] = io::to_text(*limit);
+  if (const auto limit = time_limit_of_job(job)) file["time_limit"] = base::to_text(*limit);
   if (const auto tier = job.wish("TIER"); !tier.empty()) file["tier"] = tier;
   if (const auto price = job.wish("PRICE_CAP"); !price.empty()) file["price"] = {{"max", price}};
   std::string text = file.dump(1, ' ', false, Json::error_handler_t::replace);

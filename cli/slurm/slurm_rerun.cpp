@@ -6,10 +6,10 @@
 #include "cli/common/answer.hpp"
 #include "cli/slurm/slurm_snapshot.hpp"
 #include "cli/slurm/slurm_submission.hpp"
-#include "io/native/capture.hpp"
-#include "io/native/file_pool.hpp"
-#include "io/native/missed_changes.hpp"
-#include "io/native/records.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/file_pool.hpp"
+#include "isolation/native/missed_changes.hpp"
+#include "isolation/native/records.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -18,21 +18,22 @@ constexpr const char* last_task_reason = "it is the array's last task, and had l
 
 /// If tasks look for each other's files, each result but the last is that of a task which finishes
 /// before the others. So only the last one runs again, and only once.
-bool may_be_last_to_rerun(const io::native::Stage& stage, const SlurmJob& job) {
-  const auto earlier = io::native::read_records(stage.reruns());
+bool may_be_last_to_rerun(const isolation::native::Stage& stage, const SlurmJob& job) {
+  const auto earlier = isolation::native::read_records(stage.reruns());
   const auto was_last = [](const std::string& note) {
     return note.find(last_task_reason) != std::string::npos;
   };
   return job.variable("SLURM_ARRAY_TASK_COUNT") != "1" &&
          core::value_in_request(job.wish("REQUEST"), "throttle") != "1" &&
-         std::none_of(earlier.begin(), earlier.end(), was_last) && !io::native::shares_pool(stage);
+         std::none_of(earlier.begin(), earlier.end(), was_last) &&
+         !isolation::native::shares_pool(stage);
 }
 
 }  // namespace
 
 core::Result<std::string> reason_to_rerun(const core::JobDescription& description,
                                           std::uint32_t replica, const SlurmJob& job) {
-  namespace native = io::native;
+  namespace native = isolation::native;
   const auto stages = native::with_captured(stages_of(description.native), replica);
   const std::string table = native::file_with_repeated_line(stages, replica, description.outputs);
   if (!table.empty()) return "another job had appended the same line to '" + shown(table) + "'";

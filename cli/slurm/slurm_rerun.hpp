@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cli/slurm/slurm_request.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 
 // A native job that has missed changes of other jobs runs again on a new snapshot, and so gives the

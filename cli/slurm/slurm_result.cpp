@@ -13,6 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/exit_code.hpp"
 #include "cli/job/class_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
@@ -21,12 +24,9 @@
 #include "cli/job/verdict_report.hpp"
 #include "cli/slurm/slurm_delivery.hpp"
 #include "cli/slurm/slurm_snapshot.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/job/job_file.hpp"
-#include "io/native/live_log.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/words.hpp"
+#include "formats/job/job_file.hpp"
+#include "isolation/native/live_log.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -53,7 +53,7 @@ Result<void> put_in_place(const fs::path& from, const fs::path& to) {
     fs::remove(to, failure);
     if (!failure) fs::copy(from, to, fs::copy_options::copy_symlinks, failure);
   }
-  if (failure) return io::system_error("write the output", to.string(), failure.value());
+  if (failure) return base::system_error("write the output", to.string(), failure.value());
   return {};
 }
 
@@ -70,9 +70,9 @@ Result<void> bring_outputs(protocol::Client& client, std::uint32_t number, const
   if (!written) return written.error();
   for (const std::string& name : written->names) {
     if (job.wish("OUTPUT").empty() && name == printed_output) {
-      const auto printed = io::read_file(folder + '/' + name, most_printed);
+      const auto printed = base::read_file(folder + '/' + name, most_printed);
       if (!printed) return printed.error();
-      io::print(*printed);
+      base::print(*printed);
       std::fflush(stdout);
     } else if (replica == 0) {
       if (auto done = put_in_place(fs::path(folder) / name, name); !done) return done;
@@ -123,7 +123,7 @@ Result<DeliveryReport> deliver_from_nexad(protocol::Client& client, std::uint32_
     if (auto done = bring_outputs(client, number, job, unverified); !done) return done.error();
   }
   for (const auto& [text, file] : *logs) {
-    io::print(text, file);
+    base::print(text, file);
     std::fflush(file);
   }
   if (unverified == 0) return DeliveryReport{};
@@ -155,7 +155,7 @@ void erase_requeue_notes(const SlurmJob& job) {
 Result<core::JobDescription> submitted_description(protocol::Client& client, std::uint32_t number) {
   const auto shown_job = client.call("job.show", Answered{{"job", number}});
   if (!shown_job) return shown_job.error();
-  return io::parse_job_json(member(shown_job->result, "description").dump(), "the job");
+  return formats::parse_job_json(member(shown_job->result, "description").dump(), "the job");
 }
 
 int exit_status_of(const Answered& verdict) {
@@ -178,7 +178,7 @@ Result<JobEnding> bring_result(protocol::Client& client, std::uint32_t number,
   if (!description) return description.error();
   const bool is_native = !description->native.snapshot.empty();
   if (is_native)
-    io::native::erase_live_log(stages_of(description->native).front(), own_log_files(job));
+    isolation::native::erase_live_log(stages_of(description->native).front(), own_log_files(job));
   erase_requeue_notes(job);
   const auto delivery = is_native ? deliver_native_job(*description, verdict->result, job)
                                   : deliver_from_nexad(client, number, verdict->result, job);
@@ -190,9 +190,9 @@ Result<JobEnding> bring_result(protocol::Client& client, std::uint32_t number,
   print_notes(host_class_text(verdict->result, form));
   print_notes((is_native ? "" : replica_outputs_text(verdict->result)) +
               unverified_text(verdict->result) + warnings_text(verdict->result));
-  const auto assurance = io::assurance_in(verdict->result);
+  const auto assurance = verify::assurance_in(verdict->result);
   if (assurance && assurance->level == core::AssuranceLevel::node_record) {
-    print_notes(io::assurance_text(*assurance) + "; --nexa-redundancy=2 demands one\n");
+    print_notes(verify::assurance_text(*assurance) + "; --nexa-redundancy=2 demands one\n");
   }
   std::string line = verdict_line(verdict->result);
   line.pop_back();

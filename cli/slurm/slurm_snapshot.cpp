@@ -13,25 +13,25 @@
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
 #include "cli/slurm/slurm_submission.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/native/capture.hpp"
-#include "io/native/delivery.hpp"
-#include "io/native/file_list.hpp"
-#include "io/native/live_log.hpp"
-#include "io/native/script_text.hpp"
-#include "io/native/snapshot.hpp"
-#include "io/native/view.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
+#include "isolation/native/capture.hpp"
+#include "isolation/native/delivery.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/live_log.hpp"
+#include "isolation/native/script_text.hpp"
+#include "isolation/native/snapshot.hpp"
+#include "isolation/native/view.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using core::Result;
 namespace fs = std::filesystem;
-namespace native = io::native;
+namespace native = isolation::native;
 
 /// No shell expands an `#SBATCH` line, so this replaces `~`, `$NAME` and `${NAME}`.
 Result<std::string> with_variables(std::string path, const SlurmJob& job) {
@@ -66,7 +66,7 @@ Result<std::vector<std::string>> writable_paths(const SlurmJob& job, const std::
     if (!error && !native::is_within(path.native(), directory) && !fs::exists(path, error)) {
       fs::create_directories(path, error);
     }
-    if (error) return io::system_error("make writable", typed, error.value());
+    if (error) return base::system_error("make writable", typed, error.value());
     paths.push_back(path);
   }
   return paths;
@@ -74,7 +74,8 @@ Result<std::vector<std::string>> writable_paths(const SlurmJob& job, const std::
 
 /// Clusters may share a file system, and their job IDs overlap.
 std::string stage_prefix(const SlurmJob& job) {
-  return "slurm-" + core::to_hex(io::sha256(job.variable("SLURM_CLUSTER_NAME"))).substr(0, 6) + '-';
+  return "slurm-" + core::to_hex(base::sha256(job.variable("SLURM_CLUSTER_NAME"))).substr(0, 6) +
+         '-';
 }
 
 /// A cancelled job cannot remove its stage, so the user's next job in that directory does.
@@ -120,12 +121,12 @@ Result<void> save_environment(const native::Stage& stage, const SlurmJob& job) {
   for (std::size_t i = 0; i < logs.size(); ++i) variables[native::log_variables.at(i)] = logs.at(i);
   std::string text;
   for (const auto& [name, value] : variables) text += name + '=' + value + '\0';
-  return io::write_file(stage.environment(), text);
+  return base::write_file(stage.environment(), text);
 }
 
 /// Under `--open-mode=append`, a script may read what earlier jobs have printed.
 Result<void> save_named_logs(const native::Stage& stage, const SlurmJob& job) {
-  const auto script = io::read_file(job.script, native::largest_script_bytes);
+  const auto script = base::read_file(job.script, native::largest_script_bytes);
   const std::array<std::string, 2> logs = own_log_files(job);
   for (std::size_t i = 0; script && i < (logs[0] == logs[1] ? 1U : 2U); ++i) {
     if (!native::names_log(*script, logs.at(i), job.variables)) continue;
@@ -141,7 +142,7 @@ Result<void> link_inputs(const native::Stage& stage, const SlurmJob& job) {
   for (const std::string& path : job.wishes("INPUT")) {
     std::error_code error;
     const fs::path file = fs::canonical(path, error);
-    if (error) return io::system_error("read the input", path, error.value());
+    if (error) return base::system_error("read the input", path, error.value());
     const fs::path place =
         stage.snapshot() / fs::path(name_of_input(path)).lexically_relative("files");
     if (fs::path(path).is_relative() && !path.starts_with("..")) continue;

@@ -16,13 +16,13 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/run_program.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
 #include "cli/slurm/slurm_result.hpp"
 #include "cli/slurm/slurm_submission.hpp"
-#include "io/os/run_program.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -34,10 +34,11 @@ using core::Result;
 Result<void> locate_program(SlurmJob& job) {
   namespace fs = std::filesystem;
   const bool has_folder = job.script.find('/') != std::string::npos;
-  const std::string in_path = has_folder ? "" : io::find_in_path(job.script, io::PathFolders::all);
+  const std::string in_path =
+      has_folder ? "" : base::find_in_path(job.script, base::PathFolders::all);
   std::error_code failure;
   const fs::path file = fs::absolute(in_path.empty() ? job.script : in_path, failure);
-  if (!io::is_program(file)) {
+  if (!base::is_program(file)) {
     return core::make_error(core::ErrorCode::not_found,
                             "cannot find the program '" + job.script + "'",
                             "specify an executable file or a program in $PATH");

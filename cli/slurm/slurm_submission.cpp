@@ -9,6 +9,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/os/run_program.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/job/job_inputs.hpp"
@@ -17,11 +20,8 @@
 #include "cli/slurm/slurm_snapshot.hpp"
 #include "cli/slurm/submit_limit.hpp"
 #include "core/error_names.hpp"
-#include "io/job/job_file.hpp"
-#include "io/native/records.hpp"
-#include "io/os/run_program.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
+#include "formats/job/job_file.hpp"
+#include "isolation/native/records.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -34,10 +34,11 @@ core::Error without_place(core::Error error) {
   return error;
 }
 
-Result<io::JobFile> decoded_file_of(const SlurmJob& job, io::Diagnostics& diagnostics) {
+Result<formats::JobFile> decoded_file_of(const SlurmJob& job, base::Diagnostics& diagnostics) {
   const auto text = job_file_of(job);
   if (!text) return text.error();
-  auto file = io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
+  auto file =
+      formats::decode_job(std::make_shared<const base::Source>("sbatch", *text), diagnostics);
   if (!file) return without_place(file.error());
   return file;
 }
@@ -61,18 +62,18 @@ Result<SlurmJob> completed_by_squeue(SlurmJob job) {
     const std::string step = job.name() + '.' + std::to_string(*job.step);
     const auto limit = ask_squeue(job, {"--steps=" + step, "--format=%l"});
     if (!limit) return limit.error();
-    if (io::parse_duration(*limit)) job.time_limit = *limit;
+    if (base::parse_duration(*limit)) job.time_limit = *limit;
   }
   return job;
 }
 
 Result<Answered> dry_run_of(const SlurmJob& job) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   auto file = decoded_file_of(job, diagnostics);
   if (!file) return file.error();
   // Without a digest nexad would ask for the file.
   for (core::JobInput& input : file->job.inputs) input.sha256 = core::Digest{};
-  return Answered{{"description", Answered::parse(io::to_json(file->job))}, {"dry_run", true}};
+  return Answered{{"description", Answered::parse(formats::to_json(file->job))}, {"dry_run", true}};
 }
 
 /// Errors: why nexad would not take the job, and those of the call.
@@ -106,13 +107,13 @@ SlurmJob fitted_to_nodes(protocol::Client& client, SlurmJob job) {
 Result<VerifiedJob> submit_description(protocol::Client& client,
                                        const core::JobDescription& description,
                                        const SlurmJob& job) {
-  const auto answer =
-      client.call("job.submit", Answered{{"description", Answered::parse(io::to_json(description))},
-                                         {"batch_job", batch_job_of(job)}});
+  const auto answer = client.call(
+      "job.submit", Answered{{"description", Answered::parse(formats::to_json(description))},
+                             {"batch_job", batch_job_of(job)}});
   if (!answer) return answer.error();
   for (const Answered& warning : rows_in(answer->result, "warnings")) {
-    io::print_note("nexapod: warning",
-                   text_in(warning, "message") + "; " + text_in(warning, "hint"));
+    base::print_note("nexapod: warning",
+                     text_in(warning, "message") + "; " + text_in(warning, "hint"));
   }
   const std::vector<std::uint32_t> jobs = submitted_jobs(answer->result);
   if (!jobs.empty()) return VerifiedJob{.number = jobs.front()};
@@ -121,7 +122,7 @@ Result<VerifiedJob> submit_description(protocol::Client& client,
 
 Result<VerifiedJob> submit_slurm_job(protocol::Client& client, const SlurmJob& job,
                                      const GlobalOptions& options) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const auto file = decoded_file_of(job, diagnostics);
   if (!file) return file.error();
   auto prepared = find_inputs(*file, "", true, options, diagnostics);
@@ -177,7 +178,7 @@ Result<void> check_for_sbatch(const SlurmJob& job) {
 
 Result<std::string> ask_slurm(std::vector<std::string> words) {
   constexpr core::Duration longest = core::seconds(900);  // Slurm's own patience with slurmctld
-  return io::run_program({.words = std::move(words), .folder = {}, .longest = longest});
+  return base::run_program({.words = std::move(words), .folder = {}, .longest = longest});
 }
 
 Result<std::string> ask_squeue(const SlurmJob& job, std::vector<std::string> options) {
@@ -245,11 +246,11 @@ Result<VerifiedJob> submit_again(protocol::Client& client, SlurmJob job, std::ui
   const auto directories = take_snapshots(job);
   if (!directories) return directories.error();
   description->native = *directories;
-  auto notes = io::native::read_records(stages_of(last).front().reruns());
+  auto notes = isolation::native::read_records(stages_of(last).front().reruns());
   notes.push_back("the script ran again after job " + std::to_string(number) +
                   ", which is charged too, because " + reason);
   for (const std::string& note : notes) {
-    io::native::append_record(stages_of(*directories).front().reruns(), note);
+    isolation::native::append_record(stages_of(*directories).front().reruns(), note);
   }
   auto submitted = submit_description(client, *description, job);
   // Without an answer, either run may be the one that nexad knows.

@@ -12,7 +12,7 @@
 
 namespace nexa::cli {
 
-/// What a command of Slurm prints. Errors: those of `io::run_program`.
+/// What a command of Slurm prints. Errors: those of `base::run_program`.
 core::Result<std::string> ask_slurm(std::vector<std::string> words);
 
 /// The same for squeue, without a header and without the filters in the environment of `job`.

@@ -8,8 +8,8 @@
 #include <charconv>
 #include <sstream>
 
-#include "core/job_description.hpp"
-#include "io/os/run_program.hpp"
+#include "base/os/run_program.hpp"
+#include "core/model/job_description.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -79,7 +79,7 @@ core::Result<void> check_submit_limit(const SlurmJob& job) {
   const passwd* const user = ::getpwuid(::getuid());
   if (user == nullptr) return {};
   const std::string name = user->pw_name;
-  const auto limits = io::run_program(
+  const auto limits = base::run_program(
       {.words = {"scontrol", "--oneliner", "show", "assoc_mgr", "flags=assoc,qos", "users=" + name},
        .folder = {},
        .longest = core::seconds(1)});

@@ -36,7 +36,7 @@ std::string user_name(uid_t user) {
 
 }  // namespace
 
-Api::Api(io::Poller& poller, Host& host, io::Workers& workers,
+Api::Api(base::Poller& poller, Host& host, base::Workers& workers,
          std::unique_ptr<InputCopies> input_copies)
     : poller_(poller),
       host_(host),
@@ -52,7 +52,8 @@ Api::Api(io::Poller& poller, Host& host, io::Workers& workers,
   host.on_job_changed([this](core::JobId job) { job_changed(job); });
 }
 
-core::Result<std::unique_ptr<Api>> Api::create(io::Poller& poller, Host& host, io::Workers& workers,
+core::Result<std::unique_ptr<Api>> Api::create(base::Poller& poller, Host& host,
+                                               base::Workers& workers,
                                                const DatabaseOptions& database) {
   auto copies = InputCopies::create(poller, host.cache());
   if (!copies) return copies.error();
@@ -76,7 +77,7 @@ Api::~Api() {
 }
 
 void Api::serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
-                io::FileDescriptor body, std::shared_ptr<Responder> responder, bool awaits_body) {
+                base::FileDescriptor body, std::shared_ptr<Responder> responder, bool awaits_body) {
   serve_call(name, {.api = *this,
                     .host = host_,
                     .workers = workers_,

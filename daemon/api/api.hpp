@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/os/poller.hpp"
+#include "base/os/workers.hpp"
 #include "core/result.hpp"
 #include "daemon/api/call.hpp"
 #include "daemon/api/list_index.hpp"
@@ -18,8 +20,6 @@
 #include "daemon/store/agent_uploads.hpp"
 #include "daemon/store/input_copies.hpp"
 #include "daemon/store/input_owners.hpp"
-#include "io/os/poller.hpp"
-#include "io/os/workers.hpp"
 
 namespace nexa::daemon {
 
@@ -28,8 +28,8 @@ namespace nexa::daemon {
 class Api {
  public:
   /// All three must outlive the result. Errors: `io`.
-  static core::Result<std::unique_ptr<Api>> create(io::Poller& poller, Host& host,
-                                                   io::Workers& workers,
+  static core::Result<std::unique_ptr<Api>> create(base::Poller& poller, Host& host,
+                                                   base::Workers& workers,
                                                    const DatabaseOptions& database = {});
   Api(const Api&) = delete;
   Api& operator=(const Api&) = delete;
@@ -37,7 +37,7 @@ class Api {
 
   /// Runs the handler of a call. An unknown name is answered with the nearest known one.
   void serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
-             io::FileDescriptor body, std::shared_ptr<Responder> responder,
+             base::FileDescriptor body, std::shared_ptr<Responder> responder,
              bool awaits_body = false);
   [[nodiscard]] Caller caller_of(std::uint32_t uid) const;
   [[nodiscard]] bool is_administrator(const std::string& user) const;
@@ -77,14 +77,14 @@ class Api {
     std::set<core::JobId> undecided;  ///< of them
   };
 
-  Api(io::Poller& poller, Host& host, io::Workers& workers,
+  Api(base::Poller& poller, Host& host, base::Workers& workers,
       std::unique_ptr<InputCopies> input_copies);
   void job_changed(core::JobId id);
   void answer(const Waiting& waiting);
 
-  io::Poller& poller_;
+  base::Poller& poller_;
   Host& host_;
-  io::Workers& workers_;
+  base::Workers& workers_;
   std::unique_ptr<InputCopies> input_copies_;
   InputOwners input_owners_;
   std::unique_ptr<ListIndex> lists_;

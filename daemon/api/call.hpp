@@ -7,10 +7,10 @@
 #include <utility>
 #include <variant>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/workers.hpp"
 #include "core/ids.hpp"
 #include "daemon/state/token_record.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/workers.hpp"
 #include "protocol/protocol.hpp"
 
 namespace nexa::daemon {
@@ -36,7 +36,7 @@ struct Caller {
 /// What a call is answered with.
 struct CallAnswer {
   nlohmann::ordered_json result = nlohmann::ordered_json::object();
-  io::FileDescriptor descriptor;
+  base::FileDescriptor descriptor;
 };
 using CallOutcome = std::variant<CallAnswer, protocol::CallError>;
 
@@ -59,10 +59,10 @@ class Responder {
 struct Call {
   Api& api;
   Host& host;
-  io::Workers& workers;
+  base::Workers& workers;
   Caller caller;
   nlohmann::ordered_json params;
-  io::FileDescriptor body;  ///< an uploaded file; not open: none
+  base::FileDescriptor body;  ///< an uploaded file; not open: none
   std::shared_ptr<Responder> responder;
   /// The transport has not read the body yet, and asks whether to, and into which file.
   bool awaits_body = false;

@@ -4,12 +4,12 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text/values.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/node_idleness.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/verify/job_assurance.hpp"
-#include "io/job/job_file.hpp"
-#include "io/text/values.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -169,7 +169,8 @@ void add_reason(Json& json, const Cluster& cluster, const JobRecord& job) {
 
 std::string credit_text(ledger::Amount amount) {
   constexpr auto most = static_cast<ledger::Amount>(INT64_MAX);
-  return io::to_text(core::Credits::from_micro(static_cast<std::int64_t>(std::min(amount, most))));
+  return base::to_text(
+      core::Credits::from_micro(static_cast<std::int64_t>(std::min(amount, most))));
 }
 
 Json quote_json(const ledger::Quote& quote, std::uint32_t jobs) {
@@ -241,7 +242,7 @@ Json progress_json(const Cluster& cluster, const JobRecord& job) {
 
 Json job_json(const Cluster& cluster, const JobRecord& job) {
   Json json = row_json(cluster, job);
-  json["description"] = Json::parse(io::to_json(job.description));
+  json["description"] = Json::parse(formats::to_json(job.description));
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
   if (!job.provider.empty()) json["provider"] = job.provider;
@@ -380,10 +381,10 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
             {"memory_kib", node.node.capacity.memory_kib},
             {"state", state_word(node)},
             {"running", node.running},
-            {"price", io::to_text(node.node.price_per_core_hour)},
-            {"listed_price", io::to_text(listed_price(cluster, node))},
+            {"price", base::to_text(node.node.price_per_core_hour)},
+            {"listed_price", base::to_text(listed_price(cluster, node))},
             {"stake", credit_text(stake_of(cluster, node))},
-            {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
+            {"rate", base::to_text(cluster.rate_of(node.node.tier))}};
   if (const auto standing = cluster.coordinator().validator().standing(node.id)) {
     json["trust"] = validator::to_text(standing->bucket);
     json["reputation_ppm"] = standing->reputation_ppm;
@@ -399,8 +400,8 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
                    {"paused", node.agent->paused},
                    {"resting", node.agent->resting},
                    {"listed", node.agent->offer.is_listed},
-                   {"price", io::to_text(node.agent->offer.price)},
-                   {"rate", io::to_text(cluster.rate_of(node.node.tier))}};
+                   {"price", base::to_text(node.agent->offer.price)},
+                   {"rate", base::to_text(cluster.rate_of(node.node.tier))}};
   if (node.agent->checked != core::Time{}) json["agent"]["checked_us"] = us(node.agent->checked);
   return json;
 }
@@ -410,7 +411,7 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
   json["number"] = node.id.value;
   if (std::string why = idle_reason(cluster, node); !why.empty()) json["idle"] = std::move(why);
   if (const auto speed = cluster.paymaster().meter().speed_ppm(node.id)) {
-    json["measured_speed"] = io::decimal_text(*speed / 1000, 3);
+    json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
   }
   json["rack"] = node.node.rack;
   json["host_class"] = node.host_class();

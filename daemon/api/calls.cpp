@@ -8,10 +8,10 @@
 #include <cerrno>
 #include <utility>
 
+#include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
 #include "core/build_info.hpp"
 #include "core/suggest.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -153,7 +153,7 @@ bool needs_credentials(std::string_view name) {
   });
 }
 
-void answer_with(const Call& call, Json result, io::FileDescriptor file) {
+void answer_with(const Call& call, Json result, base::FileDescriptor file) {
   call.answer(CallAnswer{std::move(result), std::move(file)});
 }
 
@@ -216,7 +216,7 @@ std::optional<Page> page_of(const Call& call) {
   const auto cursor = optional_text_of(call, "cursor");
   if (!cursor) return std::nullopt;
   if (cursor->empty()) return page;
-  const auto number = io::parse_integer(*cursor);
+  const auto number = base::parse_integer(*cursor);
   if (!number || *number < 0 || *number > UINT32_MAX) {
     refuse_member(call, "cursor", "the 'next_cursor' of an earlier page");
     return std::nullopt;
@@ -236,8 +236,8 @@ void add_page(Json& result, const char* name, const Page& page, std::size_t coun
   if (next < count) result["next_cursor"] = std::to_string(next);
 }
 
-bool read_params(const Call& call, const std::function<void(io::JsonRecord&)>& fields) {
-  const auto read = io::read_json(call.params, "the request", fields);
+bool read_params(const Call& call, const std::function<void(base::JsonRecord&)>& fields) {
+  const auto read = base::read_json(call.params, "the request", fields);
   if (!read) refuse(call, core::ErrorCode::invalid_argument, read.error().message);
   return read.has_value();
 }
@@ -312,7 +312,7 @@ void call_hello(Call&& call) {
          {"manages_agents", may_manage_agents(call.caller)},
          {"tiers", cluster.tiers().names()},
          {"dispute_window_s", cluster.setup().credits.dispute_window / core::seconds(1)},
-         {"dispute_bond", io::to_text(cluster.setup().credits.bond)}});
+         {"dispute_bond", base::to_text(cluster.setup().credits.bond)}});
   }
   call.answer(std::move(answer));
 }
@@ -335,10 +335,10 @@ void call_link_open(Call&& call) {
   }
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
-    return refuse(call, io::system_error("create", "a socket", errno));
+    return refuse(call, base::system_error("create", "a socket", errno));
   }
-  io::FileDescriptor theirs(ends[1]);
-  if (!call.host.backend().adopt_link(io::FileDescriptor(ends[0]))) {
+  base::FileDescriptor theirs(ends[1]);
+  if (!call.host.backend().adopt_link(base::FileDescriptor(ends[0]))) {
     return refuse(call, core::ErrorCode::unreachable, "the node link has too many connections");
   }
   answer_with(call, Json::object(), std::move(theirs));

@@ -83,7 +83,7 @@ void call_stop(Call&& call);
 
 // --- what calls have in common
 
-void answer_with(const Call& call, nlohmann::ordered_json result, io::FileDescriptor file = {});
+void answer_with(const Call& call, nlohmann::ordered_json result, base::FileDescriptor file = {});
 /// Answers with an error.
 void refuse(const Call& call, core::Error error, std::string pointer = {});
 void refuse(const Call& call, core::ErrorCode code, std::string message, std::string hint = {},
@@ -98,7 +98,7 @@ std::optional<std::uint64_t> number_of(const Call& call, const char* name);
 std::optional<bool> flag_of(const Call& call, const char* name);
 
 /// Reads several members at once. False after an answer.
-bool read_params(const Call& call, const std::function<void(io::JsonRecord&)>& fields);
+bool read_params(const Call& call, const std::function<void(base::JsonRecord&)>& fields);
 
 /// The members `limit` and `cursor`.
 struct Page {
@@ -118,7 +118,7 @@ std::string_view service_state(const Host& host, const NodeRecord& node);
 nlohmann::ordered_json assessed_row(const Call& call, const NodeRecord& node);
 /// Tells a transport that `awaits_body` to write at most `bytes` into a file, and fewer if the disk
 /// is nearly full.
-void accept_body(const Call& call, io::FileDescriptor file, std::uint64_t bytes);
+void accept_body(const Call& call, base::FileDescriptor file, std::uint64_t bytes);
 
 /// The job that `job` names, if the caller may see it; otherwise null after an answer. What others
 /// have submitted is answered like what nobody has.

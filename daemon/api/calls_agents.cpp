@@ -12,15 +12,15 @@
 #include <utility>
 #include <vector>
 
-#include "core/hex.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
+#include "core/bytes/hex.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/node_idleness.hpp"
 #include "daemon/state/node_prices.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/values.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/credentials.hpp"
 
@@ -57,9 +57,9 @@ std::optional<AssignedReplica> assigned_replica_of(const Call& call) {
 /// Ed25519 signatures are deterministic, so the key need not be stored.
 validator::LogKey log_key_of(const Host& host, const AssignedReplica& replica) {
   const std::string purpose = "nexapod/job-log-key/v1 " + to_text(replica.key);
-  const io::Signature secret = host.coordinator_key().signing_key().sign(core::bytes_of(purpose));
+  const base::Signature secret = host.coordinator_key().signing_key().sign(core::bytes_of(purpose));
   const std::array<core::Bytes, 1> parts{secret.bytes};
-  return io::job_log_key(io::sha256_of_secrets(parts).bytes, replica.key.job.value);
+  return base::job_log_key(base::sha256_of_secrets(parts).bytes, replica.key.job.value);
 }
 
 std::uint64_t uploaded_bytes(const Host& host, const core::ReplicaAttempt& key) {
@@ -78,7 +78,7 @@ std::uint64_t most_upload_bytes(const core::JobDescription& job) {
 Json terms_json(const NodeRecord& node) {
   AgentOffer offer = node.agent->offer;
   Json terms = Json::object();
-  io::JsonRecord record(terms);
+  base::JsonRecord record(terms);
   protocol::offer_terms_fields(record, offer);
   return terms;
 }
@@ -91,13 +91,13 @@ Json assignment_json(const Host& host, core::NodeId id) {
             {"revision", node.agent->offer.revision},
             {"state", state_word(node)},
             {"tier", node.node.tier},
-            {"rate", io::to_text(cluster.rate_of(node.node.tier))},
-            {"listed_price", io::to_text(listed_price(cluster, node))},
+            {"rate", base::to_text(cluster.rate_of(node.node.tier))},
+            {"listed_price", base::to_text(listed_price(cluster, node))},
             {"earnings", earnings_json(cluster, node)},
             {"idle", idle_reason(cluster, node)},
             {"terms", terms_json(node)}};
   if (const auto speed = cluster.paymaster().meter().speed_ppm(id)) {
-    json["measured_speed"] = io::decimal_text(*speed / 1000, 3);
+    json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
   }
   for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
     json["replicas"].push_back(
@@ -139,11 +139,11 @@ void call_agent_hello(Call&& call) {
 void call_agent_heartbeat(Call&& call) {
   protocol::Heartbeat heartbeat;
   if (!read_params(call,
-                   [&](io::JsonRecord& json) { protocol::heartbeat_fields(json, heartbeat); }))
+                   [&](base::JsonRecord& json) { protocol::heartbeat_fields(json, heartbeat); }))
     return;
   Host& host = call.host;
   const core::NodeId node = *call.caller.agent;
-  const core::Digest digest = io::sha256(
+  const core::Digest digest = base::sha256(
       protocol::signed_request(host.cluster().setup().name, "agent.heartbeat", call.params));
   const auto taken = host.agents().take_heartbeat(
       node, heartbeat, digest, [&host, node, responder = call.responder] {
@@ -179,9 +179,9 @@ void call_agent_input(Call&& call) {
       files.push_back(input.path);
     }
   }
-  io::FileDescriptor file(*index < files.size()
-                              ? ::open(files[*index].c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)
-                              : -1);
+  base::FileDescriptor file(*index < files.size()
+                                ? ::open(files[*index].c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW)
+                                : -1);
   if (!file.is_open())
     return refuse(call, core::ErrorCode::not_found, "the input is not stored", {}, "/index");
   answer_with(call, Json::object(), std::move(file));
@@ -201,9 +201,9 @@ void call_agent_upload(Call&& call) {
   if (const auto opened = call.api.uploads(); !opened) return refuse(call, opened.error());
   const std::string path = call.host.agents().upload_file(replica->key);
   // Not O_APPEND: a broken request that is still being written then only repeats the same bytes.
-  io::FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
+  base::FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (!file.is_open() || ::lseek(file.get(), static_cast<off_t>(uploaded), SEEK_SET) < 0) {
-    return refuse(call, io::system_error("open", "the upload", errno));
+    return refuse(call, base::system_error("open", "the upload", errno));
   }
   const std::uint64_t most = most_upload_bytes(replica->job->description);
   accept_body(call, std::move(file), most - std::min(most, uploaded));
@@ -213,7 +213,7 @@ void call_agent_finish(Call&& call) {
   const auto replica = assigned_replica_of(call);
   protocol::UploadEnd end;
   if (!replica ||
-      !read_params(call, [&](io::JsonRecord& json) { protocol::upload_end_fields(json, end); }))
+      !read_params(call, [&](base::JsonRecord& json) { protocol::upload_end_fields(json, end); }))
     return;
   if (replica->running->is_finishing) {
     return refuse(call, core::ErrorCode::unreachable, "the upload is being unpacked",

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/hex.hpp"
+#include "core/bytes/hex.hpp"
 #include "daemon/api/calls.hpp"
 
 namespace nexa::daemon {

@@ -3,13 +3,13 @@
 #include <string>
 #include <utility>
 
+#include "base/os/workers.hpp"
+#include "base/text/values.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
-#include "io/journal/ledger_statement.hpp"
-#include "io/os/workers.hpp"
-#include "io/text/values.hpp"
-#include "ledger/money_id.hpp"
-#include "ledger/statement.hpp"
+#include "journal/ledger_statement.hpp"
+#include "ledger/accounts/statement.hpp"
+#include "ledger/contracts/money_id.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -53,13 +53,13 @@ Json empty_balance(const Call& call, const std::string& account) {
   const Cluster& cluster = call.host.cluster();
   const bool is_user = account.starts_with("user:");
   const bool is_new = is_user && cluster.is_welcome(account.substr(5));
-  const std::string nothing = io::to_text(core::Credits{});
+  const std::string nothing = base::to_text(core::Credits{});
   Json json{{"account", account}, {"balance", nothing}, {"held", nothing}, {"available", nothing}};
-  if (is_new) json["welcome"] = io::to_text(cluster.setup().welcome);
+  if (is_new) json["welcome"] = base::to_text(cluster.setup().welcome);
   return json;
 }
 
-Json line_json(const io::FileStatement& read, const ledger::StatementLine& line) {
+Json line_json(const journal::FileStatement& read, const ledger::StatementLine& line) {
   Json json{{"time_us", line.time.time_since_epoch().count()},
             {"event", ledger::name(line.event)},
             {"what", ledger::name(line.reason)}};
@@ -79,8 +79,8 @@ Json line_json(const io::FileStatement& read, const ledger::StatementLine& line)
   return json;
 }
 
-Json statement_json(const std::string& account, const io::FileStatement& read, const Page& page,
-                    bool newest_first) {
+Json statement_json(const std::string& account, const journal::FileStatement& read,
+                    const Page& page, bool newest_first) {
   const ledger::Statement& statement = read.statement;
   Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
   const std::size_t count = statement.lines.size();
@@ -102,7 +102,7 @@ Json statement_json(const std::string& account, const io::FileStatement& read, c
 std::optional<core::Credits> amount_of(const Call& call) {
   const auto text = text_of(call, "amount");
   if (!text) return std::nullopt;
-  const auto amount = io::parse_credits(*text);
+  const auto amount = base::parse_credits(*text);
   if (!amount) {
     refuse(call, amount.error(), "/amount");
     return std::nullopt;
@@ -139,7 +139,7 @@ void answer_balance(const Call& call, const std::string& name) {
   }
   const auto& billed = call.host.cluster().billing().accounts;
   if (const auto found = billed.find(name); found != billed.end()) {
-    answer.result["debt"] = io::to_text(found->second.debt);
+    answer.result["debt"] = base::to_text(found->second.debt);
     if (!found->second.restriction.empty())
       answer.result["restriction"] = found->second.restriction;
   }
@@ -167,10 +167,11 @@ void call_credit_statement(Call&& call) {
   const auto newest_first = page ? flag_of(call, "newest_first") : std::nullopt;
   if (!newest_first) return;
   const auto asked = std::make_shared<Call>(std::move(call));
-  asked->api.lists().read_statement(*name, since, [=](const core::Result<io::FileStatement>& read) {
-    if (!read) return refuse(*asked, read.error());
-    answer_with(*asked, statement_json(*name, *read, *page, *newest_first));
-  });
+  asked->api.lists().read_statement(
+      *name, since, [=](const core::Result<journal::FileStatement>& read) {
+        if (!read) return refuse(*asked, read.error());
+        answer_with(*asked, statement_json(*name, *read, *page, *newest_first));
+      });
 }
 
 void call_credit_grant(Call&& call) {
@@ -204,11 +205,11 @@ void call_dispute_open(Call&& call) {
   if (job == nullptr) return;
   const core::JobId id = job->id;
   if (!tell(call, DisputeOpened{.job = id, .by = call.caller.user})) return;
-  const io::CreditSource& credits = call.host.cluster().setup().credits;
+  const formats::CreditSource& credits = call.host.cluster().setup().credits;
   CallAnswer answer;
   answer.result = {
       {"job", id.value},
-      {"bond", io::to_text(credits.bond)},
+      {"bond", base::to_text(credits.bond)},
       {"deadline_us",
        (call.host.cluster().time() + credits.dispute_timeout).time_since_epoch().count()}};
   call.answer(std::move(answer));

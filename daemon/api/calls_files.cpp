@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/tree/output_tree.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/replaced_results.hpp"
@@ -21,10 +22,9 @@
 #include "daemon/store/stored_result.hpp"
 #include "daemon/verify/evidence_source.hpp"
 #include "daemon/verify/job_assurance.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/tree/output_tree.hpp"
+#include "formats/job/output_patterns.hpp"
 #include "protocol/node_files.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -91,8 +91,8 @@ std::optional<AskedOutputs> asked_outputs(const Call& call) {
 }
 
 /// A file of the daemon that nobody can have replaced by a link.
-io::FileDescriptor open_below(const std::string& folder, const std::string& name) {
-  io::FileDescriptor at(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
+base::FileDescriptor open_below(const std::string& folder, const std::string& name) {
+  base::FileDescriptor at(::open(folder.c_str(), O_PATH | O_DIRECTORY | O_CLOEXEC));
   std::string_view rest = name;
   while (at.is_open() && !rest.empty()) {
     const std::size_t end = rest.find('/');
@@ -105,11 +105,11 @@ io::FileDescriptor open_below(const std::string& folder, const std::string& name
     if (is_last) return at;
     rest.remove_prefix(end + 1);
   }
-  return io::FileDescriptor();
+  return base::FileDescriptor();
 }
 
 /// Hands a plain file over.
-void answer_file(const Call& call, io::FileDescriptor file, const std::string& name) {
+void answer_file(const Call& call, base::FileDescriptor file, const std::string& name) {
   struct stat found {};
   if (!file.is_open() || ::fstat(file.get(), &found) != 0 || !S_ISREG(found.st_mode)) {
     refuse(call, core::ErrorCode::not_found, "file '" + name + "' not found", {}, "/name");
@@ -121,13 +121,13 @@ void answer_file(const Call& call, io::FileDescriptor file, const std::string& n
   call.answer(std::move(answer));
 }
 
-Json file_json(const std::string& outputs, const io::TreeEntry& entry) {
+Json file_json(const std::string& outputs, const base::TreeEntry& entry) {
   Json json{{"name", entry.name},
-            {"kind", io::name_of(entry.kind)},
+            {"kind", base::name_of(entry.kind)},
             {"bytes", entry.bytes},
             {"sha256", core::to_hex(entry.sha256)},
             {"executable", entry.executable}};
-  if (entry.kind == io::TreeEntryKind::link) {
+  if (entry.kind == base::TreeEntryKind::link) {
     std::error_code error;
     json["target"] = std::filesystem::read_symlink(outputs + '/' + entry.name, error).string();
   }
@@ -138,10 +138,10 @@ Json file_json(const std::string& outputs, const io::TreeEntry& entry) {
 Json result_json(const IntactResult& result, const std::vector<core::JobOutput>& outputs,
                  bool is_verified) {
   Json json{{"files", Json::array()}, {"replica", result.replica.value}, {"verified", is_verified}};
-  for (const io::TreeEntry& entry : result.tree.entries) {
+  for (const base::TreeEntry& entry : result.tree.entries) {
     Json file = file_json(result.directory, entry);
-    const auto match = io::job::output_for(outputs, entry.name);
-    std::string part = match ? io::job::unverified_part(outputs[match->index]) : "";
+    const auto match = formats::job::output_for(outputs, entry.name);
+    std::string part = match ? formats::job::unverified_part(outputs[match->index]) : "";
     if (!is_verified) part = "all content";
     file["verified"] = part.empty();
     if (!part.empty()) file["unverified_part"] = part;
@@ -153,11 +153,11 @@ Json result_json(const IntactResult& result, const std::vector<core::JobOutput>&
 
 }  // namespace
 
-void accept_body(const Call& call, io::FileDescriptor file, std::uint64_t bytes) {
+void accept_body(const Call& call, base::FileDescriptor file, std::uint64_t bytes) {
   struct statvfs disk {};
   if (::fstatvfs(file.get(), &disk) == 0) {
     const std::uint64_t free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
-    const std::uint64_t kept = io::bytes_kept_free(std::uint64_t{disk.f_blocks} * disk.f_frsize);
+    const std::uint64_t kept = base::bytes_kept_free(std::uint64_t{disk.f_blocks} * disk.f_frsize);
     bytes = std::min(bytes, (free - std::min(free, kept)) / 2);  // it will be copied
   }
   answer_with(call, {{"room", bytes}}, std::move(file));
@@ -165,7 +165,7 @@ void accept_body(const Call& call, io::FileDescriptor file, std::uint64_t bytes)
 
 void call_input_put(Call&& call) {
   if (call.awaits_body) {
-    auto file = io::make_unnamed_file(call.host.state().path());
+    auto file = base::make_unnamed_file(call.host.state().path());
     return file ? accept_body(call, std::move(*file), UINT64_MAX) : refuse(call, file.error());
   }
   if (!call.body.is_open()) {
@@ -175,7 +175,7 @@ void call_input_put(Call&& call) {
            "FUSE mount first");
     return;
   }
-  io::FileDescriptor file = std::move(call.body);
+  base::FileDescriptor file = std::move(call.body);
   InputCopies& copies = call.api.input_copies();
   const auto asked = std::make_shared<Call>(std::move(call));
   copies.add(asked->caller.user, std::move(file),
@@ -205,7 +205,7 @@ void call_job_result(Call&& call) {
     Call call;
     std::optional<core::Result<Json>> files;
   };
-  io::Workers& workers = call.workers;
+  base::Workers& workers = call.workers;
   const auto listing = std::make_shared<Listing>(Listing{
       asked->is_named ? StoredResult::of_replica(call.host, job, *asked->replica)
                       : StoredResult::of_verdict(call.host, job, StoredResult::Fallback::valid),
@@ -214,7 +214,7 @@ void call_job_result(Call&& call) {
       std::move(call), std::nullopt});
   add_assurance(listing->head, job);
   add_input_warnings(listing->head, listing->call, job);
-  if (asked->is_named) listing->head["assurance"] = io::assurance_json(assurance);
+  if (asked->is_named) listing->head["assurance"] = verify::assurance_json(assurance);
   workers.run(
       [listing, is_verified] {
         const auto result = listing->stored.find_intact();
@@ -275,7 +275,7 @@ void call_job_archive(Call&& call) {
     EvidenceSource source;
     std::optional<core::Result<MadeArchive>> made;
   };
-  io::Workers& workers = call.workers;
+  base::Workers& workers = call.workers;
   const auto making =
       std::make_shared<Making>(Making{std::move(call), std::move(*source), std::nullopt});
   Json head{{"job", job->id.value}};

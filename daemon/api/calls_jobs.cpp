@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/json_record.hpp"
 #include "core/error_names.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
@@ -12,10 +13,9 @@
 #include "daemon/api/setting_warnings.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/verify/result_findings.hpp"
-#include "io/attest/statement_names.hpp"
-#include "io/job/job_file.hpp"
-#include "io/job/job_source.hpp"
-#include "io/text/json_record.hpp"
+#include "formats/job/job_file.hpp"
+#include "formats/job/job_source.hpp"
+#include "verify/attest/statement_names.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -30,14 +30,14 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
     refuse(call, core::ErrorCode::invalid_argument, "'description' is missing", {}, "/description");
     return std::nullopt;
   }
-  auto job = io::parse_job_json(found->dump(), "description");
+  auto job = formats::parse_job_json(found->dump(), "description");
   if (!job) {
     refuse(call, job.error(), "/description");
     return std::nullopt;
   }
   for (std::size_t i = 0; i < job->inputs.size(); ++i) {
     const core::JobInput& input = job->inputs[i];
-    if (io::job::is_job_source(input.source)) continue;
+    if (formats::job::is_job_source(input.source)) continue;
     // Whoever knows a digest need not know the file.
     const bool is_here = input.sha256 &&
                          call.api.input_owners().may_use(call.caller.user, *input.sha256) &&
@@ -96,7 +96,7 @@ core::Result<void> check_rights(const Call& call, const core::JobDescription& jo
 /// Each task is kept, and recorded, with the whole description.
 core::Result<void> check_size(const core::JobDescription& job, std::uint32_t tasks) {
   constexpr std::uint64_t most_bytes = std::uint64_t{64} << 20;
-  const std::uint64_t bytes = io::to_json(job).size() * tasks;
+  const std::uint64_t bytes = formats::to_json(job).size() * tasks;
   if (tasks == 1 || bytes <= most_bytes) return {};
   return fault_at("/array", core::ErrorCode::limit_exceeded,
                   std::to_string(tasks) + " jobs with this description exceed 64 MiB of text",
@@ -238,7 +238,7 @@ void call_job_list(Call&& call) {
                    .includes_finished = *all,
                    .after = page->cursor,
                    .limit = page->limit};
-  if (!read_params(call, [&](io::JsonRecord& json) {
+  if (!read_params(call, [&](base::JsonRecord& json) {
         JobPhase phase{};
         constexpr std::array<std::string_view, 6> states{"held",     "waiting", "running",
                                                          "accepted", "failed",  "cancelled"};
@@ -317,10 +317,10 @@ void call_job_rate(Call&& call) {
     return refuse(call, core::ErrorCode::refused, "only its submitter can rate a job");
   }
   JobRated rated{.job = job->id, .stars = 0, .comment = {}};
-  const bool is_valid = read_params(call, [&](io::JsonRecord& json) {
+  const bool is_valid = read_params(call, [&](base::JsonRecord& json) {
     json.field("stars", rated.stars, 1, 5);
     if (json.has("comment")) json.field("comment", rated.comment);
-    json.require(rated.comment.empty() || io::is_short_text(rated.comment), "comment",
+    json.require(rated.comment.empty() || verify::is_short_text(rated.comment), "comment",
                  "one line of at most 1024 bytes");
   });
   if (!is_valid || !tell(call, rated)) return;

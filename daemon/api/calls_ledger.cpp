@@ -7,14 +7,14 @@
 #include <utility>
 
 #include "daemon/api/calls.hpp"
-#include "io/journal/ledger_proof.hpp"
+#include "journal/ledger_proof.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 using Json = nlohmann::ordered_json;
 using Prover =
-    std::function<core::Result<Json>(const std::string& ledger, const io::SignedCheckpoint&)>;
+    std::function<core::Result<Json>(const std::string& ledger, const journal::SignedCheckpoint&)>;
 
 /// A proof takes a pass over the ledger's file, so a worker makes it.
 void answer_with_proof(Call&& call, Prover prove) {
@@ -60,34 +60,36 @@ void call_ledger_checkpoint(Call&& call) {
   const auto head = call.host.sign_ledger();
   if (!head) return refuse(call, head.error());
   answer_with(call, {{"size", head->checkpoint.tree.size},
-                     {"checkpoint", io::to_text(head->note)},
+                     {"checkpoint", base::to_text(head->note)},
                      {"key", call.host.ledger_key().key().to_text()}});
 }
 
 void call_ledger_proof(Call&& call) {
   const auto entry = number_of(call, "entry");
   if (!entry || !may_read_entry(call, *entry)) return;
-  answer_with_proof(
-      std::move(call),
-      [entry](const std::string& ledger, const io::SignedCheckpoint& head) -> core::Result<Json> {
-        const auto proven = io::prove_entry(ledger, *entry, head);
-        if (!proven) return proven.error();
-        return Json{
-            {"entry", *entry}, {"line", proven->line}, {"receipt", io::to_text(proven->receipt)}};
-      });
+  answer_with_proof(std::move(call),
+                    [entry](const std::string& ledger,
+                            const journal::SignedCheckpoint& head) -> core::Result<Json> {
+                      const auto proven = journal::prove_entry(ledger, *entry, head);
+                      if (!proven) return proven.error();
+                      return Json{{"entry", *entry},
+                                  {"line", proven->line},
+                                  {"receipt", journal::to_text(proven->receipt)}};
+                    });
 }
 
 void call_ledger_consistency(Call&& call) {
   const auto from = number_of(call, "from");
   if (!from) return;
-  answer_with_proof(
-      std::move(call),
-      [from](const std::string& ledger, const io::SignedCheckpoint& head) -> core::Result<Json> {
-        const auto proof = io::prove_continuation(ledger, *from, head);
-        if (!proof) return proof.error();
-        return Json{
-            {"from", *from}, {"size", head.checkpoint.tree.size}, {"proof", io::to_text(*proof)}};
-      });
+  answer_with_proof(std::move(call),
+                    [from](const std::string& ledger,
+                           const journal::SignedCheckpoint& head) -> core::Result<Json> {
+                      const auto proof = journal::prove_continuation(ledger, *from, head);
+                      if (!proof) return proof.error();
+                      return Json{{"from", *from},
+                                  {"size", head.checkpoint.tree.size},
+                                  {"proof", journal::to_text(*proof)}};
+                    });
 }
 
 }  // namespace nexa::daemon

@@ -7,12 +7,12 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/values.hpp"
 #include "coordinator/replica_use.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/state/paid_time.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -123,7 +123,7 @@ void call_bounty_list(Call&& call) {
     const core::JobDescription& job = found->second.description;
     if (job.money.bounty.micro() == 0) return Json();
     return Json{{"job", id},
-                {"bounty", io::to_text(job.money.bounty)},
+                {"bounty", base::to_text(job.money.bounty)},
                 {"tier", job.tier},
                 {"cores", job.resources.cores},
                 {"offsite", job.offsite}};
@@ -139,8 +139,8 @@ void call_sponsor_list(Call&& call) {
     sponsors.push_back(
         {{"name", purse.name},
          {"available", credit_text(account ? ledger.account(*account).available().magnitude : 0)},
-         {"per_job", io::to_text(purse.per_job)},
-         {"per_user", io::to_text(purse.per_user)}});
+         {"per_job", base::to_text(purse.per_job)},
+         {"per_user", base::to_text(purse.per_user)}});
   }
   answer_with(call, {{"sponsors", std::move(sponsors)}});
 }

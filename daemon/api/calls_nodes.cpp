@@ -4,14 +4,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/json_record.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/node_query.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
-#include "io/attest/statement_names.hpp"
-#include "io/text/json_record.hpp"
+#include "verify/attest/statement_names.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -109,7 +109,7 @@ Json assessed_row(const Call& call, const NodeRecord& node) {
 void call_node_list(Call&& call) {
   const auto page = page_of(call);
   NodeQuery query;
-  if (!page || !read_params(call, [&](io::JsonRecord& json) { node_query_fields(json, query); }))
+  if (!page || !read_params(call, [&](base::JsonRecord& json) { node_query_fields(json, query); }))
     return;
   const auto nodes = call.host.cluster().nodes();
   const std::vector<core::NodeId> order = ordered_nodes(call.host.cluster(), query.order);
@@ -197,7 +197,7 @@ void call_node_pardon(Call&& call) {
   if (node == nullptr) return;
   const auto reason = text_of(call, "reason");
   if (!reason) return;
-  if (!io::is_short_text(*reason)) {
+  if (!verify::is_short_text(*reason)) {
     refuse(call, core::ErrorCode::invalid_argument,
            "the reason must be one line of at most 1024 bytes", {}, "/reason");
     return;

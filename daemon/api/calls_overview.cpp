@@ -34,7 +34,7 @@ struct NodeTotals {
 
 /// Sweeps are due once in a period and may wait for another, so coverage looks back over two.
 core::Duration coverage_window(const Cluster& cluster) {
-  return 2 * cluster.setup().screening.value_or(io::ScreeningSettings{}).period;
+  return 2 * cluster.setup().screening.value_or(formats::ScreeningSettings{}).period;
 }
 
 NodeTotals totals_of_nodes(const Host& host) {

@@ -4,10 +4,10 @@
 #include <string>
 #include <utility>
 
+#include "base/text/json_record.hpp"
+#include "base/yaml/codec.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
-#include "io/text/json_record.hpp"
-#include "io/yaml/codec.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -25,20 +25,20 @@ const NodeRecord* own_agent_of(const Call& call) {
   return nullptr;
 }
 
-void registration_fields(io::JsonRecord& json, AgentJoined& joined, io::PublicKey& key) {
+void registration_fields(base::JsonRecord& json, AgentJoined& joined, base::PublicKey& key) {
   constexpr const char* a_name = "a name of up to 64 letters, digits, '.', '_' and '-'";
   core::VirtualNode& node = joined.node;
   json.field("name", node.name);
-  json.require(io::is_name(node.name), "name", a_name);
+  json.require(base::is_name(node.name), "name", a_name);
   json.field("key", key.bytes);
-  json.require(io::is_valid_public_key(key), "key", "an Ed25519 public key");
+  json.require(base::is_valid_public_key(key), "key", "an Ed25519 public key");
   if (json.has("tier")) json.field("tier", node.tier);
-  json.require(io::is_name(node.tier), "tier", a_name);
+  json.require(base::is_name(node.tier), "tier", a_name);
   if (json.has("gpus")) json.field("gpus", node.capacity.gpus, 0, 64);
   if (json.has("gpu_type")) json.field("gpu_type", node.gpu_type);
-  json.require(node.gpu_type.empty() || io::is_name(node.gpu_type), "gpu_type", a_name);
+  json.require(node.gpu_type.empty() || base::is_name(node.gpu_type), "gpu_type", a_name);
   if (json.has("gpu_memory_mib")) json.field("gpu_memory_mib", node.gpu_memory_mib, 0, 1 << 20);
-  json.object("offer", [&](io::JsonRecord& part) { protocol::offer_fields(part, joined.offer); });
+  json.object("offer", [&](base::JsonRecord& part) { protocol::offer_fields(part, joined.offer); });
 }
 
 Json statistics_json(const Call& call, const NodeRecord& node) {
@@ -64,8 +64,8 @@ void call_node_register(Call&& call) {
   joined.node.tier = cluster.base_tier();
   constexpr auto no_stake_given = core::Credits::from_micro(-1);
   joined.offer.stake = no_stake_given;
-  io::PublicKey key;
-  if (!read_params(call, [&](io::JsonRecord& json) { registration_fields(json, joined, key); }))
+  base::PublicKey key;
+  if (!read_params(call, [&](base::JsonRecord& json) { registration_fields(json, joined, key); }))
     return;
   if (joined.offer.stake == no_stake_given) joined.offer.stake = cluster.least_stake(joined.offer);
   const std::string& name = joined.node.name;
@@ -74,7 +74,8 @@ void call_node_register(Call&& call) {
                   "choose another name", "/name");
   }
   joined.key =
-      io::NoteKey(node_name(cluster.setup().name, name), io::NoteAlgorithm::ed25519, key).to_text();
+      base::NoteKey(node_name(cluster.setup().name, name), base::NoteAlgorithm::ed25519, key)
+          .to_text();
   const NodeRecord* const known = cluster.find_node(name);
   const bool has_this_key = known != nullptr && known->agent && known->enrolled_key == joined.key &&
                             known->node.owner == joined.node.owner;
@@ -100,7 +101,7 @@ void call_node_availability(Call&& call) {
   const NodeRecord* const node = own_agent_of(call);
   bool paused = false;
   if (node == nullptr ||
-      !read_params(call, [&](io::JsonRecord& json) { json.field("paused", paused); }))
+      !read_params(call, [&](base::JsonRecord& json) { json.field("paused", paused); }))
     return;
   if (paused != node->agent->paused &&
       !tell(call, AgentPaused{node->node.name, paused, call.caller.user}))
@@ -115,7 +116,8 @@ void call_node_offer(Call&& call) {
   // The revision stays, so that the agent adopts these values.
   AgentOffered offered{node->node.name, node->agent->offer};
   if (read_params(
-          call, [&](io::JsonRecord& json) { protocol::offer_terms_fields(json, offered.offer); }) &&
+          call,
+          [&](base::JsonRecord& json) { protocol::offer_terms_fields(json, offered.offer); }) &&
       tell(call, offered))
     answer_with(call, assessed_row(call, *node));
 }

@@ -5,11 +5,11 @@
 #include <string>
 #include <utility>
 
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_record.hpp"
+#include "base/yaml/codec.hpp"
 #include "daemon/api/calls.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/json_record.hpp"
-#include "io/yaml/codec.hpp"
 #include "protocol/credentials.hpp"
 
 namespace nexa::daemon {
@@ -55,10 +55,10 @@ void call_session_link(Call&& call) {
                   "run 'nexa dashboard'");
   }
   TokenRecord session = session_of(call.caller);
-  const bool is_valid = read_params(call, [&](io::JsonRecord& json) {
+  const bool is_valid = read_params(call, [&](base::JsonRecord& json) {
     if (!json.has("user")) return;
     json.field("user", session.user);
-    json.require(session.user == session.by || io::is_name(session.user), "user",
+    json.require(session.user == session.by || base::is_name(session.user), "user",
                  "a name of up to 64 letters, digits, '.', '_' and '-'");
   });
   if (!is_valid) return;
@@ -91,10 +91,10 @@ void call_session_open(Call&& call) {
                   "'nexa dashboard' prints a new one");
   }
   if (!has_room_for(call, *session)) return;
-  const std::string csrf = core::to_hex(io::random_digest());
+  const std::string csrf = core::to_hex(base::random_digest());
   protocol::Token token = protocol::new_token({});
   token.secret = protocol::secret_of_csrf(csrf);
-  session->hash = io::sha256(token.secret);
+  session->hash = base::sha256(token.secret);
   if (!tell(call, TokenCreated{token.id, *session})) return;
   answer_with(call, {{"csrf", csrf},
                      {"expires_s", (session->expires - now) / core::seconds(1) + 1},

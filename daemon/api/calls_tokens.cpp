@@ -4,12 +4,12 @@
 #include <string>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_record.hpp"
+#include "base/yaml/codec.hpp"
 #include "daemon/api/calls.hpp"
-#include "io/attest/statement_names.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/json_record.hpp"
-#include "io/yaml/codec.hpp"
 #include "protocol/credentials.hpp"
+#include "verify/attest/statement_names.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -59,20 +59,20 @@ void call_token_create(Call&& call) {
   TokenRecord token;
   token.user = token.by = call.caller.user;
   std::int64_t lifetime_s = 90 * seconds_per_day;
-  const bool is_valid = read_params(call, [&](io::JsonRecord& json) {
+  const bool is_valid = read_params(call, [&](base::JsonRecord& json) {
     json.choice("scope", token.scope, token_scope_names);
     if (json.has("user")) json.field("user", token.user);
-    json.require(token.user == token.by || io::is_name(token.user), "user",
+    json.require(token.user == token.by || base::is_name(token.user), "user",
                  "a name of up to 64 letters, digits, '.', '_' and '-'");
     if (json.has("label")) json.field("label", token.label);
-    json.require(token.label.empty() || io::is_short_text(token.label), "label",
+    json.require(token.label.empty() || verify::is_short_text(token.label), "label",
                  "one line of at most 1024 bytes");
     if (json.has("expires_s")) json.field("expires_s", lifetime_s, 0, 36'500 * seconds_per_day);
   });
   if (!is_valid || !may_create(call, token)) return;
   if (lifetime_s != 0) token.expires = call.host.now() + core::seconds(lifetime_s);
   const protocol::Token made = protocol::new_token(call.api.fingerprint);
-  token.hash = io::sha256(made.secret);
+  token.hash = base::sha256(made.secret);
   if (!tell(call, TokenCreated{made.id, token})) return;
   Json result = token_json(made.id, call.host.cluster().tokens().at(made.id), call.host.now());
   result["token"] = to_text(made);

@@ -10,12 +10,12 @@
 #include <utility>
 #include <variant>
 
+#include "base/os/read_file.hpp"
 #include "daemon/host.hpp"
-#include "io/attest/dsse.hpp"
-#include "io/job/job_source.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/job/software_rules.hpp"
-#include "io/os/read_file.hpp"
+#include "formats/job/job_source.hpp"
+#include "formats/job/output_patterns.hpp"
+#include "formats/job/software_rules.hpp"
+#include "verify/attest/dsse.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -39,12 +39,12 @@ core::Error software_not_allowed(const std::string& path, const std::vector<std:
 }
 
 bool is_compared_output(const core::JobDescription& job, const std::string& file) {
-  const auto match = io::job::output_for(job.outputs, file);
+  const auto match = formats::job::output_for(job.outputs, file);
   return !match || job.outputs[match->index].compare;
 }
 
 /// By the directory of a replica, so that each attestation is read once.
-using AttestedFiles = std::map<std::string, std::optional<std::vector<io::OutputFile>>>;
+using AttestedFiles = std::map<std::string, std::optional<std::vector<verify::OutputFile>>>;
 
 Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, core::ReplicaId result,
                             const std::string& path, const core::JobInput& input,
@@ -59,8 +59,8 @@ Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, core::Re
   const auto& files = attested[replica];
   if (!files) return deleted();
   const std::size_t before = inputs.size();
-  for (const io::OutputFile& file : *files) {
-    if (!path.empty() && !io::job::is_within(file.name, path)) continue;
+  for (const verify::OutputFile& file : *files) {
+    if (!path.empty() && !formats::job::is_within(file.name, path)) continue;
     if (!is_compared_output(earlier.description, file.name)) continue;
     const std::string stored = replica + "/outputs/" + file.name;
     struct stat status {};
@@ -76,11 +76,11 @@ Result<void> add_outputs_of(const Host& host, const JobRecord& earlier, core::Re
          .executable = input.executable || (status.st_mode & S_IXUSR) != 0,
          .from_job = true});
   }
-  if (inputs.size() > io::job::Limits::inputs) {
-    return make_error(
-        ErrorCode::limit_exceeded,
-        fmt::format("the job takes more than {} files from earlier jobs", io::job::Limits::inputs),
-        "have the earlier job pack them into an archive");
+  if (inputs.size() > formats::job::Limits::inputs) {
+    return make_error(ErrorCode::limit_exceeded,
+                      fmt::format("the job takes more than {} files from earlier jobs",
+                                  formats::job::Limits::inputs),
+                      "have the earlier job pack them into an archive");
   }
   if (inputs.size() > before) return {};
   if (files->size() == 1 && files->front().name == "outputs.tree") {
@@ -104,7 +104,7 @@ Result<std::vector<protocol::TaskInput>> inputs_from_jobs(const Host& host,
   std::vector<protocol::TaskInput> inputs;
   AttestedFiles attested;
   for (std::size_t i = 0; i < job.inputs.size(); ++i) {
-    const auto source = io::job::parse_job_source(job.inputs[i].source);
+    const auto source = formats::job::parse_job_source(job.inputs[i].source);
     if (!source) continue;
     const JobRecord* const earlier = host.cluster().find(core::JobId{source->job});
     if (earlier == nullptr || earlier->canonical().value == 0) continue;
@@ -121,30 +121,30 @@ Result<std::vector<protocol::TaskInput>> inputs_from_jobs(const Host& host,
 
 }  // namespace
 
-std::optional<std::vector<io::OutputFile>> attested_files(const std::string& replica) {
-  const auto text = io::read_file(replica + "/reveal.json", 2 * io::most_envelope_bytes);
+std::optional<std::vector<verify::OutputFile>> attested_files(const std::string& replica) {
+  const auto text = base::read_file(replica + "/reveal.json", 2 * verify::most_envelope_bytes);
   if (!text) return std::nullopt;
   const auto reveal = protocol::parse_replica_reveal(*text, "reveal.json");
   if (!reveal) return std::nullopt;
-  const auto envelope = io::parse_envelope(reveal->envelope, "reveal.json");
+  const auto envelope = verify::parse_envelope(reveal->envelope, "reveal.json");
   if (!envelope) return std::nullopt;
-  auto statement = io::parse_unverified_statement(envelope->payload, "reveal.json");
-  auto* const result = statement ? std::get_if<io::ResultAttestation>(&*statement) : nullptr;
+  auto statement = verify::parse_unverified_statement(envelope->payload, "reveal.json");
+  auto* const result = statement ? std::get_if<verify::ResultAttestation>(&*statement) : nullptr;
   if (result == nullptr) return std::nullopt;
   return std::move(result->outputs);
 }
 
-Result<std::vector<io::SoftwareDirectory>> software_of(const Host& host,
-                                                       const core::JobDescription& job) {
+Result<std::vector<isolation::SoftwareDirectory>> software_of(const Host& host,
+                                                              const core::JobDescription& job) {
   const std::vector<std::string>& roots = host.cluster().setup().software;
-  std::vector<io::SoftwareDirectory> directories;
+  std::vector<isolation::SoftwareDirectory> directories;
   for (const std::string& written : job.software) {
-    const std::string path(io::job::software_path(written));
+    const std::string path(formats::job::software_path(written));
     // The innermost entry, so that an operator can allow a directory below a closed one.
     std::string allowed = host.is_private() ? path : std::string();
     for (const std::string& entry : roots) {
-      const std::string_view root = io::job::software_path(entry);
-      if (io::job::is_within(path, root) && root.size() > allowed.size()) allowed = root;
+      const std::string_view root = formats::job::software_path(entry);
+      if (formats::job::is_within(path, root) && root.size() > allowed.size()) allowed = root;
     }
     if (allowed.empty()) {
       return located_at("software", directories.size(), software_not_allowed(path, roots));
@@ -171,7 +171,7 @@ Result<void> check_sources(const Host& host, const core::JobDescription& job) {
   // The nodes of a Slurm cluster have their own files. A shared nexad must not wait for a network
   // file system that hangs.
   for (std::size_t i = 0; host.is_private() && i < software->size(); ++i) {
-    const auto opened = io::open_software((*software)[i], {host.state().path()});
+    const auto opened = isolation::open_software((*software)[i], {host.state().path()});
     if (!opened) return located_at("software", i, opened.error());
   }
   if (const auto inputs = inputs_from_jobs(host, job, nullptr); !inputs) return inputs.error();

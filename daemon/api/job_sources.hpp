@@ -4,11 +4,11 @@
 #include <string>
 #include <vector>
 
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "daemon/state/job_record.hpp"
-#include "io/attest/statement.hpp"
 #include "protocol/replica_task.hpp"
+#include "verify/attest/statement.hpp"
 
 // What a job uses besides uploaded files: software directories and the outputs of earlier jobs.
 // In errors, `where.file` is the JSON Pointer of the value in the job's description.
@@ -19,12 +19,12 @@ class Host;
 
 /// The files that a replica's attestation lists. nexad verified its signature before the verdict.
 /// `replica` is its directory. Nothing if the attestation is no longer stored.
-std::optional<std::vector<io::OutputFile>> attested_files(const std::string& replica);
+std::optional<std::vector<verify::OutputFile>> attested_files(const std::string& replica);
 
 /// The job's software directories, each with the directory of the cluster file that allows it. A
 /// private nexad allows any, since it has only its user's privileges. Errors: `refused`.
-core::Result<std::vector<io::SoftwareDirectory>> software_of(const Host& host,
-                                                             const core::JobDescription& job);
+core::Result<std::vector<isolation::SoftwareDirectory>> software_of(
+    const Host& host, const core::JobDescription& job);
 
 /// The replica of `earlier` whose outputs `job` reads: the canonical one when its first replica
 /// started. With a replaced result, a later replica would contradict honest ones.

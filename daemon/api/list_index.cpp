@@ -63,12 +63,12 @@ Json queue_row(const Host& host, const JobRecord& job) {
 
 }  // namespace
 
-Result<std::unique_ptr<ListIndex>> ListIndex::create(io::Poller& poller, Host& host,
-                                                     io::Workers& workers,
+Result<std::unique_ptr<ListIndex>> ListIndex::create(base::Poller& poller, Host& host,
+                                                     base::Workers& workers,
                                                      const DatabaseOptions& options) {
   std::unique_ptr<ListIndex> index(new ListIndex(host, workers));
   if (host.is_private()) return index;
-  auto thread = io::Workers::create(poller, 1);
+  auto thread = base::Workers::create(poller, 1);
   if (!thread) return thread.error();
   index->thread_ = std::move(*thread);
   index->tables_ = std::make_unique<ListTables>(
@@ -233,10 +233,10 @@ void ListIndex::list_jobs(const JobFilter& filter, JobPage done) {
 }
 
 void ListIndex::read_from_file(const std::string& account, core::Time since, StatementRead done) {
-  const auto read = std::make_shared<Result<io::FileStatement>>(io::FileStatement{});
+  const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   workers_.run(
       [read, account, since, path = host_.state().ledger(), entries = host_.committed_entries()] {
-        *read = io::read_statement(path, entries, account, since);
+        *read = journal::read_statement(path, entries, account, since);
       },
       [read, done = std::move(done)] { done(*read); });
 }
@@ -244,12 +244,12 @@ void ListIndex::read_from_file(const std::string& account, core::Time since, Sta
 void ListIndex::read_statement(const std::string& account, core::Time since, StatementRead done) {
   constexpr std::uint64_t most_caught_up = 5000;
   if (!is_up_ || lag() > most_caught_up) return read_from_file(account, since, std::move(done));
-  const auto read = std::make_shared<Result<io::FileStatement>>(io::FileStatement{});
+  const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   thread_->run(
       [this, read, account, since, entries = host_.committed_entries()] {
         const auto added = tables_->add({}, std::nullopt, entries);
         const auto lines = added ? tables_->lines_of(account) : added.error();
-        *read = lines ? io::statement_of_lines(*lines, account, since) : lines.error();
+        *read = lines ? journal::statement_of_lines(*lines, account, since) : lines.error();
       },
       [this, read, account, since, done = std::move(done)] {
         if (*read) return done(*read);

@@ -9,10 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "base/os/workers.hpp"
 #include "daemon/host.hpp"
 #include "daemon/store/list_tables.hpp"
-#include "io/journal/ledger_statement.hpp"
-#include "io/os/workers.hpp"
+#include "journal/ledger_statement.hpp"
 
 namespace nexa::daemon {
 
@@ -29,11 +29,11 @@ class ListIndex {
  public:
   /// Receives the rows, and the cursor of the next page if there is one.
   using JobPage = std::function<void(nlohmann::ordered_json, std::optional<std::uint32_t>)>;
-  using StatementRead = std::function<void(const core::Result<io::FileStatement>&)>;
+  using StatementRead = std::function<void(const core::Result<journal::FileStatement>&)>;
 
   /// `poller`, `host` and `workers` must outlive the result. A private nexad gets no database.
-  static core::Result<std::unique_ptr<ListIndex>> create(io::Poller& poller, Host& host,
-                                                         io::Workers& workers,
+  static core::Result<std::unique_ptr<ListIndex>> create(base::Poller& poller, Host& host,
+                                                         base::Workers& workers,
                                                          const DatabaseOptions& options);
 
   void list_jobs(const JobFilter& filter, JobPage done);
@@ -50,7 +50,7 @@ class ListIndex {
  private:
   using FinalRows = std::vector<std::pair<std::uint32_t, nlohmann::ordered_json>>;
 
-  ListIndex(Host& host, io::Workers& workers) : host_(host), workers_(workers) {}
+  ListIndex(Host& host, base::Workers& workers) : host_(host), workers_(workers) {}
   [[nodiscard]] bool has_work() const;
   void open();
   void write_batch();
@@ -59,9 +59,9 @@ class ListIndex {
   void read_from_file(const std::string& account, core::Time since, StatementRead done);
 
   Host& host_;
-  io::Workers& workers_;
+  base::Workers& workers_;
   std::unique_ptr<ListTables> tables_;  ///< used by `thread_` alone
-  std::unique_ptr<io::Workers> thread_;
+  std::unique_ptr<base::Workers> thread_;
   bool must_rebuild_ = false;
   bool is_up_ = false;
   bool is_busy_ = false;

@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
+#include "base/text/values.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/verify/node_assessment.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -67,11 +67,11 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node) {
                                       ? prices_of(cluster, node.node.tier).highest()
                                       : cluster.rate_of(node.node.tier);
     return fmt::format("its price of {} is above the highest for its tier, {}",
-                       io::to_text(node.agent->offer.price), io::to_text(highest));
+                       base::to_text(node.agent->offer.price), base::to_text(highest));
   }
   if (node.without_stake) {
     return fmt::format("less than {} of its stake is free",
-                       io::to_text(cluster.setup().credits.stake_per_replica));
+                       base::to_text(cluster.setup().credits.stake_per_replica));
   }
   return {};
 }

@@ -10,7 +10,7 @@
 
 namespace nexa::daemon {
 
-void node_query_fields(io::JsonRecord& json, NodeQuery& query) {
+void node_query_fields(base::JsonRecord& json, NodeQuery& query) {
   constexpr std::array<std::string_view, 3> orders{"joined", "price", "reputation"};
   if (json.has("available")) json.field("available", query.available);
   if (json.has("flagged")) json.field("flagged", query.flagged);

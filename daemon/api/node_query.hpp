@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "base/text/json_record.hpp"
 #include "daemon/host.hpp"
-#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 
@@ -20,7 +20,7 @@ struct NodeQuery {
   std::string search;
   NodeOrder order = NodeOrder::joined;
 };
-void node_query_fields(io::JsonRecord& json, NodeQuery& query);
+void node_query_fields(base::JsonRecord& json, NodeQuery& query);
 
 bool matches_query(const Host& host, const NodeRecord& node, const NodeQuery& query);
 /// The cheapest or the most reputable first.

@@ -26,8 +26,8 @@ constexpr gid_t group_of_nobody = 65'534;
 constexpr core::Duration patience_with_users = core::seconds(600);
 
 /// Sends a connection as what belongs to a line, so that a process can be given two sockets.
-Result<void> hand_over(const io::FileDescriptor& to, io::FileDescriptor connection) {
-  protocol::LineChannel channel(io::FileDescriptor(::fcntl(to.get(), F_DUPFD_CLOEXEC, 0)));
+Result<void> hand_over(const base::FileDescriptor& to, base::FileDescriptor connection) {
+  protocol::LineChannel channel(base::FileDescriptor(::fcntl(to.get(), F_DUPFD_CLOEXEC, 0)));
   auto sent = channel.send("{}\n", std::move(connection));
   return sent ? channel.flush() : sent;
 }
@@ -45,36 +45,36 @@ Relays::~Relays() {
   for (const auto& [number, relay] : processes_) poller_.remove(relay.process.handle());
 }
 
-void Relays::start(io::FileDescriptor connection, std::uint32_t user) {
+void Relays::start(base::FileDescriptor connection, std::uint32_t user) {
   if (const auto started = try_start(std::move(connection), user); !started) {
     spdlog::warn("cannot serve remote user {}: {}", user, started.error().message);
   }
 }
 
-Result<void> Relays::try_start(io::FileDescriptor connection, std::uint32_t user) {
+Result<void> Relays::try_start(base::FileDescriptor connection, std::uint32_t user) {
   // A relay outlives its connection to nexad for as long as its user does not read what came.
   const auto of_user = std::count_if(processes_.begin(), processes_.end(),
                                      [user](const auto& each) { return each.second.user == user; });
   if (user != 0 && static_cast<std::size_t>(of_user) >= most_of_user_) return {};
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return io::system_error("create", "a socket", errno);
+    return base::system_error("create", "a socket", errno);
   }
-  io::FileDescriptor ours(ends[0]);
-  const io::FileDescriptor theirs(ends[1]);
+  base::FileDescriptor ours(ends[0]);
+  const base::FileDescriptor theirs(ends[1]);
   if (auto done = hand_over(ours, std::move(connection)); !done) return done;
   if (::fcntl(ours.get(), F_SETFL, O_NONBLOCK) != 0) {
-    return io::system_error("set up", "a socket", errno);
+    return base::system_error("set up", "a socket", errno);
   }
   // One too many sees its connection end, as at the socket of nexad.
   if (!server_.serve_at(std::move(ours), user)) return {};
-  auto process = io::Subprocess::start({program_, std::string(relay_mode), std::to_string(user)},
-                                       theirs.get());
+  auto process = base::Subprocess::start({program_, std::string(relay_mode), std::to_string(user)},
+                                         theirs.get());
   if (!process) return process.error();
   const pid_t number = process->number();
   const int handle = process->handle();
   processes_.emplace(number, Relay{std::move(*process), user});
-  return poller_.add(handle, [this, number, handle](const io::Poller::Happened&) {
+  return poller_.add(handle, [this, number, handle](const base::Poller::Happened&) {
     poller_.remove(handle);
     const auto ended = processes_.find(number);
     static_cast<void>(ended->second.process.reap());
@@ -93,7 +93,7 @@ int run_relay(const std::string& user) {
                  user.c_str());
     return 1;
   }
-  protocol::LineChannel nexad{io::FileDescriptor(io::Subprocess::passed_as)};
+  protocol::LineChannel nexad{base::FileDescriptor(base::Subprocess::passed_as)};
   auto first = nexad.feed() ? nexad.next() : std::nullopt;
   if (!first || !first->descriptor.is_open()) return 1;
   protocol::NodeStream remote(std::move(first->descriptor), patience_with_users);

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <utility>
 
+#include "base/os/poller.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
 #include "core/result.hpp"
-#include "io/os/poller.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -30,7 +30,7 @@ class Relays {
  public:
   /// `program` is nexad. All must outlive this. A user who is not root has so many processes at
   /// most.
-  Relays(std::string program, io::Poller& poller, Server& server, std::size_t most_of_user = 128)
+  Relays(std::string program, base::Poller& poller, Server& server, std::size_t most_of_user = 128)
       : program_(std::move(program)),
         poller_(poller),
         server_(server),
@@ -40,17 +40,17 @@ class Relays {
   ~Relays();
 
   /// Serves a user who has proven who that is, unless he has too many connections already.
-  void start(io::FileDescriptor connection, std::uint32_t user);
+  void start(base::FileDescriptor connection, std::uint32_t user);
 
  private:
   struct Relay {
-    io::Subprocess process;
+    base::Subprocess process;
     std::uint32_t user = 0;
   };
-  core::Result<void> try_start(io::FileDescriptor connection, std::uint32_t user);
+  core::Result<void> try_start(base::FileDescriptor connection, std::uint32_t user);
 
   std::string program_;
-  io::Poller& poller_;
+  base::Poller& poller_;
   Server& server_;
   std::size_t most_of_user_;
   std::map<pid_t, Relay> processes_;

@@ -12,7 +12,7 @@
 #include "daemon/api/job_sources.hpp"
 #include "daemon/host.hpp"
 #include "daemon/verify/job_assurance.hpp"
-#include "io/job/job_source.hpp"
+#include "formats/job/job_source.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -34,7 +34,7 @@ std::optional<std::set<core::Digest>> withdrawn_files(const Host& host, const Jo
     const ReplicaRecord& replica = *job.find(id);
     const auto files = attested_files(host.folder_of(job, replica));
     if (!files) return std::nullopt;
-    for (const io::OutputFile& file : *files) {
+    for (const verify::OutputFile& file : *files) {
       if (replica.verdict.state == validator::ReplicaState::valid) {
         digests.erase(file.sha256);
       } else {
@@ -127,7 +127,7 @@ void add_input_warnings(Json& response, const Call& call, const JobRecord& job) 
   for (std::size_t i = 0; i < std::min(readers.size(), most_sources); ++i) {
     const JobRecord& reader = *readers[i];
     for (const core::JobInput& input : reader.description.inputs) {
-      const auto source = io::job::parse_job_source(input.source);
+      const auto source = formats::job::parse_job_source(input.source);
       const JobRecord* const earlier =
           source ? call.host.cluster().find(core::JobId{source->job}) : nullptr;
       if (earlier == nullptr || earlier->canonical().value == 0) continue;

@@ -41,16 +41,17 @@ class Server::SocketResponder final : public Responder {
   std::uint64_t request_;
 };
 
-Server::Server(Options options, io::Poller& poller, Api& api, io::FileDescriptor listener)
+Server::Server(Options options, base::Poller& poller, Api& api, base::FileDescriptor listener)
     : options_(std::move(options)), poller_(poller), api_(api), listener_(std::move(listener)) {}
 
-Result<std::unique_ptr<Server>> Server::open(const Options& options, io::Poller& poller, Api& api) {
+Result<std::unique_ptr<Server>> Server::open(const Options& options, base::Poller& poller,
+                                             Api& api) {
   auto listener = protocol::listen_at(options.socket, options.open_to_all ? for_all : for_us);
   if (!listener) return listener.error();
   std::unique_ptr<Server> server(new Server(options, poller, api, std::move(*listener)));
   Server* const self = server.get();
   auto added =
-      poller.add(self->listener_.get(), [self](const io::Poller::Happened&) { self->accept(); });
+      poller.add(self->listener_.get(), [self](const base::Poller::Happened&) { self->accept(); });
   if (!added) return added.error();
   return server;
 }
@@ -77,7 +78,7 @@ bool Server::may_connect(const Caller& caller) const {
 
 void Server::accept() {
   while (true) {
-    io::FileDescriptor socket(
+    base::FileDescriptor socket(
         ::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
     if (!socket.is_open()) {
       // Who waits to be accepted would be reported again at once, for as long as there is no room.
@@ -91,18 +92,19 @@ void Server::accept() {
   }
 }
 
-bool Server::serve_at(io::FileDescriptor socket, std::uint32_t user) {
+bool Server::serve_at(base::FileDescriptor socket, std::uint32_t user) {
   Caller caller = api_.caller_of(user);
   if (!may_connect(caller)) return false;
   const std::uint64_t number = ++last_connection_;
   const int descriptor = socket.get();
   connections_.emplace(number,
                        Connection{protocol::LineChannel(std::move(socket)), std::move(caller)});
-  const auto added = poller_.add(descriptor, [this, number](const io::Poller::Happened& happened) {
-    to_flush_.insert(number);
-    if (happened.readable) read(number);
-    serve_lines(number);
-  });
+  const auto added =
+      poller_.add(descriptor, [this, number](const base::Poller::Happened& happened) {
+        to_flush_.insert(number);
+        if (happened.readable) read(number);
+        serve_lines(number);
+      });
   if (!added) connections_.erase(number);
   return added.has_value();
 }
@@ -140,7 +142,7 @@ void Server::serve(std::uint64_t number, protocol::Line line) {
              std::make_shared<SocketResponder>(*this, number, request->id));
 }
 
-void Server::send(std::uint64_t number, std::string line, io::FileDescriptor descriptor) {
+void Server::send(std::uint64_t number, std::string line, base::FileDescriptor descriptor) {
   const auto found = connections_.find(number);
   if (found == connections_.end()) return;
   to_flush_.insert(number);
@@ -177,7 +179,7 @@ void Server::flush() {
 void Server::watch(Connection& connection) {
   // Lines that had to wait are served once the socket takes their answers.
   const bool has_lines = connection.channel.has_next();
-  const io::Poller::Happened wanted{
+  const base::Poller::Happened wanted{
       .readable = !has_lines,
       .writable = connection.channel.wants_to_write() || (has_lines && may_ask(connection))};
   if (wanted.readable == connection.wanted.readable &&

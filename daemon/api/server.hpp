@@ -6,9 +6,9 @@
 #include <set>
 #include <string>
 
+#include "base/os/poller.hpp"
 #include "core/result.hpp"
 #include "daemon/api/api.hpp"
-#include "io/os/poller.hpp"
 #include "protocol/connection.hpp"
 #include "protocol/protocol.hpp"
 
@@ -33,7 +33,7 @@ class Server {
   };
 
   /// Errors: those of `listen_at`.
-  static core::Result<std::unique_ptr<Server>> open(const Options& options, io::Poller& poller,
+  static core::Result<std::unique_ptr<Server>> open(const Options& options, base::Poller& poller,
                                                     Api& api);
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -41,7 +41,7 @@ class Server {
 
   /// Serves a user at a connected Unix socket that does not block, as if he had come by the socket
   /// of nexad. False where he has too many connections, or there are.
-  bool serve_at(io::FileDescriptor socket, std::uint32_t user);
+  bool serve_at(base::FileDescriptor socket, std::uint32_t user);
 
   /// Sends what clients are to be told.
   void flush();
@@ -52,27 +52,27 @@ class Server {
     protocol::LineChannel channel;
     Caller caller;
     std::size_t unanswered = 0;
-    io::Poller::Happened wanted{.readable = true, .writable = false};
+    base::Poller::Happened wanted{.readable = true, .writable = false};
     bool broken = false;
   };
   class SocketResponder;
 
-  Server(Options options, io::Poller& poller, Api& api, io::FileDescriptor listener);
+  Server(Options options, base::Poller& poller, Api& api, base::FileDescriptor listener);
   void accept();
   [[nodiscard]] bool may_connect(const Caller& caller) const;
   void read(std::uint64_t number);
   [[nodiscard]] bool may_ask(const Connection& connection) const;
   void serve_lines(std::uint64_t number);
   void serve(std::uint64_t number, protocol::Line line);
-  void send(std::uint64_t number, std::string line, io::FileDescriptor descriptor = {});
+  void send(std::uint64_t number, std::string line, base::FileDescriptor descriptor = {});
   void watch(Connection& connection);
   void drop(std::uint64_t number);
   void answer(std::uint64_t connection, std::uint64_t request, CallOutcome outcome);
 
   Options options_;
-  io::Poller& poller_;
+  base::Poller& poller_;
   Api& api_;
-  io::FileDescriptor listener_;
+  base::FileDescriptor listener_;
   std::map<std::uint64_t, Connection> connections_;
   std::uint64_t last_connection_ = 0;
   std::set<std::uint64_t> to_flush_;

@@ -3,12 +3,12 @@
 #include <nlohmann/json.hpp>
 
 #include "daemon/state/job_plan.hpp"
-#include "io/config/cluster_file.hpp"
+#include "formats/config/cluster_file.hpp"
 
 namespace nexa::daemon {
 
 /// Adds `warnings` to the result of `job.submit` if the job sets keys that have no effect.
-void add_setting_warnings(const io::ClusterFile& cluster, const core::JobDescription& job,
+void add_setting_warnings(const formats::ClusterFile& cluster, const core::JobDescription& job,
                           const JobPlan& plan, nlohmann::ordered_json& result);
 
 }  // namespace nexa::daemon

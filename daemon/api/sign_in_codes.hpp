@@ -7,10 +7,10 @@
 #include <string>
 #include <utility>
 
-#include "core/digest.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "core/bytes/digest.hpp"
 #include "daemon/state/token_record.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
 
 namespace nexa::daemon {
 
@@ -22,9 +22,9 @@ class SignInCodes {
   /// A user's oldest code gives way to the twenty-first.
   std::string add(TokenRecord session, core::Time now) {
     constexpr std::size_t most_of_user = 20;
-    std::string code = core::to_hex(io::random_digest()).substr(0, 32);
+    std::string code = core::to_hex(base::random_digest()).substr(0, 32);
     std::deque<core::Digest>& of_user = of_user_[session.user];
-    of_user.push_back(io::sha256(code));
+    of_user.push_back(base::sha256(code));
     sessions_[of_user.back()] = {std::move(session), now + lifetime};
     if (of_user.size() > most_of_user) {
       sessions_.erase(of_user.front());
@@ -35,7 +35,7 @@ class SignInCodes {
 
   /// Nothing for a code that is unknown, used or expired.
   std::optional<TokenRecord> take(const std::string& code, core::Time now) {
-    auto found = sessions_.extract(io::sha256(code));
+    auto found = sessions_.extract(base::sha256(code));
     if (!found || found.mapped().second <= now) return std::nullopt;
     return std::move(found.mapped().first);
   }

@@ -7,12 +7,12 @@
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/values.hpp"
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/host.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/values.hpp"
-#include "ledger/payword.hpp"
+#include "ledger/proofs/payword.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -50,7 +50,7 @@ AgentBackend::AgentBackend(Host& host) : host_(host) {
 AgentBackend::Session& AgentBackend::session_of(core::NodeId node) {
   const auto [found, is_new] = sessions_.try_emplace(node);
   if (is_new) {
-    found->second.head = io::random_digest();
+    found->second.head = base::random_digest();
     found->second.heard = host_.now();
   }
   return found->second;
@@ -208,7 +208,7 @@ core::Result<void> AgentBackend::take_ticks(const core::ReplicaAttempt& key,
   if (ticks.tick <= running.tick || ticks.tick > elapsed + elapsed / 100 + 2) return {};
   // After a long outage the agent counts from a tick that was not recorded. The reply corrects it.
   if (ticks.tick - running.tick > protocol::most_ticks_at_once) return {};
-  ledger::PayWordMeter meter(io::sha256_of_parts, *running.word, protocol::most_ticks_at_once,
+  ledger::PayWordMeter meter(base::sha256_of_parts, *running.word, protocol::most_ticks_at_once,
                              protocol::most_ticks_at_once);
   if (!meter.accept(ticks.tick - running.tick, ticks.word)) {
     return core::make_error(core::ErrorCode::invalid_argument,
@@ -295,7 +295,7 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
   if (session.reply_at <= now) reply_now(session.reply);
   const Cluster& cluster = host_.cluster();
   const NodeRecord& node = cluster.nodes()[id.value];
-  const io::AgentSettings& settings = cluster.setup().agents;
+  const formats::AgentSettings& settings = cluster.setup().agents;
   const core::Duration silence = now - session.heard;
   if (node.agent->online && silence > settings.heartbeat * heartbeats_until_offline) {
     static_cast<void>(

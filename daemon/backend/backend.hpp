@@ -3,12 +3,12 @@
 #include <optional>
 #include <string>
 
-#include "core/replica_attempt.hpp"
+#include "base/os/posix_file.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/job_record.hpp"
-#include "io/os/posix_file.hpp"
 
 namespace nexa::daemon {
 
@@ -57,7 +57,7 @@ class Backend {
   }
   virtual void job_decided(const JobRecord& /*job*/) {}
   /// Serves the node link on a connection that came through the HTTPS server. False: it does not.
-  virtual bool adopt_link(io::FileDescriptor /*socket*/) { return false; }
+  virtual bool adopt_link(base::FileDescriptor /*socket*/) { return false; }
 };
 
 }  // namespace nexa::daemon

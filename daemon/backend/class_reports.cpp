@@ -1,14 +1,14 @@
 #include "daemon/backend/class_reports.hpp"
 
+#include "base/yaml/codec.hpp"
 #include "daemon/host.hpp"
-#include "io/hardware/host_class.hpp"
-#include "io/yaml/codec.hpp"
+#include "formats/hardware/host_class.hpp"
 
 namespace nexa::daemon {
 
 bool is_new_report(const Cluster& cluster, const NodeRecord& node, const std::string& host_class) {
   return cluster.rules() == validator::RuleSet::lottery && host_class != node.reported_class &&
-         io::is_host_class(host_class);
+         base::is_host_class(host_class);
 }
 
 void report_class(Host& host, const NodeRecord& node, const std::string& host_class) {
@@ -18,7 +18,7 @@ void report_class(Host& host, const NodeRecord& node, const std::string& host_cl
 
 void report_own_class(Host& host) {
   if (host.cluster().setup().slurm) return;
-  HostClassReported report{.nodes = {}, .host_class = io::detect_host_class()};
+  HostClassReported report{.nodes = {}, .host_class = formats::detect_host_class()};
   for (const NodeRecord& node : host.cluster().nodes()) {
     if (!node.agent && is_new_report(host.cluster(), node, report.host_class)) {
       report.nodes.push_back(node.node.name);

@@ -10,10 +10,10 @@
 #include <thread>
 #include <utility>
 
+#include "base/os/posix_file.hpp"
+#include "base/os/process_family.hpp"
+#include "base/os/read_file.hpp"
 #include "daemon/child_main.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/process_family.hpp"
-#include "io/os/read_file.hpp"
 #include "worker/executor.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -38,18 +38,18 @@ void end_session_of(const std::string& folder) {
   const auto session = worker::last_holder_of(folder);
   if (!session || *session <= 1) return;
   // One of that number that has not ended is another process; one that has may still be listed.
-  if (const auto leader = io::Subprocess::find(*session)) {
+  if (const auto leader = base::Subprocess::find(*session)) {
     pollfd polled{leader->handle(), POLLIN, 0};
     if (::poll(&polled, 1, 0) == 0) return;
   }
-  io::kill_in_session(*session, "bwrap");
+  base::kill_in_session(*session, "bwrap");
 }
 
 bool exists(const std::string& path) {
   return ::access(path.c_str(), F_OK) == 0;
 }
 
-ReplicaUsage usage_of_record(const io::Usage& usage) {
+ReplicaUsage usage_of_record(const isolation::Usage& usage) {
   constexpr std::uint64_t most = std::uint64_t{1} << 52;  // a node may claim anything
   return {.wall = core::Duration{static_cast<std::int64_t>(std::min(usage.wall_us, most))},
           .core_time = core::Duration{static_cast<std::int64_t>(std::min(usage.core_us, most))},
@@ -59,7 +59,7 @@ ReplicaUsage usage_of_record(const io::Usage& usage) {
 }  // namespace
 
 ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped) {
-  if (const auto text = io::read_file(folder + "/commit.json", longest_record)) {
+  if (const auto text = base::read_file(folder + "/commit.json", longest_record)) {
     if (const auto commit = protocol::parse_replica_commit(*text, "commit.json")) {
       return ReplicaCommitted{.job = key.job,
                               .replica = key.replica,
@@ -74,7 +74,7 @@ ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& 
                    .message = "its executor was killed",
                    .exit_status = 0,
                    .usage = {}};
-  if (const auto text = io::read_file(folder + "/failed.json", longest_record)) {
+  if (const auto text = base::read_file(folder + "/failed.json", longest_record)) {
     if (const auto failure = protocol::parse_replica_failure(*text, "failed.json")) {
       lost.ending = coordinator::ReplicaEnding::error;
       lost.how = to_text(failure->how);
@@ -105,10 +105,10 @@ Executors::~Executors() {
   for (const auto& [key, process] : examinations_) poller_.remove(process.handle());
 }
 
-Result<void> Executors::watch(const Key& key, io::Subprocess process) {
+Result<void> Executors::watch(const Key& key, base::Subprocess process) {
   const int handle = process.handle();
   replicas_.insert_or_assign(key, Running{std::move(process), std::nullopt});
-  return poller_.add(handle, [this, key](const io::Poller::Happened&) { ended(key); });
+  return poller_.add(handle, [this, key](const base::Poller::Happened&) { ended(key); });
 }
 
 void Executors::ended(const Key& key) {
@@ -127,8 +127,8 @@ void Executors::ended(const Key& key) {
 
 Result<void> Executors::start(const Key& key, const protocol::ReplicaTask& task) {
   const std::string folder = folder_of(key);
-  if (auto made = io::make_folder(state_.job(key.job)); !made) return made;
-  if (auto made = io::make_folder(folder); !made) return made;
+  if (auto made = base::make_folder(state_.job(key.job)); !made) return made;
+  if (auto made = base::make_folder(folder); !made) return made;
   // An executor takes its lock before it does anything else.
   if (exists(folder + "/lock")) {
     if (auto process = worker::holder_of(folder)) return watch(key, std::move(*process));
@@ -185,7 +185,7 @@ Result<void> Executors::start_examination(const Key& key) {
   if (!process) return process.error();
   const int handle = process->handle();
   examinations_.insert_or_assign(key, std::move(*process));
-  return poller_.add(handle, [this, key](const io::Poller::Happened&) { examined(key); });
+  return poller_.add(handle, [this, key](const base::Poller::Happened&) { examined(key); });
 }
 
 /// One that cannot be started must not keep the others waiting.
@@ -205,11 +205,11 @@ void Executors::examined(const Key& key) {
   examinations_.erase(found);
   start_waiting_examinations();
   const std::string folder = folder_of(key);
-  if (const auto text = io::read_file(folder + "/examined.json", longest_record)) {
+  if (const auto text = base::read_file(folder + "/examined.json", longest_record)) {
     result_examined_(key, parse_examined(*text));
     return;
   }
-  const auto log = io::read_file(folder + "/examiner.log", 4096);
+  const auto log = base::read_file(folder + "/examiner.log", 4096);
   const std::string said = log ? log->substr(0, log->find('\n')) : std::string();
   if (end == -SIGSEGV || end == -SIGBUS || end == -SIGABRT || end == -SIGXCPU) {
     // The job chose the outputs and their comparators, and the file at fault may be that of an

@@ -8,14 +8,14 @@
 #include <string>
 #include <utility>
 
-#include "core/replica_attempt.hpp"
+#include "base/os/poller.hpp"
+#include "base/os/subprocess.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "daemon/verify/examination.hpp"
-#include "io/os/poller.hpp"
-#include "io/os/subprocess.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/fork_server.hpp"
 #include "worker/sandbox_trial.hpp"
@@ -35,7 +35,7 @@ class Executors {
   using ResultExamined = std::function<void(const Key&, core::Result<Examined>)>;
 
   /// `program` is nexad's own, for the fork server. `poller` and `state` must outlive this.
-  Executors(io::Poller& poller, const StateFolder& state, std::string program)
+  Executors(base::Poller& poller, const StateFolder& state, std::string program)
       : poller_(poller),
         state_(state),
         fork_server_(std::move(program)),
@@ -65,27 +65,27 @@ class Executors {
 
  private:
   struct Running {
-    io::Subprocess process;
+    base::Subprocess process;
     std::optional<core::Time> kill_at;
   };
 
   [[nodiscard]] std::string folder_of(const Key& key) const {
     return state_.replica(key.job, key.replica, key.attempt);
   }
-  core::Result<void> watch(const Key& key, io::Subprocess process);
+  core::Result<void> watch(const Key& key, base::Subprocess process);
   void ended(const Key& key);
   void examined(const Key& key);
   core::Result<void> start_examination(const Key& key);
   void start_waiting_examinations();
 
-  io::Poller& poller_;
+  base::Poller& poller_;
   const StateFolder& state_;
   worker::ForkServer fork_server_;
   worker::SandboxTrial trial_;
   ReplicaEnded replica_ended_;
   ResultExamined result_examined_;
   std::map<Key, Running> replicas_;
-  std::map<Key, io::Subprocess> examinations_;
+  std::map<Key, base::Subprocess> examinations_;
   std::set<Key> unexamined_;  ///< that wait for one of these to end
 };
 

@@ -13,8 +13,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/os/posix_file.hpp"
 #include "daemon/store/state_folder.hpp"
-#include "io/os/posix_file.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/remote_user.hpp"
 
@@ -46,18 +46,18 @@ struct ReceivedFolders {
   ReceivedFolders& operator=(const ReceivedFolders&) = delete;
   ~ReceivedFolders() {
     std::error_code ignored;
-    for (const io::GroupCommit::Move& move : moves) {
+    for (const base::GroupCommit::Move& move : moves) {
       if (!move.from.empty()) fs::remove_all(move.from, ignored);
     }
   }
-  std::vector<io::GroupCommit::Move> moves;
+  std::vector<base::GroupCommit::Move> moves;
 };
 
 Result<void> empty_folder(const std::string& path) {
   std::error_code error;
   fs::remove_all(path, error);
-  if (error) return io::system_error("empty", path, error.value());
-  return io::make_folder(path);
+  if (error) return base::system_error("empty", path, error.value());
+  return base::make_folder(path);
 }
 
 /// The replicas that a node wants to hand in. None where the message is not about that.
@@ -78,7 +78,7 @@ std::vector<core::ReplicaAttempt> replicas_of(const Json& request) {
 }  // namespace
 
 struct NodeServer::Session {
-  Session(std::uint64_t its_number, io::FileDescriptor socket, core::Duration patience)
+  Session(std::uint64_t its_number, base::FileDescriptor socket, core::Duration patience)
       : number(its_number), stream(std::move(socket), patience) {}
   const std::uint64_t number;
   protocol::NodeStream stream;
@@ -87,18 +87,18 @@ struct NodeServer::Session {
   bool is_sent_away = false;
 };
 
-NodeServer::NodeServer(Options options, io::Poller& poller, NodeHandlers handlers)
+NodeServer::NodeServer(Options options, base::Poller& poller, NodeHandlers handlers)
     : options_(std::move(options)), poller_(poller), handlers_(std::move(handlers)) {}
 
-Result<std::unique_ptr<NodeServer>> NodeServer::open(Options options, io::Poller& poller,
+Result<std::unique_ptr<NodeServer>> NodeServer::open(Options options, base::Poller& poller,
                                                      NodeHandlers handlers) {
   std::unique_ptr<NodeServer> server(
       new NodeServer(std::move(options), poller, std::move(handlers)));
   if (auto emptied = empty_folder(server->options_.receiving); !emptied) return emptied.error();
-  auto main = io::MainThread::open(poller, server->handlers_.commit);
+  auto main = base::MainThread::open(poller, server->handlers_.commit);
   if (!main) return main.error();
   server->main_ = std::move(*main);
-  auto places = io::GroupCommit::open(server->options_.receiving);
+  auto places = base::GroupCommit::open(server->options_.receiving);
   if (!places) return places.error();
   server->places_ = std::move(*places);
   if (server->options_.address.empty()) return server;
@@ -107,7 +107,7 @@ Result<std::unique_ptr<NodeServer>> NodeServer::open(Options options, io::Poller
   server->listener_ = std::move(*listener);
   const auto added =
       poller.add(server->listener_.get(),
-                 [self = server.get()](const io::Poller::Happened&) { self->accept(); });
+                 [self = server.get()](const base::Poller::Happened&) { self->accept(); });
   if (!added) return added.error();
   return server;
 }
@@ -130,7 +130,7 @@ NodeServer::~NodeServer() {
 
 void NodeServer::accept() {
   while (true) {
-    io::FileDescriptor socket(
+    base::FileDescriptor socket(
         ::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK));
     if (!socket.is_open()) {
       // Who waits to be accepted would be reported again at once, for as long as there is no room.
@@ -144,13 +144,13 @@ void NodeServer::accept() {
   }
 }
 
-bool NodeServer::adopt(io::FileDescriptor socket) {
+bool NodeServer::adopt(base::FileDescriptor socket) {
   if (sessions_.size() >= options_.most_connections) return false;
   begin(std::move(socket));
   return true;
 }
 
-void NodeServer::begin(io::FileDescriptor socket) {
+void NodeServer::begin(base::FileDescriptor socket) {
   make_room_for_strangers();
   const std::uint64_t number = ++last_session_;
   const auto& session = sessions_[number] =
@@ -235,9 +235,9 @@ Result<void> NodeServer::answer_requests(Session& session) {
   if (protocol::is_of_user(*said)) return hand_over_user(session, *said);
   const auto key_of = [this](const std::string& name) {
     auto key = main_->ask([&] { return handlers_.key_of(name); });
-    return key ? std::move(*key) : Result<io::PublicKey>(ending());
+    return key ? std::move(*key) : Result<base::PublicKey>(ending());
   };
-  const auto offer = [this](const std::string& name, const io::PublicKey& key) {
+  const auto offer = [this](const std::string& name, const base::PublicKey& key) {
     static_cast<void>(main_->ask([&] {
       if (handlers_.offer_key) handlers_.offer_key(name, key);
       return true;

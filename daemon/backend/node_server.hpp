@@ -14,13 +14,13 @@
 #include <thread>
 #include <vector>
 
+#include "base/crypto/munge.hpp"
+#include "base/os/group_commit.hpp"
+#include "base/os/main_thread.hpp"
+#include "base/os/poller.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "daemon/backend/executors.hpp"
-#include "io/crypto/munge.hpp"
-#include "io/os/group_commit.hpp"
-#include "io/os/main_thread.hpp"
-#include "io/os/poller.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
 #include "protocol/replica_task.hpp"
@@ -56,7 +56,7 @@ struct NodeHandlers {
   std::function<core::Result<void>()> commit = nullptr;
   /// Goes on with the connection of a user, who has proven who that is. Without it users are
   /// refused.
-  std::function<void(io::FileDescriptor connection, std::uint32_t user)> serve_user = nullptr;
+  std::function<void(base::FileDescriptor connection, std::uint32_t user)> serve_user = nullptr;
   protocol::KeyOffer offer_key = nullptr;
   /// Gets the host class in the handshake of an authenticated node.
   std::function<void(const std::string& node, const std::string& host_class)> class_reported =
@@ -76,7 +76,7 @@ class NodeServer {
     /// Folder for what has not come whole yet, which is made or emptied. It must be on the file
     /// system of all places.
     std::string receiving;
-    std::shared_ptr<io::CredentialService> credentials;
+    std::shared_ptr<base::CredentialService> credentials;
     core::Duration patience = core::seconds(60);  ///< see `NodeStream`
     core::Duration patience_with_strangers = core::seconds(5);
     std::size_t most_connections = 512;
@@ -85,7 +85,7 @@ class NodeServer {
   };
 
   /// `poller` must outlive the server. Errors: those of `listen_for_nodes`, and of the folder.
-  static core::Result<std::unique_ptr<NodeServer>> open(Options options, io::Poller& poller,
+  static core::Result<std::unique_ptr<NodeServer>> open(Options options, base::Poller& poller,
                                                         NodeHandlers handlers);
   NodeServer(const NodeServer&) = delete;
   NodeServer& operator=(const NodeServer&) = delete;
@@ -93,7 +93,7 @@ class NodeServer {
   ~NodeServer();
 
   /// Serves a connected socket that does not block. False: there are too many connections.
-  bool adopt(io::FileDescriptor socket);
+  bool adopt(base::FileDescriptor socket);
 
   [[nodiscard]] unsigned port() const { return protocol::port_of(listener_); }
   [[nodiscard]] std::size_t connections() const { return sessions_.size(); }
@@ -101,9 +101,9 @@ class NodeServer {
  private:
   struct Session;
 
-  NodeServer(Options options, io::Poller& poller, NodeHandlers handlers);
+  NodeServer(Options options, base::Poller& poller, NodeHandlers handlers);
   void accept();
-  void begin(io::FileDescriptor socket);
+  void begin(base::FileDescriptor socket);
   void make_room_for_strangers();
   core::Result<void> admit(Session& session, const std::string& node);
 
@@ -118,11 +118,11 @@ class NodeServer {
                                   const std::vector<core::ReplicaAttempt>& replicas);
 
   Options options_;
-  io::Poller& poller_;
+  base::Poller& poller_;
   NodeHandlers handlers_;
-  io::FileDescriptor listener_;
-  std::unique_ptr<io::MainThread> main_;
-  std::unique_ptr<io::GroupCommit> places_;
+  base::FileDescriptor listener_;
+  std::unique_ptr<base::MainThread> main_;
+  std::unique_ptr<base::GroupCommit> places_;
   std::map<std::uint64_t, std::unique_ptr<Session>> sessions_;  ///< the oldest first
   std::uint64_t last_session_ = 0;
   std::atomic<std::uint64_t> last_received_{0};  ///< names of folders in `receiving`

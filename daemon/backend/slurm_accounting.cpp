@@ -7,10 +7,10 @@
 #include <set>
 #include <utility>
 
+#include "base/os/slurm_command.hpp"
+#include "base/text/slurm_config.hpp"
+#include "base/text/values.hpp"
 #include "core/policy_component.hpp"
-#include "io/os/slurm_command.hpp"
-#include "io/text/slurm_config.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 
@@ -25,7 +25,7 @@ constexpr std::size_t usage_columns = 9;
 
 std::uint32_t count_in(std::string_view text) {
   return static_cast<std::uint32_t>(
-      std::clamp<std::int64_t>(io::parse_integer(text).value_or(0), 0, UINT32_MAX));
+      std::clamp<std::int64_t>(base::parse_integer(text).value_or(0), 0, UINT32_MAX));
 }
 
 /// `cpu=4,gres/gpu:a100=2,gres/gpu=2,mem=4096M,node=1`
@@ -35,7 +35,7 @@ void read_resources(std::string_view tres, SlurmUsage& job) {
     const std::string_view name = item.substr(0, item.find('='));
     const std::string_view value = item.substr(std::min(name.size() + 1, item.size()));
     if (name == "cpu") job.cpus = count_in(value);
-    if (name == "mem") job.memory_mib = io::parse_memory_kib(value).value_or(0) >> 10U;
+    if (name == "mem") job.memory_mib = base::parse_memory_kib(value).value_or(0) >> 10U;
     if (name == "gres/gpu") job.gpus = count_in(value);
     if (name.starts_with("gres/gpu:")) typed_gpus += count_in(value);
   }
@@ -49,8 +49,8 @@ std::vector<SlurmUsage> parse_slurm_usage(std::string_view lines) {
   for (const std::string_view line : core::split(lines, '\n')) {
     const auto fields = core::split(line, '|');
     if (fields.size() < usage_columns) continue;
-    const auto start = io::parse_integer(fields[1]);
-    const auto end = io::parse_integer(fields[2]);
+    const auto start = base::parse_integer(fields[1]);
+    const auto end = base::parse_integer(fields[2]);
     SlurmUsage job{.id = count_in(fields[0]),
                    .seconds = count_in(fields[3]),
                    .account = std::string(fields[8]),
@@ -67,7 +67,7 @@ std::vector<SlurmUsage> parse_slurm_usage(std::string_view lines) {
 }
 
 Result<std::string> SlurmAccounting::run(std::vector<std::string> words) const {
-  return io::run_slurm_command(std::move(words), cancel_fd_);
+  return base::run_slurm_command(std::move(words), cancel_fd_);
 }
 
 Result<std::vector<SlurmUsage>> SlurmAccounting::ended_jobs(std::int64_t from_s,
@@ -105,7 +105,7 @@ Result<std::vector<SlurmUsage>> SlurmAccounting::ended_jobs(std::int64_t from_s,
 Result<void> SlurmAccounting::check_associations() const {
   const auto config = run({"scontrol", "show", "config"});
   if (!config) return config.error();
-  if (io::slurm_setting(*config, "AccountingStorageEnforce").find("associations") !=
+  if (base::slurm_setting(*config, "AccountingStorageEnforce").find("associations") !=
       std::string::npos)
     return {};
   return core::make_error(
@@ -116,12 +116,13 @@ Result<void> SlurmAccounting::check_associations() const {
 Result<std::string> SlurmAccounting::enforcing_cluster() const {
   const auto config = run({"scontrol", "show", "config"});
   if (!config) return config.error();
-  if (io::slurm_setting(*config, "AccountingStorageEnforce").find("limits") == std::string::npos) {
+  if (base::slurm_setting(*config, "AccountingStorageEnforce").find("limits") ==
+      std::string::npos) {
     return core::make_error(
         core::ErrorCode::unsupported,
         "'when_empty: hold' needs AccountingStorageEnforce=limits in slurm.conf");
   }
-  return io::slurm_setting(*config, "ClusterName");
+  return base::slurm_setting(*config, "ClusterName");
 }
 
 Result<std::string> SlurmAccounting::job_limit(const std::string& account) const {

@@ -14,7 +14,7 @@ namespace nexa::daemon {
 inline constexpr const char* control_job_name = "nexa-control";
 
 /// Slurm's accounting, through its commands. Every call blocks, for five minutes at most, or until
-/// `cancel_fd` can be read. Errors: those of `io::run_program`.
+/// `cancel_fd` can be read. Errors: those of `base::run_program`.
 class SlurmAccounting {
  public:
   explicit SlurmAccounting(int cancel_fd) : cancel_fd_(cancel_fd) {}

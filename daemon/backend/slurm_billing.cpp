@@ -33,7 +33,7 @@ SlurmBilling::~SlurmBilling() {
   if (cancel_.is_open()) ::eventfd_write(cancel_.get(), 1);
 }
 
-const io::BillingSettings* SlurmBilling::settings() const {
+const formats::BillingSettings* SlurmBilling::settings() const {
   const auto& slurm = host_.cluster().setup().slurm;
   return slurm && slurm->billing ? &*slurm->billing : nullptr;
 }
@@ -46,7 +46,7 @@ std::optional<core::Duration> SlurmBilling::until_next_event() const {
 
 void SlurmBilling::run(Task task, std::function<void()> then) {
   if (!thread_) {
-    auto created = io::Workers::create(poller_, 1);
+    auto created = base::Workers::create(poller_, 1);
     if (!created) return spdlog::error("billing: {}", created.error().message);
     thread_ = std::move(*created);
     cancel_.reset(::eventfd(0, EFD_CLOEXEC));
@@ -69,7 +69,7 @@ void SlurmBilling::advance() {
   const core::Time now = host_.now();
   hooks_.collect(now);
   const core::Duration interval =
-      settings() == nullptr ? io::BillingSettings{}.interval : settings()->interval;
+      settings() == nullptr ? formats::BillingSettings{}.interval : settings()->interval;
   next_poll_ = std::min(next_poll_, now + interval);  // the file may have changed
   const bool begins = settings() != nullptr && host_.cluster().billing().since == core::Time{};
   if (begins) {
@@ -137,7 +137,8 @@ void SlurmBilling::restrict_accounts() {
     std::string action;
     if (settings() != nullptr && is_empty) {
       // A limit on the account `root` would stop the whole cluster.
-      const bool is_limitable = io::is_name(billed.slurm_account) && billed.slurm_account != "root";
+      const bool is_limitable =
+          base::is_name(billed.slurm_account) && billed.slurm_account != "root";
       action =
           when_empty_words.at(is_limitable ? static_cast<std::size_t>(settings()->when_empty) : 0);
     }

@@ -6,10 +6,10 @@
 #include <set>
 #include <string>
 
+#include "base/os/workers.hpp"
 #include "daemon/backend/slurm_accounting.hpp"
 #include "daemon/hooks.hpp"
 #include "daemon/host.hpp"
-#include "io/os/workers.hpp"
 
 namespace nexa::daemon {
 
@@ -21,7 +21,7 @@ namespace nexa::daemon {
 /// whichever daemon restarts.
 class SlurmBilling {
  public:
-  SlurmBilling(Host& host, io::Poller& poller) : host_(host), poller_(poller) {}
+  SlurmBilling(Host& host, base::Poller& poller) : host_(host), poller_(poller) {}
   SlurmBilling(const SlurmBilling&) = delete;
   SlurmBilling& operator=(const SlurmBilling&) = delete;
   ~SlurmBilling();
@@ -32,7 +32,7 @@ class SlurmBilling {
  private:
   using Task = std::function<core::Result<void>(const SlurmAccounting&)>;
 
-  [[nodiscard]] const io::BillingSettings* settings() const;
+  [[nodiscard]] const formats::BillingSettings* settings() const;
   /// Runs `task` in the thread, and `then` here if it has succeeded.
   void run(
       Task task, std::function<void()> then = [] {});
@@ -44,10 +44,10 @@ class SlurmBilling {
   void record(const AccountRestricted& fact);
 
   Host& host_;
-  io::Poller& poller_;
+  base::Poller& poller_;
   Hooks hooks_;
-  io::FileDescriptor cancel_;
-  std::unique_ptr<io::Workers> thread_;
+  base::FileDescriptor cancel_;
+  std::unique_ptr<base::Workers> thread_;
   int running_ = 0;
   core::Time next_poll_{};
   core::Time next_review_{};  ///< of the whole time in which a job may still appear

@@ -11,9 +11,9 @@
 #include <cerrno>
 #include <utility>
 
-#include "io/text/json_fields.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/strict_json.hpp"
+#include "base/text/json_fields.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/strict_json.hpp"
 #include "protocol/node_link.hpp"
 
 namespace nexa::daemon {
@@ -37,7 +37,7 @@ const std::string sayer = "nexa-slurm";  // stands for a file's name in errors
 
 /// Nothing where it is not what a gateway says.
 std::optional<SlurmJob> read_slurm_job(const Json& object) {
-  io::JsonFields fields(object, sayer, "job");
+  base::JsonFields fields(object, sayer, "job");
   const auto key = core::parse_replica_attempt(fields.text("key"));
   const auto state = parse_slurm_state(fields.text("state"));
   const std::uint64_t id = fields.number("id");
@@ -62,7 +62,7 @@ std::optional<SlurmJob> read_slurm_job(const Json& object) {
 
 }  // namespace
 
-SlurmGateway::SlurmGateway(io::Poller& poller, std::string program, std::uint32_t nexad,
+SlurmGateway::SlurmGateway(base::Poller& poller, std::string program, std::uint32_t nexad,
                            Handlers handlers)
     : poller_(poller),
       program_(std::move(program)),
@@ -100,21 +100,21 @@ void SlurmGateway::start(core::Time now) {
   start_at_ = now + start_again_after;
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    spdlog::error("{}", io::system_error("create", "a socket", errno).message);
+    spdlog::error("{}", base::system_error("create", "a socket", errno).message);
     return;
   }
-  io::FileDescriptor own(ends[0]);
-  const io::FileDescriptor theirs(ends[1]);
+  base::FileDescriptor own(ends[0]);
+  const base::FileDescriptor theirs(ends[1]);
   ::fcntl(own.get(), F_SETFL, O_NONBLOCK);
   // It reads its standard input and writes to its standard output; the shell finds it in PATH.
-  auto process = io::Subprocess::start({"/bin/sh", "-c", R"(exec "$0" "$1" --nodes <&3 >&3 3>&-)",
-                                        program_, fmt::format("{:08x}", nexad_)},
-                                       theirs.get());
+  auto process = base::Subprocess::start({"/bin/sh", "-c", R"(exec "$0" "$1" --nodes <&3 >&3 3>&-)",
+                                          program_, fmt::format("{:08x}", nexad_)},
+                                         theirs.get());
   if (!process) {
     spdlog::error("cannot start the Slurm gateway: {}", process.error().message);
     return;
   }
-  const auto watched = poller_.add(own.get(), [this](const io::Poller::Happened& happened) {
+  const auto watched = poller_.add(own.get(), [this](const base::Poller::Happened& happened) {
     if (happened.writable) write_some();
     if (happened.readable) read_some();
   });
@@ -232,10 +232,10 @@ void SlurmGateway::read_some() {
 void SlurmGateway::take_nodes(const Json& report) {
   std::vector<SlurmNode> changed;
   std::vector<std::string> removed;
-  const auto read = io::read_json(report, sayer, [&](io::JsonRecord& json) {
+  const auto read = base::read_json(report, sayer, [&](base::JsonRecord& json) {
     json.field("default_partition", nodes_.default_partition);
     json.field("removed", removed);
-    json.list("changed", changed, [](io::JsonRecord& item, SlurmNode& node) {
+    json.list("changed", changed, [](base::JsonRecord& item, SlurmNode& node) {
       item.field("name", node.name);
       item.field("state", node.state);
       item.field("reason", node.reason);
@@ -256,7 +256,7 @@ void SlurmGateway::take_nodes(const Json& report) {
 }
 
 void SlurmGateway::take(const std::string& line) {
-  const auto said = io::parse_strict_json(line, "nexa-slurm", {.values = 100'000'000});
+  const auto said = base::parse_strict_json(line, "nexa-slurm", {.values = 100'000'000});
   if (!said || !said->is_object() || said->size() != 1) {
     spdlog::warn("invalid response from the Slurm gateway: {}", line.substr(0, 200));
     return;
@@ -280,25 +280,25 @@ void SlurmGateway::take(const std::string& line) {
   } else if (what == "job") {
     if (const auto job = read_slurm_job(body)) handlers_.changed(*job);
   } else if (what == "refused") {
-    io::JsonFields fields(body, sayer, what);
+    base::JsonFields fields(body, sayer, what);
     const auto key = core::parse_replica_attempt(fields.text("key"));
     const bool may_pass = !body.contains("may_pass") || body["may_pass"] != false;
     if (key) handlers_.refused(*key, fields.text("message"), may_pass);
   } else if (what == "submitted") {
-    io::JsonFields fields(body, sayer, what);
+    base::JsonFields fields(body, sayer, what);
     SlurmJob job;
     if (const auto key = core::parse_replica_attempt(fields.text("key"))) job.key = *key;
     job.id = static_cast<std::uint32_t>(fields.number("id"));
     if (!fields.error()) handlers_.changed(job);
   } else if (what == "ended") {
-    io::JsonFields fields(body, sayer, what);
+    base::JsonFields fields(body, sayer, what);
     const auto id = static_cast<std::uint32_t>(fields.number("job"));
     const std::string user = fields.text("user");
     if (!fields.error()) handlers_.batch_job_ended(id, user);
   } else if (what == "nodes") {
     take_nodes(body);
   } else if (what == "error") {
-    spdlog::warn("the Slurm gateway: {}", io::JsonFields(body, sayer, what).text("message"));
+    spdlog::warn("the Slurm gateway: {}", base::JsonFields(body, sayer, what).text("message"));
   }
 }
 

@@ -7,13 +7,13 @@
 #include <string>
 #include <vector>
 
+#include "base/os/poller.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/subprocess.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "daemon/backend/executors.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
-#include "io/os/poller.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -89,7 +89,7 @@ class SlurmGateway {
 
   /// `poller` must outlive this. A program that cannot be started is tried again. `nexad` tells the
   /// replicas of this state folder in Slurm from those of others, which the gateway ignores.
-  SlurmGateway(io::Poller& poller, std::string program, std::uint32_t nexad, Handlers handlers);
+  SlurmGateway(base::Poller& poller, std::string program, std::uint32_t nexad, Handlers handlers);
   SlurmGateway(const SlurmGateway&) = delete;
   SlurmGateway& operator=(const SlurmGateway&) = delete;
   ~SlurmGateway();
@@ -126,13 +126,13 @@ class SlurmGateway {
   void take(const std::string& line);
   void take_nodes(const nlohmann::ordered_json& report);
 
-  io::Poller& poller_;
+  base::Poller& poller_;
   std::string program_;
   std::uint32_t nexad_;
   Handlers handlers_;
   SlurmNodes nodes_;
-  std::optional<io::Subprocess> process_;
-  io::FileDescriptor socket_;
+  std::optional<base::Subprocess> process_;
+  base::FileDescriptor socket_;
   std::string received_;
   std::string to_send_;
   bool is_ready_ = false;  ///< has said what Slurm knows

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <set>
 
+#include "base/os/read_file.hpp"
 #include "daemon/host.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
-#include "io/os/read_file.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -130,7 +130,7 @@ std::string SlurmHealth::reason_for(const NodeRecord& node, const validator::Los
     constexpr std::size_t longest_output = 4096;
     const std::string file =
         host_.folder_of(*job, job->replicas.back()) + "/outputs/" + protocol::control_output;
-    const auto core = protocol::wrong_core_in(io::read_file(file, longest_output).value_or(""));
+    const auto core = protocol::wrong_core_in(base::read_file(file, longest_output).value_or(""));
     if (core) reason += fmt::format(" on core {}", *core);
   }
   return fmt::format("{}; see nexa node report {}", reason, node.node.name);

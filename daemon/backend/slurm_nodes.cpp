@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "io/slurm/slurm_values.hpp"
-#include "io/text/name_list.hpp"
-#include "io/text/words.hpp"
+#include "base/text/name_list.hpp"
+#include "base/text/words.hpp"
+#include "formats/slurm/slurm_values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -35,7 +35,7 @@ std::vector<const NodeRecord*> eligible_nodes(const Cluster& cluster, const Slur
         std::any_of(known->partitions.begin(), known->partitions.end(),
                     [&](const std::string& name) { return partitions.contains(name); });
     if (is_in_partition && !excluded.contains(known->name) && (known->has_gpus || !needs_gpus) &&
-        io::meets_constraint(known->features, job.slurm.constraint)) {
+        formats::meets_constraint(known->features, job.slurm.constraint)) {
       eligible.push_back(&node);
     }
   }
@@ -51,7 +51,7 @@ const SlurmNode* SlurmNodes::find(const std::string& name) const {
 
 std::set<std::string> names_in(const std::string& host_list) {
   constexpr std::size_t most_names = 100'000;
-  const auto names = io::expand_names(host_list, most_names);
+  const auto names = base::expand_names(host_list, most_names);
   return names ? std::set<std::string>(names->begin(), names->end()) : std::set<std::string>();
 }
 
@@ -103,7 +103,7 @@ core::Result<void> fit_to_nodes(const Cluster& cluster, const SlurmNodes& nodes,
     return too_few(
         fmt::format("{} replicas on {} each need {} distinct nodes, but the job can run "
                     "on only {}",
-                    replicas, io::counted(width, "node"), replicas * width, eligible.size()),
+                    replicas, base::counted(width, "node"), replicas * width, eligible.size()),
         "request fewer replicas or nodes, or relax the partition, constraint or "
         "excluded nodes" +
             reserved);

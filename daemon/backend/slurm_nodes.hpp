@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "daemon/state/cluster.hpp"
 

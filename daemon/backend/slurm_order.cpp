@@ -108,7 +108,7 @@ std::vector<SiteFactor> site_factor_changes(std::span<const SlurmJob> waiting,
 
 std::optional<core::Time> SlurmOrder::next_event() const {
   const Cluster& cluster = host_.cluster();
-  const bool is_wanted = cluster.setup().slurm->priority != io::SlurmPriority{};
+  const bool is_wanted = cluster.setup().slurm->priority != formats::SlurmPriority{};
   if (!is_wanted || cluster.coordinator().queue_length() < 2) return std::nullopt;
   return told_at_ + tell_every;
 }
@@ -118,7 +118,7 @@ void SlurmOrder::advance(core::Time now, const std::map<core::ReplicaAttempt, Sl
   if (!due || *due > now) return;
   told_at_ = now;
   const Cluster& cluster = host_.cluster();
-  const io::SlurmPriority& priority = cluster.setup().slurm->priority;
+  const formats::SlurmPriority& priority = cluster.setup().slurm->priority;
   std::vector<SlurmJob> waiting;
   std::array<WeighedOrder, 4> orders{{{priority.policy, {}},
                                       {priority.deadline, {}},

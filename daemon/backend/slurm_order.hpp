@@ -35,7 +35,7 @@ std::vector<SiteFactor> site_factor_changes(std::span<const SlurmJob> waiting,
                                             std::span<const WeighedOrder> orders);
 
 /// Tells Slurm now and then which of the waiting replicas should start first, by what the
-/// cluster's file gives a weight (`io::SlurmPriority`).
+/// cluster's file gives a weight (`formats::SlurmPriority`).
 class SlurmOrder {
  public:
   /// Both must outlive this.

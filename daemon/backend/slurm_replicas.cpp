@@ -6,10 +6,10 @@
 #include <set>
 #include <utility>
 
+#include "base/text/values.hpp"
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/host.hpp"
-#include "io/text/values.hpp"
 #include "worker/node_replica.hpp"
 
 namespace nexa::daemon {
@@ -47,7 +47,7 @@ core::ReplicaAttempt key_of(const JobRecord& job, const QueuedReplica& replica) 
 /// The `N` of `--array=…%N`; 0 if there is none.
 std::int64_t throttle_of(const JobRecord& job) {
   const auto most =
-      io::parse_integer(core::value_in_request(job.description.slurm.request, "throttle"));
+      base::parse_integer(core::value_in_request(job.description.slurm.request, "throttle"));
   return most && job.batch_job ? *most : 0;
 }
 
@@ -129,11 +129,11 @@ coordinator::ReplicaEnding ending_of(const std::string& how) {
 
 }  // namespace
 
-SlurmReplicas::SlurmReplicas(io::Poller& poller, Host& host)
+SlurmReplicas::SlurmReplicas(base::Poller& poller, Host& host)
     : host_(host),
       gateway_(
           poller, host.cluster().setup().slurm->gateway,
-          // Made once for each state folder, and public: see `io::NoteKey::id`.
+          // Made once for each state folder, and public: see `base::NoteKey::id`.
           host.coordinator_key().key().id(),
           {.known = [this](const std::vector<SlurmJob>& jobs) { compare(jobs); },
            .refused = [this](const core::ReplicaAttempt& key, const std::string& message,
@@ -148,17 +148,17 @@ SlurmReplicas::SlurmReplicas(io::Poller& poller, Host& host)
       batch_jobs_(host, gateway_) {}
 
 Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
-    io::Poller& poller, Host& host,
-    std::function<void(io::FileDescriptor, std::uint32_t)> serve_user) {
+    base::Poller& poller, Host& host,
+    std::function<void(base::FileDescriptor, std::uint32_t)> serve_user) {
   std::unique_ptr<SlurmReplicas> slurm(new SlurmReplicas(poller, host));
   SlurmReplicas* const self = slurm.get();
   NodeHandlers handlers;
-  handlers.key_of = [&host](const std::string& node) -> Result<io::PublicKey> {
+  handlers.key_of = [&host](const std::string& node) -> Result<base::PublicKey> {
     const auto key = host.node_note_key(node);
     if (!key) return key.error();
     return key->key();
   };
-  handlers.offer_key = [self](const std::string& node, const io::PublicKey& key) {
+  handlers.offer_key = [self](const std::string& node, const base::PublicKey& key) {
     self->enrol(node, key);
   };
   handlers.class_reported = [&host](const std::string& node, const std::string& host_class) {
@@ -174,11 +174,11 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
   handlers.handed_in = [self](const core::ReplicaAttempt& key) { self->handed_in(key); };
   handlers.commit = [&host] { return host.commit(); };
   handlers.serve_user = std::move(serve_user);
-  const io::SlurmSettings& settings = *host.cluster().setup().slurm;
+  const formats::SlurmSettings& settings = *host.cluster().setup().slurm;
   NodeServer::Options options;
   options.address = settings.listen == "off" ? "" : settings.listen;
   options.receiving = host.state().receiving();
-  options.credentials = std::make_shared<io::Munge>(settings.munge_socket);
+  options.credentials = std::make_shared<base::Munge>(settings.munge_socket);
   auto nodes = NodeServer::open(std::move(options), poller, std::move(handlers));
   if (!nodes) return nodes.error();
   slurm->nodes_ = std::move(*nodes);

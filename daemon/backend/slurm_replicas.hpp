@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/os/poller.hpp"
 #include "core/result.hpp"
 #include "daemon/backend/backend.hpp"
 #include "daemon/backend/node_server.hpp"
@@ -17,7 +18,6 @@
 #include "daemon/backend/slurm_health.hpp"
 #include "daemon/backend/slurm_order.hpp"
 #include "daemon/state/cluster.hpp"
-#include "io/os/poller.hpp"
 
 namespace nexa::daemon {
 
@@ -35,8 +35,8 @@ class SlurmReplicas final : public Backend {
   /// (`NodeHandlers`). The cluster must have `ClusterFile::slurm`; all of these must outlive this.
   /// Errors: those of listening.
   static core::Result<std::unique_ptr<SlurmReplicas>> open(
-      io::Poller& poller, Host& host,
-      std::function<void(io::FileDescriptor, std::uint32_t)> serve_user);
+      base::Poller& poller, Host& host,
+      std::function<void(base::FileDescriptor, std::uint32_t)> serve_user);
 
   void submit(const core::ReplicaAttempt& key) override;
   void cancel(const core::ReplicaAttempt& key) override;
@@ -51,7 +51,7 @@ class SlurmReplicas final : public Backend {
     return gateway_.nodes().find(name);
   }
 
-  bool adopt_link(io::FileDescriptor socket) override { return nodes_->adopt(std::move(socket)); }
+  bool adopt_link(base::FileDescriptor socket) override { return nodes_->adopt(std::move(socket)); }
 
   /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
   void submit(const JobRecord& job, const QueuedReplica& replica);
@@ -59,7 +59,7 @@ class SlurmReplicas final : public Backend {
   [[nodiscard]] const SlurmJob* find(const core::ReplicaAttempt& key) const;
 
  private:
-  SlurmReplicas(io::Poller& poller, Host& host);
+  SlurmReplicas(base::Poller& poller, Host& host);
 
   void offer(const JobRecord& job, const QueuedReplica& replica);
   void offer_later(const core::ReplicaAttempt& key);
@@ -81,7 +81,7 @@ class SlurmReplicas final : public Backend {
   void count_killed(core::JobId job);
 
   void handed_in(const core::ReplicaAttempt& key);
-  void enrol(const std::string& node, const io::PublicKey& key);
+  void enrol(const std::string& node, const base::PublicKey& key);
   [[nodiscard]] const ReplicaRecord* find_running(const core::ReplicaAttempt& key,
                                                   const std::string& node) const;
   core::Result<void> check_given_to(const core::ReplicaAttempt& key, const std::string& node);

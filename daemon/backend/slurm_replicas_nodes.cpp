@@ -29,16 +29,17 @@ void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
 
 /// A node without a disk has a new key after each boot. Its old key stays as long as a result that
 /// was signed with it may still be verified.
-void SlurmReplicas::enrol(const std::string& node, const io::PublicKey& key) {
+void SlurmReplicas::enrol(const std::string& node, const base::PublicKey& key) {
   const Cluster& cluster = host_.cluster();
-  const io::SlurmSettings& settings = *cluster.setup().slurm;
+  const formats::SlurmSettings& settings = *cluster.setup().slurm;
   const NodeRecord* const record = cluster.find_node(node);
   if (!settings.enrol || settings.keys.contains(node) || record == nullptr || record->removed ||
       record->agent)
     return;
   const std::string text =
-      io::NoteKey(node_name(cluster.setup().name, node), io::NoteAlgorithm::ed25519, key).to_text();
-  if (text == record->enrolled_key || !io::NoteKey::parse(text)) return;
+      base::NoteKey(node_name(cluster.setup().name, node), base::NoteAlgorithm::ed25519, key)
+          .to_text();
+  if (text == record->enrolled_key || !base::NoteKey::parse(text)) return;
   for (const auto& [id, job] : cluster.jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
       if (replica.node == record->id && replica.phase != ReplicaPhase::ended) return;

@@ -13,10 +13,10 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include "base/text/name_list.hpp"
+#include "base/text/values.hpp"
 #include "daemon/backend/slurm_accounting.hpp"
-#include "io/slurm/slurm_values.hpp"
-#include "io/text/name_list.hpp"
-#include "io/text/values.hpp"
+#include "formats/slurm/slurm_values.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -36,7 +36,7 @@ std::uint32_t minutes_in_slurm(const JobRecord& job) {
   const core::Duration fetching = job.description.container ? time_for_image : core::Duration{};
   const std::uint32_t wanted = whole_minutes(job.plan.limit + fetching);
   const auto own =
-      io::parse_integer(core::value_in_request(job.description.slurm.request, "time_limit"));
+      base::parse_integer(core::value_in_request(job.description.slurm.request, "time_limit"));
   return own && *own > 0 && *own < wanted ? static_cast<std::uint32_t>(*own) : wanted;
 }
 
@@ -97,7 +97,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
       const SlurmNode* const known = slurm.find(node.name);
       const std::string feature = "nexa_tier_" + node.tier;
       by_features =
-          by_features && (known == nullptr || io::meets_constraint(known->features, feature));
+          by_features && (known == nullptr || formats::meets_constraint(known->features, feature));
       takes.insert(node.name);
       if (known != nullptr && !known->has_memory) submission.memory_mib = 0;
       tiers.insert(feature);
@@ -107,7 +107,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
   submission.features = by_features ? any_tier : std::exchange(submission.wishes.constraint, {});
   std::vector<std::string_view> closed;
   for (const auto& [name, node] : slurm.by_name) {
-    if (by_features && !io::meets_constraint(node.features, any_tier)) continue;
+    if (by_features && !formats::meets_constraint(node.features, any_tier)) continue;
     if (!takes.contains(name)) closed.emplace_back(name);
   }
   if (slurm.by_name.empty()) {
@@ -116,7 +116,7 @@ void restrict_to(const NodeRanks& ranks, std::span<const NodeRecord> nodes, cons
       if (!takes.contains(node.node.name)) closed.emplace_back(node.node.name);
     }
   }
-  if (!closed.empty()) submission.exclude.push_back(io::compress_names(closed));
+  if (!closed.empty()) submission.exclude.push_back(base::compress_names(closed));
   if (std::string own = std::exchange(submission.wishes.exclude, {}); !own.empty()) {
     submission.exclude.push_back(std::move(own));
   }
@@ -150,8 +150,8 @@ std::string slurm_id_of(const JobRecord& job) {
   std::string array;
   std::string task;
   for (const auto& [name, value] : job.description.environment) {
-    if (name == "SLURM_ARRAY_JOB_ID" && io::parse_integer(value)) array = value;
-    if (name == "SLURM_ARRAY_TASK_ID" && io::parse_integer(value)) task = value;
+    if (name == "SLURM_ARRAY_JOB_ID" && base::parse_integer(value)) array = value;
+    if (name == "SLURM_ARRAY_TASK_ID" && base::parse_integer(value)) task = value;
   }
   return array.empty() || task.empty() ? std::to_string(job.batch_job->id) : array + '_' + task;
 }
@@ -217,7 +217,7 @@ std::string ranking_of(const NodeRanks& ranks, std::span<const NodeRecord> nodes
   for (std::size_t rank = 0; rank + 1 < ranks.size(); ++rank) {
     std::vector<std::string_view> names;
     for (const core::NodeId node : ranks[rank]) names.emplace_back(nodes[node.value].node.name);
-    const std::string next = (rank == 0 ? "" : ">") + io::compress_names(names);
+    const std::string next = (rank == 0 ? "" : ">") + base::compress_names(names);
     if (ranking.size() + next.size() > longest) break;
     ranking += next;
   }
@@ -264,7 +264,7 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
 
 bool has_account(const std::string& user) {
   // `uid1234` stands for a user whose name is not plain.
-  if (user.starts_with("uid") && io::parse_integer(std::string_view(user).substr(3))) return true;
+  if (user.starts_with("uid") && base::parse_integer(std::string_view(user).substr(3))) return true;
   std::array<char, 4096> buffer{};
   passwd entry{};
   passwd* found = nullptr;
@@ -278,7 +278,7 @@ std::string slurm_request_text(const JobRecord& job) {
   }
   return "including upload time and working directory, a replica requests " +
          std::to_string(minutes_in_slurm(job)) + " minutes and " +
-         io::memory_text(job.plan.request.per_slot.memory_kib);
+         base::memory_text(job.plan.request.per_slot.memory_kib);
 }
 
 }  // namespace nexa::daemon

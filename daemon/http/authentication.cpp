@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/strict_json.hpp"
 #include "daemon/http/browser_requests.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/base64.hpp"
-#include "io/text/strict_json.hpp"
 #include "protocol/credentials.hpp"
 #include "protocol/routes.hpp"
 
@@ -19,9 +19,9 @@ core::Error unauthenticated(std::string message,
 
 /// The key was checked when it was registered; `NoteKey::parse` would do that again, at the cost of
 /// a signature.
-io::PublicKey key_in_note(const std::string& text) {
-  const auto bytes = io::from_base64(std::string_view(text).substr(text.size() - 44)).value();
-  io::PublicKey key;
+base::PublicKey key_in_note(const std::string& text) {
+  const auto bytes = base::from_base64(std::string_view(text).substr(text.size() - 44)).value();
+  base::PublicKey key;
   std::copy(bytes.begin() + 1, bytes.end(), key.bytes.begin());
   return key;
 }
@@ -29,7 +29,7 @@ io::PublicKey key_in_note(const std::string& text) {
 }  // namespace
 
 core::Result<void> parse_params(std::string_view body, nlohmann::ordered_json& params) {
-  auto json = io::parse_strict_json(body, "the request", {.depth = 40, .values = 2'000'000});
+  auto json = base::parse_strict_json(body, "the request", {.depth = 40, .values = 2'000'000});
   if (!json || !json->is_object())
     return core::make_error(core::ErrorCode::corrupt, "invalid parameters");
   params = std::move(*json);
@@ -66,7 +66,8 @@ core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::
     if (node == nullptr || !node->agent) return invalid;
     if (auto parsed = parse_params(body, params); !parsed) return parsed.error();
     const std::string message = protocol::signed_request(cluster.setup().name, call, params);
-    if (!io::verify(key_in_note(node->enrolled_key), core::bytes_of(message), signature->signature))
+    if (!base::verify(key_in_note(node->enrolled_key), core::bytes_of(message),
+                      signature->signature))
       return invalid;
     caller.agent = node->id;
     caller.scope = TokenScope::read;
@@ -81,7 +82,7 @@ core::Result<Caller> authenticate(const Api& api, const Cluster& cluster, core::
         protocol::parse_token(session ? session->cookie : header.substr(header.find(' ') + 1));
     const auto known = token ? cluster.tokens().find(token->id) : cluster.tokens().end();
     // Comparing hashes tells nothing about the secret, however long it takes.
-    if (known == cluster.tokens().end() || known->second.hash != io::sha256(token->secret) ||
+    if (known == cluster.tokens().end() || known->second.hash != base::sha256(token->secret) ||
         known->second.is_session != session.has_value()) {
       return unauthenticated("the token is not valid");
     }

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 
-namespace nexa::io {
+namespace nexa::daemon {
 extern const std::string_view dashboard_html;
 }
 
@@ -25,7 +25,7 @@ std::string cookie_name(const RequestHead& head) {
 }  // namespace
 
 std::string_view dashboard_page() {
-  return io::dashboard_html;
+  return dashboard_html;
 }
 
 std::string dashboard_headers() {

@@ -4,9 +4,9 @@
 #include <map>
 #include <utility>
 
+#include "base/text/json_record.hpp"
+#include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 using core::ErrorCode;
 using Json = nlohmann::ordered_json;
 
-void head_fields(io::JsonRecord& json, LinkHead& head) {
+void head_fields(base::JsonRecord& json, LinkHead& head) {
   static constexpr std::array<std::string_view, 8> kinds{
       "call",  "call_without_body", "further_call", "gone", "result",
       "event", "problem",           "broadcast"};
@@ -33,18 +33,19 @@ std::string compact_text(const Json& json) {
 }
 
 std::string link_line(const LinkHead& head, const Json& body) {
-  return io::write_json([&](io::JsonRecord& json) { head_fields(json, io::for_writing(head)); }) +
+  return base::write_json(
+             [&](base::JsonRecord& json) { head_fields(json, base::for_writing(head)); }) +
          '\t' + compact_text(body) + '\n';
 }
 
 core::Result<LinkHead> take_link_head(std::string& line) {
   const std::string what = "the HTTP front's link";
   const std::size_t tab = line.find('\t');
-  const auto json = io::parse_strict_json(std::string_view(line).substr(0, tab), what);
+  const auto json = base::parse_strict_json(std::string_view(line).substr(0, tab), what);
   if (!json) return json.error();
   LinkHead head;
   const auto read =
-      io::read_json(*json, what, [&](io::JsonRecord& part) { head_fields(part, head); });
+      base::read_json(*json, what, [&](base::JsonRecord& part) { head_fields(part, head); });
   if (!read) return read.error();
   line.erase(0, tab == std::string::npos ? tab : tab + 1);
   return head;

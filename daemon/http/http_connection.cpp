@@ -31,15 +31,15 @@ Problem body_too_large(std::uint64_t limit) {
 
 }  // namespace
 
-HttpConnection::HttpConnection(io::Poller& poller, io::FileDescriptor socket,
-                               const io::ServerSocket::Context& tls, Clock::duration timeout,
+HttpConnection::HttpConnection(base::Poller& poller, base::FileDescriptor socket,
+                               const base::ServerSocket::Context& tls, Clock::duration timeout,
                                Handlers handlers)
     : poller_(poller),
       socket_(std::move(socket), tls),
       timeout_(timeout),
       handlers_(std::move(handlers)) {
   const auto added =
-      poller_.add(socket_.descriptor(), [this](const io::Poller::Happened& happened) {
+      poller_.add(socket_.descriptor(), [this](const base::Poller::Happened& happened) {
         // Without being asked for, it can only mean that the connection is broken.
         if (happened.readable && !watched_.readable) state_ = State::closed;
         handlers_.wake();
@@ -83,15 +83,15 @@ void HttpConnection::take_body(std::string_view bytes) {
     body_ += bytes;
   } else if (!protocol::has_room(body_file_, bytes.size(), false)) {
     body_problem_ = make_problem(507, "nexad's disk is nearly full");
-  } else if (!io::write_all(body_file_, bytes)) {
-    body_problem_ = make_problem(507, io::system_error("store", "the body", errno).message);
+  } else if (!base::write_all(body_file_, bytes)) {
+    body_problem_ = make_problem(507, base::system_error("store", "the body", errno).message);
   }
 }
 
 bool HttpConnection::receive() {
   if (input_.size() > most_head_bytes) return false;
   std::array<char, piece_bytes> piece;  // NOLINT(cppcoreguidelines-pro-type-member-init)
-  const io::ServerSocket::Moved moved = socket_.read(piece);
+  const base::ServerSocket::Moved moved = socket_.read(piece);
   needs_writable_ = moved.needs_writable;
   if (moved.is_plain_http) {
     respond(make_problem(400, "this port requires TLS", "use https://"));
@@ -147,7 +147,7 @@ void HttpConnection::respond(const Problem& problem, std::string_view headers) {
 }
 
 void HttpConnection::respond_with_file(int status, std::string_view headers,
-                                       io::FileDescriptor file, std::uint64_t offset,
+                                       base::FileDescriptor file, std::uint64_t offset,
                                        std::uint64_t bytes) {
   write_head(status, headers, bytes);
   source_ = std::move(file);
@@ -176,13 +176,14 @@ void HttpConnection::end_stream() {
   enter(State::responding, no_limit);
 }
 
-void HttpConnection::begin_tunnel(std::string_view protocol, io::FileDescriptor socket) {
+void HttpConnection::begin_tunnel(std::string_view protocol, base::FileDescriptor socket) {
   status_ = 101;
   write(fmt::format(
       "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: {}\r\n\r\n", protocol));
   source_ = std::move(socket);
-  is_tunnel_ = poller_.add(source_.get(), [this](const io::Poller::Happened&) { handlers_.wake(); })
-                   .has_value();
+  is_tunnel_ =
+      poller_.add(source_.get(), [this](const base::Poller::Happened&) { handlers_.wake(); })
+          .has_value();
   enter(is_tunnel_ ? State::tunnel : State::closed, no_limit);
 }
 
@@ -249,7 +250,7 @@ bool HttpConnection::send() {
     finish_response();
     return true;
   }
-  const io::ServerSocket::Moved moved = socket_.write(std::string_view(output_).substr(sent_));
+  const base::ServerSocket::Moved moved = socket_.write(std::string_view(output_).substr(sent_));
   if (moved.is_closed) state_ = State::closed;
   if (moved.bytes == 0) return false;
   last_write_ = Clock::now();
@@ -267,8 +268,8 @@ bool HttpConnection::pump() {
   }
   if (state_ == State::closed) return false;
   if (has_moved) handlers_.wake();
-  const io::Poller::Happened wanted{.readable = input_.size() <= most_head_bytes,
-                                    .writable = !output_.empty() || needs_writable_};
+  const base::Poller::Happened wanted{.readable = input_.size() <= most_head_bytes,
+                                      .writable = !output_.empty() || needs_writable_};
   if (wanted.readable == watched_.readable && wanted.writable == watched_.writable) return true;
   watched_ = wanted;
   return poller_.want(socket_.descriptor(), wanted).has_value();

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/net/tls.hpp"
+#include "base/os/poller.hpp"
 #include "daemon/http/request_parser.hpp"
-#include "io/net/tls.hpp"
-#include "io/os/poller.hpp"
 
 namespace nexa::daemon {
 
@@ -28,8 +28,9 @@ class HttpConnection {
   };
 
   /// `timeout` is that of a request's head. `poller` must outlive this.
-  HttpConnection(io::Poller& poller, io::FileDescriptor socket,
-                 const io::ServerSocket::Context& tls, Clock::duration timeout, Handlers handlers);
+  HttpConnection(base::Poller& poller, base::FileDescriptor socket,
+                 const base::ServerSocket::Context& tls, Clock::duration timeout,
+                 Handlers handlers);
   HttpConnection(const HttpConnection&) = delete;
   HttpConnection& operator=(const HttpConnection&) = delete;
   ~HttpConnection();
@@ -52,14 +53,14 @@ class HttpConnection {
   /// `headers` are whole lines.
   void respond(int status, std::string_view headers, std::string_view body);
   void respond(const Problem& problem, std::string_view headers = {});
-  void respond_with_file(int status, std::string_view headers, io::FileDescriptor file,
+  void respond_with_file(int status, std::string_view headers, base::FileDescriptor file,
                          std::uint64_t offset, std::uint64_t bytes);
   /// Server-sent events; the connection ends with them.
   void begin_stream();
   void write(std::string_view text);
   void end_stream();
   /// Passes all further bytes to and from a socket that does not block.
-  void begin_tunnel(std::string_view protocol, io::FileDescriptor socket);
+  void begin_tunnel(std::string_view protocol, base::FileDescriptor socket);
   void close_after_response() { must_close_ = true; }
   /// The status of the last response, once.
   int take_status() { return std::exchange(status_, 0); }
@@ -86,8 +87,8 @@ class HttpConnection {
   void finish_response();
   bool pass_through();
 
-  io::Poller& poller_;
-  io::ServerSocket socket_;
+  base::Poller& poller_;
+  base::ServerSocket socket_;
   Clock::duration timeout_;
   Handlers handlers_;
   State state_ = State::head;
@@ -96,7 +97,7 @@ class HttpConnection {
   bool is_idle_ = false;  ///< between requests
   bool must_close_ = false;
   bool needs_writable_ = false;
-  io::Poller::Happened watched_{.readable = true};
+  base::Poller::Happened watched_{.readable = true};
   int status_ = 0;
 
   std::string input_;
@@ -109,7 +110,7 @@ class HttpConnection {
 
   std::string output_;
   std::size_t sent_ = 0;
-  io::FileDescriptor source_;  ///< the file of a response, or the other end of a tunnel
+  base::FileDescriptor source_;  ///< the file of a response, or the other end of a tunnel
   bool is_tunnel_ = false;
   std::uint64_t file_offset_ = 0;
   std::uint64_t file_bytes_ = 0;

@@ -19,10 +19,10 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/crypto/secrets.hpp"
+#include "base/os/subprocess.hpp"
+#include "base/text/strict_json.hpp"
 #include "daemon/api/relay.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/os/subprocess.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -56,7 +56,7 @@ std::string address_text(const sockaddr_storage& address, socklen_t size) {
 
 }  // namespace
 
-void front_setup_fields(io::JsonRecord& json, FrontSetup& setup) {
+void front_setup_fields(base::JsonRecord& json, FrontSetup& setup) {
   json.field("certificates", setup.tls.certificates);
   json.field("key", setup.tls.key);
   json.field("last_event", setup.last_event);
@@ -79,19 +79,19 @@ int HttpFront::run() {
                stderr);
     return 1;
   }
-  io::protect_secrets();
+  base::protect_secrets();
   ::signal(SIGPIPE, SIG_IGN);
-  ::fcntl(io::Subprocess::passed_as, F_SETFD, FD_CLOEXEC);
-  protocol::LineChannel link(io::FileDescriptor(io::Subprocess::passed_as), front_link_limits);
+  ::fcntl(base::Subprocess::passed_as, F_SETFD, FD_CLOEXEC);
+  protocol::LineChannel link(base::FileDescriptor(base::Subprocess::passed_as), front_link_limits);
   while (!link.has_next()) {
     pollfd polled{link.descriptor(), POLLIN, 0};
     if (::poll(&polled, 1, -1) < 0 || !link.feed().value_or(false)) return 1;
   }
   protocol::Line first = std::move(*link.next());
   FrontSetup setup;
-  const auto json = io::parse_strict_json(first.text, "setup");
-  auto poller = io::Poller::create();
-  if (!json || !poller || !io::read_json(*json, "setup", [&](io::JsonRecord& all) {
+  const auto json = base::parse_strict_json(first.text, "setup");
+  auto poller = base::Poller::create();
+  if (!json || !poller || !base::read_json(*json, "setup", [&](base::JsonRecord& all) {
         front_setup_fields(all, setup);
       })) {
     return 1;
@@ -106,8 +106,8 @@ int HttpFront::run() {
   ::_exit(0);
 }
 
-HttpFront::HttpFront(FrontSetup setup, io::Poller& poller, protocol::LineChannel& link,
-                     io::FileDescriptor listener)
+HttpFront::HttpFront(FrontSetup setup, base::Poller& poller, protocol::LineChannel& link,
+                     base::FileDescriptor listener)
     : options_(std::move(setup.options)),
       identity_(std::move(setup.tls)),
       poller_(poller),
@@ -117,16 +117,16 @@ HttpFront::HttpFront(FrontSetup setup, io::Poller& poller, protocol::LineChannel
 
 core::Result<void> HttpFront::serve() {
   constexpr unsigned decoding_threads = 4;
-  auto tls = identity_.key.empty() ? io::ServerSocket::Context()
-                                   : io::ServerSocket::make_context(identity_);
+  auto tls = identity_.key.empty() ? base::ServerSocket::Context()
+                                   : base::ServerSocket::make_context(identity_);
   if (!tls) return tls.error();
   tls_ = std::move(*tls);
-  auto workers = io::Workers::create(poller_, decoding_threads);
+  auto workers = base::Workers::create(poller_, decoding_threads);
   if (!workers) return workers.error();
   workers_ = std::move(*workers);
-  link_state_ = poller_.add(listener_.get(), [this](const io::Poller::Happened&) { accept(); });
+  link_state_ = poller_.add(listener_.get(), [this](const base::Poller::Happened&) { accept(); });
   if (link_state_) {
-    link_state_ = poller_.add(link_.descriptor(), [this](const io::Poller::Happened& happened) {
+    link_state_ = poller_.add(link_.descriptor(), [this](const base::Poller::Happened& happened) {
       if (happened.readable && link_state_) link_state_ = read_link();
     });
   }
@@ -160,7 +160,7 @@ void HttpFront::accept() {
     socklen_t size = sizeof address;
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-reinterpret-cast): how the interface wants it.
     auto* const generic = reinterpret_cast<sockaddr*>(&address);
-    io::FileDescriptor socket(
+    base::FileDescriptor socket(
         ::accept4(listener_.get(), generic, &size, SOCK_CLOEXEC | SOCK_NONBLOCK));
     if (socket.is_open()) {
       admit(std::move(socket), address_text(address, size));
@@ -172,7 +172,7 @@ void HttpFront::accept() {
   }
 }
 
-void HttpFront::admit(io::FileDescriptor socket, const std::string& peer) {
+void HttpFront::admit(base::FileDescriptor socket, const std::string& peer) {
   // Whoever has proven nothing makes room, so that idle connections cannot lock users out.
   if (clients_.size() >= options_.max_connections && !unknown_.empty()) drop(*unknown_.begin());
   const auto known = connections_of_.find(peer);

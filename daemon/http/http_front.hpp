@@ -8,24 +8,24 @@
 #include <string>
 #include <utility>
 
+#include "base/os/workers.hpp"
+#include "base/text/json_record.hpp"
 #include "daemon/http/body_budget.hpp"
 #include "daemon/http/event_ring.hpp"
 #include "daemon/http/http_connection.hpp"
 #include "daemon/http/http_options.hpp"
 #include "daemon/http/job_request.hpp"
 #include "daemon/http/routing.hpp"
-#include "io/os/workers.hpp"
-#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 
 /// What nexad sends to a new front, with the listening socket.
 struct FrontSetup {
   HttpOptions options;
-  io::TlsIdentity tls;  ///< empty: no TLS
+  base::TlsIdentity tls;  ///< empty: no TLS
   std::uint64_t last_event = 0;
 };
-void front_setup_fields(io::JsonRecord& json, FrontSetup& setup);
+void front_setup_fields(base::JsonRecord& json, FrontSetup& setup);
 
 /// The process that speaks TLS and HTTP for nexad. It has no privileges, no state and no say in who
 /// may do what: it turns requests into calls, and their outcomes into responses.
@@ -43,7 +43,7 @@ class HttpFront {
     Step step = Step::none;
     std::uint64_t call = 0;  ///< that nexad has yet to answer
     BodyBudget::Reservation reservation;
-    io::FileDescriptor body_file;
+    base::FileDescriptor body_file;
     std::shared_ptr<const std::string> job_body;
     JobRequest job;
     std::optional<EventRing::Follower> follower;
@@ -58,13 +58,13 @@ class HttpFront {
     Exchange exchange;
   };
 
-  HttpFront(FrontSetup setup, io::Poller& poller, protocol::LineChannel& link,
-            io::FileDescriptor listener);
+  HttpFront(FrontSetup setup, base::Poller& poller, protocol::LineChannel& link,
+            base::FileDescriptor listener);
   core::Result<void> serve();
 
   // Connections.
   void accept();
-  void admit(io::FileDescriptor socket, const std::string& peer);
+  void admit(base::FileDescriptor socket, const std::string& peer);
   void identify(Client& client, const std::string& identity);
   void drop(std::uint64_t number);
   void pump_all();
@@ -78,7 +78,7 @@ class HttpFront {
   void decode_job(Client& client);
   void continue_job(Client& client);
   void call(Client& client, Step step, LinkHead::Kind kind, const std::string& name,
-            const nlohmann::ordered_json& params, io::FileDescriptor file = {});
+            const nlohmann::ordered_json& params, base::FileDescriptor file = {});
 
   // What nexad says.
   core::Result<void> read_link();
@@ -89,11 +89,11 @@ class HttpFront {
   [[nodiscard]] std::string own_metrics() const;
 
   HttpOptions options_;
-  io::TlsIdentity identity_;
-  io::ServerSocket::Context tls_;
-  io::Poller& poller_;
+  base::TlsIdentity identity_;
+  base::ServerSocket::Context tls_;
+  base::Poller& poller_;
   protocol::LineChannel& link_;
-  io::FileDescriptor listener_;
+  base::FileDescriptor listener_;
   EventRing events_;
   BodyBudget bodies_;
   std::map<std::uint64_t, std::unique_ptr<Client>> clients_;  ///< the oldest first
@@ -105,7 +105,7 @@ class HttpFront {
   std::uint64_t last_number_ = 0;                                   ///< of clients and calls
   std::map<std::pair<std::string, int>, std::uint64_t> responses_;  ///< by call and status
   core::Result<void> link_state_;
-  std::unique_ptr<io::Workers> workers_;
+  std::unique_ptr<base::Workers> workers_;
 };
 
 }  // namespace nexa::daemon

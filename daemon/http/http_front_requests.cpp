@@ -7,11 +7,11 @@
 
 #include <algorithm>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/values.hpp"
 #include "daemon/http/browser_requests.hpp"
 #include "daemon/http/http_front.hpp"
 #include "daemon/metric_sheet.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/values.hpp"
 #include "protocol/node_stream.hpp"
 
 namespace nexa::daemon {
@@ -32,7 +32,7 @@ void respond_with_etag(HttpConnection& connection, int status, std::string_view 
                        std::string headers = json_type) {
   headers += "Cache-Control: private, no-cache\r\n";
   if (connection.head().method == "GET") {
-    const std::string tag = '"' + core::to_hex(io::sha256(body)).substr(0, 32) + '"';
+    const std::string tag = '"' + core::to_hex(base::sha256(body)).substr(0, 32) + '"';
     headers += "ETag: " + tag + "\r\n";
     if (connection.head().header("if-none-match").find(tag) != std::string_view::npos) {
       return connection.respond(304, headers, {});
@@ -77,16 +77,17 @@ std::optional<Problem> objection_to_link(const RequestHead& head, const std::str
 }
 
 /// Whoever has a token must not be able to make this machine connect to its private network.
-io::ImageLookup guarded_lookup(std::vector<std::string> allowed) {
-  return [allowed = std::move(allowed)](const std::string& image) -> core::Result<io::PinnedImage> {
-    const std::string registry = io::registry_of(image);
+formats::ImageLookup guarded_lookup(std::vector<std::string> allowed) {
+  return [allowed =
+              std::move(allowed)](const std::string& image) -> core::Result<formats::PinnedImage> {
+    const std::string registry = formats::registry_of(image);
     if (std::find(allowed.begin(), allowed.end(), registry) == allowed.end() &&
-        io::is_private_registry(registry)) {
+        formats::is_private_registry(registry)) {
       return core::make_error(core::ErrorCode::refused,
                               "the registry '" + registry + "' is in a private network",
                               "an administrator can allow it with 'nexad --private-registry'");
     }
-    return io::look_up_image(image, true);
+    return formats::look_up_image(image, true);
   };
 }
 
@@ -95,7 +96,7 @@ io::ImageLookup guarded_lookup(std::vector<std::string> allowed) {
 // --- requests
 
 void HttpFront::call(Client& client, Step step, Kind kind, const std::string& name,
-                     const Json& params, io::FileDescriptor file) {
+                     const Json& params, base::FileDescriptor file) {
   const LinkHead head{.kind = kind,
                       .id = ++last_number_,
                       .name = name,
@@ -222,8 +223,8 @@ void HttpFront::continue_job(Client& client) {
     params["description"] = std::move(job.description);
     return call(client, Step::result, Kind::further_call, "job.submit", params);
   }
-  io::FileDescriptor file(::memfd_create("input", MFD_CLOEXEC));
-  if (!file.is_open() || !io::write_all(file.get(), job.uploads.back()) ||
+  base::FileDescriptor file(::memfd_create("input", MFD_CLOEXEC));
+  if (!file.is_open() || !base::write_all(file.get(), job.uploads.back()) ||
       ::lseek(file.get(), 0, SEEK_SET) != 0) {
     return client.connection->respond(make_problem(503, "nexad is out of memory"), retry_soon);
   }
@@ -286,9 +287,9 @@ void HttpFront::on_event(Client& client, const std::string& body) {
     return connection.write("event: progress\ndata: " + body + "\n\n");
   const Json reader = Json::parse(body);
   const std::string_view given = connection.head().header("last-event-id");
-  const std::uint64_t last = given.empty()
-                                 ? events_.last()
-                                 : static_cast<std::uint64_t>(io::parse_integer(given).value_or(0));
+  const std::uint64_t last =
+      given.empty() ? events_.last()
+                    : static_cast<std::uint64_t>(base::parse_integer(given).value_or(0));
   client.exchange.follower = {reader.value("user", ""), reader.value("admin", false), last};
   followers_.insert(client.number);
   // So that a client that has seen no event yet can resume too.

@@ -11,11 +11,11 @@
 #include <thread>
 #include <utility>
 
+#include "base/net/http_client.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/http/http_front.hpp"
 #include "daemon/verify/job_assurance.hpp"
-#include "io/net/http_client.hpp"
 #include "protocol/node_stream.hpp"
 
 namespace nexa::daemon {
@@ -63,7 +63,7 @@ bool is_wildcard(const std::string& host) {
 }
 
 /// The front of a nexad that was killed may hold the port for a moment.
-Result<io::FileDescriptor> listen_patiently(const std::string& address) {
+Result<base::FileDescriptor> listen_patiently(const std::string& address) {
   for (int attempt = 0;; ++attempt) {
     auto listener = protocol::listen_for_nodes(address);
     if (listener || listener.error().code != core::ErrorCode::conflict || attempt == 40)
@@ -100,7 +100,7 @@ class HttpGateway::LinkResponder final : public Responder {
   std::uint64_t id_;
 };
 
-HttpGateway::HttpGateway(HttpOptions options, std::string program, io::Poller& poller, Host& host,
+HttpGateway::HttpGateway(HttpOptions options, std::string program, base::Poller& poller, Host& host,
                          Api& api)
     : options_(std::move(options)),
       program_(std::move(program)),
@@ -116,7 +116,7 @@ HttpGateway::HttpGateway(HttpOptions options, std::string program, io::Poller& p
 }
 
 Result<std::unique_ptr<HttpGateway>> HttpGateway::open(const HttpOptions& options,
-                                                       std::string program, io::Poller& poller,
+                                                       std::string program, base::Poller& poller,
                                                        Host& host, Api& api) {
   std::unique_ptr<HttpGateway> gateway(
       new HttpGateway(options, std::move(program), poller, host, api));
@@ -142,14 +142,15 @@ Result<void> HttpGateway::load_certificate(const std::string& host) {
     std::vector<std::string> names{own_host_name(), "localhost", "127.0.0.1", "::1"};
     if (!is_wildcard(host) && std::find(names.begin(), names.end(), host) == names.end())
       names.push_back(host);
-    if (auto made = io::create_tls_identity(options_.certificate_file, options_.key_file, names);
+    if (auto made = base::create_tls_identity(options_.certificate_file, options_.key_file, names);
         !made)
       return made;
     spdlog::info("created the self-signed certificate {}", options_.certificate_file);
   }
-  auto identity = io::load_tls_identity(options_.certificate_file, options_.key_file);
+  auto identity = base::load_tls_identity(options_.certificate_file, options_.key_file);
   if (!identity) return identity.error();
-  if (const auto usable = io::ServerSocket::make_context(*identity); !usable) return usable.error();
+  if (const auto usable = base::ServerSocket::make_context(*identity); !usable)
+    return usable.error();
   tls_ = std::move(*identity);
   if (is_own) api_.fingerprint = tls_.fingerprint;
   return {};
@@ -162,7 +163,7 @@ Result<void> HttpGateway::listen() {
   const std::string written = options_.listen.substr(0, options_.listen.rfind(':'));
   const std::string host =
       written.starts_with('[') ? written.substr(1, written.size() - 2) : written;
-  if (options_.tls || !options_.certificate_file.empty() || !io::is_loopback_host(host)) {
+  if (options_.tls || !options_.certificate_file.empty() || !base::is_loopback_host(host)) {
     if (auto loaded = load_certificate(host); !loaded) return loaded;
   }
   api_.url = std::string(tls_.key.empty() ? "http://" : "https://") +
@@ -178,21 +179,21 @@ Result<void> HttpGateway::start_front() {
   next_start_ = host_.now() + between_front_starts;
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
-    return io::system_error("create", "a socket", errno);
+    return base::system_error("create", "a socket", errno);
   }
-  io::FileDescriptor ours(ends[0]);
-  const io::FileDescriptor theirs(ends[1]);
-  auto front = io::Subprocess::start({program_, std::string(http_front_mode)}, theirs.get());
+  base::FileDescriptor ours(ends[0]);
+  const base::FileDescriptor theirs(ends[1]);
+  auto front = base::Subprocess::start({program_, std::string(http_front_mode)}, theirs.get());
   if (!front) return front.error();
   front_ = std::move(*front);
   link_.emplace(std::move(ours), front_link_limits);
   FrontSetup setup{options_, tls_, last_event_};
   auto done = link_->send(
-      io::write_json([&](io::JsonRecord& json) { front_setup_fields(json, setup); }) + '\n',
-      io::FileDescriptor(::fcntl(listener_.get(), F_DUPFD_CLOEXEC, 0)));
+      base::write_json([&](base::JsonRecord& json) { front_setup_fields(json, setup); }) + '\n',
+      base::FileDescriptor(::fcntl(listener_.get(), F_DUPFD_CLOEXEC, 0)));
   if (done) done = link_->flush();
   if (done) {
-    done = poller_.add(link_->descriptor(), [this](const io::Poller::Happened& happened) {
+    done = poller_.add(link_->descriptor(), [this](const base::Poller::Happened& happened) {
       if (happened.readable) read();
     });
   }
@@ -270,7 +271,7 @@ void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
   if (head.name.ends_with(".revoke") || head.name == "session.close") end_invalid_calls();
 }
 
-void HttpGateway::send(const LinkHead& head, const Json& body, io::FileDescriptor file) {
+void HttpGateway::send(const LinkHead& head, const Json& body, base::FileDescriptor file) {
   if (!link_) return;
   LinkHead addressed = head;
   if (const auto open = calls_.find(head.id); open != calls_.end())

@@ -8,12 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "base/net/tls.hpp"
+#include "base/os/subprocess.hpp"
 #include "daemon/api/api.hpp"
 #include "daemon/http/authentication.hpp"
 #include "daemon/http/front_link.hpp"
 #include "daemon/http/http_options.hpp"
-#include "io/net/tls.hpp"
-#include "io/os/subprocess.hpp"
 
 namespace nexa::daemon {
 
@@ -25,7 +25,7 @@ class HttpGateway {
   /// `program` is nexad. All references must outlive the result. Errors: those of listening and of
   /// the certificate; `invalid_argument`.
   static core::Result<std::unique_ptr<HttpGateway>> open(const HttpOptions& options,
-                                                         std::string program, io::Poller& poller,
+                                                         std::string program, base::Poller& poller,
                                                          Host& host, Api& api);
   HttpGateway(const HttpGateway&) = delete;
   HttpGateway& operator=(const HttpGateway&) = delete;
@@ -42,14 +42,15 @@ class HttpGateway {
   };
   class LinkResponder;
 
-  HttpGateway(HttpOptions options, std::string program, io::Poller& poller, Host& host, Api& api);
+  HttpGateway(HttpOptions options, std::string program, base::Poller& poller, Host& host, Api& api);
   core::Result<void> listen();
   core::Result<void> load_certificate(const std::string& host);
   core::Result<void> start_front();
   void stop_front();
   void read();
   void serve(const LinkHead& head, protocol::Line line);
-  void send(const LinkHead& head, const nlohmann::ordered_json& body, io::FileDescriptor file = {});
+  void send(const LinkHead& head, const nlohmann::ordered_json& body,
+            base::FileDescriptor file = {});
   void refuse(std::uint64_t id, const Problem& problem);
   void close_call(std::uint64_t id);
   void end_invalid_calls();
@@ -58,12 +59,12 @@ class HttpGateway {
 
   HttpOptions options_;
   std::string program_;
-  io::Poller& poller_;
+  base::Poller& poller_;
   Host& host_;
   Api& api_;
-  io::TlsIdentity tls_;
-  io::FileDescriptor listener_;
-  std::optional<io::Subprocess> front_;
+  base::TlsIdentity tls_;
+  base::FileDescriptor listener_;
+  std::optional<base::Subprocess> front_;
   std::optional<protocol::LineChannel> link_;
   std::uint64_t generation_ = 0;  ///< of the front
   bool is_broken_ = false;

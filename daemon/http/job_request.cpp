@@ -8,10 +8,10 @@
 #include <set>
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
-#include "io/job/job_file.hpp"
-#include "io/job/job_source.hpp"
-#include "io/text/strict_json.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/strict_json.hpp"
+#include "formats/job/job_file.hpp"
+#include "formats/job/job_source.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -61,12 +61,12 @@ std::optional<FormParts> split_form(std::string_view content_type, std::string_v
   return parts;
 }
 
-Problem problem_of_file(const io::Diagnostics& diagnostics) {
+Problem problem_of_file(const base::Diagnostics& diagnostics) {
   const core::Error first = diagnostics.first_error();
   Problem problem{.status = 400, .error = first, .errors = Json::array()};
   if (first.where.line > 0)
     problem.error.message = "line " + std::to_string(first.where.line) + ": " + first.message;
-  for (const io::Diagnostic& entry : diagnostics.entries()) {
+  for (const base::Diagnostic& entry : diagnostics.entries()) {
     problem.errors.push_back({{"line", entry.line},
                               {"column", entry.column},
                               {"pointer", entry.pointer},
@@ -97,7 +97,7 @@ std::optional<Problem> attach_inputs(core::JobDescription& job, const FormParts&
     std::string source = input.source.starts_with("./") ? input.source.substr(2) : input.source;
     if (source.ends_with('/')) source.pop_back();
     const auto found = parts_of_source(parts, source);
-    if (found.empty() && !input.sha256 && !io::job::is_job_source(input.source)) {
+    if (found.empty() && !input.sha256 && !formats::job::is_job_source(input.source)) {
       return make_problem(400, "the request lacks the input '" + source + '\'',
                           "send it as a form part of that name, or upload it to /api/v1/inputs and "
                           "give its sha256");
@@ -105,7 +105,7 @@ std::optional<Problem> attach_inputs(core::JobDescription& job, const FormParts&
     if (found.empty()) job.inputs.push_back(input);
     for (const auto& part : found) {
       if (!digests.contains(part->first)) {
-        digests[part->first] = io::sha256(part->second);
+        digests[part->first] = base::sha256(part->second);
         request.uploads.push_back(part->second);
       }
       const core::Digest& digest = digests[part->first];
@@ -134,7 +134,7 @@ bool is_multipart(std::string_view content_type) {
 
 std::variant<JobRequest, Problem> read_job_request(std::string_view content_type,
                                                    std::string_view body,
-                                                   const io::ImageLookup& images) {
+                                                   const formats::ImageLookup& images) {
   JobRequest request;
   FormParts parts;
   if (is_multipart(content_type)) {
@@ -146,18 +146,18 @@ std::variant<JobRequest, Problem> read_job_request(std::string_view content_type
     parts = std::move(*form);
     body = parts.extract("job").mapped();
   } else if (auto json =
-                 io::parse_strict_json(body, "the body", {.depth = 32, .values = 2'000'000});
+                 base::parse_strict_json(body, "the body", {.depth = 32, .values = 2'000'000});
              json && json->is_object() && json->size() == 1 && (*json)["description"].is_object()) {
     request.description = std::move((*json)["description"]);
     return request;
   }
   if (body.size() > most_job_bytes) return make_problem(413, "the job file is larger than 4 MiB");
-  io::Diagnostics diagnostics;
-  auto file = io::decode_job(std::make_shared<const io::Source>("job", std::string(body)),
-                             diagnostics, images);
+  base::Diagnostics diagnostics;
+  auto file = formats::decode_job(std::make_shared<const base::Source>("job", std::string(body)),
+                                  diagnostics, images);
   if (!file) return problem_of_file(diagnostics);
   if (auto problem = attach_inputs(file->job, parts, request)) return *problem;
-  request.description = Json::parse(io::to_json(file->job));
+  request.description = Json::parse(formats::to_json(file->job));
   return request;
 }
 

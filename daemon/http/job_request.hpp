@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "daemon/http/front_link.hpp"
-#include "io/job/image_lookup.hpp"
+#include "formats/job/image_lookup.hpp"
 
 namespace nexa::daemon {
 
@@ -27,6 +27,6 @@ bool is_multipart(std::string_view content_type);
 /// `multipart/form-data`; or `{"description": …}` as on the Unix socket. It may wait for `images`.
 std::variant<JobRequest, Problem> read_job_request(std::string_view content_type,
                                                    std::string_view body,
-                                                   const io::ImageLookup& images);
+                                                   const formats::ImageLookup& images);
 
 }  // namespace nexa::daemon

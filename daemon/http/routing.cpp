@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/text/strict_json.hpp"
 #include "core/suggest.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -145,7 +145,7 @@ std::variant<RoutedRequest, Problem> route_request(std::string_view method,
 
 std::optional<Problem> add_json_body(RoutedRequest& request, std::string_view body) {
   if (body.empty()) return std::nullopt;
-  auto json = io::parse_strict_json(body, "the body");
+  auto json = base::parse_strict_json(body, "the body");
   if (!json) return make_problem(400, "the body is not valid JSON: " + json.error().message);
   if (!json->is_object()) return make_problem(400, "the body is not a JSON object");
   for (auto& member : request.params.items()) (*json)[member.key()] = std::move(member.value());

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
 #include "core/assert.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/crypto/sha256.hpp"
-#include "ledger/check.hpp"
+#include "formats/config/tier_file.hpp"
+#include "ledger/accounts/check.hpp"
 #include "ledger/policy_descriptor.hpp"
 #include "scheduler/policy_set.hpp"
 
@@ -16,15 +16,15 @@ using core::Result;
 
 namespace {
 
-coordinator::PaymasterConfig paymaster_config(const io::CreditSource& credits) {
+coordinator::PaymasterConfig paymaster_config(const formats::CreditSource& credits) {
   return {.slash = credits.slash,
           .probation_results = 0,
           .streams = credits.stream != ledger::StreamMode::none};
 }
 
-Result<io::ClusterFile> read_setup(const io::ClusterText& text) {
-  io::Diagnostics diagnostics;
-  return io::decode_cluster(text, "cluster.yaml", tier::default_catalog(), diagnostics);
+Result<formats::ClusterFile> read_setup(const formats::ClusterText& text) {
+  base::Diagnostics diagnostics;
+  return formats::decode_cluster(text, "cluster.yaml", tier::default_catalog(), diagnostics);
 }
 
 /// Folds a command into a hash, whoever it comes from.
@@ -56,7 +56,7 @@ Cluster::Cluster(const Founded& fact, ledger::Journal* journal, JobHistory* hist
       secret_(fact.secret),
       rules_(fact.rules),
       first_isolation_(fact.isolation),
-      tiers_(io::tier_names(tier::default_catalog())),
+      tiers_(formats::tier_names(tier::default_catalog())),
       history_(history) {
   entries_.pass_on_to(journal);
 }
@@ -83,12 +83,12 @@ Result<void> Cluster::create_parts_from_text() {
   policies->numbers_per_tier = tiers_.numbers_per_tier();
   const validator::ValidatorConfig config = validation_of(setup_);
   ledger_.attach(&entries_);
-  notes_.emplace(ledger_, validator::Lottery(config.lottery_secret, io::sha256_of_parts));
+  notes_.emplace(ledger_, validator::Lottery(config.lottery_secret, base::sha256_of_parts));
   coordinator_ = std::make_unique<coordinator::Coordinator>(coordinator::CoordinatorConfig{
       .policies = std::move(*policies),
       .validation = config,
       .trusted_tiers = tiers_.numbers_of(setup_.trusted_tier),
-      .sha256 = io::sha256_of_parts,
+      .sha256 = base::sha256_of_parts,
       .placement =
           setup_.slurm ? coordinator::Placement::by_host : coordinator::Placement::by_engine});
   paymaster_ = std::make_unique<coordinator::Paymaster>(bank_, paymaster_config(setup_.credits));
@@ -124,7 +124,7 @@ Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
   return {};
 }
 
-validator::ValidatorConfig Cluster::validation_of(const io::ClusterFile& setup) const {
+validator::ValidatorConfig Cluster::validation_of(const formats::ClusterFile& setup) const {
   validator::ValidatorConfig config = setup.validation.config();
   config.lottery_secret = secret_;
   config.rule_set = rules_;
@@ -246,7 +246,7 @@ const NodeRecord* Cluster::find_node(std::string_view name) const {
   return found == nodes_.end() ? nullptr : &*found;
 }
 
-Result<void> Cluster::accepts(const io::ClusterText& text) const {
+Result<void> Cluster::accepts(const formats::ClusterText& text) const {
   const auto other = read_setup(text);
   if (!other) return other.error();
   const auto differs = [](const char* what) {
@@ -256,7 +256,7 @@ Result<void> Cluster::accepts(const io::ClusterText& text) const {
         "this setting is fixed at initialization; nodes, policy, validation, credits and welcome "
         "may change: use the old file, or another state directory");
   };
-  const io::ClusterFile& own = setup_;
+  const formats::ClusterFile& own = setup_;
   if (other->name != own.name) return differs("name");
   if (other->trusted_tier != own.trusted_tier) return differs("trusted_tier");
   if (other->credits.stream != own.credits.stream) return differs("credits.stream");

@@ -14,9 +14,9 @@
 #include "coordinator/coordinator.hpp"
 #include "coordinator/paymaster.hpp"
 #include "coordinator/verdict_notes.hpp"
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/result.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 #include "daemon/state/cluster_effect.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/entry_index.hpp"
@@ -24,10 +24,10 @@
 #include "daemon/state/job_record.hpp"
 #include "daemon/state/node_record.hpp"
 #include "daemon/state/tier_table.hpp"
-#include "io/config/cluster_file.hpp"
-#include "ledger/ledger.hpp"
-#include "ledger/ledger_bank.hpp"
-#include "ledger/money_id.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "ledger/accounts/ledger.hpp"
+#include "ledger/accounts/ledger_bank.hpp"
+#include "ledger/contracts/money_id.hpp"
 
 namespace nexa::daemon {
 
@@ -78,7 +78,7 @@ class Cluster {
   [[nodiscard]] core::JobId next_job() const { return core::JobId{last_job_ + 1}; }
   /// Whether the cluster can go on with other files. Errors: `unsupported` with what differs and
   /// must not; those of reading them.
-  [[nodiscard]] core::Result<void> accepts(const io::ClusterText& setup) const;
+  [[nodiscard]] core::Result<void> accepts(const formats::ClusterText& setup) const;
 
   /// Live or final. The record is valid until `Compacted` or `release_final_jobs`.
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
@@ -119,16 +119,16 @@ class Cluster {
   [[nodiscard]] std::string submitter_name(core::UserId user) const;
   /// The last dispute about each job.
   [[nodiscard]] const std::map<core::JobId, DisputeRecord>& disputes() const { return disputes_; }
-  [[nodiscard]] const io::ClusterFile& setup() const { return setup_; }
+  [[nodiscard]] const formats::ClusterFile& setup() const { return setup_; }
   /// The rule set in effect. It changes only by `RulesChanged`, whatever `setup` asks for.
   [[nodiscard]] validator::RuleSet rules() const { return rules_; }
   /// Of a job from sbatch or srun that does not choose.
   [[nodiscard]] core::Isolation isolation() const {
     return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};
   }
-  [[nodiscard]] const io::ClusterText& setup_text() const { return setup_text_; }
+  [[nodiscard]] const formats::ClusterText& setup_text() const { return setup_text_; }
   /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
-  [[nodiscard]] const std::multimap<std::string, io::NoteKey>& former_keys() const {
+  [[nodiscard]] const std::multimap<std::string, base::NoteKey>& former_keys() const {
     return former_keys_;
   }
   [[nodiscard]] const TierTable& tiers() const { return tiers_; }
@@ -264,9 +264,9 @@ class Cluster {
                   const ReplicaUsage& usage, core::Time now);
   void fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how, core::Time now);
   void note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas);
-  void keep_former_keys(const io::ClusterFile& next);
-  [[nodiscard]] validator::ValidatorConfig validation_of(const io::ClusterFile& setup) const;
-  void follow_rules(const io::ClusterFile& next, core::Time now);
+  void keep_former_keys(const formats::ClusterFile& next);
+  [[nodiscard]] validator::ValidatorConfig validation_of(const formats::ClusterFile& setup) const;
+  void follow_rules(const formats::ClusterFile& next, core::Time now);
   core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
   [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
 
@@ -287,16 +287,16 @@ class Cluster {
   core::Result<void> move(ledger::AccountId from, ledger::AccountId to, core::Credits amount,
                           ledger::Reason reason, core::Time now);
   [[nodiscard]] static std::shared_ptr<const ledger::PricePolicy> price_policy_of(
-      const io::ClusterFile& setup);
+      const formats::ClusterFile& setup);
   core::Result<void> bill(const SlurmUsage& job, core::Time now);
   core::Result<void> book(ledger::BillKind kind, const SlurmUsage& job, ledger::AccountId from,
                           ledger::AccountId to, core::Credits amount, core::Time now);
   core::Result<void> repay_debt(const std::string& account, core::Time now);
   [[nodiscard]] core::UserId user_number(const std::string& user);
 
-  io::ClusterFile setup_;
-  io::ClusterText setup_text_;
-  std::multimap<std::string, io::NoteKey> former_keys_;
+  formats::ClusterFile setup_;
+  formats::ClusterText setup_text_;
+  std::multimap<std::string, base::NoteKey> former_keys_;
   core::Digest secret_;
   validator::RuleSet rules_;
   core::Isolation first_isolation_;

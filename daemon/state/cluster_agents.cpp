@@ -6,9 +6,9 @@
 #include <limits>
 #include <utility>
 
+#include "base/text/values.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/node_prices.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -85,7 +85,7 @@ Result<void> Cluster::check_offer(const std::string& owner, const AgentOffer& of
     return offer_error(
         ErrorCode::refused, "/stake",
         fmt::format("a stake of {} credits is below this cluster's minimum of {} for {} core(s)",
-                    io::to_text(offer.stake), io::to_text(least), offer.cores),
+                    base::to_text(offer.stake), base::to_text(least), offer.cores),
         "raise the stake, or offer fewer cores");
   }
   const core::Credits own =
@@ -93,8 +93,8 @@ Result<void> Cluster::check_offer(const std::string& owner, const AgentOffer& of
   if (offer.stake <= staked + own) return {};
   return offer_error(
       ErrorCode::refused, "/stake",
-      fmt::format("{} has {} credits, too few for a stake of {}", owner, io::to_text(own),
-                  io::to_text(offer.stake)),
+      fmt::format("{} has {} credits, too few for a stake of {}", owner, base::to_text(own),
+                  base::to_text(offer.stake)),
       fmt::format("an administrator can grant credits: nexa credit grant {} AMOUNT", owner));
 }
 

@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
+#include "base/text/name_list.hpp"
 #include "daemon/state/cluster.hpp"
-#include "io/text/name_list.hpp"
 #include "ledger/policy_descriptor.hpp"
 
 namespace nexa::daemon {
@@ -35,16 +35,16 @@ std::map<std::string, Credits> earnings_of(const SlurmUsage& job, const Cluster&
   constexpr std::size_t most_nodes = 100'000;
   constexpr ledger::Amount mib_per_gib = 1024;
   constexpr ledger::Amount most_micro = 1'000'000'000'000'000;
-  const auto names = io::expand_names(job.nodes, most_nodes).value_or({});
+  const auto names = base::expand_names(job.nodes, most_nodes).value_or({});
   const auto& rates = cluster.setup().slurm->billing->rates.value;
   const auto micro = [](Credits credits) { return static_cast<ledger::Amount>(credits.micro()); };
   std::map<std::string, ledger::Amount> hourly;
   for (const std::string& name : names) {
     const NodeRecord* const node = cluster.find_node(name);
     if (node == nullptr) continue;
-    const auto rate = std::find_if(rates.begin(), rates.end(), [&](const io::BillingRate& one) {
-      return one.tier.value == node->node.tier;
-    });
+    const auto rate = std::find_if(
+        rates.begin(), rates.end(),
+        [&](const formats::BillingRate& one) { return one.tier.value == node->node.tier; });
     if (rate == rates.end()) continue;
     hourly[node->node.owner] +=
         (micro(rate->cpu) * job.cpus + micro(rate->gpu) * job.gpus) * mib_per_gib +
@@ -67,9 +67,10 @@ ledger::Reason reason_of(BillKind kind) {
 }  // namespace
 
 /// With billing, replicas are charged as the Slurm jobs that they are, and not a second time.
-std::shared_ptr<const ledger::PricePolicy> Cluster::price_policy_of(const io::ClusterFile& setup) {
+std::shared_ptr<const ledger::PricePolicy> Cluster::price_policy_of(
+    const formats::ClusterFile& setup) {
   const bool is_billed = setup.slurm && setup.slurm->billing;
-  return ledger::make_price_policy(is_billed ? io::free_price : setup.credits.price).value();
+  return ledger::make_price_policy(is_billed ? formats::free_price : setup.credits.price).value();
 }
 
 Result<void> Cluster::book(BillKind kind, const SlurmUsage& job, ledger::AccountId from,

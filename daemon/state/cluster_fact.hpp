@@ -7,16 +7,16 @@
 #include <vector>
 
 #include "coordinator/replica_use.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
-#include "core/digest.hpp"
 #include "core/ids.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/time.hpp"
 #include "daemon/state/billing_record.hpp"
 #include "daemon/state/node_record.hpp"
 #include "daemon/state/screening_record.hpp"
 #include "daemon/state/token_record.hpp"
-#include "io/config/cluster_file.hpp"
+#include "formats/config/cluster_file.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
 
@@ -27,7 +27,7 @@ namespace nexa::daemon {
 
 /// The cluster begins to exist.
 struct Founded {
-  io::ClusterText setup;
+  formats::ClusterText setup;
   core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
   validator::RuleSet rules = validator::RuleSet::lottery;
   /// Of jobs from sbatch, unless the cluster file says otherwise.
@@ -41,7 +41,7 @@ struct RulesChanged {
 
 /// The daemon has read other files, see `Cluster::accepts`.
 struct SetupChanged {
-  io::ClusterText setup;
+  formats::ClusterText setup;
 };
 
 /// The daemon has started again. What ran before goes on, or its end is told by further facts.
@@ -195,10 +195,10 @@ struct NodeFenced {
 /// A node has presented a key that the cluster file does not list.
 struct NodeEnrolled {
   std::string node;
-  std::string key;  ///< as `io::NoteKey::to_text` gives it
+  std::string key;  ///< as `base::NoteKey::to_text` gives it
 };
 
-/// Nodes have detected their host class, see `io::detect_host_class`.
+/// Nodes have detected their host class, see `formats::detect_host_class`.
 struct HostClassReported {
   std::vector<std::string> nodes;
   std::string host_class;
@@ -257,7 +257,7 @@ struct TokenRevoked {
 struct AgentJoined {
   core::VirtualNode node;  ///< name, owner, claimed tier and GPUs
   AgentOffer offer;
-  std::string key;  ///< as `io::NoteKey::to_text` gives it
+  std::string key;  ///< as `base::NoteKey::to_text` gives it
 };
 
 struct AgentOffered {

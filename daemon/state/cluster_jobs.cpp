@@ -18,7 +18,7 @@ Result<void> Cluster::move(AccountId from, AccountId to, core::Credits amount,
                            ledger::Reason reason, core::Time now) {
   if (amount.micro() <= 0) return {};
   ledger::Transfer transfer;
-  // Ids of jobs and nodes begin with 4d and 4e, see `ledger/money_id.hpp`.
+  // Ids of jobs and nodes begin with 4d and 4e, see `ledger/contracts/money_id.hpp`.
   transfer.id = ledger::TransferId{(ledger::Amount{0x53} << 120) | ++moves_};
   transfer.debit = from;
   transfer.credit = to;

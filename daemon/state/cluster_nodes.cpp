@@ -141,15 +141,16 @@ Result<void> Cluster::on(const NodeEnrolled& fact, core::Time /*now*/) {
     return core::make_error(core::ErrorCode::not_found, "unknown node '" + fact.node + '\'');
   }
   std::string& key = nodes_[found->id.value].enrolled_key;
-  if (const auto former = io::NoteKey::parse(key)) former_keys_.emplace(fact.node, *former);
+  if (const auto former = base::NoteKey::parse(key)) former_keys_.emplace(fact.node, *former);
   key = fact.key;
   return {};
 }
 
 Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   if (auto fits = accepts(fact.setup); !fits) return fits;
-  io::Diagnostics diagnostics;
-  auto setup = io::decode_cluster(fact.setup, "cluster.yaml", tier::default_catalog(), diagnostics);
+  base::Diagnostics diagnostics;
+  auto setup =
+      formats::decode_cluster(fact.setup, "cluster.yaml", tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
   for (NodeRecord& known : nodes_) {
     if (known.agent) {
@@ -200,10 +201,10 @@ void Cluster::follow_prices(core::Time now) {
 }
 
 /// Jobs keep the redundancy and the terms that they were taken with.
-void Cluster::follow_rules(const io::ClusterFile& next, core::Time now) {
+void Cluster::follow_rules(const formats::ClusterFile& next, core::Time now) {
   if (next.policy.text != setup_.policy.text) coordinator_->reload(next.policy.text, now);
-  const auto codec = io::validation_codec();
-  if (io::written(codec, next.validation) != io::written(codec, setup_.validation)) {
+  const auto codec = formats::validation_codec();
+  if (base::written(codec, next.validation) != base::written(codec, setup_.validation)) {
     coordinator_->reload(validation_of(next));
   }
   // A reward policy may have learned from earlier jobs.
@@ -214,7 +215,7 @@ void Cluster::follow_rules(const io::ClusterFile& next, core::Time now) {
   paymaster_->set_slash(next.credits.slash);
 }
 
-void Cluster::keep_former_keys(const io::ClusterFile& next) {
+void Cluster::keep_former_keys(const formats::ClusterFile& next) {
   if (!setup_.slurm) return;
   for (const auto& [node, key] : setup_.slurm->keys) {
     const auto still = next.slurm ? next.slurm->keys.find(node) : setup_.slurm->keys.end();

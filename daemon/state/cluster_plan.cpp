@@ -4,11 +4,11 @@
 #include <set>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/values.hpp"
 #include "coordinator/price_terms.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/node_prices.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -37,7 +37,8 @@ core::Error blame(std::string pointer, core::Error error) {
 
 std::string credits_text(ledger::Amount amount) {
   constexpr auto most = static_cast<ledger::Amount>(INT64_MAX);
-  return io::to_text(core::Credits::from_micro(static_cast<std::int64_t>(std::min(amount, most))));
+  return base::to_text(
+      core::Credits::from_micro(static_cast<std::int64_t>(std::min(amount, most))));
 }
 
 core::Credits value_of(core::Credits per_core_hour, const core::Request& request,
@@ -129,7 +130,7 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
                  "no node has a GPU with that much memory",
                  most_gpu_mib == 0
                      ? "the cluster file gives no node a 'gpus.memory'"
-                     : "the largest GPUs have " + io::memory_text(most_gpu_mib * 1024ULL));
+                     : "the largest GPUs have " + base::memory_text(most_gpu_mib * 1024ULL));
   }
   if (suitable == 0) {
     const core::Resources& wanted = plan.request.per_slot;
@@ -142,7 +143,7 @@ Result<void> Cluster::check_room(const JobDescription& job, const JobPlan& plan)
                  "no node is large enough",
                  "the largest eligible nodes have " + std::to_string(largest.cores) + " cores, " +
                      std::to_string(largest.gpus) + " GPUs and " +
-                     io::memory_text(largest.memory_kib) + " of memory" +
+                     base::memory_text(largest.memory_kib) + " of memory" +
                      (job.is_native() ? "" : "; the working directory counts as memory"));
   }
   const std::size_t needed =
@@ -245,7 +246,7 @@ Result<void> Cluster::check_price(const JobDescription& job, const JobPlan& plan
   }
   return blame(core::ErrorCode::refused, "/price/max",
                "the job may cost " + credits_text(cost) + ", more than its cap of " +
-                   io::to_text(*job.money.max_price),
+                   base::to_text(*job.money.max_price),
                "the price covers " + std::to_string(plan.rules.max_total_results) +
                    " replicas that run to their time limit, and a reserve for arbitration: lower "
                    "the time limit or max_total_results to reduce it");
@@ -271,8 +272,9 @@ Result<void> Cluster::apply_max_rate(const JobDescription& job, JobPlan& plan) c
     }
   }
   if (cheapest != nullptr && cheapest->spec.price_per_core_hour > *job.money.max_rate) {
-    return refuse("no node runs the job for " + io::to_text(*job.money.max_rate) + " per core hour",
-                  cheapest->node.name + " asks " + io::to_text(cheapest->spec.price_per_core_hour));
+    return refuse(
+        "no node runs the job for " + base::to_text(*job.money.max_rate) + " per core hour",
+        cheapest->node.name + " asks " + base::to_text(cheapest->spec.price_per_core_hour));
   }
   plan.request.max_price = *job.money.max_rate;
   return {};
@@ -355,7 +357,7 @@ Result<JobPlan> Cluster::plan(const JobDescription& job, const std::string& user
   plan.quote = *quote;
   if (auto money = check_money(job, plan, user, tasks); !money) return money.error();
   plan.contract = contract_text(setup_.name, next_job(), user, job, plan.rules);
-  plan.contract_digest = io::sha256(plan.contract);
+  plan.contract_digest = base::sha256(plan.contract);
   return plan;
 }
 

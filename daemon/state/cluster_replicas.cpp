@@ -6,16 +6,16 @@
 #include <string_view>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/hex.hpp"
 #include "core/assert.hpp"
-#include "core/big_endian.hpp"
-#include "core/sha256_port.hpp"
+#include "core/bytes/big_endian.hpp"
+#include "core/bytes/sha256_port.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_family.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/state/paid_time.hpp"
 #include "daemon/state/printed_difference.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/hex.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -93,7 +93,7 @@ std::string Cluster::nonce_of(core::JobId job, const ReplicaRecord& replica) con
   const auto attempt_bytes = core::big_endian(replica.attempt);
   const std::array<core::Bytes, 4> parts{core::bytes_of(prefix), job_bytes, replica_bytes,
                                          attempt_bytes};
-  const core::Digest code = core::hmac_sha256(io::sha256_of_parts, secret_.bytes, parts);
+  const core::Digest code = core::hmac_sha256(base::sha256_of_parts, secret_.bytes, parts);
   return core::to_hex(core::Bytes(code.bytes).first(16));
 }
 

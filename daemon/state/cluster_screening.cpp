@@ -4,10 +4,10 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/values.hpp"
 #include "core/assert.hpp"
 #include "daemon/state/cluster.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/values.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -32,7 +32,7 @@ JobPlan control_plan(const ControlAsked& fact, const NodeRecord& node, const std
       std::min(plan.request.per_slot.memory_kib, node.spec.capacity.memory_kib);
   plan.limit = fact.description.time_limit + hand_over_time;
   plan.contract = contract_text(cluster, fact.job, fact.user, fact.description, plan.rules);
-  plan.contract_digest = io::sha256(plan.contract);
+  plan.contract_digest = base::sha256(plan.contract);
   return plan;
 }
 
@@ -50,7 +50,7 @@ ledger::Note pardon_note(const NodeRecord& node) {
   const std::string object = nlohmann::ordered_json{{"node", std::to_string(node.id.value)},
                                                     {"by", pardon.by},
                                                     {"reason", pardon.reason},
-                                                    {"refund", io::to_text(pardon.refund)}}
+                                                    {"refund", base::to_text(pardon.refund)}}
                                  .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return {.type = "pardon", .body = object.substr(1, object.size() - 2)};
 }

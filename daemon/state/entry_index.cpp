@@ -5,8 +5,8 @@
 #include <string_view>
 #include <variant>
 
-#include "ledger/entry.hpp"
-#include "ledger/money_id.hpp"
+#include "ledger/accounts/entry.hpp"
+#include "ledger/contracts/money_id.hpp"
 
 namespace nexa::daemon {
 namespace {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "core/ids.hpp"
-#include "core/stored.hpp"
-#include "ledger/journal.hpp"
+#include "core/storage/stored.hpp"
+#include "ledger/accounts/journal.hpp"
 #include "ledger/transfer.hpp"
 
 namespace nexa::daemon {

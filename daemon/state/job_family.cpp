@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -33,7 +33,7 @@ class FamilyHash {
   }
 
  private:
-  io::Sha256Stream stream_;
+  base::Sha256Stream stream_;
 };
 
 std::string_view last_path_part(std::string_view path) {

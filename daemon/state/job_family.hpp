@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "validator/fact.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "daemon/state/entry_index.hpp"
 #include "daemon/state/job_record.hpp"
-#include "ledger/job_money.hpp"
+#include "ledger/escrow/job_money.hpp"
 
 namespace nexa::daemon {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -143,7 +143,7 @@ std::string contract_text(const std::string& cluster, core::JobId id, const std:
                   {"user", user},
                   {"redundancy", rules_json(rules)},
                   {"comparator", comparator_text(job)},
-                  {"description", Json::parse(io::to_json(job))}};
+                  {"description", Json::parse(formats::to_json(job))}};
   return json.dump();
 }
 

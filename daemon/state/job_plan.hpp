@@ -2,12 +2,12 @@
 
 #include <string>
 
+#include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
-#include "core/digest.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/request.hpp"
 #include "core/result.hpp"
-#include "ledger/job_terms.hpp"
+#include "ledger/contracts/job_terms.hpp"
 #include "validator/fact.hpp"
 #include "validator/redundancy.hpp"
 

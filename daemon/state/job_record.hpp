@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "core/digest.hpp"
-#include "core/fault_domain.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/ids.hpp"
-#include "core/job_description.hpp"
+#include "core/model/fault_domain.hpp"
+#include "core/model/job_description.hpp"
 #include "core/request.hpp"
 #include "core/time.hpp"
 #include "daemon/state/cluster_fact.hpp"

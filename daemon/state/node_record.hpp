@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster_setup.hpp"
+#include "core/model/cluster_setup.hpp"
 #include "core/node.hpp"
 #include "daemon/state/reputation_history.hpp"
 #include "daemon/state/screening_record.hpp"

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
-#include "core/digest.hpp"
 #include "core/ids.hpp"
 #include "core/time.hpp"
 

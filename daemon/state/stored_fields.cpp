@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "coordinator/stored_fields.hpp"
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 #include "ledger/stored_fields.hpp"
 #include "validator/stored_fields.hpp"
 
@@ -17,10 +17,10 @@ namespace nexa::core {
 
 // As the event log has it.
 NEXA_STORED_BY_HAND(JobDescription) {
-  std::string json = serializer.is_reading() ? "" : io::to_json(stored);
+  std::string json = serializer.is_reading() ? "" : formats::to_json(stored);
   serializer.field("json", json);
   if (!serializer.is_reading()) return;
-  auto job = io::parse_job_json(json, "description");
+  auto job = formats::parse_job_json(json, "description");
   if (job) {
     stored = std::move(*job);
   } else {
@@ -83,7 +83,7 @@ NEXA_STORED(daemon::BillingState, since, until, booked, accounts);
 
 // --- the whole
 
-NEXA_STORED(io::ClusterText, file, policy);
+NEXA_STORED(formats::ClusterText, file, policy);
 
 NEXA_STORED_BY_HAND(daemon::Cluster) {
   // The other parts are created from these.
@@ -110,7 +110,7 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
   serializer.field("former_keys", keys);
   if (!serializer.is_reading()) return;
   for (const auto& [node, text] : keys) {
-    const auto key = io::NoteKey::parse(text);
+    const auto key = base::NoteKey::parse(text);
     if (!key) return serializer.fail(key.error().message);
     stored.former_keys_.emplace(node, *key);
   }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "core/stored_fields.hpp"
+#include "core/storage/stored_fields.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_history.hpp"
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "core/ids.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/request.hpp"
 #include "core/result.hpp"
-#include "core/stored.hpp"
+#include "core/storage/stored.hpp"
 
 namespace nexa::daemon {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/time.hpp"
 
 namespace nexa::daemon {

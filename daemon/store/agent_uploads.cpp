@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/signed_log.hpp"
 
@@ -16,14 +16,14 @@ namespace nexa::daemon {
 namespace {
 
 core::Result<void> unpack_upload(const AgentUploads::Upload& upload, const std::string& into) {
-  const auto digest = io::sha256_file(upload.file);
+  const auto digest = base::sha256_file(upload.file);
   if (!digest || *digest != upload.sha256) {
     ::unlink(upload.file.c_str());
     return core::make_error(core::ErrorCode::conflict, "the upload has another SHA-256",
                             "upload it again from the start");
   }
-  io::FileDescriptor file(::open(upload.file.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file.is_open()) return io::system_error("open", upload.file, errno);
+  base::FileDescriptor file(::open(upload.file.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.is_open()) return base::system_error("open", upload.file, errno);
   protocol::NodeStream stream(std::move(file), core::seconds(60));
   if (auto done = protocol::receive_replica_files(stream, into, upload.limits); !done) return done;
   return protocol::verify_signed_log(into, upload.key, upload.log_key, upload.node_key);
@@ -31,13 +31,13 @@ core::Result<void> unpack_upload(const AgentUploads::Upload& upload, const std::
 
 }  // namespace
 
-core::Result<std::unique_ptr<AgentUploads>> AgentUploads::open(io::Poller& poller,
+core::Result<std::unique_ptr<AgentUploads>> AgentUploads::open(base::Poller& poller,
                                                                const std::string& folder) {
   constexpr unsigned threads = 4;  // they mostly wait for the disk
-  if (auto made = io::make_folder(folder); !made) return made.error();
-  auto places = io::GroupCommit::open(folder);
+  if (auto made = base::make_folder(folder); !made) return made.error();
+  auto places = base::GroupCommit::open(folder);
   if (!places) return places.error();
-  auto workers = io::Workers::create(poller, threads);
+  auto workers = base::Workers::create(poller, threads);
   if (!workers) return workers.error();
   std::unique_ptr<AgentUploads> uploads(new AgentUploads);
   uploads->places_ = std::move(*places);

@@ -4,11 +4,11 @@
 #include <memory>
 #include <string>
 
-#include "core/replica_attempt.hpp"
+#include "base/crypto/ed25519.hpp"
+#include "base/os/group_commit.hpp"
+#include "base/os/workers.hpp"
+#include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
-#include "io/crypto/ed25519.hpp"
-#include "io/os/group_commit.hpp"
-#include "io/os/workers.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/job_log.hpp"
 
@@ -24,11 +24,11 @@ class AgentUploads {
     std::string folder;
     protocol::TaskLimits limits;
     validator::LogKey log_key{};
-    io::PublicKey node_key;
+    base::PublicKey node_key;
   };
 
   /// `poller` must outlive the result. Errors: `io`.
-  static core::Result<std::unique_ptr<AgentUploads>> open(io::Poller& poller,
+  static core::Result<std::unique_ptr<AgentUploads>> open(base::Poller& poller,
                                                           const std::string& folder);
 
   /// Calls back once the directory is on disk. Errors: `conflict` for another digest, after which
@@ -38,8 +38,8 @@ class AgentUploads {
  private:
   AgentUploads() = default;
 
-  std::unique_ptr<io::GroupCommit> places_;
-  std::unique_ptr<io::Workers> workers_;
+  std::unique_ptr<base::GroupCommit> places_;
+  std::unique_ptr<base::Workers> workers_;
 };
 
 }  // namespace nexa::daemon

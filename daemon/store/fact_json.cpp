@@ -5,9 +5,9 @@
 #include <optional>
 #include <utility>
 
-#include "io/job/job_file.hpp"
-#include "io/text/hex.hpp"
-#include "io/text/strict_json.hpp"
+#include "base/text/hex.hpp"
+#include "base/text/strict_json.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -30,7 +30,7 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "agent_revoked",     "agent_paid_out",     "replica_ticked",  "job_assigned",
     "job_rated",         "host_class_reported"};
 
-using io::JsonRecord;
+using base::JsonRecord;
 
 void fields(JsonRecord& json, ReplicaUsage& usage) {
   json.object("usage", [&](JsonRecord& part) {
@@ -40,16 +40,16 @@ void fields(JsonRecord& json, ReplicaUsage& usage) {
   });
 }
 
-void fields(JsonRecord& json, io::ClusterText& setup) {
+void fields(JsonRecord& json, formats::ClusterText& setup) {
   json.field("setup", setup.file);
   if (json.has("policy", !setup.policy.empty())) json.field("policy", setup.policy);
 }
 
 void fields(JsonRecord& json, core::JobDescription& description) {
-  Json object = json.is_reading() ? Json() : Json::parse(io::to_json(description));
+  Json object = json.is_reading() ? Json() : Json::parse(formats::to_json(description));
   json.field("description", object);
   if (!json.is_reading()) return;
-  auto job = io::parse_job_json(object.dump(), "description");
+  auto job = formats::parse_job_json(object.dump(), "description");
   if (!job) return json.require(false, "description", "a job: " + job.error().message);
   description = std::move(*job);
 }
@@ -340,7 +340,7 @@ void fields(JsonRecord& json, RecordedFact& recorded) {
   json.field("entries", recorded.entries);
   if (!json.is_reading()) return;
   recorded.time = core::Time{time};
-  const std::string hash = io::bytes_of_hex(decisions).value_or("");
+  const std::string hash = base::bytes_of_hex(decisions).value_or("");
   json.require(hash.size() == 8, "decisions", "16 hexadecimal digits");
   for (const char byte : hash) {
     recorded.decisions = recorded.decisions << 8 | static_cast<unsigned char>(byte);
@@ -379,12 +379,13 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
 }
 
 std::string to_line(const RecordedFact& recorded) {
-  return io::write_json([&](JsonRecord& json) { fields(json, io::for_writing(recorded)); }) + '\n';
+  return base::write_json([&](JsonRecord& json) { fields(json, base::for_writing(recorded)); }) +
+         '\n';
 }
 
 core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::string& file,
                                            int line_number) {
-  const auto json = io::parse_strict_json(line, file);
+  const auto json = base::parse_strict_json(line, file);
   if (!json) return corrupt_line(json.error().message, file, line_number);
   if (!json->is_object() || json->size() != 4) {
     return corrupt_line("a line must have a time, an event, decisions and entries", file,
@@ -395,7 +396,7 @@ core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::str
   if (!fact) return corrupt_line("unknown event '" + member.key() + "'", file, line_number);
   RecordedFact recorded;
   recorded.fact = std::move(*fact);
-  const auto read = io::read_json(*json, file, [&](JsonRecord& from) { fields(from, recorded); });
+  const auto read = base::read_json(*json, file, [&](JsonRecord& from) { fields(from, recorded); });
   if (!read) return corrupt_line(read.error().message, file, line_number);
   return recorded;
 }

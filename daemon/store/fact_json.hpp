@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/text/json_record.hpp"
 #include "core/result.hpp"
 #include "daemon/state/cluster_fact.hpp"
-#include "io/text/json_record.hpp"
 
 namespace nexa::daemon {
 
@@ -18,6 +18,6 @@ std::string to_line(const RecordedFact& recorded);
 core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::string& file,
                                            int line_number);
 
-void comparison_fields(io::JsonRecord& json, ResultComparison& comparison);
+void comparison_fields(base::JsonRecord& json, ResultComparison& comparison);
 
 }  // namespace nexa::daemon

@@ -84,7 +84,7 @@ class Lines {
   std::uint64_t whole_ = 0;
 };
 
-Result<void> read_lines(io::StorageFile& file, Lines& lines) {
+Result<void> read_lines(base::StorageFile& file, Lines& lines) {
   std::vector<char> buffer(read_at_once);
   while (true) {
     const auto count = file.read(lines.offset(), buffer);
@@ -96,9 +96,9 @@ Result<void> read_lines(io::StorageFile& file, Lines& lines) {
 
 }  // namespace
 
-Result<FactLog> FactLog::open(io::Storage& storage, const std::string& path, const Take& take,
+Result<FactLog> FactLog::open(base::Storage& storage, const std::string& path, const Take& take,
                               LogPosition from) {
-  auto file = storage.open(path, io::Storage::Mode::update);
+  auto file = storage.open(path, base::Storage::Mode::update);
   if (!file) return std::move(file).error();
   if (auto locked = (*file)->lock(); !locked) return locked.error();
   // What is derived from the events must not become durable before them.
@@ -126,20 +126,20 @@ bool FactLog::is_of_current_format() const {
 Result<void> FactLog::migrate() {
   if (is_of_current_format()) return {};
   const std::string partial = path_ + ".new";
-  auto next = storage_->open(partial, io::Storage::Mode::update);
+  auto next = storage_->open(partial, base::Storage::Mode::update);
   if (!next) return next.error();
   if (auto done = (*next)->lock(); !done) return done;
   if (auto done = (*next)->truncate(0); !done) return done;
 
   const std::string header = format_header(log_format, log_version);
-  if (auto done = io::write_all(**next, 0, header); !done) return done;
+  if (auto done = base::write_all(**next, 0, header); !done) return done;
   std::uint64_t written = header.size();
   std::vector<char> piece(read_at_once);
   for (std::uint64_t offset = header_bytes_; offset < size_;) {
     const auto count = file_->read(offset, piece);
     if (!count) return count.error();
     if (*count == 0) return core::make_error(core::ErrorCode::corrupt, path_ + " was truncated");
-    if (auto done = io::write_all(**next, written, {piece.data(), *count}); !done) return done;
+    if (auto done = base::write_all(**next, written, {piece.data(), *count}); !done) return done;
     offset += *count;
     written += *count;
   }
@@ -166,7 +166,7 @@ void FactLog::append(const RecordedFact& fact) {
 Result<void> FactLog::commit() {
   if (failure_) return *failure_;
   if (buffer_.empty()) return {};
-  auto done = io::write_all(*file_, size_, buffer_);
+  auto done = base::write_all(*file_, size_, buffer_);
   if (done) done = file_->sync();
   if (!done) {
     failure_ = done.error();
@@ -181,7 +181,7 @@ Result<void> FactLog::commit() {
 }
 
 Result<void> read_facts(const std::string& path, const Take& take) {
-  auto file = io::posix_storage().open(path, io::Storage::Mode::read);
+  auto file = base::posix_storage().open(path, base::Storage::Mode::read);
   if (!file) return std::move(file).error();
   Lines lines(path, take, {});
   return read_lines(**file, lines);

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
+#include "base/os/storage.hpp"
 #include "core/result.hpp"
 #include "daemon/state/cluster_fact.hpp"
-#include "io/os/storage.hpp"
 
 namespace nexa::daemon {
 
@@ -37,7 +37,7 @@ class FactLog {
   /// it. Errors also: `conflict` where another process has it open, `corrupt`, those of the
   /// storage.
   static core::Result<FactLog> open(
-      io::Storage& storage, const std::string& path,
+      base::Storage& storage, const std::string& path,
       const std::function<core::Result<void>(RecordedFact&& fact, int line)>& take,
       LogPosition from = {});
 
@@ -57,14 +57,14 @@ class FactLog {
   [[nodiscard]] std::uint64_t torn_bytes() const { return torn_bytes_; }
 
  private:
-  FactLog(io::Storage& storage, std::string path, std::unique_ptr<io::StorageFile> file)
+  FactLog(base::Storage& storage, std::string path, std::unique_ptr<base::StorageFile> file)
       : storage_(&storage), path_(std::move(path)), file_(std::move(file)) {}
 
-  io::Storage* storage_;
+  base::Storage* storage_;
   std::string path_;
   unsigned version_ = 0;
   std::uint64_t header_bytes_ = 0;
-  std::unique_ptr<io::StorageFile> file_;
+  std::unique_ptr<base::StorageFile> file_;
   std::string buffer_;
   std::uint64_t size_ = 0;  ///< bytes that are committed
   std::uint64_t facts_ = 0;

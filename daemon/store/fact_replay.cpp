@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "base/os/read_file.hpp"
 #include "daemon/store/fact_log.hpp"
-#include "io/os/read_file.hpp"
 
 namespace nexa::daemon {
 
@@ -51,7 +51,7 @@ Result<FactReplay> replay_facts(const std::string& path) {
 bool is_fact_log(const std::string& path) {
   constexpr std::string_view begin = "{\"schema\":\"nexa.facts/";
   // A long file is an error that comes with its beginning read; so only small pieces are asked for.
-  auto file = io::posix_storage().open(path, io::Storage::Mode::read);
+  auto file = base::posix_storage().open(path, base::Storage::Mode::read);
   if (!file) return false;
   std::string text(begin.size(), '\0');
   const auto count = (*file)->read(0, text);

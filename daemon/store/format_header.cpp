@@ -2,10 +2,10 @@
 
 #include <charconv>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_fields.hpp"
+#include "base/text/strict_json.hpp"
 #include "core/build_info.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/json_fields.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::daemon {
 
@@ -20,10 +20,10 @@ std::string format_header(std::string_view format, unsigned version) {
 core::Result<unsigned> read_format_header(std::string_view line, std::string_view format,
                                           unsigned newest, const std::string& path) {
   const core::SourcePos where{.file = path, .line = 1, .column = 1};
-  const auto json = io::parse_strict_json(line, path);
+  const auto json = base::parse_strict_json(line, path);
   const nlohmann::ordered_json header =
       json && json->is_object() ? *json : nlohmann::ordered_json::object();
-  io::JsonFields fields(header, path, "");
+  base::JsonFields fields(header, path, "");
   const std::string schema = fields.text("schema");
   const std::string prefix = std::string(format) + '/';
 
@@ -46,13 +46,13 @@ core::Result<unsigned> read_format_header(std::string_view line, std::string_vie
 }
 
 std::string with_checksum(std::string_view bytes) {
-  return core::to_hex(io::sha256(bytes)).append(bytes);
+  return core::to_hex(base::sha256(bytes)).append(bytes);
 }
 
 core::Result<std::string_view> without_checksum(std::string_view bytes) {
   constexpr std::size_t digits = 64;
   if (bytes.size() >= digits &&
-      core::to_hex(io::sha256(bytes.substr(digits))) == bytes.substr(0, digits)) {
+      core::to_hex(base::sha256(bytes.substr(digits))) == bytes.substr(0, digits)) {
     return bytes.substr(digits);
   }
   return core::make_error(core::ErrorCode::corrupt, "the checksum does not match");

@@ -53,7 +53,7 @@ std::unique_ptr<HistoryFile> HistoryFile::start_again(const std::string& path, b
 Result<std::unique_ptr<HistoryFile>> HistoryFile::open(const std::string& path, bool read_only) {
   auto history = start_again(path, read_only);
   if (::access(path.c_str(), F_OK) != 0) return history;
-  auto file = io::KeyValueFile::open(path, read_only);
+  auto file = base::KeyValueFile::open(path, read_only);
   if (!file) return file.error();
   const auto header = file->get("format");
   if (!header) return header.error();
@@ -151,7 +151,7 @@ Result<void> HistoryFile::commit(std::uint64_t events) {
   if (uncommitted_.empty() || read_only_) return {};
   if (!file_) {
     for (const char* const suffix : {"-journal", ""}) ::unlink((path_ + suffix).c_str());
-    auto file = io::KeyValueFile::open(path_, false);
+    auto file = base::KeyValueFile::open(path_, false);
     if (!file) return file.error();
     file_ = std::move(*file);
   }

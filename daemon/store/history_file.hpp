@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "base/os/key_value_file.hpp"
 #include "daemon/state/job_history.hpp"
-#include "io/os/key_value_file.hpp"
 
 namespace nexa::daemon {
 
@@ -17,7 +17,7 @@ namespace nexa::daemon {
 class HistoryFile final : public JobHistory {
  public:
   /// The file is created by the first `commit`. Errors: `unsupported` for a newer format; those of
-  /// `io::KeyValueFile`.
+  /// `base::KeyValueFile`.
   static core::Result<std::unique_ptr<HistoryFile>> open(const std::string& path, bool read_only);
   /// Ignores what the file holds, which the first `commit` deletes.
   static std::unique_ptr<HistoryFile> start_again(const std::string& path, bool read_only);
@@ -47,7 +47,7 @@ class HistoryFile final : public JobHistory {
 
   std::string path_;
   bool read_only_;
-  std::optional<io::KeyValueFile> file_;
+  std::optional<base::KeyValueFile> file_;
   std::map<std::string, std::string> uncommitted_;
   std::uint64_t events_ = 0;
 };

@@ -1,5 +1,5 @@
 #include "daemon/store/input_copies.hpp"
-#include "io/os/posix_file.hpp"
+#include "base/os/posix_file.hpp"
 
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -28,10 +28,10 @@ constexpr std::chrono::seconds longest_wait_at_end{2};
 Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
   struct statvfs found {};
   if (::statvfs(folder.c_str(), &found) != 0) {
-    return io::system_error("get the free space of", folder, errno);
+    return base::system_error("get the free space of", folder, errno);
   }
   const std::uint64_t free = std::uint64_t{found.f_bavail} * found.f_frsize;
-  const std::uint64_t kept = io::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
+  const std::uint64_t kept = base::bytes_kept_free(std::uint64_t{found.f_blocks} * found.f_frsize);
   if (free >= kept && free - kept >= bytes) return {};
   return make_error(
       ErrorCode::limit_exceeded,
@@ -42,12 +42,12 @@ Result<void> check_disk(const std::string& folder, std::uint64_t bytes) {
 
 }  // namespace
 
-InputCopies::InputCopies(std::unique_ptr<io::Workers> workers, io::ContentCache cache)
+InputCopies::InputCopies(std::unique_ptr<base::Workers> workers, base::ContentCache cache)
     : workers_(std::move(workers)), cache_(std::move(cache)) {}
 
-Result<std::unique_ptr<InputCopies>> InputCopies::create(io::Poller& poller,
-                                                         io::ContentCache cache) {
-  auto workers = io::Workers::create(poller, copying_threads);
+Result<std::unique_ptr<InputCopies>> InputCopies::create(base::Poller& poller,
+                                                         base::ContentCache cache) {
+  auto workers = base::Workers::create(poller, copying_threads);
   if (!workers) return workers.error();
   return std::unique_ptr<InputCopies>(new InputCopies(std::move(*workers), std::move(cache)));
 }
@@ -63,7 +63,7 @@ InputCopies::~InputCopies() {
   if (progress_->running > 0) static_cast<void>(workers_.release());
 }
 
-void InputCopies::add(const std::string& user, io::FileDescriptor from, Completion completion) {
+void InputCopies::add(const std::string& user, base::FileDescriptor from, Completion completion) {
   const auto [queue, is_first] = waiting_.try_emplace(user);
   queue->second.push_back({.from = std::move(from), .completion = std::move(completion)});
   if (is_first) start_next(user);

@@ -8,12 +8,12 @@
 #include <memory>
 #include <string>
 
-#include "core/digest.hpp"
+#include "base/os/poller.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/workers.hpp"
+#include "base/tree/content_cache.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/result.hpp"
-#include "io/os/poller.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/workers.hpp"
-#include "io/tree/content_cache.hpp"
 
 namespace nexa::daemon {
 
@@ -25,16 +25,17 @@ class InputCopies {
   using Completion = std::function<void(const core::Result<core::Digest>&)>;
 
   /// `poller` must outlive this. Errors: `io`.
-  static core::Result<std::unique_ptr<InputCopies>> create(io::Poller& poller,
-                                                           io::ContentCache cache);
+  static core::Result<std::unique_ptr<InputCopies>> create(base::Poller& poller,
+                                                           base::ContentCache cache);
   InputCopies(const InputCopies&) = delete;
   InputCopies& operator=(const InputCopies&) = delete;
   /// Ends what is being copied. Threads that do not notice within two seconds are left behind.
   ~InputCopies();
 
   /// Copies a user's file to its end, and then calls back with its digest. Errors: `limit_exceeded`
-  /// where it is too large, or too little would be free after it; those of `io::ContentCache::add`.
-  void add(const std::string& user, io::FileDescriptor from, Completion completion);
+  /// where it is too large, or too little would be free after it; those of
+  /// `base::ContentCache::add`.
+  void add(const std::string& user, base::FileDescriptor from, Completion completion);
 
  private:
   struct Progress {
@@ -42,14 +43,14 @@ class InputCopies {
     std::atomic<int> running = 0;
   };
   struct Copy {
-    io::FileDescriptor from;
+    base::FileDescriptor from;
     Completion completion;
   };
-  InputCopies(std::unique_ptr<io::Workers> workers, io::ContentCache cache);
+  InputCopies(std::unique_ptr<base::Workers> workers, base::ContentCache cache);
   void start_next(const std::string& user);
 
-  std::unique_ptr<io::Workers> workers_;
-  io::ContentCache cache_;
+  std::unique_ptr<base::Workers> workers_;
+  base::ContentCache cache_;
   std::map<std::string, std::deque<Copy>> waiting_;  ///< of users of whom one is being copied
   std::shared_ptr<Progress> progress_ = std::make_shared<Progress>();
 };

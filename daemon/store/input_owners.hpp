@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "daemon/store/history_file.hpp"
 
 namespace nexa::daemon {

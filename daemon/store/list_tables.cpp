@@ -8,8 +8,8 @@
 #include <map>
 #include <utility>
 
-#include "io/journal/ledger_line.hpp"
-#include "ledger/money_id.hpp"
+#include "journal/ledger_line.hpp"
+#include "ledger/contracts/money_id.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -26,8 +26,8 @@ std::uint64_t number_in_cell(const std::string& text) {
 
 /// seq, debit, credit, id, grp, ends and line. `ends` is the `id` or `grp` of the pending transfers
 /// that the line resolves.
-io::Database::Row entry_row(const std::string& text, const io::LedgerLine& line) {
-  io::Database::Row row{std::to_string(line.seq), "", "", "", "", "", text};
+base::Database::Row entry_row(const std::string& text, const journal::LedgerLine& line) {
+  base::Database::Row row{std::to_string(line.seq), "", "", "", "", "", text};
   if (const auto* const expired = std::get_if<ledger::PendingExpired>(&line.entry.body)) {
     row[5] = ledger::to_hex(expired->pending.value);
   }
@@ -56,7 +56,7 @@ io::Database::Row entry_row(const std::string& text, const io::LedgerLine& line)
 }  // namespace
 
 Result<ListTables::Rows> ListTables::run(const std::string& sql,
-                                         const io::Database::Row& parameters) {
+                                         const base::Database::Row& parameters) {
   if (!database_) return core::make_error(core::ErrorCode::io, "the database is not connected");
   auto rows = database_->run(sql, parameters);
   if (!rows) database_.reset();
@@ -106,9 +106,9 @@ Result<bool> ListTables::continues_ledger() {
 }
 
 Result<ListTables::Contents> ListTables::connect(const Expected& expected) {
-  const bool is_own_file = !io::is_postgresql_uri(source_.database);
+  const bool is_own_file = !base::is_postgresql_uri(source_.database);
   auto opened =
-      is_own_file ? io::open_sqlite(source_.database) : io::open_postgresql(source_.database);
+      is_own_file ? base::open_sqlite(source_.database) : base::open_postgresql(source_.database);
   if (!opened) return opened.error();
   database_ = std::move(*opened);
   auto rows = run("CREATE TABLE IF NOT EXISTS nexa_meta (key text PRIMARY KEY, value text)");
@@ -160,9 +160,9 @@ Result<void> ListTables::add_entries(std::uint64_t entries) {
   std::ifstream file(source_.ledger);
   file.seekg(static_cast<std::streamoff>(ledger_bytes_));
   const std::uint64_t end = std::min(entries, entries_ + entries_per_transaction);
-  io::LedgerLine parsed;
+  journal::LedgerLine parsed;
   for (std::string line; entries_ < end; ++entries_) {
-    if (!std::getline(file, line) || !io::parse_ledger_line(line, parsed) ||
+    if (!std::getline(file, line) || !journal::parse_ledger_line(line, parsed) ||
         parsed.seq != entries_) {
       database_.reset();
       return core::make_error(
@@ -198,7 +198,7 @@ Result<void> ListTables::add(const std::vector<ListedJob>& jobs,
 
 Result<std::vector<ListedJob>> ListTables::jobs(const JobFilter& filter) {
   std::string sql = "SELECT id, json FROM nexa_jobs WHERE state <> '' AND owner <> ''";
-  io::Database::Row values;
+  base::Database::Row values;
   const auto parameter = [&](std::string value) {
     values.push_back(std::move(value));
     return '$' + std::to_string(values.size());

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/sql/database.hpp"
 #include "core/result.hpp"
-#include "io/sql/database.hpp"
 
 namespace nexa::daemon {
 
@@ -64,8 +64,8 @@ class ListTables {
   [[nodiscard]] std::uint64_t entries() const { return entries_; }
 
  private:
-  using Rows = std::vector<io::Database::Row>;
-  core::Result<Rows> run(const std::string& sql, const io::Database::Row& parameters = {});
+  using Rows = std::vector<base::Database::Row>;
+  core::Result<Rows> run(const std::string& sql, const base::Database::Row& parameters = {});
   core::Result<Contents> connect(const Expected& expected);
   core::Result<void> create();
   core::Result<void> set(const char* key, const std::string& value);
@@ -73,7 +73,7 @@ class ListTables {
   core::Result<void> add_entries(std::uint64_t entries);
 
   Source source_;
-  std::unique_ptr<io::Database> database_;
+  std::unique_ptr<base::Database> database_;
   std::uint64_t entries_ = 0;
   std::uint64_t ledger_bytes_ = 0;
 };

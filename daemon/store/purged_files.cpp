@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "io/attest/dsse.hpp"
-#include "io/job/job_source.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/os/storage.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/os/storage.hpp"
+#include "formats/job/job_source.hpp"
 #include "protocol/replica_task.hpp"
 #include "validator/agreement.hpp"
+#include "verify/attest/dsse.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -21,21 +21,21 @@ using core::Result;
 Result<void> delete_tree(const std::string& path) {
   std::error_code error;
   std::filesystem::remove_all(path, error);
-  if (error) return io::system_error("delete", path, error.value());
+  if (error) return base::system_error("delete", path, error.value());
   return {};
 }
 
 /// Adds the envelopes in a job's directory to its bundle, one per line.
 Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
   const std::string path = state.attestations() + '/' + std::to_string(job.id.value) + ".jsonl";
-  auto known = io::read_file(path, validator::max_results * io::most_envelope_bytes);
+  auto known = base::read_file(path, validator::max_results * verify::most_envelope_bytes);
   if (!known && known.error().code != core::ErrorCode::not_found) return known.error();
   std::string bundle = known ? std::move(*known) : "";
   const std::size_t before = bundle.size();
   for (const ReplicaRecord& replica : job.replicas) {
     const std::string file =
         state.replica(job.id, replica.replica, replica.attempt) + "/reveal.json";
-    const auto text = io::read_file(file, 2 * io::most_envelope_bytes);
+    const auto text = base::read_file(file, 2 * verify::most_envelope_bytes);
     if (!text && text.error().code == core::ErrorCode::io) return text.error();
     const auto reveal = text ? protocol::parse_replica_reveal(*text, file) : text.error();
     if (!reveal || bundle.find(reveal->envelope) != std::string::npos) continue;
@@ -43,8 +43,8 @@ Result<void> keep_attestations(const StateFolder& state, const JobRecord& job) {
     if (!bundle.ends_with('\n')) bundle += '\n';
   }
   if (bundle.size() == before) return {};
-  if (auto made = io::make_folder(state.attestations()); !made) return made;
-  return io::replace_file(io::posix_storage(), path, bundle);
+  if (auto made = base::make_folder(state.attestations()); !made) return made;
+  return base::replace_file(base::posix_storage(), path, bundle);
 }
 
 Result<void> delete_inputs(const StateFolder& state, const JobRecord& job,
@@ -72,7 +72,7 @@ NeededFiles::NeededFiles(const Cluster& cluster) {
     if (job.plan.comparator != validator::ComparatorKind::exact) outputs_.insert(id);
     for (const core::JobInput& input : job.description.inputs) {
       if (input.sha256) inputs_.insert(*input.sha256);
-      if (!io::job::is_job_source(input.source)) continue;
+      if (!formats::job::is_job_source(input.source)) continue;
       for (const core::JobDependency& earlier : job.description.after)
         outputs_.emplace(earlier.job);
     }

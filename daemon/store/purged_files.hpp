@@ -30,7 +30,7 @@ class NeededFiles {
 core::Result<void> delete_purged_files(const StateFolder& state, const JobRecord& job,
                                        const NeededFiles& needed);
 
-/// Where the cache keeps an input. Unlike `io::ContentCache::find` this does not count as a use.
+/// Where the cache keeps an input. Unlike `base::ContentCache::find` this does not count as a use.
 std::string path_of_input(const StateFolder& state, const core::Digest& digest);
 
 /// Of an input, its last upload or use. `core::never` if there is no such file.

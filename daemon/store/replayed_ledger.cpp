@@ -2,28 +2,28 @@
 
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
-#include "ledger/ledger.hpp"
+#include "base/crypto/sha256.hpp"
+#include "ledger/accounts/ledger.hpp"
 
 namespace nexa::daemon {
 
 using core::Result;
 
-ReplayedLedger::ReplayedLedger(std::unique_ptr<io::LedgerJournal> journal, std::string path)
+ReplayedLedger::ReplayedLedger(std::unique_ptr<journal::LedgerJournal> journal, std::string path)
     : journal_(std::move(journal)),
       path_(std::move(path)),
       existing_(journal_->committed_entries()),
-      chain_(io::sha256_of_parts) {}
+      chain_(base::sha256_of_parts) {}
 
-Result<std::unique_ptr<ReplayedLedger>> ReplayedLedger::open(io::Storage& storage,
-                                                             const io::LedgerFiles& files,
-                                                             const io::LedgerPosition& from) {
-  auto journal = io::LedgerJournal::resume(storage, files, from);
+Result<std::unique_ptr<ReplayedLedger>> ReplayedLedger::open(base::Storage& storage,
+                                                             const journal::LedgerFiles& files,
+                                                             const journal::LedgerPosition& from) {
+  auto journal = journal::LedgerJournal::resume(storage, files, from);
   if (!journal) return journal.error();
   std::unique_ptr<ReplayedLedger> made(new ReplayedLedger(std::move(*journal), files.journal));
   made->chain_ = from.chain;
   if (made->entries_ahead() > 0) {
-    made->lines_.emplace(made->journal_->bytes_from(from.bytes), io::longest_ledger_line);
+    made->lines_.emplace(made->journal_->bytes_from(from.bytes), journal::longest_ledger_line);
   }
   return made;
 }

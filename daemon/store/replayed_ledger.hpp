@@ -5,13 +5,13 @@
 #include <optional>
 #include <string>
 
+#include "base/os/byte_source.hpp"
+#include "base/os/line_reader.hpp"
 #include "core/result.hpp"
-#include "io/journal/ledger_journal.hpp"
-#include "io/journal/ledger_line.hpp"
-#include "io/os/byte_source.hpp"
-#include "io/os/line_reader.hpp"
-#include "ledger/chain.hpp"
-#include "ledger/journal.hpp"
+#include "journal/ledger_journal.hpp"
+#include "journal/ledger_line.hpp"
+#include "ledger/accounts/journal.hpp"
+#include "ledger/proofs/chain.hpp"
 
 namespace nexa::daemon {
 
@@ -21,10 +21,11 @@ namespace nexa::daemon {
 /// a crash has left behind is caught up.
 class ReplayedLedger final : public ledger::Journal {
  public:
-  /// The ledger will append the entries after `from`. Errors: those of `io::LedgerJournal::resume`.
-  static core::Result<std::unique_ptr<ReplayedLedger>> open(io::Storage& storage,
-                                                            const io::LedgerFiles& files,
-                                                            const io::LedgerPosition& from);
+  /// The ledger will append the entries after `from`. Errors: those of
+  /// `journal::LedgerJournal::resume`.
+  static core::Result<std::unique_ptr<ReplayedLedger>> open(base::Storage& storage,
+                                                            const journal::LedgerFiles& files,
+                                                            const journal::LedgerPosition& from);
 
   void attached(const ledger::AccountNames& names) override;
   void append(const ledger::Entry& entry) override;
@@ -33,17 +34,17 @@ class ReplayedLedger final : public ledger::Journal {
 
   /// Entries of the file that the ledger has not made again yet.
   [[nodiscard]] std::uint64_t entries_ahead() const;
-  [[nodiscard]] io::LedgerJournal& file() { return *journal_; }
+  [[nodiscard]] journal::LedgerJournal& file() { return *journal_; }
 
  private:
-  ReplayedLedger(std::unique_ptr<io::LedgerJournal> journal, std::string path);
+  ReplayedLedger(std::unique_ptr<journal::LedgerJournal> journal, std::string path);
   void compare(const ledger::Entry& entry);
 
-  std::unique_ptr<io::LedgerJournal> journal_;
+  std::unique_ptr<journal::LedgerJournal> journal_;
   std::string path_;
   std::uint64_t existing_;  ///< entries of the file when it was opened
-  std::optional<io::LineReader> lines_;
-  io::LedgerLineWriter writer_;
+  std::optional<base::LineReader> lines_;
+  journal::LedgerLineWriter writer_;
   ledger::Chain chain_;
   std::string made_;
   std::string found_;

@@ -11,8 +11,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/text/hex.hpp"
 #include "daemon/store/purged_files.hpp"
-#include "io/text/hex.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -42,7 +42,7 @@ std::string last_part_of(const std::string& path) {
 
 /// Offers `take` the items beyond the limits, the oldest first. It returns whether the item goes.
 template <class Take>
-void select_beyond(const io::RetentionLimits& limits, const std::vector<StoredItem>& items,
+void select_beyond(const formats::RetentionLimits& limits, const std::vector<StoredItem>& items,
                    core::Time now, Take take) {
   std::uint64_t bytes = 0;
   for (const StoredItem& item : items) bytes += item.bytes;
@@ -74,7 +74,7 @@ RetentionSweeper::Usage RetentionSweeper::measure(const StateFolder& state) {
       StoredItem input{.name = last_part_of(prefix) + last_part_of(file),
                        .written = time_of_change(file)};
       add_usage(file, input);
-      if (io::digest_of_hex(input.name)) usage.inputs.push_back(std::move(input));
+      if (base::digest_of_hex(input.name)) usage.inputs.push_back(std::move(input));
     }
   }
   for (auto* const items : {&usage.outputs, &usage.logs, &usage.inputs}) {
@@ -88,12 +88,12 @@ RetentionSweeper::Usage RetentionSweeper::measure(const StateFolder& state) {
 
 void RetentionSweeper::apply(const Usage& usage) {
   const Cluster& cluster = host_.cluster();
-  const io::Retention& retention = cluster.setup().retention;
+  const formats::Retention& retention = cluster.setup().retention;
   const core::Time now = host_.now();
   const NeededFiles needed(cluster);
 
   std::map<core::JobId, JobPurged> purges;
-  const auto select_jobs = [&](const io::RetentionLimits& limits,
+  const auto select_jobs = [&](const formats::RetentionLimits& limits,
                                const std::vector<StoredItem>& items, bool is_outputs) {
     select_beyond(limits, items, now, [&](const StoredItem& item, bool is_too_much) {
       core::JobId id;
@@ -122,7 +122,7 @@ void RetentionSweeper::apply(const Usage& usage) {
   // Inputs belong to no single job, so their deletion is no event.
   std::size_t inputs = 0;
   select_beyond(retention.inputs, usage.inputs, now, [&](const StoredItem& item, bool) {
-    const core::Digest digest = *io::digest_of_hex(item.name);
+    const core::Digest digest = *base::digest_of_hex(item.name);
     const std::string path = path_of_input(host_.state(), digest);
     if (needed.has_input(digest)) return false;
     const core::Duration least_age =

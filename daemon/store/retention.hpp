@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/os/workers.hpp"
 #include "daemon/host.hpp"
-#include "io/os/workers.hpp"
 
 namespace nexa::daemon {
 
@@ -23,7 +23,7 @@ struct StoredItem {
 class RetentionSweeper {
  public:
   /// `workers` must end before this does.
-  RetentionSweeper(Host& host, io::Workers& workers) : host_(host), workers_(workers) {}
+  RetentionSweeper(Host& host, base::Workers& workers) : host_(host), workers_(workers) {}
 
   void advance();
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
@@ -40,7 +40,7 @@ class RetentionSweeper {
   void apply(const Usage& usage);
 
   Host& host_;
-  io::Workers& workers_;
+  base::Workers& workers_;
   bool is_measuring_ = false;
   core::Time next_sweep_{};
   std::vector<JobPurged> planned_;

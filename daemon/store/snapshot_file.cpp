@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <span>
 
+#include "base/crypto/sha256.hpp"
 #include "daemon/store/format_header.hpp"
-#include "io/crypto/sha256.hpp"
 #include "ledger/stored_fields.hpp"
 
 namespace nexa::core {
 
 NEXA_STORED(daemon::LogPosition, bytes, lines);
-NEXA_STORED(io::LedgerPosition, bytes, chain, origin);
+NEXA_STORED(journal::LedgerPosition, bytes, chain, origin);
 NEXA_STORED(daemon::Snapshot, log, ledger, log_tail, ledger_tail, history_events, cluster);
 
 }  // namespace nexa::core
@@ -25,17 +25,17 @@ constexpr unsigned snapshot_version = 1;
 
 }  // namespace
 
-Result<void> write_snapshot(io::Storage& storage, const std::string& path,
+Result<void> write_snapshot(base::Storage& storage, const std::string& path,
                             const Snapshot& snapshot) {
-  return io::replace_file(storage, path,
-                          format_header(snapshot_format, snapshot_version) +
-                              with_checksum(core::Serializer::write(snapshot)));
+  return base::replace_file(storage, path,
+                            format_header(snapshot_format, snapshot_version) +
+                                with_checksum(core::Serializer::write(snapshot)));
 }
 
-Result<Snapshot> read_snapshot(io::Storage& storage, const std::string& path) {
+Result<Snapshot> read_snapshot(base::Storage& storage, const std::string& path) {
   constexpr std::size_t most_bytes = std::size_t{1} << 36;
   constexpr std::size_t longest_header = 4096;
-  const auto file = io::read_all(storage, path, most_bytes);
+  const auto file = base::read_all(storage, path, most_bytes);
   if (!file) return file.error();
   const std::string_view text = *file;
   const std::string_view header = text.substr(0, std::min(text.find('\n'), longest_header));
@@ -51,10 +51,10 @@ Result<Snapshot> read_snapshot(io::Storage& storage, const std::string& path) {
   return error;
 }
 
-Result<std::optional<core::Digest>> tail_digest(io::Storage& storage, const std::string& path,
+Result<std::optional<core::Digest>> tail_digest(base::Storage& storage, const std::string& path,
                                                 std::uint64_t end) {
   const std::optional<core::Digest> nothing;
-  const auto file = storage.open(path, io::Storage::Mode::read);
+  const auto file = storage.open(path, base::Storage::Mode::read);
   if (!file && file.error().code == core::ErrorCode::not_found) return nothing;
   if (!file) return file.error();
   std::string tail(std::min(end, std::uint64_t{64} << 10), '\0');
@@ -64,7 +64,7 @@ Result<std::optional<core::Digest>> tail_digest(io::Storage& storage, const std:
     if (*count == 0) return nothing;
     rest = rest.subspan(*count);
   }
-  return std::optional(io::sha256(tail));
+  return std::optional(base::sha256(tail));
 }
 
 }  // namespace nexa::daemon

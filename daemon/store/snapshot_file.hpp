@@ -5,14 +5,14 @@
 #include <string>
 
 #include "daemon/store/fact_log.hpp"
-#include "io/journal/ledger_journal.hpp"
+#include "journal/ledger_journal.hpp"
 
 namespace nexa::daemon {
 
 /// The state of a cluster after some event, and where its other files stood then.
 struct Snapshot {
   LogPosition log;
-  io::LedgerPosition ledger;
+  journal::LedgerPosition ledger;
   core::Digest log_tail;  ///< see `tail_digest`
   core::Digest ledger_tail;
   std::uint64_t history_events = 0;  ///< see `HistoryFile::events`
@@ -20,15 +20,15 @@ struct Snapshot {
 };
 
 /// Replaces the file atomically, and returns when it is durable.
-core::Result<void> write_snapshot(io::Storage& storage, const std::string& path,
+core::Result<void> write_snapshot(base::Storage& storage, const std::string& path,
                                   const Snapshot& snapshot);
 
 /// Errors: `not_found`; `corrupt`; `unsupported` if a later release has written it; `io`.
-core::Result<Snapshot> read_snapshot(io::Storage& storage, const std::string& path);
+core::Result<Snapshot> read_snapshot(base::Storage& storage, const std::string& path);
 
 /// The SHA-256 of the last 64 KiB before `end`, which ties a snapshot to a file that only grows.
 /// Nothing if the file is missing or shorter. Errors: `io`.
-core::Result<std::optional<core::Digest>> tail_digest(io::Storage& storage, const std::string& path,
-                                                      std::uint64_t end);
+core::Result<std::optional<core::Digest>> tail_digest(base::Storage& storage,
+                                                      const std::string& path, std::uint64_t end);
 
 }  // namespace nexa::daemon

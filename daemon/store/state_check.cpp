@@ -8,12 +8,12 @@
 #include <set>
 #include <utility>
 
+#include "base/crypto/key_file.hpp"
+#include "base/os/read_only_storage.hpp"
+#include "base/tree/output_tree.hpp"
 #include "daemon/store/purged_files.hpp"
 #include "daemon/store/state_store.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/os/read_only_storage.hpp"
-#include "io/tree/output_tree.hpp"
+#include "formats/job/output_patterns.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -68,7 +68,7 @@ void check_snapshot(const StateFolder& state, const Cluster& whole, StateReport&
     report.checked.emplace_back("snapshot: none yet; the next start replays all events");
     return;
   }
-  const auto store = StateStore::open(io::read_only_storage(), state, {.read_only = true});
+  const auto store = StateStore::open(base::read_only_storage(), state, {.read_only = true});
   // Only a writer can roll back SQLite's journal.
   if (!store && store.error().where.file == state.history() &&
       std::filesystem::exists(state.history() + "-journal")) {
@@ -89,8 +89,8 @@ void check_snapshot(const StateFolder& state, const Cluster& whole, StateReport&
 
 /// Whether a directory holds exactly the files with this digest.
 bool holds_result(const std::string& outputs, const JobRecord& job, const core::Digest& digest) {
-  const auto tree =
-      io::job::hash_job_outputs(outputs, job.description.outputs, job.description.resources.files);
+  const auto tree = formats::job::hash_job_outputs(outputs, job.description.outputs,
+                                                   job.description.resources.files);
   return tree && tree->digest == digest;
 }
 
@@ -126,7 +126,7 @@ void check_inputs(const StateFolder& state, const Cluster& cluster, StateReport&
     for (const core::JobInput& input : job.description.inputs) {
       if (!input.sha256 || !seen.insert(*input.sha256).second) continue;
       const std::filesystem::path file = path_of_input(state, *input.sha256);
-      const auto tree = io::hash_tree(file.parent_path(), std::vector{file.filename().string()});
+      const auto tree = base::hash_tree(file.parent_path(), std::vector{file.filename().string()});
       if (tree && tree->entries.size() == 1 && tree->entries[0].sha256 == *input.sha256) continue;
       report.damage.push_back(damage_in(
           file, fmt::format("the input '{}' of job {} is missing or changed", input.name, id.value),
@@ -146,7 +146,7 @@ Result<void> check_keys(const StateFolder& state, const Cluster& cluster) {
   }
   std::vector<std::string> missing;
   for (const std::string& file : files) {
-    const auto key = io::read_key_file(file);
+    const auto key = base::read_key_file(file);
     if (key) continue;
     if (key.error().code != core::ErrorCode::not_found) return key.error();
     missing.push_back(file.substr(keys.size() + 1));
@@ -169,8 +169,8 @@ StateReport check_state(const std::string& path) {
   StateReport report;
   const auto state = StateFolder::existing(path);
   if (!state) return {.checked = {}, .damage = {state.error()}};
-  const auto whole =
-      StateStore::open(io::read_only_storage(), *state, {.read_only = true, .use_snapshot = false});
+  const auto whole = StateStore::open(base::read_only_storage(), *state,
+                                      {.read_only = true, .use_snapshot = false});
   if (!whole) return {.checked = {}, .damage = {with_remedy(whole.error(), *state)}};
   if ((*whole)->cluster() == nullptr) {
     report.damage.push_back(damage_in(state->facts(), "the event log is missing or empty",

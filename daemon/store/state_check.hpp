@@ -8,7 +8,7 @@
 
 namespace nexa::daemon {
 
-/// Errors: `corrupt` if a key of the cluster is missing; those of `io::read_key_file`.
+/// Errors: `corrupt` if a key of the cluster is missing; those of `base::read_key_file`.
 core::Result<void> check_keys(const StateFolder& state, const Cluster& cluster);
 
 struct StateReport {

@@ -7,8 +7,8 @@
 #include <cerrno>
 #include <utility>
 
-#include "io/crypto/key_file.hpp"
-#include "io/os/posix_file.hpp"
+#include "base/crypto/key_file.hpp"
+#include "base/os/posix_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -17,7 +17,7 @@ using core::Result;
 
 Result<void> check_privacy(const std::string& path) {
   struct stat found {};
-  if (::lstat(path.c_str(), &found) != 0) return io::system_error("stat", path, errno);
+  if (::lstat(path.c_str(), &found) != 0) return base::system_error("stat", path, errno);
   const bool is_ours = S_ISDIR(found.st_mode) && found.st_uid == ::geteuid();
   if (is_ours && (found.st_mode & 077) == 0) return {};
   return core::make_error(
@@ -30,11 +30,11 @@ Result<void> check_privacy(const std::string& path) {
 }  // namespace
 
 Result<StateFolder> StateFolder::open(std::string path) {
-  if (auto made = io::make_folder(path); !made) return made.error();
+  if (auto made = base::make_folder(path); !made) return made.error();
   if (auto ours = check_privacy(path); !ours) return ours.error();
   for (const char* const name :
        {"/keys", "/keys/nodes", "/cache", "/images", "/jobs", "/archives", "/signed"}) {
-    if (auto made = io::make_folder(path + name); !made) return made.error();
+    if (auto made = base::make_folder(path + name); !made) return made.error();
   }
   return StateFolder(std::move(path));
 }
@@ -58,12 +58,12 @@ std::string StateFolder::node_key_file(const std::string& node) const {
   return path_ + "/keys/nodes/" + node + ".key";
 }
 
-Result<io::NoteSigner> StateFolder::key(const std::string& file, const std::string& name) const {
+Result<base::NoteSigner> StateFolder::key(const std::string& file, const std::string& name) const {
   const std::string path = path_ + "/keys/" + file;
-  auto known = io::read_key_file(path);
+  auto known = base::read_key_file(path);
   if (known || known.error().code != core::ErrorCode::not_found) return known;
-  io::NoteSigner made(name, io::NoteAlgorithm::ed25519, io::SigningKey::generate());
-  if (auto written = io::write_key_file(path, made); !written) return written.error();
+  base::NoteSigner made(name, base::NoteAlgorithm::ed25519, base::SigningKey::generate());
+  if (auto written = base::write_key_file(path, made); !written) return written.error();
   return made;
 }
 

@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <string>
 
+#include "base/crypto/note_key.hpp"
 #include "core/ids.hpp"
 #include "core/result.hpp"
-#include "io/crypto/note_key.hpp"
 
 namespace nexa::daemon {
 
@@ -54,9 +54,9 @@ class StateFolder {
   [[nodiscard]] std::string node_key_file(const std::string& node) const;
 
   /// The key of that file below `keys/`, which is made where there is none, for the identity
-  /// `name`. Errors: those of `io::read_key_file` and `io::write_key_file`.
-  [[nodiscard]] core::Result<io::NoteSigner> key(const std::string& file,
-                                                 const std::string& name) const;
+  /// `name`. Errors: those of `base::read_key_file` and `base::write_key_file`.
+  [[nodiscard]] core::Result<base::NoteSigner> key(const std::string& file,
+                                                   const std::string& name) const;
 
  private:
   explicit StateFolder(std::string path) : path_(std::move(path)) {}

@@ -32,8 +32,8 @@ core::Error with_advice(core::Error error, const std::string& snapshot) {
 
 }  // namespace
 
-Result<std::unique_ptr<StateStore>> StateStore::open(io::Storage& storage, const StateFolder& state,
-                                                     Options options) {
+Result<std::unique_ptr<StateStore>> StateStore::open(base::Storage& storage,
+                                                     const StateFolder& state, Options options) {
   std::unique_ptr<StateStore> store(new StateStore(storage, state, options));
   const auto snapshot = store->usable_snapshot();
   if (!snapshot) return snapshot.error();
@@ -90,7 +90,7 @@ Result<void> StateStore::recover(const std::optional<Snapshot>& snapshot) {
                                       .checkpoint = state_.checkpoint(),
                                       .memory = state_.signed_memory(),
                                       .piece = SIZE_MAX},
-                                     snapshot ? snapshot->ledger : io::LedgerPosition{});
+                                     snapshot ? snapshot->ledger : journal::LedgerPosition{});
   if (!ledger) return ledger.error();
   ledger_ = std::move(*ledger);
 

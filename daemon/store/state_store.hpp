@@ -31,13 +31,13 @@ class StateStore {
   ///
   /// Errors: `conflict` if another process has the files; `corrupt` if they contradict each other;
   /// `unsupported` if a later release has written them; `io`.
-  static core::Result<std::unique_ptr<StateStore>> open(io::Storage& storage,
+  static core::Result<std::unique_ptr<StateStore>> open(base::Storage& storage,
                                                         const StateFolder& state, Options options);
 
   /// Null until `found`.
   [[nodiscard]] Cluster* cluster() const { return cluster_.get(); }
   [[nodiscard]] const HistoryFile& history() const { return *history_; }
-  [[nodiscard]] io::LedgerJournal& ledger() const { return ledger_->file(); }
+  [[nodiscard]] journal::LedgerJournal& ledger() const { return ledger_->file(); }
   [[nodiscard]] const FactLog& log() const { return *log_; }
   /// Why the snapshot was not used, if there is one.
   [[nodiscard]] const std::optional<core::Error>& snapshot_fault() const { return snapshot_fault_; }
@@ -65,7 +65,7 @@ class StateStore {
   [[nodiscard]] bool is_snapshot_due(core::Time now) const;
 
  private:
-  StateStore(io::Storage& storage, StateFolder state, Options options)
+  StateStore(base::Storage& storage, StateFolder state, Options options)
       : storage_(storage), state_(std::move(state)), options_(options) {}
 
   core::Result<std::optional<Snapshot>> usable_snapshot();
@@ -73,7 +73,7 @@ class StateStore {
   core::Result<void> recover(const std::optional<Snapshot>& snapshot);
   void record(const ClusterFact& fact, core::Time now);
 
-  io::Storage& storage_;
+  base::Storage& storage_;
   StateFolder state_;
   Options options_;
   std::unique_ptr<ReplayedLedger> ledger_;

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "daemon/host.hpp"
-#include "io/job/output_patterns.hpp"
+#include "formats/job/output_patterns.hpp"
 
 namespace nexa::daemon {
 
@@ -41,7 +41,7 @@ StoredResult StoredResult::of_verdict(const Host& host, const JobRecord& job, Fa
 core::Result<IntactResult> StoredResult::find_intact() const {
   std::string damage;
   for (const Copy& copy : copies_) {
-    auto tree = io::job::hash_job_outputs(copy.directory, outputs_, most_files_);
+    auto tree = formats::job::hash_job_outputs(copy.directory, outputs_, most_files_);
     if (tree && tree->digest == copy.digest) {
       return IntactResult{copy.replica, copy.directory, std::move(*tree), damage};
     }

@@ -4,12 +4,12 @@
 #include <string>
 #include <vector>
 
-#include "core/digest.hpp"
+#include "base/tree/output_tree.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/ids.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "daemon/state/job_record.hpp"
-#include "io/tree/output_tree.hpp"
 
 namespace nexa::daemon {
 
@@ -19,7 +19,7 @@ class Host;
 struct IntactResult {
   core::ReplicaId replica;
   std::string directory;
-  io::OutputTree tree;
+  base::OutputTree tree;
   /// Why the outputs of the first choice could not be used; empty if these are they.
   std::string damage;
 };

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <utility>
 
-#include "io/attest/assurance.hpp"
-#include "io/attest/dsse.hpp"
+#include "verify/attest/assurance.hpp"
+#include "verify/attest/dsse.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -29,19 +29,19 @@ std::string upper_case(std::string_view text) {
 }
 
 /// What a replica's own node states about it, under its signature.
-Result<io::ResultAttestation> read_own_statement(const JobEvidence& evidence,
-                                                 const EvidenceReplica& replica) {
+Result<verify::ResultAttestation> read_own_statement(const JobEvidence& evidence,
+                                                     const EvidenceReplica& replica) {
   const std::string what = "the envelope of replica " + to_text(replica.invocation);
-  const auto envelope = io::parse_envelope(replica.envelope, what);
+  const auto envelope = verify::parse_envelope(replica.envelope, what);
   if (!envelope) return envelope.error();
-  const io::PublicKey key = replica.key.key();
-  const auto payload = io::verify_envelope(*envelope, std::span(&key, 1));
+  const base::PublicKey key = replica.key.key();
+  const auto payload = verify::verify_envelope(*envelope, std::span(&key, 1));
   if (!payload) {
     return make_error(ErrorCode::conflict, what + " is not signed by its node " + replica.node);
   }
-  auto statement = io::parse_statement(*payload, what);
+  auto statement = verify::parse_statement(*payload, what);
   if (!statement) return std::move(statement).error();
-  auto* const attestation = std::get_if<io::ResultAttestation>(&*statement);
+  auto* const attestation = std::get_if<verify::ResultAttestation>(&*statement);
   if (attestation == nullptr) {
     return make_error(ErrorCode::conflict, what + " is not a result attestation");
   }
@@ -81,7 +81,7 @@ std::vector<std::string> distinct_properties(
 
 class BundleMaker {
  public:
-  BundleMaker(const JobEvidence& evidence, const io::NoteSigner& coordinator)
+  BundleMaker(const JobEvidence& evidence, const base::NoteSigner& coordinator)
       : evidence_(evidence), coordinator_(coordinator) {}
 
   Result<EvidenceBundle> run() {
@@ -93,10 +93,10 @@ class BundleMaker {
                             (bundle_.left_out.empty() ? "" : ": " + bundle_.left_out.front()));
     }
     complete_verdict();
-    const io::Envelope envelope =
-        io::sign_envelope(std::string(io::statement_payload_type), io::to_json(bundle_.verdict),
-                          coordinator_.signing_key());
-    bundle_.text += io::to_json(envelope) + '\n';
+    const verify::Envelope envelope =
+        verify::sign_envelope(std::string(verify::statement_payload_type),
+                              verify::to_json(bundle_.verdict), coordinator_.signing_key());
+    bundle_.text += verify::to_json(envelope) + '\n';
     return std::move(bundle_);
   }
 
@@ -109,7 +109,7 @@ class BundleMaker {
       return;
     }
     bundle_.text += replica.envelope + '\n';
-    io::JobVerdict& verdict = bundle_.verdict;
+    verify::JobVerdict& verdict = bundle_.verdict;
     if (replica.invocation == evidence_.canonical) {
       has_canonical_ = true;
       verdict.outputs = std::move(attestation->outputs);
@@ -124,7 +124,7 @@ class BundleMaker {
   /// Two results of one node confirm nothing; the canonical one is the one that stays.
   [[nodiscard]] std::vector<const EvidenceReplica*> valid_of_distinct_nodes() const {
     std::vector<const EvidenceReplica*> chosen;
-    std::set<io::PublicKey> keys;
+    std::set<base::PublicKey> keys;
     const auto choose = [&](bool canonical) {
       for (const EvidenceReplica* replica : valid_) {
         if ((replica->invocation == evidence_.canonical) != canonical) continue;
@@ -138,7 +138,7 @@ class BundleMaker {
 
   void complete_verdict() {
     const std::vector<const EvidenceReplica*> counted = valid_of_distinct_nodes();
-    io::JobVerdict& verdict = bundle_.verdict;
+    verify::JobVerdict& verdict = bundle_.verdict;
     verdict.verifier = "https://" + coordinator_.key().name();
     verdict.time = evidence_.decided;
     verdict.policy = evidence_.policy;
@@ -150,18 +150,18 @@ class BundleMaker {
     std::sort(verdict.invalid.begin(), verdict.invalid.end());
     const auto agreeing = static_cast<std::uint32_t>(verdict.valid.size());
     const auto of = agreeing + static_cast<std::uint32_t>(verdict.invalid.size());
-    verdict.properties.push_back(io::quorum_property({.agreeing = agreeing, .of = of}));
+    verdict.properties.push_back(verify::quorum_property({.agreeing = agreeing, .of = of}));
     verdict.properties.push_back("NEXA_RULE_" + upper_case(to_text(evidence_.rule)));
     for (std::string& each : distinct_properties(counted)) {
       verdict.properties.push_back(std::move(each));
     }
     verdict.unverified = evidence_.unverified;
     if (!verdict.unverified.empty()) verdict.properties.emplace_back("NEXA_PARTIAL_COMPARISON");
-    verdict.properties.push_back(io::assurance_property(evidence_.assurance));
+    verdict.properties.push_back(verify::assurance_property(evidence_.assurance));
   }
 
   const JobEvidence& evidence_;
-  const io::NoteSigner& coordinator_;
+  const base::NoteSigner& coordinator_;
   EvidenceBundle bundle_;
   std::vector<const EvidenceReplica*> valid_;
   bool has_canonical_ = false;
@@ -169,7 +169,8 @@ class BundleMaker {
 
 }  // namespace
 
-Result<EvidenceBundle> make_bundle(const JobEvidence& evidence, const io::NoteSigner& coordinator) {
+Result<EvidenceBundle> make_bundle(const JobEvidence& evidence,
+                                   const base::NoteSigner& coordinator) {
   return BundleMaker(evidence, coordinator).run();
 }
 

@@ -5,14 +5,14 @@
 #include <utility>
 #include <vector>
 
-#include "core/assurance.hpp"
-#include "core/digest.hpp"
+#include "base/crypto/note_key.hpp"
+#include "base/tree/output_tree.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/model/assurance.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
-#include "io/attest/statement.hpp"
-#include "io/crypto/note_key.hpp"
-#include "io/tree/output_tree.hpp"
 #include "validator/decision.hpp"
+#include "verify/attest/statement.hpp"
 
 // What is left of a decided job for whoever wants to check it again without asking the cluster.
 
@@ -20,9 +20,9 @@ namespace nexa::daemon {
 
 /// What is known of one replica of a decided job.
 struct EvidenceReplica {
-  io::Invocation invocation;
+  verify::Invocation invocation;
   std::string node;
-  io::NoteKey key;  ///< of the node
+  base::NoteKey key;  ///< of the node
   validator::ReplicaState state = validator::ReplicaState::inconclusive;
   validator::Ground ground = validator::Ground::none;
   std::string envelope;  ///< the node's signed statement, one line; empty: it revealed none
@@ -45,17 +45,17 @@ struct JobEvidence {
   core::Digest policy;  ///< of the validator's configuration
   core::Time decided;   ///< since the Unix epoch
   validator::Rule rule = validator::Rule::none;
-  io::Invocation canonical;
+  verify::Invocation canonical;
   std::vector<EvidenceReplica> replicas;
   std::vector<EvidenceReceipt> receipts;
-  std::vector<io::UnverifiedPart> unverified{};
+  std::vector<verify::UnverifiedPart> unverified{};
   core::Assurance assurance{};
 };
 
 /// The bundle `<job>.intoto.jsonl`: the envelopes of the nodes, and the coordinator's verdict.
 struct EvidenceBundle {
   std::string text;
-  io::JobVerdict verdict;
+  verify::JobVerdict verdict;
   /// Of each envelope that is not in it: whose, and why. A node that hands in what another has
   /// signed gets no say in what the job's result was.
   std::vector<std::string> left_out;
@@ -69,13 +69,13 @@ struct EvidenceBundle {
 /// Errors: `conflict` where the canonical replica's envelope is not there or is not what it must
 /// be, which a verdict that was made properly excludes.
 core::Result<EvidenceBundle> make_bundle(const JobEvidence& evidence,
-                                         const io::NoteSigner& coordinator);
+                                         const base::NoteSigner& coordinator);
 
 /// Where `write_evidence_archive` finds and leaves things.
 struct ArchivePlan {
-  std::string outputs;  ///< folder with the canonical result
-  io::OutputTree tree;  ///< … and what is in it
-  std::string work;     ///< an empty folder of the caller's, removed by the caller
+  std::string outputs;    ///< folder with the canonical result
+  base::OutputTree tree;  ///< … and what is in it
+  std::string work;       ///< an empty folder of the caller's, removed by the caller
 };
 
 /// An archive, and its signature as `minisign` makes it.
@@ -96,6 +96,6 @@ struct EvidenceArchive {
 /// a file is not what the tree says; `io` and others of writing.
 core::Result<EvidenceArchive> write_evidence_archive(const JobEvidence& evidence,
                                                      const ArchivePlan& plan,
-                                                     const io::NoteSigner& coordinator);
+                                                     const base::NoteSigner& coordinator);
 
 }  // namespace nexa::daemon

@@ -7,14 +7,14 @@
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/minisign.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
 #include "daemon/verify/evidence.hpp"
-#include "io/attest/archive.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/attest/manifest.hpp"
-#include "io/crypto/minisign.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
+#include "verify/attest/archive.hpp"
+#include "verify/attest/assurance.hpp"
+#include "verify/attest/manifest.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -46,8 +46,8 @@ to know from elsewhere: ask the cluster's administrator for the coordinator's ke
 /// Names at the top of the archive that are its own.
 bool is_taken(const std::string& name, const std::string& job) {
   const std::string first = name.substr(0, name.find('/'));
-  return first == io::manifest_name || first == job + ".evidence" ||
-         first.ends_with(io::bundle_suffix);
+  return first == verify::manifest_name || first == job + ".evidence" ||
+         first.ends_with(verify::bundle_suffix);
 }
 
 /// Gives a file a second name, or copies it where that cannot be.
@@ -56,14 +56,14 @@ Result<void> put_output(const std::string& from, const std::string& to) {
   fs::create_hard_link(from, to, failure);
   if (!failure) return {};
   fs::copy_file(from, to, failure);
-  if (failure) return io::system_error("copy to", to, failure.value());
+  if (failure) return base::system_error("copy to", to, failure.value());
   return {};
 }
 
 class ArchiveMaker {
  public:
   ArchiveMaker(const JobEvidence& evidence, const ArchivePlan& plan,
-               const io::NoteSigner& coordinator)
+               const base::NoteSigner& coordinator)
       : evidence_(evidence),
         plan_(plan),
         coordinator_(coordinator),
@@ -73,9 +73,9 @@ class ArchiveMaker {
   Result<EvidenceArchive> run() {
     const auto bundle = make_bundle(evidence_, coordinator_);
     if (!bundle) return bundle.error();
-    if (auto made = io::make_folders(extras_ + "/receipts"); !made) return made.error();
+    if (auto made = base::make_folders(extras_ + "/receipts"); !made) return made.error();
     if (auto put = put_outputs(); !put) return put.error();
-    const std::string name = folder_ + '/' + evidence_.job + std::string(io::bundle_suffix);
+    const std::string name = folder_ + '/' + evidence_.job + std::string(verify::bundle_suffix);
     if (auto put = put_text(name, bundle->text); !put) return put.error();
     if (auto put = put_extras(); !put) return put.error();
     if (auto put = put_receipts(); !put) return put.error();
@@ -84,11 +84,11 @@ class ArchiveMaker {
 
  private:
   static Result<void> put_text(const std::string& path, std::string_view text) {
-    return io::write_file(path, text);
+    return base::write_file(path, text);
   }
 
   Result<void> put_outputs() {
-    for (const io::TreeEntry& entry : plan_.tree.entries) {
+    for (const base::TreeEntry& entry : plan_.tree.entries) {
       if (is_taken(entry.name, evidence_.job)) {
         return make_error(
             ErrorCode::unsupported,
@@ -100,13 +100,13 @@ class ArchiveMaker {
     return {};
   }
 
-  Result<void> put_entry(const io::TreeEntry& entry) {
-    if (entry.kind != io::TreeEntryKind::file) return {};
+  Result<void> put_entry(const base::TreeEntry& entry) {
+    if (entry.kind != base::TreeEntryKind::file) return {};
     const std::string to = folder_ + '/' + entry.name;
     const std::string from = plan_.outputs + '/' + entry.name;
-    if (auto made = io::make_folders(fs::path(to).parent_path().string()); !made) return made;
+    if (auto made = base::make_folders(fs::path(to).parent_path().string()); !made) return made;
     if (auto put = put_output(from, to); !put) return put;
-    const auto digest = io::sha256_file(to);
+    const auto digest = base::sha256_file(to);
     if (!digest) return digest.error();
     if (*digest != entry.sha256) {
       return make_error(ErrorCode::conflict,
@@ -123,17 +123,17 @@ class ArchiveMaker {
                   {"digest", to_hex(plan_.tree.digest)},
                   {"bytes", plan_.tree.bytes},
                   {"entries", Json::array()}};
-    for (const io::TreeEntry& entry : plan_.tree.entries) {
-      Json row{{"name", entry.name}, {"kind", io::name_of(entry.kind)}};
-      if (entry.kind == io::TreeEntryKind::file) {
+    for (const base::TreeEntry& entry : plan_.tree.entries) {
+      Json row{{"name", entry.name}, {"kind", base::name_of(entry.kind)}};
+      if (entry.kind == base::TreeEntryKind::file) {
         row["executable"] = entry.executable;
         row["bytes"] = entry.bytes;
       }
-      if (entry.kind == io::TreeEntryKind::link) {
+      if (entry.kind == base::TreeEntryKind::link) {
         std::error_code failure;
         const std::string path = plan_.outputs + '/' + entry.name;
         row["target"] = fs::read_symlink(path, failure).string();
-        if (failure) return io::system_error("read the link", path, failure.value());
+        if (failure) return base::system_error("read the link", path, failure.value());
       }
       row["sha256"] = to_hex(entry.sha256);
       document["entries"].push_back(std::move(row));
@@ -155,12 +155,12 @@ class ArchiveMaker {
     if (!tree) return tree.error();
     std::string readme =
         fmt::format(readme_text, fmt::arg("job", evidence_.job),
-                    fmt::arg("assurance", io::assurance_text(evidence_.assurance)));
+                    fmt::arg("assurance", verify::assurance_text(evidence_.assurance)));
     if (evidence_.assurance.level == core::AssuranceLevel::node_record) {
-      readme += fmt::format("\nHint: {}.\n", io::comparison_hint);
+      readme += fmt::format("\nHint: {}.\n", verify::comparison_hint);
     }
     if (!evidence_.unverified.empty()) readme += "\nNot compared, and therefore not verified:\n";
-    for (const io::UnverifiedPart& each : evidence_.unverified) {
+    for (const verify::UnverifiedPart& each : evidence_.unverified) {
       readme += "  " + each.path + ": " + each.part + '\n';
     }
     const std::pair<const char*, std::string> files[] = {
@@ -189,21 +189,22 @@ class ArchiveMaker {
     EvidenceArchive archive;
     archive.name = evidence_.job + ".tar";
     archive.path = plan_.work + '/' + archive.name;
-    if (auto written = io::write_archive(folder_, archive.path); !written) return written.error();
-    const io::PublicKey& key = coordinator_.key().key();
-    const io::MinisignId id = io::minisign_id(key);
-    auto signature = io::minisign_sign(
+    if (auto written = verify::write_archive(folder_, archive.path); !written)
+      return written.error();
+    const base::PublicKey& key = coordinator_.key().key();
+    const base::MinisignId id = base::minisign_id(key);
+    auto signature = base::minisign_sign(
         archive.path, coordinator_.signing_key(), id, "nexapod result archive",
         "file:" + archive.name + "\tsigner:" + coordinator_.key().name() + "\thashed");
     if (!signature) return signature.error();
     archive.signature = *std::move(signature);
-    archive.public_key = io::to_text(io::MinisignKey{.id = id, .key = key});
+    archive.public_key = base::to_text(base::MinisignKey{.id = id, .key = key});
     return archive;
   }
 
   const JobEvidence& evidence_;
   const ArchivePlan& plan_;
-  const io::NoteSigner& coordinator_;
+  const base::NoteSigner& coordinator_;
   std::string folder_;  ///< what is packed
   std::string extras_;  ///< … and the folder in it that is ours
 };
@@ -211,7 +212,7 @@ class ArchiveMaker {
 }  // namespace
 
 Result<EvidenceArchive> write_evidence_archive(const JobEvidence& evidence, const ArchivePlan& plan,
-                                               const io::NoteSigner& coordinator) {
+                                               const base::NoteSigner& coordinator) {
   return ArchiveMaker(evidence, plan, coordinator).run();
 }
 

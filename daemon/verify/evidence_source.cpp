@@ -9,14 +9,14 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/crypto/key_file.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/os/read_file.hpp"
 #include "daemon/verify/job_assurance.hpp"
-#include "io/attest/dsse.hpp"
-#include "io/crypto/key_file.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/journal/ledger_proof.hpp"
-#include "io/journal/receipt.hpp"
-#include "io/os/read_file.hpp"
+#include "journal/ledger_proof.hpp"
+#include "journal/receipt.hpp"
 #include "protocol/replica_task.hpp"
+#include "verify/attest/dsse.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -46,18 +46,18 @@ class TemporaryFolder {
 };
 
 /// The key that a result is signed with. Its node may have another one by now, or have left.
-Result<io::NoteKey> key_behind(const Host& host, const std::string& node,
-                               const std::string& envelope) {
+Result<base::NoteKey> key_behind(const Host& host, const std::string& node,
+                                 const std::string& envelope) {
   const auto current = host.node_note_key(node);
   const auto [begin, end] = host.cluster().former_keys().equal_range(node);
-  const auto signed_by = io::parse_envelope(envelope, "envelope");
+  const auto signed_by = verify::parse_envelope(envelope, "envelope");
   for (auto former = begin; former != end && signed_by; ++former) {
-    const std::string id = io::envelope_key_id(former->second.key());
+    const std::string id = verify::envelope_key_id(former->second.key());
     if (!signed_by->signatures.empty() && signed_by->signatures[0].key_id == id) {
       return former->second;
     }
   }
-  return current || begin == end ? current : Result<io::NoteKey>(std::prev(end)->second);
+  return current || begin == end ? current : Result<base::NoteKey>(std::prev(end)->second);
 }
 
 Result<EvidenceReplica> evidence_of(const Host& host, const JobRecord& job,
@@ -65,7 +65,7 @@ Result<EvidenceReplica> evidence_of(const Host& host, const JobRecord& job,
   const core::VirtualNode& node = host.cluster().nodes()[replica.node.value].node;
   std::string envelope;
   const std::string file = host.folder_of(job, replica) + "/reveal.json";
-  if (const auto text = io::read_file(file, longest_evidence)) {
+  if (const auto text = base::read_file(file, longest_evidence)) {
     if (auto reveal = protocol::parse_replica_reveal(*text, file))
       envelope = std::move(reveal->envelope);
   }
@@ -93,7 +93,7 @@ Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job)
   evidence.job = std::to_string(job.id.value);
   evidence.contract = job.plan.contract;
   evidence.contract_digest = job.plan.contract_digest;
-  evidence.policy = io::sha256(host.cluster().setup_text().file);
+  evidence.policy = base::sha256(host.cluster().setup_text().file);
   // Of two signed verdicts the later one counts.
   evidence.decided = job.revisions.empty() ? job.decided->time : job.revisions.back().time;
   evidence.assurance = assurance_of(job, job.canonical());
@@ -126,10 +126,10 @@ Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job)
 
 Result<void> EvidenceSource::add_receipts(JobEvidence& evidence) const {
   for (const std::uint64_t entry : entries_) {
-    auto proven = io::prove_entry(journal_, entry, checkpoint_);
+    auto proven = journal::prove_entry(journal_, entry, checkpoint_);
     if (!proven) return proven.error();
     evidence.receipts.push_back(
-        {.index = entry, .line = proven->line, .proof = io::to_text(proven->receipt)});
+        {.index = entry, .line = proven->line, .proof = journal::to_text(proven->receipt)});
   }
   return {};
 }
@@ -139,10 +139,10 @@ Result<MadeArchive> EvidenceSource::make() const {
   if (!result) return result.error();
   JobEvidence evidence = evidence_;
   if (auto added = add_receipts(evidence); !added) return added.error();
-  auto coordinator = io::read_key_file(coordinator_key_file_);
+  auto coordinator = base::read_key_file(coordinator_key_file_);
   if (!coordinator) return coordinator.error();
   const TemporaryFolder work(work_ + "/making.XXXXXX");
-  if (work.path().empty()) return io::system_error("create a directory in", work_, errno);
+  if (work.path().empty()) return base::system_error("create a directory in", work_, errno);
   auto archive = write_evidence_archive(
       evidence, {.outputs = result->directory, .tree = result->tree, .work = work.path()},
       *coordinator);
@@ -151,7 +151,7 @@ Result<MadeArchive> EvidenceSource::make() const {
   made.file.reset(::open(archive->path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
   struct stat found {};
   if (!made.file.is_open() || ::fstat(made.file.get(), &found) != 0) {
-    return io::system_error("open", archive->path, errno);
+    return base::system_error("open", archive->path, errno);
   }
   made.bytes = static_cast<std::uint64_t>(found.st_size);
   made.archive = std::move(*archive);

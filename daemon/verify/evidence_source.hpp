@@ -4,19 +4,19 @@
 #include <string>
 #include <vector>
 
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
 #include "daemon/host.hpp"
 #include "daemon/store/stored_result.hpp"
 #include "daemon/verify/evidence.hpp"
-#include "io/journal/checkpoint.hpp"
-#include "io/os/posix_file.hpp"
+#include "journal/checkpoint.hpp"
 
 namespace nexa::daemon {
 
 /// An archive that was made, and open, though its name is gone.
 struct MadeArchive {
   EvidenceArchive archive;
-  io::FileDescriptor file;
+  base::FileDescriptor file;
   std::uint64_t bytes = 0;
   std::string verifier;  ///< the coordinator's public key, as `nexa attest verify` takes it
 };
@@ -42,7 +42,7 @@ class EvidenceSource {
   std::string work_;  ///< below which a folder of its own is made
   std::string journal_;
   std::vector<std::uint64_t> entries_;
-  io::SignedCheckpoint checkpoint_;
+  journal::SignedCheckpoint checkpoint_;
   std::string coordinator_key_file_;
 };
 

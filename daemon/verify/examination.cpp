@@ -10,17 +10,17 @@
 #include <optional>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
+#include "base/tree/output_tree.hpp"
 #include "daemon/verify/printed_comparison.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
-#include "io/attest/dsse.hpp"
-#include "io/compare/output_comparer.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
-#include "io/tree/output_tree.hpp"
+#include "formats/job/output_patterns.hpp"
 #include "validator/commit.hpp"
+#include "verify/attest/dsse.hpp"
+#include "verify/compare/output_comparer.hpp"
 #include "worker/replica_folder.hpp"
 #include "worker/result_subjects.hpp"
 
@@ -34,26 +34,26 @@ constexpr std::size_t longest_reveal = std::size_t{8} << 20;
 /// Why the statement does not prove the result; nothing where it does.
 std::optional<std::string> fault_of_statement(const Examination& wanted,
                                               const protocol::ReplicaReveal& reveal,
-                                              const io::OutputTree& tree) {
-  const io::PublicKey key{wanted.node_key};
-  const auto envelope = io::parse_envelope(reveal.envelope, "envelope");
+                                              const base::OutputTree& tree) {
+  const base::PublicKey key{wanted.node_key};
+  const auto envelope = verify::parse_envelope(reveal.envelope, "envelope");
   if (!envelope) return "its statement is not a valid envelope: " + envelope.error().message;
-  const auto payload = io::verify_envelope(*envelope, std::span(&key, 1));
+  const auto payload = verify::verify_envelope(*envelope, std::span(&key, 1));
   if (!payload) return "its statement is not signed by the node's key";
-  const auto statement = io::parse_statement(*payload, "statement");
+  const auto statement = verify::parse_statement(*payload, "statement");
   if (!statement) return "its statement cannot be read: " + statement.error().message;
-  const auto* result = std::get_if<io::ResultAttestation>(&*statement);
+  const auto* result = std::get_if<verify::ResultAttestation>(&*statement);
   if (result == nullptr) return "its statement is not about a result";
   if (!(result->invocation == wanted.invocation)) {
-    return "its statement is about replica " + io::to_text(result->invocation) + " and not " +
-           io::to_text(wanted.invocation);
+    return "its statement is about replica " + verify::to_text(result->invocation) + " and not " +
+           verify::to_text(wanted.invocation);
   }
   if (!result->binding || !(*result->binding == wanted.binding)) {
     return "its statement was made for another contract or attempt";
   }
   if (result->node != wanted.node_uri) return "its statement is that of another node";
-  std::vector<io::OutputFile> files = worker::subjects_of(tree);
-  std::vector<io::OutputFile> stated = result->outputs;
+  std::vector<verify::OutputFile> files = worker::subjects_of(tree);
+  std::vector<verify::OutputFile> stated = result->outputs;
   std::sort(files.begin(), files.end());
   std::sort(stated.begin(), stated.end());
   if (files != stated) return "its statement does not match the uploaded files";
@@ -71,11 +71,11 @@ Result<void> make_durable(const std::string& folder) {
                              kind == std::filesystem::file_type::directory;
     if (has_content) paths.push_back(it->path().string());
   }
-  if (error) return io::system_error("list", folder, error.value());
+  if (error) return base::system_error("list", folder, error.value());
   for (const std::string& path : paths) {
-    const io::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
-    if (!file.is_open()) return io::system_error("open", path, errno);
-    if (::fsync(file.get()) != 0) return io::system_error("sync", path, errno);
+    const base::FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW));
+    if (!file.is_open()) return base::system_error("open", path, errno);
+    if (::fsync(file.get()) != 0) return base::system_error("sync", path, errno);
   }
   return {};
 }
@@ -87,14 +87,15 @@ std::uint64_t distance_in_ppm(double distance) {
 }
 
 /// What the outputs of two replicas are to each other, all comparators together.
-Result<ResultComparison> compare_with(io::compare::OutputComparer& comparer, const std::string& own,
-                                      const EarlierResult& earlier, const ResultStage& stage) {
+Result<ResultComparison> compare_with(verify::compare::OutputComparer& comparer,
+                                      const std::string& own, const EarlierResult& earlier,
+                                      const ResultStage& stage) {
   const auto paths = comparer.compare(stage.outputs_of(own), stage.outputs_of(earlier.folder),
-                                      io::compare::OutputComparer::Until::first_difference);
+                                      verify::compare::OutputComparer::Until::first_difference);
   if (!paths) return paths.error();
   ResultComparison found{
       .other = earlier.replica, .equal = true, .distance = 0, .lean_permille = 0, .reason = {}};
-  for (const io::compare::ComparedPath& path : *paths) {
+  for (const verify::compare::ComparedPath& path : *paths) {
     found.equal = path.outcome.equal;
     found.distance = std::max(found.distance, distance_in_ppm(path.outcome.distance));
     if (!path.outcome.reason.empty()) found.reason = path.name + ": " + path.outcome.reason;
@@ -110,18 +111,18 @@ Examined unproven(std::string problem) {
 
 Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   const std::string file = wanted.folder + "/reveal.json";
-  const auto text = io::read_file(file, longest_reveal);
+  const auto text = base::read_file(file, longest_reveal);
   if (!text) return text.error();
   const auto reveal = protocol::parse_replica_reveal(*text, file);
   if (!reveal) return unproven("its upload cannot be read: " + reveal.error().message);
-  const bool holds = validator::opens(io::sha256_of_parts, wanted.commitment,
+  const bool holds = validator::opens(base::sha256_of_parts, wanted.commitment,
                                       {.task = wanted.binding.contract,
                                        .node_key = wanted.node_key,
                                        .attempt = wanted.invocation.attempt},
                                       {.result = reveal->result, .salt = reveal->salt});
   if (!holds) return unproven("its result is not the one that it committed to");
   const auto tree =
-      io::job::hash_job_outputs(wanted.folder + "/outputs", wanted.outputs, wanted.files);
+      formats::job::hash_job_outputs(wanted.folder + "/outputs", wanted.outputs, wanted.files);
   // That this machine cannot read them well is no fault of theirs.
   const bool is_readable = tree || (tree.error().code != core::ErrorCode::io &&
                                     tree.error().code != core::ErrorCode::conflict);
@@ -139,7 +140,7 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
   examined.digest = tree->digest;
   examined.envelope = reveal->envelope;
   if (wanted.earlier.empty()) return examined;
-  io::compare::OutputComparer comparer(wanted.outputs, workplace_of(wanted));
+  verify::compare::OutputComparer comparer(wanted.outputs, workplace_of(wanted));
   for (const EarlierResult& earlier : wanted.earlier) {
     if (wanted.exact) break;
     auto comparison = compare_with(comparer, wanted.folder, earlier, stage);

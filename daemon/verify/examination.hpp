@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/ids.hpp"
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "protocol/replica_task.hpp"
@@ -32,8 +32,8 @@ struct Examination {
   std::string folder;  ///< of the replica, with `reveal.json` and `outputs/`
   core::Digest commitment;
   std::array<std::uint8_t, 32> node_key{};
-  io::Invocation invocation;
-  io::JobBinding binding;
+  verify::Invocation invocation;
+  verify::JobBinding binding;
   std::string node_uri;
   std::vector<core::JobOutput> outputs;  ///< comparators name their files by paths on this machine
   std::uint64_t files = 1'000'000;       ///< most entries of its outputs
@@ -46,7 +46,7 @@ struct Examination {
   std::vector<std::string> hosts{};
   bool has_several_tasks = false;
   bool marks_rounding = false;  ///< not under released rule sets
-  std::vector<io::SoftwareDirectory> software{};
+  std::vector<isolation::SoftwareDirectory> software{};
   friend bool operator==(const Examination&, const Examination&) = default;
 };
 

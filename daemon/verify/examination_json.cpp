@@ -1,15 +1,15 @@
 #include <nlohmann/json.hpp>
 
+#include "base/text/json_record.hpp"
+#include "base/text/strict_json.hpp"
 #include "daemon/store/fact_json.hpp"
 #include "daemon/verify/examination.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/strict_json.hpp"
 
 namespace nexa::daemon {
 namespace {
 
+using base::JsonRecord;
 using core::Result;
-using io::JsonRecord;
 
 const std::string examination_name = "examination";
 
@@ -34,10 +34,11 @@ void fields(JsonRecord& json, Examination& wanted) {
   if (json.has("marks_rounding", wanted.marks_rounding))
     json.field("marks_rounding", wanted.marks_rounding);
   if (json.has("software", !wanted.software.empty())) {
-    json.list("software", wanted.software, [](JsonRecord& item, io::SoftwareDirectory& directory) {
-      item.field("path", directory.path);
-      item.field("allowed", directory.allowed);
-    });
+    json.list("software", wanted.software,
+              [](JsonRecord& item, isolation::SoftwareDirectory& directory) {
+                item.field("path", directory.path);
+                item.field("allowed", directory.allowed);
+              });
   }
   std::size_t index = 0;
   json.list("outputs", wanted.outputs, [&](JsonRecord& item, core::JobOutput& output) {
@@ -66,11 +67,11 @@ void fields(JsonRecord& json, Examined& examined) {
 
 template <class Record>
 Result<Record> parse_record(std::string_view text) {
-  const auto document = io::parse_strict_json(text, examination_name);
+  const auto document = base::parse_strict_json(text, examination_name);
   if (!document) return document.error();
   Record record;
   const auto read =
-      io::read_json(*document, examination_name, [&](JsonRecord& json) { fields(json, record); });
+      base::read_json(*document, examination_name, [&](JsonRecord& json) { fields(json, record); });
   if (!read) return read.error();
   return record;
 }
@@ -78,11 +79,11 @@ Result<Record> parse_record(std::string_view text) {
 }  // namespace
 
 std::string to_json(const Examination& wanted) {
-  return io::write_json([&](JsonRecord& json) { fields(json, io::for_writing(wanted)); });
+  return base::write_json([&](JsonRecord& json) { fields(json, base::for_writing(wanted)); });
 }
 
 std::string to_json(const Examined& examined) {
-  return io::write_json([&](JsonRecord& json) { fields(json, io::for_writing(examined)); });
+  return base::write_json([&](JsonRecord& json) { fields(json, base::for_writing(examined)); });
 }
 
 Result<Examination> parse_examination(std::string_view text) {

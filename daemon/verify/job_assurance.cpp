@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "io/attest/assurance.hpp"
-#include "io/job/output_patterns.hpp"
+#include "formats/job/output_patterns.hpp"
+#include "verify/attest/assurance.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -80,11 +80,11 @@ core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica) {
   return {.level = core::AssuranceLevel::compared, .compared_with = others, .partial = partial};
 }
 
-std::vector<io::UnverifiedPart> unverified_parts(const core::JobDescription& job) {
+std::vector<verify::UnverifiedPart> unverified_parts(const core::JobDescription& job) {
   if (job.outputs.empty()) return {{"stdout", "all content; only the exit status is compared"}};
-  std::vector<io::UnverifiedPart> parts;
+  std::vector<verify::UnverifiedPart> parts;
   for (const core::JobOutput& output : job.outputs) {
-    std::string part = io::job::unverified_part(output);
+    std::string part = formats::job::unverified_part(output);
     if (!part.empty()) parts.push_back({output.path, std::move(part)});
   }
   return parts;
@@ -100,7 +100,7 @@ std::optional<core::Time> replaced_at(const JobRecord& job) {
 
 void add_assurance(nlohmann::ordered_json& json, const JobRecord& job) {
   if (!job.decided) return;
-  json["assurance"] = io::assurance_json(assurance_of(job, job.canonical()));
+  json["assurance"] = verify::assurance_json(assurance_of(job, job.canonical()));
   if (const auto time = replaced_at(job)) json["replaced_us"] = time->time_since_epoch().count();
 }
 

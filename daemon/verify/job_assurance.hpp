@@ -4,9 +4,9 @@
 #include <optional>
 #include <vector>
 
-#include "core/assurance.hpp"
+#include "core/model/assurance.hpp"
 #include "daemon/state/job_record.hpp"
-#include "io/attest/statement.hpp"
+#include "verify/attest/statement.hpp"
 
 // Pure functions of a job's record, so they also cover the jobs of earlier releases.
 
@@ -16,7 +16,7 @@ namespace nexa::daemon {
 core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica);
 
 /// What the job leaves out of the comparison.
-std::vector<io::UnverifiedPart> unverified_parts(const core::JobDescription& job);
+std::vector<verify::UnverifiedPart> unverified_parts(const core::JobDescription& job);
 
 /// When a revision last replaced the job's result by a different one.
 std::optional<core::Time> replaced_at(const JobRecord& job);

@@ -6,8 +6,8 @@
 #include <set>
 #include <sstream>
 
-#include "io/native/changes.hpp"
-#include "io/native/file_list.hpp"
+#include "isolation/native/changes.hpp"
+#include "isolation/native/file_list.hpp"
 
 namespace nexa::daemon {
 
@@ -20,13 +20,13 @@ using Json = nlohmann::ordered_json;
 Json compared_files(const std::string& outputs) {
   constexpr std::size_t most_names = 50;
   std::set<std::string> names;
-  if (const auto files = io::native::list_files(outputs)) {
+  if (const auto files = isolation::native::list_files(outputs)) {
     for (const auto& [name, entry] : *files) {
-      if (entry.kind == io::native::FileKind::file) names.insert(name);
+      if (entry.kind == isolation::native::FileKind::file) names.insert(name);
     }
   }
-  names.erase(io::native::digests_name);
-  std::ifstream digests(outputs + '/' + io::native::digests_name);
+  names.erase(isolation::native::digests_name);
+  std::ifstream digests(outputs + '/' + isolation::native::digests_name);
   for (std::string line; std::getline(digests, line);)
     names.insert(line.substr(0, line.rfind(": ")));
   Json json{{"files", Json::array()}, {"file_count", names.size()}};
@@ -39,8 +39,8 @@ Json compared_files(const std::string& outputs) {
 Json printed_differences(const std::string& first, const std::string& second) {
   constexpr std::size_t most_lines = 10;
   constexpr std::size_t longest_line = 200;
-  const bool order_differs =
-      first != second && io::native::sorted_lines(first) == io::native::sorted_lines(second);
+  const bool order_differs = first != second && isolation::native::sorted_lines(first) ==
+                                                    isolation::native::sorted_lines(second);
   Json lines = Json::array();
   std::uint64_t differing = 0;
   std::istringstream left(first);

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <string_view>
 
-#include "io/text/rfc3339.hpp"
-#include "io/text/values.hpp"
+#include "base/text/rfc3339.hpp"
+#include "base/text/values.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -111,7 +111,8 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
 }
 
 std::string until_text(core::Time time) {
-  return io::utc_text(core::Time{std::chrono::ceil<std::chrono::seconds>(time.time_since_epoch())});
+  return base::utc_text(
+      core::Time{std::chrono::ceil<std::chrono::seconds>(time.time_since_epoch())});
 }
 
 Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::string& viewer) {
@@ -138,7 +139,7 @@ Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::
     json["pardon"] = {{"time_us", screening.pardon->time.time_since_epoch().count()},
                       {"by", screening.pardon->by},
                       {"reason", screening.pardon->reason},
-                      {"refund", io::to_text(screening.pardon->refund)}};
+                      {"refund", base::to_text(screening.pardon->refund)}};
   }
   return json;
 }

@@ -4,8 +4,8 @@
 
 #include <set>
 
+#include "base/text/values.hpp"
 #include "daemon/verify/node_assessment.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::daemon {
 
@@ -40,7 +40,7 @@ void NodeLog::log_events(const NodeRecord& node, Logged& logged) {
   }
   if (current.pardon && (!before.pardon || before.pardon->time != current.pardon->time)) {
     spdlog::info("node {} is pardoned by {}, {} credits refunded: {}", node.node.name,
-                 current.pardon->by, io::to_text(current.pardon->refund), current.pardon->reason);
+                 current.pardon->by, base::to_text(current.pardon->refund), current.pardon->reason);
     before.pardon = current.pardon;
     logged.status = "ok";
     logged.evidence.clear();

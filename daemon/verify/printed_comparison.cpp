@@ -8,31 +8,31 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/posix_file.hpp"
+#include "base/os/read_file.hpp"
 #include "daemon/state/printed_difference.hpp"
 #include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
-#include "io/compare/diagnosis/diagnosis.hpp"
-#include "io/compare/output_comparer.hpp"
-#include "io/native/changes.hpp"
-#include "io/native/printed_output.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/posix_file.hpp"
-#include "io/os/read_file.hpp"
+#include "isolation/native/changes.hpp"
+#include "verify/compare/diagnosis/diagnosis.hpp"
+#include "verify/compare/output_comparer.hpp"
+#include "verify/compare/printed_output.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 using core::Result;
-using io::native::PrintedLines;
+using verify::compare::PrintedLines;
 
 std::string text_in_replica(const std::string& folder, const std::string& name) {
-  return io::read_file(folder + '/' + name, native_log_bytes).value_or(std::string());
+  return base::read_file(folder + '/' + name, native_log_bytes).value_or(std::string());
 }
 
 class PrintedComparison {
  public:
   PrintedComparison(const Examination& examination, Examined& examined, const core::JobOutput& rule,
-                    io::compare::LineFilter filter)
+                    base::LineFilter filter)
       : examination_(examination),
         examined_(examined),
         comparator_(rule.comparator),
@@ -57,23 +57,26 @@ class PrintedComparison {
  private:
   /// Whether the summary has the log because the script wrote no file that is compared.
   static bool is_only_printed(const std::string& folder) {
-    const std::string result = text_in_replica(folder + "/outputs", io::native::printed_name);
-    return !result.empty() && io::native::sorted_lines(result) ==
-                                  io::native::sorted_lines(text_in_replica(folder, "stdout"));
+    const std::string result =
+        text_in_replica(folder + "/outputs", isolation::native::printed_name);
+    return !result.empty() &&
+           isolation::native::sorted_lines(result) ==
+               isolation::native::sorted_lines(text_in_replica(folder, "stdout"));
   }
 
   /// There is no other result, so a line that differs in every replica is not excused.
   Result<void> compare_as_result() {
     std::vector<core::JobOutput> others = examination_.outputs;
-    std::erase_if(others, [](const auto& one) { return one.path == io::native::printed_name; });
-    others.push_back({.path = io::native::printed_name, .optional = true, .compare = false});
-    io::compare::OutputComparer comparer(others, workplace_of(examination_));
+    std::erase_if(others,
+                  [](const auto& one) { return one.path == isolation::native::printed_name; });
+    others.push_back({.path = isolation::native::printed_name, .optional = true, .compare = false});
+    verify::compare::OutputComparer comparer(others, workplace_of(examination_));
     for (std::size_t i = 0; i < examination_.earlier.size(); ++i) {
       const std::string& folder = examination_.earlier[i].folder;
       ResultComparison& comparison = examined_.comparisons[i];
       if (comparison.equal || !is_only_printed(folder)) continue;
       const auto paths = comparer.compare(examination_.folder + "/outputs", folder + "/outputs",
-                                          io::compare::OutputComparer::Until::first_difference);
+                                          verify::compare::OutputComparer::Until::first_difference);
       if (!paths) return paths.error();
       if (!paths->empty() && !paths->back().outcome.equal) continue;
       PrintedLines own = masked_lines(log_, masks_);
@@ -100,7 +103,7 @@ class PrintedComparison {
     }
     if (std::count(texts.begin(), texts.end(), log_) == std::ssize(texts)) return {};
     texts.push_back(log_);
-    io::native::align_cut_logs(texts, native_log_bytes);
+    verify::compare::align_cut_logs(texts, native_log_bytes);
     std::vector<PrintedLines> logs;
     for (const std::string& text : texts) {
       PrintedLines lines = masked_lines(text, masks_);
@@ -110,7 +113,7 @@ class PrintedComparison {
       });
       logs.push_back(close == logs.end() ? std::move(lines) : PrintedLines(*close));
     }
-    logs = io::native::decisive_lines(std::move(logs));
+    logs = verify::compare::decisive_lines(std::move(logs));
     for (std::size_t i = 0; i < agreeing.size(); ++i) {
       if (are_equivalent(logs[i], logs.back())) continue;
       set(*agreeing[i], false);
@@ -133,8 +136,8 @@ class PrintedComparison {
     const auto write = [](const std::string& directory, const PrintedLines& lines) {
       std::string text;
       for (const std::string& line : lines) text += line + '\n';
-      return io::make_folder(directory) &&
-             io::write_file(directory + '/' + io::native::printed_name, text);
+      return base::make_folder(directory) &&
+             base::write_file(directory + '/' + isolation::native::printed_name, text);
     };
     const bool holds = write(first, left) && write(second, right) && judge(first, second);
     std::error_code ignored;
@@ -147,7 +150,8 @@ class PrintedComparison {
   [[nodiscard]] core::JobOutput log_rules() const {
     const bool reads_text = comparator_.starts_with("absrel") || comparator_.starts_with("ulp") ||
                             comparator_.starts_with("content");
-    return {.path = io::native::printed_name, .comparator = reads_text ? comparator_ : "exact"};
+    return {.path = isolation::native::printed_name,
+            .comparator = reads_text ? comparator_ : "exact"};
   }
 
   /// Equal, or within the job's tolerance.
@@ -155,8 +159,8 @@ class PrintedComparison {
     if (left == right) return true;
     if (log_rules().comparator == "exact") return false;
     return as_files(left, right, [this](const std::string& a, const std::string& b) {
-      const auto paths = io::compare::OutputComparer({log_rules()}, examination_.folder)
-                             .compare(a, b, io::compare::OutputComparer::Until::end);
+      const auto paths = verify::compare::OutputComparer({log_rules()}, examination_.folder)
+                             .compare(a, b, verify::compare::OutputComparer::Until::end);
       return paths && paths->size() == 1 && paths->front().outcome.equal;
     });
   }
@@ -164,15 +168,15 @@ class PrintedComparison {
   [[nodiscard]] bool differ_by_rounding(const PrintedLines& left, const PrintedLines& right) const {
     return examination_.marks_rounding &&
            as_files(left, right, [this](const std::string& a, const std::string& b) {
-             return io::compare::closeness_of({log_rules()}, a, b, examination_.folder) ==
-                    io::compare::Closeness::rounding;
+             return verify::compare::closeness_of({log_rules()}, a, b, examination_.folder) ==
+                    verify::compare::Closeness::rounding;
            });
   }
 
   const Examination& examination_;
   Examined& examined_;
   std::string comparator_;
-  io::native::PrintedMasks masks_;
+  verify::compare::PrintedMasks masks_;
   std::string log_;
 };
 
@@ -180,9 +184,9 @@ class PrintedComparison {
 
 Result<void> compare_printed(const Examination& examination, Examined& examined) {
   const core::JobOutput* const rule =
-      io::native::comparing_rule(examination.outputs, io::native::printed_name);
+      isolation::native::comparing_rule(examination.outputs, isolation::native::printed_name);
   if (examination.hosts.empty() || rule == nullptr) return {};
-  auto filter = io::compare::LineFilter::compile(rule->ignore_lines);
+  auto filter = base::LineFilter::compile(rule->ignore_lines);
   if (!filter) return filter.error();
   return PrintedComparison(examination, examined, *rule, std::move(*filter)).run();
 }

@@ -12,17 +12,17 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/read_file.hpp"
 #include "daemon/host.hpp"
 #include "daemon/state/printed_difference.hpp"
 #include "daemon/verify/job_assurance.hpp"
 #include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
-#include "io/compare/archive_reader.hpp"
-#include "io/compare/diagnosis/diagnosis.hpp"
-#include "io/compare/result_tree.hpp"
-#include "io/job/output_patterns.hpp"
-#include "io/os/read_file.hpp"
+#include "formats/job/output_patterns.hpp"
+#include "verify/compare/archive_reader.hpp"
+#include "verify/compare/diagnosis/diagnosis.hpp"
+#include "verify/compare/result_tree.hpp"
 #include "worker/replica_folder.hpp"
 
 namespace nexa::daemon {
@@ -39,7 +39,7 @@ std::string findings_text(const Json& findings) {
 
 /// Null if the replica has none.
 Json read_findings(const std::string& folder) {
-  const auto text = io::read_file(folder + "/findings.json", longest_findings);
+  const auto text = base::read_file(folder + "/findings.json", longest_findings);
   Json findings = text ? Json::parse(*text, nullptr, false) : Json();
   return findings.is_object() ? findings : Json();
 }
@@ -47,7 +47,7 @@ Json read_findings(const std::string& folder) {
 /// The last line of a replica's standard error that is not blank; empty if there is none.
 std::string last_error_line(const std::string& folder) {
   constexpr off_t tail_bytes = 300;
-  const io::FileDescriptor file(
+  const base::FileDescriptor file(
       ::open((folder + "/stderr").c_str(), O_RDONLY | O_NOFOLLOW | O_CLOEXEC));
   const off_t size = file.is_open() ? ::lseek(file.get(), 0, SEEK_END) : 0;
   if (size <= 0) return {};
@@ -58,17 +58,17 @@ std::string last_error_line(const std::string& folder) {
 }
 
 /// `fails | gzip > out.gz` leaves a few bytes that unpack to nothing.
-bool is_empty_output(const std::string& path, io::compare::EntryKind kind) {
+bool is_empty_output(const std::string& path, verify::compare::EntryKind kind) {
   constexpr std::uintmax_t largest_empty_archive = 64;
   std::error_code error;
-  if (kind == io::compare::EntryKind::link) return false;
+  if (kind == verify::compare::EntryKind::link) return false;
   if (std::filesystem::is_empty(path, error)) return true;
   if (std::filesystem::file_size(path, error) > largest_empty_archive) return false;
-  const auto packing = io::compare::packing_of(path);
+  const auto packing = verify::compare::packing_of(path);
   if (!packing || packing->empty()) return false;
   // The first byte of data ends the pass with an error.
-  return io::compare::read_archive_members(
-             path, {.member = [](const io::compare::ArchiveMember&) { return true; },
+  return verify::compare::read_archive_members(
+             path, {.member = [](const verify::compare::ArchiveMember&) { return true; },
                     .data = [](std::string_view bytes) -> core::Result<void> {
                       if (bytes.empty()) return {};
                       return core::Error();
@@ -79,12 +79,12 @@ bool is_empty_output(const std::string& path, io::compare::EntryKind kind) {
 /// The first compared output that is empty; an empty text if there is none.
 std::string first_empty_output(const Examination& examination) {
   const std::string directory = examination.folder + "/outputs";
-  const auto entries = io::compare::list_tree(directory);
+  const auto entries = verify::compare::list_tree(directory);
   if (!entries) return {};
   for (const auto& [name, kind] : *entries) {
-    const auto match = io::job::output_for(examination.outputs, name);
+    const auto match = formats::job::output_for(examination.outputs, name);
     if (!match || !examination.outputs[match->index].compare) continue;
-    if (kind == io::compare::EntryKind::folder && !match->is_root) continue;
+    if (kind == verify::compare::EntryKind::folder && !match->is_root) continue;
     if (is_empty_output(directory + '/' + name, kind)) return name;
   }
   return {};
@@ -107,7 +107,7 @@ bool differs_only_in_print(const Examined& examined, const EarlierResult& earlie
 
 Json printed_against(const Examination& examination, const EarlierResult& earlier) {
   const auto log_in = [](const std::string& folder) {
-    return io::read_file(folder + "/stdout", native_log_bytes).value_or(std::string());
+    return base::read_file(folder + "/stdout", native_log_bytes).value_or(std::string());
   };
   Json printed = printed_differences(log_in(earlier.folder), log_in(examination.folder));
   printed["replicas"] = {earlier.replica.value, examination.invocation.replica};
@@ -149,11 +149,11 @@ Json native_verdict(const Host& host, const JobRecord& job) {
 }
 
 /// The latest results that differ from the examined one and from each other.
-std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& examination,
-                                                             const Examined& examined,
-                                                             const ResultStage& stage) {
+std::vector<verify::compare::ReplicaOutputs> disagreeing_results(const Examination& examination,
+                                                                 const Examined& examined,
+                                                                 const ResultStage& stage) {
   constexpr std::size_t most_results = 3;
-  std::vector<io::compare::ReplicaOutputs> others;
+  std::vector<verify::compare::ReplicaOutputs> others;
   std::set<core::Digest> seen;
   std::optional<std::ptrdiff_t> unlike;
   for (const EarlierResult& earlier : examination.earlier) {
@@ -170,17 +170,17 @@ std::vector<io::compare::ReplicaOutputs> disagreeing_results(const Examination& 
 }
 
 /// If no hint covers another host class, as for a chaotic model, it covers the examined one.
-core::Result<io::compare::Diagnosis> diagnose_classes(
-    const Examination& examination, const std::vector<io::compare::ReplicaOutputs>& others,
+core::Result<verify::compare::Diagnosis> diagnose_classes(
+    const Examination& examination, const std::vector<verify::compare::ReplicaOutputs>& others,
     const ResultStage& stage) {
-  const auto diagnose = [&](const std::vector<io::compare::ReplicaOutputs>& against) {
-    return io::compare::diagnose(
+  const auto diagnose = [&](const std::vector<verify::compare::ReplicaOutputs>& against) {
+    return verify::compare::diagnose(
         examination.outputs, against,
         {examination.invocation.replica, stage.outputs_of(examination.folder)},
         workplace_of(examination), std::time(nullptr));
   };
   auto whole = diagnose(others);
-  std::vector<io::compare::ReplicaOutputs> alike = others;
+  std::vector<verify::compare::ReplicaOutputs> alike = others;
   for (const EarlierResult& earlier : examination.earlier) {
     std::erase_if(alike, [&](const auto& one) {
       return earlier.is_of_other_class && one.replica == earlier.replica.value;
@@ -195,7 +195,7 @@ core::Result<io::compare::Diagnosis> diagnose_classes(
 }
 
 core::Result<Json> diagnosis_of(const Examination& examination,
-                                const std::vector<io::compare::ReplicaOutputs>& others,
+                                const std::vector<verify::compare::ReplicaOutputs>& others,
                                 const ResultStage& stage) {
   const auto diagnosis = diagnose_classes(examination, others, stage);
   if (!diagnosis) return diagnosis.error();
@@ -203,7 +203,7 @@ core::Result<Json> diagnosis_of(const Examination& examination,
   for (const auto& [output, comparator] : examination.submitted_comparators) {
     if (output < submitted.size()) submitted[output].comparator = comparator;
   }
-  Json json = io::compare::to_json(*diagnosis, submitted);
+  Json json = verify::compare::to_json(*diagnosis, submitted);
   for (std::size_t most = 500; most > 0 && findings_text(json).size() > longest_findings / 2;
        most /= 2) {
     for (const char* list : {"differing", "agreeing", "uncompared"}) {
@@ -277,7 +277,7 @@ void add_host_classes(Json& verdict, const Host& host, const JobRecord& job) {
 core::Result<void> write_findings(const Examination& examination, const Examined& examined,
                                   const ResultStage& stage) {
   Json findings;
-  if (io::job::output_for(examination.outputs, ".")) {
+  if (formats::job::output_for(examination.outputs, ".")) {
     findings["native"] = native_findings(examination, examined);
   }
   if (Json printed = disputed_lines(examination, examined); !printed.is_null()) {
@@ -323,7 +323,7 @@ void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
   if (Json warnings = verdict_warnings(host, job); !warnings.empty()) {
     verdict["warnings"] = std::move(warnings);
   }
-  for (const io::UnverifiedPart& one : unverified_parts(job.description)) {
+  for (const verify::UnverifiedPart& one : unverified_parts(job.description)) {
     verdict["unverified"].push_back({{"path", one.path}, {"part", one.part}});
   }
 }

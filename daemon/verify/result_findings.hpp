@@ -15,7 +15,7 @@ class Host;
 
 /// Diagnoses why a proven result differs from earlier ones, and looks for signs of a failure that
 /// the script has hidden. Writes no file if there is nothing to report. Errors: `io`, and those of
-/// `io::compare::diagnose`.
+/// `verify::compare::diagnose`.
 core::Result<void> write_findings(const Examination& examination, const Examined& examined,
                                   const ResultStage& stage);
 

@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "io/os/posix_file.hpp"
-#include "io/sandbox/job_stage.hpp"
+#include "base/os/posix_file.hpp"
+#include "isolation/sandbox/job_stage.hpp"
 #include "validator/compare/comparator.hpp"
 
 namespace nexa::daemon {
@@ -45,7 +45,7 @@ Result<void> make_readable(const std::string& folder) {
        !error && it != fs::recursive_directory_iterator(); it.increment(error)) {
     open_up(it->path(), it->symlink_status().type());
   }
-  if (error) return io::system_error("give comparators access to", folder, error.value());
+  if (error) return base::system_error("give comparators access to", folder, error.value());
   return {};
 }
 
@@ -56,7 +56,7 @@ Result<ResultStage> ResultStage::enter(const Examination& examination) {
   if (::geteuid() != 0 || !program_compares(examination)) return stage;
   std::vector<std::string> folders{examination.folder};
   for (const EarlierResult& earlier : examination.earlier) folders.push_back(earlier.folder);
-  io::StagePlan plan;
+  isolation::StagePlan plan;
   for (const std::string& folder : folders) {
     const std::string outputs = folder + "/outputs";
     std::error_code ignored;
@@ -71,9 +71,9 @@ Result<ResultStage> ResultStage::enter(const Examination& examination) {
     const auto* script = read ? std::get_if<validator::compare::ScriptParameters>(&*read) : nullptr;
     if (script != nullptr) plan.used.push_back(script->path);
   }
-  const auto made = io::JobStage::enter(plan);
+  const auto made = isolation::JobStage::enter(plan);
   if (!made) return made.error();
-  for (const io::JobStage::Binding& binding : made->bindings()) {
+  for (const isolation::JobStage::Binding& binding : made->bindings()) {
     constexpr std::string_view inside = "/input/";
     if (!binding.inside.starts_with(inside)) continue;
     stage.places_[binding.inside.substr(inside.size())] = binding.source;

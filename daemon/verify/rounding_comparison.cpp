@@ -7,11 +7,11 @@
 #include <map>
 #include <system_error>
 
+#include "base/os/read_file.hpp"
 #include "daemon/state/printed_difference.hpp"
 #include "daemon/verify/result_stage.hpp"
-#include "io/compare/diagnosis/diagnosis.hpp"
-#include "io/native/changes.hpp"
-#include "io/os/read_file.hpp"
+#include "isolation/native/changes.hpp"
+#include "verify/compare/diagnosis/diagnosis.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -30,7 +30,8 @@ bool can_anybody_enter(std::filesystem::path directory) {
 std::string names_of_large_files(const std::string& outputs) {
   constexpr std::size_t longest_list = std::size_t{64} << 20;
   const std::string list =
-      io::read_file(outputs + '/' + io::native::digests_name, longest_list).value_or(std::string());
+      base::read_file(outputs + '/' + isolation::native::digests_name, longest_list)
+          .value_or(std::string());
   std::string names;
   for (std::string_view rest = list; !rest.empty();) {
     const std::string_view line = rest.substr(0, rest.find('\n'));
@@ -45,9 +46,9 @@ enum class Distance : std::uint8_t { far, rounding, unknown };
 
 Distance distance_between(const Examination& examination, const std::string& own,
                           const std::string& other, bool is_of_other_class) {
-  using io::compare::Closeness;
+  using verify::compare::Closeness;
   const auto closeness_under = [&](const std::vector<core::JobOutput>& outputs) {
-    return io::compare::closeness_of(outputs, own, other, workplace_of(examination));
+    return verify::compare::closeness_of(outputs, own, other, workplace_of(examination));
   };
   std::vector<core::JobOutput> outputs = examination.outputs;
   if (closeness_under(outputs) == Closeness::rounding) return Distance::rounding;
@@ -55,16 +56,16 @@ Distance distance_between(const Examination& examination, const std::string& own
   const std::string large =
       is_of_other_class && !examination.hosts.empty() ? names_of_large_files(own) : "";
   if (large.empty() || large != names_of_large_files(other)) return Distance::far;
-  outputs.push_back({.path = io::native::digests_name, .optional = true, .compare = false});
+  outputs.push_back({.path = isolation::native::digests_name, .optional = true, .compare = false});
   return closeness_under(outputs) == Closeness::far ? Distance::far : Distance::unknown;
 }
 
 }  // namespace
 
-io::compare::Workplace workplace_of(const Examination& examination) {
-  io::compare::Workplace workplace(examination.folder);
-  for (const io::SoftwareDirectory& software : examination.software) {
-    const auto opened = io::open_software(software, {examination.folder});
+verify::compare::Workplace workplace_of(const Examination& examination) {
+  verify::compare::Workplace workplace(examination.folder);
+  for (const isolation::SoftwareDirectory& software : examination.software) {
+    const auto opened = isolation::open_software(software, {examination.folder});
     if (opened && (::geteuid() != 0 || can_anybody_enter(opened->real_path))) {
       workplace.software.push_back(software.path);
     }

@@ -10,9 +10,9 @@
 #include <memory>
 #include <utility>
 
+#include "base/crypto/secrets.hpp"
 #include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
-#include "io/crypto/secrets.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -23,10 +23,10 @@ using core::Result;
 constexpr core::Duration pause_after_failed_control = core::seconds(10);
 constexpr core::Duration default_retest = core::seconds(10);
 
-Result<io::NamedControl> prepare_builtin(const std::optional<SweepPlan>& sweep) {
+Result<formats::NamedControl> prepare_builtin(const std::optional<SweepPlan>& sweep) {
   core::Digest seed;
   if (::getrandom(seed.bytes.data(), seed.bytes.size(), 0) != std::ssize(seed.bytes)) {
-    return io::system_error("read", "random bytes", errno);
+    return base::system_error("read", "random bytes", errno);
   }
   // Twice, so that a transient fault of this machine cannot convict a node.
   const core::Digest answer = protocol::builtin_control_answer(seed);
@@ -34,7 +34,8 @@ Result<io::NamedControl> prepare_builtin(const std::optional<SweepPlan>& sweep) 
     return core::make_error(core::ErrorCode::corrupt,
                             "this machine computed two different answers; check its hardware");
   }
-  io::NamedControl control{.file = {}, .job = protocol::builtin_control(seed), .answer = answer};
+  formats::NamedControl control{
+      .file = {}, .job = protocol::builtin_control(seed), .answer = answer};
   if (sweep) {
     control.job = protocol::sweep_control(seed, sweep->duration);
     control.job.name = sweep->name;
@@ -42,19 +43,21 @@ Result<io::NamedControl> prepare_builtin(const std::optional<SweepPlan>& sweep) 
   return control;
 }
 
-Result<void> cache_control_inputs(const core::JobDescription& job, const io::ContentCache& cache) {
+Result<void> cache_control_inputs(const core::JobDescription& job,
+                                  const base::ContentCache& cache) {
   for (const core::JobInput& input : job.inputs) {
     if (cache.find(*input.sha256)) continue;
-    const io::FileDescriptor file(::open(input.source.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-    if (!file.is_open()) return io::system_error("open", input.source, errno);
+    const base::FileDescriptor file(
+        ::open(input.source.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    if (!file.is_open()) return base::system_error("open", input.source, errno);
     if (auto added = cache.add(file, UINT64_MAX, input.sha256); !added) return added.error();
   }
   return {};
 }
 
-Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& named,
-                                         const std::optional<SweepPlan>& sweep,
-                                         const io::ContentCache& cache) {
+Result<formats::NamedControl> prepare_control(const std::optional<formats::NamedControl>& named,
+                                              const std::optional<SweepPlan>& sweep,
+                                              const base::ContentCache& cache) {
   if (!named) return prepare_builtin(sweep);
   const auto cached = cache_control_inputs(named->job, cache);
   if (cached) return *named;
@@ -62,13 +65,14 @@ Result<io::NamedControl> prepare_control(const std::optional<io::NamedControl>& 
   return prepare_builtin(sweep);
 }
 
-io::NamedControl tier_check_for(const NodeRecord& node, const io::AgentSettings& settings) {
+formats::NamedControl tier_check_for(const NodeRecord& node,
+                                     const formats::AgentSettings& settings) {
   constexpr int patience = 60;  // a slow machine only loses the tier, and is not at fault
   const std::uint64_t per_millisecond = node.agent->claimed_tier == "hpc"
                                             ? settings.check_rates.hpc
                                             : settings.check_rates.consumer_gpu;
   auto [job, answer] = protocol::timed_control(
-      io::random_digest(),
+      base::random_digest(),
       per_millisecond * static_cast<std::uint64_t>(settings.check_time.count() / 1000));
   job.resources.cores = node.spec.capacity.cores;
   job.time_limit = std::max(job.time_limit, settings.check_time * patience);
@@ -88,14 +92,14 @@ bool fits_node(const core::JobDescription& job, const NodeRecord& node, const Ti
 
 /// Job files and built-in kernels take turns on each node: a node can recognize the kernels, and it
 /// can remember the answer to a job file.
-std::optional<io::NamedControl> Screener::named_control_for(const NodeRecord& node) {
+std::optional<formats::NamedControl> Screener::named_control_for(const NodeRecord& node) {
   const Cluster& cluster = host_.cluster();
   const NodeScreening& past = node.screening;
   if ((past.passed + past.failed + past.inconclusive) % 2 != 0) return std::nullopt;
   const auto standing = cluster.coordinator().validator().standing(node.id);
   const bool is_suspect = standing && standing->attribution.suspect;
-  std::vector<const io::NamedControl*> usable;
-  for (const io::NamedControl& control : named_) {
+  std::vector<const formats::NamedControl*> usable;
+  for (const formats::NamedControl& control : named_) {
     // A suspect needs a job that it can fail.
     if (is_suspect && !cluster.controls().confirmed.contains(control.answer)) continue;
     if (fits_node(control.job, node, cluster.tiers())) usable.push_back(&control);
@@ -106,7 +110,7 @@ std::optional<io::NamedControl> Screener::named_control_for(const NodeRecord& no
 
 /// Nothing where the kernels run once, as they do on virtual nodes without a `screening` section.
 std::optional<SweepPlan> Screener::sweep_for(const NodeRecord& node) {
-  const io::ClusterFile& setup = host_.cluster().setup();
+  const formats::ClusterFile& setup = host_.cluster().setup();
   if (!setup.slurm && !setup.screening) return std::nullopt;
   const bool is_periodic = setup.screening && setup.screening->is_periodic();
   const core::Duration full = is_periodic ? setup.screening->duration() : core::Duration{};
@@ -145,7 +149,7 @@ void Screener::advance() {
                                  tier_check_for(agent, host_.cluster().setup().agents));
                         });
   }
-  const auto prepared = std::make_shared<std::optional<Result<io::NamedControl>>>();
+  const auto prepared = std::make_shared<std::optional<Result<formats::NamedControl>>>();
   const bool must_sweep =
       schedule_.is_due(node.id) || node.screening.fence.stage == FenceStage::testing;
   workers_.run([prepared, named = must_sweep ? std::nullopt : named_control_for(node),
@@ -153,14 +157,14 @@ void Screener::advance() {
                 cache = host_.cache()] { prepared->emplace(prepare_control(named, sweep, cache)); },
                [this, prepared, name = node.node.name] {
                  is_preparing_ = false;
-                 Result<io::NamedControl>& control = **prepared;
+                 Result<formats::NamedControl>& control = **prepared;
                  if (control) return submit(name, std::move(*control));
                  spdlog::error("cannot prepare a control job: {}", control.error().message);
                  retry_at_ = host_.now() + pause_after_failed_control;
                });
 }
 
-void Screener::submit(const std::string& node, io::NamedControl control) {
+void Screener::submit(const std::string& node, formats::NamedControl control) {
   const ControlAsked fact{.job = host_.cluster().next_job(),
                           .node = node,
                           .user = host_.cluster().setup().controls.user,

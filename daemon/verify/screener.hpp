@@ -5,12 +5,12 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/workers.hpp"
 #include "core/result.hpp"
 #include "daemon/host.hpp"
 #include "daemon/verify/node_log.hpp"
 #include "daemon/verify/screening_schedule.hpp"
-#include "io/config/cluster_controls.hpp"
-#include "io/os/workers.hpp"
+#include "formats/config/cluster_controls.hpp"
 
 namespace nexa::daemon {
 
@@ -26,10 +26,10 @@ struct SweepPlan {
 class Screener {
  public:
   /// Both must outlive this, and `workers` must not complete any work after its end.
-  Screener(Host& host, io::Workers& workers) : host_(host), workers_(workers) {}
+  Screener(Host& host, base::Workers& workers) : host_(host), workers_(workers) {}
 
   /// The operator's job files, used from now on.
-  void use(std::vector<io::NamedControl> named) { named_ = std::move(named); }
+  void use(std::vector<formats::NamedControl> named) { named_ = std::move(named); }
 
   /// Logs what has changed about nodes, requests the periodic screenings that are due, and starts
   /// to prepare the next control job.
@@ -41,15 +41,15 @@ class Screener {
   [[nodiscard]] bool is_busy() const;
 
  private:
-  [[nodiscard]] std::optional<io::NamedControl> named_control_for(const NodeRecord& node);
+  [[nodiscard]] std::optional<formats::NamedControl> named_control_for(const NodeRecord& node);
   [[nodiscard]] std::optional<SweepPlan> sweep_for(const NodeRecord& node);
-  void submit(const std::string& node, io::NamedControl control);
+  void submit(const std::string& node, formats::NamedControl control);
 
   Host& host_;
-  io::Workers& workers_;
+  base::Workers& workers_;
   NodeLog log_;
   ScreeningSchedule schedule_{host_};
-  std::vector<io::NamedControl> named_;
+  std::vector<formats::NamedControl> named_;
   std::size_t turn_ = 0;
   bool is_preparing_ = false;
   core::Time retry_at_{};

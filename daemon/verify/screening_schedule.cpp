@@ -23,15 +23,15 @@ bool is_in_any(const SlurmNode& node, const std::vector<std::string>& partitions
 }  // namespace
 
 std::optional<core::Duration> ScreeningSchedule::until_next_event() const {
-  const io::ClusterFile& setup = host_.cluster().setup();
+  const formats::ClusterFile& setup = host_.cluster().setup();
   if (!setup.screening && !setup.slurm) return std::nullopt;
   return std::max(next_pass_ - host_.now(), core::Duration{});
 }
 
 void ScreeningSchedule::advance() {
   const Cluster& cluster = host_.cluster();
-  const io::ScreeningSettings settings =
-      cluster.setup().screening.value_or(io::ScreeningSettings{});
+  const formats::ScreeningSettings settings =
+      cluster.setup().screening.value_or(formats::ScreeningSettings{});
   const core::Duration interval = std::min(settings.check_interval(), longest_between_passes);
   next_pass_ = std::min(next_pass_, host_.now() + interval);  // the file may have changed
   if (host_.now() < next_pass_) return;
@@ -70,7 +70,7 @@ std::set<core::NodeId> ScreeningSchedule::cancel_waiting_screenings(core::Durati
 }
 
 void ScreeningSchedule::request_if_due(const NodeRecord& node,
-                                       const io::ScreeningSettings& settings) {
+                                       const formats::ScreeningSettings& settings) {
   if (node.removed || node.drained || node.quarantine) return;
   if (node.agent && !node.agent->takes_work()) return;
   const auto requested = requested_.find(node.id);

@@ -23,7 +23,7 @@ class ScreeningSchedule {
   bool take(core::NodeId node) { return due_.erase(node) != 0; }
 
  private:
-  void request_if_due(const NodeRecord& node, const io::ScreeningSettings& settings);
+  void request_if_due(const NodeRecord& node, const formats::ScreeningSettings& settings);
   /// Returns the nodes that have an open control job and are not drained by nexad.
   std::set<core::NodeId> cancel_waiting_screenings(core::Duration longest_wait);
 

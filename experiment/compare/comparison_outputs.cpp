@@ -7,11 +7,11 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "base/text/plain_text.hpp"
+#include "base/text/words.hpp"
 #include "experiment/run/sim_summary.hpp"
-#include "io/results/report_json.hpp"
-#include "io/results/report_template.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/words.hpp"
+#include "formats/results/report_json.hpp"
+#include "formats/results/report_template.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -44,7 +44,7 @@ std::vector<std::string> cells_of(const PairedDifference& row, std::string_view 
               : "-"};
 }
 
-std::vector<io::ReportTable> tables_of(const VariantResult& variant) {
+std::vector<formats::ReportTable> tables_of(const VariantResult& variant) {
   static const std::map<std::string, std::string> labels{
       {"wait_s.mean", "mean wait"},
       {"wait_s.p95", "p95 wait"},
@@ -59,17 +59,17 @@ std::vector<io::ReportTable> tables_of(const VariantResult& variant) {
       {"validation.copies_per_job", "replicas per job"},
       {"validation.wrong_accepted", "wrong results accepted"},
       {"credits.cost_per_valid_result", "cost per valid result"}};
-  std::vector<io::ReportTable> tables{
+  std::vector<formats::ReportTable> tables{
       {"All jobs", {"", "baseline", "variant", "difference", "95 % interval"}, {}}};
   for (const PairedDifference& metric : variant.metrics) {
     auto& row = tables.front().rows.emplace_back(cells_of(metric, metric.name));
     row.insert(row.begin(), labels.at(metric.name));
   }
   for (const auto& [name, groups] : variant.waits) {
-    io::ReportTable table{fmt::format("Mean wait by {}", name),
-                          {fmt::format("wait by {}", name), "jobs", "baseline", "variant",
-                           "difference", "95 % interval", ""},
-                          {}};
+    formats::ReportTable table{fmt::format("Mean wait by {}", name),
+                               {fmt::format("wait by {}", name), "jobs", "baseline", "variant",
+                                "difference", "95 % interval", ""},
+                               {}};
     for (const PairedDifference& group : groups) {
       auto& row = table.rows.emplace_back(cells_of(group, "wait_s"));
       row.insert(row.begin(), {group.name, std::to_string(group.jobs)});
@@ -83,9 +83,10 @@ std::vector<io::ReportTable> tables_of(const VariantResult& variant) {
   return tables;
 }
 
-std::vector<io::ReportFact> facts_of(const VariantComparison& comparison) {
-  std::vector<io::ReportFact> facts{
-      {"workload", fmt::format("{}, {}", comparison.workload, io::counted(comparison.jobs, "job"))},
+std::vector<formats::ReportFact> facts_of(const VariantComparison& comparison) {
+  std::vector<formats::ReportFact> facts{
+      {"workload",
+       fmt::format("{}, {}", comparison.workload, base::counted(comparison.jobs, "job"))},
       {"baseline", fmt::format("{}, policy {}", comparison.baseline, comparison.policy)},
       {"seeds", std::to_string(comparison.seeds)},
       {"intervals", "mean waits: across periods of the workload; other rows: across seeds"}};
@@ -107,12 +108,12 @@ ComparisonJson json_of(const PairedDifference& row) {
 std::string to_text(const VariantComparison& comparison) {
   constexpr std::size_t most_rows = 10;
   std::string text;
-  for (const io::ReportFact& fact : facts_of(comparison))
-    text += io::labelled_line(fact.label, io::plain_line(fact.value));
+  for (const formats::ReportFact& fact : facts_of(comparison))
+    text += base::labelled_line(fact.label, base::plain_line(fact.value));
   for (const VariantResult& variant : comparison.variants) {
-    text += fmt::format("\n== {}, policy {}\n", io::plain_line(variant.name), variant.policy);
-    for (const io::ReportTable& table : tables_of(variant))
-      text += '\n' + io::to_text(table, most_rows);
+    text += fmt::format("\n== {}, policy {}\n", base::plain_line(variant.name), variant.policy);
+    for (const formats::ReportTable& table : tables_of(variant))
+      text += '\n' + formats::to_text(table, most_rows);
   }
   return text;
 }
@@ -143,21 +144,21 @@ std::string to_json(const VariantComparison& comparison) {
 }
 
 std::string to_page(const VariantComparison& comparison, const std::string& command_line) {
-  using PageJson = decltype(io::tables_json({}));
+  using PageJson = decltype(formats::tables_json({}));
   PageJson document{{"schema", "nexa.comparison_page/1"}, {"title", comparison.workload}};
-  std::vector<io::ReportFact> facts = facts_of(comparison);
+  std::vector<formats::ReportFact> facts = facts_of(comparison);
   for (const std::string& note : comparison.notes) facts.push_back({"note", note});
   facts.push_back({"command", command_line});
-  for (const io::ReportFact& fact : facts)
+  for (const formats::ReportFact& fact : facts)
     document["provenance"].push_back({{"label", fact.label}, {"value", fact.value}});
   for (const VariantResult& variant : comparison.variants) {
     document["variants"].push_back({{"name", variant.name},
                                     {"policy", variant.policy},
-                                    {"tables", io::tables_json(tables_of(variant))}});
+                                    {"tables", formats::tables_json(tables_of(variant))}});
   }
-  std::string page(io::comparison_template);
-  return page.replace(page.find(io::data_marker), io::data_marker.size(),
-                      io::text_for_page(document));
+  std::string page(formats::comparison_template);
+  return page.replace(page.find(formats::data_marker), formats::data_marker.size(),
+                      formats::text_for_page(document));
 }
 
 }  // namespace nexa::experiment

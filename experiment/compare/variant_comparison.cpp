@@ -202,7 +202,7 @@ void describe_baseline(const SimInputs& inputs, VariantComparison& comparison) {
 /// Run k is variant k % variants with the seed k / variants.
 class VariantRuns {
  public:
-  VariantRuns(std::span<const SimVariant> variants, std::uint64_t seeds, io::Diagnostics& errors)
+  VariantRuns(std::span<const SimVariant> variants, std::uint64_t seeds, base::Diagnostics& errors)
       : variants_(variants), diagnostics_(errors), first_seed_(variants.front().flags.seed) {
     comparison_.baseline = variants.front().name;
     comparison_.seeds = seeds;
@@ -230,7 +230,7 @@ class VariantRuns {
   }
 
  private:
-  std::optional<SimInputs> inputs_of(std::size_t k, io::Diagnostics& diagnostics) {
+  std::optional<SimInputs> inputs_of(std::size_t k, base::Diagnostics& diagnostics) {
     SimFlags flags = variants_[k % variants_.size()].flags;
     if (first_seed_) flags.seed = *first_seed_ + k / variants_.size();
     return load_sim_inputs(flags, std::ref(cache_), diagnostics);
@@ -273,7 +273,7 @@ class VariantRuns {
   }
 
   core::Result<std::string> simulate_run(std::size_t k) {
-    io::Diagnostics diagnostics;
+    base::Diagnostics diagnostics;
     const auto inputs = inputs_of(k, diagnostics);
     if (!inputs) return diagnostics.first_error();
     simulator::SimulationOptions options;
@@ -298,7 +298,7 @@ class VariantRuns {
   }
 
   std::span<const SimVariant> variants_;
-  io::Diagnostics& diagnostics_;
+  base::Diagnostics& diagnostics_;
   std::optional<std::uint64_t> first_seed_;
   bool is_synthetic_ = false;
   WorkloadCache cache_;
@@ -312,7 +312,7 @@ class VariantRuns {
 
 std::optional<VariantComparison> compare_variants(std::span<const SimVariant> variants,
                                                   std::uint64_t seeds,
-                                                  io::Diagnostics& diagnostics) {
+                                                  base::Diagnostics& diagnostics) {
   return VariantRuns(variants, seeds, diagnostics).compare();
 }
 

@@ -55,6 +55,6 @@ struct VariantComparison {
 /// variation of the workload. Other metrics are paired by seed.
 std::optional<VariantComparison> compare_variants(std::span<const SimVariant> variants,
                                                   std::uint64_t seeds,
-                                                  io::Diagnostics& diagnostics);
+                                                  base::Diagnostics& diagnostics);
 
 }  // namespace nexa::experiment

@@ -5,10 +5,10 @@
 #include <utility>
 #include <variant>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "experiment/replay/job_trial.hpp"
-#include "io/results/event_names.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
+#include "formats/results/event_names.hpp"
 
 namespace nexa::experiment {
 
@@ -22,9 +22,9 @@ class Historian final : public ReplayWatcher {
  public:
   Historian(core::JobId job, std::optional<core::Time> at) : id_(job), at_(at) {}
 
-  Want look(const io::EventLogRecord& record) override {
+  Want look(const formats::EventLogRecord& record) override {
     const auto* event = std::get_if<scheduler::Event>(&record.value);
-    const auto* step = std::get_if<io::LoggedStep>(&record.value);
+    const auto* step = std::get_if<formats::LoggedStep>(&record.value);
     // The last line counts facts and steps, of which some may have been skipped.
     if (event == nullptr && step == nullptr) return reached_ ? Want::skip : Want::feed;
     const core::Time time = event != nullptr ? event->time : step->time;
@@ -51,7 +51,7 @@ class Historian final : public ReplayWatcher {
     } else if (const auto* ended = std::get_if<scheduler::ReplicaEnded>(&event.fact)) {
       if (ended->job != id_ || ended->replica != running_) return;
       running_.reset();
-      add(Kind::ended, std::string(io::name_of(io::replica_end_names, ended->how)));
+      add(Kind::ended, std::string(formats::name_of(formats::replica_end_names, ended->how)));
     } else if (const auto* refused = std::get_if<scheduler::CommandRejected>(&event.fact)) {
       if (refused->job != id_ || refused->replica != running_) return;
       running_.reset();
@@ -88,7 +88,7 @@ class Historian final : public ReplayWatcher {
     return fact != nullptr && fact->job.id == id_;
   }
 
-  static int line_of(const io::EventLogRecord& record) {
+  static int line_of(const formats::EventLogRecord& record) {
     return static_cast<int>(std::min<std::uint64_t>(record.line, std::numeric_limits<int>::max()));
   }
 
@@ -164,8 +164,8 @@ Result<void> check(const Historian& historian, const std::string& path, core::Jo
     core::SourcePos where = *historian.submitted_later();
     where.file = path;
     return refuse(core::ErrorCode::invalid_argument,
-                  name + " is submitted at " + io::time_text(historian.later()) +
-                      ", which is after " + io::time_text(*at),
+                  name + " is submitted at " + base::time_text(historian.later()) +
+                      ", which is after " + base::time_text(*at),
                   "omit --at, or specify a later time", std::move(where));
   }
   const core::SourcePos where{.file = path, .line = 0, .column = 0};
@@ -175,8 +175,8 @@ Result<void> check(const Historian& historian, const std::string& path, core::Jo
   }
   if (at && !historian.reached() && *at > historian.last_time() && historian.history.now) {
     return refuse(core::ErrorCode::invalid_argument,
-                  "the log ends at " + io::time_text(historian.last_time()) + ", before " +
-                      io::time_text(*at) + ", and " + name + " has not ended",
+                  "the log ends at " + base::time_text(historian.last_time()) + ", before " +
+                      base::time_text(*at) + ", and " + name + " has not ended",
                   "omit --at, or specify an earlier time", where);
   }
   return {};

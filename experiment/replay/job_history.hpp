@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/outcome.hpp"
+#include "core/model/outcome.hpp"
 #include "core/request.hpp"
 #include "experiment/replay/replay.hpp"
 #include "scheduler/explanation.hpp"

@@ -14,9 +14,9 @@ class Trial final : public ReplayWatcher {
  public:
   Trial(core::Time at, const core::Job& changed) : at_(at), changed_(changed) {}
 
-  Want look(const io::EventLogRecord& record) override {
+  Want look(const formats::EventLogRecord& record) override {
     const auto* event = std::get_if<scheduler::Event>(&record.value);
-    const auto* step = std::get_if<io::LoggedStep>(&record.value);
+    const auto* step = std::get_if<formats::LoggedStep>(&record.value);
     if (event == nullptr && step == nullptr) return Want::stop;
     const core::Time time = event != nullptr ? event->time : step->time;
     return time <= at_ ? Want::feed : Want::stop;

@@ -43,7 +43,7 @@ class Replayer {
       : path_(path), engine_(std::move(policies)), watcher_(watcher) {}
 
   /// False when there is nothing more to compare.
-  Result<bool> take(const io::EventLogRecord& record) {
+  Result<bool> take(const formats::EventLogRecord& record) {
     line_ = record.line;
     using Want = ReplayWatcher::Want;
     const Want want = watcher_ != nullptr ? watcher_->look(record) : Want::feed;
@@ -58,7 +58,7 @@ class Replayer {
     }
   }
 
-  ReplayResult finish(const io::EventLogReader& log) {
+  ReplayResult finish(const formats::EventLogReader& log) {
     if (watcher_ != nullptr && !result_.divergence) watcher_->on_end(engine_);
     result_.header = log.header();
     result_.last_line_is_torn = log.last_line_is_torn();
@@ -74,7 +74,7 @@ class Replayer {
     return true;
   }
 
-  Result<bool> on(const io::LoggedStep& step) {
+  Result<bool> on(const formats::LoggedStep& step) {
     ++result_.steps;
     const std::span<const scheduler::Command> commands = engine_.step(step.time);
     result_.commands += commands.size();
@@ -98,7 +98,7 @@ class Replayer {
   }
 
   /// The hash covers the commands; the text is compared so that an edited log is not praised.
-  static bool text_agrees(const io::LoggedStep& step,
+  static bool text_agrees(const formats::LoggedStep& step,
                           std::span<const scheduler::Command> commands) {
     if (step.text.empty()) return true;
     return std::equal(step.text.begin(), step.text.end(), commands.begin(), commands.end(),
@@ -107,7 +107,7 @@ class Replayer {
                       });
   }
 
-  Result<bool> on(const io::EventLogEnd& end) {
+  Result<bool> on(const formats::EventLogEnd& end) {
     result_.has_end = true;
     result_.was_complete = end.complete;
     if (end.events == result_.events && end.steps == result_.steps) return true;
@@ -141,7 +141,7 @@ void ReplayWatcher::on_step(core::Time /*now*/, std::span<const scheduler::Comma
 void ReplayWatcher::on_end(scheduler::Engine& /*engine*/) {}
 
 Result<ReplayResult> replay(const std::string& path, ReplayWatcher* watcher) {
-  auto log = io::EventLogReader::open(path);
+  auto log = formats::EventLogReader::open(path);
   if (!log) return log.error();
   auto policies = scheduler::parse_policy_set(log->header().policy);
   if (!policies) {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "io/results/event_log_reader.hpp"
-#include "scheduler/engine.hpp"
+#include "formats/results/event_log_reader.hpp"
+#include "scheduler/engine/engine.hpp"
 
 namespace nexa::experiment {
 
@@ -23,7 +23,7 @@ struct Divergence {
 };
 
 struct ReplayResult {
-  io::EventLogHeader header;
+  formats::EventLogHeader header;
   std::uint64_t events = 0;
   std::uint64_t steps = 0;
   std::uint64_t commands = 0;
@@ -45,7 +45,7 @@ class ReplayWatcher {
   virtual ~ReplayWatcher() = default;
 
   /// Says what is to become of the next record.
-  virtual Want look(const io::EventLogRecord& record) = 0;
+  virtual Want look(const formats::EventLogRecord& record) = 0;
   /// After a fact was applied.
   virtual void on_fact(const scheduler::Event& event);
   /// After a step that did what the log says.

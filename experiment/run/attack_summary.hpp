@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "simulator/simulation.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::experiment {
 

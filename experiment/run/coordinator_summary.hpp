@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "simulator/coordinator_figures.hpp"
+#include "simulator/results/coordinator_figures.hpp"
 
 namespace nexa::experiment {
 

@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "simulator/credit_figures.hpp"
+#include "simulator/results/credit_figures.hpp"
 
 namespace nexa::experiment {
 

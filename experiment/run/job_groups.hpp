@@ -4,8 +4,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/site.hpp"
-#include "core/workload.hpp"
+#include "core/model/site.hpp"
+#include "core/model/workload.hpp"
 
 namespace nexa::experiment {
 

@@ -66,8 +66,8 @@ std::optional<int> rank_of_environment() {
 }
 
 Result<std::unique_ptr<RankWorkers>> RankWorkers::join(
-    const io::WorkerProcesses::Handler& handler) {
-  auto own = std::make_unique<io::WorkerProcesses>(1, handler);
+    const base::WorkerProcesses::Handler& handler) {
+  auto own = std::make_unique<base::WorkerProcesses>(1, handler);
   // Before MPI begins, which dislikes forks.
   if (auto started = own->start_all(); !started) return started.error();
   const auto module = load_module();
@@ -78,7 +78,7 @@ Result<std::unique_ptr<RankWorkers>> RankWorkers::join(
   return std::unique_ptr<RankWorkers>(new RankWorkers(**module, std::move(own)));
 }
 
-RankWorkers::RankWorkers(const NexaRanks& ranks, std::unique_ptr<io::WorkerProcesses> own)
+RankWorkers::RankWorkers(const NexaRanks& ranks, std::unique_ptr<base::WorkerProcesses> own)
     : ranks_(ranks), own_(std::move(own)), buffer_(longest_rank_message, '\0') {
   if (is_first()) remotes_.resize(static_cast<std::size_t>(ranks_.count()));
 }
@@ -173,7 +173,7 @@ Result<void> RankWorkers::ask(std::uint64_t id, const std::string& request) {
   return {};
 }
 
-std::vector<io::Workforce::Answer> RankWorkers::wait(microseconds most) {
+std::vector<base::Workforce::Answer> RankWorkers::wait(microseconds most) {
   const auto end = Clock::now() + most;
   while (true) {
     std::vector<Answer> answers = own_->wait(std::min(most, look_interval()));

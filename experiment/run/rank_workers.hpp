@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/os/worker_processes.hpp"
+#include "base/os/workforce.hpp"
 #include "core/result.hpp"
-#include "io/os/worker_processes.hpp"
-#include "io/os/workforce.hpp"
 #include "tuner/rank_module.hpp"
 
 namespace nexa::experiment {
@@ -18,12 +18,12 @@ std::optional<int> rank_of_environment();
 
 /// The processes that mpirun has started, on any number of machines. Rank 0 makes requests; each
 /// rank has a worker process of its own for them, so that what crashes costs one request.
-class RankWorkers final : public io::Workforce {
+class RankWorkers final : public base::Workforce {
  public:
   /// Starts a worker and joins the other ranks. Errors: `unsupported` where the program was built
   /// without MPI; `io`.
   static core::Result<std::unique_ptr<RankWorkers>> join(
-      const io::WorkerProcesses::Handler& handler);
+      const base::WorkerProcesses::Handler& handler);
   /// Lets the other ranks go.
   ~RankWorkers() override;
 
@@ -46,7 +46,7 @@ class RankWorkers final : public io::Workforce {
     bool is_lost = false;
   };
 
-  RankWorkers(const NexaRanks& ranks, std::unique_ptr<io::WorkerProcesses> own);
+  RankWorkers(const NexaRanks& ranks, std::unique_ptr<base::WorkerProcesses> own);
   bool receive(int& from, std::uint64_t& id, std::string& text);
   bool send(int to, std::uint64_t id, const std::string& text);
   void give_up_lost(std::vector<Answer>& answers);
@@ -55,7 +55,7 @@ class RankWorkers final : public io::Workforce {
   [[nodiscard]] std::chrono::microseconds look_interval() const;
 
   const NexaRanks& ranks_;
-  std::unique_ptr<io::WorkerProcesses> own_;
+  std::unique_ptr<base::WorkerProcesses> own_;
   std::vector<Remote> remotes_;  ///< of rank 0; by rank, the first one unused
   Clock::duration typical_{};    ///< of late
   std::vector<Answer> undelivered_;

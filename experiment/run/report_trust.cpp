@@ -8,7 +8,7 @@ namespace {
 using simulator::ReplicaFate;
 using simulator::TrustSeries;
 
-io::ReportBehaviour report_behaviour(const simulator::BehaviourFigures& behaviour) {
+formats::ReportBehaviour report_behaviour(const simulator::BehaviourFigures& behaviour) {
   return {.name = behaviour.name,
           .intent = behaviour.intent,
           .nodes = behaviour.nodes,
@@ -21,7 +21,8 @@ io::ReportBehaviour report_behaviour(const simulator::BehaviourFigures& behaviou
                     behaviour.with_fate(ReplicaFate::too_late)};
 }
 
-void add_parts(const TrustSeries& series, const core::Workload& workload, io::ReportTrust& trust) {
+void add_parts(const TrustSeries& series, const core::Workload& workload,
+               formats::ReportTrust& trust) {
   const std::size_t jobs = workload.jobs.size();
   for (std::size_t part = 0; part < TrustSeries::buckets; ++part) {
     if (series.verdicts[part] == 0) continue;
@@ -39,9 +40,9 @@ void add_parts(const TrustSeries& series, const core::Workload& workload, io::Re
 
 }  // namespace
 
-io::ReportTrust report_trust(const simulator::ValidationFigures& figures, const TrustSeries& series,
-                             const core::Workload& workload) {
-  io::ReportTrust trust;
+formats::ReportTrust report_trust(const simulator::ValidationFigures& figures,
+                                  const TrustSeries& series, const core::Workload& workload) {
+  formats::ReportTrust trust;
   trust.jobs = figures.jobs_accepted + figures.jobs_without_result;
   trust.wrong = figures.wrong_accepted;
   trust.wrong_at_first = figures.wrong_at_first;
@@ -64,8 +65,8 @@ io::ReportTrust report_trust(const simulator::ValidationFigures& figures, const 
   return trust;
 }
 
-io::ReportMoney report_money(const simulator::CreditFigures& figures) {
-  io::ReportMoney money;
+formats::ReportMoney report_money(const simulator::CreditFigures& figures) {
+  formats::ReportMoney money;
   money.cost_per_valid_result = figures.cost_per_valid_result;
   money.gini = figures.gini;
   for (const simulator::BehaviourMoney& one : figures.behaviours) {

@@ -34,7 +34,7 @@ core::Error lost_run(const std::string& problem) {
                           "if memory is short, run fewer at once with --workers");
 }
 
-core::Result<std::string> result_of(const io::Workforce::Answer& answer) {
+core::Result<std::string> result_of(const base::Workforce::Answer& answer) {
   if (answer.text.empty()) return lost_run(answer.problem);
   if (answer.text.front() == run_succeeded) return answer.text.substr(1);
   const auto fields = nlohmann::json::parse(answer.text.substr(1));
@@ -67,7 +67,7 @@ core::Result<std::unique_ptr<RunPool>> RunPool::start(std::size_t workers, std::
   workers =
       std::min<std::size_t>(workers != 0 ? workers : std::thread::hardware_concurrency(), runs);
   if (workers < 2) return pool;
-  pool->processes_ = std::make_unique<io::WorkerProcesses>(workers, pool->handler_);
+  pool->processes_ = std::make_unique<base::WorkerProcesses>(workers, pool->handler_);
   if (auto started = pool->processes_->start_all(); !started) return started.error();
   return pool;
 }
@@ -77,7 +77,7 @@ void RunPool::run_all(const Take& take, const PendingSignal& pending_signal) {
     for (std::size_t number = 0; number < runs_ && take(number, run_(number));) ++number;
     return;
   }
-  io::Workforce& workers = ranks_ ? static_cast<io::Workforce&>(*ranks_) : *processes_;
+  base::Workforce& workers = ranks_ ? static_cast<base::Workforce&>(*ranks_) : *processes_;
   std::map<std::size_t, core::Result<std::string>> finished;
   std::size_t asked = 0;
   bool goes_on = true;
@@ -88,7 +88,7 @@ void RunPool::run_all(const Take& take, const PendingSignal& pending_signal) {
     }
     const int signal = pending_signal ? pending_signal() : 0;
     if (signal != 0 && processes_) processes_->signal_busy(signal);
-    for (const io::Workforce::Answer& answer : workers.wait(std::chrono::milliseconds(100))) {
+    for (const base::Workforce::Answer& answer : workers.wait(std::chrono::milliseconds(100))) {
       finished.emplace(answer.id, result_of(answer));
     }
     for (; const auto next = finished.extract(taken); ++taken) {

@@ -5,9 +5,9 @@
 #include <memory>
 #include <string>
 
+#include "base/os/worker_processes.hpp"
 #include "core/result.hpp"
 #include "experiment/run/rank_workers.hpp"
-#include "io/os/worker_processes.hpp"
 
 namespace nexa::experiment {
 
@@ -40,9 +40,9 @@ class RunPool {
 
   std::size_t runs_;
   Run run_;
-  io::WorkerProcesses::Handler handler_;
+  base::WorkerProcesses::Handler handler_;
   std::unique_ptr<RankWorkers> ranks_;
-  std::unique_ptr<io::WorkerProcesses> processes_;
+  std::unique_ptr<base::WorkerProcesses> processes_;
 };
 
 }  // namespace nexa::experiment

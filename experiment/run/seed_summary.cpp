@@ -10,8 +10,8 @@
 #include <string_view>
 #include <utility>
 
-#include "io/results/report_table.hpp"
-#include "io/text/words.hpp"
+#include "base/text/words.hpp"
+#include "formats/results/report_table.hpp"
 #include "tuner/comparison.hpp"
 
 namespace nexa::experiment {
@@ -72,7 +72,7 @@ void SeedSummary::collect(const nlohmann::ordered_json& object, const std::strin
 }
 
 std::string SeedSummary::to_text(const std::string& name) const {
-  io::ReportTable table{{}, {"", "mean", "95 % interval", "least", "most"}, {}};
+  formats::ReportTable table{{}, {"", "mean", "95 % interval", "least", "most"}, {}};
   for (const auto& [key, label] : main_metrics) {
     const auto found = samples_.find(std::string(key));
     if (found == samples_.end()) continue;
@@ -82,9 +82,9 @@ std::string SeedSummary::to_text(const std::string& name) const {
                           half ? "+/- " + four_digits(*half) : "-", four_digits(*least),
                           four_digits(*most)});
   }
-  return fmt::format("== {}: {} from {}, policy {}\n{}", name, io::counted(runs_.size(), "seed"),
+  return fmt::format("== {}: {} from {}, policy {}\n{}", name, base::counted(runs_.size(), "seed"),
                      runs_.front().at("seed").dump(), runs_.front().at("policy").get<std::string>(),
-                     io::to_text(table, table.rows.size()));
+                     formats::to_text(table, table.rows.size()));
 }
 
 nlohmann::ordered_json SeedSummary::to_json() const {

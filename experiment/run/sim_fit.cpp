@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
-#include "io/os/byte_source.hpp"
-#include "io/os/line_reader.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
-#include "scheduler/suitability.hpp"
+#include "base/os/byte_source.hpp"
+#include "base/os/line_reader.hpp"
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
+#include "scheduler/placement/suitability.hpp"
 
 namespace nexa::experiment {
 
@@ -49,13 +49,13 @@ std::string cause_of_misfit(const core::Platform& platform, const core::Request&
       "needs {} per slot, but the largest node that it may use has {}";
   if (largest.cores == 0) return "is allowed on no node by its partition, limits, features or tier";
   if (need.memory_kib > largest.memory_kib) {
-    return fmt::format(form, io::memory_text(need.memory_kib) + " of memory",
-                       io::memory_text(largest.memory_kib));
+    return fmt::format(form, base::memory_text(need.memory_kib) + " of memory",
+                       base::memory_text(largest.memory_kib));
   }
   if (need.gpus > largest.gpus)
-    return fmt::format(form, io::counted(need.gpus, "GPU"), largest.gpus);
+    return fmt::format(form, base::counted(need.gpus, "GPU"), largest.gpus);
   if (need.cores > largest.cores)
-    return fmt::format(form, io::counted(need.cores, "core"), largest.cores);
+    return fmt::format(form, base::counted(need.cores, "core"), largest.cores);
   return "needs a combination of cores, GPUs and memory that no node has";
 }
 
@@ -138,9 +138,9 @@ core::Error misfit_error(const MisfitJobs& misfits, const core::Workload& worklo
 
 core::SourcePos find_job_line(const std::string& trace, std::uint32_t number) {
   core::SourcePos where{.file = trace, .line = 0, .column = 0};
-  auto source = io::open_bytes(trace);
+  auto source = base::open_bytes(trace);
   if (!source) return where;
-  io::LineReader lines(std::move(*source), longest_line);
+  base::LineReader lines(std::move(*source), longest_line);
   std::string line;
   for (auto more = lines.next(line); more && *more; more = lines.next(line)) {
     if (line.starts_with(';') || !is_job(line, number)) continue;

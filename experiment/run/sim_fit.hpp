@@ -4,10 +4,10 @@
 #include <optional>
 #include <string>
 
-#include "core/platform.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/site.hpp"
+#include "core/model/workload.hpp"
 #include "core/result.hpp"
-#include "core/site.hpp"
-#include "core/workload.hpp"
 
 namespace nexa::experiment {
 

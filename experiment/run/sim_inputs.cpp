@@ -9,20 +9,20 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "experiment/run/sim_fit.hpp"
 #include "experiment/run/sim_overrides.hpp"
 #include "experiment/run/sim_validation.hpp"
 #include "experiment/site/bind_workload.hpp"
-#include "io/config/platform_file.hpp"
-#include "io/config/policy_check.hpp"
-#include "io/config/policy_sections.hpp"
-#include "io/config/tier_file.hpp"
-#include "io/config/unused_settings.hpp"
-#include "io/slurm/sacct.hpp"
-#include "io/text/words.hpp"
-#include "io/traces/failure_trace.hpp"
-#include "simulator/requesters.hpp"
-#include "simulator/synthetic_workload.hpp"
+#include "formats/config/platform_file.hpp"
+#include "formats/config/policy_check.hpp"
+#include "formats/config/policy_sections.hpp"
+#include "formats/config/tier_file.hpp"
+#include "formats/config/unused_settings.hpp"
+#include "formats/slurm/sacct.hpp"
+#include "formats/traces/failure_trace.hpp"
+#include "simulator/model/requesters.hpp"
+#include "simulator/workloads/synthetic_workload.hpp"
 
 namespace nexa::experiment {
 
@@ -36,12 +36,12 @@ core::Error missing(std::string message, std::string hint) {
 }
 
 /// The place of a value on the command line, so that errors underline the part that is wrong.
-io::Place place_of_option(const std::string& option, const std::string& text) {
-  io::Place place;
-  place.source = std::make_shared<io::Source>(option, text);
+base::Place place_of_option(const std::string& option, const std::string& text) {
+  base::Place place;
+  place.source = std::make_shared<base::Source>(option, text);
   place.line = 1;
   place.column = 1;
-  place.width = static_cast<int>(io::character_count(text));
+  place.width = static_cast<int>(base::character_count(text));
   return place;
 }
 
@@ -53,12 +53,12 @@ std::uint64_t bytes_of(const std::string& path) {
 /// Reads the inputs one after another; each step needs those before it.
 class Loader {
  public:
-  Loader(const SimFlags& flags, const WorkloadReader& read_workload, io::Diagnostics& diagnostics)
+  Loader(const SimFlags& flags, const WorkloadReader& read_workload, base::Diagnostics& diagnostics)
       : flags_(flags), diagnostics_(diagnostics), read_file_(read_workload) {}
 
   /// For a scenario that was read before.
-  Loader(io::ScenarioSpec spec, const SimFlags& flags, const WorkloadReader& read_workload,
-         io::Diagnostics& diagnostics)
+  Loader(formats::ScenarioSpec spec, const SimFlags& flags, const WorkloadReader& read_workload,
+         base::Diagnostics& diagnostics)
       : flags_(flags), diagnostics_(diagnostics), read_file_(read_workload), is_read_(true) {
     inputs_.spec = std::move(spec);
   }
@@ -66,7 +66,7 @@ class Loader {
   std::optional<SimInputs> load() {
     if (!read_catalog() || !read_spec()) return std::nullopt;
     const std::string& platform = inputs_.spec.platform.value;
-    is_site_ = !io::is_short_platform(platform) && is_site_file(platform);
+    is_site_ = !formats::is_short_platform(platform) && is_site_file(platform);
     // What is wrong with the policy and the platform is said in one go.
     const bool has_platform = !platform.empty();
     if (is_site_) read_site();
@@ -74,13 +74,14 @@ class Loader {
     if (!inputs_.spec.workload.synthetic) start_digest(inputs_.spec.workload.file.value);
     if (has_platform && !is_site_) read_platform();
     if (!diagnostics_.ok() || (!has_platform && !derive_platform())) return std::nullopt;
-    io::check_rules(inputs_.spec, inputs_.platform, diagnostics_);
-    io::check_names(inputs_.spec, inputs_.platform, diagnostics_);
-    io::check_domains(inputs_.spec, inputs_.platform, diagnostics_);
+    formats::check_rules(inputs_.spec, inputs_.platform, diagnostics_);
+    formats::check_names(inputs_.spec, inputs_.platform, diagnostics_);
+    formats::check_domains(inputs_.spec, inputs_.platform, diagnostics_);
     check_sections(inputs_.spec, flags_, diagnostics_);
     if (!diagnostics_.ok() || !read_workload() || !read_failures()) return std::nullopt;
-    for (const io::UnusedSetting& setting : io::unused_settings(inputs_.spec, inputs_.platform)) {
-      inputs_.notes.push_back(io::warning_line(setting));
+    for (const formats::UnusedSetting& setting :
+         formats::unused_settings(inputs_.spec, inputs_.platform)) {
+      inputs_.notes.push_back(formats::warning_line(setting));
     }
     std::ranges::move(price_warnings(inputs_.spec, inputs_.platform),
                       std::back_inserter(inputs_.notes));
@@ -104,13 +105,13 @@ class Loader {
  private:
   bool read_catalog() {
     if (flags_.catalog.empty()) {
-      tiers_ = io::tier_names(tier::default_catalog());
+      tiers_ = formats::tier_names(tier::default_catalog());
       return true;
     }
-    const auto catalog = io::load_tiers(flags_.catalog, diagnostics_);
+    const auto catalog = formats::load_tiers(flags_.catalog, diagnostics_);
     if (!catalog) return false;
     start_digest(flags_.catalog);
-    tiers_ = io::tier_names(*catalog);
+    tiers_ = formats::tier_names(*catalog);
     return true;
   }
 
@@ -124,14 +125,14 @@ class Loader {
         return false;
       }
       inputs_.spec.name = "run";
-      inputs_.spec.policy = io::split_policy("easy", {});
+      inputs_.spec.policy = formats::split_policy("easy", {});
     } else {
-      auto spec = io::load_scenario(flags_.scenario, tiers_, diagnostics_);
+      auto spec = formats::load_scenario(flags_.scenario, tiers_, diagnostics_);
       if (!spec) return false;
       inputs_.spec = std::move(*spec);
       start_digest(flags_.scenario);
     }
-    io::ScenarioSpec& spec = inputs_.spec;
+    formats::ScenarioSpec& spec = inputs_.spec;
     override_by_flags(flags_, spec, diagnostics_);
     inputs_.workload_name =
         spec.workload.synthetic ? "synthetic" : workload_name_of(spec.workload.file.value);
@@ -139,7 +140,7 @@ class Loader {
   }
 
   void read_site() {
-    io::ScenarioSpec& spec = inputs_.spec;
+    formats::ScenarioSpec& spec = inputs_.spec;
     auto layout =
         load_site_layout(spec.platform.value, spec.site.settings, tiers_, inputs_.platform);
     if (!layout) return diagnostics_.add(layout.error());
@@ -147,7 +148,7 @@ class Loader {
     start_digest(spec.platform.value);
     for (const std::string& file : inputs_.layout->conf.files) start_digest(file);
     if (!spec.keys.contains("policy") && !inputs_.layout->conf.is_node_table) {
-      spec.policy = io::split_policy("slurm", {});
+      spec.policy = formats::split_policy("slurm", {});
     }
     // As on a real cluster of one owner.
     if (spec.validation && !spec.validation->names_distinct &&
@@ -157,18 +158,18 @@ class Loader {
   }
 
   void read_policy() {
-    io::PolicyText& policy = inputs_.spec.policy;
+    formats::PolicyText& policy = inputs_.spec.policy;
     if (!flags_.policy.empty()) {
       auto loaded = load_policy_option("--policy", flags_.policy, diagnostics_);
       if (!loaded) return;
       policy = std::move(*loaded);
-      if (io::is_policy_file(flags_.policy)) start_digest(flags_.policy);
+      if (formats::is_policy_file(flags_.policy)) start_digest(flags_.policy);
     } else if (policy.place.source && policy.place.source->file() != flags_.scenario) {
       start_digest(policy.place.source->file());
     }
     const std::size_t errors_before = diagnostics_.count();
-    io::apply_sections(policy, inputs_.spec.validation, inputs_.spec.credits, diagnostics_);
-    io::check_policy(policy, io::check_policy_component, diagnostics_);
+    formats::apply_sections(policy, inputs_.spec.validation, inputs_.spec.credits, diagnostics_);
+    formats::check_policy(policy, formats::check_policy_component, diagnostics_);
     if (diagnostics_.count() != errors_before) return;
     auto policies = scheduler::parse_policy_set(policy.text);
     if (!policies) {
@@ -180,9 +181,9 @@ class Loader {
 
   void read_platform() {
     const std::string& name = inputs_.spec.platform.value;
-    const bool is_short = io::is_short_platform(name);
-    auto platform = is_short ? io::parse_short_platform(name, tiers_)
-                             : io::load_platform(name, tiers_, diagnostics_);
+    const bool is_short = formats::is_short_platform(name);
+    auto platform = is_short ? formats::parse_short_platform(name, tiers_)
+                             : formats::load_platform(name, tiers_, diagnostics_);
     if (platform) {
       if (!is_short) start_digest(name);
       inputs_.platform = std::move(*platform);
@@ -221,9 +222,9 @@ class Loader {
     return diagnostics_.ok();
   }
 
-  [[nodiscard]] io::WorkloadOptions workload_options() const {
-    const io::WorkloadSource& source = inputs_.spec.workload;
-    io::SwfOptions options;
+  [[nodiscard]] formats::WorkloadOptions workload_options() const {
+    const formats::WorkloadSource& source = inputs_.spec.workload;
+    formats::SwfOptions options;
     options.strict = source.strict;
     options.use_memory = source.use_memory.value_or(false);
     options.skip = source.skip;
@@ -232,10 +233,10 @@ class Loader {
     options.follow_preceding = source.follows_preceding;
     options.keep_labels =
         std::any_of(source.tiers.begin(), source.tiers.end(),
-                    [](const io::TierRule& rule) { return rule.partition || rule.queue; });
+                    [](const formats::TierRule& rule) { return rule.partition || rule.queue; });
     // The canonical form of a trace leaves out what its machine could not run. On a described
     // platform such jobs are rejected by the engine, and in strict mode they are errors.
-    if (io::is_short_platform(inputs_.spec.platform.value) && !options.strict) {
+    if (formats::is_short_platform(inputs_.spec.platform.value) && !options.strict) {
       options.max_processors = static_cast<std::uint32_t>(inputs_.platform.core_count());
     }
     return {options, source.columns};
@@ -243,12 +244,12 @@ class Loader {
 
   bool read_failures() {
     if (inputs_.spec.availability.empty()) return true;
-    io::OutageContext context{{}, inputs_.workload.origin_s};
+    formats::OutageContext context{{}, inputs_.workload.origin_s};
     if (inputs_.layout) context.nodes = inputs_.layout->node_ids;
-    for (const io::AvailabilitySource& source : inputs_.spec.availability) {
+    for (const formats::AvailabilitySource& source : inputs_.spec.availability) {
       core::FailureTrace& trace = inputs_.failures.emplace_back();
       if (source.trace.value.empty()) continue;
-      auto read = io::read_failures(source.trace.value, source.system, context);
+      auto read = formats::read_failures(source.trace.value, source.system, context);
       if (!read) {
         diagnostics_.add(read.error());
         return false;
@@ -268,7 +269,7 @@ class Loader {
   }
 
   void draw_workload() {
-    const io::WorkloadSource& source = inputs_.spec.workload;
+    const formats::WorkloadSource& source = inputs_.spec.workload;
     core::WorkloadModel model = source.synthetic->model;
     if (source.first) {
       model.jobs = static_cast<std::uint32_t>(std::min<std::uint64_t>(model.jobs, *source.first));
@@ -280,8 +281,8 @@ class Loader {
   }
 
   bool read_workload() {
-    io::WorkloadSource& source = inputs_.spec.workload;
-    std::shared_ptr<const io::LoggedJobs> log;
+    formats::WorkloadSource& source = inputs_.spec.workload;
+    std::shared_ptr<const formats::LoggedJobs> log;
     if (source.synthetic) {
       draw_workload();
     } else if (auto file = read_file_(source.file.value, workload_options())) {
@@ -313,23 +314,23 @@ class Loader {
   void note_repairs() {
     if (const std::uint64_t ignored = inputs_.workload.ignored_dependencies; ignored != 0) {
       inputs_.notes.push_back(
-          fmt::format("the preceding job of {} is ignored{}", io::counted(ignored, "job"),
+          fmt::format("the preceding job of {} is ignored{}", base::counted(ignored, "job"),
                       inputs_.spec.workload.follows_preceding
                           ? ": it is not earlier in the trace"
                           : "; 'workload.follow_preceding' makes them wait for it"));
     }
     std::uint64_t total = 0;
     for (const core::Repair& repair : inputs_.workload.repairs) {
-      if (repair.what != io::job_step_repair) total += repair.count;
+      if (repair.what != formats::job_step_repair) total += repair.count;
     }
     if (total == 0) return;
-    inputs_.notes.push_back("the trace needed " + io::counted(total, "repair") +
+    inputs_.notes.push_back("the trace needed " + base::counted(total, "repair") +
                             "; the summary lists them");
   }
 
   /// After the rules of tiers, which draw for some workloads by a job's position.
   void apply_requesters() {
-    const io::ScenarioSpec& spec = inputs_.spec;
+    const formats::ScenarioSpec& spec = inputs_.spec;
     if (spec.requesters.empty()) return;
     const simulator::Requesters requesters(spec.requesters, inputs_.workload, spec.seed);
     note_empty_groups(requesters);
@@ -363,7 +364,7 @@ class Loader {
     }
     inputs_.notes.push_back(fmt::format(
         "{} can never run on this platform and will be rejected; the first: {}",
-        io::counted(misfits.count, "job"), misfit_message(misfits, workload, inputs_.platform)));
+        base::counted(misfits.count, "job"), misfit_message(misfits, workload, inputs_.platform)));
   }
 
   void start_digest(const std::string& file) {
@@ -371,7 +372,7 @@ class Loader {
   }
 
   const SimFlags& flags_;
-  io::Diagnostics& diagnostics_;
+  base::Diagnostics& diagnostics_;
   WorkloadReader read_file_;
   bool is_site_ = false;  ///< the platform is a slurm.conf
   bool is_read_ = false;  ///< the scenario, when this began
@@ -381,9 +382,9 @@ class Loader {
 
 }  // namespace
 
-std::vector<io::InputFile> SimInputs::digests() {
-  std::vector<io::InputFile> inputs;
-  for (io::BackgroundDigest& file : files) {
+std::vector<formats::InputFile> SimInputs::digests() {
+  std::vector<formats::InputFile> inputs;
+  for (base::BackgroundDigest& file : files) {
     const core::Result<core::Digest>& digest = file.value();
     inputs.push_back({.path = file.path(),
                       .sha256 = digest ? core::to_hex(*digest) : std::string(),
@@ -392,20 +393,21 @@ std::vector<io::InputFile> SimInputs::digests() {
   return inputs;
 }
 
-std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, io::Diagnostics& diagnostics) {
-  const auto read = [](const std::string& file, const io::WorkloadOptions& options) {
-    return io::read_workload(file, options);
+std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, base::Diagnostics& diagnostics) {
+  const auto read = [](const std::string& file, const formats::WorkloadOptions& options) {
+    return formats::read_workload(file, options);
   };
   return load_sim_inputs(flags, read, diagnostics);
 }
 
 std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, const WorkloadReader& read_workload,
-                                         io::Diagnostics& diagnostics) {
+                                         base::Diagnostics& diagnostics) {
   return Loader(flags, read_workload, diagnostics).load();
 }
 
-std::optional<SimInputs> load_sim_inputs(io::ScenarioSpec spec, const WorkloadReader& read_workload,
-                                         io::Diagnostics& diagnostics) {
+std::optional<SimInputs> load_sim_inputs(formats::ScenarioSpec spec,
+                                         const WorkloadReader& read_workload,
+                                         base::Diagnostics& diagnostics) {
   const SimFlags flags;
   return Loader(std::move(spec), flags, read_workload, diagnostics).load();
 }
@@ -420,11 +422,11 @@ std::string workload_name_of(const std::string& file) {
   return name;
 }
 
-core::Result<io::PolicyText> load_policy_option(const std::string& option,
-                                                const std::string& text_or_file,
-                                                io::Diagnostics& diagnostics) {
-  if (io::is_policy_file(text_or_file)) return io::load_policy(text_or_file, diagnostics);
-  return io::split_policy(text_or_file, place_of_option(option, text_or_file));
+core::Result<formats::PolicyText> load_policy_option(const std::string& option,
+                                                     const std::string& text_or_file,
+                                                     base::Diagnostics& diagnostics) {
+  if (formats::is_policy_file(text_or_file)) return formats::load_policy(text_or_file, diagnostics);
+  return formats::split_policy(text_or_file, place_of_option(option, text_or_file));
 }
 
 }  // namespace nexa::experiment

@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "core/platform.hpp"
-#include "core/workload.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/yaml/diagnostics.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
 #include "experiment/site/site_layout.hpp"
-#include "io/config/scenario_file.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/results/run_meta.hpp"
-#include "io/traces/workload_file.hpp"
-#include "io/yaml/diagnostics.hpp"
+#include "formats/config/scenario_file.hpp"
+#include "formats/results/run_meta.hpp"
+#include "formats/traces/workload_file.hpp"
 #include "scheduler/policy_set.hpp"
 
 namespace nexa::experiment {
@@ -52,7 +52,7 @@ struct SimFlags {
 
 /// Everything that a simulation needs, read and checked.
 struct SimInputs {
-  io::ScenarioSpec spec;  ///< as in force, after the flags
+  formats::ScenarioSpec spec;  ///< as in force, after the flags
   core::Platform platform;
   scheduler::PolicySet policies;
   core::Workload workload;
@@ -60,40 +60,41 @@ struct SimInputs {
   std::optional<SiteLayout> layout;          ///< for a slurm.conf, a job log, or the policy `slurm`
   std::vector<core::FailureTrace> failures;  ///< by `spec.availability`; empty without a trace
   std::vector<std::string> notes;            ///< what a person should know, for standard error
-  std::deque<io::BackgroundDigest> files;    ///< digests of the files read, computed meanwhile
+  std::deque<base::BackgroundDigest> files;  ///< digests of the files read, computed meanwhile
 
   /// Path, size and digest of each file; waits for the digests.
-  [[nodiscard]] std::vector<io::InputFile> digests();
+  [[nodiscard]] std::vector<formats::InputFile> digests();
 };
 
 /// Reads the scenario and what it names, or what the flags name. Flags override the scenario. All
 /// errors go to `diagnostics`; nothing is returned then.
-std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, io::Diagnostics& diagnostics);
+std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, base::Diagnostics& diagnostics);
 
-/// How workload files are read: `io::read_workload`, or what remembers them.
-using WorkloadReader = std::function<core::Result<io::WorkloadFile>(const std::string& file,
-                                                                    const io::WorkloadOptions&)>;
+/// How workload files are read: `formats::read_workload`, or what remembers them.
+using WorkloadReader = std::function<core::Result<formats::WorkloadFile>(
+    const std::string& file, const formats::WorkloadOptions&)>;
 
 /// The same with another reader.
 std::optional<SimInputs> load_sim_inputs(const SimFlags& flags, const WorkloadReader& read_workload,
-                                         io::Diagnostics& diagnostics);
+                                         base::Diagnostics& diagnostics);
 
 /// The same for a scenario that was read before, on tiers of the default catalogue. No digests are
 /// taken.
-std::optional<SimInputs> load_sim_inputs(io::ScenarioSpec spec, const WorkloadReader& read_workload,
-                                         io::Diagnostics& diagnostics);
+std::optional<SimInputs> load_sim_inputs(formats::ScenarioSpec spec,
+                                         const WorkloadReader& read_workload,
+                                         base::Diagnostics& diagnostics);
 
 /// `trace.swf.gz` without folders and endings: what people call a workload.
 std::string workload_name_of(const std::string& file);
 
 /// The effective configuration as a scenario file. Names of files are relative to the folder in
 /// which the command ran.
-std::string config_yaml(const io::ScenarioSpec& spec);
+std::string config_yaml(const formats::ScenarioSpec& spec);
 
 /// The policy that an option names, a text or a file. Errors in a text name the option as their
 /// file.
-core::Result<io::PolicyText> load_policy_option(const std::string& option,
-                                                const std::string& text_or_file,
-                                                io::Diagnostics& diagnostics);
+core::Result<formats::PolicyText> load_policy_option(const std::string& option,
+                                                     const std::string& text_or_file,
+                                                     base::Diagnostics& diagnostics);
 
 }  // namespace nexa::experiment

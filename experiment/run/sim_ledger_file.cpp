@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/os/atomic_file.hpp"
+#include "base/os/storage.hpp"
 #include "core/assert.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/os/storage.hpp"
-#include "ledger/ledger.hpp"
+#include "ledger/accounts/ledger.hpp"
 
 namespace nexa::experiment {
 
@@ -13,29 +13,29 @@ using core::Result;
 
 /// Hands out the one file that `PartialPath` made. The journal's lock is then the lock which the
 /// path keeps until the file has its name.
-class SimLedgerFile::Storage final : public io::Storage {
+class SimLedgerFile::Storage final : public base::Storage {
  public:
-  explicit Storage(io::PartialPath partial) : partial_(std::move(partial)) {}
+  explicit Storage(base::PartialPath partial) : partial_(std::move(partial)) {}
 
-  Result<std::unique_ptr<io::StorageFile>> open(const std::string& path, Mode mode) override {
+  Result<std::unique_ptr<base::StorageFile>> open(const std::string& path, Mode mode) override {
     NEXA_ASSERT(path == partial_.path() && mode == Mode::update, "a journal is one file");
-    Result<io::FileDescriptor> file = partial_.open();
+    Result<base::FileDescriptor> file = partial_.open();
     if (!file) return std::move(file).error();
-    return io::as_storage_file(path, std::move(*file));
+    return base::as_storage_file(path, std::move(*file));
   }
 
   Result<void> rename(const std::string& from, const std::string& to) override {
-    return io::posix_storage().rename(from, to);
+    return base::posix_storage().rename(from, to);
   }
 
   Result<void> sync_folder_of(const std::string& path) override {
-    return io::posix_storage().sync_folder_of(path);
+    return base::posix_storage().sync_folder_of(path);
   }
 
   Result<void> commit() { return partial_.commit(); }
 
  private:
-  io::PartialPath partial_;
+  base::PartialPath partial_;
 };
 
 SimLedgerFile::SimLedgerFile(std::unique_ptr<Storage> storage) : storage_(std::move(storage)) {}
@@ -43,7 +43,7 @@ SimLedgerFile::SimLedgerFile(SimLedgerFile&&) noexcept = default;
 SimLedgerFile::~SimLedgerFile() = default;
 
 Result<SimLedgerFile> SimLedgerFile::create(const std::string& path) {
-  Result<io::PartialPath> partial = io::PartialPath::choose(path);
+  Result<base::PartialPath> partial = base::PartialPath::choose(path);
   if (!partial) return std::move(partial).error();
   if (partial->is_direct()) {
     return core::Error{
@@ -54,8 +54,8 @@ Result<SimLedgerFile> SimLedgerFile::create(const std::string& path) {
   }
   SimLedgerFile file(std::make_unique<Storage>(std::move(*partial)));
   ledger::Ledger nothing;
-  auto opened = io::LedgerJournal::open(*file.storage_,
-                                        {.journal = path, .checkpoint = {}, .memory = {}}, nothing);
+  auto opened = journal::LedgerJournal::open(
+      *file.storage_, {.journal = path, .checkpoint = {}, .memory = {}}, nothing);
   if (!opened) return opened.error();
   file.journal_ = std::move(*opened);
   return file;

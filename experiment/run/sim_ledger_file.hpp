@@ -4,16 +4,16 @@
 #include <string>
 
 #include "core/result.hpp"
-#include "io/journal/ledger_journal.hpp"
+#include "journal/ledger_journal.hpp"
 
 namespace nexa::experiment {
 
 /// The journal of a simulated ledger as a file, with the promises of all outputs (ADR 0007): it
-/// grows under `io::PartialPath`'s name and lock until `commit`, so that the name stands for a
+/// grows under `base::PartialPath`'s name and lock until `commit`, so that the name stands for a
 /// whole journal or none, and two runs of one name do not spoil each other's work.
 class SimLedgerFile {
  public:
-  /// An empty journal. Errors: those of `io::PartialPath`; `unsupported` for a device or pipe.
+  /// An empty journal. Errors: those of `base::PartialPath`; `unsupported` for a device or pipe.
   static core::Result<SimLedgerFile> create(const std::string& path);
 
   SimLedgerFile(SimLedgerFile&&) noexcept;
@@ -31,7 +31,7 @@ class SimLedgerFile {
   explicit SimLedgerFile(std::unique_ptr<Storage> storage);
 
   std::unique_ptr<Storage> storage_;  ///< first, so that the file is closed before it is removed
-  std::unique_ptr<io::LedgerJournal> journal_;
+  std::unique_ptr<journal::LedgerJournal> journal_;
 };
 
 }  // namespace nexa::experiment

@@ -4,8 +4,8 @@
 #include <system_error>
 #include <utility>
 
-#include "io/os/posix_file.hpp"
-#include "io/results/site_json.hpp"
+#include "base/os/posix_file.hpp"
+#include "formats/results/site_json.hpp"
 
 namespace nexa::experiment {
 
@@ -27,7 +27,7 @@ Result<void> in_turn(Steps... steps) {
 }  // namespace
 
 Result<std::unique_ptr<SimOutputs>> SimOutputs::open(const SimInputs& inputs, const SimFlags& flags,
-                                                     const io::RunMeta& meta,
+                                                     const formats::RunMeta& meta,
                                                      std::atomic<bool>& stop) {
   std::unique_ptr<SimOutputs> outputs(new SimOutputs(inputs, meta, stop));
   if (auto status = outputs->open_files(flags); !status) return status.error();
@@ -35,7 +35,7 @@ Result<std::unique_ptr<SimOutputs>> SimOutputs::open(const SimInputs& inputs, co
 }
 
 Result<void> SimOutputs::open_files(const SimFlags& flags) {
-  const io::OutputFiles& names = inputs_.spec.outputs;
+  const formats::OutputFiles& names = inputs_.spec.outputs;
   return in_turn(
       [&] { return open_text(report_file_, names.report); }, [&] { return open_hdf5(names.hdf5); },
       [&] { return open_csv(names.csv); }, [&] { return open_text(json_file_, names.json); },
@@ -48,10 +48,10 @@ Result<void> SimOutputs::open_files(const SimFlags& flags) {
       });
 }
 
-Result<void> SimOutputs::open_text(std::optional<io::AtomicFile>& file, const std::string& path) {
+Result<void> SimOutputs::open_text(std::optional<base::AtomicFile>& file, const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = io::make_folder_of(path); !status) return status;
-  auto opened = io::AtomicFile::create(path);
+  if (auto status = base::make_folder_of(path); !status) return status;
+  auto opened = base::AtomicFile::create(path);
   if (!opened) return opened.error();
   file.emplace(std::move(*opened));
   files_.push_back(path);
@@ -60,10 +60,10 @@ Result<void> SimOutputs::open_text(std::optional<io::AtomicFile>& file, const st
 
 Result<void> SimOutputs::open_csv(const std::string& folder) {
   if (folder.empty()) return {};
-  if (auto status = io::make_folders(folder); !status) return status;
+  if (auto status = base::make_folders(folder); !status) return status;
   const std::string path = (std::filesystem::path(folder) / "jobs.csv").string();
-  auto opened = io::JobsCsvWriter::create(path, inputs_.workload_name, inputs_.workload.jobs,
-                                          inputs_.platform);
+  auto opened = formats::JobsCsvWriter::create(path, inputs_.workload_name, inputs_.workload.jobs,
+                                               inputs_.platform);
   if (!opened) return opened.error();
   csv_.emplace(std::move(*opened));
   csv_->use_names_of(inputs_.workload);
@@ -73,8 +73,9 @@ Result<void> SimOutputs::open_csv(const std::string& folder) {
 
 Result<void> SimOutputs::open_hdf5(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = io::make_folder_of(path); !status) return status;
-  auto opened = io::hdf5::RunWriter::create(path, meta_, inputs_.platform, inputs_.workload.jobs);
+  if (auto status = base::make_folder_of(path); !status) return status;
+  auto opened =
+      formats::hdf5::RunWriter::create(path, meta_, inputs_.platform, inputs_.workload.jobs);
   if (!opened) return opened.error();
   hdf5_.emplace(std::move(*opened));
   if (inputs_.spec.validation) {
@@ -86,9 +87,9 @@ Result<void> SimOutputs::open_hdf5(const std::string& path) {
 
 Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = io::make_folder_of(path); !status) return status;
-  auto opened = io::EventLogWriter::create(
-      path, meta_, inputs_.policies.site ? io::site_json(*inputs_.policies.site) : "",
+  if (auto status = base::make_folder_of(path); !status) return status;
+  auto opened = formats::EventLogWriter::create(
+      path, meta_, inputs_.policies.site ? formats::site_json(*inputs_.policies.site) : "",
       inputs_.policies.draws_nodes);
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
@@ -98,7 +99,7 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
 
 Result<void> SimOutputs::open_ledger(const std::string& path) {
   if (path.empty()) return {};
-  if (auto status = io::make_folder_of(path); !status) return status;
+  if (auto status = base::make_folder_of(path); !status) return status;
   auto opened = SimLedgerFile::create(path);
   if (!opened) return opened.error();
   ledger_.emplace(std::move(*opened));
@@ -177,17 +178,17 @@ Result<void> SimOutputs::finish_data(const RunSummary& summary) {
 }
 
 Result<void> SimOutputs::finish_texts(const RunSummary& summary) {
-  const auto put = [](std::optional<io::AtomicFile>& file, const std::string& text) {
+  const auto put = [](std::optional<base::AtomicFile>& file, const std::string& text) {
     auto written = file->write(text);
     return written ? file->commit() : written;
   };
   const auto put_report = [&]() -> Result<void> {
     if (!report_file_) return {};
-    const auto page = io::render_report(report_->data(summary, snippet()));
+    const auto page = formats::render_report(report_->data(summary, snippet()));
     return page ? put(report_file_, *page) : Result<void>(page.error());
   };
   const auto put_meta = [&]() -> Result<void> {
-    return csv_meta_ ? put(csv_meta_, io::to_json(meta_, summary.complete)) : Result<void>();
+    return csv_meta_ ? put(csv_meta_, formats::to_json(meta_, summary.complete)) : Result<void>();
   };
   const auto put_json = [&]() -> Result<void> {
     return json_file_ ? put(json_file_, to_json(summary)) : Result<void>();

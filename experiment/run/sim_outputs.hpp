@@ -6,17 +6,17 @@
 #include <string>
 #include <vector>
 
+#include "base/os/atomic_file.hpp"
 #include "core/result.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "experiment/run/sim_ledger_file.hpp"
 #include "experiment/run/sim_report.hpp"
 #include "experiment/run/sim_summary.hpp"
-#include "io/os/atomic_file.hpp"
-#include "io/results/event_log.hpp"
-#include "io/results/jobs_csv.hpp"
-#include "io/results/run_writer.hpp"
-#include "simulator/result_sink.hpp"
-#include "simulator/simulation.hpp"
+#include "formats/results/event_log.hpp"
+#include "formats/results/jobs_csv.hpp"
+#include "formats/results/run_writer.hpp"
+#include "simulator/results/result_sink.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::experiment {
 
@@ -29,7 +29,7 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
   /// `stop` must outlive the outputs.
   static core::Result<std::unique_ptr<SimOutputs>> open(const SimInputs& inputs,
                                                         const SimFlags& flags,
-                                                        const io::RunMeta& meta,
+                                                        const formats::RunMeta& meta,
                                                         std::atomic<bool>& stop);
 
   /// True if a file wants the nodes and times of each job.
@@ -58,11 +58,11 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
   core::Result<void> finish(const RunSummary& summary);
 
  private:
-  SimOutputs(const SimInputs& inputs, const io::RunMeta& meta, std::atomic<bool>& stop)
+  SimOutputs(const SimInputs& inputs, const formats::RunMeta& meta, std::atomic<bool>& stop)
       : inputs_(inputs), meta_(meta), stop_(stop) {}
 
   core::Result<void> open_files(const SimFlags& flags);
-  core::Result<void> open_text(std::optional<io::AtomicFile>& file, const std::string& path);
+  core::Result<void> open_text(std::optional<base::AtomicFile>& file, const std::string& path);
   core::Result<void> open_csv(const std::string& folder);
   core::Result<void> open_hdf5(const std::string& path);
   core::Result<void> open_ledger(const std::string& path);
@@ -75,16 +75,16 @@ class SimOutputs final : public simulator::ResultSink, private scheduler::Record
   void note(const core::Result<void>& status);
 
   const SimInputs& inputs_;
-  const io::RunMeta& meta_;
+  const formats::RunMeta& meta_;
   std::atomic<bool>& stop_;
   std::vector<std::string> files_;
-  std::optional<io::JobsCsvWriter> csv_;
-  std::optional<io::AtomicFile> csv_meta_;
-  std::optional<io::hdf5::RunWriter> hdf5_;
-  std::optional<io::AtomicFile> report_file_;
+  std::optional<formats::JobsCsvWriter> csv_;
+  std::optional<base::AtomicFile> csv_meta_;
+  std::optional<formats::hdf5::RunWriter> hdf5_;
+  std::optional<base::AtomicFile> report_file_;
   std::optional<ReportCollector> report_;
-  std::optional<io::AtomicFile> json_file_;
-  std::optional<io::EventLogWriter> event_log_;
+  std::optional<base::AtomicFile> json_file_;
+  std::optional<formats::EventLogWriter> event_log_;
   std::optional<SimLedgerFile> ledger_;
   std::optional<core::Error> error_;
 };

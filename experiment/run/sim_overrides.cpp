@@ -4,21 +4,22 @@
 
 #include <memory>
 
-#include "io/text/values.hpp"
-#include "io/yaml/codec.hpp"
+#include "base/text/values.hpp"
+#include "base/yaml/codec.hpp"
 
 namespace nexa::experiment {
 namespace {
 
 /// Audits each node's first result and then that share, as on a cluster whose nodes are known.
-void verify_share(const std::string& text, io::ScenarioSpec& spec, io::Diagnostics& diagnostics) {
+void verify_share(const std::string& text, formats::ScenarioSpec& spec,
+                  base::Diagnostics& diagnostics) {
   const bool is_percent = text.ends_with('%');
   const auto share_ppm =
-      io::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)), is_percent ? 4 : 6);
+      base::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)), is_percent ? 4 : 6);
   if (!share_ppm || *share_ppm < 0 || *share_ppm > 1'000'000) {
     return diagnostics.add(
         core::make_error(core::ErrorCode::invalid_argument,
-                         fmt::format("--verify is {}, which is not a share", io::in_quotes(text)),
+                         fmt::format("--verify is {}, which is not a share", base::in_quotes(text)),
                          "write 0.05 or 5%"));
   }
   spec.validation.reset();
@@ -30,17 +31,18 @@ void verify_share(const std::string& text, io::ScenarioSpec& spec, io::Diagnosti
                                      "{{policy: adaptive, target_nresults: 1, min_quorum: 1, "
                                      "distinct: [machine], newcomer_results: 1, "
                                      "established_quantile: 0, audit_numerator: 0, p_min: {}}}",
-                                     io::decimal_text(*share_ppm, 6));
+                                     base::decimal_text(*share_ppm, 6));
   const auto document =
-      io::parse_yaml(std::make_shared<const io::Source>("--verify", yaml), diagnostics);
+      base::parse_yaml(std::make_shared<const base::Source>("--verify", yaml), diagnostics);
   if (document)
-    io::validation_codec().decode(io::Cursor(*document, diagnostics), spec.validation.emplace());
+    formats::validation_codec().decode(base::Cursor(*document, diagnostics),
+                                       spec.validation.emplace());
 }
 
 }  // namespace
 
-void override_by_flags(const SimFlags& flags, io::ScenarioSpec& spec,
-                       io::Diagnostics& diagnostics) {
+void override_by_flags(const SimFlags& flags, formats::ScenarioSpec& spec,
+                       base::Diagnostics& diagnostics) {
   const auto replace = [](std::string& value, const std::string& flag) {
     if (!flag.empty()) value = flag;
   };
@@ -50,7 +52,7 @@ void override_by_flags(const SimFlags& flags, io::ScenarioSpec& spec,
   if (flags.seed) spec.seed = *flags.seed;
   if (flags.first) spec.workload.first = *flags.first;
   spec.workload.strict = spec.workload.strict || flags.strict;
-  if (auto read = io::parse_csv_columns(flags.columns, spec.workload.columns); !read)
+  if (auto read = formats::parse_csv_columns(flags.columns, spec.workload.columns); !read)
     diagnostics.add(read.error());
   replace(spec.site.associations.value, flags.associations);
   replace(spec.site.qos.value, flags.qos);

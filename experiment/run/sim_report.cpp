@@ -15,13 +15,13 @@ namespace {
 
 constexpr double slowdown_floor_s = 10;  // as the simulator's statistics
 
-io::ReportSpread spread(const simulator::Distribution& values) {
+formats::ReportSpread spread(const simulator::Distribution& values) {
   return {values.mean, values.p50, values.p95, values.max};
 }
 
-io::ReportSummary summary_of(const RunSummary& run) {
+formats::ReportSummary summary_of(const RunSummary& run) {
   const simulator::JobStatistics& jobs = run.result.jobs;
-  io::ReportSummary summary;
+  formats::ReportSummary summary;
   summary.jobs = run.workload.jobs.size();
   summary.completed = jobs.finished - jobs.timed_out - jobs.failed;
   summary.failed = jobs.failed;
@@ -39,20 +39,20 @@ io::ReportSummary summary_of(const RunSummary& run) {
   return summary;
 }
 
-std::vector<io::ReportFact> provenance(const RunSummary& run) {
-  const io::RunMeta& meta = run.meta;
-  std::vector<io::ReportFact> facts{
+std::vector<formats::ReportFact> provenance(const RunSummary& run) {
+  const formats::RunMeta& meta = run.meta;
+  std::vector<formats::ReportFact> facts{
       {"policy", meta.policy},
       {"workload", fmt::format("{}, {} jobs", meta.workload_name, run.workload.jobs.size())},
       {"platform", fmt::format("{}, {} nodes, {} cores", meta.platform_name,
                                run.platform.node_count(), run.platform.core_count())},
       {"seed", std::to_string(meta.seed)},
       {"command hash", core::to_hex(run.result.command_hash)}};
-  for (io::ReportFact& fact : site_facts(run)) facts.push_back(std::move(fact));
+  for (formats::ReportFact& fact : site_facts(run)) facts.push_back(std::move(fact));
   for (const core::Repair& repair : run.workload.repairs) {
     facts.push_back({"trace repair", fmt::format("{} x {}", repair.count, repair.what)});
   }
-  for (const io::InputFile& input : meta.inputs) {
+  for (const formats::InputFile& input : meta.inputs) {
     facts.push_back({input.path, input.sha256.empty()
                                      ? "no digest: the input could be read only once"
                                      : "sha256:" + input.sha256});
@@ -65,25 +65,25 @@ std::vector<io::ReportFact> provenance(const RunSummary& run) {
   return facts;
 }
 
-io::BarFate fate_of(const coordinator::ReplicaRecord& replica) {
+formats::BarFate fate_of(const coordinator::ReplicaRecord& replica) {
   switch (replica.state) {
     case validator::ReplicaState::valid:
-      return replica.wrong ? io::BarFate::undetected : io::BarFate::valid;
+      return replica.wrong ? formats::BarFate::undetected : formats::BarFate::valid;
     case validator::ReplicaState::invalid:
-      return io::BarFate::invalid;
+      return formats::BarFate::invalid;
     case validator::ReplicaState::error:
     case validator::ReplicaState::no_reply:
     case validator::ReplicaState::too_late:
-      return io::BarFate::failed;
+      return formats::BarFate::failed;
     case validator::ReplicaState::not_needed:
     case validator::ReplicaState::inconclusive:
-      return io::BarFate::unused;
+      return formats::BarFate::unused;
     case validator::ReplicaState::assigned:
     case validator::ReplicaState::committed:
     case validator::ReplicaState::revealed:
       break;
   }
-  return io::BarFate::open;
+  return formats::BarFate::open;
 }
 
 }  // namespace
@@ -128,7 +128,7 @@ void ReportCollector::add_cores(Shares& shares, const scheduler::NodeShare& node
                                        : request.per_slot.cores * nodes.slots_per_node;
     const std::uint32_t cores = per_node * (last - node + 1);
     const auto known = std::find_if(shares.begin(), shares.end(),
-                                    [&](const io::LaneShare& s) { return s.lane == lane; });
+                                    [&](const formats::LaneShare& s) { return s.lane == lane; });
     if (known == shares.end()) {
       shares.push_back({lane, cores});
     } else {
@@ -182,8 +182,8 @@ void ReportCollector::add(const core::JobOutcome& outcome) {
       {outcome.request.cores(), std::max(1.0, (wait + run) / std::max(run, slowdown_floor_s))});
 }
 
-io::ReportData ReportCollector::data(const RunSummary& summary, std::string snippet) {
-  io::ReportData data;
+formats::ReportData ReportCollector::data(const RunSummary& summary, std::string snippet) {
+  formats::ReportData data;
   data.title =
       summary.meta.workload_name + " on " + summary.meta.platform_name + ", " + summary.meta.policy;
   if (!summary.complete) {
@@ -201,8 +201,8 @@ io::ReportData ReportCollector::data(const RunSummary& summary, std::string snip
     data.lanes.push_back({group.name, group.spec.tier.value, cores});
   }
   data.load = summary.result.load;
-  data.wait_ecdf = io::ecdf(std::move(waits_));
-  data.slowdown_by_size = io::slowdown_by_size(slowdowns_);
+  data.wait_ecdf = formats::ecdf(std::move(waits_));
+  data.slowdown_by_size = formats::slowdown_by_size(slowdowns_);
   data.wait_tables = wait_tables(summary);
   data.bars = bars_.bars();
   data.bar_stride = bars_.stride();

@@ -7,15 +7,15 @@
 #include <vector>
 
 #include "coordinator/run_records.hpp"
-#include "core/outcome.hpp"
-#include "core/platform.hpp"
-#include "core/workload.hpp"
+#include "core/model/outcome.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
 #include "experiment/run/sim_summary.hpp"
-#include "io/results/report.hpp"
-#include "io/results/report_reduce.hpp"
+#include "formats/results/report.hpp"
+#include "formats/results/report_reduce.hpp"
 #include "scheduler/command.hpp"
 #include "scheduler/recorder.hpp"
-#include "simulator/result_sink.hpp"
+#include "simulator/results/result_sink.hpp"
 
 namespace nexa::experiment {
 
@@ -34,10 +34,10 @@ class ReportCollector final : public simulator::ResultSink, public scheduler::Re
   void add_replica(const coordinator::ReplicaRecord& replica) override;
 
   /// Everything for the page. `snippet` loads the run's data, or is empty.
-  [[nodiscard]] io::ReportData data(const RunSummary& summary, std::string snippet);
+  [[nodiscard]] formats::ReportData data(const RunSummary& summary, std::string snippet);
 
  private:
-  using Shares = std::vector<io::LaneShare>;
+  using Shares = std::vector<formats::LaneShare>;
   [[nodiscard]] std::uint32_t number_of(std::uint32_t workload_index) const;
   void note_start(const scheduler::StartReplica& start);
   void add_cores(Shares& shares, const scheduler::NodeShare& nodes, const core::Request& request);
@@ -47,9 +47,9 @@ class ReportCollector final : public simulator::ResultSink, public scheduler::Re
   bool is_validated_;
   std::vector<std::uint32_t> first_node_of_group_;
   std::unordered_map<std::uint32_t, Shares> running_;
-  io::GanttSampler bars_;
+  formats::GanttSampler bars_;
   std::vector<double> waits_;
-  std::vector<io::SizedSlowdown> slowdowns_;
+  std::vector<formats::SizedSlowdown> slowdowns_;
   core::Time latest_{};  ///< end of a replica
 };
 

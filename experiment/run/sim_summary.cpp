@@ -5,13 +5,13 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "base/text/plain_text.hpp"
+#include "base/text/words.hpp"
 #include "experiment/run/attack_summary.hpp"
 #include "experiment/run/coordinator_summary.hpp"
 #include "experiment/run/credit_summary.hpp"
 #include "experiment/run/site_summary.hpp"
 #include "experiment/run/validation_summary.hpp"
-#include "io/text/plain_text.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::experiment {
 
@@ -27,9 +27,9 @@ Json to_json(const simulator::Distribution& distribution) {
 }
 
 /// A digest that could not be taken, as of a pipe, is null.
-Json to_json(const std::vector<io::InputFile>& inputs) {
+Json to_json(const std::vector<formats::InputFile>& inputs) {
   Json list = Json::array();
-  for (const io::InputFile& input : inputs) {
+  for (const formats::InputFile& input : inputs) {
     list.push_back({{"path", input.path},
                     {"sha256", input.sha256.empty() ? Json() : Json(input.sha256)},
                     {"bytes", input.bytes}});
@@ -72,14 +72,15 @@ std::string job_counts(const RunSummary& summary) {
   add(jobs.rejected, "rejected");
   add(jobs.cancelled, "cancelled");
   add(summary.unfinished(), "unfinished");
-  if (summary.result.requeues != 0) text += "; " + io::counted(summary.result.requeues, "requeue");
+  if (summary.result.requeues != 0)
+    text += "; " + base::counted(summary.result.requeues, "requeue");
   return text;
 }
 
 std::string repair_rows(const std::vector<core::Repair>& repairs) {
   std::string text;
   for (const core::Repair& repair : repairs) {
-    text += io::labelled_line(
+    text += base::labelled_line(
         text.empty() ? "repairs" : "",
         fmt::format("{} x {}", repair.count, repair.what) +
             (repair.first_line == 0 ? "" : fmt::format(" (first in line {})", repair.first_line)));
@@ -89,14 +90,14 @@ std::string repair_rows(const std::vector<core::Repair>& repairs) {
 
 std::string platform_rows(const RunSummary& summary) {
   const core::Platform& platform = summary.platform;
-  std::string size = fmt::format("{}, {}, {}", io::plain_line(platform.name),
-                                 io::counted(platform.node_count(), "node"),
-                                 io::counted(platform.core_count(), "core"));
-  if (platform.gpu_count() != 0) size += ", " + io::counted(platform.gpu_count(), "GPU");
-  std::string text = io::labelled_line("platform", size);
+  std::string size = fmt::format("{}, {}, {}", base::plain_line(platform.name),
+                                 base::counted(platform.node_count(), "node"),
+                                 base::counted(platform.core_count(), "core"));
+  if (platform.gpu_count() != 0) size += ", " + base::counted(platform.gpu_count(), "GPU");
+  std::string text = base::labelled_line("platform", size);
   std::string last;
-  for (const io::ReportFact& fact : site_facts(summary)) {
-    text += io::labelled_line(fact.label == last ? "" : fact.label, io::plain_line(fact.value));
+  for (const formats::ReportFact& fact : site_facts(summary)) {
+    text += base::labelled_line(fact.label == last ? "" : fact.label, base::plain_line(fact.value));
     last = fact.label;
   }
   return text;
@@ -114,15 +115,16 @@ std::string utilization_text(const simulator::JobStatistics& jobs) {
 std::string file_rows(const std::vector<std::string>& files) {
   std::string text;
   for (const std::string& file : files)
-    text += io::labelled_line(text.empty() ? "files" : "", file);
+    text += base::labelled_line(text.empty() ? "files" : "", file);
   return text;
 }
 
 std::string next_step(const RunSummary& summary) {
   for (const std::string& file : summary.files) {
-    if (file.ends_with(".html")) return io::labelled_line("next", "open " + file + " in a browser");
+    if (file.ends_with(".html"))
+      return base::labelled_line("next", "open " + file + " in a browser");
   }
-  return io::labelled_line(
+  return base::labelled_line(
       "next", "add --report FILE.html for charts, or --json for machine-readable output");
 }
 
@@ -146,15 +148,15 @@ std::string rough_duration(double seconds) {
 std::string to_text(const RunSummary& summary) {
   const simulator::SimulationResult& result = summary.result;
   const simulator::JobStatistics& jobs = result.jobs;
-  std::string text =
-      io::labelled_line("workload", fmt::format("{}, {}", summary.meta.workload_name,
-                                                io::counted(summary.workload.jobs.size(), "job")));
+  std::string text = base::labelled_line(
+      "workload", fmt::format("{}, {}", summary.meta.workload_name,
+                              base::counted(summary.workload.jobs.size(), "job")));
   text += repair_rows(summary.workload.repairs);
   text += platform_rows(summary);
-  text += io::labelled_line("policy", summary.meta.policy);
-  text += io::labelled_line("jobs", job_counts(summary));
-  text += io::labelled_line("makespan", rough_duration(jobs.makespan_s));
-  text += io::labelled_line("utilization", utilization_text(jobs));
+  text += base::labelled_line("policy", summary.meta.policy);
+  text += base::labelled_line("jobs", job_counts(summary));
+  text += base::labelled_line("makespan", rough_duration(jobs.makespan_s));
+  text += base::labelled_line("utilization", utilization_text(jobs));
   if (result.validation) text += validation_text(*result.validation);
   if (result.coordinator) text += coordinator_text(*result.coordinator);
   if (result.credits) text += credits_text(*result.credits);
@@ -167,20 +169,20 @@ std::string to_text(const RunSummary& summary) {
     text += distribution_row("slowdown", jobs.bounded_slowdown, number);
   }
   constexpr std::size_t most_rows = 12;
-  for (const io::ReportTable& table : wait_tables(summary))
-    text += '\n' + io::to_text(table, most_rows);
+  for (const formats::ReportTable& table : wait_tables(summary))
+    text += '\n' + formats::to_text(table, most_rows);
   text += '\n';
   const double speed =
       summary.simulate_s > 0 ? static_cast<double>(result.events) / summary.simulate_s : 0;
-  text += io::labelled_line(
+  text += base::labelled_line(
       "run", fmt::format("{} in {}, {} events/s, peak memory {:.0f} MiB",
-                         io::counted(result.events, "event"), rough_duration(summary.wall_s),
-                         io::short_count(speed), summary.peak_rss_mib));
-  text += io::labelled_line(
+                         base::counted(result.events, "event"), rough_duration(summary.wall_s),
+                         base::short_count(speed), summary.peak_rss_mib));
+  text += base::labelled_line(
       "commands",
       fmt::format("hash {}, seed {}", core::to_hex(result.command_hash), summary.meta.seed));
   if (!summary.complete)
-    text += io::labelled_line("incomplete", "the run was stopped before completion");
+    text += base::labelled_line("incomplete", "the run was stopped before completion");
   text += file_rows(summary.files);
   return text + next_step(summary);
 }

@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "core/platform.hpp"
-#include "core/workload.hpp"
-#include "io/results/run_meta.hpp"
-#include "simulator/simulation.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
+#include "formats/results/run_meta.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::experiment {
 
@@ -18,7 +18,7 @@ struct RunSummary {
   const simulator::SimulationResult& result;
   const core::Workload& workload;
   const core::Platform& platform;
-  const io::RunMeta& meta;
+  const formats::RunMeta& meta;
   double read_s = 0;
   double simulate_s = 0;
   double wall_s = 0;  ///< from the start of the command to the last event

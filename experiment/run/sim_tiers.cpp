@@ -13,12 +13,12 @@ namespace {
 
 constexpr std::uint64_t whole_share = 1'000'000;
 
-bool meets_conditions(const io::TierRule& rule, const core::WorkloadJob& job) {
+bool meets_conditions(const formats::TierRule& rule, const core::WorkloadJob& job) {
   return job.slots >= rule.min_slots && job.slots <= rule.max_slots &&
          job.time_limit >= rule.min_time_limit && job.time_limit <= rule.max_time_limit;
 }
 
-bool has_names(const io::TierRule& rule, const core::Workload& workload, std::size_t job) {
+bool has_names(const formats::TierRule& rule, const core::Workload& workload, std::size_t job) {
   const auto matches = [job](const std::optional<std::string>& wanted,
                              const core::JobLabels& labels) {
     return !wanted || (!labels.of_job.empty() && labels[job] == *wanted);
@@ -37,7 +37,7 @@ class RequestClasses {
   RequestClasses(const core::Platform& platform, std::size_t rules, core::Workload& workload)
       : platform_(platform), workload_(workload), by_rule_(rules) {}
 
-  std::uint32_t under_rule(const io::TierRule& rule, std::size_t rule_number,
+  std::uint32_t under_rule(const formats::TierRule& rule, std::size_t rule_number,
                            std::uint32_t request_class) {
     std::vector<std::optional<std::uint32_t>>& known = by_rule_[rule_number];
     if (known.size() <= request_class) known.resize(request_class + std::size_t{1});
@@ -46,7 +46,8 @@ class RequestClasses {
   }
 
  private:
-  [[nodiscard]] core::Request changed(const io::TierRule& rule, std::uint32_t request_class) const {
+  [[nodiscard]] core::Request changed(const formats::TierRule& rule,
+                                      std::uint32_t request_class) const {
     core::Request request = workload_.request_classes[request_class];
     request.tiers = rule.tiers;
     // A job of a log has its own sizes, which a rule replaces only if it has any.
@@ -83,7 +84,7 @@ class RequestClasses {
 
 }  // namespace
 
-void apply_tier_rules(std::span<const io::TierRule> rules, const core::Platform& platform,
+void apply_tier_rules(std::span<const formats::TierRule> rules, const core::Platform& platform,
                       std::uint64_t seed, core::Workload& workload) {
   if (rules.empty()) return;
   RequestClasses classes(platform, rules.size(), workload);

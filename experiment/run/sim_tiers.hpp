@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <span>
 
-#include "core/platform.hpp"
-#include "core/workload.hpp"
-#include "io/config/scenario_file.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
+#include "formats/config/scenario_file.hpp"
 
 namespace nexa::experiment {
 
@@ -16,8 +16,8 @@ namespace nexa::experiment {
 /// position where the trace gives it none) and the position of the rule, is smaller than the
 /// share. Draws do not depend on each other, so that a new rule at the end moves no other job.
 ///
-/// The rules must have passed `io::check_rules`.
-void apply_tier_rules(std::span<const io::TierRule> rules, const core::Platform& platform,
+/// The rules must have passed `formats::check_rules`.
+void apply_tier_rules(std::span<const formats::TierRule> rules, const core::Platform& platform,
                       std::uint64_t seed, core::Workload& workload);
 
 }  // namespace nexa::experiment

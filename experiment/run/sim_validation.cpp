@@ -5,17 +5,17 @@
 #include <string>
 #include <string_view>
 
+#include "base/crypto/sha256.hpp"
+#include "base/text/values.hpp"
 #include "coordinator/price_terms.hpp"
 #include "core/assert.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/values.hpp"
 
 namespace nexa::experiment {
 namespace {
 
 /// The secret of the audit lottery, made from the seed: in a simulation nobody tries to guess it.
 core::Digest lottery_secret(std::uint64_t seed) {
-  return io::sha256("nexapod simulation " + std::to_string(seed));
+  return base::sha256("nexapod simulation " + std::to_string(seed));
 }
 
 /// A part of a scenario or of the command line that would do nothing without a section.
@@ -26,7 +26,7 @@ struct Part {
 };
 
 void refuse_without(const char* section, const char* hint, std::initializer_list<Part> parts,
-                    const io::ScenarioSpec& spec, io::Diagnostics& diagnostics) {
+                    const formats::ScenarioSpec& spec, base::Diagnostics& diagnostics) {
   for (const Part& part : parts) {
     if (!part.is_there) continue;
     const std::string message = std::string(part.name) + " requires '" + section + '\'';
@@ -44,7 +44,7 @@ bool pays(const core::RequesterGroup& group) {
          group.dispute_ppm > 0 || group.notice_ppm > 0 || group.slander_ppm > 0;
 }
 
-simulator::CreditSetup credit_setup(const io::CreditSource& source) {
+simulator::CreditSetup credit_setup(const formats::CreditSource& source) {
   simulator::CreditSetup setup;
   const ledger::CreditRules& rules = source;
   static_cast<ledger::CreditRules&>(setup) = rules;
@@ -56,8 +56,8 @@ simulator::CreditSetup credit_setup(const io::CreditSource& source) {
 
 }  // namespace
 
-void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
-                    io::Diagnostics& diagnostics) {
+void check_sections(const formats::ScenarioSpec& spec, const SimFlags& flags,
+                    base::Diagnostics& diagnostics) {
   if (!spec.validation) {
     refuse_without("validation", "without it, every job runs once, unverified",
                    {{!spec.requesters.empty(), "'requesters'", "requesters"},
@@ -79,15 +79,15 @@ void check_sections(const io::ScenarioSpec& spec, const SimFlags& flags,
 
 std::vector<simulator::GroupAvailability> availability_of(const SimInputs& inputs) {
   std::vector<simulator::GroupAvailability> groups;
-  for (const io::AvailabilitySource& source : inputs.spec.availability) {
+  for (const formats::AvailabilitySource& source : inputs.spec.availability) {
     groups.push_back(
         {source.model, source.trace.value.empty() ? nullptr : &inputs.failures[groups.size()]});
   }
   return groups;
 }
 
-void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
-                     io::Diagnostics& diagnostics) {
+void enlist_attacker(const formats::ScenarioSpec& spec, core::Platform& platform,
+                     base::Diagnostics& diagnostics) {
   if (!spec.attacker) return;
   std::uint64_t nodes = 0;
   std::uint64_t enlisted = 0;
@@ -110,7 +110,7 @@ void enlist_attacker(const io::ScenarioSpec& spec, core::Platform& platform,
                   "raise 'attacker.share', or add nodes that are neither trusted nor hostile");
 }
 
-std::vector<std::string> price_warnings(const io::ScenarioSpec& spec,
+std::vector<std::string> price_warnings(const formats::ScenarioSpec& spec,
                                         const core::Platform& platform) {
   if (!spec.credits || !spec.validation ||
       spec.validation->rule_set != validator::RuleSet::lottery) {
@@ -126,17 +126,17 @@ std::vector<std::string> price_warnings(const io::ScenarioSpec& spec,
     const bool is_trusted = (spec.trusted_tiers >> group.spec.tier.value & 1U) != 0;
     if (is_trusted || group.spec.price_per_core_hour <= highest) continue;
     warnings.push_back(
-        "group '" + group.name + "' asks " + io::to_text(group.spec.price_per_core_hour) +
-        " per core hour and is paid " + io::to_text(highest) +
+        "group '" + group.name + "' asks " + base::to_text(group.spec.price_per_core_hour) +
+        " per core hour and is paid " + base::to_text(highest) +
         "; agents with that price get no work, unless 'credits.highest_price' is raised");
   }
   return warnings;
 }
 
 simulator::ValidationSetup validation_setup(const SimInputs& inputs) {
-  const io::ScenarioSpec& spec = inputs.spec;
+  const formats::ScenarioSpec& spec = inputs.spec;
   NEXA_ASSERT(spec.validation.has_value(), "the scenario validates");
-  const io::ValidationSource& source = *spec.validation;
+  const formats::ValidationSource& source = *spec.validation;
   simulator::ValidationSetup setup;
   setup.rules = source.rules();
   setup.config = source.config();
@@ -150,7 +150,7 @@ simulator::ValidationSetup validation_setup(const SimInputs& inputs) {
   setup.answer_bits = source.answer_bits;
   setup.epoch = source.epoch;
   if (source.screening && source.screening->share_ppm != 0) setup.screening = source.screening;
-  setup.sha256 = io::sha256_of_parts;
+  setup.sha256 = base::sha256_of_parts;
   if (spec.credits) {
     setup.credits = credit_setup(*spec.credits);
     setup.credits->economy = spec.economy;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "experiment/run/sim_validation.hpp"
-#include "simulator/validated_simulation.hpp"
+#include "simulator/run/validated_simulation.hpp"
 
 namespace nexa::experiment {
 

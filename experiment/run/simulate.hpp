@@ -1,7 +1,7 @@
 #pragma once
 
 #include "experiment/run/sim_inputs.hpp"
-#include "simulator/simulation.hpp"
+#include "simulator/run/simulation.hpp"
 
 namespace nexa::experiment {
 

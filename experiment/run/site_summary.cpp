@@ -6,10 +6,10 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "experiment/run/job_groups.hpp"
 #include "experiment/run/sim_inputs.hpp"
-#include "io/text/values.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -84,9 +84,9 @@ std::optional<double> wait_correlation(const RunSummary& summary) {
   return variances > 0 ? std::optional((n * xy - x * y) / std::sqrt(variances)) : std::nullopt;
 }
 
-io::ReportTable table_of(std::string_view name, const std::vector<GroupWaits>& groups,
-                         bool has_recorded) {
-  io::ReportTable table{
+formats::ReportTable table_of(std::string_view name, const std::vector<GroupWaits>& groups,
+                              bool has_recorded) {
+  formats::ReportTable table{
       fmt::format("Mean wait by {}", name), {std::string(name), "jobs", "mean wait"}, {}};
   if (has_recorded) table.head.insert(table.head.end(), {"recorded", "difference"});
   for (const GroupWaits& group : groups) {
@@ -127,21 +127,23 @@ std::vector<std::string> not_modelled_in(const RunSummary& summary) {
 
 }  // namespace
 
-std::vector<io::ReportFact> site_facts(const RunSummary& summary) {
-  std::vector<io::ReportFact> facts;
+std::vector<formats::ReportFact> site_facts(const RunSummary& summary) {
+  std::vector<formats::ReportFact> facts;
   const SiteLayout* const layout = layout_in(summary);
   if (layout == nullptr) return facts;
-  for (const io::ConfPartition& partition : layout->conf.partitions) {
+  for (const formats::ConfPartition& partition : layout->conf.partitions) {
     if (!layout->has_names || layout->conf.is_node_table) break;
     facts.push_back({"partition", fmt::format("{}{}, {}, {}", partition.name,
                                               partition.is_default ? " (default)" : "",
-                                              io::counted(partition.nodes.size(), "node"),
-                                              partition.max_time == io::unlimited_time
+                                              base::counted(partition.nodes.size(), "node"),
+                                              partition.max_time == formats::unlimited_time
                                                   ? "no time limit"
-                                                  : "up to " + io::to_text(partition.max_time))});
+                                                  : "up to " + base::to_text(partition.max_time))});
   }
   if (const auto settings = slurm_settings_of(summary)) {
-    const auto minutes = [](std::int64_t count) { return io::to_text(core::seconds(60 * count)); };
+    const auto minutes = [](std::int64_t count) {
+      return base::to_text(core::seconds(60 * count));
+    };
     facts.push_back(
         {"priority",
          !layout->conf.rules.is_multifactor
@@ -167,13 +169,13 @@ std::vector<io::ReportFact> site_facts(const RunSummary& summary) {
   return facts;
 }
 
-std::vector<io::ReportTable> wait_tables(const RunSummary& summary) {
+std::vector<formats::ReportTable> wait_tables(const RunSummary& summary) {
   const GroupWaits all = waits_of_all(summary);
   const bool has_recorded = all.recorded_jobs != 0;
-  std::vector<io::ReportTable> tables;
+  std::vector<formats::ReportTable> tables;
   if (all.jobs == 0) return tables;
   if (has_recorded) {
-    io::ReportTable& table = tables.emplace_back(table_of("", {all}, true));
+    formats::ReportTable& table = tables.emplace_back(table_of("", {all}, true));
     table.title = "Simulated and recorded wait";
     if (const auto correlation = wait_correlation(summary)) {
       table.head.emplace_back("correlation");
@@ -206,13 +208,13 @@ void add_site_json(const RunSummary& summary, nlohmann::ordered_json& document) 
   if (layout == nullptr) return;
   Document& site = document["site"];
   site["partitions"] = Document::array();
-  for (const io::ConfPartition& partition : layout->conf.partitions) {
+  for (const formats::ConfPartition& partition : layout->conf.partitions) {
     if (!layout->has_names) break;
     site["partitions"].push_back(
         {{"name", partition.name},
          {"nodes", partition.nodes.size()},
          {"default", partition.is_default},
-         {"max_time_s", partition.max_time == io::unlimited_time
+         {"max_time_s", partition.max_time == formats::unlimited_time
                             ? Document()
                             : Document(partition.max_time / core::seconds(1))}});
   }

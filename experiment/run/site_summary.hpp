@@ -4,17 +4,17 @@
 #include <vector>
 
 #include "experiment/run/sim_summary.hpp"
-#include "io/results/report.hpp"
+#include "formats/results/report.hpp"
 
 namespace nexa::experiment {
 
 /// Partitions, priorities and backfill as they were simulated, and what is not modelled. Empty for
 /// a run without a site.
-std::vector<io::ReportFact> site_facts(const RunSummary& summary);
+std::vector<formats::ReportFact> site_facts(const RunSummary& summary);
 
 /// Simulated waits by partition, account and job size, beside the recorded ones where there are
 /// any. Of a workload without names, only the mean of all jobs is compared.
-std::vector<io::ReportTable> wait_tables(const RunSummary& summary);
+std::vector<formats::ReportTable> wait_tables(const RunSummary& summary);
 
 /// Adds both to a document of `nexa.sim_run/1`.
 void add_site_json(const RunSummary& summary, nlohmann::ordered_json& document);

@@ -3,7 +3,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "simulator/validation_statistics.hpp"
+#include "simulator/results/validation_statistics.hpp"
 
 namespace nexa::experiment {
 

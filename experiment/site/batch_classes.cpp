@@ -4,27 +4,27 @@
 #include <set>
 #include <utility>
 
+#include "base/text/loose_text.hpp"
+#include "base/text/name_list.hpp"
 #include "core/rng.hpp"
 #include "experiment/site/job_shape.hpp"
-#include "io/text/loose_text.hpp"
-#include "io/text/name_list.hpp"
 
 namespace nexa::experiment {
 namespace {
 
-bool has_gpu_type(const io::ConfHardware& hardware, std::string_view types) {
+bool has_gpu_type(const formats::ConfHardware& hardware, std::string_view types) {
   while (!types.empty()) {
-    const std::string_view type = io::take_until(types, '|');
-    const auto is_it = [type](const io::GpuCount& some) {
-      return io::same_letters(some.type, type);
+    const std::string_view type = base::take_until(types, '|');
+    const auto is_it = [type](const formats::GpuCount& some) {
+      return base::same_letters(some.type, type);
     };
     if (std::any_of(hardware.gpus.begin(), hardware.gpus.end(), is_it)) return true;
   }
   return false;
 }
 
-double gpu_weight(const io::TresWeights& weights, std::string_view type) {
-  const auto typed = weights.typed_gpus.find(io::lower_case(type));
+double gpu_weight(const formats::TresWeights& weights, std::string_view type) {
+  const auto typed = weights.typed_gpus.find(base::lower_case(type));
   return weights.gpu + (typed == weights.typed_gpus.end() ? 0 : typed->second);
 }
 
@@ -36,14 +36,14 @@ BatchClasses::BatchClasses(const SiteLayout& layout, const BindOptions& options)
   for (double* phase : {&site_.backfill_phase, &site_.main_phase, &site_.priority_phase}) {
     *phase = core::random_unit({options.seed, core::RandomStream::slurm_timers, 0, draw++});
   }
-  for (const io::ConfHardware& group : layout.groups) site_.weights.push_back(group.weight);
+  for (const formats::ConfHardware& group : layout.groups) site_.weights.push_back(group.weight);
   site_.partitions.clear();
-  for (const io::ConfPartition& partition : layout.conf.partitions) {
+  for (const formats::ConfPartition& partition : layout.conf.partitions) {
     const core::GroupList& groups = layout.partition_groups[site_.partitions.size()];
-    const io::TresWeights& billing = partition.billing;
+    const formats::TresWeights& billing = partition.billing;
     double per_gpu = billing.gpu;
     for (const std::uint16_t group : groups) {
-      for (const io::GpuCount& some : layout.groups[group - 1].gpus)
+      for (const formats::GpuCount& some : layout.groups[group - 1].gpus)
         per_gpu = std::max(per_gpu, gpu_weight(billing, some.type));
     }
     site_.partitions.push_back({partition.name, groups, partition.tier, partition.least_loaded,
@@ -52,9 +52,9 @@ BatchClasses::BatchClasses(const SiteLayout& layout, const BindOptions& options)
   site_.reservations = layout.reservations;
 }
 
-std::vector<std::uint32_t> BatchClasses::partitions_of(const io::LoggedRequest& job,
+std::vector<std::uint32_t> BatchClasses::partitions_of(const formats::LoggedRequest& job,
                                                        std::vector<std::string>& problems) const {
-  const std::vector<io::ConfPartition>& all = layout_.conf.partitions;
+  const std::vector<formats::ConfPartition>& all = layout_.conf.partitions;
   std::vector<std::uint32_t> found;
   const auto add_if = [&](auto holds) {
     for (std::uint32_t index = 0; index < all.size(); ++index) {
@@ -63,9 +63,9 @@ std::vector<std::uint32_t> BatchClasses::partitions_of(const io::LoggedRequest& 
     }
   };
   for (std::string_view names = job.partitions; !names.empty();) {
-    const std::string_view name = io::take_until(names, ',');
+    const std::string_view name = base::take_until(names, ',');
     // Without --parsable2, sacct cuts long names and marks them with a plus.
-    add_if([name](const io::ConfPartition& one) {
+    add_if([name](const formats::ConfPartition& one) {
       return name.ends_with('+') ? one.name.starts_with(name.substr(0, name.size() - 1))
                                  : one.name == name;
     });
@@ -74,12 +74,12 @@ std::vector<std::uint32_t> BatchClasses::partitions_of(const io::LoggedRequest& 
   if (!job.partitions.empty() && layout_.has_names && all.front().name != "all") {
     problems.emplace_back("partition not in slurm.conf: any may be used");
   }
-  add_if([](const io::ConfPartition& /*any*/) { return true; });
+  add_if([](const formats::ConfPartition& /*any*/) { return true; });
   return found;
 }
 
 /// A feature or GPU type that no node has is ignored: the job did run, before the site changed.
-core::GroupList BatchClasses::groups_for(const io::LoggedRequest& job,
+core::GroupList BatchClasses::groups_for(const formats::LoggedRequest& job,
                                          std::vector<std::string>& problems) const {
   core::GroupList groups;
   for (std::size_t group = 1; group <= layout_.groups.size(); ++group)
@@ -90,27 +90,29 @@ core::GroupList BatchClasses::groups_for(const io::LoggedRequest& job,
     kept.empty() ? void(problems.emplace_back(problem)) : void(groups = std::move(kept));
   };
   if (!job.constraint.empty() && layout_.has_names) {
-    std::string constraint = io::lower_case(job.constraint);
+    std::string constraint = base::lower_case(job.constraint);
     if (constraint.find_first_of("[*") != std::string::npos)
       problems.emplace_back("constraint with brackets or counts: simplified");
     std::replace(constraint.begin(), constraint.end(), '[', '(');
     std::replace(constraint.begin(), constraint.end(), ']', ')');
     keep_if(
-        [&](const io::ConfHardware& one) { return io::meets_constraint(one.features, constraint); },
+        [&](const formats::ConfHardware& one) {
+          return formats::meets_constraint(one.features, constraint);
+        },
         "constraint that no node meets: ignored");
   }
   if (job.gpus != 0 && !job.gpu_types.empty()) {
-    keep_if([&](const io::ConfHardware& one) { return has_gpu_type(one, job.gpu_types); },
+    keep_if([&](const formats::ConfHardware& one) { return has_gpu_type(one, job.gpu_types); },
             "GPU type that no node has: ignored");
   }
   return groups;
 }
 
-void BatchClasses::restrict_nodes(const io::LoggedRequest& job, BoundRequest& bound) const {
+void BatchClasses::restrict_nodes(const formats::LoggedRequest& job, BoundRequest& bound) const {
   const auto ids_of = [this](const std::string& list) {
     std::set<std::uint32_t> ids;
     if (list.empty()) return ids;
-    for (const std::string& name : io::expand_names(list, 100'000).value_or({})) {
+    for (const std::string& name : base::expand_names(list, 100'000).value_or({})) {
       if (const auto id = layout_.node_ids.find(name); id != layout_.node_ids.end())
         ids.insert(id->second);
     }
@@ -134,8 +136,8 @@ void BatchClasses::restrict_nodes(const io::LoggedRequest& job, BoundRequest& bo
 }
 
 core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
-                                          const io::LoggedRequest& job) const {
-  const io::SlurmConf& conf = layout_.conf;
+                                          const formats::LoggedRequest& job) const {
+  const formats::SlurmConf& conf = layout_.conf;
   const auto is_normalized = [&](std::string_view flag) {
     return !conf.has_priority_flag(flag) && !conf.has_priority_flag("no_normal_all");
   };
@@ -143,7 +145,7 @@ core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
   choice.partition = partition;
   choice.groups = layout_.partition_groups[partition];
   std::uint32_t highest = 1;
-  for (const io::ConfPartition& other : conf.partitions)
+  for (const formats::ConfPartition& other : conf.partitions)
     highest = std::max(highest, other.job_factor);
   choice.partition_factor =
       conf.partitions[partition].job_factor / (is_normalized("no_normal_part") ? highest : 1.0);
@@ -155,7 +157,7 @@ core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
            : total > 0                      ? weight * amount / total
                                             : 0;
   };
-  const io::TresWeights& weights = conf.priority_weights;
+  const formats::TresWeights& weights = conf.priority_weights;
   choice.tres_priority =
       term(weights.cpu, job.cpus, [](const auto& node) { return static_cast<double>(node.cpus); }) +
       term(weights.node, job.nodes, [](const auto& /*node*/) { return 1.0; }) +
@@ -163,21 +165,21 @@ core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
            [](const auto& node) { return static_cast<double>(node.memory_kib >> 10U); }) +
       term(gpu_weight(weights, job.gpu_types), job.gpus, [](const auto& node) {
         double gpus = 0;
-        for (const io::GpuCount& some : node.gpus) gpus += some.count;
+        for (const formats::GpuCount& some : node.gpus) gpus += some.count;
         return gpus;
       });
   return choice;
 }
 
-BoundRequest BatchClasses::bind(io::LoggedRequest job) {
-  const io::SlurmConf& conf = layout_.conf;
+BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
+  const formats::SlurmConf& conf = layout_.conf;
   BoundRequest bound;
   const bool counts_only_cores =
-      layout_.groups.size() == 1 && layout_.groups.front() == io::ConfHardware{};
+      layout_.groups.size() == 1 && layout_.groups.front() == formats::ConfHardware{};
   if (counts_only_cores && std::exchange(job.gpus, 0) != 0)
     bound.problems.emplace_back("GPUs on a platform of cores only: ignored");
   const core::GroupList suitable = groups_for(job, bound.problems);
-  std::vector<const io::ConfHardware*> nodes;
+  std::vector<const formats::ConfHardware*> nodes;
   const std::vector<std::uint32_t> partitions = partitions_of(job, bound.problems);
   for (const std::uint32_t partition : partitions) {
     core::BatchChoice choice = choice_of(partition, job);
@@ -189,7 +191,7 @@ BoundRequest BatchClasses::bind(io::LoggedRequest job) {
     bound.batch.choices.push_back(std::move(choice));
     bound.max_times.push_back(bounds.is_too_large ? -core::seconds(1) : bounds.max_time);
   }
-  const io::ConfPartition& first = conf.partitions[partitions.front()];
+  const formats::ConfPartition& first = conf.partitions[partitions.front()];
   const AllocationRules rules{.default_memory = first.memory,
                               .allocates_memory = conf.allocates_memory && options_.uses_memory,
                               .defaults_to_all_memory = layout_.has_names && job.knows_memory,
@@ -205,7 +207,7 @@ BoundRequest BatchClasses::bind(io::LoggedRequest job) {
 }
 
 core::BatchClass BatchClasses::for_user(const std::string& user) {
-  io::LoggedRequest job;
+  formats::LoggedRequest job;
   job.user = user;
   core::BatchClass batch;
   std::vector<std::string> ignored;

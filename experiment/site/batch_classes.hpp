@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/site.hpp"
+#include "core/model/site.hpp"
 #include "experiment/site/site_accounts.hpp"
 #include "experiment/site/site_layout.hpp"
 
@@ -31,7 +31,7 @@ class BatchClasses {
   /// `layout` must outlive this.
   BatchClasses(const SiteLayout& layout, const BindOptions& options);
 
-  [[nodiscard]] BoundRequest bind(io::LoggedRequest job);
+  [[nodiscard]] BoundRequest bind(formats::LoggedRequest job);
   /// For a job of a source without partitions: it may run in each.
   [[nodiscard]] core::BatchClass for_user(const std::string& user);
   /// Returns its `Request::batch_class`.
@@ -40,13 +40,13 @@ class BatchClasses {
   [[nodiscard]] core::Site finish(std::int64_t origin_s) &&;
 
  private:
-  std::vector<std::uint32_t> partitions_of(const io::LoggedRequest& job,
+  std::vector<std::uint32_t> partitions_of(const formats::LoggedRequest& job,
                                            std::vector<std::string>& problems) const;
-  core::GroupList groups_for(const io::LoggedRequest& job,
+  core::GroupList groups_for(const formats::LoggedRequest& job,
                              std::vector<std::string>& problems) const;
-  void restrict_nodes(const io::LoggedRequest& job, BoundRequest& bound) const;
+  void restrict_nodes(const formats::LoggedRequest& job, BoundRequest& bound) const;
   [[nodiscard]] core::BatchChoice choice_of(std::uint32_t partition,
-                                            const io::LoggedRequest& job) const;
+                                            const formats::LoggedRequest& job) const;
 
   const SiteLayout& layout_;
   BindOptions options_;

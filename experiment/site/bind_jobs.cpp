@@ -31,14 +31,14 @@ class LabelNumbers {
 
 class JobBinder {
  public:
-  JobBinder(const io::LoggedJobs& log, const BindOptions& options, BatchClasses& classes)
+  JobBinder(const formats::LoggedJobs& log, const BindOptions& options, BatchClasses& classes)
       : log_(log), options_(options), classes_(classes), repairs_(log.repairs) {}
 
   core::Workload bind() {
     LabelNumbers users(workload_.users);
     LabelNumbers accounts(workload_.accounts);
     LabelNumbers queues(workload_.queues);
-    for (const io::LoggedRequest& request : log_.requests) {
+    for (const formats::LoggedRequest& request : log_.requests) {
       kinds_.push_back({classes_.bind(request),
                         users.of(request.user),
                         accounts.of(request.account),
@@ -48,7 +48,7 @@ class JobBinder {
     workload_.partitions.names = log_.partitions;
     workload_.jobs.reserve(log_.jobs.size());
     workload_.ids.reserve(log_.jobs.size());
-    for (const io::LoggedJob& job : log_.jobs) add(job);
+    for (const formats::LoggedJob& job : log_.jobs) add(job);
     const auto& waits = workload_.recorded_wait_s;
     if (std::all_of(waits.begin(), waits.end(), [](float wait) { return wait < 0; }))
       workload_.recorded_wait_s.clear();
@@ -89,12 +89,12 @@ class JobBinder {
     return known->second;
   }
 
-  core::Duration time_limit(const io::LoggedJob& job, const Kind& kind) {
-    if (job.time_limit == io::unlimited_time && options_.is_for_slurm_policy) {
+  core::Duration time_limit(const formats::LoggedJob& job, const Kind& kind) {
+    if (job.time_limit == formats::unlimited_time && options_.is_for_slurm_policy) {
       return std::max(job.run_time, std::min(kind.bound.max_times.front(), assumed_longest_run));
     }
     const bool is_unknown =
-        job.time_limit == io::unlimited_time || job.time_limit == core::Duration{};
+        job.time_limit == formats::unlimited_time || job.time_limit == core::Duration{};
     if (!is_unknown && (job.time_limit >= job.run_time || log_.enforces_limits))
       return job.time_limit;
     repairs_.add(
@@ -103,11 +103,11 @@ class JobBinder {
     return job.run_time;
   }
 
-  void add(const io::LoggedJob& job) {
+  void add(const formats::LoggedJob& job) {
     Kind& kind = kinds_[job.request];
     for (const std::string& problem : kind.bound.problems) repairs_.add(problem, job.line);
     const core::Duration asked =
-        job.time_limit == io::unlimited_time ? core::Duration{} : job.time_limit;
+        job.time_limit == formats::unlimited_time ? core::Duration{} : job.time_limit;
     workload_.jobs.push_back({.submit = job.submit,
                               .run_time = job.run_time,
                               .time_limit = time_limit(job, kind),
@@ -123,10 +123,10 @@ class JobBinder {
     workload_.partitions.of_job.push_back(job.partition);
   }
 
-  const io::LoggedJobs& log_;
+  const formats::LoggedJobs& log_;
   const BindOptions& options_;
   BatchClasses& classes_;
-  io::RepairCounts repairs_;
+  formats::RepairCounts repairs_;
   std::vector<Kind> kinds_;  ///< by `LoggedJobs::requests`
   core::Workload workload_;
 };
@@ -143,7 +143,7 @@ std::uint32_t usual_node_size(const core::Platform& platform, core::TierMask tie
 
 }  // namespace
 
-core::Workload bind_jobs(const io::LoggedJobs& log, const BindOptions& options,
+core::Workload bind_jobs(const formats::LoggedJobs& log, const BindOptions& options,
                          BatchClasses& classes) {
   return JobBinder(log, options, classes).bind();
 }

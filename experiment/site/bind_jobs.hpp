@@ -1,14 +1,14 @@
 #pragma once
 
-#include "core/platform.hpp"
-#include "core/workload.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
 #include "experiment/site/batch_classes.hpp"
-#include "io/traces/logged_jobs.hpp"
+#include "formats/records/logged_jobs.hpp"
 
 namespace nexa::experiment {
 
 /// The jobs of a log in order of submission, on the log's clock.
-core::Workload bind_jobs(const io::LoggedJobs& log, const BindOptions& options,
+core::Workload bind_jobs(const formats::LoggedJobs& log, const BindOptions& options,
                          BatchClasses& classes);
 
 /// Gives the users of a workload without names associations, so that fair share applies to them.

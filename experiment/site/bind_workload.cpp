@@ -3,24 +3,24 @@
 #include <memory>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "experiment/run/sim_tiers.hpp"
 #include "experiment/site/bind_jobs.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::experiment {
 namespace {
 
 void note_gaps(const SiteLayout& layout, bool is_for_slurm_policy, SimInputs& inputs) {
-  const io::SlurmConf& conf = layout.conf;
+  const formats::SlurmConf& conf = layout.conf;
   if (!layout.has_names || conf.is_node_table) return;
   std::vector<bool> is_used(conf.nodes.size());
-  for (const io::ConfPartition& partition : conf.partitions) {
+  for (const formats::ConfPartition& partition : conf.partitions) {
     for (const std::uint32_t node : partition.nodes) is_used[node] = true;
   }
   for (std::size_t node = 0; node < conf.nodes.size(); ++node) {
     if (is_used[node] || !conf.nodes[node].is_in_service) continue;
     inputs.notes.push_back("nodes that are in no partition get no jobs, such as " +
-                           io::in_quotes(conf.nodes[node].name));
+                           base::in_quotes(conf.nodes[node].name));
     break;
   }
   if (!is_for_slurm_policy) return;
@@ -32,9 +32,9 @@ void note_gaps(const SiteLayout& layout, bool is_for_slurm_policy, SimInputs& in
 
 }  // namespace
 
-core::Result<void> bind_workload(const io::LoggedJobs* log, SimInputs& inputs) {
-  const io::ScenarioSpec& spec = inputs.spec;
-  const io::WorkloadSource& source = spec.workload;
+core::Result<void> bind_workload(const formats::LoggedJobs* log, SimInputs& inputs) {
+  const formats::ScenarioSpec& spec = inputs.spec;
+  const formats::WorkloadSource& source = spec.workload;
   const BindOptions options{
       .is_for_slurm_policy = inputs.policies.backfill->slurm_settings() != nullptr,
       .uses_memory = source.use_memory.value_or(false),

@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "io/text/loose_text.hpp"
+#include "base/text/loose_text.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -18,7 +18,7 @@ constexpr std::size_t most_pairs_of_two_arrays = 1'000'000;
 
 class DependencyFinder {
  public:
-  DependencyFinder(const io::LoggedJobs& log, core::Workload& workload)
+  DependencyFinder(const formats::LoggedJobs& log, core::Workload& workload)
       : log_(log), workload_(workload) {
     for (std::uint32_t job = 0; job < log.jobs.size(); ++job) {
       if (is_array(job) || !log.dependencies.empty())
@@ -32,11 +32,11 @@ class DependencyFinder {
     for (std::uint32_t job = 0; job < log_.jobs.size(); ++job) {
       if (!is_array(job)) continue;
       core::Duration& hold =
-          array_holds.try_emplace(log_.jobs[job].number, io::unlimited_time).first->second;
+          array_holds.try_emplace(log_.jobs[job].number, formats::unlimited_time).first->second;
       hold = std::min(hold, log_.jobs[job].hold);
     }
     for (std::uint32_t job = 0; job < log_.jobs.size(); ++job) {
-      const io::LoggedJob& logged = log_.jobs[job];
+      const formats::LoggedJob& logged = log_.jobs[job];
       if (const auto name = log_.singletons.find(logged.id); name != log_.singletons.end())
         singletons[name->second].push_back(job);
       const auto text = log_.dependencies.find(logged.id.substr(0, logged.id.find('_')));
@@ -60,20 +60,20 @@ class DependencyFinder {
     if (list.find('?') != std::string_view::npos) return false;
     bool is_whole = true;
     while (!list.empty()) {
-      std::string_view ids = io::take_until(list, ',');
+      std::string_view ids = base::take_until(list, ',');
       const std::string_view type =
-          io::is_digit(ids.empty() ? ' ' : ids[0]) ? "afterany" : io::take_until(ids, ':');
+          base::is_digit(ids.empty() ? ' ' : ids[0]) ? "afterany" : base::take_until(ids, ':');
       if (type == "singleton") is_whole = is_whole && log_.singletons.contains(log_.jobs[job].id);
-      while (!ids.empty()) is_whole = add_one(job, type, io::take_until(ids, ':')) && is_whole;
+      while (!ids.empty()) is_whole = add_one(job, type, base::take_until(ids, ':')) && is_whole;
     }
     return is_whole;
   }
 
   bool add_one(std::uint32_t job, std::string_view type, std::string_view minutes) {
-    std::string id(io::take_until(minutes, '+'));
+    std::string id(base::take_until(minutes, '+'));
     const std::string& own = log_.jobs[job].id;
     if (type == "aftercorr" && is_array(job)) id += own.substr(own.find('_'));
-    const auto number = io::whole_number_in(std::string_view(id).substr(0, id.find('_')));
+    const auto number = base::whole_number_in(std::string_view(id).substr(0, id.find('_')));
     const auto others = by_number_.find(number.value_or(0));
     if (others == by_number_.end() ||
         others->second.size() * by_number_.at(log_.jobs[job].number).size() >
@@ -85,7 +85,8 @@ class DependencyFinder {
     for (const std::uint32_t other : others->second) {
       // Only earlier jobs, so that there is no cycle.
       if (*number >= log_.jobs[job].number || (is_task && log_.jobs[other].id != id)) continue;
-      const std::int64_t delay_min = std::min(io::whole_number_in(minutes).value_or(0), 1'000'000U);
+      const std::int64_t delay_min =
+          std::min(base::whole_number_in(minutes).value_or(0), 1'000'000U);
       workload_.dependencies.push_back(
           {job, other, type == "after", core::seconds(60 * delay_min)});
       is_found = true;
@@ -93,14 +94,14 @@ class DependencyFinder {
     return is_found;
   }
 
-  const io::LoggedJobs& log_;
+  const formats::LoggedJobs& log_;
   core::Workload& workload_;
   std::unordered_map<std::uint32_t, std::vector<std::uint32_t>> by_number_;
 };
 
 }  // namespace
 
-void add_dependencies(const io::LoggedJobs& log, core::Workload& workload) {
+void add_dependencies(const formats::LoggedJobs& log, core::Workload& workload) {
   DependencyFinder(log, workload).add_all();
 }
 

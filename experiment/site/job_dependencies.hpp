@@ -1,13 +1,13 @@
 #pragma once
 
-#include "core/workload.hpp"
-#include "io/traces/logged_jobs.hpp"
+#include "core/model/workload.hpp"
+#include "formats/records/logged_jobs.hpp"
 
 namespace nexa::experiment {
 
 /// Adds the dependencies, array throttles and delayed starts of a log to a workload that has its
 /// jobs in the same order. Where the log does not say what a job waited for, or that job is not in
 /// it, the job is held for as long as it was in reality.
-void add_dependencies(const io::LoggedJobs& log, core::Workload& workload);
+void add_dependencies(const formats::LoggedJobs& log, core::Workload& workload);
 
 }  // namespace nexa::experiment

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "io/config/platform_file.hpp"
+#include "formats/config/platform_file.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -14,8 +14,8 @@ Number divided_up(Number total, std::uint32_t parts) {
 
 class Shaper {
  public:
-  Shaper(io::LoggedRequest job, const AllocationRules& rules,
-         std::span<const io::ConfHardware* const> nodes)
+  Shaper(formats::LoggedRequest job, const AllocationRules& rules,
+         std::span<const formats::ConfHardware* const> nodes)
       : job_(std::move(job)), rules_(rules), nodes_(nodes), least_nodes_(std::max(job_.nodes, 1U)) {
     const bool has_memory = rules.allocates_memory &&
                             std::any_of(nodes.begin(), nodes.end(),
@@ -32,7 +32,7 @@ class Shaper {
     if (has_memory && job_.takes_all_memory) {
       // It gets whole nodes, so the smallest amount excludes none of them.
       std::uint64_t least = UINT64_MAX;
-      for (const io::ConfHardware* node : nodes) least = std::min(least, node->memory_kib);
+      for (const formats::ConfHardware* node : nodes) least = std::min(least, node->memory_kib);
       job_.memory_kib = least * least_nodes_;
       job_.has_memory_per_node = true;
     }
@@ -43,14 +43,14 @@ class Shaper {
   core::Request shape(core::BatchClass& batch) {
     const std::uint32_t task_cpus = std::max(job_.cpus_per_task, 1U);
     const std::uint32_t tasks = job_.cpus / task_cpus;
-    const bool is_fixed =
-        (job_.layout == io::TaskLayout::even && (tasks % least_nodes_ == 0 || job_.gpus != 0)) ||
-        tasks == 1 || job_.max_nodes == 1;
+    const bool is_fixed = (job_.layout == formats::TaskLayout::even &&
+                           (tasks % least_nodes_ == 0 || job_.gpus != 0)) ||
+                          tasks == 1 || job_.max_nodes == 1;
     if (is_fixed && fits(per_node(least_nodes_))) return by_node(least_nodes_, batch);
     const bool must_stay =
-        job_.layout == io::TaskLayout::free && job_.max_nodes != 0 && !rules_.may_split_tasks;
+        job_.layout == formats::TaskLayout::free && job_.max_nodes != 0 && !rules_.may_split_tasks;
     if (job_.is_exclusive ||
-        (job_.gpus != 0 && !job_.has_gpus_per_node && job_.layout == io::TaskLayout::even)) {
+        (job_.gpus != 0 && !job_.has_gpus_per_node && job_.layout == formats::TaskLayout::even)) {
       const std::uint32_t most = must_stay ? job_.max_nodes : std::min(job_.cpus, 100'000U);
       for (std::uint32_t count = least_nodes_; count <= most; count += count / 64 + 1) {
         if (fits(per_node(count))) return by_node(count, batch);
@@ -62,9 +62,9 @@ class Shaper {
 
  private:
   [[nodiscard]] bool fits(const core::Resources& need) const {
-    return std::any_of(nodes_.begin(), nodes_.end(), [&](const io::ConfHardware* node) {
+    return std::any_of(nodes_.begin(), nodes_.end(), [&](const formats::ConfHardware* node) {
       std::uint32_t gpus = 0;
-      for (const io::GpuCount& some : node->gpus) gpus += some.count;
+      for (const formats::GpuCount& some : node->gpus) gpus += some.count;
       return core::Resources{node->cpus, gpus, node->memory_kib}.contains(need);
     });
   }
@@ -72,7 +72,8 @@ class Shaper {
   /// Slurm allocates whole cores.
   [[nodiscard]] std::uint32_t in_cores(std::uint32_t cpus) const {
     std::uint32_t threads = nodes_.empty() || !rules_.allocates_cores ? 1 : UINT32_MAX;
-    for (const io::ConfHardware* node : nodes_) threads = std::min(threads, node->cpus_per_core);
+    for (const formats::ConfHardware* node : nodes_)
+      threads = std::min(threads, node->cpus_per_core);
     return divided_up(cpus, threads) * threads;
   }
 
@@ -114,10 +115,10 @@ class Shaper {
     if (job_.has_memory_per_node && rules_.has_node_amounts && !rules_.may_split_tasks) {
       request.per_slot.memory_kib = 0;
       batch.memory_kib_per_node = std::min(divided_up(job_.memory_kib, least_nodes_),
-                                           io::PlatformLimits::memory_kib_per_node);
+                                           formats::PlatformLimits::memory_kib_per_node);
     }
     batch.min_nodes = std::min(least_nodes_, request.slots);
-    const bool fits_its_nodes = job_.layout == io::TaskLayout::even && job_.max_nodes != 0 &&
+    const bool fits_its_nodes = job_.layout == formats::TaskLayout::even && job_.max_nodes != 0 &&
                                 fits(per_node(job_.max_nodes));
     if (must_stay || fits_its_nodes) batch.max_nodes = std::max(job_.max_nodes, batch.min_nodes);
     return bounded(request);
@@ -126,22 +127,23 @@ class Shaper {
   /// What is beyond the limits of an event log fits on no node either way.
   static core::Request bounded(core::Request request) {
     core::Resources& need = request.per_slot;
-    need.cores = std::min<std::uint32_t>(need.cores, io::PlatformLimits::cores_per_node);
-    need.gpus = std::min<std::uint32_t>(need.gpus, io::PlatformLimits::gpus_per_node);
-    need.memory_kib = std::min(need.memory_kib, io::PlatformLimits::memory_kib_per_node);
+    need.cores = std::min<std::uint32_t>(need.cores, formats::PlatformLimits::cores_per_node);
+    need.gpus = std::min<std::uint32_t>(need.gpus, formats::PlatformLimits::gpus_per_node);
+    need.memory_kib = std::min(need.memory_kib, formats::PlatformLimits::memory_kib_per_node);
     return request;
   }
 
-  io::LoggedRequest job_;
+  formats::LoggedRequest job_;
   const AllocationRules& rules_;
-  std::span<const io::ConfHardware* const> nodes_;
+  std::span<const formats::ConfHardware* const> nodes_;
   std::uint32_t least_nodes_;
 };
 
 }  // namespace
 
-core::Request shape_job(io::LoggedRequest job, const AllocationRules& rules,
-                        std::span<const io::ConfHardware* const> nodes, core::BatchClass& batch) {
+core::Request shape_job(formats::LoggedRequest job, const AllocationRules& rules,
+                        std::span<const formats::ConfHardware* const> nodes,
+                        core::BatchClass& batch) {
   batch.requested_cpus = job.requested_cpus != 0 ? job.requested_cpus : job.cpus;
   batch.requested_nodes = std::max(job.nodes, 1U);
   return Shaper(std::move(job), rules, nodes).shape(batch);

@@ -2,15 +2,15 @@
 
 #include <span>
 
-#include "core/site.hpp"
-#include "io/slurm/slurm_conf.hpp"
-#include "io/traces/logged_jobs.hpp"
+#include "core/model/site.hpp"
+#include "formats/records/logged_jobs.hpp"
+#include "formats/slurm/slurm_conf.hpp"
 
 namespace nexa::experiment {
 
 /// How a platform allocates.
 struct AllocationRules {
-  io::MemoryDefault default_memory;
+  formats::MemoryDefault default_memory;
   bool allocates_memory = true;
   /// As in Slurm, a job gets all memory of its nodes unless it or a default says otherwise.
   bool defaults_to_all_memory = false;
@@ -24,7 +24,8 @@ struct AllocationRules {
 
 /// Turns the totals of a job into slots that suit these nodes: one per node where the job has a
 /// fixed size on each, and else one per task. Sets the node counts and amounts of `batch`.
-core::Request shape_job(io::LoggedRequest job, const AllocationRules& rules,
-                        std::span<const io::ConfHardware* const> nodes, core::BatchClass& batch);
+core::Request shape_job(formats::LoggedRequest job, const AllocationRules& rules,
+                        std::span<const formats::ConfHardware* const> nodes,
+                        core::BatchClass& batch);
 
 }  // namespace nexa::experiment

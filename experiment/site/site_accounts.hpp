@@ -6,14 +6,14 @@
 #include <tuple>
 #include <vector>
 
-#include "core/site.hpp"
+#include "core/model/site.hpp"
 #include "experiment/site/site_layout.hpp"
 
 namespace nexa::experiment {
 
 /// The limits on a single job.
 struct JobBounds {
-  core::Duration max_time = io::unlimited_time;
+  core::Duration max_time = formats::unlimited_time;
   bool is_too_large = false;
 };
 
@@ -25,28 +25,29 @@ class SiteAccounts {
 
   /// Sets the association, the limits and the factors that depend on them, in `choice` and `batch`.
   /// An association or a QOS that the site lacks is made up, and `problems` says so.
-  JobBounds apply(const io::LoggedRequest& job, core::BatchChoice& choice, core::BatchClass& batch,
-                  std::vector<std::string>& problems);
+  JobBounds apply(const formats::LoggedRequest& job, core::BatchChoice& choice,
+                  core::BatchClass& batch, std::vector<std::string>& problems);
 
  private:
   using Key = std::tuple<std::string, std::string, std::string>;  ///< account, user, partition
 
-  std::uint32_t add_association(const io::AccountingRow& row, std::uint32_t parent);
+  std::uint32_t add_association(const formats::AccountingRow& row, std::uint32_t parent);
   std::uint32_t account_number(const std::string& name, int depth = 0);
-  std::uint32_t association_of(const io::LoggedRequest& job, const std::string& partition,
+  std::uint32_t association_of(const formats::LoggedRequest& job, const std::string& partition,
                                std::vector<std::string>& problems);
   std::uint32_t qos_number(const std::string& name);
-  void apply_limits(const io::LoggedRequest& job, const std::vector<const io::AccountingRow*>& qos,
+  void apply_limits(const formats::LoggedRequest& job,
+                    const std::vector<const formats::AccountingRow*>& qos,
                     core::BatchChoice& choice, JobBounds& bounds);
 
   const SiteLayout& layout_;
   core::Site& site_;
-  std::map<std::string, const io::AccountingRow*> account_rows_;
+  std::map<std::string, const formats::AccountingRow*> account_rows_;
   std::map<Key, std::uint32_t> associations_;
   std::map<std::string, std::string> first_account_of_;  ///< by user
-  std::vector<io::AccountingRow> rows_;                  ///< by association
+  std::vector<formats::AccountingRow> rows_;             ///< by association
   std::map<std::string, std::uint32_t> qos_numbers_;
-  std::vector<io::AccountingRow> qos_;
+  std::vector<formats::AccountingRow> qos_;
   std::map<std::string, std::uint32_t> limits_;  ///< by name
   std::uint32_t highest_qos_priority_ = 1;
   std::uint32_t highest_association_priority_ = 1;

@@ -7,10 +7,10 @@
 #include <system_error>
 #include <utility>
 
-#include "io/config/platform_file.hpp"
-#include "io/slurm/reservations.hpp"
-#include "io/text/loose_text.hpp"
-#include "io/text/name_list.hpp"
+#include "base/text/loose_text.hpp"
+#include "base/text/name_list.hpp"
+#include "formats/config/platform_file.hpp"
+#include "formats/slurm/reservations.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -25,7 +25,7 @@ std::size_t position_in(std::vector<std::string>& names, const std::string& name
 }
 
 /// Features such as `nexa_owner_physics` override what is assumed.
-core::NodeSpec spec_of(const io::ConfHardware& hardware, core::Platform& platform) {
+core::NodeSpec spec_of(const formats::ConfHardware& hardware, core::Platform& platform) {
   const auto feature = [&](std::string_view kind, std::string_view otherwise) {
     const std::string prefix = fmt::format("nexa_{}_", kind);
     for (const std::string& name : hardware.features) {
@@ -35,27 +35,27 @@ core::NodeSpec spec_of(const io::ConfHardware& hardware, core::Platform& platfor
   };
   core::NodeSpec spec;
   const auto tier = std::find(platform.tiers.begin(), platform.tiers.end(),
-                              feature("tier", io::tier_by_gpus(hardware.gpus)));
+                              feature("tier", formats::tier_by_gpus(hardware.gpus)));
   if (tier != platform.tiers.end())
     spec.tier.value = static_cast<std::uint8_t>(tier - platform.tiers.begin());
   spec.capacity = {hardware.cpus, 0, hardware.memory_kib};
-  for (const io::GpuCount& some : hardware.gpus) spec.capacity.gpus += some.count;
+  for (const formats::GpuCount& some : hardware.gpus) spec.capacity.gpus += some.count;
   if (!hardware.gpus.empty()) {
     const std::string& type = hardware.gpus.front().type;
     spec.gpu_type.value =
         static_cast<std::uint16_t>(position_in(platform.gpu_types, type.empty() ? "gpu" : type));
   }
-  spec.owner.value =
-      static_cast<std::uint32_t>(position_in(platform.owners, feature("owner", io::default_owner)));
-  spec.site.value =
-      static_cast<std::uint32_t>(position_in(platform.sites, feature("site", io::default_site)));
+  spec.owner.value = static_cast<std::uint32_t>(
+      position_in(platform.owners, feature("owner", formats::default_owner)));
+  spec.site.value = static_cast<std::uint32_t>(
+      position_in(platform.sites, feature("site", formats::default_site)));
   spec.rack.value = static_cast<std::uint32_t>(position_in(platform.racks, feature("rack", "")));
   return spec;
 }
 
 /// A group is a run of nodes with equal hardware in the same partitions.
 Result<void> form_groups(SiteLayout& layout, core::Platform& platform) {
-  io::SlurmConf& conf = layout.conf;
+  formats::SlurmConf& conf = layout.conf;
   std::vector<std::vector<std::uint32_t>> partitions_of(conf.nodes.size());
   for (std::uint32_t partition = 0; partition < conf.partitions.size(); ++partition) {
     for (const std::uint32_t node : conf.partitions[partition].nodes)
@@ -65,13 +65,13 @@ Result<void> form_groups(SiteLayout& layout, core::Platform& platform) {
   std::vector<std::vector<std::string_view>> names;
   for (std::size_t node = 0, last = 0; node < conf.nodes.size(); ++node) {
     if (!conf.nodes[node].is_in_service) continue;
-    const io::ConfHardware& hardware = conf.hardware[conf.nodes[node].hardware];
+    const formats::ConfHardware& hardware = conf.hardware[conf.nodes[node].hardware];
     if (names.empty() || hardware != layout.groups.back() ||
         partitions_of[node] != partitions_of[last]) {
-      if (names.size() == io::PlatformLimits::groups) {
+      if (names.size() == formats::PlatformLimits::groups) {
         return core::make_error(core::ErrorCode::limit_exceeded,
                                 fmt::format("the nodes form more than {} runs of equal nodes",
-                                            io::PlatformLimits::groups),
+                                            formats::PlatformLimits::groups),
                                 "list equal nodes one after another");
       }
       names.emplace_back();
@@ -86,7 +86,7 @@ Result<void> form_groups(SiteLayout& layout, core::Platform& platform) {
   }
   for (std::size_t group = 0; group < names.size(); ++group) {
     constexpr std::size_t longest_name = 40;
-    std::string name = io::compress_names(names[group]);
+    std::string name = base::compress_names(names[group]);
     if (name.size() > longest_name)
       name = fmt::format("{}+{}", names[group].front(), names[group].size() - 1);
     layout.group_sizes.push_back(static_cast<std::uint32_t>(names[group].size()));
@@ -98,12 +98,12 @@ Result<void> form_groups(SiteLayout& layout, core::Platform& platform) {
 }
 
 template <class Read>
-Result<void> load_table(const std::string& path, Read read, io::SlurmConf& conf,
-                        std::vector<io::AccountingRow>& rows) {
+Result<void> load_table(const std::string& path, Read read, formats::SlurmConf& conf,
+                        std::vector<formats::AccountingRow>& rows) {
   if (path.empty()) return {};
-  auto text = io::open_text(path);
+  auto text = base::open_text(path);
   if (!text) return text.error();
-  auto table = io::TableReader::open(std::move(text->bytes));
+  auto table = formats::TableReader::open(std::move(text->bytes));
   if (!table) return table.error();
   auto found = read(*table, conf);
   if (!found) return found.error();
@@ -117,15 +117,15 @@ bool is_site_file(const std::string& path) {
   std::error_code ignored;
   // A pipe can be read only once.
   if (!std::filesystem::is_regular_file(path, ignored)) return false;
-  const auto text = io::open_text(path);
-  return text && io::is_site_description(text->head);
+  const auto text = base::open_text(path);
+  return text && formats::is_site_description(text->head);
 }
 
 Result<SiteLayout> load_site_layout(const std::string& path, std::span<const std::string> settings,
                                     std::span<const std::string> tiers, core::Platform& platform) {
-  auto text = io::open_text(path);
+  auto text = base::open_text(path);
   if (!text) return text.error();
-  auto conf = io::read_slurm_conf(std::move(*text), settings);
+  auto conf = formats::read_slurm_conf(std::move(*text), settings);
   if (!conf) return conf.error();
   SiteLayout layout;
   layout.conf = std::move(*conf);
@@ -145,7 +145,7 @@ SiteLayout layout_of(core::Platform& platform) {
   layout.conf.enforces_limits = true;
   layout.partition_groups.emplace_back();
   for (core::NodeGroup& group : platform.groups) {
-    io::ConfHardware& hardware = layout.groups.emplace_back();
+    formats::ConfHardware& hardware = layout.groups.emplace_back();
     hardware.cpus = group.spec.capacity.cores;
     hardware.memory_kib = group.spec.capacity.memory_kib;
     if (group.spec.capacity.gpus != 0) {
@@ -159,17 +159,18 @@ SiteLayout layout_of(core::Platform& platform) {
   return layout;
 }
 
-Result<void> load_site_files(const io::SiteSource& source, SiteLayout& layout) {
-  io::SlurmConf& conf = layout.conf;
-  if (auto read =
-          load_table(source.associations.value, io::read_associations, conf, layout.associations);
+Result<void> load_site_files(const formats::SiteSource& source, SiteLayout& layout) {
+  formats::SlurmConf& conf = layout.conf;
+  if (auto read = load_table(source.associations.value, formats::read_associations, conf,
+                             layout.associations);
       !read)
     return read;
-  if (auto read = load_table(source.qos.value, io::read_qos, conf, layout.qos); !read) return read;
+  if (auto read = load_table(source.qos.value, formats::read_qos, conf, layout.qos); !read)
+    return read;
   if (source.reservations.value.empty()) return {};
-  auto text = io::open_text(source.reservations.value);
+  auto text = base::open_text(source.reservations.value);
   if (!text) return text.error();
-  auto reservations = io::read_reservations(std::move(*text), conf);
+  auto reservations = formats::read_reservations(std::move(*text), conf);
   if (!reservations) return reservations.error();
   layout.reservations = std::move(*reservations);
   for (core::SiteReservation& reservation : layout.reservations) {

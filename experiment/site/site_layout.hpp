@@ -6,26 +6,26 @@
 #include <string>
 #include <vector>
 
-#include "core/platform.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/site.hpp"
 #include "core/result.hpp"
-#include "core/site.hpp"
-#include "io/config/site_fields.hpp"
-#include "io/slurm/sacctmgr.hpp"
-#include "io/slurm/slurm_conf.hpp"
+#include "formats/config/site_fields.hpp"
+#include "formats/slurm/sacctmgr.hpp"
+#include "formats/slurm/slurm_conf.hpp"
 
 namespace nexa::experiment {
 
 /// A platform as the names in a job log see it.
 struct SiteLayout {
-  io::SlurmConf conf;
+  formats::SlurmConf conf;
   /// False for a platform file, which has one partition and neither features nor node names.
   bool has_names = false;
-  std::vector<io::ConfHardware> groups;           ///< by `NodeSpec::group` - 1
+  std::vector<formats::ConfHardware> groups;      ///< by `NodeSpec::group` - 1
   std::vector<std::uint32_t> group_sizes;         ///< likewise
   std::vector<core::GroupList> partition_groups;  ///< by `conf.partitions`
   std::map<std::string, std::uint32_t, std::less<>> node_ids;
-  std::vector<io::AccountingRow> associations;
-  std::vector<io::AccountingRow> qos;
+  std::vector<formats::AccountingRow> associations;
+  std::vector<formats::AccountingRow> qos;
   std::vector<core::SiteReservation> reservations;  ///< with node IDs, on the clock of the file
 };
 
@@ -42,6 +42,6 @@ core::Result<SiteLayout> load_site_layout(const std::string& path,
 SiteLayout layout_of(core::Platform& platform);
 
 /// Reads the associations, QOS and reservations.
-core::Result<void> load_site_files(const io::SiteSource& source, SiteLayout& layout);
+core::Result<void> load_site_files(const formats::SiteSource& source, SiteLayout& layout);
 
 }  // namespace nexa::experiment

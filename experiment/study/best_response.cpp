@@ -15,8 +15,8 @@ namespace {
 /// Makes the runs of a search in which the policy is fixed and the points are strategies.
 class AttackRuns final : public tuner::RunHost {
  public:
-  AttackRuns(const io::Study& study, io::StudySetting policy, const io::StudyObjective& objective,
-             StudyRuns& runs)
+  AttackRuns(const formats::Study& study, formats::StudySetting policy,
+             const formats::StudyObjective& objective, StudyRuns& runs)
       : study_(study), policy_(std::move(policy)), objective_(objective), runs_(runs) {}
 
   /// Scores are relative to a reference, and all alike if that is zero, as an honest node's wrong
@@ -65,17 +65,18 @@ class AttackRuns final : public tuner::RunHost {
     return {.objectives = {objective_.maximize ? -figure : figure}, .excess = {}};
   }
 
-  const io::Study& study_;
-  io::StudySetting policy_;
-  const io::StudyObjective& objective_;
+  const formats::Study& study_;
+  formats::StudySetting policy_;
+  const formats::StudyObjective& objective_;
   StudyRuns& runs_;
   double scale_ = 1e-6;
 };
 
 }  // namespace
 
-std::optional<Attack> best_response(const io::Study& study, const io::StudySetting& policy,
-                                    std::size_t objective, StudyRuns& runs) {
+std::optional<Attack> best_response(const formats::Study& study,
+                                    const formats::StudySetting& policy, std::size_t objective,
+                                    StudyRuns& runs) {
   AttackRuns host(study, policy, study.adversary().objectives[objective], runs);
   if (!host.find_scale()) return std::nullopt;
   tuner::SearchOptions options = search_options(study);

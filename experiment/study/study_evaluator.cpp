@@ -25,9 +25,9 @@ core::Error wrong(std::string message) {
   return core::make_error(core::ErrorCode::invalid_argument, std::move(message), {});
 }
 
-Result<std::vector<double>> places_of(const io::Study& study, const Json& values) {
+Result<std::vector<double>> places_of(const formats::Study& study, const Json& values) {
   std::vector<double> places;
-  for (const io::OpenValue& open : study.open_values()) {
+  for (const formats::OpenValue& open : study.open_values()) {
     const auto given = values.find(open.name);
     // Half-way, in case it has no say.
     if (given == values.end()) {
@@ -39,7 +39,7 @@ Result<std::vector<double>> places_of(const io::Study& study, const Json& values
     if (!place) return place.error();
     places.push_back(*place);
   }
-  const io::OpenValues::Texts texts = study.texts_at(places);
+  const formats::OpenValues::Texts texts = study.texts_at(places);
   for (std::size_t i = 0; i < texts.size(); ++i) {
     const std::string& name = study.open_values()[i].name;
     if (texts[i] && !values.contains(name)) return wrong(fmt::format("'{}' is missing", name));
@@ -47,14 +47,14 @@ Result<std::vector<double>> places_of(const io::Study& study, const Json& values
   for (const auto& [name, value] : values.items()) {
     const bool is_known =
         std::any_of(study.open_values().begin(), study.open_values().end(),
-                    [&name = name](const io::OpenValue& open) { return open.name == name; });
+                    [&name = name](const formats::OpenValue& open) { return open.name == name; });
     if (!is_known) return wrong(fmt::format("'{}' is not a tuned parameter of the study", name));
   }
   return places;
 }
 
 /// What the runs of a point have given, beside the default's in the same blocks.
-Json sum_up(const io::Study& study, const std::vector<Figures>& own,
+Json sum_up(const formats::Study& study, const std::vector<Figures>& own,
             const std::vector<Figures>& reference) {
   const auto count = static_cast<double>(own.size());
   std::map<std::string, double> means;
@@ -82,12 +82,12 @@ std::string StudyEvaluator::space() const {
   Json document{{"schema", "nexa.tune_space/1"}, {"study", study_.options().name}};
   document["blocks"] = study_.training().size();
   document["objectives"] = Json::array();
-  for (const io::StudyObjective& objective : study_.options().objectives) {
+  for (const formats::StudyObjective& objective : study_.options().objectives) {
     document["objectives"].push_back(
         {{"figure", objective.figure.value}, {"maximize", objective.maximize}});
   }
   document["parameters"] = Json::array();
-  for (const io::OpenValue& open : study_.open_values()) {
+  for (const formats::OpenValue& open : study_.open_values()) {
     Json parameter{{"name", open.name}};
     if (open.choices.empty()) {
       parameter.update({{"from", open.from},

@@ -5,7 +5,7 @@
 
 #include "core/result.hpp"
 #include "experiment/study/study_runs.hpp"
-#include "io/config/study_file.hpp"
+#include "formats/config/study_file.hpp"
 
 namespace nexa::experiment {
 
@@ -19,7 +19,7 @@ namespace nexa::experiment {
 class StudyEvaluator {
  public:
   /// Both must outlive this.
-  StudyEvaluator(const io::Study& study, StudyRuns& runs) : study_(study), runs_(runs) {}
+  StudyEvaluator(const formats::Study& study, StudyRuns& runs) : study_(study), runs_(runs) {}
 
   /// What is open, and what is better: the first line that the other program gets.
   [[nodiscard]] std::string space() const;
@@ -27,7 +27,7 @@ class StudyEvaluator {
   [[nodiscard]] std::string answer(const std::string& line);
 
  private:
-  const io::Study& study_;
+  const formats::Study& study_;
   StudyRuns& runs_;
 };
 

@@ -3,9 +3,9 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "io/os/atomic_file.hpp"
-#include "io/results/report_json.hpp"
-#include "io/results/report_template.hpp"
+#include "base/os/atomic_file.hpp"
+#include "formats/results/report_json.hpp"
+#include "formats/results/report_template.hpp"
 
 namespace nexa::experiment {
 
@@ -13,9 +13,9 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-Json parameters_json(const io::Study& study) {
+Json parameters_json(const formats::Study& study) {
   Json list = Json::array();
-  for (const io::OpenValue& value : study.open_values()) {
+  for (const formats::OpenValue& value : study.open_values()) {
     list.push_back({{"name", value.name},
                     {"choices", value.choices.empty() ? Json() : Json(value.choices)},
                     {"from", value.from},
@@ -25,7 +25,7 @@ Json parameters_json(const io::Study& study) {
   return list;
 }
 
-Json points_json(const io::Study& study, const tuner::SearchResult& result) {
+Json points_json(const formats::Study& study, const tuner::SearchResult& result) {
   Json list = Json::array();
   for (const tuner::Candidate& candidate : result.candidates) {
     if (candidate.blocks == 0) break;  // the search ended before it ran
@@ -61,16 +61,16 @@ Json schedules_json(std::span<const StudySchedule> schedules) {
   Json list = Json::array();
   for (const StudySchedule& schedule : schedules) {
     Json tiers = Json::array();
-    for (const io::ReportTier& tier : schedule.run.tiers) {
+    for (const formats::ReportTier& tier : schedule.run.tiers) {
       tiers.push_back({{"name", tier.name}, {"cores", tier.cores}});
     }
     list.push_back(
-        {{"name", schedule.name}, {"tiers", tiers}, {"gantt", io::gantt_json(schedule.run)}});
+        {{"name", schedule.name}, {"tiers", tiers}, {"gantt", formats::gantt_json(schedule.run)}});
   }
   return list;
 }
 
-std::string page_json(const io::Study& study, const StudyOutcome& outcome,
+std::string page_json(const formats::Study& study, const StudyOutcome& outcome,
                       std::span<const StudySchedule> schedules, const std::string& file) {
   Json data;
   data["schema"] = "nexa.study/1";
@@ -80,7 +80,7 @@ std::string page_json(const io::Study& study, const StudyOutcome& outcome,
   data["runs"] = outcome.search.runs;
   data["runs_saved"] = outcome.search.runs_saved;
   data["objectives"] = Json::array();
-  for (const io::StudyObjective& objective : study.options().objectives) {
+  for (const formats::StudyObjective& objective : study.options().objectives) {
     data["objectives"].push_back(
         {{"figure", objective.figure.value}, {"maximize", objective.maximize}});
   }
@@ -90,22 +90,23 @@ std::string page_json(const io::Study& study, const StudyOutcome& outcome,
   data["points"] = points_json(study, outcome.search);
   data["instances"] = outcome.instances;
   data["holdout_blocks"] = Json::array();
-  for (const io::StudyBlock& block : study.holdout()) data["holdout_blocks"].push_back(block.name);
+  for (const formats::StudyBlock& block : study.holdout())
+    data["holdout_blocks"].push_back(block.name);
   data["holdout"] = holdout_json(outcome);
   data["schedules"] = schedules_json(schedules);
-  return io::text_for_page(data);
+  return formats::text_for_page(data);
 }
 
 }  // namespace
 
-core::Result<void> write_study_page(const io::Study& study, const StudyOutcome& outcome,
+core::Result<void> write_study_page(const formats::Study& study, const StudyOutcome& outcome,
                                     std::span<const StudySchedule> schedules,
                                     const std::string& file, const std::string& path) {
-  const std::size_t marker = io::study_template.find(io::data_marker);
-  std::string page(io::study_template.substr(0, marker));
+  const std::size_t marker = formats::study_template.find(formats::data_marker);
+  std::string page(formats::study_template.substr(0, marker));
   page += page_json(study, outcome, schedules, file);
-  page += io::study_template.substr(marker + io::data_marker.size());
-  return io::write_file(path, page);
+  page += formats::study_template.substr(marker + formats::data_marker.size());
+  return base::write_file(path, page);
 }
 
 }  // namespace nexa::experiment

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 #include "tuner/comparison.hpp"
 
 namespace nexa::experiment {
@@ -27,8 +27,8 @@ double seconds_from(std::chrono::steady_clock::time_point begin) {
 }
 
 /// The lists of blocks, by their names in requests.
-std::array<std::pair<const char*, const std::vector<io::StudyBlock>*>, 3> lists_of(
-    const io::Study& study) {
+std::array<std::pair<const char*, const std::vector<formats::StudyBlock>*>, 3> lists_of(
+    const formats::Study& study) {
   return {{{"training", &study.training()},
            {"short_training", &study.short_training()},
            {"holdout", &study.holdout()}}};
@@ -55,7 +55,7 @@ bool strands_jobs(const Figures& figures, const Figures& of_default) {
   return stranded_share(figures, of_default) > 0;
 }
 
-std::optional<tuner::RunFigures> worst_of(const io::Study& study,
+std::optional<tuner::RunFigures> worst_of(const formats::Study& study,
                                           std::span<const std::optional<Figures>> figures,
                                           std::span<const std::optional<Figures>> of_default) {
   std::optional<tuner::RunFigures> worst;
@@ -73,14 +73,14 @@ std::optional<tuner::RunFigures> worst_of(const io::Study& study,
   return worst;
 }
 
-tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
+tuner::RunFigures to_search(const formats::Study& study, const Figures& figures,
                             const Figures* of_default) {
   tuner::RunFigures result;
-  for (const io::StudyObjective& objective : study.options().objectives) {
+  for (const formats::StudyObjective& objective : study.options().objectives) {
     const double value = figures.at(objective.figure.value);
     result.objectives.push_back(objective.maximize ? -value : value);
   }
-  for (const io::StudyConstraint& constraint : study.options().constraints) {
+  for (const formats::StudyConstraint& constraint : study.options().constraints) {
     const double value = figures.at(constraint.figure.value);
     if (constraint.at_most) result.excess.push_back(excess(value, *constraint.at_most));
     if (constraint.at_least) result.excess.push_back(-excess(value, *constraint.at_least));
@@ -100,8 +100,8 @@ tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
   return result;
 }
 
-tuner::SearchOptions search_options(const io::Study& study) {
-  const io::StudySearch& search = study.options().search;
+tuner::SearchOptions search_options(const formats::Study& study) {
+  const formats::StudySearch& search = study.options().search;
   return {.objectives = study.options().objectives.size(),
           .blocks = study.training().size(),
           .runs = search.runs,
@@ -120,12 +120,12 @@ Result<void> StudyRuns::try_out() {
 
 std::string StudyRuns::key_of(const StudyRun& run) const {
   constexpr std::size_t digits = 16;
-  return core::to_hex(io::sha256(study_.identity(run.setting, *run.block))).substr(0, digits);
+  return core::to_hex(base::sha256(study_.identity(run.setting, *run.block))).substr(0, digits);
 }
 
 std::string StudyRuns::request_of(const StudyRun& run) const {
-  const auto index_in = [&run](const std::vector<io::StudyBlock>& blocks) -> std::size_t {
-    const io::StudyBlock* const first = blocks.data();
+  const auto index_in = [&run](const std::vector<formats::StudyBlock>& blocks) -> std::size_t {
+    const formats::StudyBlock* const first = blocks.data();
     const bool is_there = run.block >= first && run.block < first + blocks.size();
     return is_there ? static_cast<std::size_t>(run.block - first) : SIZE_MAX;
   };
@@ -160,7 +160,7 @@ std::string StudyRuns::answer(std::string_view text) {
 void StudyRuns::look_up(std::span<const std::string> keys, Queue& queue,
                         FiguresOfRuns& figures) const {
   std::erase_if(queue, [&](std::size_t position) {
-    const io::JournalRun* const known = journal_.find(keys[position]);
+    const formats::JournalRun* const known = journal_.find(keys[position]);
     if (known == nullptr) return false;
     // Another try may end better: memory was short, or a rank was lost.
     if (!known->problem.empty()) return workers_ == nullptr;
@@ -202,7 +202,7 @@ bool StudyRuns::work_off(std::span<const StudyRun> runs, std::span<const std::st
       }
       ++running;
     }
-    for (const io::Workforce::Answer& answer : workers_->wait(look_interval)) {
+    for (const base::Workforce::Answer& answer : workers_->wait(look_interval)) {
       --running;
       const auto taken = take(runs[answer.id], keys[answer.id], answer, figures[answer.id]);
       if (!taken) {
@@ -221,9 +221,10 @@ bool StudyRuns::work_off(std::span<const StudyRun> runs, std::span<const std::st
 }
 
 Result<void> StudyRuns::take(const StudyRun& run, const std::string& key,
-                             const io::Workforce::Answer& answer, std::optional<Figures>& figures) {
+                             const base::Workforce::Answer& answer,
+                             std::optional<Figures>& figures) {
   ++made_;
-  io::JournalRun entry;
+  formats::JournalRun entry;
   entry.key = key;
   entry.block = run.block->name;
   if (run.setting.baseline) {

@@ -12,16 +12,16 @@
 #include <utility>
 #include <vector>
 
+#include "base/os/worker_processes.hpp"
 #include "core/result.hpp"
 #include "experiment/study/study_simulator.hpp"
-#include "io/config/study_file.hpp"
-#include "io/os/worker_processes.hpp"
-#include "io/results/study_journal.hpp"
+#include "formats/config/study_file.hpp"
+#include "formats/results/study_journal.hpp"
 #include "tuner/search.hpp"
 
 namespace nexa::experiment {
 
-/// A strategy of the adversary: `io::StudySetting::attack`.
+/// A strategy of the adversary: `formats::StudySetting::attack`.
 using Attack = std::vector<double>;
 
 /// Makes the runs of a study in worker processes, and writes each into the journal as it ends. What
@@ -33,16 +33,16 @@ class StudyRuns final : public tuner::RunHost {
   using Progress = std::function<void(const tuner::SearchState& state, std::uint64_t made)>;
 
   /// All must outlive this. Without workers only the journal answers.
-  StudyRuns(const io::Study& study, io::StudyJournal& journal, const std::atomic<bool>& stop,
-            Progress progress = {})
+  StudyRuns(const formats::Study& study, formats::StudyJournal& journal,
+            const std::atomic<bool>& stop, Progress progress = {})
       : study_(study), journal_(journal), stop_(stop), progress_(std::move(progress)) {}
 
   /// What a worker does with a request.
-  [[nodiscard]] const io::WorkerProcesses::Handler& handler() const { return handler_; }
+  [[nodiscard]] const base::WorkerProcesses::Handler& handler() const { return handler_; }
   /// Reads all files, for workers that are forked from now on.
   core::Result<void> read_workloads() { return simulator_.read_workloads(); }
   /// Who makes the runs from now on, with `handler`.
-  void use(io::Workforce& workers) { workers_ = &workers; }
+  void use(base::Workforce& workers) { workers_ = &workers; }
 
   /// Runs the default once, in this process, and says what is wrong with the names of figures.
   core::Result<void> try_out();
@@ -73,19 +73,19 @@ class StudyRuns final : public tuner::RunHost {
   bool work_off(std::span<const StudyRun> runs, std::span<const std::string> keys, Queue queue,
                 FiguresOfRuns& figures);
   core::Result<void> take(const StudyRun& run, const std::string& key,
-                          const io::Workforce::Answer& answer, std::optional<Figures>& figures);
+                          const base::Workforce::Answer& answer, std::optional<Figures>& figures);
   [[nodiscard]] std::string request_of(const StudyRun& run) const;
   [[nodiscard]] std::string answer(std::string_view request);
 
-  const io::Study& study_;
-  io::StudyJournal& journal_;
+  const formats::Study& study_;
+  formats::StudyJournal& journal_;
   const std::atomic<bool>& stop_;
   Progress progress_;
   StudySimulator simulator_{study_};
-  io::WorkerProcesses::Handler handler_ = [this](std::string_view request) {
+  base::WorkerProcesses::Handler handler_ = [this](std::string_view request) {
     return answer(request);
   };
-  io::Workforce* workers_ = nullptr;
+  base::Workforce* workers_ = nullptr;
   tuner::SearchState state_;
   std::vector<Attack> attacks_{Attack{}};
   FiguresOfRuns of_default_;  ///< by block of the training and attack, as far as it was run
@@ -95,16 +95,16 @@ class StudyRuns final : public tuner::RunHost {
 };
 
 /// The options of the search that a study asks for.
-tuner::SearchOptions search_options(const io::Study& study);
+tuner::SearchOptions search_options(const formats::Study& study);
 
 /// The figures as a search compares them. `of_default` are those of the default in the same block;
 /// null if it has none.
-tuner::RunFigures to_search(const io::Study& study, const Figures& figures,
+tuner::RunFigures to_search(const formats::Study& study, const Figures& figures,
                             const Figures* of_default);
 
 /// The same for one block against several attacks, with one entry each: the worst of each
 /// objective, and the constraints of all. Nothing if a run failed.
-std::optional<tuner::RunFigures> worst_of(const io::Study& study,
+std::optional<tuner::RunFigures> worst_of(const formats::Study& study,
                                           std::span<const std::optional<Figures>> figures,
                                           std::span<const std::optional<Figures>> of_default);
 

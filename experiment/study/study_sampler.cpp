@@ -12,28 +12,28 @@ namespace nexa::experiment {
 
 namespace {
 
-using io::SamplerKind;
+using formats::SamplerKind;
 
 constexpr std::size_t usual_batch = 16;
 constexpr std::size_t usual_population = 40;
 
-SamplerKind sampler_kind(std::span<const io::OpenValue> values, SamplerKind asked,
+SamplerKind sampler_kind(std::span<const formats::OpenValue> values, SamplerKind asked,
                          std::size_t objectives) {
   if (asked != SamplerKind::automatic) return asked;
   if (objectives > 1) return SamplerKind::nsga2;
   const bool has_choices =
       std::any_of(values.begin(), values.end(),
-                  [](const io::OpenValue& value) { return !value.choices.empty(); });
+                  [](const formats::OpenValue& value) { return !value.choices.empty(); });
   return has_choices ? SamplerKind::tpe : SamplerKind::cma_es;
 }
 
 }  // namespace
 
-std::unique_ptr<tuner::Sampler> make_sampler(std::span<const io::OpenValue> values,
-                                             const io::StudySearch& search, std::size_t objectives,
-                                             std::uint64_t seed) {
+std::unique_ptr<tuner::Sampler> make_sampler(std::span<const formats::OpenValue> values,
+                                             const formats::StudySearch& search,
+                                             std::size_t objectives, std::uint64_t seed) {
   tuner::SpaceShape space;
-  for (const io::OpenValue& value : values) {
+  for (const formats::OpenValue& value : values) {
     space.choices.push_back(value.choices.size());
   }
   const std::size_t asked = search.batch;

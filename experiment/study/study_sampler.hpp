@@ -5,14 +5,14 @@
 #include <memory>
 #include <span>
 
-#include "io/config/study_file.hpp"
+#include "formats/config/study_file.hpp"
 #include "tuner/sampler.hpp"
 
 namespace nexa::experiment {
 
 /// The sampler that `search` asks for, or else the one that suits these values and objectives.
-std::unique_ptr<tuner::Sampler> make_sampler(std::span<const io::OpenValue> values,
-                                             const io::StudySearch& search, std::size_t objectives,
-                                             std::uint64_t seed);
+std::unique_ptr<tuner::Sampler> make_sampler(std::span<const formats::OpenValue> values,
+                                             const formats::StudySearch& search,
+                                             std::size_t objectives, std::uint64_t seed);
 
 }  // namespace nexa::experiment

@@ -12,7 +12,7 @@ namespace {
 
 using core::Result;
 
-io::ReportData record(const SimInputs& inputs) {
+formats::ReportData record(const SimInputs& inputs) {
   const bool is_validated = inputs.spec.validation.has_value();
   ReportCollector collector(inputs.platform, inputs.workload, is_validated);
   simulator::SimulationOptions options;
@@ -20,7 +20,7 @@ io::ReportData record(const SimInputs& inputs) {
   options.recorder = &collector;
   options.record_replicas = is_validated;
   const simulator::SimulationResult result = simulate(inputs, std::move(options));
-  const io::RunMeta meta;
+  const formats::RunMeta meta;
   return collector.data({.result = result,
                          .workload = inputs.workload,
                          .platform = inputs.platform,
@@ -31,10 +31,11 @@ io::ReportData record(const SimInputs& inputs) {
 
 }  // namespace
 
-Result<std::vector<StudySchedule>> schedules_of(const io::Study& study, const StudyOutcome& outcome,
+Result<std::vector<StudySchedule>> schedules_of(const formats::Study& study,
+                                                const StudyOutcome& outcome,
                                                 std::span<const std::size_t> points) {
   const tuner::SearchResult& search = outcome.search;
-  std::vector<std::pair<std::string, io::StudySetting>> wanted{
+  std::vector<std::pair<std::string, formats::StudySetting>> wanted{
       {study.baselines().front(), {.baseline = 0, .places = {}}}};
   const auto add = [&](std::size_t candidate) {
     wanted.push_back(
@@ -47,7 +48,7 @@ Result<std::vector<StudySchedule>> schedules_of(const io::Study& study, const St
   if (points.empty() && !search.best.empty()) add(search.best.front());
 
   StudySimulator simulator(study);
-  const io::StudyBlock& block = study.shown_block();
+  const formats::StudyBlock& block = study.shown_block();
   std::vector<StudySchedule> schedules;
   for (auto& [name, setting] : wanted) {
     if (!outcome.holdout.empty() && !outcome.holdout.back().responses.empty()) {

@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "experiment/study/best_response.hpp"
 #include "experiment/study/study_sampler.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::experiment {
 
@@ -16,7 +16,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-std::vector<double> means_by_instance(const io::Study& study, const std::vector<double>& figures,
+std::vector<double> means_by_instance(const formats::Study& study,
+                                      const std::vector<double>& figures,
                                       const std::vector<std::size_t>& instances) {
   std::vector<double> means;
   for (const std::size_t instance : instances) {
@@ -33,7 +34,8 @@ std::vector<double> means_by_instance(const io::Study& study, const std::vector<
 }
 
 /// All baselines, the default first, and then the best points.
-std::vector<HoldoutRow> rows_to_judge(const io::Study& study, const tuner::SearchResult& result) {
+std::vector<HoldoutRow> rows_to_judge(const formats::Study& study,
+                                      const tuner::SearchResult& result) {
   std::vector<HoldoutRow> rows;
   for (const std::string& name : study.baselines()) rows.emplace_back().name = name;
   for (const std::size_t best : result.best) {
@@ -45,8 +47,8 @@ std::vector<HoldoutRow> rows_to_judge(const io::Study& study, const tuner::Searc
 }
 
 /// Adds the best responses to a policy. False if the runs were interrupted.
-bool add_responses(const io::Study& study, const io::StudySetting& policy, StudyRuns& runs,
-                   std::vector<Attack>& attacks) {
+bool add_responses(const formats::Study& study, const formats::StudySetting& policy,
+                   StudyRuns& runs, std::vector<Attack>& attacks) {
   for (std::size_t i = 0; i < study.adversary().objectives.size(); ++i) {
     const std::optional<Attack> attack = best_response(study, policy, i, runs);
     if (!attack) return false;
@@ -55,10 +57,10 @@ bool add_responses(const io::Study& study, const io::StudySetting& policy, Study
   return true;
 }
 
-std::set<std::string> broken_constraints(const io::Study& study,
+std::set<std::string> broken_constraints(const formats::Study& study,
                                          std::span<const std::optional<tuner::RunFigures>> runs) {
   std::vector<std::string> figures;  // in the order of `RunFigures::excess`, for one attack
-  for (const io::StudyConstraint& constraint : study.options().constraints) {
+  for (const formats::StudyConstraint& constraint : study.options().constraints) {
     for (const auto& bound : {constraint.at_most, constraint.at_least, constraint.times_default}) {
       if (bound) figures.push_back(constraint.figure.value);
     }
@@ -74,7 +76,7 @@ std::set<std::string> broken_constraints(const io::Study& study,
 }
 
 /// Fills in a row from its figures and the default's, each by block and then by attack.
-void assess(const io::Study& study, std::span<const Attack> attacks,
+void assess(const formats::Study& study, std::span<const Attack> attacks,
             std::span<const std::optional<Figures>> own,
             std::span<const std::optional<Figures>> usual, HoldoutRow& row) {
   const std::size_t count = attacks.size();
@@ -92,7 +94,7 @@ void assess(const io::Study& study, std::span<const Attack> attacks,
     const auto &here = own[i], &there = usual[i];
     row.strands_jobs = row.strands_jobs || (here && there && strands_jobs(*here, *there));
   }
-  for (const io::StudyObjective& objective : study.adversary().objectives) {
+  for (const formats::StudyObjective& objective : study.adversary().objectives) {
     std::vector<double> means(count);
     for (std::size_t i = 0; i < own.size(); ++i) {
       const auto blocks = static_cast<double>(study.holdout().size());
@@ -106,10 +108,10 @@ void assess(const io::Study& study, std::span<const Attack> attacks,
 
 /// Runs everything on the hold-out, against the best responses to all of it. Rows of which a run
 /// failed are left out; without the default there is nothing to compare with.
-bool judge(const io::Study& study, StudyRuns& runs, std::vector<Attack> attacks,
+bool judge(const formats::Study& study, StudyRuns& runs, std::vector<Attack> attacks,
            StudyOutcome& outcome) {
   std::vector<HoldoutRow> rows = rows_to_judge(study, outcome.search);
-  std::vector<io::StudySetting> settings(rows.size());
+  std::vector<formats::StudySetting> settings(rows.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (const auto point = rows[i].point) {
       settings[i].places = outcome.search.candidates[*point].point;
@@ -120,8 +122,8 @@ bool judge(const io::Study& study, StudyRuns& runs, std::vector<Attack> attacks,
   }
   if (attacks.empty()) attacks.emplace_back();
   std::vector<StudyRun> wanted;
-  for (const io::StudySetting& setting : settings) {
-    for (const io::StudyBlock& block : study.holdout()) {
+  for (const formats::StudySetting& setting : settings) {
+    for (const formats::StudyBlock& block : study.holdout()) {
       for (const Attack& attack : attacks) {
         wanted.emplace_back(StudyRun{setting, &block}).setting.attack = attack;
       }
@@ -130,7 +132,7 @@ bool judge(const io::Study& study, StudyRuns& runs, std::vector<Attack> attacks,
   const auto figures = runs.make(wanted);
   if (!figures) return false;
   std::vector<std::size_t> instances;
-  for (const io::StudyBlock& block : study.holdout()) {
+  for (const formats::StudyBlock& block : study.holdout()) {
     if (std::find(instances.begin(), instances.end(), block.instance) != instances.end()) continue;
     instances.push_back(block.instance);
     outcome.instances.push_back(study.instances()[block.instance]);
@@ -167,17 +169,17 @@ core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point) {
   if (has_runs && point >= 1 && point <= count) return {};
   return core::make_error(core::ErrorCode::not_found,
                           has_runs ? fmt::format("the study has no point {}; it has {}", point,
-                                                 io::counted(count, "point"))
+                                                 base::counted(count, "point"))
                                    : "the study has no runs yet",
                           "'nexa tune' runs a study and lists the best points");
 }
 
-StudyOutcome conclude(const io::Study& study, StudyRuns& runs) {
+StudyOutcome conclude(const formats::Study& study, StudyRuns& runs) {
   StudyOutcome outcome;
-  const io::StudyOptions& options = study.options();
+  const formats::StudyOptions& options = study.options();
   const bool has_adversary = !study.adversary().objectives.empty();
   std::vector<Attack> attacks;
-  io::StudySetting policy{.baseline = 0, .places = {}};
+  formats::StudySetting policy{.baseline = 0, .places = {}};
   for (std::uint32_t round = 0; round < (has_adversary ? study.adversary().rounds : 1); ++round) {
     outcome.search.is_complete = add_responses(study, policy, runs, attacks);
     if (!outcome.search.is_complete) return outcome;
@@ -194,7 +196,7 @@ StudyOutcome conclude(const io::Study& study, StudyRuns& runs) {
   return outcome;
 }
 
-std::string to_json(const io::Study& study, const StudyOutcome& outcome) {
+std::string to_json(const formats::Study& study, const StudyOutcome& outcome) {
   Json document;
   document["schema"] = "nexa.tune/1";
   document["study"] = study.options().name;
@@ -204,7 +206,7 @@ std::string to_json(const io::Study& study, const StudyOutcome& outcome) {
   document["runs_saved"] = outcome.search.runs_saved;
   document["best"] = Json::array();
   document["holdout_blocks"] = Json::array();
-  for (const io::StudyBlock& block : study.holdout()) {
+  for (const formats::StudyBlock& block : study.holdout()) {
     document["holdout_blocks"].push_back(block.name);
   }
   document["holdout"] = Json::array();

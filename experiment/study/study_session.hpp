@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "experiment/study/study_runs.hpp"
-#include "io/config/study_file.hpp"
-#include "io/results/study_journal.hpp"
+#include "formats/config/study_file.hpp"
+#include "formats/results/study_journal.hpp"
 #include "tuner/comparison.hpp"
 #include "tuner/search.hpp"
 
@@ -44,7 +44,7 @@ struct StudyOutcome {
 
 /// Searches as the study says, and tries the best points and all baselines on the hold-out. Where
 /// the journal has all runs, none is made, and the outcome is that of the process that made them.
-StudyOutcome conclude(const io::Study& study, StudyRuns& runs);
+StudyOutcome conclude(const formats::Study& study, StudyRuns& runs);
 
 /// A relative difference of `tuner::Candidate::scores` as people read it: `-57.1 %`.
 std::string difference_text(double difference);
@@ -56,6 +56,6 @@ std::string point_name(std::size_t candidate);
 core::Result<void> check_point(const StudyOutcome& outcome, std::size_t point);
 
 /// The document of schema `nexa.tune/1`, with a line break at its end.
-std::string to_json(const io::Study& study, const StudyOutcome& outcome);
+std::string to_json(const formats::Study& study, const StudyOutcome& outcome);
 
 }  // namespace nexa::experiment

@@ -47,15 +47,15 @@ void collect_names(const Json& document, const std::string& prefix,
   }
 }
 
-core::Error no_such_figure(const io::Located<std::string>& figure, const Json& document) {
+core::Error no_such_figure(const base::Located<std::string>& figure, const Json& document) {
   const Json* const found = find_figure(document, figure.value);
   core::Error error =
       core::make_error(core::ErrorCode::invalid_argument,
-                       fmt::format("unknown metric {}", io::in_quotes(figure.value)), {});
+                       fmt::format("unknown metric {}", base::in_quotes(figure.value)), {});
   error.where = figure.place.position();
   if (found != nullptr && found->is_null()) {
     error.message =
-        fmt::format("metric {} is unavailable for at least one run", io::in_quotes(figure.value));
+        fmt::format("metric {} is unavailable for at least one run", base::in_quotes(figure.value));
     error.hint = "this metric requires 'validation' or 'credits' in the scenario";
     return error;
   }
@@ -71,9 +71,9 @@ core::Error no_such_figure(const io::Located<std::string>& figure, const Json& d
 Result<void> StudySimulator::read_workloads() {
   std::set<std::size_t> seen;
   for (const auto* blocks : {&study_.training(), &study_.holdout()}) {
-    for (const io::StudyBlock& block : *blocks) {
+    for (const formats::StudyBlock& block : *blocks) {
       if (!seen.insert(block.instance).second) continue;
-      io::Diagnostics diagnostics;
+      base::Diagnostics diagnostics;
       auto spec = study_.scenario({.baseline = 0, .places = {}}, block, diagnostics);
       if (!spec) return spec.error();
       if (!load_sim_inputs(std::move(*spec), std::ref(workloads_), diagnostics)) {
@@ -85,7 +85,7 @@ Result<void> StudySimulator::read_workloads() {
 }
 
 Result<SimInputs> StudySimulator::inputs_of(const StudyRun& run) {
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   auto spec = study_.scenario(run.setting, *run.block, diagnostics);
   if (!spec) return spec.error();
   auto inputs = load_sim_inputs(std::move(*spec), std::ref(workloads_), diagnostics);
@@ -100,7 +100,7 @@ Result<Figures> StudySimulator::run(const StudyRun& run) {
   const auto inputs = inputs_of(run);
   if (!inputs) return inputs.error();
   const simulator::SimulationResult result = simulate(*inputs, {});
-  const io::RunMeta meta;
+  const formats::RunMeta meta;
   const Json document = Json::parse(to_json(RunSummary{.result = result,
                                                        .workload = inputs->workload,
                                                        .platform = inputs->platform,
@@ -111,19 +111,19 @@ Result<Figures> StudySimulator::run(const StudyRun& run) {
     const Json* const value = find_figure(document, name);
     if (value != nullptr && value->is_number()) figures[std::string(name)] = value->get<double>();
   }
-  const auto keep = [&](const io::Located<std::string>& figure) {
+  const auto keep = [&](const base::Located<std::string>& figure) {
     const Json* const value = find_figure(document, figure.value);
     if (value == nullptr || !value->is_number()) return false;
     figures[figure.value] = value->get<double>();
     return true;
   };
-  for (const io::StudyObjective& objective : study_.options().objectives) {
+  for (const formats::StudyObjective& objective : study_.options().objectives) {
     if (!keep(objective.figure)) return no_such_figure(objective.figure, document);
   }
-  for (const io::StudyObjective& objective : study_.adversary().objectives) {
+  for (const formats::StudyObjective& objective : study_.adversary().objectives) {
     if (!keep(objective.figure)) return no_such_figure(objective.figure, document);
   }
-  for (const io::StudyConstraint& constraint : study_.options().constraints) {
+  for (const formats::StudyConstraint& constraint : study_.options().constraints) {
     if (!keep(constraint.figure)) return no_such_figure(constraint.figure, document);
   }
   return figures;

@@ -4,18 +4,18 @@
 #include <string>
 #include <vector>
 
+#include "core/model/workload.hpp"
 #include "core/result.hpp"
-#include "core/workload.hpp"
 #include "experiment/run/sim_inputs.hpp"
 #include "experiment/run/workload_cache.hpp"
-#include "io/config/study_file.hpp"
+#include "formats/config/study_file.hpp"
 
 namespace nexa::experiment {
 
 /// One simulation that a study wants.
 struct StudyRun {
-  io::StudySetting setting;
-  const io::StudyBlock* block = nullptr;
+  formats::StudySetting setting;
+  const formats::StudyBlock* block = nullptr;
 };
 
 /// Figures by name: `bounded_slowdown.mean`.
@@ -25,7 +25,7 @@ using Figures = std::map<std::string, double>;
 class StudySimulator {
  public:
   /// `study` must outlive this.
-  explicit StudySimulator(const io::Study& study) : study_(study) {}
+  explicit StudySimulator(const formats::Study& study) : study_(study) {}
 
   /// Reads what the blocks of each instance need, so that processes that are forked from now on
   /// share it.
@@ -38,7 +38,7 @@ class StudySimulator {
   core::Result<Figures> run(const StudyRun& run);
 
  private:
-  const io::Study& study_;
+  const formats::Study& study_;
   WorkloadCache workloads_;
 };
 

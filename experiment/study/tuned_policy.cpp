@@ -7,13 +7,13 @@
 #include <filesystem>
 #include <vector>
 
+#include "base/text/words.hpp"
 #include "core/build_info.hpp"
 #include "core/policy_component.hpp"
 #include "experiment/run/sim_inputs.hpp"
-#include "io/config/platform_file.hpp"
-#include "io/config/policy_sections.hpp"
-#include "io/slurm/slurm_conf.hpp"
-#include "io/text/words.hpp"
+#include "formats/config/platform_file.hpp"
+#include "formats/config/policy_sections.hpp"
+#include "formats/slurm/slurm_conf.hpp"
 #include "scheduler/policy_descriptor.hpp"
 
 namespace nexa::experiment {
@@ -24,7 +24,7 @@ using core::Result;
 
 constexpr std::array<std::string_view, 4> slots{"order", "backfill", "filter", "score"};
 
-std::string_view slot_of(const io::PolicyComponent& component) {
+std::string_view slot_of(const formats::PolicyComponent& component) {
   if (!component.slot.empty()) return component.slot;
   const scheduler::PolicyDescriptor* const policy =
       scheduler::find_policy(core::policy_name_of(component.text));
@@ -43,20 +43,20 @@ std::string component_yaml(const std::string& text) {
     const bool is_plain = std::all_of(value.begin(), value.end(), [](char c) {
       return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '.' || c == '_' || c == '-';
     });
-    yaml += fmt::format(", {}: {}", key, is_plain ? value : io::quoted_text(value));
+    yaml += fmt::format(", {}: {}", key, is_plain ? value : base::quoted_text(value));
   }
   return yaml + '}';
 }
 
-std::string policy_yaml(const io::PolicyText& policy) {
+std::string policy_yaml(const formats::PolicyText& policy) {
   std::string yaml;
   for (const std::string_view slot : slots) {
     std::vector<std::string> parts;
-    for (const io::PolicyComponent& component : policy.components) {
+    for (const formats::PolicyComponent& component : policy.components) {
       if (slot_of(component) == slot) parts.push_back(component_yaml(component.text));
     }
     if (parts.size() == 1) yaml += fmt::format("{}: {}\n", slot, parts.front());
-    if (parts.size() > 1) yaml += fmt::format("{}: [{}]\n", slot, io::comma_separated(parts));
+    if (parts.size() > 1) yaml += fmt::format("{}: [{}]\n", slot, base::comma_separated(parts));
   }
   return yaml;
 }
@@ -71,11 +71,11 @@ std::string result_text(const StudyOutcome& outcome, std::size_t index) {
   return "not evaluated on the hold-out";
 }
 
-std::string provenance_yaml(const io::Study& study, const StudyOutcome& outcome,
+std::string provenance_yaml(const formats::Study& study, const StudyOutcome& outcome,
                             std::size_t index) {
   std::string yaml = "provenance:\n";
   const auto add = [&yaml](const char* key, const std::string& value) {
-    yaml += fmt::format("  {}: {}\n", key, io::quoted_text(value));
+    yaml += fmt::format("  {}: {}\n", key, base::quoted_text(value));
   };
   add("study", study.options().name);
   add("point", fmt::format("{} of {}", index + 1, outcome.search.candidates.size()));
@@ -84,28 +84,29 @@ std::string provenance_yaml(const io::Study& study, const StudyOutcome& outcome,
   add("seed", std::to_string(study.options().seed));
   add("nexa", fmt::format("{}, commit {}", core::build_version(), core::build_commit()));
   for (const auto& [name, digest] : study.files()) {
-    yaml += fmt::format("  {}: sha256 {}\n", io::quoted_text("file " + name), digest);
+    yaml += fmt::format("  {}: sha256 {}\n", base::quoted_text("file " + name), digest);
   }
   return yaml;
 }
 
 /// The rules and prices with which the point was simulated, if any of them was open.
-std::string sections_yaml(const io::Study& study, const io::StudySetting& setting) {
-  const bool is_open = std::ranges::any_of(study.open_values(), [](const io::OpenValue& value) {
-    return value.name.starts_with("validation") || value.name.starts_with("credits");
-  });
+std::string sections_yaml(const formats::Study& study, const formats::StudySetting& setting) {
+  const bool is_open =
+      std::ranges::any_of(study.open_values(), [](const formats::OpenValue& value) {
+        return value.name.starts_with("validation") || value.name.starts_with("credits");
+      });
   if (!is_open) return {};
-  return io::policy_sections_yaml(study.document_of(setting, study.shown_block()).root());
+  return formats::policy_sections_yaml(study.document_of(setting, study.shown_block()).root());
 }
 
 /// A scenario that can be read from any folder.
-std::string scenario_yaml(io::ScenarioSpec spec) {
+std::string scenario_yaml(formats::ScenarioSpec spec) {
   const auto make_absolute = [](std::string& file) {
     file = std::filesystem::absolute(file).lexically_normal();
   };
   if (!spec.workload.synthetic) make_absolute(spec.workload.file.value);
-  if (!io::is_short_platform(spec.platform.value)) make_absolute(spec.platform.value);
-  for (io::AvailabilitySource& source : spec.availability) {
+  if (!formats::is_short_platform(spec.platform.value)) make_absolute(spec.platform.value);
+  for (formats::AvailabilitySource& source : spec.availability) {
     if (!source.trace.value.empty()) make_absolute(source.trace.value);
   }
   for (auto* file : {&spec.site.associations, &spec.site.qos, &spec.site.reservations}) {
@@ -114,28 +115,28 @@ std::string scenario_yaml(io::ScenarioSpec spec) {
   return config_yaml(spec);
 }
 
-std::string slurm_conf_lines(const io::ScenarioSpec& spec) {
+std::string slurm_conf_lines(const formats::ScenarioSpec& spec) {
   const auto policies = scheduler::parse_policy_set(spec.policy.text);
   const core::SlurmSettings* const settings =
       policies ? policies->backfill->slurm_settings() : nullptr;
   if (settings == nullptr) return {};
-  auto text = io::open_text(spec.platform.value);
-  const auto conf = text && io::is_site_description(text->head)
-                        ? io::read_slurm_conf(std::move(*text), spec.site.settings)
-                        : io::SlurmConf{};
-  return io::conf_lines_of(*settings, conf.value_or({}));
+  auto text = base::open_text(spec.platform.value);
+  const auto conf = text && formats::is_site_description(text->head)
+                        ? formats::read_slurm_conf(std::move(*text), spec.site.settings)
+                        : formats::SlurmConf{};
+  return formats::conf_lines_of(*settings, conf.value_or({}));
 }
 
 }  // namespace
 
-Result<TunedPolicy> tuned_policy(const io::Study& study, const StudyOutcome& outcome,
+Result<TunedPolicy> tuned_policy(const formats::Study& study, const StudyOutcome& outcome,
                                  std::size_t point) {
   const tuner::SearchResult& search = outcome.search;
   const std::size_t best = search.best.empty() ? 0 : search.best.front();
   const std::size_t index = point == 0 ? best : point - 1;
   if (auto known = check_point(outcome, index + 1); !known) return known.error();
-  io::Diagnostics diagnostics;
-  io::StudySetting setting{.baseline = {}, .places = search.candidates[index].point};
+  base::Diagnostics diagnostics;
+  formats::StudySetting setting{.baseline = {}, .places = search.candidates[index].point};
   for (const HoldoutRow& row : outcome.holdout) {
     if (row.point == index && !row.responses.empty()) setting.attack = row.responses.front().attack;
   }

@@ -8,18 +8,18 @@ set(CMAKE_INTERPROCEDURAL_OPTIMIZATION OFF)  # which does not know what Slurm lo
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 
-# The modules are built for programs. What is needed of them here is compiled again, for libraries.
-file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/core/*.cpp")
-foreach(name comparator path_pattern)
-  list(APPEND sources "${PROJECT_SOURCE_DIR}/validator/compare/${name}.cpp")
+# Objects of the other modules hold many sources each, and would bring in libraries that Slurm's
+# daemons must not load. So the few sources that the plugins need are compiled again.
+file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/isolation/native/monitor/*.cpp")
+foreach(name validator/compare/comparator validator/compare/path_pattern base/os/atomic_file
+    base/os/posix_file)
+  list(APPEND sources "${PROJECT_SOURCE_DIR}/${name}.cpp")
 endforeach()
-file(GLOB monitor_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/native/monitor/*.cpp")
-foreach(name os/atomic_file os/posix_file native/bookkeeping native/file_list native/mount_table
-    native/placeholder native/records native/refusal native/view)
-  list(APPEND sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
+foreach(name bookkeeping file_list mount_table placeholder records refusal view)
+  list(APPEND sources "${PROJECT_SOURCE_DIR}/isolation/native/${name}.cpp")
 endforeach()
-add_library(nexa_slurm_modules STATIC ${sources} ${monitor_sources})
-target_link_libraries(nexa_slurm_modules PRIVATE nexa_compiler)
+add_library(nexa_slurm_modules STATIC ${sources})
+target_link_libraries(nexa_slurm_modules PUBLIC nexa_core PRIVATE nexa_compiler)
 
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
 file(GLOB headers CONFIGURE_DEPENDS "*.hpp")
@@ -39,21 +39,15 @@ add_library(nexa_slurm_gateway STATIC ${sources})
 target_link_libraries(nexa_slurm_gateway PUBLIC nexa_slurm_common
   PRIVATE nexa_compiler nlohmann_json::nlohmann_json)
 
-# The engine for sched/nexapod, the reader of policy files, and the writer of its log.
-file(GLOB sources CONFIGURE_DEPENDS
-  "${PROJECT_SOURCE_DIR}/scheduler/*.cpp" "${PROJECT_SOURCE_DIR}/scheduler/policies/*.cpp"
-  "${PROJECT_SOURCE_DIR}/scheduler/slurm/*.cpp")
-file(GLOB io_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/io/yaml/*.cpp")
-foreach(name results/event_log text/plain_text config/policy_check config/policy_text text/values)
-  list(APPEND io_sources "${PROJECT_SOURCE_DIR}/io/${name}.cpp")
+# For sched/nexapod: the engine, the reader of policy files, and the writer of its log.
+file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/base/yaml/*.cpp")
+foreach(name formats/results/event_log formats/config/policy_check formats/config/policy_text
+    base/text/plain_text base/text/source base/text/values)
+  list(APPEND sources "${PROJECT_SOURCE_DIR}/${name}.cpp")
 endforeach()
-add_library(nexa_slurm_engine STATIC ${sources} "${PROJECT_BINARY_DIR}/scheduler/policy_table.cpp"
-  ${io_sources} "${build_info_source}")
-set_source_files_properties("${build_info_source}" PROPERTIES
-  SKIP_UNITY_BUILD_INCLUSION ON)  # it changes with each commit
-add_dependencies(nexa_slurm_engine nexa_write_build_info)
-target_link_libraries(nexa_slurm_engine PUBLIC nexa_slurm_modules
-  PRIVATE nexa_compiler nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp fmt::fmt)
+add_library(nexa_slurm_engine STATIC ${sources})
+target_link_libraries(nexa_slurm_engine PUBLIC nexa_scheduler nexa_slurm_modules
+  PRIVATE nexa_compiler nexa_build_info nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp fmt::fmt)
 
 # Only the files named controller_* speak to Slurm. They are parts of the plugin.
 file(GLOB headers CONFIGURE_DEPENDS "scheduling/*.hpp")

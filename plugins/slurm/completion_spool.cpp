@@ -13,7 +13,7 @@
 #include <system_error>
 #include <utility>
 
-#include "io/os/posix_file.hpp"
+#include "base/os/posix_file.hpp"
 #include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {
@@ -40,15 +40,15 @@ Result<std::set<std::string>> file_names_in(const fs::path& folder) {
     std::string name = entry->path().filename();
     if (name.starts_with(file_prefix)) names.insert(std::move(name));
   }
-  if (failure) return io::system_error("read", folder, failure.value());
+  if (failure) return base::system_error("read", folder, failure.value());
   return names;
 }
 
 /// Opens a file or folder, writes the text, and waits for the disk.
 Result<void> write_durably(const fs::path& path, int flags, std::string_view text) {
-  const io::FileDescriptor file(::open(path.c_str(), flags | O_CLOEXEC, 0644));
-  if (!file.is_open() || !io::write_all(file.get(), text) || ::fsync(file.get()) != 0) {
-    return io::system_error("write", path, errno);
+  const base::FileDescriptor file(::open(path.c_str(), flags | O_CLOEXEC, 0644));
+  if (!file.is_open() || !base::write_all(file.get(), text) || ::fsync(file.get()) != 0) {
+    return base::system_error("write", path, errno);
   }
   return {};
 }
@@ -116,12 +116,12 @@ Result<std::vector<Completion>> find_completions(const fs::path& folder, std::ui
   for (const std::string& name : *names) {
     std::ifstream file(folder / name);
     // The oldest may have been removed just now.
-    if (!file && errno != ENOENT) return io::system_error("read", folder / name, errno);
+    if (!file && errno != ENOENT) return base::system_error("read", folder / name, errno);
     for (std::string line; std::getline(file, line);) {
       auto one = parse_completion(line);
       if (one && one->nexad == nexad && keys.contains(one->key)) found.push_back(std::move(*one));
     }
-    if (file.bad()) return io::system_error("read", folder / name, errno);
+    if (file.bad()) return base::system_error("read", folder / name, errno);
   }
   // After a crash Slurm may launch a job again, and shows that launch alone from then on.
   std::map<ReplicaAttempt, int> to_come;

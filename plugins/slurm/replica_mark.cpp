@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "core/hex.hpp"
+#include "core/bytes/hex.hpp"
 #include "plugins/slurm/list_text.hpp"
 
 namespace nexa::slurm {

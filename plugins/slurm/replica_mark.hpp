@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/replica_attempt.hpp"
+#include "core/model/replica_attempt.hpp"
 
 namespace nexa::slurm {
 

@@ -17,8 +17,8 @@
 #include <memory>
 #include <string_view>
 
-#include "core/gpu_variables.hpp"
-#include "io/native/view.hpp"
+#include "core/model/gpu_variables.hpp"
+#include "isolation/native/view.hpp"
 
 namespace nexa::slurm {
 namespace {
@@ -120,7 +120,7 @@ void become_program(std::vector<std::string> command, int output,
   for (std::string& variable : gpu_variables_of(step_environment))
     variables.push_back(std::move(variable));
   for (auto* one = step_environment; one != nullptr && *one != nullptr; ++one) {
-    variables.push_back(std::string(io::native::step_prefix) + *one);
+    variables.push_back(std::string(isolation::native::step_prefix) + *one);
   }
   variables.insert(variables.end(), {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8"});
   std::vector<char*> environment;

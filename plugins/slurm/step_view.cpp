@@ -14,9 +14,9 @@
 #include <system_error>
 #include <utility>
 
-#include "io/native/acting_as.hpp"
-#include "io/native/monitor/monitor.hpp"
-#include "io/native/refusal.hpp"
+#include "isolation/native/acting_as.hpp"
+#include "isolation/native/monitor/monitor.hpp"
+#include "isolation/native/refusal.hpp"
 
 namespace nexa::slurm {
 namespace {
@@ -51,7 +51,8 @@ std::string spool_directory() {
 
 }  // namespace
 
-StepView::StepView(io::native::View view, io::native::JobUser user, std::string scratch)
+StepView::StepView(isolation::native::View view, isolation::native::JobUser user,
+                   std::string scratch)
     : view_(std::move(view)),
       user_(std::move(user)),
       scratch_(std::move(scratch)),
@@ -60,9 +61,9 @@ StepView::StepView(io::native::View view, io::native::JobUser user, std::string 
 
 core::Result<void> StepView::enter() {
   outside_.reset(::open(own_namespace, O_RDONLY | O_CLOEXEC));
-  if (!outside_.is_open()) return io::system_error("open", own_namespace, errno);
+  if (!outside_.is_open()) return base::system_error("open", own_namespace, errno);
   outside_id_ = namespace_id();
-  auto entered = io::native::enter_view(view_, user_, scratch_, spool_);
+  auto entered = isolation::native::enter_view(view_, user_, scratch_, spool_);
   inside_.reset(::open(own_namespace, O_RDONLY | O_CLOEXEC));
   if (!entered) leave();
   return entered;
@@ -84,9 +85,10 @@ void StepView::leave() {
 
 core::Result<void> StepView::join() {
   if (namespace_id() != outside_id_ || ::setns(inside_.get(), CLONE_NEWNS) != 0) {
-    if (auto done = io::native::enter_view(view_, user_, scratch_, spool_); !done) return done;
+    if (auto done = isolation::native::enter_view(view_, user_, scratch_, spool_); !done)
+      return done;
   }
-  const io::native::ActingAs acting(user_);
+  const isolation::native::ActingAs acting(user_);
   std::error_code ignored;
   fs::current_path(directory_, ignored);
   return {};
@@ -94,7 +96,7 @@ core::Result<void> StepView::join() {
 
 core::Result<void> StepView::enter_in_task() {
   if (!is_monitored()) return join();
-  auto monitor = io::native::Monitor::start(view_, user_);
+  auto monitor = isolation::native::Monitor::start(view_, user_);
   if (!monitor) return monitor.error();
   if (auto done = join(); !done) return done;
   return monitor->attach();
@@ -102,8 +104,8 @@ core::Result<void> StepView::enter_in_task() {
 
 /// Not for a job file, nor if the replica's first node runs release 0.2.0, which reads no refusals.
 bool StepView::is_monitored() const {
-  const io::native::ActingAs acting(user_);
-  const io::native::Stage stage(view_.directories.front(), view_.stage);
+  const isolation::native::ActingAs acting(user_);
+  const isolation::native::Stage stage(view_.directories.front(), view_.stage);
   std::error_code ignored;
   return acting.is_user() && fs::exists(stage.refusals(view_.replica), ignored);
 }
@@ -111,10 +113,11 @@ bool StepView::is_monitored() const {
 void StepView::report(const std::string& problem) const {
   // A task may be in the view by now, which hides the stage.
   const std::string root = "/proc/thread-self/fd/" + std::to_string(root_.get());
-  const io::native::ActingAs acting(user_);
+  const isolation::native::ActingAs acting(user_);
   if (!acting.is_user() || !view_.has_snapshot) return;
-  io::native::record_refusal({root + view_.directories.front(), view_.stage}, view_.replica,
-                             {io::native::Refusal::Kind::other, "cannot start a step: " + problem});
+  isolation::native::record_refusal(
+      {root + view_.directories.front(), view_.stage}, view_.replica,
+      {isolation::native::Refusal::Kind::other, "cannot start a step: " + problem});
 }
 
 void StepView::finish() {

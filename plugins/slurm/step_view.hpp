@@ -5,9 +5,9 @@
 
 #include <string>
 
+#include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "io/native/view.hpp"
-#include "io/os/posix_file.hpp"
+#include "isolation/native/view.hpp"
 
 namespace nexa::slurm {
 
@@ -16,7 +16,7 @@ namespace nexa::slurm {
 /// it has done that. It forks the tasks outside, where job_container/tmpfs finds its namespace.
 class StepView {
  public:
-  StepView(io::native::View view, io::native::JobUser user, std::string scratch);
+  StepView(isolation::native::View view, isolation::native::JobUser user, std::string scratch);
 
   /// In slurmstepd. After an error it is where it was.
   core::Result<void> enter();
@@ -33,13 +33,13 @@ class StepView {
   core::Result<void> join();
   [[nodiscard]] bool is_monitored() const;
 
-  io::native::View view_;
-  io::native::JobUser user_;
+  isolation::native::View view_;
+  isolation::native::JobUser user_;
   std::string scratch_;
   std::string spool_;
-  io::FileDescriptor root_;  ///< outside the view
-  io::FileDescriptor outside_;
-  io::FileDescriptor inside_;
+  base::FileDescriptor root_;  ///< outside the view
+  base::FileDescriptor outside_;
+  base::FileDescriptor inside_;
   ino_t outside_id_ = 0;
   std::string directory_;  ///< the working directory of the step
 };

@@ -6,7 +6,8 @@ namespace {
 
 /// Every job holds a reservation from its arrival on, and never starts later than it says.
 /// Source: Mu'alem, Feitelson, "Utilization, predictability, workloads, and user runtime estimates
-/// in scheduling the IBM SP2 with backfilling", TPDS 12(6), 2001. Cost: see `scheduler/plan.hpp`.
+/// in scheduling the IBM SP2 with backfilling", TPDS 12(6), 2001. Cost: see
+/// `scheduler/backfill/plan.hpp`.
 struct Conservative {
   static constexpr bool plans_reservations = true;
 

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/site.hpp"
+#include "core/model/site.hpp"
 
 namespace nexa::scheduler {
 

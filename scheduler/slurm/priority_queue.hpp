@@ -7,8 +7,8 @@
 #include <tuple>
 #include <vector>
 
-#include "core/site.hpp"
-#include "scheduler/job_table.hpp"
+#include "core/model/site.hpp"
+#include "scheduler/queue/job_table.hpp"
 #include "scheduler/slurm/node_selection.hpp"
 
 namespace nexa::scheduler {

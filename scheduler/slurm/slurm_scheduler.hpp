@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/site.hpp"
+#include "core/model/site.hpp"
 #include "scheduler/explanation.hpp"
 #include "scheduler/slurm/backfill_plan.hpp"
 #include "scheduler/slurm/fair_share.hpp"

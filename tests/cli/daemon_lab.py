@@ -24,7 +24,7 @@ credits: {price: "flat_per_tier:rates=3600000,fixed=10000", fee: 0.025}
 welcome: 10000
 """
 
-# Kinds of a job's transfers, as their ids say them: ledger/money_id.hpp.
+# Kinds of a job's transfers, as their ids say them: ledger/contracts/money_id.hpp.
 REWARD, WITHDRAW, CLAW_BACK = 6, 20, 21
 
 

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "core/rng.hpp"
-#include "io/crypto/sha256.hpp"
 #include "tests/scheduler/test_size.hpp"
 
 namespace nexa::coordinator::coordinator_test {
@@ -24,7 +24,7 @@ CoordinatorConfig config_of(validator::ValidatorConfig validation) {
   return {.policies = std::move(*policies),
           .validation = validation,
           .trusted_tiers = core::TierMask{1} << arbiters.value,
-          .sha256 = io::sha256_of_parts};
+          .sha256 = base::sha256_of_parts};
 }
 
 /// A host whose nodes answer at once or later, and now and then wrongly or not at all.

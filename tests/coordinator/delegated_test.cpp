@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "coordinator/coordinator.hpp"
 #include "core/rng.hpp"
-#include "io/crypto/sha256.hpp"
 #include "tests/scheduler/test_size.hpp"
 
 namespace nexa::coordinator::delegated_test {
@@ -26,7 +26,7 @@ CoordinatorConfig delegating(validator::ValidatorConfig validation) {
   return {.policies = std::move(*policies),
           .validation = validation,
           .trusted_tiers = core::TierMask{1} << judges.value,
-          .sha256 = io::sha256_of_parts,
+          .sha256 = base::sha256_of_parts,
           .placement = Placement::by_host};
 }
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "coordinator/paymaster.hpp"
-#include "io/crypto/sha256.hpp"
-#include "ledger/check.hpp"
+#include "ledger/accounts/check.hpp"
 #include "tests/ledger/money_desk.hpp"
 
 namespace nexa::coordinator::paymaster_dispute_test {
@@ -104,7 +104,7 @@ class DisputeDesk {
   }
 
   nexa::test::MoneyDesk desk_;
-  validator::Validator validator_{validator::ValidatorConfig{}, io::sha256_of_parts};
+  validator::Validator validator_{validator::ValidatorConfig{}, base::sha256_of_parts};
   Paymaster paymaster_{desk_.bank, {}, &desk_.payments};
 };
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "core/rng.hpp"
-#include "io/crypto/sha256.hpp"
-#include "ledger/check.hpp"
+#include "ledger/accounts/check.hpp"
 #include "tests/ledger/money_desk.hpp"
 #include "tests/scheduler/test_size.hpp"
 
@@ -35,7 +35,7 @@ CoordinatorConfig config_of(RedundancyPolicy policy, std::uint64_t seed) {
   return {.policies = std::move(*scheduler::parse_policy_set("fcfs+easy")),
           .validation = validation,
           .trusted_tiers = has_arbiters ? core::TierMask{1} << arbiters.value : 0,
-          .sha256 = io::sha256_of_parts};
+          .sha256 = base::sha256_of_parts};
 }
 
 /// A cluster whose nodes are late, wrong or away now and then, with a bank that may not answer.

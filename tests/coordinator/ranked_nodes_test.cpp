@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "coordinator/delegated_queue.hpp"
-#include "scheduler/engine.hpp"
+#include "scheduler/engine/engine.hpp"
 
 namespace nexa::coordinator::ranked_nodes_test {
 namespace {

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::daemon::testing {
@@ -24,7 +24,8 @@ inline std::uint64_t capabilities_of_unit() {
        {"CAP_SETGID", CAP_SETGID},
        {"CAP_SETUID", CAP_SETUID},
        {"CAP_SYS_ADMIN", CAP_SYS_ADMIN}}};
-  const std::string text = io::testing::bytes_of(test_paths::source_dir() + "/docs/admin/slurm.md");
+  const std::string text =
+      base::testing::bytes_of(test_paths::source_dir() + "/docs/admin/slurm.md");
   const std::string key = "\nCapabilityBoundingSet=";
   const std::size_t begin = text.find(key);
   if (begin == std::string::npos) return 0;

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/crypto/sha256.hpp"
 #include "daemon/state/cluster.hpp"
-#include "io/crypto/sha256.hpp"
 
 namespace nexa::daemon {
 
@@ -28,10 +28,10 @@ class TestCluster {
   explicit TestCluster(const std::string& setup = four_nodes,
                        core::Time founded = core::at_seconds(1'700'000'000))
       : time_(founded) {
-    Founded fact{.setup = {.file = setup}, .secret = io::sha256("a secret for tests")};
-    io::Diagnostics diagnostics;
+    Founded fact{.setup = {.file = setup}, .secret = base::sha256("a secret for tests")};
+    base::Diagnostics diagnostics;
     if (const auto file =
-            io::decode_cluster(fact.setup, "", tier::default_catalog(), diagnostics)) {
+            formats::decode_cluster(fact.setup, "", tier::default_catalog(), diagnostics)) {
       fact.rules = file->validation.config().rule_set;
     }
     auto made = Cluster::found(fact, time_, nullptr);
@@ -61,14 +61,14 @@ class TestCluster {
   core::Result<void> commit(core::JobId job, std::uint32_t replica) {
     return tell(ReplicaCommitted{.job = job,
                                  .replica = core::ReplicaId{replica},
-                                 .commitment = io::sha256(std::to_string(replica)),
+                                 .commitment = base::sha256(std::to_string(replica)),
                                  .usage = {}});
   }
   core::Result<void> reveal(core::JobId job, std::uint32_t replica, const std::string& answer) {
     ResultRevealed fact;
     fact.job = job;
     fact.replica = core::ReplicaId{replica};
-    fact.digest = io::sha256(answer);
+    fact.digest = base::sha256(answer);
     return tell(fact);
   }
   core::Result<void> lose(core::JobId job, std::uint32_t replica,

@@ -13,25 +13,25 @@
 #include <thread>
 #include <utility>
 
-#include "io/crypto/ed25519.hpp"
-#include "io/crypto/munge.hpp"
+#include "base/crypto/ed25519.hpp"
+#include "base/crypto/munge.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::daemon::testing {
 
 /// Credentials that anybody can make, of the user that a test wants.
-class FakeCredentials : public io::CredentialService {
+class FakeCredentials : public base::CredentialService {
  public:
   explicit FakeCredentials(std::uint32_t user = 0) : user_(user) {}
 
   core::Result<std::string> encode(std::string_view payload) override {
     return std::to_string(user_) + ':' + std::string(payload);
   }
-  core::Result<io::Credential> decode(const std::string& credential) override {
+  core::Result<base::Credential> decode(const std::string& credential) override {
     const std::size_t colon = credential.find(':');
-    return io::Credential{
+    return base::Credential{
         .user = static_cast<std::uint32_t>(std::stoul(credential.substr(0, colon))),
         .payload = credential.substr(colon + 1)};
   }
@@ -56,9 +56,9 @@ class CredentialsForPort : public FakeCredentials {
   unsigned port_;
 };
 
-inline io::SigningKey key_of_seed(std::uint8_t first) {
+inline base::SigningKey key_of_seed(std::uint8_t first) {
   const std::array<std::uint8_t, 32> seed{first};
-  return io::SigningKey::from_seed(seed);
+  return base::SigningKey::from_seed(seed);
 }
 
 /// Both ends of a connection.
@@ -66,8 +66,8 @@ inline std::pair<protocol::NodeStream, protocol::NodeStream> connected_streams()
   std::array<int, 2> ends{};
   EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()), 0);
   constexpr core::Duration patience = core::seconds(20);
-  return {protocol::NodeStream(io::FileDescriptor(ends[0]), patience),
-          protocol::NodeStream(io::FileDescriptor(ends[1]), patience)};
+  return {protocol::NodeStream(base::FileDescriptor(ends[0]), patience),
+          protocol::NodeStream(base::FileDescriptor(ends[1]), patience)};
 }
 
 /// Passes on to another port what comes, and cuts the line after so many bytes to nexad.
@@ -90,7 +90,7 @@ class CutLine {
   void pass_on(unsigned port, std::size_t bytes) {
     pollfd polled{listener_.get(), POLLIN, 0};
     ::poll(&polled, 1, 20'000);
-    const io::FileDescriptor node(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    const base::FileDescriptor node(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     auto nexad = protocol::connect_to_nexad("127.0.0.1:" + std::to_string(port), core::seconds(20));
     ASSERT_TRUE(node.is_open() && nexad);
     std::array<char, 4096> buffer{};
@@ -115,13 +115,13 @@ class CutLine {
     }
   }
 
-  io::FileDescriptor listener_;
+  base::FileDescriptor listener_;
   std::atomic<bool> has_cut_{false};
   std::thread thread_;
 };
 
 /// The folder of a replica that has succeeded, with one of each that an output can be.
-inline std::string folder_with_result(const io::testing::Scratch& scratch,
+inline std::string folder_with_result(const base::testing::Scratch& scratch,
                                       const std::string& name) {
   namespace fs = std::filesystem;
   const std::string folder = scratch.file(name);

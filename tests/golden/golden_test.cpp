@@ -7,10 +7,10 @@
 #include <functional>
 #include <map>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
 #include "core/rng.hpp"
-#include "io/traces/swf.hpp"
-#include "simulator/simulation.hpp"
+#include "formats/traces/swf.hpp"
+#include "simulator/run/simulation.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::simulator::golden_test {
@@ -38,11 +38,11 @@ core::NodeGroup group(std::uint32_t count, std::uint8_t tier, std::uint32_t core
 }
 
 Input kth_on_100_cores(std::uint64_t first, std::string policies) {
-  io::SwfOptions options;
+  formats::SwfOptions options;
   options.max_processors = 100;
   options.first = first;
   Input input;
-  input.workload = io::read_swf(kth, options).value();
+  input.workload = formats::read_swf(kth, options).value();
   input.platform.tiers = {"cpu"};
   input.platform.groups = {group(100, 0, 1)};
   input.policies = std::move(policies);

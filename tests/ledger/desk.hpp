@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ledger/check.hpp"
-#include "ledger/ledger.hpp"
+#include "ledger/accounts/check.hpp"
+#include "ledger/accounts/ledger.hpp"
 
 namespace nexa::ledger {
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ledger/job_money.hpp"
-#include "ledger/ledger_bank.hpp"
+#include "ledger/accounts/ledger_bank.hpp"
+#include "ledger/escrow/job_money.hpp"
 #include "tests/ledger/desk.hpp"
 
 namespace nexa::test {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "core/rng.hpp"
-#include "ledger/check.hpp"
-#include "ledger/ledger.hpp"
+#include "ledger/accounts/check.hpp"
+#include "ledger/accounts/ledger.hpp"
 
 namespace nexa::test {
 

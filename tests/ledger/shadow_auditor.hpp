@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "core/time.hpp"
-#include "ledger/status.hpp"
+#include "ledger/accounts/status.hpp"
 #include "ledger/transfer.hpp"
 
 namespace nexa::test {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "ledger/statement.hpp"
+#include "ledger/accounts/statement.hpp"
 
 // A statement from a ledger in memory. The product reads statements from the journal.
 

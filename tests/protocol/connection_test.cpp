@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "protocol/client.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::protocol::connection_test {
 namespace {
@@ -25,25 +25,25 @@ using core::ErrorCode;
 using Json = nlohmann::ordered_json;
 
 struct Ends {
-  io::FileDescriptor a;
-  io::FileDescriptor b;
+  base::FileDescriptor a;
+  base::FileDescriptor b;
 };
 
 Ends connected(int type = SOCK_NONBLOCK) {
   std::array<int, 2> fds{};
   EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | type, 0, fds.data()), 0);
-  return {io::FileDescriptor(fds[0]), io::FileDescriptor(fds[1])};
+  return {base::FileDescriptor(fds[0]), base::FileDescriptor(fds[1])};
 }
 
 /// A file with some bytes, at its beginning.
-io::FileDescriptor file_with(const std::string& bytes) {
-  io::FileDescriptor file(::memfd_create("test", MFD_CLOEXEC));
+base::FileDescriptor file_with(const std::string& bytes) {
+  base::FileDescriptor file(::memfd_create("test", MFD_CLOEXEC));
   EXPECT_EQ(::pwrite(file.get(), bytes.data(), bytes.size(), 0),
             static_cast<ssize_t>(bytes.size()));
   return file;
 }
 
-std::string bytes_of(const io::FileDescriptor& file) {
+std::string bytes_of(const base::FileDescriptor& file) {
   std::array<char, 256> bytes{};
   const ssize_t count = ::pread(file.get(), bytes.data(), bytes.size(), 0);
   return count > 0 ? std::string(bytes.data(), static_cast<std::size_t>(count)) : std::string();
@@ -51,7 +51,7 @@ std::string bytes_of(const io::FileDescriptor& file) {
 
 /// Sends bytes with so many descriptors of one file, in one message.
 void send_raw(int socket, const std::string& bytes, std::size_t descriptors) {
-  const io::FileDescriptor file = file_with("raw");
+  const base::FileDescriptor file = file_with("raw");
   std::string text = bytes;
   iovec part{.iov_base = text.data(), .iov_len = text.size()};
   std::vector<char> control(CMSG_SPACE(descriptors * sizeof(int)));
@@ -124,7 +124,7 @@ TEST(LineChannel, GivesEachDescriptorToTheLineThatItCameWith) {
   const std::string padding(40'000, 'x');
   std::set<int> with{1, 2, 5, 8, 9};
   for (int i = 0; i < 10; ++i) {
-    io::FileDescriptor file;
+    base::FileDescriptor file;
     if (with.contains(i)) file = file_with("file " + std::to_string(i));
     const std::string line = std::to_string(i) + (i % 3 == 0 ? padding : "") + '\n';
     ASSERT_TRUE(writer.send(line, std::move(file)));
@@ -228,7 +228,7 @@ TEST(LineChannel, KnowsHowManyFilesNobodyHasTakenYet) {
 }
 
 TEST(UnixSocket, ReplacesOnlyASocketWhereNobodyListens) {
-  const io::testing::Scratch scratch;
+  const base::testing::Scratch scratch;
   // Longer than the address of a socket.
   const std::string folder = scratch.path() + "/" + std::string(100, 'f');
   ASSERT_TRUE(std::filesystem::create_directory(folder));
@@ -257,7 +257,7 @@ TEST(UnixSocket, ReplacesOnlyASocketWhereNobodyListens) {
 /// Answers as a daemon would, line by line, until its lines are used up.
 class Answers {
  public:
-  Answers(io::FileDescriptor socket, std::vector<std::string> lines)
+  Answers(base::FileDescriptor socket, std::vector<std::string> lines)
       : thread_([socket = std::move(socket), lines = std::move(lines)]() mutable {
           LineChannel channel(std::move(socket));
           while (!channel.next()) {

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "io/tree/output_tree.hpp"
+#include "base/tree/output_tree.hpp"
 #include "protocol/node_files.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 
@@ -21,13 +21,13 @@ namespace nexa::protocol::node_link_test {
 namespace {
 
 namespace fs = std::filesystem;
+using base::testing::Scratch;
 using core::ErrorCode;
 using core::Result;
 using daemon::testing::connected_streams;
 using daemon::testing::FakeCredentials;
 using daemon::testing::folder_with_result;
 using daemon::testing::key_of_seed;
-using io::testing::Scratch;
 using Json = nlohmann::ordered_json;
 
 // --- who is there
@@ -38,15 +38,15 @@ struct Greeting {
 };
 
 /// Lets a node of a key meet a nexad that knows `n1` by the key of seed 1.
-Greeting meet(const io::SigningKey& key, io::CredentialService& nodes,
-              io::CredentialService& nexads, std::uint32_t nexad_user = 0) {
+Greeting meet(const base::SigningKey& key, base::CredentialService& nodes,
+              base::CredentialService& nexads, std::uint32_t nexad_user = 0) {
   auto [nexad, node] = connected_streams();
   auto side = std::async(std::launch::async, [&, stream = &node] {
     return introduce_node(*stream, nodes, {.name = "n1", .key = key, .nexad_user = nexad_user});
   });
   Greeting greeting;
   greeting.nexad = receive_node(nexad, *hear_caller(nexad), nexads,
-                                [](const std::string& name) -> Result<io::PublicKey> {
+                                [](const std::string& name) -> Result<base::PublicKey> {
                                   if (name != "n1")
                                     return core::make_error(ErrorCode::not_found, "no such node");
                                   return key_of_seed(1).public_key();
@@ -92,7 +92,7 @@ TEST(NodeLink, OnlyTheUserOfNexadIsBelievedToBeNexad) {
 TEST(NodeLink, WhatWasSaidOnOneConnectionIsOfNoUseOnAnother) {
   FakeCredentials root;
   std::string said;
-  const io::SigningKey key = key_of_seed(1);
+  const base::SigningKey key = key_of_seed(1);
   {
     auto [nexad, node] = connected_streams();
     const std::string challenge(64, '0');
@@ -113,7 +113,7 @@ TEST(NodeLink, WhatWasSaidOnOneConnectionIsOfNoUseOnAnother) {
   ASSERT_TRUE(node.flush());
   const auto known =
       receive_node(nexad, *hear_caller(nexad), root,
-                   [&](const std::string&) -> Result<io::PublicKey> { return key.public_key(); });
+                   [&](const std::string&) -> Result<base::PublicKey> { return key.public_key(); });
   ASSERT_FALSE(known);
   EXPECT_EQ(known.error().code, ErrorCode::refused);
 }
@@ -148,7 +148,7 @@ TEST(NodeLink, WhatAReplicaLeftArrivesAsItIs) {
   const std::string from = folder_with_result(scratch, "from");
   // Ten mebibytes with something in the middle and at the end.
   const std::string sparse = from + "/outputs/sparse";
-  const io::FileDescriptor file(::open(sparse.c_str(), O_WRONLY | O_CREAT, 0600));
+  const base::FileDescriptor file(::open(sparse.c_str(), O_WRONLY | O_CREAT, 0600));
   ASSERT_EQ(::pwrite(file.get(), "middle", 6, 5'000'000), 6);
   ASSERT_EQ(::pwrite(file.get(), "end", 3, (10 << 20) - 3), 3);
   auto [nexad, node] = connected_streams();
@@ -160,8 +160,8 @@ TEST(NodeLink, WhatAReplicaLeftArrivesAsItIs) {
   const auto received = receive_replica_files(nexad, to, some_limits());
   ASSERT_TRUE(received) << received.error().message;
   ASSERT_TRUE(side.get());
-  const auto expected = io::hash_tree(from + "/outputs", {"."});
-  const auto found = io::hash_tree(to + "/outputs", {"."});
+  const auto expected = base::hash_tree(from + "/outputs", {"."});
+  const auto found = base::hash_tree(to + "/outputs", {"."});
   ASSERT_TRUE(expected && found);
   EXPECT_EQ(expected->entries, found->entries);
   EXPECT_EQ(expected->entries.size(), 6U);
@@ -169,7 +169,7 @@ TEST(NodeLink, WhatAReplicaLeftArrivesAsItIs) {
   ASSERT_EQ(::stat((to + "/outputs/sparse").c_str(), &status), 0);
   EXPECT_LT(status.st_blocks * 512, 1 << 20) << "holes were written";
   for (const char* const name : {"commit.json", "reveal.json", "stdout", "stderr"}) {
-    EXPECT_EQ(io::testing::bytes_of(to + '/' + name), io::testing::bytes_of(from + '/' + name));
+    EXPECT_EQ(base::testing::bytes_of(to + '/' + name), base::testing::bytes_of(from + '/' + name));
   }
   EXPECT_FALSE(fs::exists(to + "/task.json"));
   EXPECT_FALSE(fs::exists(to + "/lock"));

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "scheduler/engine.hpp"
+#include "scheduler/engine/engine.hpp"
 #include "tests/scheduler/random_case.hpp"
 
 namespace nexa::test {

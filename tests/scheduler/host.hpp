@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "scheduler/engine.hpp"
+#include "scheduler/engine/engine.hpp"
 #include "tests/scheduler/random_case.hpp"
 
 namespace nexa::test {

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_domain.hpp"
-#include "core/platform.hpp"
+#include "core/model/fault_domain.hpp"
+#include "core/model/platform.hpp"
+#include "core/model/workload.hpp"
 #include "core/rng.hpp"
-#include "core/workload.hpp"
 #include "scheduler/policy_set.hpp"
 #include "tests/oracle/oracle.hpp"
 

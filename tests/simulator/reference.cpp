@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <iostream>
 
-#include "io/traces/swf.hpp"
-#include "simulator/simulation.hpp"
+#include "formats/traces/swf.hpp"
+#include "simulator/run/simulation.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::simulator::reference {
@@ -28,11 +28,11 @@ std::string path_of(const std::string& file) {
 core::Workload read(const Log& log) {
   const std::string path = path_of(log.file);
   if (path.empty()) return {};
-  io::SwfOptions options;
+  formats::SwfOptions options;
   options.max_processors = log.processors;
   options.first = log.first;
   options.perfect_estimates = log.perfect_estimates;
-  auto workload = io::read_swf(path, options);
+  auto workload = formats::read_swf(path, options);
   if (workload) return std::move(workload).value();
   ADD_FAILURE() << path << ": " << workload.error().message;
   return {};

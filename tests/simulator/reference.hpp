@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "core/workload.hpp"
-#include "simulator/statistics.hpp"
+#include "core/model/workload.hpp"
+#include "simulator/results/statistics.hpp"
 
 /// Replays of public logs under the canonical rules, and their figures as published.
 namespace nexa::simulator::reference {

@@ -4,9 +4,9 @@
 #include <utility>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
-#include "simulator/synthetic_workload.hpp"
-#include "simulator/validated_simulation.hpp"
+#include "base/crypto/sha256.hpp"
+#include "simulator/run/validated_simulation.hpp"
+#include "simulator/workloads/synthetic_workload.hpp"
 #include "tests/scheduler/test_size.hpp"
 
 /// Whole runs of a small cluster: volunteers of one core each, and a few arbiters.
@@ -57,7 +57,7 @@ inline ValidationSetup setup_of(validator::RedundancyPolicy policy) {
   setup.rules.policy = policy;
   if (policy != validator::RedundancyPolicy::fixed) setup.rules.target_nresults = 1;
   setup.trusted_tiers = 2;
-  setup.sha256 = io::sha256_of_parts;
+  setup.sha256 = base::sha256_of_parts;
   return setup;
 }
 

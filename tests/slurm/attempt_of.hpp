@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 #pragma once
 
-#include "core/replica_attempt.hpp"
+#include "core/model/replica_attempt.hpp"
 
 namespace nexa::slurm {
 

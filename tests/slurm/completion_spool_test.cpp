@@ -7,7 +7,7 @@
 #include <stdexcept>
 
 #include "plugins/slurm/completion_writer.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/slurm/attempt_of.hpp"
 
 namespace nexa::slurm::completion_spool_test {
@@ -34,7 +34,7 @@ class CompletionSpool : public ::testing::Test {
         .value();
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
 };
 
 TEST_F(CompletionSpool, GivesTheLastOfEachReplicaThatIsAskedForInTheirOrder) {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "plugins/slurm/scheduling/settings.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::slurm::scheduling::job_request_test {
 namespace {
@@ -77,7 +77,7 @@ TEST(SchedulingSettings, AreWordsAmongSlurmsOwn) {
 }
 
 TEST(SchedulingSettings, NameAPolicyFile) {
-  const io::testing::Scratch folder;
+  const base::testing::Scratch folder;
   const std::string file = folder.file(
       "tuned.yaml",
       "provenance: {study: lab}\norder: {name: formula, key: a * ln(limit) - ln(wait + 60), a: 2.7}"

@@ -137,24 +137,24 @@ def check(root):
 
 GOOD = {
     "core/time.hpp": "#pragma once\n#include <chrono>\n#include <cstdint>\n",
-    "scheduler/engine.cpp": '#include "scheduler/engine.hpp"\n#include "core/time.hpp"\n',
-    "io/os/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "tier/catalog.hpp"\n',
+    "scheduler/engine/engine.cpp": '#include "scheduler/engine/engine.hpp"\n#include "core/time.hpp"\n',
+    "base/os/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "tier/catalog.hpp"\n',
     "cli/main.cpp": "#include <CLI/CLI.hpp>\n#include <nlohmann/json.hpp>\n#include <iostream>\n",
     "plugins/slurm/a.cpp": '#include "config.h"\n#include "src/common/log.h"\n'
                            '#include "plugins/slurm/a.hpp"\n',
     "build/core/generated.cpp": "#include <fstream>\n",
 }
 BAD = [
-    ({"scheduler/a.cpp": '#include "ledger/ledger.hpp"\n'}, "scheduler must not know ledger"),
+    ({"scheduler/a.cpp": '#include "ledger/accounts/ledger.hpp"\n'}, "scheduler must not know ledger"),
     ({"worker/a.cpp": '#include "daemon/host.hpp"\n'}, "worker must not know daemon"),
     ({"protocol/a.cpp": '#include "worker/executor.hpp"\n'}, "protocol must not know worker"),
     ({"experiment/run/a.cpp": '#include "cli/app.hpp"\n'}, "experiment must not know cli"),
-    ({"daemon/state/a.cpp": '#include "io/os/storage.hpp"\n'}, "pure module daemon/state"),
+    ({"daemon/state/a.cpp": '#include "base/os/storage.hpp"\n'}, "pure module daemon/state"),
     ({"daemon/state/a.cpp": "#include <fstream>\n"}, "pure module daemon/state"),
     ({"io/a.hpp": ""}, "belongs in a subdirectory"),
-    ({"core/a.cpp": '#include "scheduler/engine.hpp"\n'}, "core must not know scheduler"),
-    ({"scheduler/policies/a.cpp": '#include "io/traces/swf.hpp"\n'}, "scheduler must not know io"),
-    ({"io/a.cpp": '#include "simulator/simulation.hpp"\n'}, "io must not know simulator"),
+    ({"core/a.cpp": '#include "scheduler/engine/engine.hpp"\n'}, "core must not know scheduler"),
+    ({"scheduler/policies/a.cpp": '#include "formats/traces/swf.hpp"\n'}, "scheduler must not know io"),
+    ({"io/a.cpp": '#include "simulator/run/simulation.hpp"\n'}, "io must not know simulator"),
     ({"simulator/a.cpp": '\n  #  include "cli/common/table.hpp"\n'},
      r"a\.cpp:2: .* must not know cli"),
     ({"daemon/a.cpp": '#include "cli/common/table.hpp"\n'}, "daemon must not know cli"),

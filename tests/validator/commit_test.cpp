@@ -2,18 +2,18 @@
 
 #include <gtest/gtest.h>
 
-#include "io/crypto/sha256.hpp"
-#include "tests/io/attest/attest_vectors.hpp"
+#include "base/crypto/sha256.hpp"
+#include "tests/verify/attest/attest_vectors.hpp"
 
 namespace nexa::validator::commit_test {
 namespace {
 
-using io::sha256;
-using io::sha256_of_parts;
+using base::sha256;
+using base::sha256_of_parts;
 
 CommitContext context() {
   return {.task = sha256("job 42 spec"),
-          .node_key = io::testing::node_key().public_key().bytes,
+          .node_key = verify::testing::node_key().public_key().bytes,
           .attempt = 1};
 }
 
@@ -27,7 +27,7 @@ Opening opening() {
 
 TEST(Commit, ReproducesTheVector) {
   const core::Digest made = commitment(sha256_of_parts, context(), opening());
-  EXPECT_EQ(to_hex(made), io::testing::vector_value("commit"));
+  EXPECT_EQ(to_hex(made), verify::testing::vector_value("commit"));
   EXPECT_TRUE(opens(sha256_of_parts, made, context(), opening()));
 }
 
@@ -38,7 +38,7 @@ TEST(Commit, IsBoundToJobNodeAttemptResultAndSalt) {
   EXPECT_FALSE(opens(sha256_of_parts, made, other_job, opening()));
   // A copier publishes the commitment of another node and reveals what that node reveals.
   CommitContext copier = context();
-  copier.node_key = io::testing::witness_key().public_key().bytes;
+  copier.node_key = verify::testing::witness_key().public_key().bytes;
   EXPECT_FALSE(opens(sha256_of_parts, made, copier, opening()));
   CommitContext other_attempt = context();
   other_attempt.attempt = 2;

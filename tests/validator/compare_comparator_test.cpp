@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 #include "validator/compare/comparison.hpp"
 #include "validator/compare/path_pattern.hpp"
 
@@ -128,14 +128,14 @@ TEST(ComparatorText, NamesAllParametersAndReadsBack) {
 }
 
 core::Digest digest_of(std::string_view text, const std::optional<core::Digest>& file = {}) {
-  return identify(*parse_comparator(text), io::sha256_of_parts, file).digest;
+  return identify(*parse_comparator(text), base::sha256_of_parts, file).digest;
 }
 
 TEST(ComparatorIdentity, IsTheSameForTheSameMeaning) {
   EXPECT_EQ(digest_of("absrel"), digest_of("absrel:atol=0,rtol=0.000000001"));
-  const core::Digest program = io::sha256("#!/bin/sh\n");
+  const core::Digest program = base::sha256("#!/bin/sh\n");
   EXPECT_EQ(digest_of("script:path=a", program), digest_of("script:path=b/c", program));
-  EXPECT_NE(digest_of("script:path=a", program), digest_of("script:path=a", io::sha256("other")));
+  EXPECT_NE(digest_of("script:path=a", program), digest_of("script:path=a", base::sha256("other")));
   std::set<core::Digest> all;
   for (const char* text :
        {"exact", "absrel", "ulp", "hdf5", "absrel:atol=1e-9", "absrel:nan=equal", "hdf5+/u:atol=1",
@@ -149,12 +149,12 @@ TEST(ComparatorIdentity, HashesWhatItsDescriptionSays) {
   std::string bytes("nexapod/comparator/v1\0\0\0\0\x05", 26);
   bytes += "exact";
   bytes += std::string("\0\0\0\x01\0\0\0\0\0\0\0\0", 12);
-  const ComparatorIdentity exact = identify(ExactParameters{}, io::sha256_of_parts, {});
-  EXPECT_EQ(exact.digest, io::sha256(bytes));
+  const ComparatorIdentity exact = identify(ExactParameters{}, base::sha256_of_parts, {});
+  EXPECT_EQ(exact.digest, base::sha256(bytes));
   EXPECT_EQ(exact.name, "exact");
   EXPECT_EQ(exact.parameters, "");
   const ScriptParameters script{.path = "secret/check.sh"};
-  const auto identity = identify(script, io::sha256_of_parts, core::Digest{});
+  const auto identity = identify(script, base::sha256_of_parts, core::Digest{});
   EXPECT_EQ(identity.parameters.find("secret"), std::string::npos);
   EXPECT_NE(identity.parameters.find("wall=60"), std::string::npos);
 }

@@ -2,22 +2,22 @@
 
 #include <gtest/gtest.h>
 
-#include "core/big_endian.hpp"
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "tests/io/attest/attest_vectors.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "core/bytes/big_endian.hpp"
+#include "tests/verify/attest/attest_vectors.hpp"
 
 namespace nexa::validator::job_log_test {
 namespace {
 
+using base::sha256_of_secrets;
 using core::Duration;
 using core::ErrorCode;
 using core::Time;
-using io::sha256_of_secrets;
-using io::testing::vector_value;
+using verify::testing::vector_value;
 
 LogKey first_key() {
-  return io::job_log_key(io::sha256("job master key test").bytes, 42);
+  return base::job_log_key(base::sha256("job master key test").bytes, 42);
 }
 
 /// The log of the vectors.
@@ -99,7 +99,7 @@ TEST(JobLog, EntriesAddedAfterTheAttestationAreEvident) {
 }
 
 TEST(JobLog, AnotherJobHasAnotherKey) {
-  const LogKey other = io::job_log_key(io::sha256("job master key test").bytes, 43);
+  const LogKey other = base::job_log_key(base::sha256("job master key test").bytes, 43);
   EXPECT_FALSE(verify_job_log(sha256_of_secrets, other, entries(), attested()).has_value());
 }
 
@@ -115,7 +115,7 @@ core::Digest mac_with(const LogKey& key, const core::Digest& before, std::uint64
                                          when,
                                          length,
                                          core::bytes_of(message)};
-  return core::hmac_sha256(io::sha256_of_parts, key, parts);
+  return core::hmac_sha256(base::sha256_of_parts, key, parts);
 }
 
 TEST(JobLog, WhoStealsTheKeyOfAnEntryCannotRewriteTheOnesBefore) {

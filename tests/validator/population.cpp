@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 
 namespace nexa::validator::test {
 namespace {
@@ -62,7 +62,7 @@ core::Digest digest_of(std::uint64_t job, std::uint64_t variant) {
 }
 
 core::Sha256 sha256_for_tests() {
-  return io::sha256_of_parts;
+  return base::sha256_of_parts;
 }
 
 Population::Population(Mix mix)

@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "io/os/atomic_file.hpp"
+#include "base/os/atomic_file.hpp"
 #include "protocol/signed_log.hpp"
 #include "worker/agent/agent_home.hpp"
 
@@ -24,17 +24,17 @@ TEST(AgentHours, MayCrossMidnight) {
 
 TEST(SignedJobLog, IsBoundToItsNodeItsReplicaAndWhatWasPrinted) {
   const std::string folder = testing::TempDir() + "nexa-log-" + std::to_string(::getpid());
-  ASSERT_TRUE(io::make_folder(folder));
-  ASSERT_TRUE(io::write_file(folder + "/stdout", "said"));
-  const io::SigningKey key = io::SigningKey::generate();
+  ASSERT_TRUE(base::make_folder(folder));
+  ASSERT_TRUE(base::write_file(folder + "/stdout", "said"));
+  const base::SigningKey key = base::SigningKey::generate();
   const core::ReplicaAttempt replica{core::JobId{1}, core::ReplicaId{1}, 0};
   ASSERT_TRUE(protocol::write_signed_log(folder, replica, {{core::Time{}, "started"}}, {1}, key));
   EXPECT_TRUE(protocol::verify_signed_log(folder, replica, {1}, key.public_key()));
   EXPECT_FALSE(protocol::verify_signed_log(folder, replica, {2}, key.public_key()));
   EXPECT_FALSE(protocol::verify_signed_log(folder, {}, {1}, key.public_key()));
   EXPECT_FALSE(
-      protocol::verify_signed_log(folder, replica, {1}, io::SigningKey::generate().public_key()));
-  ASSERT_TRUE(io::write_file(folder + "/stdout", "changed"));
+      protocol::verify_signed_log(folder, replica, {1}, base::SigningKey::generate().public_key()));
+  ASSERT_TRUE(base::write_file(folder + "/stdout", "changed"));
   EXPECT_FALSE(protocol::verify_signed_log(folder, replica, {1}, key.public_key()));
   std::filesystem::remove_all(folder);
 }

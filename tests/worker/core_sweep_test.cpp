@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 #include "worker/replica_fault.hpp"
 
 namespace nexa::worker::core_sweep_test {
@@ -42,14 +42,14 @@ class CoreSweep : public ::testing::Test {
 
   const std::vector<unsigned> cores_ = allowed_cores();
   protocol::Sweep sweep_ =
-      protocol::sweep_of(protocol::sweep_control(io::sha256("seed"), core::Duration{1}).command)
+      protocol::sweep_of(protocol::sweep_control(base::sha256("seed"), core::Duration{1}).command)
           .value();
   protocol::ReplicaTask task_;
   std::uint64_t rounds_ = 0;
 };
 
 TEST_F(CoreSweep, OfAHealthyNodeVisitsEveryCoreAndRestoresTheAffinity) {
-  EXPECT_EQ(io::sha256(run().value()), sweep_.correct);
+  EXPECT_EQ(base::sha256(run().value()), sweep_.correct);
   EXPECT_GE(rounds_, cores_.size());
   EXPECT_EQ(allowed_cores(), cores_);
 }

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "io/tree/output_tree.hpp"
+#include "base/tree/output_tree.hpp"
 #include "tests/worker/replica_runner.hpp"
 
 namespace nexa::worker::executor_escape_test {
@@ -72,7 +72,7 @@ TEST_P(Escape, NothingCanBeWrittenOutside) {
   task.inputs = {{.name = "in", .path = input, .sha256 = {}, .executable = false}};
   // The first process of the sandbox is the job's own.
   EXPECT_EQ(said(task), "/proc/1/oom_score_adj\nend\n");
-  EXPECT_EQ(io::testing::bytes_of(input), "input\n");
+  EXPECT_EQ(base::testing::bytes_of(input), "input\n");
 }
 
 TEST_P(Escape, KeysAndResultsOfOthersAreOutOfReach) {
@@ -164,8 +164,8 @@ TEST_P(Escape, ForkedProcessesThatShareTheirMemoryCountOnce) {
 }
 
 /// Something that listens on this machine.
-io::FileDescriptor listening(const sockaddr* address, socklen_t length) {
-  io::FileDescriptor socket(::socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
+base::FileDescriptor listening(const sockaddr* address, socklen_t length) {
+  base::FileDescriptor socket(::socket(address->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
   EXPECT_EQ(::bind(socket.get(), address, length), 0);
   EXPECT_EQ(::listen(socket.get(), 1), 0);
   return socket;
@@ -319,7 +319,7 @@ TEST_P(Escape, NobodyChangesOutputsBehindTheHash) {
       runner_.task("echo 0 > out; (setsid sh -c 'while :; do date +%N > n; mv n out; done' &)\n"
                    "while ! [ -s out ] || [ $(cat out) = 0 ]; do :; done",
                    "out"));
-  const auto tree = io::hash_tree(executed.folder + "/outputs", {"out"});
+  const auto tree = base::hash_tree(executed.folder + "/outputs", {"out"});
   ASSERT_TRUE(tree) << tree.error().message;
   EXPECT_EQ(executed.reveal().result, tree->digest);
 }

@@ -5,7 +5,7 @@
 #include <string>
 #include <thread>
 
-#include "io/tree/output_tree.hpp"
+#include "base/tree/output_tree.hpp"
 #include "tests/worker/replica_runner.hpp"
 #include "worker/replica_fault.hpp"
 
@@ -51,7 +51,7 @@ TEST_F(ExecutorFault, WhoLiesSaysTheSameEachTimeAndNotWhatOthersSay) {
 
 TEST_F(ExecutorFault, ALieIsHashedAndSignedAsIfItWereTrue) {
   const Executed executed = runner_.execute(task(VirtualFault::lies));
-  const auto tree = io::hash_tree(executed.folder + "/outputs", {"out"});
+  const auto tree = base::hash_tree(executed.folder + "/outputs", {"out"});
   ASSERT_TRUE(tree) << tree.error().message;
   EXPECT_EQ(executed.reveal().result, tree->digest);
 }
@@ -93,7 +93,7 @@ TEST_F(ExecutorFault, EmptyFilesAndResultsWithoutFilesAreNoHindrance) {
   EXPECT_EQ(executed.text("outputs/d/b").size(), 0);
   protocol::ReplicaTask none = task(VirtualFault::lies);
   none.outputs.clear();
-  EXPECT_EQ(result(none), io::digest_of({}));
+  EXPECT_EQ(result(none), base::digest_of({}));
 }
 
 TEST_F(ExecutorFault, TheDrawDependsOnJobReplicaAndNodeAndIsAsProbableAsAsked) {
@@ -148,8 +148,8 @@ TEST_F(ExecutorFault, WhoCopiesWaitsForTheOtherAndHandsInItsCommitment) {
     }
     const Executed executed = ReplicaRunner::finish(child, folder);
     EXPECT_TRUE(executed.returned) << executed.error;
-    EXPECT_EQ(executed.text("commit.json"), io::testing::bytes_of(original + "/commit.json"));
-    EXPECT_EQ(executed.text("reveal.json"), io::testing::bytes_of(original + "/reveal.json"));
+    EXPECT_EQ(executed.text("commit.json"), base::testing::bytes_of(original + "/commit.json"));
+    EXPECT_EQ(executed.text("reveal.json"), base::testing::bytes_of(original + "/reveal.json"));
   }
 }
 

@@ -10,11 +10,11 @@
 #include <thread>
 #include <vector>
 
-#include "io/attest/dsse.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/tree/output_tree.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/tree/output_tree.hpp"
 #include "tests/worker/replica_runner.hpp"
 #include "validator/commit.hpp"
+#include "verify/attest/dsse.hpp"
 #include "worker/result_subjects.hpp"
 
 namespace nexa::worker::executor_test {
@@ -65,15 +65,15 @@ bool is_running(const std::string& marker) {
   return false;
 }
 
-io::ResultAttestation attestation_of(const protocol::ReplicaReveal& reveal,
-                                     const io::PublicKey& key) {
-  const auto envelope = io::parse_envelope(reveal.envelope, "envelope");
+verify::ResultAttestation attestation_of(const protocol::ReplicaReveal& reveal,
+                                         const base::PublicKey& key) {
+  const auto envelope = verify::parse_envelope(reveal.envelope, "envelope");
   EXPECT_TRUE(envelope);
-  const auto payload = io::verify_envelope(*envelope, std::span(&key, 1));
+  const auto payload = verify::verify_envelope(*envelope, std::span(&key, 1));
   EXPECT_TRUE(payload) << payload.error().message;
-  const auto statement = io::parse_statement(*payload, "statement");
+  const auto statement = verify::parse_statement(*payload, "statement");
   EXPECT_TRUE(statement) << statement.error().message;
-  return std::get<io::ResultAttestation>(*statement);
+  return std::get<verify::ResultAttestation>(*statement);
 }
 
 TEST_P(Executor, AResultIsHashedSignedAndCommittedTo) {
@@ -87,26 +87,26 @@ TEST_P(Executor, AResultIsHashedSignedAndCommittedTo) {
   EXPECT_EQ(executed.text("outputs/pi"), "3.14\n");
   EXPECT_EQ(fs::read_symlink(executed.folder + "/outputs/d/l"), "f");
 
-  const auto tree = io::hash_tree(executed.folder + "/outputs", {"d", "pi"});
+  const auto tree = base::hash_tree(executed.folder + "/outputs", {"d", "pi"});
   ASSERT_TRUE(tree) << tree.error().message;
   EXPECT_EQ(reveal.result, tree->digest);
   const auto commit = protocol::parse_replica_commit(executed.text("commit.json"), "commit.json");
   ASSERT_TRUE(commit) << commit.error().message;
-  EXPECT_TRUE(validator::opens(io::sha256_of_parts, commit->commitment,
+  EXPECT_TRUE(validator::opens(base::sha256_of_parts, commit->commitment,
                                {.task = task.binding.contract,
                                 .node_key = runner_.key().bytes,
                                 .attempt = task.invocation.attempt},
                                {.result = reveal.result, .salt = reveal.salt}));
   EXPECT_TRUE(commit->usage == reveal.usage);
 
-  const io::ResultAttestation attestation = attestation_of(reveal, runner_.key());
+  const verify::ResultAttestation attestation = attestation_of(reveal, runner_.key());
   EXPECT_TRUE(attestation.invocation == task.invocation);
   ASSERT_TRUE(attestation.binding);
   EXPECT_TRUE(*attestation.binding == task.binding);
   ASSERT_EQ(attestation.outputs.size(), 2);
   EXPECT_EQ(attestation.outputs[0].name, "d/f");
   EXPECT_EQ(attestation.outputs[1].name, "pi");
-  EXPECT_EQ(attestation.outputs[1].sha256, io::sha256("3.14\n"));
+  EXPECT_EQ(attestation.outputs[1].sha256, base::sha256("3.14\n"));
   EXPECT_LE(attestation.started, attestation.finished);
   EXPECT_GT(reveal.usage.core_us, 0U);
   EXPECT_GT(reveal.usage.memory_peak_kib, 0U);
@@ -114,11 +114,11 @@ TEST_P(Executor, AResultIsHashedSignedAndCommittedTo) {
 
 TEST_P(Executor, AResultWithoutFilesIsNamedByItsTree) {
   const protocol::ReplicaReveal reveal = runner_.execute("true").reveal();
-  const io::ResultAttestation attestation = attestation_of(reveal, runner_.key());
+  const verify::ResultAttestation attestation = attestation_of(reveal, runner_.key());
   ASSERT_EQ(attestation.outputs.size(), 1);
   EXPECT_EQ(attestation.outputs[0].name, "outputs.tree");
-  EXPECT_EQ(attestation.outputs[0].sha256, io::digest_of({}));
-  EXPECT_EQ(reveal.result, io::digest_of({}));
+  EXPECT_EQ(attestation.outputs[0].sha256, base::digest_of({}));
+  EXPECT_EQ(reveal.result, base::digest_of({}));
 }
 
 TEST_P(Executor, TwoReplicasSeeTheSame) {
@@ -146,15 +146,15 @@ TEST_P(Executor, InputsAreThereAndCanBeExecutedWhereTheyShould) {
   fs::permissions(text, fs::perms(0444));
   fs::permissions(program, fs::perms(0444));
   task.inputs = {
-      {.name = "a/text", .path = text, .sha256 = io::sha256("input\n"), .executable = false},
+      {.name = "a/text", .path = text, .sha256 = base::sha256("input\n"), .executable = false},
       {.name = "program", .path = program, .sha256 = {}, .executable = true}};
   const Executed executed = runner_.execute(task);
   const protocol::ReplicaReveal reveal = executed.reveal();
   EXPECT_EQ(executed.text("outputs/out"), "input\n/input\n");
-  const io::ResultAttestation attestation = attestation_of(reveal, runner_.key());
+  const verify::ResultAttestation attestation = attestation_of(reveal, runner_.key());
   ASSERT_EQ(attestation.materials.size(), 2);
   EXPECT_EQ(attestation.materials[0].name, "a/text");
-  EXPECT_EQ(attestation.materials[0].sha256, io::sha256("input\n"));
+  EXPECT_EQ(attestation.materials[0].sha256, base::sha256("input\n"));
 }
 
 TEST_P(Executor, AMissingInputIsTheNodesFault) {
@@ -232,7 +232,7 @@ TEST_P(Executor, AReplicaIsExecutedOnce) {
   const std::string folder = runner_.prepare(runner_.task("sleep 1000"));
   const pid_t child = runner_.start(folder);
   ASSERT_TRUE(comes_true([&] { return fs::exists(folder + "/stdout"); }));
-  EXPECT_EQ(io::testing::bytes_of(folder + "/lock"), std::to_string(child) + "\n");
+  EXPECT_EQ(base::testing::bytes_of(folder + "/lock"), std::to_string(child) + "\n");
   const Executed second = ReplicaRunner::finish(runner_.start(folder), folder);
   EXPECT_FALSE(second.returned);
   EXPECT_NE(second.error.find("is being executed by another process"), std::string::npos)
@@ -274,9 +274,9 @@ TEST_P(Executor, NothingOfASandboxOutlivesAnExecutorThatIsKilled) {
   EXPECT_FALSE(executed.has("failed.json"));
   EXPECT_FALSE(executed.has("commit.json"));
   EXPECT_TRUE(comes_true([&] { return !is_running(marker); }));
-  const io::FileDescriptor lock(::open((folder + "/lock").c_str(), O_RDONLY | O_CLOEXEC));
+  const base::FileDescriptor lock(::open((folder + "/lock").c_str(), O_RDONLY | O_CLOEXEC));
   EXPECT_EQ(::flock(lock.get(), LOCK_EX | LOCK_NB), 0);
-  EXPECT_EQ(io::testing::bytes_of("/proc/self/mounts").find(folder), std::string::npos);
+  EXPECT_EQ(base::testing::bytes_of("/proc/self/mounts").find(folder), std::string::npos);
 }
 
 TEST_P(Executor, WithoutBubblewrapNothingIsRun) {

@@ -16,10 +16,10 @@
 #include <string>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
 #include "daemon/backend/node_server.hpp"
-#include "io/crypto/sha256.hpp"
+#include "tests/base/munge_daemon.hpp"
 #include "tests/daemon/node_link_samples.hpp"
-#include "tests/io/munge_daemon.hpp"
 #include "tests/worker/replica_runner.hpp"
 
 namespace nexa::worker::node_replica_test {
@@ -84,9 +84,9 @@ class NodeReplicaTest : public ::testing::Test {
     auto opened = daemon::NodeServer::open(
         {.address = "127.0.0.1:0",
          .receiving = file("receiving"),
-         .credentials = std::make_shared<io::Munge>(munge_.socket())},
+         .credentials = std::make_shared<base::Munge>(munge_.socket())},
         poller_,
-        {.key_of = [this](const std::string&) -> Result<io::PublicKey> { return runner_.key(); },
+        {.key_of = [this](const std::string&) -> Result<base::PublicKey> { return runner_.key(); },
          .task_of = [this](const core::ReplicaAttempt&,
                            const std::string&) -> Result<protocol::ReplicaTask> { return task_; },
          .place_of = [this](const core::ReplicaAttempt& key,
@@ -126,14 +126,14 @@ class NodeReplicaTest : public ::testing::Test {
 
   [[nodiscard]] protocol::ReplicaFailure failure() const {
     const auto read = protocol::parse_replica_failure(
-        io::testing::bytes_of(file("jobs/7.1.0/failed.json")), "failure");
+        base::testing::bytes_of(file("jobs/7.1.0/failed.json")), "failure");
     EXPECT_TRUE(read);
     return read ? *read : protocol::ReplicaFailure{};
   }
 
   testing::ReplicaRunner runner_;
-  io::testing::MungeDaemon munge_;
-  io::Poller poller_ = std::move(*io::Poller::create());
+  base::testing::MungeDaemon munge_;
+  base::Poller poller_ = std::move(*base::Poller::create());
   protocol::ReplicaTask task_ = runner_.task("cat /input/data > out", "out");
   bool is_full_ = false;
   std::map<std::string, int> handed_in_;
@@ -143,15 +143,15 @@ class NodeReplicaTest : public ::testing::Test {
 TEST_F(NodeReplicaTest, AReplicaIsFetchedRunAndHandedIn) {
   task_.inputs = {{.name = "data",
                    .path = runner_.scratch().file("data", "forty-two"),
-                   .sha256 = io::sha256("forty-two")}};
+                   .sha256 = base::sha256("forty-two")}};
   task_.node_key_file = "/nowhere";
   EXPECT_EQ(run_replica(), 0);
   const std::string folder = file("jobs/7.1.0");
-  EXPECT_EQ(io::testing::bytes_of(folder + "/outputs/out"), "forty-two");
+  EXPECT_EQ(base::testing::bytes_of(folder + "/outputs/out"), "forty-two");
   EXPECT_TRUE(
-      protocol::parse_replica_commit(io::testing::bytes_of(folder + "/commit.json"), "commit"));
+      protocol::parse_replica_commit(base::testing::bytes_of(folder + "/commit.json"), "commit"));
   EXPECT_TRUE(
-      protocol::parse_replica_reveal(io::testing::bytes_of(folder + "/reveal.json"), "reveal"));
+      protocol::parse_replica_reveal(base::testing::bytes_of(folder + "/reveal.json"), "reveal"));
   EXPECT_EQ(handed_in_, (std::map<std::string, int>{{"7.1.0", 1}}));
   EXPECT_TRUE(fs::is_empty(file("n1-spool")));
 }
@@ -160,7 +160,7 @@ TEST_F(NodeReplicaTest, AFailureIsHandedInAndIsThatOfTheSlurmJob) {
   task_ = runner_.task("echo no; exit 42");
   EXPECT_EQ(run_replica(), 42);
   EXPECT_EQ(failure().exit_status, 42);
-  EXPECT_EQ(io::testing::bytes_of(file("jobs/7.1.0/stdout")), "no\n");
+  EXPECT_EQ(base::testing::bytes_of(file("jobs/7.1.0/stdout")), "no\n");
   task_ = runner_.task("kill -KILL $$");
   fs::remove_all(file("jobs/7.1.0"));
   EXPECT_EQ(run_replica(), 128 + SIGKILL);
@@ -184,7 +184,7 @@ TEST_F(NodeReplicaTest, WhatCannotBeHandedInIsDeliveredLater) {
   is_full_ = false;
   delivery.go();
   serve_until([&] { return fs::is_empty(file("n1-spool")); });
-  EXPECT_EQ(io::testing::bytes_of(file("jobs/7.1.0/outputs/out")), "42\n");
+  EXPECT_EQ(base::testing::bytes_of(file("jobs/7.1.0/outputs/out")), "42\n");
   EXPECT_FALSE(fs::exists(file("jobs/8.1.0")));
 }
 

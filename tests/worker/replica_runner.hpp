@@ -11,10 +11,10 @@
 #include <string>
 #include <utility>
 
-#include "io/crypto/key_file.hpp"
-#include "io/os/posix_file.hpp"
+#include "base/crypto/key_file.hpp"
+#include "base/os/posix_file.hpp"
 #include "protocol/replica_task.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 #include "worker/executor.hpp"
 
 namespace nexa::worker::testing {
@@ -32,7 +32,7 @@ struct Executed {
     return std::filesystem::exists(std::filesystem::symlink_status(folder + '/' + name));
   }
   [[nodiscard]] std::string text(const std::string& name) const {
-    return io::testing::bytes_of(folder + '/' + name);
+    return base::testing::bytes_of(folder + '/' + name);
   }
   [[nodiscard]] protocol::ReplicaFailure failure() const {
     EXPECT_TRUE(returned) << error;
@@ -55,16 +55,17 @@ class ReplicaRunner {
  public:
   explicit ReplicaRunner(RunAs as = RunAs::caller) : as_(as) {
     key_ = scratch_.file("key");
-    const io::NoteSigner key("node-1", io::NoteAlgorithm::ed25519, io::SigningKey::generate());
-    EXPECT_TRUE(io::write_key_file(key_, key));
+    const base::NoteSigner key("node-1", base::NoteAlgorithm::ed25519,
+                               base::SigningKey::generate());
+    EXPECT_TRUE(base::write_key_file(key_, key));
     key_bytes_ = key.key().key();
     own(scratch_.path());
     own(key_);
   }
 
   [[nodiscard]] bool drops_root() const { return as_ == RunAs::ordinary_user && ::geteuid() == 0; }
-  [[nodiscard]] const io::testing::Scratch& scratch() const { return scratch_; }
-  [[nodiscard]] const io::PublicKey& key() const { return key_bytes_; }
+  [[nodiscard]] const base::testing::Scratch& scratch() const { return scratch_; }
+  [[nodiscard]] const base::PublicKey& key() const { return key_bytes_; }
 
   /// A task with limits that suffice for a test, of a script.
   [[nodiscard]] protocol::ReplicaTask task(const std::string& script) const {
@@ -175,10 +176,10 @@ class ReplicaRunner {
     EXPECT_EQ(::lchown(path.c_str(), user, user), 0);
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
   RunAs as_;
   std::string key_;
-  io::PublicKey key_bytes_;
+  base::PublicKey key_bytes_;
   int count_ = 0;
 };
 

@@ -6,13 +6,13 @@
 #include <string>
 #include <variant>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 
 namespace nexa::worker::result_statement_test {
 
-io::ResultAttestation with_inputs(int count) {
-  io::ResultAttestation attestation;
-  attestation.outputs = {{.name = "out", .sha256 = io::sha256("out")}};
+verify::ResultAttestation with_inputs(int count) {
+  verify::ResultAttestation attestation;
+  attestation.outputs = {{.name = "out", .sha256 = base::sha256("out")}};
   attestation.build_type = "https://test.example/job/v1";
   attestation.invocation = {.job = "1", .replica = 1, .attempt = 0};
   attestation.node = "https://test.example/node/n1";
@@ -24,13 +24,14 @@ io::ResultAttestation with_inputs(int count) {
 }
 
 TEST(ResultStatement, ListsInputsOnlyAsLongAsItCanBeRead) {
-  const io::SigningKey key = io::SigningKey::generate();
-  const io::PublicKey signer = key.public_key();
+  const base::SigningKey key = base::SigningKey::generate();
+  const base::PublicKey signer = key.public_key();
   const auto materials = [&](int inputs) {
     const std::string line = sign_result(with_inputs(inputs), key).value();
-    const auto payload =
-        io::verify_envelope(io::parse_envelope(line, "envelope").value(), std::span(&signer, 1));
-    return std::get<io::ResultAttestation>(io::parse_statement(*payload, "statement").value())
+    const auto payload = verify::verify_envelope(verify::parse_envelope(line, "envelope").value(),
+                                                 std::span(&signer, 1));
+    return std::get<verify::ResultAttestation>(
+               verify::parse_statement(*payload, "statement").value())
         .materials;
   };
   EXPECT_EQ(materials(10).size(), 10U);
@@ -40,9 +41,9 @@ TEST(ResultStatement, ListsInputsOnlyAsLongAsItCanBeRead) {
 }
 
 TEST(ResultStatement, ThatCannotBeReadIsNotSigned) {
-  io::ResultAttestation attestation = with_inputs(0);
+  verify::ResultAttestation attestation = with_inputs(0);
   attestation.outputs.front().name = std::string(2000, 'x');
-  const auto signed_result = sign_result(attestation, io::SigningKey::generate());
+  const auto signed_result = sign_result(attestation, base::SigningKey::generate());
   ASSERT_FALSE(signed_result);
   EXPECT_EQ(signed_result.error().code, core::ErrorCode::unsupported);
 }

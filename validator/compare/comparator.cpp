@@ -5,7 +5,7 @@
 #include <charconv>
 
 #include "core/assert.hpp"
-#include "core/hex.hpp"
+#include "core/bytes/hex.hpp"
 #include "core/suggest.hpp"
 #include "validator/compare/path_pattern.hpp"
 

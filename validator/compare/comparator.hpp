@@ -7,9 +7,9 @@
 #include <variant>
 #include <vector>
 
-#include "core/digest.hpp"
+#include "core/bytes/digest.hpp"
+#include "core/bytes/sha256_port.hpp"
 #include "core/result.hpp"
-#include "core/sha256_port.hpp"
 #include "validator/compare/parameters.hpp"
 
 namespace nexa::validator::compare {

@@ -13,10 +13,10 @@
 #include <utility>
 #include <vector>
 
-#include "io/crypto/secrets.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/hardware/host_class.hpp"
-#include "io/text/json_record.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_record.hpp"
+#include "formats/hardware/host_class.hpp"
 #include "protocol/credentials.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -36,9 +36,9 @@ struct Assignment {
   std::uint64_t revision = 0;
 };
 
-void assignment_fields(io::JsonRecord& json, Assignment& assignment) {
+void assignment_fields(base::JsonRecord& json, Assignment& assignment) {
   json.list("replicas", assignment.replicas,
-            [](io::JsonRecord& item, Assignment::Replica& replica) {
+            [](base::JsonRecord& item, Assignment::Replica& replica) {
               item.field("replica", replica.key);
               item.field("tick", replica.tick);
             });
@@ -78,7 +78,7 @@ class Agent {
       report(status());
       pause_ms = goes_on ? 0 : std::clamp(2 * pause_ms, 250, longest_pause_ms);
       // At random, so that the agents of a cluster do not all come back at once.
-      pause(20 + pause_ms / 2 + pause_ms / 2 * io::random_digest().bytes[0] / 255);
+      pause(20 + pause_ms / 2 + pause_ms / 2 * base::random_digest().bytes[0] / 255);
     }
     for (const auto& [key, replica] : replicas_) replica->stop();
     if (client_.status() == 401) {
@@ -142,8 +142,9 @@ class Agent {
       const auto session =
           client_.request("agent.hello", with, {.target = {}, .stall_seconds = patience_s});
       if (!session) return session.error();
-      auto read = io::read_json(*session, "the session",
-                                [&](io::JsonRecord& json) { json.field("head", head_.emplace()); });
+      auto read = base::read_json(*session, "the session", [&](base::JsonRecord& json) {
+        json.field("head", head_.emplace());
+      });
       if (!read) return read;
       adopt_terms(*session);
     }
@@ -152,15 +153,15 @@ class Agent {
     heartbeat.resting = is_resting(config_);
     heartbeat.leaving = is_leaving;
     heartbeat.host_class =
-        config_.host_class.empty() ? io::detect_host_class() : config_.host_class;
+        config_.host_class.empty() ? formats::detect_host_class() : config_.host_class;
     heartbeat.waits =
         !is_leaving && status_.contains("state") && status_.value("error", "").empty();
     if (config_.offer.revision > assignment_.revision) heartbeat.offer = config_.offer;
     for (const auto& [key, replica] : replicas_)
       heartbeat.replicas.push_back({key, replica->ticks()});
-    io::JsonRecord record(with);
+    base::JsonRecord record(with);
     protocol::heartbeat_fields(record, heartbeat);
-    head_ = io::sha256(protocol::signed_request(config_.cluster, "agent.heartbeat", with));
+    head_ = base::sha256(protocol::signed_request(config_.cluster, "agent.heartbeat", with));
     const auto reply =
         client_.request("agent.heartbeat", with, {.target = {}, .stall_seconds = patience_s});
     if (!reply) {
@@ -173,8 +174,8 @@ class Agent {
   /// Takes each term that has changed in nexad, where the owner can set it in the dashboard.
   void adopt_terms(const Json& reply) {
     protocol::AgentOffer terms;
-    const auto fields = [&](io::JsonRecord& json) { protocol::offer_terms_fields(json, terms); };
-    if (!reply.contains("terms") || !io::read_json(reply["terms"], "the terms", fields)) return;
+    const auto fields = [&](base::JsonRecord& json) { protocol::offer_terms_fields(json, terms); };
+    if (!reply.contains("terms") || !base::read_json(reply["terms"], "the terms", fields)) return;
     reload();
     if (config_.known_terms == terms) return;
     const protocol::AgentOffer known = config_.known_terms.value_or(terms);
@@ -188,8 +189,9 @@ class Agent {
 
   Result<void> follow(const Json& reply) {
     Assignment assignment;
-    auto read = io::read_json(reply, "the response",
-                              [&](io::JsonRecord& json) { assignment_fields(json, assignment); });
+    auto read = base::read_json(reply, "the response", [&](base::JsonRecord& json) {
+      assignment_fields(json, assignment);
+    });
     if (!read) return read;
     assignment_ = std::move(assignment);
     adopt_terms(reply);
@@ -258,7 +260,7 @@ Result<void> run_agent(AgentContext& context, const std::atomic<bool>& stop,
   if (!config) return config.error();
   const auto client = agent_client(*config, context.key);
   if (!client) return client.error();
-  if (auto made = io::make_folder(context.home.replicas()); !made) return made;
+  if (auto made = base::make_folder(context.home.replicas()); !made) return made;
   return Agent(context, std::move(*config), **client, stop).run(report);
 }
 

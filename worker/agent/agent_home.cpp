@@ -13,17 +13,17 @@
 #include <utility>
 #include <vector>
 
-#include "io/crypto/secrets.hpp"
-#include "io/native/file_list.hpp"
-#include "io/os/read_file.hpp"
-#include "io/text/json_record.hpp"
-#include "io/text/strict_json.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/os/read_file.hpp"
+#include "base/text/json_record.hpp"
+#include "base/text/strict_json.hpp"
+#include "isolation/native/file_list.hpp"
 #include "protocol/credentials.hpp"
 
 namespace nexa::worker {
 namespace {
 
-void agent_config_fields(io::JsonRecord& json, AgentConfig& config) {
+void agent_config_fields(base::JsonRecord& json, AgentConfig& config) {
   std::string schema = "nexa.agent/1";
   json.field("schema", schema);
   json.require(schema == "nexa.agent/1", "schema", "nexa.agent/1");
@@ -31,12 +31,12 @@ void agent_config_fields(io::JsonRecord& json, AgentConfig& config) {
   json.field("fingerprint", config.fingerprint);
   json.field("cluster", config.cluster);
   json.field("name", config.name);
-  json.object("offer", [&](io::JsonRecord& part) { protocol::offer_fields(part, config.offer); });
+  json.object("offer", [&](base::JsonRecord& part) { protocol::offer_fields(part, config.offer); });
   if (json.has("known_terms", config.known_terms.has_value())) {
     protocol::AgentOffer& terms =
         config.known_terms ? *config.known_terms : config.known_terms.emplace();
     json.object("known_terms",
-                [&](io::JsonRecord& part) { protocol::offer_terms_fields(part, terms); });
+                [&](base::JsonRecord& part) { protocol::offer_terms_fields(part, terms); });
   }
   json.field("hours", config.hours);
   json.require(is_within_hours(config.hours, 0).has_value(), "hours",
@@ -86,26 +86,26 @@ core::Result<bool> is_within_hours(std::string_view hours, int minute) {
 }
 
 core::Result<AgentConfig> AgentHome::load() const {
-  const auto text = io::read_file(config_file(), std::size_t{64} << 10);
+  const auto text = base::read_file(config_file(), std::size_t{64} << 10);
   if (!text && text.error().code == core::ErrorCode::not_found) {
     return core::make_error(core::ErrorCode::not_found, "no agent has joined in '" + path + '\'',
                             "run 'nexa agent join URL --token TOKEN' first");
   }
   if (!text) return text.error();
-  const auto json = io::parse_strict_json(*text, config_file());
+  const auto json = base::parse_strict_json(*text, config_file());
   if (!json) return json.error();
   AgentConfig config;
-  const auto read = io::read_json(*json, config_file(),
-                                  [&](io::JsonRecord& all) { agent_config_fields(all, config); });
+  const auto read = base::read_json(
+      *json, config_file(), [&](base::JsonRecord& all) { agent_config_fields(all, config); });
   if (!read) return read.error();
   return config;
 }
 
 core::Result<void> AgentHome::save(const AgentConfig& config) const {
   auto json = nlohmann::ordered_json::object();
-  io::JsonRecord record(json);
-  agent_config_fields(record, io::for_writing(config));
-  return io::write_private_file(config_file(), json.dump(2) + '\n');
+  base::JsonRecord record(json);
+  agent_config_fields(record, base::for_writing(config));
+  return base::write_private_file(config_file(), json.dump(2) + '\n');
 }
 
 void AgentHome::remove_old_images() const {
@@ -116,7 +116,7 @@ void AgentHome::remove_old_images() const {
   std::vector<std::pair<fs::file_time_type, std::string>> found;
   for (const auto& entry : fs::directory_iterator(images(), error)) {
     if (entry.path().extension() == ".partial") {
-      io::native::remove_tree(entry.path());
+      isolation::native::remove_tree(entry.path());
     } else if (entry.is_directory(error)) {
       found.emplace_back(entry.last_write_time(error), entry.path());
     }
@@ -126,14 +126,14 @@ void AgentHome::remove_old_images() const {
     // Renamed first, so that a half-deleted image is never used.
     const std::string partial = found[i].second + ".partial";
     fs::rename(found[i].second, partial, error);
-    io::native::remove_tree(partial);
+    isolation::native::remove_tree(partial);
   }
 }
 
-core::Result<io::FileDescriptor> AgentHome::lock() const {
+core::Result<base::FileDescriptor> AgentHome::lock() const {
   const std::string name = path + "/lock";
-  io::FileDescriptor file(::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file.is_open()) return io::system_error("open", name, errno);
+  base::FileDescriptor file(::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (!file.is_open()) return base::system_error("open", name, errno);
   if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0) return file;
   return core::make_error(core::ErrorCode::conflict,
                           "an agent is already running in '" + path + '\'',
@@ -141,7 +141,7 @@ core::Result<io::FileDescriptor> AgentHome::lock() const {
 }
 
 core::Result<std::unique_ptr<protocol::ApiClient>> agent_client(const AgentConfig& config,
-                                                                const io::NoteSigner& key) {
+                                                                const base::NoteSigner& key) {
   const auto sign = [&key, cluster = config.cluster, name = config.name](
                         std::string_view call, const nlohmann::ordered_json& with) {
     const std::string message = protocol::signed_request(cluster, call, with);

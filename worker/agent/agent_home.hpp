@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/crypto/note_key.hpp"
 #include "core/result.hpp"
-#include "io/crypto/note_key.hpp"
 #include "protocol/agent_messages.hpp"
 #include "protocol/api_client.hpp"
 
@@ -45,11 +45,11 @@ struct AgentHome {
   /// Keeps the three images that were fetched last. Does nothing while there are replicas.
   void remove_old_images() const;
   /// Held by the running agent. Errors: `conflict`, `io`.
-  [[nodiscard]] core::Result<io::FileDescriptor> lock() const;
+  [[nodiscard]] core::Result<base::FileDescriptor> lock() const;
 };
 
 /// A client that signs its requests with the agent's key, which must outlive it.
 core::Result<std::unique_ptr<protocol::ApiClient>> agent_client(const AgentConfig& config,
-                                                                const io::NoteSigner& key);
+                                                                const base::NoteSigner& key);
 
 }  // namespace nexa::worker

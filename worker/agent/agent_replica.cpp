@@ -18,9 +18,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/hex.hpp"
-#include "io/crypto/sha256.hpp"
-#include "io/text/json_record.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/json_record.hpp"
+#include "core/bytes/hex.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/node_files.hpp"
 #include "worker/executor.hpp"
@@ -68,7 +68,7 @@ void confine_thread(std::uint32_t cores, const std::string& name) {
     if (CPU_ISSET(cpu, &allowed)) cpus.push_back(cpu);
   }
   cpu_set_t chosen{};
-  const std::size_t first = io::sha256(name).bytes[0];  // agents on one machine then differ
+  const std::size_t first = base::sha256(name).bytes[0];  // agents on one machine then differ
   for (std::size_t i = 0; i < cores; ++i) CPU_SET(cpus[(first + i) % cpus.size()], &chosen);
   ::sched_setaffinity(0, sizeof chosen, &chosen);
 }
@@ -146,7 +146,7 @@ Result<void> AgentReplica::work() {
         "replica {}: its outputs may not have survived a restart of the machine", to_text(key_)));
     ::unlink((run_ + "/commit.json").c_str());
   }
-  if (auto made = io::make_folders(run_); !made) return made;
+  if (auto made = base::make_folders(run_); !made) return made;
   Result<void> ran = has_result() ? Result<void>() : check_task();
   for (std::size_t i = 0; ran && !has_result() && i < task_.inputs.size(); ++i) {
     ran = persist([&] { return fetch_input(i); });
@@ -176,7 +176,7 @@ Result<void> AgentReplica::fetch_task() {
   if (!reply) return reply.error();
   std::string text;
   std::uint64_t length = 0;
-  auto read = io::read_json(*reply, "the task", [&](io::JsonRecord& json) {
+  auto read = base::read_json(*reply, "the task", [&](base::JsonRecord& json) {
     json.field("task", text);
     json.field("ticks", length);
     json.field("log_key", log_key_);
@@ -193,12 +193,12 @@ Result<void> AgentReplica::fetch_task() {
   task_.misbehaviour = {.fault = context_.fault};
   for (std::size_t i = 0; i < task_.inputs.size(); ++i)
     task_.inputs[i].path = folder_ + "/input-" + std::to_string(i);
-  events_.emplace_back(wall_clock(), "task sha256:" + core::to_hex(io::sha256(text)));
+  events_.emplace_back(wall_clock(), "task sha256:" + core::to_hex(base::sha256(text)));
   // The chain is the same after a restart, and only this agent can compute it.
   const std::string purpose = "nexapod/agent-ticks/v1 " + task_.binding.nonce + ' ' + to_text(key_);
   const core::Digest secret =
-      io::sha256(core::to_hex(context_.key.signing_key().sign(core::bytes_of(purpose)).bytes));
-  ledger::PayWordChain words(io::sha256_of_parts, secret, std::min(length, most_ticks));
+      base::sha256(core::to_hex(context_.key.signing_key().sign(core::bytes_of(purpose)).bytes));
+  ledger::PayWordChain words(base::sha256_of_parts, secret, std::min(length, most_ticks));
   const std::lock_guard lock(mutex_);
   words_ = std::move(words);
   return {};
@@ -228,14 +228,14 @@ Result<void> AgentReplica::fetch_input(std::size_t index) {
   with["index"] = index;
   // What an earlier attempt has left may have been damaged by a power loss.
   for (const int from_start : {0, O_TRUNC}) {
-    const io::FileDescriptor file(
+    const base::FileDescriptor file(
         ::open(input.path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | from_start, 0600));
     if (!file.is_open() || ::fchmod(file.get(), input.executable ? 0755 : 0644) != 0) {
-      return io::system_error("create", input.path, errno);
+      return base::system_error("create", input.path, errno);
     }
     const auto done = client_->download("agent.input", with, file.get());
     if (!done && client_->status() != 416) return done.error();
-    if (const auto digest = io::sha256_file(input.path); digest && *digest == input.sha256)
+    if (const auto digest = base::sha256_file(input.path); digest && *digest == input.sha256)
       return {};
   }
   return core::make_error(ErrorCode::corrupt, "the input '" + input.name + "' has another SHA-256");
@@ -243,18 +243,18 @@ Result<void> AgentReplica::fetch_input(std::size_t index) {
 
 // --- the executor
 
-Result<io::Subprocess> AgentReplica::start_executor() {
+Result<base::Subprocess> AgentReplica::start_executor() {
   std::error_code ignored;
   std::filesystem::remove_all(run_, ignored);
-  if (auto made = io::make_folder(run_); !made) return made.error();
+  if (auto made = base::make_folder(run_); !made) return made.error();
   if (auto written = write_record(run_ + "/task.json", to_json(task_)); !written)
     return written.error();
   confine_thread(config_.offer.cores, config_.name);
   context_.log(fmt::format("replica {}: started", to_text(key_)));
-  return io::Subprocess::start({context_.program, std::string(execute_replica_mode), run_}, -1);
+  return base::Subprocess::start({context_.program, std::string(execute_replica_mode), run_}, -1);
 }
 
-void AgentReplica::wait_for(const io::Subprocess& executor) const {
+void AgentReplica::wait_for(const base::Subprocess& executor) const {
   constexpr int looks_until_killed = 100;
   pollfd polled{executor.handle(), POLLIN, 0};
   for (int looks = 0; ::poll(&polled, 1, static_cast<int>(between_looks.count())) <= 0;) {
@@ -269,7 +269,7 @@ Result<void> AgentReplica::execute() {
     if (executors == most_executors)
       return core::make_error(ErrorCode::io, "its executor was killed three times");
     auto running = holder_of(run_);  // left by an agent that was killed
-    auto executor = running ? Result<io::Subprocess>(std::move(*running)) : start_executor();
+    auto executor = running ? Result<base::Subprocess>(std::move(*running)) : start_executor();
     if (!executor) return executor.error();
     {
       const std::lock_guard lock(mutex_);
@@ -305,40 +305,41 @@ Result<void> AgentReplica::pack() {
       !done)
     return done;
   const std::string partial = packed + ".partial";
-  io::FileDescriptor file(::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (!file.is_open()) return io::system_error("create", partial, errno);
+  base::FileDescriptor file(
+      ::open(partial.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file.is_open()) return base::system_error("create", partial, errno);
   protocol::NodeStream stream(std::move(file), core::seconds(3600));
   auto done = protocol::send_replica_files(stream, run_);
   if (done) done = stream.flush();
   if (done &&
       (::fsync(stream.descriptor()) != 0 || std::rename(partial.c_str(), packed.c_str()) != 0)) {
-    return io::system_error("write", packed, errno);
+    return base::system_error("write", packed, errno);
   }
   return done;
 }
 
 Result<void> AgentReplica::upload() {
   const std::string packed = folder_ + "/upload";
-  const io::FileDescriptor file(::open(packed.c_str(), O_RDONLY | O_CLOEXEC));
+  const base::FileDescriptor file(::open(packed.c_str(), O_RDONLY | O_CLOEXEC));
   struct stat status {};
-  if (::fstat(file.get(), &status) != 0) return io::system_error("read", packed, errno);
+  if (::fstat(file.get(), &status) != 0) return base::system_error("read", packed, errno);
   const auto size = static_cast<std::uint64_t>(status.st_size);
   Result<Json> reply = Json();
   for (; reply && uploaded_ < size; uploaded_ += upload_piece_bytes) {
     Json with = about();
     with["offset"] = uploaded_;
-    io::HttpExchange piece;
+    base::HttpExchange piece;
     piece.file = file.get();
     piece.file_offset = uploaded_;
     piece.file_bytes = std::min(size - uploaded_, upload_piece_bytes);
     reply = client_->request("agent.upload", with, std::move(piece));
   }
   if (reply) {
-    const auto digest = io::sha256_file(packed);
+    const auto digest = base::sha256_file(packed);
     if (!digest) return digest.error();
     protocol::UploadEnd end{*digest, ticks()};
     Json with = about();
-    io::JsonRecord record(with);
+    base::JsonRecord record(with);
     protocol::upload_end_fields(record, end);
     reply = client_->request("agent.finish", with, {.target = {}, .stall_seconds = 600});
   }

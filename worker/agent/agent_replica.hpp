@@ -9,9 +9,9 @@
 #include <string>
 #include <thread>
 
-#include "core/replica_attempt.hpp"
-#include "io/os/subprocess.hpp"
-#include "ledger/payword.hpp"
+#include "base/os/subprocess.hpp"
+#include "core/model/replica_attempt.hpp"
+#include "ledger/proofs/payword.hpp"
 #include "protocol/replica_task.hpp"
 #include "protocol/signed_log.hpp"
 #include "worker/agent/agent_home.hpp"
@@ -21,7 +21,7 @@ namespace nexa::worker {
 /// What all replicas of a running agent share.
 struct AgentContext {
   AgentHome home;
-  io::NoteSigner key;
+  base::NoteSigner key;
   std::string program;  ///< runs executors
   core::VirtualFault fault = core::VirtualFault::none;
   std::function<void(const std::string&)> log;  ///< called from any thread
@@ -60,8 +60,8 @@ class AgentReplica {
   [[nodiscard]] core::Result<void> check_task() const;
   core::Result<void> fetch_input(std::size_t index);
   core::Result<void> execute();
-  core::Result<io::Subprocess> start_executor();
-  void wait_for(const io::Subprocess& executor) const;
+  core::Result<base::Subprocess> start_executor();
+  void wait_for(const base::Subprocess& executor) const;
   core::Result<void> pack();
   core::Result<void> upload();
   [[nodiscard]] bool has_result() const;

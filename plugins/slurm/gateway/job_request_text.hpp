@@ -10,7 +10,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "core/job_description.hpp"
+#include "core/model/job_description.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 
 // What a job has requested, as `NAME=VALUE NAME=VALUE`. The SPANK plugin writes it from the record

@@ -15,7 +15,7 @@
 #include <optional>
 #include <string>
 
-#include "io/os/posix_file.hpp"
+#include "base/os/posix_file.hpp"
 #include "plugins/slurm/gateway/command_reader.hpp"
 #include "plugins/slurm/gateway/gateway.hpp"
 #include "plugins/slurm/gateway/node_watch.hpp"
@@ -32,7 +32,7 @@ nexa::slurm::Instant read_clock() {
 
 int main(int count, char** words) {
   using namespace nexa::slurm;
-  using nexa::io::write_all;
+  using nexa::base::write_all;
   const bool watches_nodes = count == 3 && std::string(words[2]) == "--nodes";
   const auto nexad = count == 2 || watches_nodes ? parse_nexad(words[1]) : std::nullopt;
   if (!nexad) {

@@ -52,8 +52,8 @@ extern const unsigned int spank_plugin_version;
 #pragma GCC visibility pop
 
 #include "core/assert.hpp"
-#include "core/hex.hpp"
-#include "io/native/view.hpp"
+#include "core/bytes/hex.hpp"
+#include "isolation/native/view.hpp"
 #include "plugins/slurm/gateway/job_request_text.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
 #include "plugins/slurm/guard.hpp"
@@ -75,7 +75,7 @@ using nexa::slurm::job_number;
 using nexa::slurm::JobName;
 using nexa::slurm::ReplicaAttempt;
 using nexa::slurm::SpankSettings;
-namespace native = nexa::io::native;
+namespace native = nexa::isolation::native;
 
 /// The replica that this slurmstepd is to run.
 struct Replica {

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/fault_domain.hpp"
+#include "core/model/fault_domain.hpp"
 #include "plugins/slurm/scheduling/look.hpp"
-#include "scheduler/engine.hpp"
+#include "scheduler/engine/engine.hpp"
 #include "scheduler/recorder.hpp"
 
 namespace nexa::slurm::scheduling {

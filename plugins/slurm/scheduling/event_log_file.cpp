@@ -9,13 +9,13 @@ namespace nexa::slurm::scheduling {
 
 EventLogFile::EventLogFile(const std::string& path, const std::string& policies, Complain complain)
     : complain_(std::move(complain)) {
-  io::RunMeta meta;
+  formats::RunMeta meta;
   meta.policy = policies;
   meta.platform_name = "slurm";
   meta.version = core::build_version();
   meta.commit = core::build_commit();
   meta.compiler = core::build_compiler();
-  core::Result<io::EventLogWriter> writer = io::EventLogWriter::create(path, meta);
+  core::Result<formats::EventLogWriter> writer = formats::EventLogWriter::create(path, meta);
   if (writer) {
     writer_.emplace(std::move(*writer));
   } else {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "io/results/event_log.hpp"
+#include "formats/results/event_log.hpp"
 #include "scheduler/recorder.hpp"
 
 namespace nexa::slurm::scheduling {
@@ -27,7 +27,7 @@ class EventLogFile final : public scheduler::Recorder {
   void check(const core::Result<void>& written);
 
   Complain complain_;
-  std::optional<io::EventLogWriter> writer_;
+  std::optional<formats::EventLogWriter> writer_;
 };
 
 }  // namespace nexa::slurm::scheduling

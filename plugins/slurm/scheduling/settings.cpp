@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "core/policy_component.hpp"
-#include "io/config/policy_check.hpp"
-#include "io/config/policy_text.hpp"
+#include "formats/config/policy_check.hpp"
+#include "formats/config/policy_text.hpp"
 
 namespace nexa::slurm::scheduling {
 
@@ -25,9 +25,9 @@ SchedulingSettings parse_scheduling_settings(std::string_view scheduler_paramete
 }
 
 PoliciesInUse read_policies(const SchedulingSettings& settings) {
-  io::Diagnostics diagnostics;
-  const auto policy = io::load_policy(settings.policies, diagnostics);
-  if (policy) io::check_policy(*policy, io::check_live_policy_component, diagnostics);
+  base::Diagnostics diagnostics;
+  const auto policy = formats::load_policy(settings.policies, diagnostics);
+  if (policy) formats::check_policy(*policy, formats::check_live_policy_component, diagnostics);
   if (diagnostics.ok()) return {.text = policy->text, .problem = {}};
   const core::Error error = diagnostics.first_error();
   std::string line = "nexapod_policy: ";

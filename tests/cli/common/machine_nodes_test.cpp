@@ -6,8 +6,8 @@
 #include <string>
 
 #include "daemon/state/cluster.hpp"
-#include "io/config/cluster_file.hpp"
-#include "tests/io/scratch.hpp"
+#include "formats/config/cluster_file.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::cli::machine_nodes_test {
@@ -18,7 +18,7 @@ constexpr core::Resources server{.cores = 96, .gpus = 0, .memory_kib = 380 * gib
 constexpr core::Resources laptop{.cores = 8, .gpus = 0, .memory_kib = 15 * gib + 678};
 
 std::string shipped(const std::string& name = "local") {
-  return io::testing::bytes_of(test_paths::source_dir() + "/configs/" + name + ".yaml");
+  return base::testing::bytes_of(test_paths::source_dir() + "/configs/" + name + ".yaml");
 }
 
 core::JobDescription job_of(std::uint32_t cores, std::uint64_t memory_gib) {
@@ -30,8 +30,9 @@ core::JobDescription job_of(std::uint32_t cores, std::uint64_t memory_gib) {
 
 /// The last node's name, and how many nodes there are.
 std::string nodes_in(const std::string& text) {
-  io::Diagnostics diagnostics;
-  const auto cluster = io::decode_cluster({.file = text}, "", tier::default_catalog(), diagnostics);
+  base::Diagnostics diagnostics;
+  const auto cluster =
+      formats::decode_cluster({.file = text}, "", tier::default_catalog(), diagnostics);
   if (!cluster) return diagnostics.to_text();
   return cluster->nodes.back().name + " of " + std::to_string(cluster->nodes.size());
 }

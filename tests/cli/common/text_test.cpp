@@ -1,10 +1,10 @@
 #include <gtest/gtest.h>
 
+#include "base/text/words.hpp"
 #include "cli/common/table.hpp"
 #include "cli/sim/policy_new.hpp"
 #include "cli/sim/progress.hpp"
 #include "experiment/run/sim_summary.hpp"
-#include "io/text/words.hpp"
 
 namespace nexa::cli::text_test {
 namespace {
@@ -21,18 +21,18 @@ TEST(RoughDuration, HasTwoUnitsAtTheMost) {
 }
 
 TEST(ClockText, IsThatOfAStopwatch) {
-  EXPECT_EQ(io::clock_text(38), "0:38");
-  EXPECT_EQ(io::clock_text(725), "12:05");
-  EXPECT_EQ(io::clock_text(10'809), "3:00:09");
-  EXPECT_EQ(io::clock_text(-1), "0:00");
+  EXPECT_EQ(base::clock_text(38), "0:38");
+  EXPECT_EQ(base::clock_text(725), "12:05");
+  EXPECT_EQ(base::clock_text(10'809), "3:00:09");
+  EXPECT_EQ(base::clock_text(-1), "0:00");
 }
 
 TEST(ShortCount, KeepsThreeDigitsOrSo) {
-  EXPECT_EQ(io::short_count(0), "0");
-  EXPECT_EQ(io::short_count(950), "950");
-  EXPECT_EQ(io::short_count(12'345), "12.3 k");
-  EXPECT_EQ(io::short_count(2'100'000), "2.1 M");
-  EXPECT_EQ(io::short_count(3e9), "3.0 G");
+  EXPECT_EQ(base::short_count(0), "0");
+  EXPECT_EQ(base::short_count(950), "950");
+  EXPECT_EQ(base::short_count(12'345), "12.3 k");
+  EXPECT_EQ(base::short_count(2'100'000), "2.1 M");
+  EXPECT_EQ(base::short_count(3e9), "3.0 G");
 }
 
 Table sample() {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "io/config/cluster_file.hpp"
+#include "formats/config/cluster_file.hpp"
 
 namespace nexa::cli::slurm_inventory_test {
 namespace {
@@ -13,8 +13,8 @@ namespace {
 /// The nodes of a cluster file that is made from the lines of sinfo and two ordinary nodes.
 std::vector<core::VirtualNode> nodes_of_sinfo(const std::string& lines) {
   const auto entries = node_entries(lines + "z1|1|1024|(null)|\nz2|1|1024|(null)|\n", "centre");
-  io::Diagnostics diagnostics;
-  const auto cluster = io::decode_cluster(
+  base::Diagnostics diagnostics;
+  const auto cluster = formats::decode_cluster(
       {"name: lab\nslurm: {listen: 'head:7310', enrol: true}\nnodes:\n" + entries.value()},
       "cluster.yaml", tier::default_catalog(), diagnostics);
   EXPECT_TRUE(cluster) << diagnostics.to_text();

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "cli/slurm/slurm_result.hpp"
-#include "io/job/job_file.hpp"
+#include "formats/job/job_file.hpp"
 
 namespace nexa::cli::slurm_request_test {
 namespace {
@@ -34,9 +34,9 @@ core::JobDescription description_of_slurm_job(const SlurmJob& job) {
     ADD_FAILURE() << text.error().message;
     return {};
   }
-  io::Diagnostics diagnostics;
+  base::Diagnostics diagnostics;
   const auto file =
-      io::decode_job(std::make_shared<const io::Source>("sbatch", *text), diagnostics);
+      formats::decode_job(std::make_shared<const base::Source>("sbatch", *text), diagnostics);
   EXPECT_TRUE(file) << diagnostics.to_text();
   return file ? file->job : core::JobDescription{};
 }

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "tests/base/scratch.hpp"
 #include "tests/daemon/cluster_samples.hpp"
-#include "tests/io/scratch.hpp"
 
 namespace nexa::daemon::api_test {
 namespace {
@@ -51,15 +51,15 @@ class ApiTest : public ::testing::Test {
   void drop_disconnected() { api_->drop_disconnected(); }
 
  private:
-  io::testing::Scratch scratch_;
-  io::Poller poller_ = *io::Poller::create();
+  base::testing::Scratch scratch_;
+  base::Poller poller_ = *base::Poller::create();
   std::unique_ptr<Host> host_ = *Host::open({.state = scratch_.file("state"),
                                              .setup = {.file = four_nodes},
                                              .setup_file = "cluster.yaml",
                                              .program = "/bin/false",
                                              .version = "test"},
                                             poller_);
-  std::unique_ptr<io::Workers> workers_ = *io::Workers::create(poller_, 1);
+  std::unique_ptr<base::Workers> workers_ = *base::Workers::create(poller_, 1);
   std::unique_ptr<Api> api_ = *Api::create(poller_, *host_, *workers_);
 };
 

@@ -39,14 +39,14 @@ struct RelayProcess {
     number = ::fork();
     if (number == 0) {
       const bool is_ready = testing::keep_capabilities(capabilities) &&
-                            ::dup2(local[1], io::Subprocess::passed_as) >= 0;
-      ::close_range(io::Subprocess::passed_as + 1, ~0U, 0);
+                            ::dup2(local[1], base::Subprocess::passed_as) >= 0;
+      ::close_range(base::Subprocess::passed_as + 1, ~0U, 0);
       ::_exit(is_ready ? run_relay(std::to_string(user_of_relay)) : 99);
     }
     ::close(local[1]);
-    nexad = std::make_unique<protocol::LineChannel>(io::FileDescriptor(local[0]));
-    user = io::FileDescriptor(remote[0]);
-    EXPECT_TRUE(nexad->send("{}\n", io::FileDescriptor(remote[1])));
+    nexad = std::make_unique<protocol::LineChannel>(base::FileDescriptor(local[0]));
+    user = base::FileDescriptor(remote[0]);
+    EXPECT_TRUE(nexad->send("{}\n", base::FileDescriptor(remote[1])));
     static_cast<void>(nexad->flush().has_value());
   }
   RelayProcess(const RelayProcess&) = delete;
@@ -67,7 +67,7 @@ struct RelayProcess {
 
   pid_t number = -1;
   std::unique_ptr<protocol::LineChannel> nexad;
-  io::FileDescriptor user;
+  base::FileDescriptor user;
 };
 
 TEST(RelayProcessTest, HasTheRightsOfItsUserAlone) {
@@ -75,7 +75,7 @@ TEST(RelayProcessTest, HasTheRightsOfItsUserAlone) {
   const RelayProcess relay(testing::capabilities_of_unit());
   EXPECT_EQ(relay.pass_on("hello\n"), "hello");
   const std::string status =
-      io::testing::bytes_of("/proc/" + std::to_string(relay.number) + "/status");
+      base::testing::bytes_of("/proc/" + std::to_string(relay.number) + "/status");
   const std::string number = '\t' + std::to_string(user_of_relay);
   EXPECT_NE(status.find("Uid:" + number + number + number + number), std::string::npos) << status;
   EXPECT_NE(status.find("Gid:\t65534\t65534\t65534\t65534"), std::string::npos) << status;
@@ -97,8 +97,8 @@ struct RelayOfLines {
       : user(std::move(both.first)), theirs(std::move(both.second)) {
     std::array<int, 2> ends{};
     EXPECT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
-    nexad = io::FileDescriptor(ends[0]);
-    local = std::make_unique<protocol::LineChannel>(io::FileDescriptor(ends[1]));
+    nexad = base::FileDescriptor(ends[0]);
+    local = std::make_unique<protocol::LineChannel>(base::FileDescriptor(ends[1]));
   }
   RelayOfLines(const RelayOfLines&) = delete;
   RelayOfLines& operator=(const RelayOfLines&) = delete;
@@ -118,7 +118,7 @@ struct RelayOfLines {
 
   protocol::NodeStream user;
   protocol::NodeStream theirs;
-  io::FileDescriptor nexad;
+  base::FileDescriptor nexad;
   std::unique_ptr<protocol::LineChannel> local;
   std::thread thread;
 };

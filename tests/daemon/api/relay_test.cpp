@@ -59,13 +59,13 @@ class RelayTest : public ::testing::Test {
   }
 
   /// What `Relays` does with a process.
-  void relay(io::FileDescriptor connection, std::uint32_t user) {
+  void relay(base::FileDescriptor connection, std::uint32_t user) {
     std::array<int, 2> ends{};
     ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
     ASSERT_EQ(::fcntl(ends[0], F_SETFL, O_NONBLOCK), 0);
-    ASSERT_TRUE(server_->serve_at(io::FileDescriptor(ends[0]), user));
+    ASSERT_TRUE(server_->serve_at(base::FileDescriptor(ends[0]), user));
     relays_.emplace_back([remote = protocol::NodeStream(std::move(connection), patience),
-                          nexad = protocol::LineChannel(io::FileDescriptor(ends[1]))]() mutable {
+                          nexad = protocol::LineChannel(base::FileDescriptor(ends[1]))]() mutable {
       static_cast<void>(
           protocol::relay_lines(remote, nexad, protocol::RelayPlace::with_nexad).has_value());
     });
@@ -119,22 +119,22 @@ class RelayTest : public ::testing::Test {
       ResultRevealed fact;
       fact.job = job;
       fact.replica = core::ReplicaId{replica};
-      fact.digest = io::sha256("42");
+      fact.digest = base::sha256("42");
       EXPECT_TRUE(host_->tell(fact));
     }
     // What `Host::commit` says, which would also start and examine replicas.
     EXPECT_EQ(host_->cluster().find(job)->phase(), JobPhase::accepted);
   }
 
-  io::testing::Scratch scratch_;
-  io::Poller poller_ = value_of(io::Poller::create());
+  base::testing::Scratch scratch_;
+  base::Poller poller_ = value_of(base::Poller::create());
   std::unique_ptr<Host> host_ = value_of(Host::open({.state = scratch_.file("state"),
                                                      .setup = {.file = four_nodes},
                                                      .setup_file = "cluster.yaml",
                                                      .program = "/bin/false",
                                                      .version = "test"},
                                                     poller_));
-  std::unique_ptr<io::Workers> workers_ = value_of(io::Workers::create(poller_, 1));
+  std::unique_ptr<base::Workers> workers_ = value_of(base::Workers::create(poller_, 1));
   std::unique_ptr<Api> api_ = value_of(Api::create(poller_, *host_, *workers_));
   std::unique_ptr<Server> server_ =
       value_of(Server::open({.socket = scratch_.file("socket")}, poller_, *api_));
@@ -148,7 +148,7 @@ class RelayTest : public ::testing::Test {
                         .task_of = {},
                         .place_of = {},
                         .handed_in = {},
-                        .serve_user = [this](io::FileDescriptor connection, std::uint32_t user) {
+                        .serve_user = [this](base::FileDescriptor connection, std::uint32_t user) {
                           relay(std::move(connection), user);
                         }}));
 };
@@ -174,13 +174,13 @@ TEST_F(RelayTest, AnInputArrivesWhole) {
   const auto answer = serve([&] {
     auto there = value_of(connect(address()));
     return there.client.call("input.put", {{"bytes", bytes.size()}},
-                             io::FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC)));
+                             base::FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC)));
   });
   ASSERT_TRUE(answer) << answer.error().message;
-  EXPECT_EQ(answer->result["sha256"], core::to_hex(io::sha256(bytes)));
-  const auto kept = host_->cache().find(io::sha256(bytes));
+  EXPECT_EQ(answer->result["sha256"], core::to_hex(base::sha256(bytes)));
+  const auto kept = host_->cache().find(base::sha256(bytes));
   ASSERT_TRUE(kept);
-  EXPECT_EQ(io::testing::bytes_of(*kept), bytes);
+  EXPECT_EQ(base::testing::bytes_of(*kept), bytes);
 }
 
 TEST_F(RelayTest, AnInputWithoutRoomIsRefusedAndTheConnectionGoesOn) {
@@ -188,8 +188,9 @@ TEST_F(RelayTest, AnInputWithoutRoomIsRefusedAndTheConnectionGoesOn) {
   ::setenv("TMPDIR", "/nonexistent", 1);
   const auto [refused, hello] = serve([&] {
     auto there = value_of(connect(address()));
-    auto first = there.client.call("input.put", Json::object(),
-                                   io::FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC)));
+    auto first =
+        there.client.call("input.put", Json::object(),
+                          base::FileDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC)));
     return std::pair(std::move(first), there.client.call("hello", Json::object()));
   });
   ::unsetenv("TMPDIR");
@@ -276,11 +277,11 @@ TEST_F(RelayTest, WithoutACredentialForThisConnectionNobodyIsServed) {
 
 /// Passes on all that a user and nexad say to each other, as another user could who listens where
 /// the first one calls.
-void stand_between(const io::FileDescriptor& listener, const std::string& nexad) {
+void stand_between(const base::FileDescriptor& listener, const std::string& nexad) {
   pollfd called{listener.get(), POLLIN, 0};
   ::poll(&called, 1, 20'000);
-  const io::FileDescriptor user(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
-  const io::FileDescriptor there = value_of(protocol::connect_to_nexad(nexad, patience));
+  const base::FileDescriptor user(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  const base::FileDescriptor there = value_of(protocol::connect_to_nexad(nexad, patience));
   std::array<char, 4096> buffer{};
   while (true) {
     std::array<pollfd, 2> ends{{{user.get(), POLLIN, 0}, {there.get(), POLLIN, 0}}};
@@ -295,7 +296,7 @@ void stand_between(const io::FileDescriptor& listener, const std::string& nexad)
 }
 
 TEST_F(RelayTest, NobodyStandsBetweenAUserAndNexad) {
-  const io::FileDescriptor listener = value_of(protocol::listen_for_nodes("127.0.0.1:0"));
+  const base::FileDescriptor listener = value_of(protocol::listen_for_nodes("127.0.0.1:0"));
   std::thread other([&] { stand_between(listener, address()); });
   const auto there =
       serve([&] { return connect("127.0.0.1:" + std::to_string(protocol::port_of(listener))); });
@@ -315,7 +316,7 @@ TEST_F(RelayTest, AUserWhoDoesNotReadHasOnlySoManyRelays) {
   fs::permissions(program, fs::perms::owner_all);
   Relays relays(program, poller_, *server_, 2);
   const auto come = [&] {
-    relays.start(io::FileDescriptor(::open("/dev/null", O_RDONLY | O_CLOEXEC)), somebody);
+    relays.start(base::FileDescriptor(::open("/dev/null", O_RDONLY | O_CLOEXEC)), somebody);
     while (server_->connections() > 0) turn();
     return fs::file_size(started);
   };
@@ -327,7 +328,7 @@ TEST_F(RelayTest, AUserWhoDoesNotReadHasOnlySoManyRelays) {
 }
 
 TEST(RemoteNexad, IsNamedByItsAddressOrAFile) {
-  const io::testing::Scratch scratch;
+  const base::testing::Scratch scratch;
   EXPECT_EQ(value_of(protocol::find_remote_nexad("tcp:head:7310"))->nexad, "head:7310");
   EXPECT_FALSE(value_of(protocol::find_remote_nexad("/run/nexad/socket")));
   const auto named = value_of(protocol::find_remote_nexad(

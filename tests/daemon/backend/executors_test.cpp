@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::daemon::executors_test {
 namespace {
@@ -24,7 +24,7 @@ std::vector<pid_t> children() {
   for (const auto& entry : std::filesystem::directory_iterator("/proc")) {
     const std::string name = entry.path().filename();
     if (!std::ranges::all_of(name, [](char c) { return c >= '0' && c <= '9'; })) continue;
-    std::string status = io::testing::bytes_of(entry.path() / "stat");
+    std::string status = base::testing::bytes_of(entry.path() / "stat");
     // The name of its program, in brackets, may have anything in it.
     const std::size_t end = status.rfind(')');
     if (end == std::string::npos) continue;
@@ -68,13 +68,13 @@ struct Examinations {
   }
 
   const std::uint32_t count = 4 * std::thread::hardware_concurrency() + 8;
-  io::testing::Scratch scratch;
+  base::testing::Scratch scratch;
   std::string program = scratch.file("nexad");
   StateFolder state = *StateFolder::open(scratch.file("state"));
-  io::Poller poller = *io::Poller::create();
+  base::Poller poller = *base::Poller::create();
   Executors executors{poller, state, program};
   std::vector<std::string> logs;
-  std::vector<io::FileDescriptor> readers;
+  std::vector<base::FileDescriptor> readers;
   std::map<core::JobId, bool> answered;
 };
 

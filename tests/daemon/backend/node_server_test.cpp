@@ -17,8 +17,8 @@
 #include <thread>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
-#include "io/tree/output_tree.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/tree/output_tree.hpp"
 #include "tests/daemon/node_link_samples.hpp"
 #include "worker/node_client.hpp"
 
@@ -26,9 +26,9 @@ namespace nexa::daemon::node_server_test {
 namespace {
 
 namespace fs = std::filesystem;
+using base::testing::Scratch;
 using core::ErrorCode;
 using core::Result;
-using io::testing::Scratch;
 using testing::CredentialsForPort;
 using testing::CutLine;
 using testing::FakeCredentials;
@@ -42,7 +42,8 @@ core::ReplicaAttempt replica(std::uint32_t job, std::uint32_t number = 1) {
 class NodeServerTest : public ::testing::Test {
  protected:
   NodeServerTest()
-      : poller_(std::move(*io::Poller::create())), result_(folder_with_result(scratch_, "result")) {
+      : poller_(std::move(*base::Poller::create())),
+        result_(folder_with_result(scratch_, "result")) {
     fs::create_directory(scratch_.file("jobs"));
     limits_.files = 100;
     limits_.disk_bytes = 1 << 20;
@@ -54,7 +55,7 @@ class NodeServerTest : public ::testing::Test {
     options.credentials = std::make_shared<FakeCredentials>();
     auto opened = NodeServer::open(
         std::move(options), poller_,
-        {.key_of = [](const std::string& node) -> Result<io::PublicKey> {
+        {.key_of = [](const std::string& node) -> Result<base::PublicKey> {
            if (node == "n1" || node == "n2") return key_of_seed(node == "n1" ? 1 : 2).public_key();
            return core::make_error(ErrorCode::not_found, "there is no node '" + node + "'");
          },
@@ -89,7 +90,7 @@ class NodeServerTest : public ::testing::Test {
   Result<worker::NodeClient> connect(const std::string& address,
                                      const std::string& node = "n1") const {
     CredentialsForPort root(server_->port());
-    const io::SigningKey key = key_of_seed(node == "n1" ? 1 : 2);
+    const base::SigningKey key = key_of_seed(node == "n1" ? 1 : 2);
     return worker::NodeClient::connect(address, {.name = node, .key = key, .nexad_user = 0}, root);
   }
 
@@ -114,8 +115,8 @@ class NodeServerTest : public ::testing::Test {
   }
 
   void expect_whole(const core::ReplicaAttempt& key) const {
-    const auto expected = io::hash_tree(result_ + "/outputs", {"."});
-    const auto found = io::hash_tree(place_of(key) + "/outputs", {"."});
+    const auto expected = base::hash_tree(result_ + "/outputs", {"."});
+    const auto found = base::hash_tree(place_of(key) + "/outputs", {"."});
     ASSERT_TRUE(expected && found);
     EXPECT_EQ(expected->digest, found->digest);
     EXPECT_TRUE(fs::exists(place_of(key) + "/commit.json"));
@@ -127,7 +128,7 @@ class NodeServerTest : public ::testing::Test {
   }
 
   Scratch scratch_;
-  io::Poller poller_;
+  base::Poller poller_;
   std::string result_;
   protocol::TaskLimits limits_;
   Result<protocol::ReplicaTask> task_ =
@@ -145,9 +146,9 @@ TEST_F(NodeServerTest, ATaskComesWithItsInputs) {
   task.script = "sort /input/a";
   task.inputs = {{.name = "a",
                   .path = scratch_.file("a", large),
-                  .sha256 = io::sha256(large),
+                  .sha256 = base::sha256(large),
                   .executable = true},
-                 {.name = "b", .path = scratch_.file("b", ""), .sha256 = io::sha256("")}};
+                 {.name = "b", .path = scratch_.file("b", ""), .sha256 = base::sha256("")}};
   task_ = task;
   open();
   fs::create_directory(scratch_.file("inputs"));
@@ -159,7 +160,7 @@ TEST_F(NodeServerTest, ATaskComesWithItsInputs) {
   ASSERT_TRUE(fetched) << fetched.error().message;
   EXPECT_EQ(fetched->script, task.script);
   ASSERT_EQ(fetched->inputs.size(), 2U);
-  EXPECT_EQ(io::testing::bytes_of(fetched->inputs[0].path), large);
+  EXPECT_EQ(base::testing::bytes_of(fetched->inputs[0].path), large);
   EXPECT_EQ(fs::file_size(fetched->inputs[1].path), 0U);
   EXPECT_NE(fs::status(fetched->inputs[0].path).permissions() & fs::perms::others_exec,
             fs::perms::none);
@@ -168,7 +169,8 @@ TEST_F(NodeServerTest, ATaskComesWithItsInputs) {
 TEST_F(NodeServerTest, AnInputOfAnotherDigestIsNotTaken) {
   protocol::ReplicaTask task;
   task.script = "true";
-  task.inputs = {{.name = "a", .path = scratch_.file("a", "other"), .sha256 = io::sha256("this")}};
+  task.inputs = {
+      {.name = "a", .path = scratch_.file("a", "other"), .sha256 = base::sha256("this")}};
   task_ = task;
   open();
   const auto fetched =
@@ -255,7 +257,7 @@ TEST_F(NodeServerTest, UnknownNodesAreRefused) {
   open();
   const auto client = serve([&] {
     FakeCredentials root;
-    const io::SigningKey key = key_of_seed(1);
+    const base::SigningKey key = key_of_seed(1);
     return worker::NodeClient::connect(address(), {.name = "n9", .key = key, .nexad_user = 0},
                                        root);
   });
@@ -270,7 +272,7 @@ TEST_F(NodeServerTest, NobodyStandsBetweenANodeAndNexad) {
   const CutLine other(server_->port(), std::size_t{1} << 20);
   const auto client = serve([&] {
     FakeCredentials root;
-    const io::SigningKey key = key_of_seed(1);
+    const base::SigningKey key = key_of_seed(1);
     return worker::NodeClient::connect(other.address(), {.name = "n1", .key = key, .nexad_user = 0},
                                        root);
   });
@@ -310,7 +312,7 @@ TEST_F(NodeServerTest, StrangersWhoSayNothingMakeRoomForOthers) {
   few.most_strangers = 4;
   few.patience_with_strangers = core::seconds(600);
   open(few);
-  std::vector<io::FileDescriptor> strangers;
+  std::vector<base::FileDescriptor> strangers;
   for (int i = 0; i < 10; ++i) {
     strangers.push_back(*protocol::connect_to_nexad(address(), core::seconds(5)));
     turn();

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "base/crypto/note_key.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/store/history_file.hpp"
-#include "io/crypto/note_key.hpp"
-#include "io/slurm/slurm_values.hpp"
+#include "formats/slurm/slurm_values.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::slurm_nodes_test {
@@ -23,10 +23,10 @@ TEST(SlurmConstraint, IsEvaluatedFromLeftToRight) {
   const Names features{"intel", "ib"};
   for (const char* met : {"", "ib", "intel&ib", "intel,ib", "amd|intel", "(amd|intel)&ib",
                           "amd&gpu|ib", "intel|(amd&gpu)", "[a|b]", "gpu*2"}) {
-    EXPECT_TRUE(io::meets_constraint(features, met)) << met;
+    EXPECT_TRUE(formats::meets_constraint(features, met)) << met;
   }
   for (const char* unmet : {"int", "intel&gpu", "intel,gpu", "intel|amd&gpu", "ib&(amd|arm)"}) {
-    EXPECT_FALSE(io::meets_constraint(features, unmet)) << unmet;
+    EXPECT_FALSE(formats::meets_constraint(features, unmet)) << unmet;
   }
 }
 
@@ -147,8 +147,8 @@ TEST_F(NodesOfSlurm, GetAControlJobButNoReplicaWhileTheyAreRetested) {
 
 TEST_F(NodesOfSlurm, KeepTheirFormerKeysAndTheirFenceAcrossARestore) {
   const auto new_key = [] {
-    return io::NoteSigner("test.example/slurm/node/n1", io::NoteAlgorithm::ed25519,
-                          io::SigningKey::generate())
+    return base::NoteSigner("test.example/slurm/node/n1", base::NoteAlgorithm::ed25519,
+                            base::SigningKey::generate())
         .key()
         .to_text();
   };

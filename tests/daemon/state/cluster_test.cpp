@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "daemon/store/fact_json.hpp"
-#include "ledger/check.hpp"
+#include "ledger/accounts/check.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::cluster_test {
@@ -277,7 +277,7 @@ TEST(Cluster, GoesOnByThePolicyOfAnotherFile) {
 
   std::string file = four_nodes;
   file.replace(file.find("fcfs+easy"), 9, "tuned.yaml");
-  const io::ClusterText tuned{.file = file, .policy = "order: sjf\n"};
+  const formats::ClusterText tuned{.file = file, .policy = "order: sjf\n"};
   ASSERT_TRUE(cluster->accepts(tuned));
   ASSERT_TRUE(cluster.tell(SetupChanged{tuned}));
   cluster.answer_all(first, "right");

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/state/cluster.hpp"
-#include "io/hardware/control_kernels.hpp"
+#include "formats/hardware/control_kernels.hpp"
 #include "protocol/control_job.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
@@ -56,7 +56,7 @@ JobId ask_control(TestCluster& cluster, const core::JobDescription& description)
                                         .node = cluster->nodes()[node.value].node.name,
                                         .user = "root",
                                         .description = description,
-                                        .answer = io::sha256("truth")}));
+                                        .answer = base::sha256("truth")}));
   return job;
 }
 
@@ -162,14 +162,14 @@ TEST(ClusterTrust, ANodeOfAnOlderReleaseDoesNotFailTheBuiltInControlJob) {
 // Nodes of all releases and architectures must give this text. It was computed independently,
 // with arbitrary-precision integers.
 TEST(ControlKernels, GiveTheKnownChecksumsAndEachDependsOnTheSeed) {
-  const std::string text = io::run_control_kernels(io::sha256("seed"));
+  const std::string text = formats::run_control_kernels(base::sha256("seed"));
   EXPECT_EQ(text,
             "algebra c9466d2e1b888da6\n"
             "integer 254b00a33f40fa55\n"
             "hashing 578938f519da1e21\n"
             "compression 4c966908cb798be9\n"
             "memory bf6bc35121cb8ecd\n");
-  std::istringstream other(io::run_control_kernels(io::sha256("another seed")));
+  std::istringstream other(formats::run_control_kernels(base::sha256("another seed")));
   for (std::string line; std::getline(other, line);) EXPECT_EQ(text.find(line), std::string::npos);
 }
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "io/crypto/sha256.hpp"
+#include "base/crypto/sha256.hpp"
 
 namespace nexa::daemon::job_family_test {
 
@@ -15,7 +15,7 @@ core::JobDescription job_with(std::vector<std::string> command, const std::strin
   core::JobDescription job;
   job.command = std::move(command);
   job.inputs = {
-      {.name = input, .source = input, .sha256 = io::sha256(content), .executable = executable}};
+      {.name = input, .source = input, .sha256 = base::sha256(content), .executable = executable}};
   job.outputs = {{.path = "out"}};
   return job;
 }

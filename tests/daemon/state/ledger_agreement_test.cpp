@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "simulator/validated_simulation.hpp"
-#include "simulator/validation_observer.hpp"
+#include "simulator/results/validation_observer.hpp"
+#include "simulator/run/validated_simulation.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::ledger_agreement_test {
@@ -147,12 +147,12 @@ class LedgerAgreement : public ::testing::Test {
   }
 
   static simulator::ValidationSetup setup_like(const Cluster& cluster, const JobPlan& plan) {
-    const io::ClusterFile& file = cluster.setup();
+    const formats::ClusterFile& file = cluster.setup();
     simulator::ValidationSetup setup;
     setup.rules = plan.rules;
     setup.config = file.validation.config();
     setup.trusted_tiers = cluster.tiers().numbers_of(file.trusted_tier);
-    setup.sha256 = io::sha256_of_parts;
+    setup.sha256 = base::sha256_of_parts;
     simulator::CreditSetup credits;
     const ledger::CreditRules& rules = file.credits;
     static_cast<ledger::CreditRules&>(credits) = rules;

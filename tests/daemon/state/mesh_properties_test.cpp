@@ -165,7 +165,7 @@ validation: )" + validation),
     ResultRevealed revealed;
     revealed.job = id;
     revealed.replica = number;
-    revealed.digest = io::sha256(std::to_string(answer));
+    revealed.digest = base::sha256(std::to_string(answer));
     tell(revealed);
   }
 
@@ -191,7 +191,7 @@ validation: )" + validation),
                      .node = cluster_->nodes()[cluster_->controls().wanted.front().value].node.name,
                      .user = "root",
                      .description = protocol::builtin_control({}),
-                     .answer = io::sha256("0")});
+                     .answer = base::sha256("0")});
   }
 
   void check_verdict(const JobRecord& job) {

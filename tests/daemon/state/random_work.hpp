@@ -18,7 +18,7 @@ struct RandomSetup {
   std::string credits = R"(price: "flat_per_tier:rates=3600000,fixed=10000")";
   bool slurm = false;
 
-  [[nodiscard]] io::ClusterText text() const {
+  [[nodiscard]] formats::ClusterText text() const {
     const std::string name = "test.example/random";
     std::string file = "name: " + name + "\npolicy: " + policy + R"(
 nodes:
@@ -34,8 +34,8 @@ validation: {trusted_tier: hpc, newcomer_results: 2, vest_results: 3, epoch: 5m,
     if (!slurm) return {.file = file};
     file += "slurm:\n  listen: 127.0.0.1:7310\n  keys:\n";
     for (int node = 1; node <= 8; ++node) {
-      const io::NoteSigner key(node_name(name, 'n' + std::to_string(node)),
-                               io::NoteAlgorithm::ed25519, io::SigningKey::generate());
+      const base::NoteSigner key(node_name(name, 'n' + std::to_string(node)),
+                                 base::NoteAlgorithm::ed25519, base::SigningKey::generate());
       file += "    - " + key.key().to_text() + '\n';
     }
     return {.file = file};
@@ -90,7 +90,7 @@ class RandomWork {
                         .node = cluster.nodes()[cluster.controls().wanted.front().value].node.name,
                         .user = "root",
                         .description = small_job("control"),
-                        .answer = io::sha256("right")};
+                        .answer = base::sha256("right")};
   }
 
   ClusterFact submission(const Cluster& cluster, core::JobId recent) {
@@ -128,11 +128,11 @@ class RandomWork {
       ResultRevealed revealed;
       revealed.job = job;
       revealed.replica = replica.replica;
-      revealed.digest = io::sha256(replica.node.value == 0 && below(3) == 0 ? "wrong" : "right");
+      revealed.digest = base::sha256(replica.node.value == 0 && below(3) == 0 ? "wrong" : "right");
       return revealed;
     }
     if (!replica.stopped && below(replica.node.value == 1 ? 4 : 50) != 0) {
-      return ReplicaCommitted{job, replica.replica, io::sha256("commitment"), {}};
+      return ReplicaCommitted{job, replica.replica, base::sha256("commitment"), {}};
     }
     ReplicaLost lost;
     lost.job = job;

@@ -8,7 +8,7 @@
 #include <map>
 #include <optional>
 
-#include "simulator/validated_simulation.hpp"
+#include "simulator/run/validated_simulation.hpp"
 #include "tests/daemon/state/two_hosts.hpp"
 
 namespace nexa::daemon::simulator_agreement_test {

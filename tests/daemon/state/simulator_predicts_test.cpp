@@ -167,7 +167,7 @@ class SimulatorPredicts {
 
   simulator::ValidationSetup simulated_setup(const core::FailureTrace& outages) {
     simulator::ValidationSetup setup = setup_of(cluster_, plan_);
-    const io::CreditSource& credits = cluster_->setup().credits;
+    const formats::CreditSource& credits = cluster_->setup().credits;
     setup.credits.emplace();
     const ledger::CreditRules& rules = credits;
     static_cast<ledger::CreditRules&>(*setup.credits) = rules;

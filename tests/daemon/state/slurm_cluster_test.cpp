@@ -9,14 +9,14 @@
 #include <string>
 #include <utility>
 
+#include "base/crypto/note_key.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/backend/slurm_submission.hpp"
 #include "daemon/host.hpp"
 #include "daemon/store/fact_json.hpp"
 #include "daemon/store/state_folder.hpp"
-#include "io/crypto/note_key.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/daemon/cluster_samples.hpp"
-#include "tests/io/scratch.hpp"
 
 namespace nexa::daemon::slurm_cluster_test {
 namespace {
@@ -27,8 +27,8 @@ using core::ReplicaId;
 const std::string cluster_name = "test.example/slurm";
 
 std::string key_line(const std::string& node) {
-  const io::NoteSigner key(node_name(cluster_name, node), io::NoteAlgorithm::ed25519,
-                           io::SigningKey::generate());
+  const base::NoteSigner key(node_name(cluster_name, node), base::NoteAlgorithm::ed25519,
+                             base::SigningKey::generate());
   return "    - " + key.key().to_text() + '\n';
 }
 
@@ -332,7 +332,7 @@ class SlurmReplicasTest : public ::testing::Test {
     for (int round = 0; round < 10'000; ++round) {
       slurm_->advance(host_->now());
       EXPECT_TRUE(poller_.wait(core::Duration{2000}));
-      const std::string heard = io::testing::bytes_of(scratch_.file("heard"));
+      const std::string heard = base::testing::bytes_of(scratch_.file("heard"));
       if (heard.find(text) != std::string::npos) return heard;
     }
     ADD_FAILURE() << "the gateway has not heard " << text;
@@ -343,8 +343,8 @@ class SlurmReplicasTest : public ::testing::Test {
     return wait_for(R"({"cancel":{"key":"99.1.0"}})");
   }
 
-  io::testing::Scratch scratch_;
-  io::Poller poller_ = taken(io::Poller::create());
+  base::testing::Scratch scratch_;
+  base::Poller poller_ = taken(base::Poller::create());
   std::unique_ptr<Host> host_;
   SlurmReplicas* slurm_ = nullptr;
 };

@@ -29,7 +29,7 @@ class StragglerTest : public ::testing::Test {
   void commit_after(core::Duration time, std::uint32_t replica) {
     const ReplicaCommitted fact{.job = job_,
                                 .replica = core::ReplicaId{replica},
-                                .commitment = io::sha256(std::to_string(replica)),
+                                .commitment = base::sha256(std::to_string(replica)),
                                 .usage = {}};
     EXPECT_TRUE(cluster_.tell_at(started_ + time, fact));
   }

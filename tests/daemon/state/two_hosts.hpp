@@ -5,8 +5,8 @@
 #include <sstream>
 
 #include "protocol/control_job.hpp"
-#include "simulator/validated_simulation.hpp"
-#include "simulator/validation_observer.hpp"
+#include "simulator/results/validation_observer.hpp"
+#include "simulator/run/validated_simulation.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::two_hosts {
@@ -217,7 +217,7 @@ inline core::Platform platform_of(const Cluster& cluster,
 }
 
 inline simulator::ValidationSetup setup_of(TestCluster& cluster, const JobPlan& plan) {
-  const io::ClusterFile& file = cluster->setup();
+  const formats::ClusterFile& file = cluster->setup();
   simulator::ValidationSetup setup;
   setup.rules = plan.rules;
   setup.config = file.validation.config();
@@ -226,7 +226,7 @@ inline simulator::ValidationSetup setup_of(TestCluster& cluster, const JobPlan& 
   setup.trusted_tiers = cluster->tiers().numbers_of(file.trusted_tier);
   setup.comparator = plan.comparator;
   setup.epoch = file.validation.epoch;
-  setup.sha256 = io::sha256_of_parts;
+  setup.sha256 = base::sha256_of_parts;
   // The simulator reckons by a replica's whole limit, of which a job's own is a third here.
   setup.value_per_core_hour = core::Credits::whole(1);
   return setup;

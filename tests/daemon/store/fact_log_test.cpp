@@ -9,7 +9,7 @@
 #include <sstream>
 
 #include "daemon/store/fact_json.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::daemon::fact_log_test {
 namespace {
@@ -32,13 +32,13 @@ class FactLogTest : public ::testing::Test {
  protected:
   core::Result<FactLog> open() {
     taken_.clear();
-    return FactLog::open(io::posix_storage(), path_, [this](RecordedFact&& fact, int) {
+    return FactLog::open(base::posix_storage(), path_, [this](RecordedFact&& fact, int) {
       taken_.push_back(std::get<JobWithdrawn>(fact.fact).job.value);
       return core::Result<void>();
     });
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
   std::string path_ = scratch_.file("facts.jsonl");
   std::vector<std::uint32_t> taken_;
 };

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "daemon/store/history_file.hpp"
-#include "io/journal/ledger_line.hpp"
-#include "ledger/check.hpp"
+#include "journal/ledger_line.hpp"
+#include "ledger/accounts/check.hpp"
 #include "tests/daemon/state/random_work.hpp"
 
 namespace nexa::daemon::snapshot_test {
@@ -25,7 +25,7 @@ class LedgerText final : public ledger::Journal {
   std::string text;
 
  private:
-  io::LedgerLineWriter writer_;
+  journal::LedgerLineWriter writer_;
 };
 
 struct Case {
@@ -42,7 +42,7 @@ class Restored : public ::testing::TestWithParam<Case> {};
 TEST_P(Restored, DecidesAndBooksAsAClusterThatNeverStopped) {
   const Case& given = GetParam();
   const Founded founded{
-      .setup = given.setup.text(), .secret = io::sha256("secret"), .rules = given.rules};
+      .setup = given.setup.text(), .secret = base::sha256("secret"), .rules = given.rules};
   LedgerText ledger;
   LedgerText other_ledger;
   const auto history = HistoryFile::start_again("never written", true);

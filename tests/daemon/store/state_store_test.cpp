@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
+#include "base/os/read_file.hpp"
 #include "daemon/store/fact_replay.hpp"
-#include "io/journal/ledger_statement.hpp"
-#include "io/os/read_file.hpp"
+#include "journal/ledger_statement.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/daemon/state/random_work.hpp"
-#include "tests/io/scratch.hpp"
 #include "tests/ledger/statement_oracle.hpp"
 
 namespace nexa::daemon::state_store_test {
@@ -25,27 +25,27 @@ namespace fs = std::filesystem;
 using core::Result;
 
 /// Kills this process before its so-manyth change to a file. A write is cut in half.
-class KillingStorage final : public io::Storage {
+class KillingStorage final : public base::Storage {
  public:
   explicit KillingStorage(int changes) : left_(changes) {}
 
-  Result<std::unique_ptr<io::StorageFile>> open(const std::string& path, Mode mode) override {
+  Result<std::unique_ptr<base::StorageFile>> open(const std::string& path, Mode mode) override {
     if (mode != Mode::read) change();
-    auto file = io::posix_storage().open(path, mode);
+    auto file = base::posix_storage().open(path, mode);
     if (!file) return file;
-    return std::unique_ptr<io::StorageFile>(std::make_unique<File>(*this, std::move(*file)));
+    return std::unique_ptr<base::StorageFile>(std::make_unique<File>(*this, std::move(*file)));
   }
   Result<void> rename(const std::string& from, const std::string& to) override {
     change();
-    return io::posix_storage().rename(from, to);
+    return base::posix_storage().rename(from, to);
   }
   Result<void> sync_folder_of(const std::string& /*path*/) override {
     return change(), Result<void>();
   }
 
  private:
-  struct File final : io::StorageFile {
-    File(KillingStorage& owner, std::unique_ptr<io::StorageFile> real)
+  struct File final : base::StorageFile {
+    File(KillingStorage& owner, std::unique_ptr<base::StorageFile> real)
         : storage(owner), file(std::move(real)) {}
     Result<std::size_t> read(std::uint64_t offset, std::span<char> buffer) override {
       return file->read(offset, buffer);
@@ -64,7 +64,7 @@ class KillingStorage final : public io::Storage {
     Result<void> lock() override { return file->lock(); }
 
     KillingStorage& storage;
-    std::unique_ptr<io::StorageFile> file;
+    std::unique_ptr<base::StorageFile> file;
   };
 
   void change() {
@@ -75,7 +75,7 @@ class KillingStorage final : public io::Storage {
 };
 
 std::string text_of_file(const std::string& path) {
-  return io::read_file(path, std::size_t{1} << 26).value();
+  return base::read_file(path, std::size_t{1} << 26).value();
 }
 
 class StateStoreTest : public ::testing::Test {
@@ -83,12 +83,12 @@ class StateStoreTest : public ::testing::Test {
   void SetUp() override {
     store_ = open().value();
     const Founded founded{.setup = RandomSetup{}.text(),
-                          .secret = io::sha256("secret"),
+                          .secret = base::sha256("secret"),
                           .rules = validator::RuleSet::strikes};
     ASSERT_TRUE(store_->found(founded, core::at_seconds(1)));
   }
 
-  Result<std::unique_ptr<StateStore>> open(io::Storage& storage = io::posix_storage()) {
+  Result<std::unique_ptr<StateStore>> open(base::Storage& storage = base::posix_storage()) {
     store_.reset();
     return StateStore::open(storage, state_, {});
   }
@@ -147,7 +147,7 @@ class StateStoreTest : public ::testing::Test {
     EXPECT_GT(kills, 12);
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
   StateFolder state_ = StateFolder::open(scratch_.file("state")).value();
   RandomWork work_{7};
   std::unique_ptr<StateStore> store_;
@@ -244,8 +244,8 @@ TEST_F(StateStoreTest, ReadsFromTheFileTheStatementsThatWholeBooksGive) {
   for (std::uint32_t number = 1; number <= 30; ++number) {
     const ledger::AccountId account{number};
     const ledger::Statement whole = ledger::statement(books, account, since, core::never);
-    const auto read = io::read_statement(state_.ledger(), store_->cluster()->entries(),
-                                         std::string(books.names()[account]), since);
+    const auto read = journal::read_statement(state_.ledger(), store_->cluster()->entries(),
+                                              std::string(books.names()[account]), since);
     ASSERT_TRUE(read);
     EXPECT_EQ(read->statement.opening, whole.opening);
     EXPECT_EQ(read->statement.closing, books.account(account));

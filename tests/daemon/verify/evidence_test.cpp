@@ -7,42 +7,42 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "io/attest/archive.hpp"
-#include "io/attest/assurance.hpp"
-#include "io/attest/check.hpp"
-#include "io/crypto/minisign.hpp"
-#include "io/crypto/public_key_text.hpp"
-#include "io/crypto/sha256.hpp"
-#include "tests/io/attest/attest_samples.hpp"
-#include "tests/io/foreign.hpp"
-#include "tests/io/scratch.hpp"
+#include "base/crypto/minisign.hpp"
+#include "base/crypto/public_key_text.hpp"
+#include "base/crypto/sha256.hpp"
+#include "tests/base/foreign.hpp"
+#include "tests/base/scratch.hpp"
+#include "tests/verify/attest/attest_samples.hpp"
+#include "verify/attest/archive.hpp"
+#include "verify/attest/assurance.hpp"
+#include "verify/attest/check.hpp"
 
 namespace nexa::daemon::evidence_test {
 namespace {
 
 namespace fs = std::filesystem;
+using base::testing::Foreign;
+using base::testing::Scratch;
 using core::ErrorCode;
-using io::testing::Foreign;
-using io::testing::Scratch;
 using validator::Ground;
 using validator::ReplicaState;
 
-io::NoteSigner coordinator() {
-  return {"nexapod.example/coordinator", io::NoteAlgorithm::ed25519,
-          io::testing::coordinator_key()};
+base::NoteSigner coordinator() {
+  return {"nexapod.example/coordinator", base::NoteAlgorithm::ed25519,
+          verify::testing::coordinator_key()};
 }
 
-std::string signed_line(const io::ResultAttestation& attestation, std::uint8_t key) {
-  return to_json(io::testing::sample_envelope(attestation, io::testing::numbered_key(key)));
+std::string signed_line(const verify::ResultAttestation& attestation, std::uint8_t key) {
+  return to_json(verify::testing::sample_envelope(attestation, verify::testing::numbered_key(key)));
 }
 
 EvidenceReplica replica(std::uint8_t number, const std::string& result = "the result\n") {
   return {.invocation = {.job = "42", .replica = number, .attempt = 0},
           .node = "n" + std::to_string(number),
-          .key = io::testing::numbered_node(number),
+          .key = verify::testing::numbered_node(number),
           .state = result == "the result\n" ? ReplicaState::valid : ReplicaState::invalid,
           .ground = result == "the result\n" ? Ground::agrees : Ground::disagrees,
-          .envelope = signed_line(io::testing::sample_attestation(number, result), number),
+          .envelope = signed_line(verify::testing::sample_attestation(number, result), number),
           .domains = {{"owner", "owner " + std::to_string(number)},
                       {"machine", "n" + std::to_string(number)},
                       {"rack", "the only one"}}};
@@ -52,8 +52,8 @@ EvidenceReplica replica(std::uint8_t number, const std::string& result = "the re
 JobEvidence sample() {
   return {.job = "42",
           .contract = "job 42 spec",
-          .contract_digest = io::sha256("job 42 spec"),
-          .policy = io::sha256("validator configuration"),
+          .contract_digest = base::sha256("job 42 spec"),
+          .policy = base::sha256("validator configuration"),
           .decided = core::at_seconds(1'700'000'100),
           .rule = validator::Rule::quorum,
           .canonical = {.job = "42", .replica = 1, .attempt = 0},
@@ -62,18 +62,18 @@ JobEvidence sample() {
           .assurance = {.level = core::AssuranceLevel::compared, .compared_with = 1}};
 }
 
-io::BundleReport checked(const std::string& bundle) {
-  io::BundleTrust trust;
+verify::BundleReport checked(const std::string& bundle) {
+  verify::BundleTrust trust;
   for (std::uint8_t node = 1; node <= 4; ++node) {
-    trust.nodes.push_back(io::testing::numbered_node(node));
+    trust.nodes.push_back(verify::testing::numbered_node(node));
   }
-  trust.verifiers.push_back(io::testing::sample_coordinator());
-  return io::check_bundle(io::parse_bundle(bundle, "b").value(), trust, {}, {});
+  trust.verifiers.push_back(verify::testing::sample_coordinator());
+  return verify::check_bundle(verify::parse_bundle(bundle, "b").value(), trust, {}, {});
 }
 
-std::string failures(const io::BundleReport& report) {
+std::string failures(const verify::BundleReport& report) {
   std::string text;
-  for (const io::BundleFailure& each : report.failures) text += each.message + '\n';
+  for (const verify::BundleFailure& each : report.failures) text += each.message + '\n';
   return text;
 }
 
@@ -82,7 +82,7 @@ EvidenceBundle good_bundle(const JobEvidence& evidence) {
   auto bundle = make_bundle(evidence, coordinator());
   EXPECT_TRUE(bundle) << (bundle ? "" : bundle.error().message);
   if (!bundle) return {};
-  const io::BundleReport report = checked(bundle->text);
+  const verify::BundleReport report = checked(bundle->text);
   EXPECT_TRUE(report.holds()) << failures(report);
   EXPECT_TRUE(report.verdict && report.verdict->verdict == bundle->verdict);
   return *std::move(bundle);
@@ -91,7 +91,7 @@ EvidenceBundle good_bundle(const JobEvidence& evidence) {
 TEST(EvidenceBundle, SaysWhoAgreedAndWhoDidNot) {
   const EvidenceBundle bundle = good_bundle(sample());
   EXPECT_EQ(bundle.verdict, ([] {
-              io::JobVerdict verdict = io::testing::sample_verdict({1, 2}, {3});
+              verify::JobVerdict verdict = verify::testing::sample_verdict({1, 2}, {3});
               verdict.properties = {"NEXA_QUORUM_2OF3", "NEXA_RULE_QUORUM", "NEXA_DISTINCT_OWNER",
                                     "NEXA_DISTINCT_MACHINE", "NEXA_ASSURANCE_COMPARED_WITH_1"};
               return verdict;
@@ -111,7 +111,7 @@ TEST(EvidenceBundle, ClaimsNoMoreOwnersThanThereAre) {
 
 TEST(EvidenceBundle, ProvesNoMoreThanIsBothClaimedAndSigned) {
   JobEvidence evidence = sample();
-  const auto proven = [&] { return io::proven_assurance(checked(good_bundle(evidence).text)); };
+  const auto proven = [&] { return verify::proven_assurance(checked(good_bundle(evidence).text)); };
   evidence.assurance.compared_with = 5;
   EXPECT_EQ(proven().compared_with, 1U);
   for (const auto level : {core::AssuranceLevel::node_record, core::AssuranceLevel::unverified}) {
@@ -121,19 +121,19 @@ TEST(EvidenceBundle, ProvesNoMoreThanIsBothClaimedAndSigned) {
 }
 
 TEST(EvidenceBundle, OfAnEarlierReleaseIsVerifiedByTwoNodesOnly) {
-  io::BundleReport report = checked(good_bundle(sample()).text);
+  verify::BundleReport report = checked(good_bundle(sample()).text);
   report.verdict->verdict.properties = {"NEXA_RULE_QUORUM"};
-  EXPECT_TRUE(io::proven_assurance(report).is_verified());
+  EXPECT_TRUE(verify::proven_assurance(report).is_verified());
   report.quorum = 1;
-  EXPECT_EQ(io::proven_assurance(report).level, core::AssuranceLevel::node_record);
+  EXPECT_EQ(verify::proven_assurance(report).level, core::AssuranceLevel::node_record);
 }
 
 TEST(EvidenceBundle, CountsANodeOnce) {
   JobEvidence evidence = sample();
-  io::ResultAttestation again = io::testing::sample_attestation(4);
-  again.node = "https://" + io::testing::node_name(1);
+  verify::ResultAttestation again = verify::testing::sample_attestation(4);
+  again.node = "https://" + verify::testing::node_name(1);
   evidence.replicas.push_back(replica(4));
-  evidence.replicas.back().key = io::testing::numbered_node(1);
+  evidence.replicas.back().key = verify::testing::numbered_node(1);
   evidence.replicas.back().envelope = signed_line(again, 1);
   const EvidenceBundle bundle = good_bundle(evidence);
   EXPECT_EQ(bundle.verdict.valid.size(), 2U);
@@ -152,14 +152,14 @@ TEST(EvidenceBundle, SetsAsideWhatWasNotRefusedForItsResult) {
 
 TEST(EvidenceBundle, LeavesOutWhatANodeHasNotSignedForThisReplica) {
   const std::string copied = replica(1).envelope;
-  io::ResultAttestation old = io::testing::sample_attestation(3);
-  old.binding->contract = io::sha256("an earlier job");
-  io::ResultAttestation other = io::testing::sample_attestation(3);
+  verify::ResultAttestation old = verify::testing::sample_attestation(3);
+  old.binding->contract = base::sha256("an earlier job");
+  verify::ResultAttestation other = verify::testing::sample_attestation(3);
   other.invocation.replica = 9;
   for (const std::string& envelope :
        {copied, signed_line(old, 3), signed_line(other, 3), std::string("{}"),
-        to_json(io::testing::sample_envelope(io::testing::sample_verdict({1}, {}),
-                                             io::testing::numbered_key(3)))}) {
+        to_json(verify::testing::sample_envelope(verify::testing::sample_verdict({1}, {}),
+                                                 verify::testing::numbered_key(3)))}) {
     JobEvidence evidence = sample();
     evidence.replicas[2].envelope = envelope;
     evidence.replicas[2].ground = Ground::bad_proof;
@@ -188,21 +188,21 @@ class Outputs {
     std::ofstream(plan().outputs + '/' + name, std::ios::binary) << bytes;
   }
   [[nodiscard]] ArchivePlan plan() const {
-    const auto entry = [](const char* name, io::TreeEntryKind kind, const std::string& bytes) {
-      return io::TreeEntry{.name = name,
-                           .kind = kind,
-                           .executable = false,
-                           .bytes = kind == io::TreeEntryKind::file ? bytes.size() : 0,
-                           .sha256 = io::sha256(bytes)};
+    const auto entry = [](const char* name, base::TreeEntryKind kind, const std::string& bytes) {
+      return base::TreeEntry{.name = name,
+                             .kind = kind,
+                             .executable = false,
+                             .bytes = kind == base::TreeEntryKind::file ? bytes.size() : 0,
+                             .sha256 = base::sha256(bytes)};
     };
     ArchivePlan plan;
     plan.outputs = scratch_.file("outputs");
     plan.work = scratch_.file("work");
-    plan.tree.entries = {entry("out", io::TreeEntryKind::folder, ""),
-                         entry("out/empty", io::TreeEntryKind::folder, ""),
-                         entry("out/link", io::TreeEntryKind::link, "result.bin"),
-                         entry("out/result.bin", io::TreeEntryKind::file, "the result\n"),
-                         entry("out/summary.txt", io::TreeEntryKind::file, "a summary\n")};
+    plan.tree.entries = {entry("out", base::TreeEntryKind::folder, ""),
+                         entry("out/empty", base::TreeEntryKind::folder, ""),
+                         entry("out/link", base::TreeEntryKind::link, "result.bin"),
+                         entry("out/result.bin", base::TreeEntryKind::file, "the result\n"),
+                         entry("out/summary.txt", base::TreeEntryKind::file, "a summary\n")};
     plan.tree.bytes = 21;
     return plan;
   }
@@ -217,21 +217,21 @@ TEST(EvidenceArchive, HoldsAllThatItsBundleAttests) {
   const auto written = write_evidence_archive(evidence, outputs.plan(), coordinator());
   ASSERT_TRUE(written) << written.error().message;
   EXPECT_EQ(written->name, "42.tar");
-  const auto archive = io::read_archive(written->path);
+  const auto archive = verify::read_archive(written->path);
   ASSERT_TRUE(archive) << archive.error().message;
-  io::BundleReport report = checked(archive->bundle);
-  io::check_archive(*archive, io::sha256(archive->bundle), report);
+  verify::BundleReport report = checked(archive->bundle);
+  verify::check_archive(*archive, base::sha256(archive->bundle), report);
   EXPECT_TRUE(report.holds()) << failures(report);
   std::vector<std::string> names;
-  for (const io::OutputFile& file : archive->files) names.push_back(file.name);
+  for (const verify::OutputFile& file : archive->files) names.push_back(file.name);
   EXPECT_EQ(names,
             (std::vector<std::string>{"SHA256SUMS", "42.evidence/README",
                                       "42.evidence/contract.json", "42.evidence/coordinator.vkey",
                                       "42.evidence/nodes.vkeys", "42.evidence/receipts/7.json",
                                       "42.evidence/receipts/7.tlog-proof", "42.evidence/tree.json",
                                       "42.intoto.jsonl", "out/result.bin", "out/summary.txt"}));
-  const io::PublicKey key = coordinator().key().key();
-  const auto seal = io::minisign_verify(written->path, written->signature, {&key, 1});
+  const base::PublicKey key = coordinator().key().key();
+  const auto seal = base::minisign_verify(written->path, written->signature, {&key, 1});
   ASSERT_TRUE(seal) << seal.error().message;
   EXPECT_NE(seal->trusted_comment.find("file:42.tar"), std::string::npos);
 }
@@ -242,13 +242,13 @@ TEST(EvidenceArchive, IsOneThatOtherProgramsCheck) {
   ASSERT_TRUE(written) << written.error().message;
   const std::string work = outputs.plan().work;
   const auto in_work = [&work](const std::string& command) {
-    return io::testing::run("cd '" + work + "' && " + command);
+    return base::testing::run("cd '" + work + "' && " + command);
   };
   ASSERT_EQ(in_work("mkdir open && tar -xf 42.tar -C open").status, 0);
   const Foreign sums = in_work("cd open && sha256sum --strict --check SHA256SUMS");
   EXPECT_EQ(sums.status, 0) << sums.output;
   const Foreign contract = in_work("sha256sum open/42.evidence/contract.json");
-  EXPECT_EQ(contract.output.substr(0, 64), to_hex(io::sha256("job 42 spec")));
+  EXPECT_EQ(contract.output.substr(0, 64), to_hex(base::sha256("job 42 spec")));
   const auto tree = nlohmann::json::parse(std::ifstream(work + "/open/42.evidence/tree.json"));
   EXPECT_EQ(tree.at("entries").size(), 5U);
   EXPECT_EQ(tree.at("entries")[2].at("target"), "result.bin");

@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/crypto/sha256.hpp"
 #include "daemon/store/history_file.hpp"
-#include "io/crypto/sha256.hpp"
 
 namespace nexa::daemon::job_assurance_test {
 namespace {
@@ -21,7 +21,7 @@ JobRecord accepted(std::uint8_t results) {
     ReplicaRecord& replica = job.replicas.emplace_back();
     replica.replica = core::ReplicaId{i};
     replica.node = core::NodeId{i};
-    replica.digest = io::sha256("right");
+    replica.digest = base::sha256("right");
     replica.verdict.state = ReplicaState::valid;
     replica.verdict.class_number = 1;
     replica.verdict.domain = i;
@@ -47,7 +47,7 @@ TEST(JobAssurance, CountsEachFaultDomainAndNodeOnce) {
 TEST(JobAssurance, DoesNotVerifyALoneArbiter) {
   JobRecord job = accepted(2);
   job.decided->confirmed = job.replicas[0].verdict.trusted = true;
-  job.replicas[1].digest = io::sha256("wrong");
+  job.replicas[1].digest = base::sha256("wrong");
   job.replicas[1].verdict.state = ReplicaState::invalid;
   EXPECT_EQ(of(job).level, AssuranceLevel::node_record);
   EXPECT_EQ(assurance_of(job, core::ReplicaId{2}).level, AssuranceLevel::unverified);
@@ -57,7 +57,7 @@ TEST(JobAssurance, IsLostToAnAuditThatDiffersAndDecidesNothing) {
   JobRecord job = accepted(2);
   job.replicas[1].verdict = {};
   EXPECT_EQ(of(job).level, AssuranceLevel::node_record);
-  job.replicas[1].digest = io::sha256("other");
+  job.replicas[1].digest = base::sha256("other");
   EXPECT_EQ(of(job).level, AssuranceLevel::unverified);
 }
 

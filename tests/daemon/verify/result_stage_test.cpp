@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <string>
 
-#include "io/sandbox/sandbox.hpp"
+#include "isolation/sandbox/sandbox.hpp"
 #include "tests/daemon/capabilities.hpp"
 
 namespace nexa::daemon::result_stage_test {
@@ -29,17 +29,17 @@ bool may_compare(const std::string& folder) {
     return false;
   }
   const std::string program = "#!/bin/sh\ncat /input/a/answer; sleep 30\n";
-  io::SandboxRun run;
+  isolation::SandboxRun run;
   run.program = core::bytes_of(program);
   run.inputs = {{.path = stage->outputs_of(folder), .inside = "/input/a"}};
   run.limits.wall = core::seconds(1);
   const auto begin = std::chrono::steady_clock::now();
-  const auto outcome = io::run_sandboxed(run);
+  const auto outcome = isolation::run_sandboxed(run);
   if (!outcome) {
     std::fprintf(stderr, "%s\n", outcome.error().message.c_str());
     return false;
   }
-  return outcome->output == "42\n" && outcome->end == io::SandboxEnd::wall_limit &&
+  return outcome->output == "42\n" && outcome->end == isolation::SandboxEnd::wall_limit &&
          std::chrono::steady_clock::now() - begin < std::chrono::seconds(20);
 }
 
@@ -53,7 +53,7 @@ bool may_compare_with(std::uint64_t capabilities, const std::string& folder) {
 
 TEST(ResultStage, TheRightsOfNexadOnASlurmClusterAreEnoughForProgramsThatCompare) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root has to show results to another user";
-  const io::testing::Scratch scratch;
+  const base::testing::Scratch scratch;
   std::filesystem::create_directory(scratch.file("outputs"));
   EXPECT_FALSE(scratch.file("outputs/answer", "42\n").empty());
   if (!may_compare_with(~std::uint64_t{0}, scratch.path())) GTEST_SKIP() << "there is no sandbox";

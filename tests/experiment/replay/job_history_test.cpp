@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "cli/sim/replay_explain.hpp"
-#include "io/results/event_log.hpp"
-#include "tests/io/scratch.hpp"
+#include "formats/results/event_log.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/scheduler/desk.hpp"
 
 namespace nexa::experiment::job_history_test {
@@ -19,9 +19,9 @@ class Diary {
  public:
   explicit Diary(const std::string& policies)
       : engine_(scheduler::parse_policy_set(policies).value()) {
-    io::RunMeta meta;
+    formats::RunMeta meta;
     meta.policy = policies;
-    log_.emplace(io::EventLogWriter::create(path, meta).value());
+    log_.emplace(formats::EventLogWriter::create(path, meta).value());
     for (std::uint32_t node = 0; node < 4; ++node) {
       tell(scheduler::NodeAdded{core::NodeId{node}, {}});
     }
@@ -51,14 +51,14 @@ class Diary {
   }
 
  private:
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
 
  public:
   const std::string path = scratch_.file("log.jsonl");
 
  private:
   scheduler::Engine engine_;
-  std::optional<io::EventLogWriter> log_;
+  std::optional<formats::EventLogWriter> log_;
   core::Time now_{};
 };
 

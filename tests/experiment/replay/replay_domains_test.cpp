@@ -6,8 +6,8 @@
 #include "cli/sim/replay_explain.hpp"
 #include "experiment/replay/job_history.hpp"
 #include "experiment/replay/replay.hpp"
-#include "io/results/event_log.hpp"
-#include "tests/io/scratch.hpp"
+#include "formats/results/event_log.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/scheduler/random_case.hpp"
 #include "tests/scheduler/test_size.hpp"
 
@@ -19,9 +19,9 @@ class LoggingHost {
  public:
   LoggingHost(const test::Case& source, const std::string& policies, std::uint64_t seed)
       : source_(source), draws_(seed), engine_(scheduler::parse_policy_set(policies).value()) {
-    io::RunMeta meta;
+    formats::RunMeta meta;
     meta.policy = policies;
-    log_.emplace(io::EventLogWriter::create(path, meta).value());
+    log_.emplace(formats::EventLogWriter::create(path, meta).value());
   }
 
   void run() {
@@ -40,7 +40,7 @@ class LoggingHost {
   }
 
  private:
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
 
  public:
   const std::string path = scratch_.file("log.jsonl");
@@ -87,7 +87,7 @@ class LoggingHost {
   const test::Case& source_;
   test::Draws draws_;
   scheduler::Engine engine_;
-  std::optional<io::EventLogWriter> log_;
+  std::optional<formats::EventLogWriter> log_;
   std::vector<core::NodeSpec> specs_;
   core::Time now_{};
   std::set<std::pair<core::Time, core::JobId>> running_;
@@ -112,11 +112,12 @@ TEST(ReplayOfDomains, RepeatsEveryDecision) {
 }
 
 /// A log that is written line by line, with what a host would never say.
-std::string log_of(const io::testing::Scratch& folder, const std::vector<scheduler::Fact>& facts) {
+std::string log_of(const base::testing::Scratch& folder,
+                   const std::vector<scheduler::Fact>& facts) {
   std::string text = R"({"schema":"nexa.event_log/1","policy":"easy","seed":1,"commit":"c"})"
                      "\n";
   for (const scheduler::Fact& fact : facts) {
-    io::append_line(text, {core::Time{}, fact});
+    formats::append_line(text, {core::Time{}, fact});
     text += '\n';
   }
   text += R"({"t":0,"step":{"commands":0,"hash":""}})"
@@ -139,7 +140,7 @@ TEST(ReplayOfDomains, RefusesWhatContradictsItself) {
       {node, JobSubmitted{job(1), 256}, JobSubmitted{job(2), 512}, JobSubmitted{job(3), 256}},
       {node, scheduler::NodeChanged{core::NodeId{0}, large}}};
   for (const auto& facts : logs) {
-    const io::testing::Scratch folder;
+    const base::testing::Scratch folder;
     const auto replayed = replay(log_of(folder, facts));
     ASSERT_FALSE(replayed.has_value());
     EXPECT_EQ(replayed.error().code, core::ErrorCode::corrupt);

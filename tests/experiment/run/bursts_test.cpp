@@ -9,9 +9,9 @@
 
 #include "experiment/run/sim_inputs.hpp"
 #include "experiment/run/sim_validation.hpp"
-#include "ledger/ledger.hpp"
-#include "simulator/validated_simulation.hpp"
-#include "tests/io/scratch.hpp"
+#include "ledger/accounts/ledger.hpp"
+#include "simulator/run/validated_simulation.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::experiment::bursts_test {
 namespace {
@@ -71,7 +71,7 @@ validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
 credits: {price: flat_per_tier}
 requesters: [{name: racers, budget: 40, burst: )" + std::to_string(size) +
                                                         "}]\n");
-    io::Diagnostics diagnostics;
+    base::Diagnostics diagnostics;
     auto loaded = load_sim_inputs(flags, diagnostics);
     EXPECT_TRUE(loaded) << diagnostics.to_text();
     return std::move(*loaded);
@@ -90,7 +90,7 @@ requesters: [{name: racers, budget: 40, burst: )" + std::to_string(size) +
     return result;
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
 };
 
 TEST_F(Bursts, ShiftTheJobsOfAUserToOneInstant) {

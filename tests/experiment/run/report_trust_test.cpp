@@ -40,7 +40,7 @@ TEST(TrustOfAReport, DividesTheCountsOfEachPartByItsVerdicts) {
   series.wrong[3] = 2;
   series.wrong_at_end[3] = 1;
   series.verdicts[50] = 0;
-  const io::ReportTrust trust = report_trust({}, series, workload(1000));
+  const formats::ReportTrust trust = report_trust({}, series, workload(1000));
   ASSERT_EQ(trust.time_s.size(), TrustSeries::buckets - 1) << "a part without verdicts is left out";
   EXPECT_EQ(trust.time_s[3], 30);
   EXPECT_EQ(trust.time_s[49], 490);
@@ -56,7 +56,7 @@ TEST(TrustOfAReport, BeginsAPartWithItsFirstJob) {
   series.verdicts.fill(1);
   // As the collector deals them: job * 100 / jobs.
   constexpr std::uint32_t jobs = 250;
-  const io::ReportTrust trust = report_trust({}, series, workload(jobs));
+  const formats::ReportTrust trust = report_trust({}, series, workload(jobs));
   for (std::size_t part = 0; part < TrustSeries::buckets; ++part) {
     std::uint32_t first = 0;
     while (first * TrustSeries::buckets / jobs < part) ++first;
@@ -74,7 +74,7 @@ TEST(TrustOfAReport, KnowsHostileReputationOnlyWhereNodesAreHostile) {
                         behaviour("sdc", core::Intent::faulty)};
   EXPECT_TRUE(report_trust(figures, series, workload(10)).reputation_hostile.empty());
   figures.behaviours.push_back(behaviour("colluder", core::Intent::hostile));
-  const io::ReportTrust trust = report_trust(figures, series, workload(10));
+  const formats::ReportTrust trust = report_trust(figures, series, workload(10));
   EXPECT_EQ(trust.reputation_hostile, series.reputation_hostile);
   EXPECT_EQ(trust.reputation_honest, series.reputation_honest);
 }
@@ -84,10 +84,10 @@ TEST(TrustOfAReport, SumsUpWhatReplicasCameTo) {
   figures.jobs_accepted = 7;
   figures.jobs_without_result = 2;
   figures.behaviours = {behaviour("colluder", core::Intent::hostile)};
-  const io::ReportTrust trust = report_trust(figures, {}, workload(10));
+  const formats::ReportTrust trust = report_trust(figures, {}, workload(10));
   EXPECT_EQ(trust.jobs, 9U);
   ASSERT_EQ(trust.behaviours.size(), 1U);
-  const io::ReportBehaviour& colluder = trust.behaviours[0];
+  const formats::ReportBehaviour& colluder = trust.behaviours[0];
   const auto bit = [](ReplicaFate fate) { return std::uint64_t{1} << static_cast<unsigned>(fate); };
   EXPECT_EQ(colluder.valid, bit(ReplicaFate::valid));
   EXPECT_EQ(colluder.invalid, bit(ReplicaFate::invalid));
@@ -111,7 +111,7 @@ TEST(MoneyOfAReport, TurnsFlowsThatCameBackRound) {
   figures.flows = {{"users", "honest", core::Credits::whole(5)},
                    {"users", "lazy", core::Credits::whole(-7)},
                    {"users", "arbitration", core::Credits{}}};
-  const io::ReportMoney money = report_money(figures);
+  const formats::ReportMoney money = report_money(figures);
   ASSERT_EQ(money.flows.size(), 2U);
   EXPECT_EQ(money.flows[0].from, "users");
   EXPECT_EQ(money.flows[1].from, "lazy");

@@ -12,22 +12,23 @@ namespace {
 const std::vector<std::string> tiers{"cpu", "consumer_gpu", "hpc"};
 
 /// Reads a configuration as if it stood in a file.
-io::ScenarioSpec decoded(const std::string& text) {
-  io::Diagnostics diagnostics;
-  auto spec = io::decode_scenario(std::make_shared<io::Source>("c.yaml", text), tiers, diagnostics);
+formats::ScenarioSpec decoded(const std::string& text) {
+  base::Diagnostics diagnostics;
+  auto spec =
+      formats::decode_scenario(std::make_shared<base::Source>("c.yaml", text), tiers, diagnostics);
   EXPECT_TRUE(spec) << diagnostics.to_text() << text;
-  return spec ? *spec : io::ScenarioSpec{};
+  return spec ? *spec : formats::ScenarioSpec{};
 }
 
-io::ScenarioSpec full_spec() {
-  io::ScenarioSpec spec;
+formats::ScenarioSpec full_spec() {
+  formats::ScenarioSpec spec;
   spec.name = "every.field_1";
   spec.workload.file.value = "a \"strange\" name: #1.swf";
   spec.workload.strict = true;
   spec.workload.first = 12;
   spec.workload.sharing = core::Sharing::whole_nodes;
   spec.workload.use_memory = true;
-  io::TierRule first;
+  formats::TierRule first;
   first.tier.value = "consumer_gpu";
   first.tiers = 2;
   first.min_slots = 2;
@@ -38,19 +39,19 @@ io::ScenarioSpec full_spec() {
   first.cores_per_slot = 3;
   first.gpus_per_slot = 2;
   first.gpu_type.value = "rtx4090";
-  io::TierRule second;
+  formats::TierRule second;
   second.tier.value = "hpc";
   second.tiers = core::all_tiers & ~core::TierMask{3};
   spec.workload.tiers = {first, second};
   spec.platform.value = "cores:17";
-  spec.policy = io::split_policy("sjf+easy:order=saf,depth=9", {});
+  spec.policy = formats::split_policy("sjf+easy:order=saf,depth=9", {});
   spec.seed = 99;
   return spec;
 }
 
 TEST(ConfigYaml, IsReadBackAsTheSameConfiguration) {
-  const io::ScenarioSpec spec = full_spec();
-  const io::ScenarioSpec again = decoded(config_yaml(spec));
+  const formats::ScenarioSpec spec = full_spec();
+  const formats::ScenarioSpec again = decoded(config_yaml(spec));
   EXPECT_EQ(again.name, spec.name);
   EXPECT_EQ(again.workload.file.value, spec.workload.file.value);
   EXPECT_TRUE(again.workload.strict);
@@ -61,7 +62,7 @@ TEST(ConfigYaml, IsReadBackAsTheSameConfiguration) {
   EXPECT_EQ(again.policy.text, "sjf+easy:order=saf,depth=9");
   EXPECT_EQ(again.seed, 99U);
   ASSERT_EQ(again.workload.tiers.size(), 2U);
-  const io::TierRule& rule = again.workload.tiers[0];
+  const formats::TierRule& rule = again.workload.tiers[0];
   EXPECT_EQ(rule.tiers, 2U);
   EXPECT_EQ(rule.min_slots, 2U);
   EXPECT_EQ(rule.max_slots, 8U);
@@ -76,11 +77,11 @@ TEST(ConfigYaml, IsReadBackAsTheSameConfiguration) {
 }
 
 TEST(ConfigYaml, LeavesOutWhatWasNotSaid) {
-  io::ScenarioSpec spec;
+  formats::ScenarioSpec spec;
   spec.name = "plain";
   spec.workload.file.value = "t.swf";
   spec.platform.value = "cores:1";
-  spec.policy = io::split_policy("easy", {});
+  spec.policy = formats::split_policy("easy", {});
   const std::string text = config_yaml(spec);
   EXPECT_EQ(text.find("first"), std::string::npos);
   EXPECT_EQ(text.find("tiers"), std::string::npos);
@@ -108,9 +109,9 @@ coordinator: {skip_audits: 0.5, favoured_group: friends, fork_at: 100, backdate:
 )";
 
 TEST(ConfigYaml, OfASimulatedWorldIsReadBackAsTheSame) {
-  const io::ScenarioSpec spec = decoded(simulated_world);
+  const formats::ScenarioSpec spec = decoded(simulated_world);
   ASSERT_TRUE(spec.workload.synthetic);
-  const io::ScenarioSpec again = decoded(config_yaml(spec));
+  const formats::ScenarioSpec again = decoded(config_yaml(spec));
   ASSERT_TRUE(again.workload.synthetic);
   EXPECT_EQ(again.workload.synthetic->model, spec.workload.synthetic->model);
   EXPECT_EQ(again.workload.synthetic->tier.value, "hpc");

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/io/scratch.hpp"
+#include "tests/base/scratch.hpp"
 
 namespace nexa::experiment::sim_fit_test {
 namespace {
@@ -62,7 +62,7 @@ TEST(Misfits, HeedTierAndGpuModel) {
 }
 
 TEST(JobLine, IsFoundByTheNumberInItsFirstField) {
-  const io::testing::Scratch folder;
+  const base::testing::Scratch folder;
   const std::string trace = folder.file("t.swf",
                                         "; 12 is no job here\n"
                                         "1 0 -1 10 1 -1 -1 1 10\n"
@@ -77,7 +77,7 @@ TEST(JobLine, IsFoundByTheNumberInItsFirstField) {
 }
 
 TEST(MisfitError, NamesJobPlatformAndPlace) {
-  const io::testing::Scratch folder;
+  const base::testing::Scratch folder;
   const std::string trace = folder.file("t.swf", "7 0 -1 10 50 -1 -1 50 10\n");
   core::Workload workload;
   workload.request_classes = {core::Request{}};

@@ -9,11 +9,11 @@
 #include <set>
 #include <string>
 
-#include "io/crypto/sha256.hpp"
-#include "io/journal/ledger_walk.hpp"
-#include "io/text/hex.hpp"
+#include "base/crypto/sha256.hpp"
+#include "base/text/hex.hpp"
+#include "journal/ledger_walk.hpp"
+#include "tests/base/scratch.hpp"
 #include "tests/experiment/run/run_to_json.hpp"
-#include "tests/io/scratch.hpp"
 #include "validator/lottery.hpp"
 
 namespace nexa::experiment::sim_ledger_notes_test {
@@ -26,7 +26,7 @@ std::uint32_t number_of(const json& id) {
 }
 
 core::Digest digest_of(const json& hex) {
-  const auto digest = io::digest_of_hex(hex.get<std::string>());
+  const auto digest = base::digest_of_hex(hex.get<std::string>());
   EXPECT_TRUE(digest) << hex;
   return digest.value_or(core::Digest{});
 }
@@ -79,7 +79,7 @@ class Outsider {
   void read(const std::string& path) {
     std::ifstream file(path);
     ledger::Ledger books;
-    io::LedgerWalk walk(&books);
+    journal::LedgerWalk walk(&books);
     for (std::string line; std::getline(file, line);) {
       const auto wrong = walk.add(line);
       ASSERT_FALSE(wrong) << wrong->error.message << '\n' << line;
@@ -170,7 +170,7 @@ coordinator: {bank_down: [{from: 1h, for: 30m}]}
     return testing::run_to_json(flags_);
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
   SimFlags flags_;
 };
 
@@ -212,9 +212,9 @@ TEST_F(LedgerNotes, LetOutsidersDrawAgain) {
     validator::Draw draw = draw_of(note);
     const core::Digest& commitment = outsider.commitments.at(draw.epoch);
     const core::Digest& seed = outsider.seeds.at(draw.epoch);
-    EXPECT_TRUE(validator::verify_draw(io::sha256_of_parts, commitment, seed, draw)) << note;
+    EXPECT_TRUE(validator::verify_draw(base::sha256_of_parts, commitment, seed, draw)) << note;
     ++draw.value;
-    EXPECT_FALSE(validator::verify_draw(io::sha256_of_parts, commitment, seed, draw)) << note;
+    EXPECT_FALSE(validator::verify_draw(base::sha256_of_parts, commitment, seed, draw)) << note;
   }
   EXPECT_GT(draws, 0U);
 }

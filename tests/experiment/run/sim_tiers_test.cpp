@@ -31,8 +31,8 @@ core::Workload narrow_jobs(std::size_t jobs) {
   return workload;
 }
 
-io::TierRule rule(core::TierMask tiers) {
-  io::TierRule rule;
+formats::TierRule rule(core::TierMask tiers) {
+  formats::TierRule rule;
   rule.tiers = tiers;
   return rule;
 }
@@ -55,10 +55,10 @@ TEST(TierRules, LeaveTheWorkloadAloneWhereThereAreNone) {
 }
 
 TEST(TierRules, TheFirstThatTakesAJobDecides) {
-  io::TierRule narrow = rule(cpu_only);
+  formats::TierRule narrow = rule(cpu_only);
   narrow.max_slots = 4;
   core::Workload jobs = narrow_jobs(100);
-  const std::vector<io::TierRule> rules{narrow, rule(gpu_only)};
+  const std::vector<formats::TierRule> rules{narrow, rule(gpu_only)};
   apply_tier_rules(rules, two_tiers(), 1, jobs);
   for (std::size_t i = 0; i < 100; ++i) {
     EXPECT_EQ(tiers_of(jobs, i), jobs.jobs[i].slots <= 4 ? cpu_only : gpu_only);
@@ -66,7 +66,7 @@ TEST(TierRules, TheFirstThatTakesAJobDecides) {
 }
 
 TEST(TierRules, AllConditionsMustHold) {
-  io::TierRule picky = rule(gpu_only);
+  formats::TierRule picky = rule(gpu_only);
   picky.min_slots = 3;
   picky.max_slots = 5;
   picky.min_time_limit = core::seconds(600);
@@ -82,7 +82,7 @@ TEST(TierRules, AllConditionsMustHold) {
 }
 
 TEST(TierRules, SetWhatEachSlotNeedsAndKeepTheRest) {
-  io::TierRule gpus = rule(gpu_only);
+  formats::TierRule gpus = rule(gpu_only);
   gpus.cores_per_slot = 2;
   gpus.gpus_per_slot = 1;
   gpus.gpu_type.value = "a100";
@@ -99,7 +99,7 @@ TEST(TierRules, SetWhatEachSlotNeedsAndKeepTheRest) {
 }
 
 TEST(TierRules, AShareTakesThatPartOfTheJobs) {
-  io::TierRule quarter = rule(gpu_only);
+  formats::TierRule quarter = rule(gpu_only);
   quarter.share_ppm = 250'000;
   core::Workload jobs = narrow_jobs(40'000);
   apply_tier_rules(std::vector{quarter}, two_tiers(), 1, jobs);
@@ -108,7 +108,7 @@ TEST(TierRules, AShareTakesThatPartOfTheJobs) {
 }
 
 TEST(TierRules, DrawsDependOnSeedNumberAndRuleAlone) {
-  io::TierRule half = rule(gpu_only);
+  formats::TierRule half = rule(gpu_only);
   half.share_ppm = 500'000;
   const auto marked = [&](std::uint64_t seed, const core::Workload& original) {
     core::Workload jobs = original;
@@ -128,9 +128,9 @@ TEST(TierRules, DrawsDependOnSeedNumberAndRuleAlone) {
 }
 
 TEST(TierRules, ALaterRuleMovesNoJobOfAnEarlierOne) {
-  io::TierRule half = rule(gpu_only);
+  formats::TierRule half = rule(gpu_only);
   half.share_ppm = 500'000;
-  io::TierRule rest = rule(cpu_only);
+  formats::TierRule rest = rule(cpu_only);
   rest.share_ppm = 500'000;
   core::Workload one = narrow_jobs(500);
   core::Workload two = narrow_jobs(500);
@@ -144,7 +144,7 @@ TEST(TierRules, ALaterRuleMovesNoJobOfAnEarlierOne) {
 }
 
 TEST(TierRules, JobsWithoutANumberAreDrawnByTheirPosition) {
-  io::TierRule half = rule(gpu_only);
+  formats::TierRule half = rule(gpu_only);
   half.share_ppm = 500'000;
   core::Workload jobs = narrow_jobs(100);
   for (core::WorkloadJob& job : jobs.jobs) job.number = 0;

@@ -5,17 +5,17 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
+#include "tests/base/scratch.hpp"
 #include "tests/experiment/run/run_to_json.hpp"
-#include "tests/io/results/hdf5_reader.hpp"
-#include "tests/io/scratch.hpp"
+#include "tests/formats/results/hdf5_reader.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::experiment::validated_outputs_test {
 namespace {
 
-using io::testing::column;
-using io::testing::members;
-using io::testing::words;
+using formats::testing::column;
+using formats::testing::members;
+using formats::testing::words;
 
 class ValidatedOutputs : public ::testing::Test {
  protected:
@@ -44,7 +44,7 @@ validation: {policy: arbitrated, target_nresults: 1, trusted_tier: hpc}
     return static_cast<std::uint64_t>(std::count(rows.begin(), rows.end(), word));
   }
 
-  io::testing::Scratch scratch_;
+  base::testing::Scratch scratch_;
   std::string hdf5_;
   SimFlags flags_;
 };
@@ -144,7 +144,7 @@ economy: {cost: 0.5, stake: 1, registration_fee: 0.1}
 TEST_F(ValidatedOutputs, DrawEachReplicaInTheReport) {
   flags_.report = scratch_.file("run.html");
   const nlohmann::json run = summary();
-  const std::string page = io::testing::bytes_of(flags_.report);
+  const std::string page = base::testing::bytes_of(flags_.report);
   const std::string open = "id=\"nexa-data\">";
   const std::size_t begin = page.find(open) + open.size();
   const nlohmann::json data =

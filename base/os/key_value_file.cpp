@@ -1,0 +1,90 @@
+#include "base/os/key_value_file.hpp"
+
+#include <sqlite3.h>
+
+#include <utility>
+
+namespace nexa::base {
+
+using core::Result;
+
+void KeyValueFile::Closer::operator()(sqlite3* database) const {
+  sqlite3_close(database);
+}
+
+Result<KeyValueFile> KeyValueFile::open(const std::string& path, bool read_only) {
+  const int flags = read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  // SQLite would take a relative path that begins with "file:" for a URI.
+  const std::string name = path.starts_with('/') ? path : "./" + path;
+  sqlite3* database = nullptr;
+  const int status = sqlite3_open_v2(name.c_str(), &database, flags, nullptr);
+  KeyValueFile file(path, database);
+  if (status != SQLITE_OK) return file.last_error();
+
+  constexpr int wait_for_lock_ms = 5000;
+  sqlite3_busy_timeout(database, wait_for_lock_ms);
+  if (read_only) return file;
+  // EXTRA also syncs the directory after a commit, without which a power loss could undo it.
+  for (const char* const sql :
+       {"PRAGMA synchronous = EXTRA", "PRAGMA cache_size = -512",
+        "CREATE TABLE IF NOT EXISTS entries (key BLOB PRIMARY KEY, value BLOB NOT NULL)"}) {
+    if (auto done = file.run(sql); !done) return done.error();
+  }
+  return file;
+}
+
+core::Error KeyValueFile::last_error() const {
+  const int code = sqlite3_errcode(database_.get());
+  const bool is_damaged = code == SQLITE_CORRUPT || code == SQLITE_NOTADB || code == SQLITE_ERROR;
+  return core::make_error(is_damaged ? core::ErrorCode::corrupt : core::ErrorCode::io,
+                          sqlite3_errmsg(database_.get()), {},
+                          {.file = path_, .line = 0, .column = 0});
+}
+
+Result<std::vector<std::string>> KeyValueFile::run(
+    const char* sql, const std::vector<std::string_view>& parameters) const {
+  sqlite3_stmt* statement = nullptr;
+  int status = sqlite3_prepare_v2(database_.get(), sql, -1, &statement, nullptr);
+  const std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> owner(statement, sqlite3_finalize);
+  for (std::size_t i = 0; i < parameters.size() && status == SQLITE_OK; ++i) {
+    const std::string_view bytes = parameters[i].empty() ? "" : parameters[i];
+    status = sqlite3_bind_blob64(statement, static_cast<int>(i + 1), bytes.data(), bytes.size(),
+                                 nullptr);
+  }
+  if (status != SQLITE_OK) return last_error();
+
+  std::vector<std::string> rows;
+  for (status = sqlite3_step(statement); status == SQLITE_ROW; status = sqlite3_step(statement)) {
+    const auto* const bytes = static_cast<const char*>(sqlite3_column_blob(statement, 0));
+    const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement, 0));
+    rows.emplace_back(size == 0 ? "" : bytes, size);
+  }
+  if (status != SQLITE_DONE) return last_error();
+  return rows;
+}
+
+Result<std::optional<std::string>> KeyValueFile::get(std::string_view key) const {
+  auto rows = run("SELECT value FROM entries WHERE key = ?", {key});
+  if (!rows) return rows.error();
+  if (rows->empty()) return std::optional<std::string>();
+  return std::optional(std::move(rows->front()));
+}
+
+Result<std::vector<std::string>> KeyValueFile::keys(std::string_view prefix) const {
+  std::string end(prefix);
+  ++end.back();
+  return run("SELECT key FROM entries WHERE key >= ? AND key < ? ORDER BY key", {prefix, end});
+}
+
+Result<void> KeyValueFile::put(const std::map<std::string, std::string>& entries) {
+  auto done = run("BEGIN IMMEDIATE");
+  for (auto entry = entries.begin(); done && entry != entries.end(); ++entry) {
+    done = run("INSERT OR REPLACE INTO entries VALUES (?, ?)", {entry->first, entry->second});
+  }
+  if (done) done = run("COMMIT");
+  if (done) return {};
+  static_cast<void>(run("ROLLBACK").has_value());  // unless the error has done that
+  return done.error();
+}
+
+}  // namespace nexa::base

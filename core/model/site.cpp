@@ -1,0 +1,48 @@
+#include "core/model/site.hpp"
+
+#include <algorithm>
+
+namespace nexa::core {
+
+bool BatchClass::allows(std::uint16_t group) const {
+  return std::any_of(choices.begin(), choices.end(), [group](const BatchChoice& choice) {
+    return std::binary_search(choice.groups.begin(), choice.groups.end(), group);
+  });
+}
+
+bool Site::is_consistent() const {
+  const auto all = [](const auto& items, auto holds) {
+    return std::all_of(items.begin(), items.end(), holds);
+  };
+  const auto is_limit = [&](std::uint32_t limit) { return limit < limits.size(); };
+  const auto is_choice = [&](const BatchChoice& choice) {
+    return choice.partition < partitions.size() && choice.association < associations.size() &&
+           all(choice.counted_limits, is_limit) && all(choice.enforced_limits, is_limit);
+  };
+  const auto is_class = [&](const BatchClass& batch) {
+    return all(batch.choices, is_choice) && batch.reservation <= reservations.size() &&
+           batch.min_nodes >= 1 && batch.min_nodes <= batch.max_nodes &&
+           batch.memory_kib_per_node <= std::uint64_t{1} << 50U;
+  };
+  const auto is_setting = [&](const SlurmSetting& setting) {
+    return settings.*setting.member <= largest_slurm_setting;
+  };
+  const auto is_reservation = [](const SiteReservation& reservation) {
+    constexpr std::int64_t latest_s = std::int64_t{1} << 40;
+    return reservation.start_s > -latest_s && reservation.start_s <= reservation.end_s &&
+           reservation.end_s < latest_s;
+  };
+  for (std::size_t index = 1; index < associations.size(); ++index) {
+    if (associations[index].parent >= index) return false;
+  }
+  for (const double phase : {backfill_phase, main_phase, priority_phase}) {
+    if (!(phase >= 0 && phase <= 1)) return false;
+  }
+  return !partitions.empty() && !associations.empty() && !classes.empty() && dampening > 0 &&
+         all(classes, is_class) && all(slurm_settings, is_setting) &&
+         all(reservations, is_reservation) && all(limits, [](const SiteLimit& limit) {
+           return limit.resource <= LimitedResource::gpus;
+         });
+}
+
+}  // namespace nexa::core

@@ -1,0 +1,66 @@
+#include "core/model/workload.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+namespace nexa::core {
+namespace {
+
+template <class Item>
+void keep_at(std::vector<Item>& items, std::span<const std::uint32_t> positions) {
+  if (items.empty()) return;
+  std::vector<Item> kept;
+  kept.reserve(positions.size());
+  for (const std::uint32_t position : positions) kept.push_back(std::move(items[position]));
+  items = std::move(kept);
+}
+
+}  // namespace
+
+void Workload::keep_jobs(std::span<const std::uint32_t> positions) {
+  constexpr std::uint32_t dropped = Dependency::submission - 1;
+  std::vector<std::uint32_t> moved_to(jobs.size(), dropped);
+  for (std::uint32_t to = 0; to < positions.size(); ++to) moved_to[positions[to]] = to;
+  for (Dependency& dependency : dependencies) {
+    dependency.job = moved_to[dependency.job];
+    if (dependency.after != Dependency::submission) dependency.after = moved_to[dependency.after];
+  }
+  std::erase_if(dependencies, [](const Dependency& dependency) {
+    return dependency.job == dropped || dependency.after == dropped;
+  });
+  for (Throttle& throttle : throttles) {
+    for (std::uint32_t& job : throttle.jobs) job = moved_to[job];
+    std::erase(throttle.jobs, dropped);
+  }
+  keep_at(jobs, positions);
+  keep_at(ids, positions);
+  keep_at(recorded_wait_s, positions);
+  for (JobLabels* labels : {&partitions, &queues, &accounts, &users}) {
+    keep_at(labels->of_job, positions);
+  }
+}
+
+void Workload::sort_jobs() {
+  std::vector<std::uint32_t> order(jobs.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::stable_sort(order.begin(), order.end(), [this](std::uint32_t a, std::uint32_t b) {
+    return jobs[a].submit < jobs[b].submit;
+  });
+  keep_jobs(order);
+}
+
+void Workload::keep_part(std::uint64_t skip, std::uint64_t first) {
+  skip = std::min<std::uint64_t>(skip, jobs.size());
+  const std::uint64_t count = std::min(first == 0 ? UINT64_MAX : first, jobs.size() - skip);
+  if (count != jobs.size()) {
+    std::vector<std::uint32_t> part(count);
+    std::iota(part.begin(), part.end(), static_cast<std::uint32_t>(skip));
+    keep_jobs(part);
+  }
+  if (jobs.empty() || jobs.front().submit == Time{}) return;
+  const Duration offset = jobs.front().submit.time_since_epoch();
+  origin_s += offset / seconds(1);
+  for (WorkloadJob& job : jobs) job.submit -= offset;
+}
+
+}  // namespace nexa::core

@@ -1,0 +1,312 @@
+#include "formats/slurm/sacct.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "base/text/loose_text.hpp"
+#include "base/text/source.hpp"
+#include "formats/slurm/sacct_request.hpp"
+#include "formats/slurm/sacct_rows.hpp"
+#include "formats/slurm/slurm_values.hpp"
+
+namespace nexa::formats {
+namespace {
+
+using core::Result;
+
+/// A job that ran for less than a second.
+constexpr core::Duration shortest_run = core::seconds(1) / 10;
+
+struct SacctColumns {
+  explicit SacctColumns(const TableReader& t) : table(t) {}
+
+  const TableReader& table;
+  std::size_t id = table.column({"JobID", "JobIDRaw"});
+  std::size_t name = table.column({"JobName"});
+  std::size_t user = table.column({"User", "UID"});
+  std::size_t account = table.column({"Account"});
+  std::size_t partition = table.column({"Partition"});
+  std::size_t qos = table.column({"QOS"});
+  std::size_t submit = table.column({"Submit", "Eligible"});
+  std::size_t eligible = table.column({"Eligible"});
+  std::size_t start = table.column({"Start"});
+  std::size_t end = table.column({"End"});
+  std::size_t state = table.column({"State"});
+  std::size_t elapsed = table.column({"Elapsed"});
+  std::size_t elapsed_s = table.column({"ElapsedRaw"});
+  std::size_t limit = table.column({"Timelimit", "TimelimitRaw"});
+  std::size_t requested_tres = table.column({"ReqTRES"});
+  std::size_t allocated_tres = table.column({"AllocTRES"});
+  std::size_t requested_cpus = table.column({"ReqCPUS"});
+  std::size_t allocated_cpus = table.column({"NCPUS", "AllocCPUS"});
+  std::size_t requested_nodes = table.column({"ReqNodes"});
+  std::size_t allocated_nodes = table.column({"NNodes", "AllocNodes"});
+  std::size_t memory = table.column({"ReqMem"});
+  std::size_t gres = table.column({"ReqGRES", "AllocGRES"});
+  std::size_t constraints = table.column({"Constraints"});
+  std::size_t reservation = table.column({"Reservation"});
+  std::size_t submit_line = table.column({"SubmitLine"});
+
+  /// Empty if none is.
+  [[nodiscard]] std::string_view missing() const {
+    const auto lacks = [](auto... columns) { return ((columns == TableReader::absent) && ...); };
+    if (lacks(submit)) return "Submit";
+    if (lacks(elapsed, elapsed_s) && (lacks(start) || lacks(end))) return "Elapsed";
+    return lacks(requested_tres, allocated_tres, requested_cpus, allocated_cpus)
+               ? "ReqTRES or NCPUS"
+               : "";
+  }
+};
+
+/// The changes of the clock that jobs have run across.
+class ClockChanges {
+ public:
+  /// Clocks change by an hour early on a Sunday, so a run must span exactly one such night.
+  void note_run(core::Time start, core::Time end, core::Duration elapsed) {
+    using std::chrono::hours;
+    const core::Duration shift = end - start - elapsed;
+    if (std::chrono::abs(shift) != hours{1}) return;
+    constexpr hours week{7 * 24};
+    constexpr core::Time first_sunday{hours{3 * 24}};
+    const core::Time sunday = first_sunday + ((start - hours{3} - first_sunday) / week + 1) * week;
+    if (end < sunday + hours{1} || end >= sunday + week + hours{1}) return;
+    const std::chrono::sys_days day{
+        std::chrono::floor<std::chrono::days>(sunday.time_since_epoch())};
+    const auto month = static_cast<unsigned>(std::chrono::year_month_day{day}.month());
+    if (month == 3 || month == 4 || (month >= 9 && month <= 11)) {
+      shifts_[sunday + std::chrono::minutes{150}] = shift;
+    }
+  }
+
+  void apply(LoggedJobs& log) const {
+    for (LoggedJob& job : log.jobs) {
+      const core::Time start =
+          job.submit + core::Duration{std::llround(double{job.recorded_wait_s} * 1e6)};
+      const core::Time submit = job.submit;
+      for (const auto& [time, shift] : shifts_) {
+        if (submit >= time) job.submit -= shift;
+        if (submit >= time) log.repairs.add("daylight saving time: submission shifted", job.line);
+        if (submit < time && submit + job.hold >= time) job.hold = std::max(job.hold - shift, {});
+        if (submit < time && start >= time && job.recorded_wait_s >= 0) {
+          job.recorded_wait_s =
+              std::max(job.recorded_wait_s - static_cast<float>(core::to_seconds(shift)), 0.0F);
+        }
+      }
+    }
+  }
+
+ private:
+  std::map<core::Time, core::Duration> shifts_;
+};
+
+class SacctReader {
+ public:
+  SacctReader(TableReader& table, bool strict)
+      : table_(table), columns_(table), rows_(table), strict_(strict) {}
+
+  Result<LoggedJobs> read() {
+    if (const std::string_view missing = columns_.missing(); !missing.empty()) {
+      return table_.error(fmt::format("this output of sacct lacks the column {}", missing),
+                          std::string(sacct_advice));
+    }
+    const char separator = table_.separator();
+    const bool is_unquoted =
+        separator != ',' && separator != TableReader::fixed_width && !table_.has_quoted_header();
+    if (is_unquoted) {
+      table_.continues_row = [this](auto row, auto line) { return rows_.continues(row, line); };
+    }
+    for (auto more = table_.next(); !more || *more; more = table_.next()) {
+      if (!more) return more.error();
+      const bool is_aligned =
+          is_unquoted ? rows_.realign(table_.fields()) : table_.check_width().has_value();
+      if (!is_aligned && (strict_ || separator == ',')) {
+        return table_.error(table_.check_width().error().message,
+                            "sacct does not quote its fields; keep its separator '|'");
+      }
+      if (!is_aligned) {
+        repair("fields do not match the header: row left out");
+      } else if (const auto column = read_row()) {
+        if (strict_)
+          return table_.error(fmt::format("{} cannot be read", *column), std::string(sacct_advice));
+        repair(fmt::format("{} cannot be read: row left out", *column));
+      }
+    }
+    clock_changes_.apply(log_);
+    return std::move(log_);
+  }
+
+ private:
+  void repair(std::string_view what) { log_.repairs.add(what, table_.line()); }
+  std::nullopt_t leave_out(std::string_view why) {
+    repair(why);
+    return std::nullopt;
+  }
+
+  void note_throttle(std::uint32_t number, std::string_view tasks) {
+    const std::size_t percent = tasks.find('%');
+    if (percent == std::string_view::npos) return;
+    tasks.remove_prefix(percent + 1);
+    const auto most = base::whole_number_in(base::take_until(tasks, ']'));
+    if (most.value_or(0) != 0) log_.array_throttles[number] = *most;
+  }
+
+  /// These return the name of a column that cannot be read, if there is one.
+  std::optional<std::string_view> read_row() {
+    const std::string_view id = table_[columns_.id];
+    if (id.find('.') != std::string_view::npos) return leave_out(job_step_repair);
+    if (id.starts_with("JobID")) return std::nullopt;
+    const auto number = base::whole_number_in(id.substr(0, id.find_first_of("_+")));
+    if (!number || id.ends_with('+')) return "JobID";
+    const std::string_view state = table_[columns_.state];
+    if (id.find('[') != std::string_view::npos) {
+      note_throttle(*number, id);
+      return leave_out("array tasks that never started: left out");
+    }
+    if (state.starts_with("RUNNING") || state.starts_with("SUSPENDED") ||
+        (state.empty() && table_[columns_.end] == "Unknown" &&
+         table_[columns_.start] != "Unknown")) {
+      return leave_out("job still running: left out");
+    }
+    if (state.starts_with("PENDING")) return leave_out("job still pending: left out");
+    LoggedJob job{.id = std::string(id),
+                  .number = *number,
+                  .line = static_cast<std::uint32_t>(table_.line())};
+    if (const auto column = read_times(job)) return column;
+    if (job.run_time == core::Duration{}) {
+      const bool has_run = state.starts_with("COMPLETED") || state.starts_with("FAILED") ||
+                           state.starts_with("OUT_OF");
+      if (!has_run) return leave_out("job never started: left out");
+      job.run_time = shortest_run;
+    }
+    return read_request(std::move(job));
+  }
+
+  std::optional<std::string_view> read_times(LoggedJob& job) {
+    // sacct prints no decimals. Spreadsheets do, in serial dates and as thousands separators.
+    const auto has_point = [&](std::size_t column) {
+      return table_[column].find('.') != std::string_view::npos &&
+             table_[column].find(':') == std::string_view::npos;
+    };
+    if (has_point(columns_.submit)) return "Submit";
+    if (has_point(columns_.elapsed_s)) return "ElapsedRaw";
+    const auto submit = parse_timestamp(table_[columns_.submit]);
+    if (!submit) return "Submit (as YYYY-MM-DDTHH:MM:SS)";
+    job.submit = *submit;
+    const auto start = parse_timestamp(table_[columns_.start]);
+    const auto end = parse_timestamp(table_[columns_.end]);
+    std::optional<core::Duration> elapsed =
+        start && end ? std::max(*end - *start, {}) : core::Duration{};
+    if (columns_.elapsed_s != TableReader::absent) {
+      elapsed = parse_seconds(table_[columns_.elapsed_s]);
+    } else if (columns_.elapsed != TableReader::absent) {
+      elapsed = parse_slurm_duration(table_[columns_.elapsed]);
+    }
+    if (!elapsed || *elapsed < core::Duration{} ||
+        core::to_seconds(*elapsed) > LoggedJobs::most_seconds)
+      return "Elapsed";
+    job.run_time = *elapsed;
+    if (start && end) clock_changes_.note_run(*start, *end, *elapsed);
+    if (start)
+      job.recorded_wait_s = static_cast<float>(core::to_seconds(std::max(*start - *submit, {})));
+    job.hold = std::max(parse_timestamp(table_[columns_.eligible]).value_or(*submit) - *submit, {});
+    const std::string_view limit = table_[columns_.limit];
+    const auto time_limit = limit.empty() || limit == "INVALID" ? core::Duration{}
+                            : limit.starts_with("Partition")    ? unlimited_time
+                                                                : parse_slurm_duration(limit);
+    if (!time_limit) return "Timelimit";
+    job.time_limit = *time_limit;
+    return std::nullopt;
+  }
+
+  std::optional<std::string_view> read_request(LoggedJob job) {
+    const TableReader& row = table_;
+    const SubmitOptions options = parse_submit_line(row[columns_.submit_line]);
+    const bool is_component = job.id.find('+') != std::string::npos;
+    LoggedRequest request;
+    const SacctAmounts amounts{row[columns_.requested_tres],  row[columns_.allocated_tres],
+                               row[columns_.requested_cpus],  row[columns_.allocated_cpus],
+                               row[columns_.requested_nodes], row[columns_.allocated_nodes],
+                               row[columns_.memory],          row[columns_.gres]};
+    // The command line of a heterogeneous job has the options of all components.
+    const SubmitOptions& own = is_component ? no_options_ : options;
+    if (const auto column = read_amounts(amounts, own, request)) return column;
+    const auto either = [](std::string_view a, std::string_view b) { return a.empty() ? b : a; };
+    request.user = row[columns_.user];
+    request.account = row[columns_.account];
+    request.qos = row[columns_.qos];
+    // sacct has only the partition in which the job ran.
+    const bool has_several = own.partition.find(',') != std::string_view::npos;
+    request.partitions =
+        has_several ? own.partition : either(row[columns_.partition], own.partition);
+    request.constraint = either(row[columns_.constraints], own.constraint);
+    request.reservation = either(row[columns_.reservation], own.reservation);
+    request.exclude = own.exclude;
+    request.nodelist = own.nodelist;
+    request.nice =
+        own.nice == "yes"
+            ? 100
+            : std::llround(std::clamp(base::real_number_in(own.nice).value_or(0), -3e9, 3e9));
+    request.is_array = job.id.find('_') != std::string::npos;
+    for (const std::string_view option : options.not_modelled)
+      log_.not_modelled.insert("--" + std::string(option));
+    if (is_component) log_.not_modelled.insert("the common start of heterogeneous jobs");
+    note_throttle(job.number, options.array);
+    note_dependency(job, options.dependency, request.user);
+    add(std::move(job), request);
+    return std::nullopt;
+  }
+
+  void note_dependency(LoggedJob& job, std::string_view dependency, const std::string& user) {
+    if (dependency.empty()) return;
+    log_.dependencies.try_emplace(job.id.substr(0, job.id.find('_')), dependency);
+    if (dependency.find("singleton") == std::string_view::npos ||
+        columns_.name == TableReader::absent)
+      return;
+    log_.singletons.emplace(job.id, user + '\n' + std::string(table_[columns_.name]));
+    job.hold = {};
+  }
+
+  void add(LoggedJob job, const LoggedRequest& request) {
+    const std::string_view state = table_[columns_.state];
+    const bool may_return = state.starts_with("REQUEUED") || state.starts_with("PREEMPTED") ||
+                            state.starts_with("NODE_FAIL") || state.starts_with("RESIZING");
+    const auto earlier = interrupted_.find(job.id);
+    if (earlier == interrupted_.end()) {
+      if (may_return) interrupted_.emplace(job.id, log_.jobs.size());
+      return log_.add(std::move(job), request, table_[columns_.partition]);
+    }
+    LoggedJob& first = log_.jobs[earlier->second];
+    first.run_time = job.run_time;
+    first.time_limit = job.time_limit;
+    if (job.recorded_wait_s >= 0) {
+      first.recorded_wait_s =
+          job.recorded_wait_s + static_cast<float>(core::to_seconds(job.submit - first.submit));
+    }
+    repair("job requeued: its first submission and last run are used");
+    if (!may_return) interrupted_.erase(earlier);
+  }
+
+  TableReader& table_;
+  SacctColumns columns_;
+  SacctRows rows_;
+  bool strict_;
+  SubmitOptions no_options_;
+  LoggedJobs log_;
+  ClockChanges clock_changes_;
+  std::map<std::string, std::size_t> interrupted_;  ///< positions of jobs that may run again
+};
+
+}  // namespace
+
+Result<LoggedJobs> read_sacct(TableReader& table, bool strict) {
+  auto log = SacctReader(table, strict).read();
+  table.continues_row = nullptr;
+  return log;
+}
+
+}  // namespace nexa::formats

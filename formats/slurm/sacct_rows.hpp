@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "formats/records/table_reader.hpp"
+
+namespace nexa::formats {
+
+/// Finds the rows and fields of `sacct --parsable2`, which escapes neither bars nor line breaks in
+/// job names, constraints and command lines. It goes by the form of the other columns.
+class SacctRows {
+ public:
+  explicit SacctRows(const TableReader& table);
+
+  /// For `TableReader::continues_row`.
+  [[nodiscard]] bool continues(std::string_view row, std::string_view line) const;
+  /// Joins the parts of free text. False if the fields cannot be matched with the columns.
+  bool realign(std::vector<std::string_view>& fields) const;
+
+ private:
+  enum class Form : std::uint8_t { any, text, command, id, time, duration, number, state, tres };
+
+  [[nodiscard]] static bool has_form(std::string_view field, Form form);
+  [[nodiscard]] bool is_free(std::size_t column) const {
+    return forms_[column] == Form::text || forms_[column] == Form::command;
+  }
+  bool match(const std::vector<std::string_view>& fields, std::size_t from, bool checks_command,
+             std::vector<std::string_view>& matched, int& steps_left) const;
+
+  char separator_;
+  std::vector<Form> forms_;
+  std::size_t id_column_;
+  std::size_t first_text_;
+};
+
+}  // namespace nexa::formats

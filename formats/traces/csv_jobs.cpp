@@ -1,0 +1,184 @@
+#include "formats/traces/csv_jobs.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "base/text/loose_text.hpp"
+#include "base/text/source.hpp"
+#include "base/text/words.hpp"
+#include "core/suggest.hpp"
+#include "formats/slurm/slurm_values.hpp"
+
+namespace nexa::formats {
+namespace {
+
+using core::Result;
+using CsvMember = CsvColumns::Name CsvColumns::*;
+
+std::optional<core::Duration> csv_duration(std::string_view text) {
+  return text.find(':') == std::string_view::npos ? parse_seconds(text)
+                                                  : parse_slurm_duration(text);
+}
+
+std::optional<double> csv_amount(std::string_view text) {
+  const auto amount = base::real_number_in(text);
+  return amount && *amount <= LoggedJobs::most_cpus ? amount : std::nullopt;
+}
+
+class CsvJobReader {
+ public:
+  explicit CsvJobReader(TableReader& table) : table_(table) {}
+
+  Result<void> find_columns(const CsvColumns& wanted) {
+    const std::vector<std::string_view> header(table_.header().begin(), table_.header().end());
+    for (const CsvMeaning& meaning : csv_meanings) {
+      const CsvColumns::Name& name = wanted.*meaning.member;
+      std::size_t column =
+          name == "none" ? TableReader::absent : table_.column({name ? *name : meaning.key});
+      if (name && name != "none" && column == TableReader::absent) {
+        return table_.error(fmt::format("the file has no column {}", base::in_quotes(*name)),
+                            core::suggestion(*name, header));
+      }
+      for (std::string_view usual = meaning.usual_names;
+           !name && !usual.empty() && column == TableReader::absent;) {
+        column = table_.column({base::take_until(usual, ' ')});
+      }
+      columns_.emplace_back(meaning.member, column);
+    }
+    const auto has = [this](CsvMember member) { return column_of(member) != TableReader::absent; };
+    const bool has_run =
+        has(&CsvColumns::run_time) || (has(&CsvColumns::start) && has(&CsvColumns::end));
+    if (has(&CsvColumns::submit) && has_run) return {};
+    return table_.error(
+        fmt::format("this is a table with no known column for the {}",
+                    has_run ? "submission time" : "run time"),
+        "name the columns, as in --columns submit=NAME,run_time=NAME,cpus=NAME; the file has " +
+            base::in_quotes(base::comma_separated(table_.header())));
+  }
+
+  Result<LoggedJobs> read() {
+    const std::size_t gpu_share = table_.column({"gpu_milli"});
+    for (auto more = table_.next(); !more || *more; more = table_.next()) {
+      if (!more) return more.error();
+      if (auto whole = table_.check_width(); !whole) return whole.error();
+      ++rows_;
+      read_row(base::real_number_in(table_[gpu_share]).value_or(1000) < 1000);
+      if (error_) return *error_;
+    }
+    return std::move(log_);
+  }
+
+ private:
+  [[nodiscard]] std::size_t column_of(CsvMember member) const {
+    return std::find_if(columns_.begin(), columns_.end(),
+                        [member](const auto& one) { return one.first == member; })
+        ->second;
+  }
+  [[nodiscard]] std::string_view text_of(CsvMember member) const {
+    const std::string_view text = table_[column_of(member)];
+    const bool is_missing = text == "NA" || base::same_letters(text, "nan") ||
+                            base::same_letters(text, "null") || text == "None" ||
+                            text == "Unknown" || text == "-1";
+    return is_missing ? "" : text;
+  }
+
+  template <class Parse>
+  auto value_of(CsvMember member, Parse parse) -> decltype(parse("")) {
+    const std::string_view text = text_of(member);
+    if (text.empty()) return std::nullopt;
+    const auto value = parse(text);
+    if (!value && !error_) {
+      error_ = table_.error(
+          fmt::format("{} is {}, which is not a valid value",
+                      base::in_quotes(table_.header()[column_of(member)]), base::in_quotes(text)),
+          "times are seconds, HH:MM:SS or YYYY-MM-DD HH:MM:SS, and amounts are numbers");
+    }
+    return value;
+  }
+
+  std::uint32_t count_of(CsvMember member, double unit = 1) {
+    const double amount = std::max(value_of(member, csv_amount).value_or(0), 0.0) / unit;
+    if (amount != std::ceil(amount))
+      log_.repairs.add("part of a CPU or GPU: rounded up", table_.line());
+    return static_cast<std::uint32_t>(std::ceil(amount));
+  }
+
+  void read_row(bool shares_gpu) {
+    const auto submit = value_of(&CsvColumns::submit, parse_timestamp);
+    const auto start = value_of(&CsvColumns::start, parse_timestamp);
+    const auto end = value_of(&CsvColumns::end, parse_timestamp);
+    auto run_time = value_of(&CsvColumns::run_time, csv_duration);
+    auto wait = value_of(&CsvColumns::wait, csv_duration);
+    if (!run_time && start && end) run_time = *end - *start;
+    if (!wait && start && submit) wait = *start - *submit;
+    if (!submit) return log_.repairs.add("no submission time: row left out", table_.line());
+    if (!run_time || *run_time <= core::Duration{} ||
+        core::to_seconds(*run_time) > LoggedJobs::most_seconds) {
+      return log_.repairs.add("job did not run: left out", table_.line());
+    }
+    LoggedRequest request;
+    request.user = text_of(&CsvColumns::user);
+    request.account = text_of(&CsvColumns::account);
+    request.partitions = text_of(&CsvColumns::partition);
+    request.gpu_types = text_of(&CsvColumns::gpu_type);
+    request.nodes = request.max_nodes = count_of(&CsvColumns::nodes);
+    request.gpus = count_of(&CsvColumns::gpus);
+    request.cpus = std::max(count_of(&CsvColumns::cpus), count_of(&CsvColumns::millicpus, 1000));
+    request.cpus = std::max({request.cpus == 0 ? request.gpus : request.cpus, request.nodes, 1U});
+    request.memory_kib = value_of(&CsvColumns::memory_mib, parse_slurm_memory_kib).value_or(0);
+    if (shares_gpu && request.gpus != 0)
+      log_.repairs.add("shared GPU: a whole one is used", table_.line());
+    const std::string_view id = text_of(&CsvColumns::id);
+    log_.add({.id = id.empty() ? std::to_string(rows_) : std::string(id),
+              .submit = *submit,
+              .run_time = *run_time,
+              .time_limit = std::max(
+                  value_of(&CsvColumns::time_limit, csv_duration).value_or(core::Duration{}), {}),
+              .recorded_wait_s = wait ? static_cast<float>(core::to_seconds(*wait)) : -1,
+              .number = base::whole_number_in(id).value_or(rows_),
+              .line = static_cast<std::uint32_t>(table_.line())},
+             request, request.partitions);
+  }
+
+  TableReader& table_;
+  std::vector<std::pair<CsvMember, std::size_t>> columns_;
+  std::uint32_t rows_ = 0;
+  LoggedJobs log_;
+  std::optional<core::Error> error_;
+};
+
+}  // namespace
+
+Result<void> parse_csv_columns(std::string_view text, CsvColumns& columns) {
+  std::vector<std::string_view> keys;
+  keys.reserve(csv_meanings.size());
+  for (const CsvMeaning& meaning : csv_meanings) keys.push_back(meaning.key);
+  while (!text.empty()) {
+    std::string_view name = base::take_until(text, ',');
+    const std::string_view key = base::without_blanks(base::take_until(name, '='));
+    const auto known = std::find(keys.begin(), keys.end(), key);
+    if (known == keys.end() || name.empty()) {
+      return core::make_error(
+          core::ErrorCode::invalid_argument,
+          fmt::format("--columns has {}, which is not MEANING=COLUMN", base::in_quotes(key)),
+          fmt::format("the meanings are {}", fmt::join(keys, ", ")));
+    }
+    columns.*csv_meanings[static_cast<std::size_t>(known - keys.begin())].member =
+        std::string(name);
+  }
+  return {};
+}
+
+Result<LoggedJobs> read_csv_jobs(TableReader& table, const CsvColumns& columns) {
+  CsvJobReader reader(table);
+  if (auto found = reader.find_columns(columns); !found) return found.error();
+  return reader.read();
+}
+
+}  // namespace nexa::formats

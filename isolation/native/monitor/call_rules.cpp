@@ -1,0 +1,287 @@
+#include "isolation/native/monitor/call_rules.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <filesystem>
+#include <system_error>
+#include <utility>
+
+#include "isolation/native/bookkeeping.hpp"
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/monitor/slurm_commands.hpp"
+#include "isolation/native/placeholder.hpp"
+#include "isolation/native/records.hpp"
+
+namespace nexa::isolation::native {
+namespace {
+
+/// 0, or why the user may not access the path.
+int access_error(const std::string& path, int mode) {
+  return ::faccessat(AT_FDCWD, path.c_str(), mode, AT_EACCESS) == 0 ? 0 : errno;
+}
+
+/// These commands refresh git's index if they can, and work as well if they cannot.
+bool is_optional_index_lock(pid_t process, const std::string& path) {
+  if (!path.ends_with("/index.lock")) return false;
+  const auto arguments = read_records("/proc/" + std::to_string(process) + "/cmdline");
+  return std::any_of(arguments.begin(), arguments.end(), [](const std::string& word) {
+    return word == "status" || word == "diff" || word == "describe";
+  });
+}
+
+bool is_mount_root(const ViewedPath& path) {
+  return path.exists() && mount_id_of(path.file) != mount_id_of(path.directory);
+}
+
+bool follows_last_link(const PendingCall& call) {
+  switch (call.shape->kind) {
+    case CallKind::open:
+    case CallKind::open_how:
+    case CallKind::open_new:
+      return (call.flags & (O_NOFOLLOW | O_EXCL)) == 0;
+    case CallKind::link:
+      return (call.flags & AT_SYMLINK_FOLLOW) != 0;
+    case CallKind::make_directory:
+    case CallKind::make_node:
+    case CallKind::make_symlink:
+    case CallKind::remove:
+    case CallKind::rename:
+      return false;
+    default:
+      return (call.flags & AT_SYMLINK_NOFOLLOW) == 0;
+  }
+}
+
+}  // namespace
+
+CallRules::CallRules(View view)
+    : view_(std::move(view)),
+      stage_(view_.directories.front(), view_.stage),
+      caches_(read_records(stage_.caches(view_.replica))),
+      lookups_(view_) {}
+
+CallReply CallRules::decide(const PendingCall& call) {
+  if (call.is_lookup()) {
+    if (stage_.is_of_array_task()) lookups_.note_lookup(call);
+    return {};
+  }
+  const auto path = call.resolve(0, follows_last_link(call));
+  if (!path) return {};
+  switch (call.shape->kind) {
+    case CallKind::open:
+    case CallKind::open_how:
+    case CallKind::open_new:
+      return open_file(call, *path);
+    case CallKind::make_directory:
+      if (stage_.is_of_array_task()) lookups_.note_new_directory(*path);
+      return make_entry(call, *path);
+    case CallKind::make_node:
+    case CallKind::make_symlink:
+      return make_entry(call, *path);
+    case CallKind::remove:
+      return remove_entry(call, *path);
+    case CallKind::rename:
+    case CallKind::link:
+      return move_or_link(call, *path);
+    case CallKind::test_access: {
+      const std::string outside =
+          path->exists() && is_read_only(path->file) ? path->outside_file() : "";
+      return outside.empty() ? CallReply() : CallReply::answer(access_error(outside, call.flags));
+    }
+    case CallKind::execute:
+      return path->exists() ? run_command(call, *path) : CallReply();
+    default:
+      return path->exists() ? change_file(call, *path, true) : CallReply();
+  }
+}
+
+CallReply CallRules::run_command(const PendingCall& call, const ViewedPath& path) {
+  if (call.command.front() == "srun") lookups_.note_step();
+  has_wrappers_ = has_wrappers_ || is_within(path.inside(), input_path);
+  if (!has_wrappers_ && queries_job(call.command)) {
+    note(
+        "warning: a program asked Slurm about jobs. $SLURM_JOB_ID is pending meanwhile; the "
+        "nodes and the remaining time are those of $SLURM_NEXA_REPLICA_JOB_ID");
+  }
+  const std::string why = refusal_of_command(call.command);
+  return why.empty() ? CallReply() : refuse({Refusal::Kind::other, why});
+}
+
+CallReply CallRules::open_file(const PendingCall& call, const ViewedPath& path) {
+  if ((call.flags & O_TMPFILE) == O_TMPFILE) {
+    // Programs then create a named file, as they must on NFS.
+    return path.exists() && is_read_only(path.file) ? CallReply::answer(EOPNOTSUPP) : CallReply();
+  }
+  const bool truncates = (call.flags & O_TRUNC) != 0;
+  const bool changes = path.exists() ? S_ISREG(path.status.st_mode) && (call.flags & O_EXCL) == 0 &&
+                                           (call.flags & (O_WRONLY | O_RDWR | O_TRUNC)) != 0
+                                     : (call.flags & O_CREAT) != 0;
+  if (!changes || (call.flags & (O_PATH | O_DIRECTORY)) != 0) return {};
+  lookups_.note_write(path);
+  if (truncates || (call.flags & O_APPEND) != 0) note_append(path, !truncates);
+  return path.exists() ? change_file(call, path, !truncates) : make_entry(call, path);
+}
+
+CallReply CallRules::make_entry(const PendingCall& call, const ViewedPath& path) {
+  if (!is_read_only(path.directory)) return {};
+  const std::string outside = path.outside_entry();
+  if (path.exists()) return is_created_directory(outside) ? CallReply::answer(0) : CallReply();
+  if (auto reply = check_entry(call, outside)) return std::move(*reply);
+  return call.execute_on(outside);
+}
+
+CallReply CallRules::remove_entry(const PendingCall& call, const ViewedPath& path) {
+  note_append(path, false);
+  const bool is_writable = !is_read_only(path.directory);
+  if (is_writable && !is_mount_root(path)) return {};
+  if (!path.exists()) return CallReply::answer(ENOENT);
+  const bool is_directory = S_ISDIR(path.status.st_mode);
+  std::error_code error;
+  if (is_directory && !std::filesystem::is_empty(descriptor_path(path.file), error)) {
+    return CallReply::answer(ENOTEMPTY);
+  }
+  const std::string outside = path.outside_entry();
+  if (is_writable) {
+    // Outside the view the placeholder is no mount point.
+    if (!is_directory && is_placeholder(entry_at(outside))) return call.execute_on(outside);
+    return materialize(path, true).value_or(CallReply());
+  }
+  if (is_created_directory(outside)) return CallReply::answer(0);
+  if (auto reply = check_entry(call, outside)) return std::move(*reply);
+  return call.execute_on(outside);
+}
+
+CallReply CallRules::move_or_link(const PendingCall& call, const ViewedPath& from) {
+  const bool moves = call.shape->kind == CallKind::rename;
+  const auto to = call.resolve(1, false);
+  if (!to) return {};
+  if (!from.exists()) return CallReply::answer(ENOENT);
+  if (to->exists() && (!moves || (call.flags & RENAME_NOREPLACE) != 0)) {
+    return CallReply::answer(EEXIST);
+  }
+  lookups_.note_write(*to);
+  note_append(*to, false);
+  if (moves) note_append(from, false);
+  const bool from_is_own = !is_read_only(from.directory);
+  const bool to_is_own = !is_read_only(to->directory);
+  auto reply = to_is_own ? materialize(*to, true) : check_entry(call, to->outside_entry());
+  if (!reply && from_is_own) reply = materialize(from, true);
+  if (!reply && !from_is_own && moves) reply = check_entry(call, from.outside_entry());
+  if (reply) return std::move(*reply);
+  if (to_is_own && mount_id_of(from.directory) == mount_id_of(to->directory)) return {};
+  // Mounts of the view separate what is one file system in a plain job.
+  const std::string source = from.outside_entry();
+  const std::string target = to->outside_entry();
+  if (moves || from_is_own || !to_is_own) return call.execute_on(source, target);
+  // A hard link would let the replica change the original.
+  const FileEntry entry = entry_at(source);
+  if (entry.kind != FileKind::file || target.empty()) return {};
+  const auto copied = copy_entry(source, target, entry);
+  return copied ? CallReply::answer(0) : refuse({Refusal::Kind::other, copied.error().message});
+}
+
+CallReply CallRules::change_file(const PendingCall& call, const ViewedPath& path,
+                                 bool keeps_content) {
+  if (!is_read_only(path.file)) return {};
+  const std::string outside = path.outside_file();
+  if (outside.empty()) return {};
+  const CallKind kind = call.shape->kind;
+  const bool is_owner = path.status.st_uid == ::geteuid();
+  int error = access_error(outside, W_OK);
+  if (kind == CallKind::set_owner_or_mode && error != EROFS) error = is_owner ? 0 : EPERM;
+  if (kind == CallKind::set_times && error != EROFS && is_owner) error = 0;
+  if (error != 0) return CallReply::answer(error);
+  const bool is_directory = S_ISDIR(path.status.st_mode);
+  if (!is_directory && !is_read_only(path.directory) &&
+      is_placeholder(entry_at(path.outside_entry()))) {
+    return materialize(path, keeps_content).value_or(CallReply());
+  }
+  // Another step may have replaced the placeholder meanwhile.
+  if (const auto now = call.resolve(0, true); now && now->exists() && !is_read_only(now->file)) {
+    return {};
+  }
+  if (auto reply = check_write(call, is_directory ? outside + "/." : outside)) {
+    return std::move(*reply);
+  }
+  return call.execute_on(outside);
+}
+
+std::optional<CallReply> CallRules::check_entry(const PendingCall& call,
+                                                const std::string& outside) {
+  if (outside.empty()) return CallReply();
+  const int error = access_error(std::filesystem::path(outside).parent_path(), W_OK | X_OK);
+  if (error != 0) return CallReply::answer(error);
+  return check_write(call, outside);
+}
+
+std::optional<CallReply> CallRules::check_write(const PendingCall& call,
+                                                const std::string& outside) {
+  // The script itself has mounted a part of its copy read-only, as for a container.
+  const bool is_own = outside.find(Stage("", view_.stage).work(view_.replica)) != std::string::npos;
+  if (is_own || is_optional_index_lock(call.process, outside)) return CallReply();
+  const std::string cache = cache_of(outside, caches_);
+  const bool makes_directory = call.shape->kind == CallKind::make_directory;
+  if (cache.empty()) {
+    // The first job in a new home directory creates the parents of caches too.
+    for (const char* parent : {"/.config", "/.local", "/.local/share", "/.conda", "/.julia"}) {
+      if (makes_directory && outside.ends_with(parent)) return std::nullopt;
+    }
+    return refuse({makes_directory ? Refusal::Kind::new_directory : Refusal::Kind::write, outside});
+  }
+  if (!cache.ends_with("/__pycache__")) {
+    note("the replicas shared the cache '" + cache + "'; its content is not verified");
+  }
+  return std::nullopt;
+}
+
+std::optional<CallReply> CallRules::materialize(const ViewedPath& path, bool keeps_content) {
+  const bool is_directory = S_ISDIR(path.status.st_mode);
+  if (!is_directory && !is_mount_root(path)) return std::nullopt;
+  const std::string inside = path.inside();
+  for (const std::string& directory : view_.directories) {
+    if (!is_within(directory, inside)) continue;
+    return refuse({Refusal::Kind::other, "a replica cannot move or delete '" + inside +
+                                             "', because it works in a copy of '" + directory +
+                                             "'; do that in a job that follows"});
+  }
+  const std::string outside = path.outside_entry();
+  const std::string own = Stage("", view_.stage).replica(view_.replica) + '/';
+  const std::size_t stage_at = outside.find(own);
+  if (stage_at == std::string::npos) return std::nullopt;
+  const auto done = replace_placeholders(outside, descriptor_path(path.directory) + '/' + path.name,
+                                         outside.substr(0, stage_at) + own, keeps_content);
+  if (done) return std::nullopt;
+  return refuse({Refusal::Kind::other, "a replica cannot change '" + inside +
+                                           "': " + done.error().message + "; add " +
+                                           writable_option(inside)});
+}
+
+bool CallRules::is_created_directory(const std::string& path) const {
+  return entry_at(Stage(path, view_.stage).created()).kind == FileKind::file;
+}
+
+void CallRules::note_append(const ViewedPath& path, bool appends) {
+  if (!appends && appended_.empty()) return;
+  const std::string inside = path.inside();
+  const auto known = appended_.find(inside);
+  const bool is_news = known == appended_.end() ? appends : known->second && !appends;
+  if (!is_news) return;
+  appended_[inside] = appends;
+  append_record(stage_.appends(view_.replica),
+                std::to_string(appends ? path.status.st_size : -1) + ' ' + inside);
+}
+
+void CallRules::note(const std::string& line) {
+  if (notes_.insert(line).second) append_record(stage_.notes(view_.replica), line);
+}
+
+CallReply CallRules::refuse(const Refusal& refusal) {
+  record_refusal(stage_, view_.replica, refusal);
+  return {CallReply::Kind::hold};
+}
+
+}  // namespace nexa::isolation::native

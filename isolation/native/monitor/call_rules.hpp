@@ -1,0 +1,54 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "isolation/native/monitor/lookups.hpp"
+#include "isolation/native/monitor/pending_call.hpp"
+#include "isolation/native/refusal.hpp"
+#include "isolation/native/stage.hpp"
+#include "isolation/native/view.hpp"
+
+namespace nexa::isolation::native {
+
+/// Gives each call the outcome that it has in a plain job, or records a `Refusal`. It runs outside
+/// the view, with the user's privileges.
+class CallRules {
+ public:
+  explicit CallRules(View view);
+
+  CallReply decide(const PendingCall& call);
+
+ private:
+  CallReply run_command(const PendingCall& call, const ViewedPath& path);
+  CallReply open_file(const PendingCall& call, const ViewedPath& path);
+  CallReply make_entry(const PendingCall& call, const ViewedPath& path);
+  CallReply remove_entry(const PendingCall& call, const ViewedPath& path);
+  CallReply move_or_link(const PendingCall& call, const ViewedPath& from);
+  CallReply change_file(const PendingCall& call, const ViewedPath& path, bool keeps_content);
+
+  /// For a call that changes a read-only directory. Nothing if the entry `outside` is in a cache.
+  std::optional<CallReply> check_entry(const PendingCall& call, const std::string& outside);
+  /// The same for any write that a plain job may make.
+  std::optional<CallReply> check_write(const PendingCall& call, const std::string& outside);
+  /// Replaces the mounts at and below an entry of the replica's copy by files of its own. Nothing
+  /// on success.
+  std::optional<CallReply> materialize(const ViewedPath& path, bool keeps_content);
+  [[nodiscard]] bool is_created_directory(const std::string& path) const;
+  void note_append(const ViewedPath& path, bool appends);
+  void note(const std::string& line);
+  CallReply refuse(const Refusal& refusal);
+
+  View view_;
+  Stage stage_;
+  std::vector<std::string> caches_;
+  Lookups lookups_;
+  bool has_wrappers_ = false;  ///< of squeue and scontrol
+  std::set<std::string> notes_;
+  std::map<std::string, bool> appended_;  ///< by path: whether it has only grown since
+};
+
+}  // namespace nexa::isolation::native

@@ -1,0 +1,126 @@
+#include "isolation/native/monitor/viewed_path.hpp"
+
+#include <fcntl.h>
+#include <linux/openat2.h>
+#include <sys/statvfs.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <vector>
+
+#include "isolation/native/file_list.hpp"
+#include "isolation/native/mount_table.hpp"
+#include "isolation/native/view.hpp"
+
+namespace nexa::isolation::native {
+namespace {
+
+base::FileDescriptor open_directory_in(int root, const std::string& path) {
+  const open_how how{
+      .flags = O_PATH | O_DIRECTORY | O_CLOEXEC, .mode = 0, .resolve = RESOLVE_IN_ROOT};
+  long number = 0;
+  do {  // a concurrent rename anywhere interrupts the lookup of `..`
+    number = ::syscall(SYS_openat2, root, path.c_str(), &how, sizeof how);
+  } while (number < 0 && errno == EAGAIN);
+  return base::FileDescriptor(static_cast<int>(number));
+}
+
+/// Replaces the leading directory `from` of a path; empty if it has another one.
+std::string rebased_path(const std::string& path, std::string from, std::string to) {
+  if (from == "/") from.clear();
+  if (to == "/") to.clear();
+  return is_within(path, from) ? to + path.substr(from.size()) : std::string();
+}
+
+std::string outside_path(pid_t process, const base::FileDescriptor& file) {
+  struct stat wanted {};
+  if (::fstat(file.get(), &wanted) != 0) return {};
+  const auto is_it = [&](const std::string& path) {
+    struct stat found {};
+    return ::lstat(path.c_str(), &found) == 0 && found.st_dev == wanted.st_dev &&
+           found.st_ino == wanted.st_ino;
+  };
+  std::string inside = link_target(descriptor_path(file));
+  if (is_it(inside)) return inside;
+  const std::string id = mount_id_of(file);
+  const std::vector<MountEntry> mounts = read_mount_table(std::to_string(process));
+  const auto mount = std::find_if(mounts.begin(), mounts.end(),
+                                  [&](const MountEntry& one) { return one.id == id; });
+  if (mount == mounts.end()) return {};
+  const std::string in_file_system = rebased_path(inside, mount->point, mount->root);
+  for (const MountEntry& own : read_mount_table("self")) {
+    if (own.device != mount->device) continue;
+    if (std::string path = rebased_path(in_file_system, own.root, own.point); is_it(path)) {
+      return path;
+    }
+  }
+  return {};
+}
+
+std::string entry_path(const std::string& directory, const std::string& name) {
+  if (directory.empty()) return {};
+  return (directory == "/" ? "" : directory) + '/' + name;
+}
+
+}  // namespace
+
+std::optional<ViewedPath> ViewedPath::resolve(pid_t process, int root, std::string path,
+                                              bool follows_link) {
+  constexpr int most_links = 40;
+  for (int links = 0; links < most_links; ++links) {
+    path.erase(path.find_last_not_of('/') + 1);
+    const std::size_t slash = path.rfind('/');
+    if (slash == std::string::npos) return std::nullopt;
+    ViewedPath found;
+    found.process = process;
+    found.directory = open_directory_in(root, path.substr(0, slash + 1));
+    if (!found.directory.is_open()) return std::nullopt;
+    found.name = path.substr(slash + 1);
+    found.file.reset(
+        ::openat(found.directory.get(), found.name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+    if (!found.exists() && errno != ENOENT) return std::nullopt;
+    if (found.exists()) ::fstat(found.file.get(), &found.status);
+    if (!follows_link || !S_ISLNK(found.status.st_mode)) return found;
+    // Links in /proc/self would lead to the files of this process.
+    if (is_within(found.inside(), "/proc")) return std::nullopt;
+    const std::string target = link_target(descriptor_path(found.directory) + '/' + found.name);
+    path = target.starts_with('/') ? target : path.substr(0, slash + 1) + target;
+  }
+  return std::nullopt;
+}
+
+std::string ViewedPath::inside() const {
+  return entry_path(link_target(descriptor_path(directory)), name);
+}
+
+std::string ViewedPath::outside_entry() const {
+  return entry_path(outside_path(process, directory), name);
+}
+
+std::string ViewedPath::outside_file() const {
+  return outside_path(process, file);
+}
+
+bool is_read_only(const base::FileDescriptor& file) {
+  // Unlike statvfs, this usually needs no request to a file server. It ignores mounts for devices,
+  // FIFOs and sockets, as writes do.
+  if (::syscall(SYS_faccessat2, file.get(), "", W_OK, AT_EACCESS | AT_EMPTY_PATH) == 0)
+    return false;
+  struct statvfs status {};
+  return errno == EROFS ||
+         (::fstatvfs(file.get(), &status) == 0 && (status.f_flag & ST_RDONLY) != 0);
+}
+
+std::string mount_id_of(const base::FileDescriptor& file) {
+  struct statx status {};
+  ::statx(file.get(), "", AT_EMPTY_PATH | AT_STATX_DONT_SYNC, STATX_MNT_ID, &status);
+  return std::to_string(status.stx_mnt_id);
+}
+
+std::string descriptor_path(const base::FileDescriptor& file) {
+  return "/proc/self/fd/" + std::to_string(file.get());
+}
+
+}  // namespace nexa::isolation::native

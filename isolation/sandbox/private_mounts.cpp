@@ -1,0 +1,62 @@
+#include "isolation/sandbox/private_mounts.hpp"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <string>
+
+#include "base/os/posix_file.hpp"
+
+namespace nexa::isolation {
+namespace {
+
+/// The user and group of this process keep their numbers in its new user namespace.
+bool map_own_user(uid_t user, gid_t group) {
+  // The files of a process that may not be dumped belong to root.
+  const int dumpable = ::prctl(PR_GET_DUMPABLE);
+  if (dumpable == 0 && ::prctl(PR_SET_DUMPABLE, 1) != 0) return false;
+  const std::string users = std::to_string(user);
+  const std::string groups = std::to_string(group);
+  const auto write_map = [](const char* path, const std::string& text) {
+    const base::FileDescriptor file(::open(path, O_WRONLY | O_CLOEXEC));
+    return file.is_open() && ::write(file.get(), text.data(), text.size()) == std::ssize(text);
+  };
+  const bool is_done = write_map("/proc/self/setgroups", "deny") &&
+                       write_map("/proc/self/uid_map", users + ' ' + users + " 1") &&
+                       write_map("/proc/self/gid_map", groups + ' ' + groups + " 1");
+  const int reason = errno;
+  if (dumpable == 0) ::prctl(PR_SET_DUMPABLE, 0);
+  errno = reason;
+  return is_done;
+}
+
+}  // namespace
+
+bool enter_private_mounts() {
+  const uid_t user = ::geteuid();
+  const gid_t group = ::getegid();
+  if (::unshare(user == 0 ? CLONE_NEWNS : CLONE_NEWUSER | CLONE_NEWNS) != 0) return false;
+  if (user != 0 && !map_own_user(user, group)) return false;
+  return ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
+}
+
+// glibc has these calls and their flags only from 2.36.
+int copy_mount(int directory, const char* path, bool with_submounts) {
+  constexpr unsigned clone = 1;
+  constexpr unsigned recursive = 0x8000;
+  const unsigned flags =
+      clone | O_CLOEXEC | (*path == '\0' ? AT_EMPTY_PATH : 0U) | (with_submounts ? recursive : 0U);
+  return static_cast<int>(::syscall(SYS_open_tree, directory, path, flags));
+}
+
+bool attach_mount(int copy, const char* target) {
+  constexpr unsigned from_empty_path = 4;
+  return ::syscall(SYS_move_mount, copy, "", AT_FDCWD, target, from_empty_path) == 0;
+}
+
+}  // namespace nexa::isolation

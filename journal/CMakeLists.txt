@@ -1,0 +1,1 @@
+nexa_module(journal DEPENDS core ledger base LIBRARIES Threads::Threads)

@@ -1,0 +1,154 @@
+#include "journal/ledger_statement.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "base/os/byte_source.hpp"
+#include "base/os/line_reader.hpp"
+#include "journal/ledger_walk.hpp"
+
+namespace nexa::journal {
+namespace {
+
+using ledger::StatementEvent;
+using ledger::TransferKind;
+
+class StatementReader {
+ public:
+  StatementReader(std::string account, core::Time since) : account_(std::move(account)) {
+    read_.statement.from = since;
+    read_.statement.until = core::never;
+  }
+
+  void add(const LedgerLine& line) {
+    const core::Time time = line.entry.time;
+    if (const auto* const expired = std::get_if<ledger::PendingExpired>(&line.entry.body)) {
+      const auto open = open_.find(expired->pending);
+      if (open != open_.end()) resolve(open->second.transfer, StatementEvent::expired, time, {});
+      return;
+    }
+    const auto* const transfer = std::get_if<ledger::Transfer>(&line.entry.body);
+    if (transfer == nullptr) return;
+    switch (transfer->kind) {
+      case TransferKind::transfer:
+      case TransferKind::pending:
+        return begin(*transfer, line);
+      case TransferKind::post:
+        return resolve(*transfer, StatementEvent::posted, time, transfer->pending);
+      case TransferKind::void_:
+        return resolve(*transfer, StatementEvent::voided, time, transfer->pending);
+      case TransferKind::post_group:
+        return resolve_group(*transfer, StatementEvent::posted, time);
+      case TransferKind::void_group:
+        return resolve_group(*transfer, StatementEvent::voided, time);
+    }
+  }
+
+  FileStatement take() { return std::move(read_); }
+
+ private:
+  struct Open {
+    ledger::Transfer transfer;
+    ledger::StatementLine line;
+    std::uint64_t seq = 0;
+  };
+
+  void begin(const ledger::Transfer& transfer, const LedgerLine& from) {
+    if (from.debit != account_ && from.credit != account_) return;
+    ledger::StatementLine line;
+    line.time = from.entry.time;
+    line.transfer = transfer.id;
+    line.reason = transfer.reason;
+    line.is_debit = from.debit == account_;
+    line.other = ledger::AccountId{static_cast<std::uint32_t>(read_.others.size())};
+    const bool at_once = transfer.kind == TransferKind::transfer;
+    line.event = at_once ? StatementEvent::transferred : StatementEvent::reserved;
+    (at_once ? line.moved : line.reserved) = transfer.amount;
+    read_.others.emplace_back(line.is_debit ? from.credit : from.debit);
+    if (!at_once) open_[transfer.id] = {transfer, line, from.seq};
+    finish(line);
+  }
+
+  /// Without `pending`, it is `by` itself that ends.
+  void resolve(const ledger::Transfer& by, StatementEvent event, core::Time time,
+               ledger::TransferId pending) {
+    const auto open = open_.find(pending == ledger::TransferId{} ? by.id : pending);
+    if (open == open_.end()) return;
+    ledger::StatementLine line = open->second.line;
+    line.time = time;
+    line.event = event;
+    line.transfer = by.id;
+    line.pending = open->first;
+    line.reason = by.reason;
+    line.released = std::exchange(line.reserved, 0);
+    if (event == StatementEvent::posted) {
+      line.moved = by.kind == TransferKind::post ? by.amount : line.released;
+    }
+    open_.erase(open);
+    finish(line);
+  }
+
+  void resolve_group(const ledger::Transfer& by, StatementEvent event, core::Time time) {
+    std::vector<std::pair<std::uint64_t, ledger::TransferId>> members;
+    for (const auto& [id, open] : open_) {
+      if (open.transfer.group == by.group) members.emplace_back(open.seq, id);
+    }
+    std::sort(members.begin(), members.end());
+    for (const auto& [seq, id] : members) resolve(by, event, time, id);
+  }
+
+  void finish(ledger::StatementLine line) {
+    ledger::Statement& statement = read_.statement;
+    ledger::Account& sums = statement.closing;
+    ledger::Amount& pending = line.is_debit ? sums.debits_pending : sums.credits_pending;
+    (line.is_debit ? sums.debits_posted : sums.credits_posted) += line.moved;
+    pending = pending + line.reserved - line.released;
+    line.after = sums;
+    if (line.time < statement.from) {
+      statement.opening = sums;
+    } else {
+      statement.lines.push_back(line);
+    }
+  }
+
+  std::string account_;
+  std::map<ledger::TransferId, Open> open_;
+  FileStatement read_;
+};
+
+}  // namespace
+
+core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
+                                           const std::string& account, core::Time since) {
+  auto bytes = base::open_bytes(path);
+  if (!bytes) return bytes.error();
+  base::LineReader lines(std::move(*bytes), longest_ledger_line);
+  LedgerWalk walk(nullptr);
+  StatementReader reader(account, since);
+  std::string line;
+  while (walk.chain().size() < entries) {
+    const auto more = lines.next(line);
+    if (!more) return more.error();
+    if (!*more) line.clear();  // which is no entry
+    if (auto wrong = walk.add(line)) {
+      wrong->error.where.file = path;
+      return wrong->error;
+    }
+    reader.add(walk.line());
+  }
+  return reader.take();
+}
+
+core::Result<FileStatement> statement_of_lines(const std::vector<std::string>& lines,
+                                               const std::string& account, core::Time since) {
+  StatementReader reader(account, since);
+  LedgerLine parsed;
+  for (const std::string& line : lines) {
+    if (auto read = parse_ledger_line(line, parsed); !read) return read.error();
+    reader.add(parsed);
+  }
+  return reader.take();
+}
+
+}  // namespace nexa::journal

@@ -1,0 +1,28 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "core/result.hpp"
+#include "ledger/accounts/statement.hpp"
+
+namespace nexa::journal {
+
+/// A statement whose lines name the other account in `others`: `other` is an index into it.
+struct FileStatement {
+  ledger::Statement statement;
+  std::vector<std::string> others;
+};
+
+/// What `ledger::statement` gives for an account from `since` on, from the first `entries` lines of
+/// a ledger file. Takes one pass over the file, and memory for the account's open pending transfers
+/// and the result. Errors: `corrupt`, those of reading.
+core::Result<FileStatement> read_statement(const std::string& path, std::uint64_t entries,
+                                           const std::string& account, core::Time since);
+
+/// The same from those lines of a ledger that concern the account, in their order.
+core::Result<FileStatement> statement_of_lines(const std::vector<std::string>& lines,
+                                               const std::string& account, core::Time since);
+
+}  // namespace nexa::journal

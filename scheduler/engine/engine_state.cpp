@@ -1,0 +1,76 @@
+#include "scheduler/engine/engine_state.hpp"
+
+#include <algorithm>
+
+namespace nexa::scheduler {
+namespace {
+
+NodeChoice node_choice_of(const PolicySet& set) {
+  const bool chooses_nodes = set.backfill->plans_reservations() || set.backfill->slurm_settings();
+  if (!(set.spreads_work || set.draws_nodes) || chooses_nodes) return NodeChoice::packed;
+  const auto ignore_domains = [](const auto& policies) {
+    return std::all_of(policies.begin(), policies.end(),
+                       [](const auto& policy) { return policy->ignores_domains(); });
+  };
+  return ignore_domains(set.filters) && ignore_domains(set.scores) ? NodeChoice::pooled
+                                                                   : NodeChoice::spread;
+}
+
+}  // namespace
+
+bool EngineState::can_reload(const PolicySet& set) const {
+  return node_choice_of(set) == node_choice_of(policies);
+}
+
+EngineState::EngineState(PolicySet set)
+    : policies(std::move(set)),
+      cluster(preference_of(policies), policies.site, node_choice_of(policies),
+              policies.draws_nodes),
+      queue(*policies.order) {
+  if (cluster.spreads()) jobs_by_node.emplace();
+  if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);
+  if (policies.backfill->plans_reservations()) plan = std::make_unique<Plan>(cluster, jobs);
+  if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
+}
+
+void EngineState::reload(PolicySet set, core::Time now) {
+  policies = std::move(set);
+  cluster.prefer(preference_of(policies));
+  queue = OrderedQueue(*policies.order);
+  backfill_queue.reset();
+  if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);
+  plan.reset();
+  if (policies.backfill->plans_reservations()) plan = std::make_unique<Plan>(cluster, jobs);
+  slurm.reset();
+  if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
+  reservation.reset();
+  fresh_jobs.clear();
+  pinned_jobs.clear();
+  for (JobSlot slot = 0; slot < jobs.slot_limit(); ++slot) {
+    if (jobs[slot].phase == Phase::waiting) enqueue(slot, now);
+    if (slurm && jobs[slot].phase == Phase::running) slurm->note_running(slot, now);
+  }
+}
+
+void EngineState::enqueue(JobSlot slot, core::Time now) {
+  RequestClass& request_class = cluster.request_class(jobs[slot].request_class);
+  const std::uint32_t kind = cluster.scans_kinds() ? request_class.kind : RequestClass::mixed_kind;
+  queue.insert(slot, jobs[slot], now, kind);
+  if (backfill_queue) backfill_queue->insert(slot, jobs[slot], now, kind);
+  if (request_class.is_pinned()) {
+    pinned_jobs.push_back(slot);
+  } else if (cluster.pools()) {
+    cluster.note_waiting(request_class, jobs[slot].job.request.slots);
+  }
+  fresh_jobs.push_back(slot);
+  if (slurm) slurm->add(slot, now);
+}
+
+void EngineState::dequeue(JobSlot slot) {
+  queue.erase(slot);
+  std::erase(pinned_jobs, slot);
+  if (backfill_queue) backfill_queue->erase(slot);
+  if (slurm) slurm->remove(slot);
+}
+
+}  // namespace nexa::scheduler

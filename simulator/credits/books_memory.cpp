@@ -1,0 +1,52 @@
+// How the books of a large run forget what is final, so that memory follows the live jobs.
+
+#include <algorithm>
+
+#include "simulator/credits/books.hpp"
+
+namespace nexa::simulator {
+
+void Books::set_packing_threshold(std::size_t jobs) {
+  packing_threshold_ = jobs;
+  paymaster_.set_packing_threshold(jobs);
+  // Only a journal shows the names of accounts.
+  bank_.share_escrow(journals_.empty() && workload_.jobs.size() > jobs);
+}
+
+void Books::drop_final_jobs(const Population& population,
+                            std::span<const core::RequesterGroup> groups, core::Time now) {
+  const ledger::JobMoney& money = paymaster_.money();
+  std::vector<core::JobId> final_jobs;
+  for (const core::JobId id : money.known_jobs()) {
+    if (workload_.jobs[id.value].submit + setup_.dispute_window > now) break;
+    if (paymaster_.follows(id) || !paymaster_.is_final(id, now)) continue;
+    const ledger::JobRecord& job = *money.peek(id);
+    sum_job(job, population, groups);
+    if (!bank_.shares_escrow()) finished_escrows_.push_back(job.escrow);
+    final_jobs.push_back(id);
+  }
+  paymaster_.drop(final_jobs);
+}
+
+void Books::save_memory(const Population& population, std::span<const core::RequesterGroup> groups,
+                        core::Time now) {
+  constexpr std::size_t transfers_per_job = 8;
+  if (workload_.jobs.size() <= packing_threshold_) return;
+  const ledger::JobMoney& money = paymaster_.money();
+  if (money.job_count() > sweep_at_) {
+    drop_final_jobs(population, groups, now);
+    sweep_at_ = money.job_count() + std::max(packing_threshold_, money.job_count() / 8);
+  }
+  const ledger::Books& books = ledger_.books();
+  if (books.size() <= compact_at_) return;
+  sum_arbitrations(population, groups);
+  figures_.transfers += books.size();
+  std::sort(finished_escrows_.begin(), finished_escrows_.end());
+  ledger_.compact(finished_escrows_);
+  finished_escrows_.clear();
+  figures_.transfers -= books.size();
+  compact_at_ = books.size() + std::max<std::size_t>(transfers_per_job * packing_threshold_,
+                                                     (books.size() + books.names().count()) / 6);
+}
+
+}  // namespace nexa::simulator

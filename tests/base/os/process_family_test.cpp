@@ -1,0 +1,43 @@
+#include "base/os/process_family.hpp"
+
+#include <gtest/gtest.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <csignal>
+
+namespace nexa::base::process_family_test {
+namespace {
+
+// As of an executor that was killed while its sandbox began.
+TEST(ProcessFamily, OnlyTheNamedCommandOfASessionIsKilled) {
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::pipe(ends.data()), 0);
+  ::prctl(PR_SET_NAME, "left-behind");
+  const pid_t leader = ::fork();
+  ASSERT_GE(leader, 0);
+  if (leader == 0) {
+    ::setsid();
+    if (::fork() == 0) {
+      ::close(ends[0]);
+      ::pause();
+    }
+    ::_exit(0);
+  }
+  ::close(ends[1]);
+  ASSERT_EQ(::waitpid(leader, nullptr, 0), leader);
+  kill_in_session(leader, "another");
+  pollfd polled{ends[0], POLLIN, 0};
+  EXPECT_EQ(::poll(&polled, 1, 100), 0) << "it was killed under another name";
+  kill_in_session(leader, "left-behind");
+  // The pipe ends once nobody holds its other end any more.
+  char nothing = 0;
+  EXPECT_EQ(::read(ends[0], &nothing, 1), 0);
+  ::close(ends[0]);
+}
+
+}  // namespace
+}  // namespace nexa::base::process_family_test
