@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "coordinator/coordinator_state.hpp"
+#include "coordinator/members.hpp"
 #include "core/assert.hpp"
 #include "ledger/stored_fields.hpp"
 #include "scheduler/engine/engine_image.hpp"
@@ -14,8 +15,6 @@
 namespace nexa::core {
 
 // --- the engine, and what takes its place under Slurm
-
-NEXA_STORED(scheduler::NodeShare, nodes, slots_per_node);
 
 NEXA_STORED_BY_HAND(scheduler::JobRecord) {
   NEXA_STORE_ALL_BUT((request_class, pieces, avoid), job, arrival, ticket, cores, replica, phase,
@@ -48,10 +47,6 @@ NEXA_STORED_BY_HAND(coordinator::DelegatedQueue) {
 
 // --- the coordinator
 
-NEXA_STORED(coordinator::WantedReplica, replica, request, avoid, purpose);
-NEXA_STORED(coordinator::Task, id, replica, running, purpose);
-NEXA_STORED(coordinator::Place, replica, nodes, came_to_nothing);
-NEXA_STORED(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started);
 NEXA_STORED(coordinator::Restriction, unrestricted, next, node, since, until);
 NEXA_STORED(coordinator::Restrictions, by_task_, ends_, attempts_);
 NEXA_STORED(coordinator::Meetings::Partner, owner, meetings);
@@ -97,13 +92,6 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator) {
 
 // --- credits
 
-NEXA_STORED(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, speed_permille,
-            price_ppm, is_paid_by_time);
-NEXA_STORED(coordinator::JobDecision, outcome, why);
-NEXA_STORED(coordinator::PaidCopy, replica, node, trusted, after_verdict, booked, state, use,
-            was_alone, was_unusual, quality, valid_in_a_row, work);
-NEXA_STORED(coordinator::PaidJob, copies, decision, canonical, basis, unverified, family,
-            most_work);
 NEXA_STORED(coordinator::WorkMeter::Sample, partner, speed_ppm);
 NEXA_STORED(coordinator::WorkMeter::Node, speed_ppm, reference_work, own_time, was_alone, samples,
             paid, excess, unchecked);

@@ -17,8 +17,8 @@ namespace nexa::coordinator {
 
 /// Puts on record in a ledger what a validator decides, in the order of its decisions, so that
 /// whoever has the journal can judge its verdicts and draws again: verdicts, revisions,
-/// convictions, and the seeds of the audit lottery. docs/admin/auditing.md has the members of each
-/// note.
+/// convictions, and the seeds of the audit lottery. docs/reference/ledger.md has the members of
+/// each note.
 ///
 /// Costs a line of some 300 bytes and 100 more per replica for each verdict, and keeps the nodes of
 /// replicas: 64 bytes for each.

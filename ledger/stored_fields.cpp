@@ -95,30 +95,8 @@ NEXA_STORED(ledger::Contract, price, reward, max_replicas, fee, refunds, vesting
 
 // --- jobs
 
-NEXA_STORED(ledger::Usage, elapsed, core_time, gpu_time, gib_seconds);
-NEXA_STORED(ledger::Quote, replica, most, job);
 NEXA_STORED(ledger::JobTotals, held, reward, pending, fee, arbitration, refund, in_escrow,
             bounty_held, bounty_paid, bounty_returned, resolved);
-NEXA_STORED(ledger::PriceView, tier, work, usage);
-NEXA_STORED(ledger::RewardedJob, job, application, estimated_flop, bound_flop);
-NEXA_STORED(ledger::ReplicaReport, replica, outcome, tier, usage, progress, quality, version,
-            on_gpu, claimed_flops, valid_in_a_row, work, price_ppm, overrides_stream);
-NEXA_STORED(ledger::Arbitration, cost, arbiter);
-NEXA_STORED(ledger::StreamRate, micro_credits, seconds);
-NEXA_STORED(ledger::Stream::Terms, rate, most, grace);
-NEXA_STORED(ledger::Stream, terms_, start_, last_tick_, end_);
-NEXA_STORED(ledger::Partner, node, slots, all_slots, paid);
-NEXA_STORED(ledger::ReplicaMoney, node, reward, stream, stream_round, vouched, forfeited,
-            in_verdict, pending, paid, fee, report, partners);
-NEXA_STORED(ledger::BountyMoney, account, hold, held, posted, reward, node, pending, paid,
-            returned);
-NEXA_STORED(ledger::Dispute, by, bond, amount, deadline);
-NEXA_STORED(ledger::KnownVerdict::More, arbitrations, reports);
-NEXA_STORED(ledger::KnownVerdict, canonical, more);
-NEXA_STORED(ledger::PurseShare, account, hold, held, posted, returned);
-NEXA_STORED(ledger::Purses, shares_);
-NEXA_STORED(ledger::JobProgress, state, funded, round, purses, hold_end, settled_at, bounties,
-            replicas, verdict, dispute, arbitration);
 
 NEXA_STORED_BY_HAND(ledger::JobPlan) {
   NEXA_STORE_ALL_BUT((terms), contract, about, user, escrow, arbitration_reserve, quote, limits);
@@ -153,9 +131,6 @@ NEXA_STORED(ledger::NodeMoney, node, account, stake, convictions, round, locks, 
             convicted_for, slashed);
 NEXA_STORED(ledger::SponsorTerms, per_user, per_job, expiry);
 NEXA_STORED(ledger::Sponsors, terms_, committed_);
-NEXA_STORED(ledger::PendingReward, id, job, replica, node, amount, bounty);
-NEXA_STORED(ledger::VestingEntry, reward, latest, valid_needed, serial, next, previous, in_ready,
-            state, needs_word);
 NEXA_STORED(ledger::Vesting::Node::Waiting, valid_needed, reward, serial);
 NEXA_STORED(ledger::Vesting::Node, node, first, pending, valid, waiting);
 NEXA_STORED(ledger::Vesting::Timer, at, reward, serial);

@@ -4,6 +4,7 @@
 
 #include "core/storage/stored_fields.hpp"
 #include "ledger/accounts/ledger.hpp"
+#include "ledger/contracts/members.hpp"
 #include "ledger/credit_new.hpp"
 #include "ledger/escrow/job_money.hpp"
 #include "ledger/proofs/chain.hpp"
@@ -15,8 +16,6 @@ NEXA_STORED_BY_HAND(ledger::Ledger);
 NEXA_STORED_BY_HAND(ledger::Chain);
 NEXA_STORED_BY_HAND(ledger::JobMoney);
 NEXA_STORED_BY_HAND(ledger::JobTotals);
-NEXA_STORED_BY_HAND(ledger::Quote);
-NEXA_STORED_BY_HAND(ledger::Usage);
 NEXA_STORED_BY_HAND(std::shared_ptr<const ledger::PricePolicy>);
 NEXA_STORED_BY_HAND(std::shared_ptr<ledger::RewardPolicy>);
 NEXA_STORED_BY_HAND(ledger::credit_new::CreditNew);

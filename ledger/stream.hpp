@@ -67,9 +67,7 @@ class Stream {
 
  private:
   template <class>
-  friend struct core::Stored;
-  template <class>
-  friend struct core::Packed;
+  friend struct core::Members;
 
   Terms terms_;
   core::Time start_;

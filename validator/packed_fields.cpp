@@ -1,26 +1,9 @@
 #include "core/storage/packed_fields.hpp"
 
-#include "validator/job_book.hpp"
+#include "validator/members.hpp"
 
 namespace nexa::core {
 
-NEXA_PACKED(validator::Redundancy, policy, target_nresults, min_quorum, max_error_results,
-            max_total_results, max_success_results, delay_bound, distinct, host_class,
-            strict_quorum);
-NEXA_PACKED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_below,
-            cross_class_from, value);
-NEXA_PACKED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
-            judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
-            min_trust, machines_repeat, kept_off, aside, reviews, host_class, class_is_exhausted,
-            confined_to, symptom, weight, checks, against, node, more_nodes, deadline, digest);
-NEXA_PACKED(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged);
-NEXA_PACKED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
-            replicas, rules, value, comparator, job_class, submitter, program, control_of,
-            has_known_answer, audited, may_use_kept_off, audit_requested, replicated, drawn,
-            cross_checked, cross_counted, cross_mismatch, cross_suspected, open_to_newcomers,
-            may_use_suspects, arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed,
-            no_second_arbiter, results, arbiter_failures, errors, error_run, error_nodes,
-            host_class, draw, pairs, pairing, mixes_classes, confirmed_within_rounding);
 NEXA_PACKABLE(validator::JobRecord);
 
 }  // namespace nexa::core

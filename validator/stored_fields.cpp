@@ -14,11 +14,6 @@ NEXA_STORED(validator::Quarantine, node, until, why);
 NEXA_STORED(validator::ReplicaVerdict, replica, state, ground, against, class_number, domain,
             weight, trusted);
 NEXA_STORED(validator::ClassNote, pairing, learned_from, diverges, is_contradicted, skipped);
-NEXA_STORED(validator::Redundancy, policy, target_nresults, min_quorum, max_error_results,
-            max_total_results, max_success_results, delay_bound, distinct, host_class,
-            strict_quorum);
-NEXA_STORED(validator::Draw, epoch, job, replica, node, spot_check_below, audit_below,
-            cross_class_from, value);
 
 NEXA_STORED_BY_HAND(validator::Lottery) {
   NEXA_STORE_ALL_BUT((secret_, sha256_, seed_, key_, placement_key_), epoch_);
@@ -29,18 +24,6 @@ NEXA_STORED_BY_HAND(validator::Lottery) {
 
 // --- jobs
 
-NEXA_STORED(validator::ReplicaRecord, state, purpose, ground, placed, ended, has_result, votes,
-            judges, trusted, newcomer, kept_away, checked, struck, vested, looked_at, order,
-            min_trust, machines_repeat, weight, checks, against, node, more_nodes, deadline, digest,
-            kept_off, symptom, aside, reviews, host_class, class_is_exhausted, confined_to);
-NEXA_STORED(validator::PairRecord, a, b, equal, distance, is_rounding, is_unjudged);
-NEXA_STORED(validator::JobRecord, id, phase, dirty, reopened, failed, confirmed, rule, canonical,
-            replicas, rules, value, comparator, job_class, replicated, drawn, cross_checked,
-            cross_counted, cross_mismatch, cross_suspected, open_to_newcomers, may_use_suspects,
-            arbiter_drawn, no_arbiter, unplaceable, cancel_wanted, disputed, no_second_arbiter,
-            results, arbiter_failures, errors, error_run, error_nodes, host_class, draw, pairs,
-            submitter, program, control_of, has_known_answer, audited, may_use_kept_off,
-            audit_requested, pairing, mixes_classes, confirmed_within_rounding);
 NEXA_STORED(validator::JobHold, pins, vested_early);
 
 // Jobs keep their slots, by which others refer to them. Free slots are not stored.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "core/storage/stored_fields.hpp"
+#include "validator/members.hpp"
 #include "validator/validator.hpp"
 
 namespace nexa::core {
@@ -9,7 +10,6 @@ namespace nexa::core {
 NEXA_STORED_BY_HAND(validator::Validator);
 NEXA_STORED_BY_HAND(validator::Lottery);
 NEXA_STORED_BY_HAND(validator::Quarantine);
-NEXA_STORED_BY_HAND(validator::Redundancy);
 NEXA_STORED_BY_HAND(validator::ReplicaVerdict);
 
 }  // namespace nexa::core

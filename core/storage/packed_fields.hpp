@@ -15,30 +15,18 @@
 #include "core/containers/short_list.hpp"
 #include "core/credits.hpp"
 #include "core/ids.hpp"
-#include "core/storage/stored.hpp"
+#include "core/storage/members.hpp"
 #include "core/time.hpp"
 
 // The macros with which a module makes its types packable, inside `namespace nexa::core`.
-
-/// Lists the members of a type, in their order. An incomplete list does not compile.
-#define NEXA_PACKED(Type, ...)                        \
-  template <>                                         \
-  struct Packed<Type> {                               \
-    static void members(Type& object, auto visitor) { \
-      auto& [__VA_ARGS__] = object;                   \
-      visitor(__VA_ARGS__);                           \
-    }                                                 \
-  }
 
 /// Defines the codec of a record, after the lists of all types in it.
 #define NEXA_PACKABLE(Type) template struct RecordCodec<Type>
 
 namespace nexa::core {
 
-NEXA_PACKED(Interval, first, last);
-
 template <class First, class Second>
-struct Packed<std::pair<First, Second>> {
+struct Members<std::pair<First, Second>> {
   static void members(std::pair<First, Second>& pair, auto visitor) {
     visitor(pair.first, pair.second);
   }
@@ -70,8 +58,8 @@ class FieldWalker {
       if (!it.has_value()) it.emplace();
       walk(*it);
     } else {
-      Packed<T>::members(it, [&](auto&... own) {
-        Packed<T>::members(usual, [&](auto&... usual_ones) { (field(own, usual_ones), ...); });
+      Members<T>::members(it, [&](auto&... own) {
+        Members<T>::members(usual, [&](auto&... usual_ones) { (field(own, usual_ones), ...); });
       });
     }
   }

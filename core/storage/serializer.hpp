@@ -111,7 +111,11 @@ class Serializer {
       if (it.has_value()) item(*it);
     } else {
       const std::size_t outer = begin_record();
-      Stored<T>::fields(*this, it);
+      if constexpr (requires { Members<T>::store(*this, it); }) {
+        Members<T>::store(*this, it);
+      } else {
+        Stored<T>::fields(*this, it);
+      }
       end_record(outer);
     }
   }

@@ -11,8 +11,8 @@ struct Stored {
   static void fields(Serializer& serializer, T& stored);
 };
 
-/// The list of the members of `T` for a `PackedTable`; see `core/storage/packed_fields.hpp`.
+/// The list of all members of `T`, if it has one; see `core/storage/members.hpp`.
 template <class T>
-struct Packed;
+struct Members {};
 
 }  // namespace nexa::core

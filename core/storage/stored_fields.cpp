@@ -2,9 +2,6 @@
 
 namespace nexa::core {
 
-NEXA_STORED(FaultDomain, kind, id);
-NEXA_STORED(Interval, first, last);
-NEXA_STORED(Resources, cores, gpus, memory_kib);
 // nexad has no `Site`, to which `batch_class` and `group` refer.
 NEXA_STORED_BY_HAND(Request) {
   NEXA_STORE_ALL_BUT((batch_class), slots, per_slot, tiers, gpu_type, sharing, min_trust,
@@ -14,7 +11,6 @@ NEXA_STORED_BY_HAND(NodeSpec) {
   NEXA_STORE_ALL_BUT((group), tier, capacity, gpu_type, speed_permille, owner, site,
                      price_per_core_hour, trust_bucket, host_class, rack, gpu_memory_mib);
 }
-NEXA_STORED(Job, id, user, submit, time_limit, request);
 NEXA_STORED(VirtualMisbehaviour, fault, probability_ppm, group, delay, core);
 NEXA_STORED(VirtualNode, name, tier, owner, site, rack, host_class, capacity, gpu_type,
             gpu_memory_mib, speed_permille, price_per_core_hour, stake, capabilities, misbehaviour);

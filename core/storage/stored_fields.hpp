@@ -5,6 +5,7 @@
 #include "core/model/fault_domain.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
+#include "core/storage/members.hpp"
 #include "core/storage/serializer.hpp"
 
 // The macros with which a module lists its types for snapshots, inside `namespace nexa::core`. Each
@@ -34,23 +35,8 @@
   { [[maybe_unused]] auto& [__VA_ARGS__] = stored; } \
   static_assert(true)
 
-#define NEXA_STORE_MEMBERS(...) NEXA_RESCAN_64(NEXA_STORE_FIRST(__VA_ARGS__, )) static_assert(true)
-#define NEXA_STORE_FIRST(member, ...)       \
-  serializer.field(#member, stored.member); \
-  __VA_OPT__(NEXA_STORE_AGAIN NEXA_PARENTHESES(__VA_ARGS__))
-#define NEXA_STORE_AGAIN() NEXA_STORE_FIRST
-#define NEXA_PARENTHESES ()
-#define NEXA_UNWRAP(...) __VA_ARGS__
-#define NEXA_RESCAN_4(...) NEXA_UNWRAP(NEXA_UNWRAP(NEXA_UNWRAP(NEXA_UNWRAP(__VA_ARGS__))))
-#define NEXA_RESCAN_16(...) NEXA_RESCAN_4(NEXA_RESCAN_4(NEXA_RESCAN_4(NEXA_RESCAN_4(__VA_ARGS__))))
-#define NEXA_RESCAN_64(...) \
-  NEXA_RESCAN_16(NEXA_RESCAN_16(NEXA_RESCAN_16(NEXA_RESCAN_16(__VA_ARGS__))))
-
 namespace nexa::core {
 
-NEXA_STORED_BY_HAND(FaultDomain);
-NEXA_STORED_BY_HAND(Interval);
-NEXA_STORED_BY_HAND(Job);
 NEXA_STORED_BY_HAND(NodeSpec);
 NEXA_STORED_BY_HAND(Request);
 NEXA_STORED_BY_HAND(VirtualNode);

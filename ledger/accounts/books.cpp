@@ -7,7 +7,7 @@ namespace nexa::ledger {
 namespace {
 
 static_assert(sizeof(Record) == 64 && sizeof(Pending) == 32,
-              "what docs/concepts/ledger.md promises");
+              "the ledger keeps millions of these in memory");
 
 Record record_of(const Transfer& transfer, core::Time time) {
   return {.id = transfer.id,

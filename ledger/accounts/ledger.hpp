@@ -45,7 +45,7 @@ struct KnownTransfer {
 /// clock that jumps back does not take it back. It starts at the origin of `core::Time`.
 ///
 /// Source of the semantics: TigerBeetle, docs/reference and docs/coding. See
-/// docs/concepts/ledger.md.
+/// docs/reference/ledger.md.
 class Ledger {
  public:
   /// `table_key` protects the table of ids from users who choose ids to slow it down: a host gives

@@ -12,7 +12,7 @@ namespace nexa::ledger {
 /// Of several that apply the ledger answers with the first in this order: the chain (open), the
 /// id (zero, known, failed before), the form of the transfer, the state of the books.
 /// Source: TigerBeetle, docs/reference/requests/create_transfers.md, from which it differs where
-/// docs/concepts/ledger.md says so.
+/// docs/reference/ledger.md says so.
 enum class Status : std::uint8_t {
   booked,
   exists,

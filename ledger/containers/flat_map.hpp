@@ -62,7 +62,7 @@ class FlatMap {
 
  private:
   template <class>
-  friend struct core::Packed;
+  friend struct core::Members;
 
   template <class Entries>
   static auto place(Entries& entries, const Key& key) {

@@ -46,9 +46,7 @@ class Purses {
 
  private:
   template <class>
-  friend struct core::Stored;
-  template <class>
-  friend struct core::Packed;
+  friend struct core::Members;
 
   std::vector<PurseShare> shares_;
 };

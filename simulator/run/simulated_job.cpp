@@ -1,10 +1,10 @@
 #include "simulator/run/simulated_job.hpp"
 
+#include "coordinator/members.hpp"
 #include "core/storage/packed_fields.hpp"
 
 namespace nexa::core {
 
-NEXA_PACKED(scheduler::NodeShare, nodes, slots_per_node);
 NEXA_PACKED(simulator::Answer, value, deviation, structure, variant);
 NEXA_PACKED(simulator::SimulatedReplica, replica, node, run, answer, fate, handed_in, judged,
             purpose, start, end, nodes);
