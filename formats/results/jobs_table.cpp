@@ -3,7 +3,6 @@
 namespace nexa::formats::hdf5 {
 namespace {
 
-using core::JobOutcome;
 using core::JobState;
 using core::Result;
 using core::SelectedBy;
@@ -37,99 +36,97 @@ Names tier_names(const std::vector<std::string>& tiers) {
 
 }  // namespace
 
-Result<void> JobsTable::flush(bool all) {
-  return flush_columns(all, job_id_, number_, user_, workload_index_, submit_us_, start_us_,
-                       end_us_, wait_us_, time_limit_us_, state_, selected_by_, slots_, cores_,
-                       gpus_, cores_held_, tier_, node_class_, nodes_offset_, nodes_count_, first_,
-                       last_);
+void JobsTable::add_request_columns() {
+  rows_.number<std::uint32_t>({"job_id", "", "identifier of the job within the run"},
+                              [](const Row& row) { return row.outcome.id.value; });
+  rows_.number<std::uint32_t>(
+      {"number", "", "job number in the workload file"},
+      [](const Row& row) { return row.job != nullptr ? row.job->number : row.outcome.id.value; });
+  rows_.number<std::uint32_t>({"user", "", "user number in the workload file"}, [](const Row& row) {
+    return row.job != nullptr ? row.job->user : 0;
+  });
+  rows_.number<std::uint32_t>(
+      {"workload_index", "", "position in the workload, sorted by submission"},
+      [](const Row& row) { return row.outcome.workload_index; });
+  rows_.number<std::int64_t>(
+      {"submit_us", "us", "submission, since the first submission"},
+      [](const Row& row) { return row.outcome.submit.time_since_epoch().count(); });
+  rows_.number<std::int64_t>({"start_us", "us", "start; -1: never started"}, [](const Row& row) {
+    return row.outcome.started ? row.outcome.start.time_since_epoch().count() : -1;
+  });
+  rows_.number<std::int64_t>({"end_us", "us", "end; -1: never ended"}, [](const Row& row) {
+    return row.outcome.started && row.outcome.state != JobState::unfinished
+               ? row.outcome.end.time_since_epoch().count()
+               : -1;
+  });
+  rows_.number<std::int64_t>(
+      {"wait_us", "us", "start - submission; -1: never started"}, [](const Row& row) {
+        return row.outcome.started ? (row.outcome.start - row.outcome.submit).count() : -1;
+      });
+  rows_.number<std::int64_t>({"time_limit_us", "us", "requested time limit"},
+                             [](const Row& row) { return row.outcome.time_limit.count(); });
+  rows_.number<std::uint32_t>({"slots", "", "number of slots"},
+                              [](const Row& row) { return row.outcome.request.slots; });
+  rows_.number<std::uint64_t>({"cores", "cores", "requested cores"},
+                              [](const Row& row) { return row.outcome.request.cores(); });
+  rows_.number<std::uint32_t>({"gpus", "GPUs", "requested GPUs"}, [](const Row& row) {
+    return row.outcome.request.slots * row.outcome.request.per_slot.gpus;
+  });
 }
 
-Result<void> JobsTable::create_facts(const Handle& group, std::uint64_t chunk) {
-  Result<void> done;
-  const auto make = [&](auto& column, const char* name, const char* units, const char* text) {
-    if (done) done = column.create(group, {name, units, text}, chunk);
-  };
-  make(job_id_, "job_id", "", "identifier of the job within the run");
-  make(number_, "number", "", "job number in the workload file");
-  make(user_, "user", "", "user number in the workload file");
-  make(workload_index_, "workload_index", "", "position in the workload, sorted by submission");
-  make(submit_us_, "submit_us", "us", "submission, since the first submission");
-  make(start_us_, "start_us", "us", "start; -1: never started");
-  make(end_us_, "end_us", "us", "end; -1: never ended");
-  make(wait_us_, "wait_us", "us", "start - submission; -1: never started");
-  make(time_limit_us_, "time_limit_us", "us", "requested time limit");
-  make(slots_, "slots", "", "number of slots");
-  make(cores_, "cores", "cores", "requested cores");
-  make(gpus_, "gpus", "GPUs", "requested GPUs");
-  return done;
-}
-
-Result<void> JobsTable::create_results(const Handle& group, std::uint64_t chunk,
-                                       const std::vector<std::string>& tiers) {
-  Result<void> done;
-  const auto name = [&](Column<std::int8_t>& column, const ColumnText& text, const Names& names) {
-    if (done) done = column.create(group, text, chunk, enum_type(names));
-  };
-  name(state_, {"state", "", "final state of the job"}, state_names());
-  name(selected_by_, {"selected_by", "", "rule that started the job"}, selector_names());
-  name(tier_, {"tier", "", "lowest tier among its nodes"}, tier_names(tiers));
-  const auto make = [&](auto& column, const char* column_name, const char* units,
-                        const char* text) {
-    if (done) done = column.create(group, {column_name, units, text}, chunk);
-  };
-  make(cores_held_, "cores_held", "cores", "cores held by the allocation");
-  make(node_class_, "node_class", "", "row in /nodes of its first node; -1: never started");
-  make(nodes_offset_, "nodes_offset", "rows", "first of its rows in /allocations");
-  make(nodes_count_, "nodes_count", "rows", "number of its rows in /allocations");
-  return done;
+void JobsTable::add_result_columns(const std::vector<std::string>& tiers) {
+  rows_.choice("state", "final state of the job", enum_type(state_names()),
+               [](const Row& row) { return row.outcome.state; });
+  rows_.choice(
+      "selected_by", "rule that started the job", enum_type(selector_names()), [](const Row& row) {
+        return row.outcome.started ? static_cast<std::int8_t>(row.outcome.selected_by) : none;
+      });
+  rows_.choice(
+      "tier", "lowest tier among its nodes", enum_type(tier_names(tiers)), [](const Row& row) {
+        return row.outcome.started ? static_cast<std::int8_t>(row.outcome.tier.value) : none;
+      });
+  rows_.number<std::uint64_t>(
+      {"cores_held", "cores", "cores held by the allocation"},
+      [](const Row& row) { return row.outcome.started ? row.outcome.cores_held : 0; });
+  rows_.number<std::int32_t>(
+      {"node_class", "", "row in /nodes of its first node; -1: never started"}, [](const Row& row) {
+        return row.outcome.started ? static_cast<std::int32_t>(row.outcome.node_class) : none;
+      });
+  rows_.number<std::uint64_t>({"nodes_offset", "rows", "first of its rows in /allocations"},
+                              [](const Row& row) { return row.first_interval; });
+  rows_.number<std::uint32_t>({"nodes_count", "rows", "number of its rows in /allocations"},
+                              [](const Row& row) { return row.outcome.nodes.size(); });
 }
 
 Result<void> JobsTable::create(const Handle& file, std::span<const core::WorkloadJob> jobs,
                                const std::vector<std::string>& tiers) {
   jobs_ = jobs;
-  chunk_ = rows_per_chunk(jobs.size());
-  const Result<Handle> group = create_group(file, "jobs");
-  if (!group) return group.error();
-  Result<void> done = create_facts(*group, chunk_);
-  if (done) done = create_results(*group, chunk_, tiers);
-  if (!done) return done;
-  const Result<Handle> allocations = create_group(file, "allocations");
-  if (!allocations) return allocations.error();
-  done = first_.create(*allocations, {"first", "", "first node of the interval"}, chunk_);
-  if (!done) return done;
-  return last_.create(*allocations, {"last", "", "last node of the interval"}, chunk_);
+  rows_.create(file, "jobs", jobs.size());
+  add_request_columns();
+  add_result_columns(tiers);
+  if (!rows_.status()) return rows_.status();
+  allocations_.create(file, "allocations", jobs.size());
+  allocations_.number<std::uint32_t>({"first", "", "first node of the interval"},
+                                     &core::Interval::first);
+  allocations_.number<std::uint32_t>({"last", "", "last node of the interval"},
+                                     &core::Interval::last);
+  return allocations_.status();
 }
 
-Result<void> JobsTable::append(const JobOutcome& outcome) {
-  const bool started = outcome.started;
-  const bool ended = started && outcome.state != JobState::unfinished;
-  const bool known = outcome.workload_index < jobs_.size();
-  job_id_.push(outcome.id.value);
-  number_.push(known ? jobs_[outcome.workload_index].number : outcome.id.value);
-  user_.push(known ? jobs_[outcome.workload_index].user : 0);
-  workload_index_.push(outcome.workload_index);
-  submit_us_.push(outcome.submit.time_since_epoch().count());
-  start_us_.push(started ? outcome.start.time_since_epoch().count() : -1);
-  end_us_.push(ended ? outcome.end.time_since_epoch().count() : -1);
-  wait_us_.push(started ? (outcome.start - outcome.submit).count() : -1);
-  time_limit_us_.push(outcome.time_limit.count());
-  state_.push(static_cast<std::int8_t>(outcome.state));
-  selected_by_.push(started ? static_cast<std::int8_t>(outcome.selected_by) : none);
-  slots_.push(outcome.request.slots);
-  cores_.push(outcome.request.cores());
-  gpus_.push(outcome.request.slots * outcome.request.per_slot.gpus);
-  cores_held_.push(started ? outcome.cores_held : 0);
-  tier_.push(started ? static_cast<std::int8_t>(outcome.tier.value) : none);
-  node_class_.push(started ? static_cast<std::int32_t>(outcome.node_class) : none);
-  nodes_offset_.push(intervals_);
-  nodes_count_.push(static_cast<std::uint32_t>(outcome.nodes.size()));
+Result<void> JobsTable::append(const core::JobOutcome& outcome) {
+  const bool is_known = outcome.workload_index < jobs_.size();
+  Result<void> done =
+      rows_.append({outcome, is_known ? &jobs_[outcome.workload_index] : nullptr, intervals_});
   intervals_ += outcome.nodes.size();
   for (const core::Interval& interval : outcome.nodes) {
-    first_.push(interval.first);
-    last_.push(interval.last);
+    if (done) done = allocations_.append(interval);
   }
-  if (job_id_.pending() < chunk_ && first_.pending() < chunk_) return {};
-  return flush(false);
+  return done;
+}
+
+Result<void> JobsTable::flush() {
+  if (auto done = rows_.flush(); !done) return done;
+  return allocations_.flush();
 }
 
 }  // namespace nexa::formats::hdf5

@@ -8,7 +8,7 @@
 #include "core/model/outcome.hpp"
 #include "core/model/workload.hpp"
 #include "core/result.hpp"
-#include "formats/results/table.hpp"
+#include "formats/results/row_table.hpp"
 
 namespace nexa::formats::hdf5 {
 
@@ -18,23 +18,23 @@ class JobsTable {
   core::Result<void> create(const Handle& file, std::span<const core::WorkloadJob> jobs,
                             const std::vector<std::string>& tiers);
   core::Result<void> append(const core::JobOutcome& outcome);
-  /// Writes what is pending: whole chunks, or `all` at the end.
-  core::Result<void> flush(bool all);
+  /// At the end: writes the rows that are pending.
+  core::Result<void> flush();
 
  private:
-  core::Result<void> create_facts(const Handle& group, std::uint64_t chunk);
-  core::Result<void> create_results(const Handle& group, std::uint64_t chunk,
-                                    const std::vector<std::string>& tiers);
+  struct Row {
+    const core::JobOutcome& outcome;
+    const core::WorkloadJob* job;  ///< null if it is not of the workload
+    std::uint64_t first_interval;
+  };
+
+  void add_request_columns();
+  void add_result_columns(const std::vector<std::string>& tiers);
+
   std::span<const core::WorkloadJob> jobs_;
   std::uint64_t intervals_ = 0;
-  std::uint64_t chunk_ = chunk_rows;
-
-  Column<std::uint32_t> job_id_, number_, user_, workload_index_, slots_, gpus_, nodes_count_;
-  Column<std::int64_t> submit_us_, start_us_, end_us_, wait_us_, time_limit_us_;
-  Column<std::uint64_t> cores_, cores_held_, nodes_offset_;
-  Column<std::int8_t> state_, selected_by_, tier_;
-  Column<std::int32_t> node_class_;
-  Column<std::uint32_t> first_, last_;
+  RowTable<Row> rows_;
+  RowTable<core::Interval> allocations_;
 };
 
 }  // namespace nexa::formats::hdf5

@@ -13,12 +13,10 @@
 
 #include "base/os/atomic_file.hpp"
 #include "core/assert.hpp"
-#include "formats/results/identities_table.hpp"
 #include "formats/results/jobs_table.hpp"
 #include "formats/results/ledger_table.hpp"
-#include "formats/results/replicas_table.hpp"
 #include "formats/results/table.hpp"
-#include "formats/results/verdicts_table.hpp"
+#include "formats/results/validation_tables.hpp"
 
 namespace nexa::formats::hdf5 {
 namespace {
@@ -210,9 +208,9 @@ struct RunWriter::State {
   const Platform& platform;
   std::size_t job_count = 0;
   JobsTable jobs;
-  ReplicasTable replicas;
-  VerdictsTable verdicts;
-  IdentitiesTable identities;
+  RowTable<coordinator::ReplicaRecord> replicas;
+  RowTable<coordinator::VerdictRecord> verdicts;
+  RowTable<coordinator::IdentityRecord> identities;
   std::optional<LedgerTable> ledger;  ///< once there is something to write
   bool replicas_expected = false;
 
@@ -222,16 +220,16 @@ struct RunWriter::State {
   /// Writes what is pending in all tables, and closes them: the file is closed only when nothing in
   /// it is open.
   Result<void> close_tables() {
-    Result<void> done = jobs.flush(true);
-    if (done && replicas_expected) done = replicas.flush(true);
-    if (done && replicas_expected) done = verdicts.flush(true);
-    if (done && replicas_expected) done = identities.flush(true);
+    Result<void> done = jobs.flush();
+    if (done && replicas_expected) done = replicas.flush();
+    if (done && replicas_expected) done = verdicts.flush();
+    if (done && replicas_expected) done = identities.flush();
     if (done && ledger) done = ledger->finish(file);
     if (!done) return done;
     jobs = JobsTable();
-    replicas = ReplicasTable();
-    verdicts = VerdictsTable();
-    identities = IdentitiesTable();
+    replicas = {};
+    verdicts = {};
+    identities = {};
     ledger.reset();
     return done;
   }
@@ -291,10 +289,12 @@ Result<void> RunWriter::append(const core::JobOutcome& outcome) {
 Result<void> RunWriter::expect_replicas() {
   if (state_->failure) return *state_->failure;
   const Handle& file = state_->file;
-  Result<void> done = state_->replicas.create(file, state_->platform, state_->job_count);
-  if (done) done = state_->verdicts.create(file, state_->job_count);
-  if (done) done = state_->identities.create(file, state_->platform);
-  if (!done) return state_->fail(done.error());
+  state_->replicas = replicas_table(file, state_->platform, state_->job_count);
+  if (const auto& done = state_->replicas.status(); !done) return state_->fail(done.error());
+  state_->verdicts = verdicts_table(file, state_->job_count);
+  if (const auto& done = state_->verdicts.status(); !done) return state_->fail(done.error());
+  state_->identities = identities_table(file, state_->platform);
+  if (const auto& done = state_->identities.status(); !done) return state_->fail(done.error());
   state_->replicas_expected = true;
   return {};
 }

@@ -89,58 +89,6 @@ core::Result<void> append_rows(const Handle& column, const Handle& type, std::ui
 core::Result<void> write_strings(const Handle& group, const ColumnText& text,
                                  const std::vector<std::string>& rows);
 
-/// A column that grows by single values, a chunk at a time.
-template <class T>
-class Column {
- public:
-  /// `type` is an enumeration, or left out for plain numbers.
-  core::Result<void> create(const Handle& group, const ColumnText& text,
-                            std::uint64_t rows_per_chunk, core::Result<Handle> type) {
-    if (!type) return std::move(type).error();
-    type_ = std::move(*type);
-    core::Result<Handle> made = create_column(group, text, type_, rows_per_chunk);
-    if (!made) return std::move(made).error();
-    dataset_ = std::move(*made);
-    chunk_ = rows_per_chunk;
-    pending_.reserve(rows_per_chunk);
-    return {};
-  }
-  core::Result<void> create(const Handle& group, const ColumnText& text,
-                            std::uint64_t rows_per_chunk) {
-    return create(group, text, rows_per_chunk, scalar_type(scalar_of(T{})));
-  }
-
-  void push(T value) { pending_.push_back(value); }
-  [[nodiscard]] std::size_t pending() const { return pending_.size(); }
-
-  /// Writes the whole chunks that are pending, or, at the end, `all` rows: a chunk that is
-  /// written twice is compressed twice.
-  core::Result<void> flush(bool all) {
-    const std::uint64_t pending = pending_.size();
-    const std::uint64_t count = all ? pending : pending - pending % chunk_;
-    if (count == 0) return {};
-    core::Result<void> done = append_rows(dataset_, type_, written_, count, pending_.data());
-    written_ += count;
-    pending_.erase(pending_.begin(), pending_.begin() + static_cast<std::ptrdiff_t>(count));
-    return done;
-  }
-
- private:
-  Handle type_;
-  Handle dataset_;
-  std::vector<T> pending_;
-  std::uint64_t written_ = 0;
-  std::uint64_t chunk_ = chunk_rows;
-};
-
-/// Flushes the columns of a table, until one fails.
-template <class... Columns>
-core::Result<void> flush_columns(bool all, Columns&... columns) {
-  core::Result<void> done;
-  static_cast<void>((... && (done = columns.flush(all), done.has_value())));
-  return done;
-}
-
 /// Writes a whole column of numbers.
 template <class T>
 core::Result<void> write_column(const Handle& group, const ColumnText& text,
