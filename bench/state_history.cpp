@@ -12,6 +12,7 @@
 
 #include "base/crypto/sha256.hpp"
 #include "daemon/store/state_store.hpp"
+#include "protocol/key_names.hpp"
 
 namespace {
 
@@ -73,10 +74,10 @@ int main(int argc, char** argv) {
   must(store->found({.setup = setup, .secret = base::sha256("a benchmark")}, now));
   const daemon::Cluster& cluster = *store->cluster();
   const std::string& name = cluster.setup().name;
-  must(state.key("coordinator.key", daemon::coordinator_name(name)));
+  must(state.key("coordinator.key", protocol::coordinator_name(name)));
   must(state.key("ledger.key", name));
   for (const daemon::NodeRecord& node : cluster.nodes()) {
-    must(state.key("nodes/" + node.node.name + ".key", daemon::node_name(name, node.node.name)));
+    must(state.key("nodes/" + node.node.name + ".key", protocol::node_name(name, node.node.name)));
   }
   must(store->apply(daemon::CreditGranted{"alice", core::Credits::whole(1'000'000'000), "root"},
                     now));

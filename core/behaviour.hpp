@@ -13,7 +13,7 @@
 
 /// How nodes of a simulated platform behave, as a platform file says it. One plain record per kind,
 /// whose members are its knobs; `simulator/behaviour.hpp` acts on them. The names A1 to A29 are
-/// those of the attack table in docs/tuning/attack-models.md, where each kind is described.
+/// those of the attack table in docs/tuning/attacks.md, where each kind is described.
 ///
 /// Rates and shares are integers in millionths (`_ppm`), because they decide something.
 namespace nexa::core {

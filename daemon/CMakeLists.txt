@@ -1,10 +1,11 @@
 add_subdirectory(state)
+add_subdirectory(log)
 
-# The program is main.cpp; the rest is a library, so that tests and `nexa` can link it.
+# The program is main.cpp; the rest is a library, so that tests can link it.
 nexa_module(daemon DEPENDS core tier ledger validator scheduler coordinator base journal formats
-  isolation verify protocol worker daemon_state EXCEPT main.cpp state/
+  isolation verify protocol worker daemon_state daemon_log EXCEPT main.cpp state/ log/
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt spdlog::spdlog
-            Threads::Threads nexa_build_info Boost::headers nexa::prometheus)
+            Threads::Threads nexa_build_info Boost::headers)
 set_source_files_properties(http/request_parser.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 include(embed)
 nexa_embed(nexa_daemon web/dist/dashboard.html dashboard_html)

@@ -6,17 +6,15 @@
 #include <cstdint>
 #include <cstdio>
 
-#include "base/crypto/secrets.hpp"
 #include "base/os/read_file.hpp"
 #include "daemon/api/relay.hpp"
-#include "daemon/backend/executors.hpp"
 #include "daemon/verify/examination.hpp"
+#include "daemon/verify/examiners.hpp"
 #include "daemon/verify/result_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "protocol/replica_task.hpp"
-#include "worker/executor.hpp"
+#include "worker/child_main.hpp"
 #include "worker/replica_folder.hpp"
-#include "worker/sandbox_trial.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -38,14 +36,6 @@ constexpr rlim_t most_examiner_memory = std::uint64_t{16} << 30;
 #endif
 
 constexpr int examiner_niceness = 10;
-
-int run_sandbox_trial(const std::string& folder) {
-  base::protect_secrets();
-  const auto done = worker::try_sandbox(folder);
-  if (done) return 0;
-  std::fprintf(stderr, "%s\n%s\n", done.error().message.c_str(), done.error().hint.c_str());
-  return 1;
-}
 
 int run_examiner(const std::string& folder) {
   // What strangers have made may be made to break a reader, or to keep it busy for ever.
@@ -93,11 +83,9 @@ int run_examiner(const std::string& folder) {
 }  // namespace
 
 std::optional<int> run_child(std::string_view mode, const std::string& folder) {
-  if (mode == worker::execute_replica_mode) return worker::run_executor(folder);
   if (mode == examine_result_mode) return run_examiner(folder);
-  if (mode == worker::try_sandbox_mode) return run_sandbox_trial(folder);
   if (mode == relay_mode) return run_relay(folder);
-  return std::nullopt;
+  return worker::run_child(mode, folder);
 }
 
 }  // namespace nexa::daemon

@@ -1,31 +1,60 @@
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
-
-#include "core/result.hpp"
-#include "daemon/http/http_options.hpp"
+#include "daemon/api/api.hpp"
+#include "daemon/backend/backends.hpp"
+#include "daemon/events/event_sink.hpp"
+#include "daemon/events/keys.hpp"
+#include "daemon/tasks/task_builder.hpp"
+#include "daemon/verify/verifier.hpp"
 
 namespace nexa::daemon {
 
-struct DaemonOptions {
-  std::string state;     ///< folder
-  std::string socket;    ///< path
-  std::string cluster;   ///< file
-  bool for_one = false;  ///< of `nexa run`: for its own user alone, and no longer than that
-  std::string program;   ///< nexad itself, for executors
+struct ClusterOptions {
+  std::string state;  ///< directory
+  formats::ClusterText setup;
+  std::string setup_file;  ///< name of the cluster file, for messages
+  std::string program;     ///< that runs executors: nexad itself
+  std::string version;
+  bool is_private = false;  ///< started by `nexa run`, for its user alone
   bool replace_lost_keys = false;
-  HttpOptions http{};
-  std::string database{};  ///< a PostgreSQL URI; empty: SQLite
-  bool rebuild_database = false;
+  Backends::ServeUser serve_user{};
 };
 
-/// All that is wrong with a cluster file, each with its place; empty where nothing is, or where the
-/// file cannot be read.
-std::string faults_of_cluster_file(const std::string& path, const std::string& state);
+/// Owns and connects the parts of a running cluster. Each part receives only those that it uses.
+class Daemon {
+ public:
+  /// Opens or initializes the cluster of a state directory, restores its state, and takes over the
+  /// replicas of an earlier process. `poller` must outlive the result. Errors: `conflict` if
+  /// another nexad has the directory; `corrupt` if the event log replays to other decisions or
+  /// ledger entries than it records; those of `Cluster::accepts` and of the parts.
+  static core::Result<std::unique_ptr<Daemon>> open(const ClusterOptions& options,
+                                                    base::Poller& poller);
 
-/// Runs the daemon until it is asked to stop (SIGTERM, SIGINT, `daemon.stop`); SIGHUP reads the
-/// cluster's file again. What runs then goes on, and is found again by the next daemon. Errors:
-/// those of opening state and socket; `io` where the journal cannot be written any more.
-core::Result<void> run_daemon(const DaemonOptions& options);
+  [[nodiscard]] EventSink& events() { return events_; }
+  [[nodiscard]] const TaskBuilder& tasks() const { return tasks_; }
+  [[nodiscard]] Backends& backends() { return *backends_; }
+  [[nodiscard]] ApiParts api_parts() { return {events_, keys_, tasks_, *backends_}; }
+
+  /// Switches to a cluster file that `Cluster::accepts`.
+  core::Result<void> change_setup(const formats::ClusterText& setup);
+  /// Does what is due. The next commit runs its side effects.
+  void advance();
+  [[nodiscard]] std::optional<core::Duration> until_next_event() const;
+
+ private:
+  Daemon(const ClusterOptions& options, base::Poller& poller, StateFolder state,
+         std::unique_ptr<StateStore> store, base::ContentCache cache, Keys keys);
+  core::Result<void> recover(const ClusterOptions& options, base::Poller& poller);
+
+  EventSink events_;
+  Keys keys_;
+  TaskBuilder tasks_;
+  worker::ForkServer fork_server_;
+  Verifier verifier_;
+  std::unique_ptr<Backends> backends_;
+};
 
 }  // namespace nexa::daemon

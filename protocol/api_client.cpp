@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/net/tls.hpp"
+#include "base/text/json_members.hpp"
 #include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
 #include "protocol/credentials.hpp"
@@ -105,13 +106,9 @@ Result<std::unique_ptr<ApiClient>> ApiClient::create(const ApiServer& server, Au
 }
 
 core::Error ApiClient::error_in(const Json& problem) {
-  const auto text = [&](const char* name) {
-    const auto found = problem.find(name);
-    return found != problem.end() && found->is_string() ? found->get<std::string>() : std::string();
-  };
-  pointer_ = text("pointer");
-  if (const auto code = core::error_code_of(text("code"))) {
-    return make_error(*code, text("detail"), text("hint"));
+  pointer_ = base::text_in(problem, "pointer");
+  if (const auto code = core::error_code_of(base::text_in(problem, "code"))) {
+    return make_error(*code, base::text_in(problem, "detail"), base::text_in(problem, "hint"));
   }
   return make_error(ErrorCode::unreachable, fmt::format("the server answered HTTP {}", status_),
                     "check that the URL is that of nexad");

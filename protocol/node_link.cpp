@@ -10,6 +10,7 @@
 
 #include "base/text/hex.hpp"
 #include "base/text/json_fields.hpp"
+#include "base/text/json_members.hpp"
 #include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
 
@@ -49,14 +50,11 @@ std::optional<base::Signature> signature_of(std::string_view hex) {
 
 core::Error error_of(const Json& message) {
   const auto error = message.find("error");
-  const auto text = [&](const char* name) {
-    const auto found = error->find(name);
-    return found != error->end() && found->is_string() ? found->get<std::string>() : std::string();
-  };
   if (!error->is_object())
     return make_error(ErrorCode::corrupt, "the peer reported an unspecified error");
-  return make_error(core::error_code_of(text("code")).value_or(ErrorCode::internal),
-                    text("message"), text("hint"));
+  return make_error(
+      core::error_code_of(base::text_in(*error, "code")).value_or(ErrorCode::internal),
+      base::text_in(*error, "message"), base::text_in(*error, "hint"));
 }
 
 /// What a node has a credential made for. It names the address that was called, so that nobody who

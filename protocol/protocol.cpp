@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text/json_members.hpp"
 #include "base/text/strict_json.hpp"
 #include "core/error_names.hpp"
 
@@ -49,20 +50,15 @@ Result<std::uint64_t> id_of(const Json& document, const char* what) {
   return id->get<std::uint64_t>();
 }
 
-std::string text_of(const Json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
-}
-
 std::string line_of(const Json& document) {
   return document.dump(-1, ' ', false, Json::error_handler_t::replace) + '\n';
 }
 
 CallError call_error_of(const Json& object) {
-  const auto code = core::error_code_of(text_of(object, "code"));
-  return {.error = make_error(code.value_or(ErrorCode::internal), text_of(object, "message"),
-                              text_of(object, "hint")),
-          .pointer = text_of(object, "pointer")};
+  const auto code = core::error_code_of(base::text_in(object, "code"));
+  return {.error = make_error(code.value_or(ErrorCode::internal), base::text_in(object, "message"),
+                              base::text_in(object, "hint")),
+          .pointer = base::text_in(object, "pointer")};
 }
 
 }  // namespace

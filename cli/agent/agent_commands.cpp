@@ -19,7 +19,7 @@
 #include "cli/common/machine_nodes.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
-#include "daemon/child_main.hpp"
+#include "worker/child_main.hpp"
 #include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"
 
@@ -172,7 +172,7 @@ Result<void> try_agent_sandbox(const worker::AgentHome& home) {
 std::optional<int> run_agent_helper(int argc, char** argv) {
   if (argc != 3) return std::nullopt;
   if (argv[1] == worker::fork_server_mode)
-    return worker::serve_forks(argc, argv, daemon::run_child);
+    return worker::serve_forks(argc, argv, worker::run_child);
   if (argv[1] != worker::execute_replica_mode) return std::nullopt;
   ::closefrom(STDERR_FILENO + 1);  // libcurl's sockets
   return worker::run_executor(argv[2]);

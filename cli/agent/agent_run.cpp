@@ -11,6 +11,7 @@
 
 #include "base/crypto/key_file.hpp"
 #include "base/crypto/secrets.hpp"
+#include "base/metrics/metric_sheet.hpp"
 #include "base/os/atomic_file.hpp"
 #include "base/os/read_file.hpp"
 #include "base/text/values.hpp"
@@ -19,7 +20,6 @@
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
-#include "daemon/metric_sheet.hpp"
 #include "worker/agent/agent.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -27,7 +27,7 @@ namespace nexa::cli {
 namespace {
 
 std::string agent_metrics(const Answered& status) {
-  daemon::MetricSheet sheet;
+  base::MetricSheet sheet;
   const auto count = [&](const char* name) {
     return static_cast<double>(number_in(status, name).value_or(0));
   };

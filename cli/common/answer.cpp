@@ -81,29 +81,6 @@ std::string time_cell(const Answered& object, const char* name) {
   return time ? local_text(*time) : "-";
 }
 
-std::string text_in(const Answered& object, const char* name) {
-  const Answered& value = member(object, name);
-  return value.is_string() ? value.get<std::string>() : std::string();
-}
-
-std::optional<std::int64_t> number_in(const Answered& object, const char* name) {
-  const Answered& value = member(object, name);
-  if (!value.is_number_integer()) return std::nullopt;
-  return value.get<std::int64_t>();
-}
-
-bool flag_in(const Answered& object, const char* name) {
-  const Answered& value = member(object, name);
-  return value.is_boolean() && value.get<bool>();
-}
-
-const Answered& member(const Answered& object, const char* name) {
-  static const Answered nothing;
-  if (!object.is_object()) return nothing;
-  const auto found = object.find(name);
-  return found == object.end() ? nothing : *found;
-}
-
 Answered rows_in(const Answered& object, const char* name) {
   Answered rows = Answered::array();
   const Answered& list = member(object, name);

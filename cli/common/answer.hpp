@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text/json_members.hpp"
 #include "cli/common/command.hpp"
 #include "core/result.hpp"
 
@@ -25,12 +26,11 @@ std::string cell(const Answered& object, const char* name);
 /// Microseconds since the Unix epoch as local time with its offset; `-` where it is missing.
 std::string time_cell(const Answered& object, const char* name);
 
-/// Empty where the member is missing or of another kind.
-std::string text_in(const Answered& object, const char* name);
-std::optional<std::int64_t> number_in(const Answered& object, const char* name);
-bool flag_in(const Answered& object, const char* name);
-/// The member; null where it is missing.
-const Answered& member(const Answered& object, const char* name);
+using base::flag_in;
+using base::member;
+using base::number_in;
+using base::text_in;
+
 /// The objects of an array; an empty array where it is missing.
 Answered rows_in(const Answered& object, const char* name);
 

@@ -31,7 +31,7 @@ void add_socket_option(CLI::App& command, std::string& socket);
 /// Adds `--socket PATH` and `--state DIR` to a command that asks about what has happened.
 void add_daemon_options(CLI::App& command, DaemonChoice& choice);
 
-/// Where nexad is looked for, as `daemon::Client::connect` wants it: what was given, else
+/// Where nexad is looked for, as `protocol::Client::connect` wants it: what was given, else
 /// $NEXA_SOCKET, else /run/nexad/socket or /etc/nexapod/client.yaml where one of them is there,
 /// else $XDG_RUNTIME_DIR/nexad/socket.
 std::string socket_path(const std::string& given);

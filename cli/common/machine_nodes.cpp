@@ -13,7 +13,7 @@
 #include <system_error>
 
 #include "base/os/read_file.hpp"
-#include "daemon/state/job_plan.hpp"
+#include "core/model/job_request.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "tier/catalog.hpp"
 
@@ -103,7 +103,7 @@ std::string with_machine_nodes(const std::string& cluster, const core::JobDescri
   const std::string base = without_sized_nodes(cluster);
   const auto decoded = decoded_default_cluster(base);
   if (!decoded) return cluster;
-  core::Resources wanted = daemon::request_of(job).per_slot;
+  core::Resources wanted = core::request_of(job).per_slot;
   wanted.gpus = 0;
   bool fits = false;
   std::uint32_t cores = 0;

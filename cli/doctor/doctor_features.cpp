@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/os/run_program.hpp"
+#include "cli/common/slurm_features.hpp"
 #include "cli/doctor/doctor_slurm_conf.hpp"
-#include "cli/node/slurm_features.hpp"
 
 namespace nexa::cli {
 namespace {

@@ -28,8 +28,8 @@
 #include "cli/ledger/signing.hpp"
 #include "cli/node/node_join_registration.hpp"
 #include "cli/node/node_measure.hpp"
-#include "daemon/store/state_folder.hpp"
 #include "formats/config/node_link_file.hpp"
+#include "protocol/key_names.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -133,7 +133,7 @@ Result<std::string> make_files(const JoinArguments& arguments, const std::string
   const auto settings = settle(arguments, node);
   if (!settings) return settings.error();
   const std::string& key_file = settings->link.key;
-  const std::string name = daemon::node_name(arguments.cluster, node);
+  const std::string name = protocol::node_name(arguments.cluster, node);
   auto key = known_key(key_file, name, options);
   if (!key) return key.error();
   // Root alone may change what is made, and everybody may read the settings.

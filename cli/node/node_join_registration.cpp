@@ -11,7 +11,7 @@
 
 #include "base/text/values.hpp"
 #include "base/yaml/codec.hpp"
-#include "cli/node/slurm_features.hpp"
+#include "cli/common/slurm_features.hpp"
 #include "tier/gpu_class.hpp"
 
 namespace nexa::cli {

@@ -14,7 +14,7 @@
 #include "cli/common/errors.hpp"
 #include "cli/sim/replay_explain.hpp"
 #include "core/bytes/digest.hpp"
-#include "daemon/store/fact_replay.hpp"
+#include "experiment/replay/daemon_replay.hpp"
 #include "experiment/replay/job_history.hpp"
 #include "experiment/replay/replay.hpp"
 
@@ -133,19 +133,16 @@ int run_explain(const ReplayArguments& arguments, const GlobalOptions& options) 
 
 /// The journal of a daemon, whose cluster decides again on what really happened.
 int run_fact_replay(const std::string& path, const GlobalOptions& options) {
-  const auto replayed = daemon::replay_facts(path);
+  const auto replayed = experiment::replay_daemon_log(path);
   if (!replayed) return report_error(replayed.error(), options);
-  const daemon::Cluster& cluster = *replayed->cluster;
-  std::size_t jobs = 0;
-  cluster.for_each_job([&jobs](const daemon::JobRecord&) { ++jobs; });
   if (options.json) {
     Json document{{"schema", "nexa.fact_replay/1"},
                   {"identical", !replayed->divergence.has_value()},
-                  {"cluster", cluster.setup().name},
-                  {"facts", replayed->facts},
-                  {"jobs", jobs},
-                  {"decisions", core::to_hex(cluster.decisions())},
-                  {"ledger_entries", cluster.entries()}};
+                  {"cluster", replayed->cluster},
+                  {"facts", replayed->events},
+                  {"jobs", replayed->jobs},
+                  {"decisions", core::to_hex(replayed->decisions)},
+                  {"ledger_entries", replayed->ledger_entries}};
     document["divergence"] = Json();
     if (replayed->divergence) {
       document["divergence"] = {{"line", replayed->divergence->line},
@@ -156,16 +153,16 @@ int run_fact_replay(const std::string& path, const GlobalOptions& options) {
     base::print(fmt::format("{}:{}: the recorded {} differ from the replayed ones\n", path,
                             replayed->divergence->line, replayed->divergence->what));
   } else {
-    base::print(fmt::format("identical: {}, {}, {}, decisions {}\n",
-                            base::counted(replayed->facts, "event"), base::counted(jobs, "job"),
-                            base::counted(cluster.entries(), "ledger line"),
-                            core::to_hex(cluster.decisions())));
+    base::print(fmt::format(
+        "identical: {}, {}, {}, decisions {}\n", base::counted(replayed->events, "event"),
+        base::counted(replayed->jobs, "job"),
+        base::counted(replayed->ledger_entries, "ledger line"), core::to_hex(replayed->decisions)));
   }
   return replayed->divergence ? exit_failed : exit_done;
 }
 
 int run_replay(const std::string& path, const GlobalOptions& options) {
-  if (daemon::is_fact_log(path)) return run_fact_replay(path, options);
+  if (experiment::is_daemon_log(path)) return run_fact_replay(path, options);
   const auto result = experiment::replay(path);
   if (!result) return report_error(result.error(), options);
   const std::string text = options.json ? to_json(*result) : to_text(*result, path);

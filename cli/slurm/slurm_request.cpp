@@ -14,7 +14,7 @@
 
 #include "base/text/values.hpp"
 #include "base/tree/output_tree.hpp"
-#include "daemon/state/job_plan.hpp"
+#include "core/model/job_request.hpp"
 #include "isolation/native/stage.hpp"
 #include "isolation/native/view.hpp"
 
@@ -224,7 +224,7 @@ std::optional<core::Duration> time_limit_of_job(const SlurmJob& job) {
   constexpr std::chrono::days unlimited{365};
   const auto limit = base::parse_duration(job.time_limit);
   if (!limit || *limit == unlimited) return std::nullopt;
-  return job.is_native ? *limit : without_overhead(*limit, daemon::hand_over_time);
+  return job.is_native ? *limit : without_overhead(*limit, core::hand_over_time);
 }
 
 /// Who asks for N replicas gets N, whatever the cluster does else; most of them have to agree.

@@ -13,7 +13,7 @@ enum class CommitReveal : std::uint8_t {
 
 /// The defences of a coordinator, each of which an experiment may switch off to show that the
 /// attack that it stops works without it. All are on by default. The names A1 to A31 are those of
-/// the attack table in docs/tuning/attack-models.md.
+/// the attack table in docs/tuning/attacks.md.
 struct Defences {
   CommitReveal commit_reveal = CommitReveal::salted;  ///< A4
   bool output_header = true;     ///< A2, A18: output and attestation must name this execution

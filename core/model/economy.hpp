@@ -9,7 +9,7 @@ namespace nexa::core {
 
 /// What providers of a simulated platform reckon with. Source of the terms: validation of
 /// volunteered work as a game with reward r, cost c, stake S, withheld pay V and audit probability
-/// p; see docs/tuning/attack-models.md.
+/// p; see docs/tuning/attacks.md.
 struct Economy {
   Duration review_every = seconds(86'400);  ///< each provider reckons at this interval
   Credits cost_per_core_hour{};             ///< of computing; saved by who does not compute

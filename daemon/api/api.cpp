@@ -36,50 +36,54 @@ std::string user_name(uid_t user) {
 
 }  // namespace
 
-Api::Api(base::Poller& poller, Host& host, base::Workers& workers,
+Api::Api(base::Poller& poller, const ApiParts& parts, base::Workers& workers,
          std::unique_ptr<InputCopies> input_copies)
     : poller_(poller),
-      host_(host),
+      parts_(parts),
       workers_(workers),
       input_copies_(std::move(input_copies)),
-      input_owners_(host.history()),
+      input_owners_(parts.events.history()),
       own_user_(user_name(::geteuid())) {
-  for (const auto& [id, job] : host_.cluster().jobs()) {
+  for (const auto& [id, job] : parts_.events.cluster().jobs()) {
     for (const core::JobInput& input : job.description.inputs) {
       if (input.sha256) input_owners_.note(job.user, *input.sha256);
     }
   }
-  host.on_job_changed([this](core::JobId job) { job_changed(job); });
+  parts.events.on_job_changed([this](core::JobId job) { job_changed(job); });
 }
 
-core::Result<std::unique_ptr<Api>> Api::create(base::Poller& poller, Host& host,
+core::Result<std::unique_ptr<Api>> Api::create(base::Poller& poller, const ApiParts& parts,
                                                base::Workers& workers,
                                                const DatabaseOptions& database) {
-  auto copies = InputCopies::create(poller, host.cache());
+  auto copies = InputCopies::create(poller, parts.tasks.cache());
   if (!copies) return copies.error();
-  auto lists = ListIndex::create(poller, host, workers, database);
+  auto lists =
+      ListIndex::create(poller, parts.events, parts.keys, parts.backends, workers, database);
   if (!lists) return lists.error();
-  std::unique_ptr<Api> api(new Api(poller, host, workers, std::move(*copies)));
+  std::unique_ptr<Api> api(new Api(poller, parts, workers, std::move(*copies)));
   api->lists_ = std::move(*lists);
   return api;
 }
 
 core::Result<AgentUploads*> Api::uploads() {
   if (uploads_) return uploads_.get();
-  auto opened = AgentUploads::open(poller_, host_.state().uploads());
+  auto opened = AgentUploads::open(poller_, parts_.events.state().uploads());
   if (!opened) return opened.error();
   uploads_ = std::move(*opened);
   return uploads_.get();
 }
 
 Api::~Api() {
-  host_.on_job_changed({});
+  parts_.events.on_job_changed({});
 }
 
 void Api::serve(std::string_view name, Caller caller, nlohmann::ordered_json params,
                 base::FileDescriptor body, std::shared_ptr<Responder> responder, bool awaits_body) {
   serve_call(name, {.api = *this,
-                    .host = host_,
+                    .events = parts_.events,
+                    .keys = parts_.keys,
+                    .tasks = parts_.tasks,
+                    .backends = parts_.backends,
                     .workers = workers_,
                     .caller = std::move(caller),
                     .params = std::move(params),
@@ -96,7 +100,7 @@ Caller Api::caller_of(std::uint32_t uid) const {
 }
 
 bool Api::is_administrator(const std::string& user) const {
-  const auto& named = host_.cluster().setup().administrators;
+  const auto& named = parts_.events.cluster().setup().administrators;
   return user == "root" || user == own_user_ ||
          std::find(named.begin(), named.end(), user) != named.end();
 }
@@ -111,8 +115,8 @@ void Api::wait_for(const Call& call, std::vector<core::JobId> jobs) {
   Waiting waiting{call.responder, std::move(jobs), {}, {}};
   waiting.asked_for.insert(waiting.jobs.begin(), waiting.jobs.end());
   for (const core::JobId id : waiting.jobs) {
-    const JobRecord& job = *host_.cluster().find(id);
-    waiting.responder->send_event(progress_json(host_.cluster(), job));
+    const JobRecord& job = *parts_.events.cluster().find(id);
+    waiting.responder->send_event(progress_json(parts_.events.cluster(), job));
     if (!job.decided) waiting.undecided.insert(id);
   }
   if (waiting.undecided.empty()) {
@@ -125,7 +129,7 @@ void Api::wait_for(const Call& call, std::vector<core::JobId> jobs) {
 void Api::answer(const Waiting& waiting) {
   nlohmann::ordered_json list = nlohmann::ordered_json::array();
   for (const core::JobId id : waiting.jobs) {
-    const JobRecord& job = *host_.cluster().find(id);
+    const JobRecord& job = *parts_.events.cluster().find(id);
     list.push_back({{"job", id.value},
                     {"state", to_text(job.phase())},
                     {"outcome", validator::to_text(job.decided->outcome)}});
@@ -137,13 +141,13 @@ void Api::answer(const Waiting& waiting) {
 }
 
 void Api::job_changed(core::JobId id) {
-  const JobRecord* job = host_.cluster().find(id);
+  const JobRecord* job = parts_.events.cluster().find(id);
   if (job == nullptr) return;
   lists_->job_changed(id);
   if (job_changed_) job_changed_(*job);
   for (Waiting& waiting : waiting_) {
     if (!waiting.asked_for.contains(id)) continue;
-    waiting.responder->send_event(progress_json(host_.cluster(), *job));
+    waiting.responder->send_event(progress_json(parts_.events.cluster(), *job));
     if (job->decided) waiting.undecided.erase(id);
     if (waiting.undecided.empty()) answer(waiting);
   }

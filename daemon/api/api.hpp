@@ -16,19 +16,28 @@
 #include "daemon/api/list_index.hpp"
 #include "daemon/api/load_history.hpp"
 #include "daemon/api/sign_in_codes.hpp"
-#include "daemon/host.hpp"
+#include "daemon/backend/backends.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "daemon/store/agent_uploads.hpp"
 #include "daemon/store/input_copies.hpp"
 #include "daemon/store/input_owners.hpp"
 
 namespace nexa::daemon {
 
+/// What the handlers of calls work with.
+struct ApiParts {
+  EventSink& events;
+  const Keys& keys;
+  const TaskBuilder& tasks;
+  Backends& backends;
+};
+
 /// The calls of nexad with their authorization, shared by all transports. A transport authenticates
 /// the caller, passes each request to `serve`, and delivers the response.
 class Api {
  public:
-  /// All three must outlive the result. Errors: `io`.
-  static core::Result<std::unique_ptr<Api>> create(base::Poller& poller, Host& host,
+  /// All arguments must outlive the result. Errors: `io`.
+  static core::Result<std::unique_ptr<Api>> create(base::Poller& poller, const ApiParts& parts,
                                                    base::Workers& workers,
                                                    const DatabaseOptions& database = {});
   Api(const Api&) = delete;
@@ -56,6 +65,7 @@ class Api {
   void wait_for(const Call& call, std::vector<core::JobId> jobs);
   [[nodiscard]] InputCopies& input_copies() { return *input_copies_; }
   [[nodiscard]] InputOwners& input_owners() { return input_owners_; }
+  [[nodiscard]] const Backends& backends() const { return parts_.backends; }
   [[nodiscard]] ListIndex& lists() { return *lists_; }
   /// Starts its threads when it is first needed. Errors: `io`.
   core::Result<AgentUploads*> uploads();
@@ -77,13 +87,13 @@ class Api {
     std::set<core::JobId> undecided;  ///< of them
   };
 
-  Api(base::Poller& poller, Host& host, base::Workers& workers,
+  Api(base::Poller& poller, const ApiParts& parts, base::Workers& workers,
       std::unique_ptr<InputCopies> input_copies);
   void job_changed(core::JobId id);
   void answer(const Waiting& waiting);
 
   base::Poller& poller_;
-  Host& host_;
+  ApiParts parts_;
   base::Workers& workers_;
   std::unique_ptr<InputCopies> input_copies_;
   InputOwners input_owners_;

@@ -16,7 +16,10 @@
 namespace nexa::daemon {
 
 class Api;
-class Host;
+class Backends;
+class EventSink;
+class Keys;
+class TaskBuilder;
 
 /// The user that a transport has authenticated.
 struct Caller {
@@ -40,8 +43,8 @@ struct CallAnswer {
 };
 using CallOutcome = std::variant<CallAnswer, protocol::CallError>;
 
-/// The way back to the client of one call. A transport must hold what it is given until the host
-/// has committed, and discards it if the client has disconnected.
+/// The way back to the client of one call. A transport must hold what it is given until the event
+/// sink has committed, and discards it if the client has disconnected.
 class Responder {
  public:
   Responder() = default;
@@ -58,7 +61,10 @@ class Responder {
 /// A call in progress, whatever transport it came by.
 struct Call {
   Api& api;
-  Host& host;
+  EventSink& events;
+  const Keys& keys;
+  const TaskBuilder& tasks;
+  Backends& backends;
   base::Workers& workers;
   Caller caller;
   nlohmann::ordered_json params;

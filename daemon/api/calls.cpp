@@ -106,7 +106,7 @@ std::string objection_to(const Call& call, Access access) {
     if (!caller.agent) return "this call requires an agent's key";
     if (access != Access::agent) return "this call requires a token";
     const auto node = call.params.find("node");
-    const std::string& own = call.host.cluster().nodes()[caller.agent->value].node.name;
+    const std::string& own = call.events.cluster().nodes()[caller.agent->value].node.name;
     return node != call.params.end() && *node == own ? "" : "the key belongs to another node";
   }
   if (!caller.is_over_http()) return {};
@@ -167,7 +167,7 @@ void refuse(const Call& call, core::ErrorCode code, std::string message, std::st
 }
 
 bool tell(const Call& call, const ClusterFact& fact) {
-  const auto done = call.host.tell(fact);
+  const auto done = call.events.tell(fact);
   if (!done) refuse(call, done.error(), done.error().where.file);
   return done.has_value();
 }
@@ -245,7 +245,7 @@ bool read_params(const Call& call, const std::function<void(base::JsonRecord&)>&
 const NodeRecord* node_of(const Call& call) {
   const auto name = text_of(call, "node");
   if (!name) return nullptr;
-  const NodeRecord* node = call.host.cluster().find_node(*name);
+  const NodeRecord* node = call.events.cluster().find_node(*name);
   if (node != nullptr) return node;
   refuse(call, core::ErrorCode::not_found, "unknown node '" + *name + '\'',
          "'nexa node list' shows all nodes", "/node");
@@ -261,7 +261,7 @@ const JobRecord* job_of(const Call& call) {
   if (!number) return nullptr;
   const JobRecord* job =
       *number <= UINT32_MAX
-          ? call.host.cluster().find(core::JobId{static_cast<std::uint32_t>(*number)})
+          ? call.events.cluster().find(core::JobId{static_cast<std::uint32_t>(*number)})
           : nullptr;
   if (job != nullptr && may_see(call.caller, *job)) return job;
   refuse(call, core::ErrorCode::not_found, "job " + std::to_string(*number) + " not found",
@@ -294,19 +294,19 @@ void call_hello(Call&& call) {
   answer.result = {{"protocol", protocol::protocol_version},
                    {"version", core::build_version()},
                    {"commit", core::build_commit()},
-                   {"cluster", call.host.cluster().setup().name},
+                   {"cluster", call.events.cluster().setup().name},
                    {"user", call.caller.user},
                    {"admin", call.caller.is_admin},
                    {"isolation", core::isolation_names.at(
-                                     static_cast<std::size_t>(call.host.cluster().isolation()))},
+                                     static_cast<std::size_t>(call.events.cluster().isolation()))},
                    {"pid", ::getpid()},
-                   {"state", call.host.state().path()},
-                   {"now_us", call.host.now().time_since_epoch().count()},
-                   {"min_quorum", call.host.cluster().setup().validation.rules().min_quorum}};
+                   {"state", call.events.state().path()},
+                   {"now_us", call.events.now().time_since_epoch().count()},
+                   {"min_quorum", call.events.cluster().setup().validation.rules().min_quorum}};
   if (call.caller.is_over_http()) {
     answer.result.erase("pid");
     answer.result.erase("state");
-    const Cluster& cluster = call.host.cluster();
+    const Cluster& cluster = call.events.cluster();
     answer.result.update(
         {{"scope", token_scope_names.at(static_cast<std::size_t>(call.caller.scope))},
          {"manages_agents", may_manage_agents(call.caller)},
@@ -330,7 +330,7 @@ void call_event_follow(Call&& call) {
 }
 
 void call_link_open(Call&& call) {
-  if (!call.host.cluster().setup().slurm) {
+  if (!call.events.cluster().setup().slurm) {
     return refuse(call, core::ErrorCode::not_found, "this nexad does not serve a Slurm cluster");
   }
   std::array<int, 2> ends{};
@@ -338,7 +338,8 @@ void call_link_open(Call&& call) {
     return refuse(call, base::system_error("create", "a socket", errno));
   }
   base::FileDescriptor theirs(ends[1]);
-  if (!call.host.backend().adopt_link(base::FileDescriptor(ends[0]))) {
+  SlurmReplicas* const slurm = call.backends.slurm();
+  if (slurm == nullptr || !slurm->adopt_link(base::FileDescriptor(ends[0]))) {
     return refuse(call, core::ErrorCode::unreachable, "the node link has too many connections");
   }
   answer_with(call, Json::object(), std::move(theirs));

@@ -42,8 +42,8 @@ std::optional<AssignedReplica> assigned_replica_of(const Call& call) {
   if (!text) return std::nullopt;
   const auto key = core::parse_replica_attempt(*text);
   AgentBackend::Running* const running =
-      key ? call.host.agents().find(*key, *call.caller.agent) : nullptr;
-  const JobRecord* const job = running == nullptr ? nullptr : call.host.cluster().find(key->job);
+      key ? call.backends.agents().find(*key, *call.caller.agent) : nullptr;
+  const JobRecord* const job = running == nullptr ? nullptr : call.events.cluster().find(key->job);
   // The scheduler gives an agent no other job; this guards against a defect there.
   if (job != nullptr && (job->description.offsite ||
                          (job->control && protocol::control_seed_of(job->description.command)))) {
@@ -55,16 +55,16 @@ std::optional<AssignedReplica> assigned_replica_of(const Call& call) {
 }
 
 /// Ed25519 signatures are deterministic, so the key need not be stored.
-validator::LogKey log_key_of(const Host& host, const AssignedReplica& replica) {
+validator::LogKey log_key_of(const Keys& keys, const AssignedReplica& replica) {
   const std::string purpose = "nexapod/job-log-key/v1 " + to_text(replica.key);
-  const base::Signature secret = host.coordinator_key().signing_key().sign(core::bytes_of(purpose));
+  const base::Signature secret = keys.coordinator().signing_key().sign(core::bytes_of(purpose));
   const std::array<core::Bytes, 1> parts{secret.bytes};
   return base::job_log_key(base::sha256_of_secrets(parts).bytes, replica.key.job.value);
 }
 
-std::uint64_t uploaded_bytes(const Host& host, const core::ReplicaAttempt& key) {
+std::uint64_t uploaded_bytes(const Backends& backends, const core::ReplicaAttempt& key) {
   struct stat status {};
-  const bool exists = ::stat(host.agents().upload_file(key).c_str(), &status) == 0;
+  const bool exists = ::stat(backends.agents().upload_file(key).c_str(), &status) == 0;
   return exists ? static_cast<std::uint64_t>(status.st_size) : 0;
 }
 
@@ -83,8 +83,8 @@ Json terms_json(const NodeRecord& node) {
   return terms;
 }
 
-Json assignment_json(const Host& host, core::NodeId id) {
-  const Cluster& cluster = host.cluster();
+Json assignment_json(const EventSink& events, const Backends& backends, core::NodeId id) {
+  const Cluster& cluster = events.cluster();
   const NodeRecord& node = cluster.nodes()[id.value];
   Json json{{"replicas", Json::array()},
             {"heartbeat_ms", cluster.setup().agents.heartbeat.count() / 1000},
@@ -99,18 +99,18 @@ Json assignment_json(const Host& host, core::NodeId id) {
   if (const auto speed = cluster.paymaster().meter().speed_ppm(id)) {
     json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
   }
-  for (const core::ReplicaAttempt& key : host.agents().replicas_of(id)) {
+  for (const core::ReplicaAttempt& key : backends.agents().replicas_of(id)) {
     json["replicas"].push_back(
-        {{"replica", to_text(key)}, {"tick", host.agents().find(key, id)->tick}});
+        {{"replica", to_text(key)}, {"tick", backends.agents().find(key, id)->tick}});
   }
-  if (const std::string& error = host.agents().offer_error_of(id); !error.empty())
+  if (const std::string& error = backends.agents().offer_error_of(id); !error.empty())
     json["offer_error"] = error;
   return json;
 }
 
 void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint64_t bytes,
                    const core::Result<void>& unpacked) {
-  AgentBackend& agents = call.host.agents();
+  AgentBackend& agents = call.backends.agents();
   if (AgentBackend::Running* const running = agents.find(key, *call.caller.agent))
     running->is_finishing = false;
   if (unpacked) {
@@ -132,8 +132,8 @@ void finish_upload(const Call& call, const core::ReplicaAttempt& key, std::uint6
 
 void call_agent_hello(Call&& call) {
   const core::NodeId id = *call.caller.agent;
-  answer_with(call, {{"head", core::to_hex(call.host.agents().head_of(id))},
-                     {"terms", terms_json(call.host.cluster().nodes()[id.value])}});
+  answer_with(call, {{"head", core::to_hex(call.backends.agents().head_of(id))},
+                     {"terms", terms_json(call.events.cluster().nodes()[id.value])}});
 }
 
 void call_agent_heartbeat(Call&& call) {
@@ -141,13 +141,14 @@ void call_agent_heartbeat(Call&& call) {
   if (!read_params(call,
                    [&](base::JsonRecord& json) { protocol::heartbeat_fields(json, heartbeat); }))
     return;
-  Host& host = call.host;
+  EventSink& events = call.events;
   const core::NodeId node = *call.caller.agent;
   const core::Digest digest = base::sha256(
-      protocol::signed_request(host.cluster().setup().name, "agent.heartbeat", call.params));
-  const auto taken = host.agents().take_heartbeat(
-      node, heartbeat, digest, [&host, node, responder = call.responder] {
-        responder->answer(CallAnswer{assignment_json(host, node), {}});
+      protocol::signed_request(events.cluster().setup().name, "agent.heartbeat", call.params));
+  const auto taken = call.backends.agents().take_heartbeat(
+      node, heartbeat, digest,
+      [&events, &backends = call.backends, node, responder = call.responder] {
+        responder->answer(CallAnswer{assignment_json(events, backends, node), {}});
       });
   if (!taken) refuse(call, taken.error());
 }
@@ -155,7 +156,7 @@ void call_agent_heartbeat(Call&& call) {
 void call_agent_task(Call&& call) {
   const auto replica = assigned_replica_of(call);
   if (!replica) return;
-  protocol::ReplicaTask task = call.host.task_of(*replica->job, *replica->record);
+  protocol::ReplicaTask task = call.tasks.task_of(*replica->job, *replica->record);
   // The agent puts in paths of its own machine.
   task.node_key_file = task.images = "-";
   replica->running->input_files.clear();
@@ -164,8 +165,8 @@ void call_agent_task(Call&& call) {
   }
   answer_with(call, {{"task", to_json(task)},
                      {"ticks", replica->job->plan.limit / core::seconds(1)},
-                     {"log_key", core::to_hex(log_key_of(call.host, *replica))},
-                     {"uploaded", uploaded_bytes(call.host, replica->key)}});
+                     {"log_key", core::to_hex(log_key_of(call.keys, *replica))},
+                     {"uploaded", uploaded_bytes(call.backends, replica->key)}});
 }
 
 void call_agent_input(Call&& call) {
@@ -175,7 +176,7 @@ void call_agent_input(Call&& call) {
   std::vector<std::string>& files = replica->running->input_files;
   if (files.empty()) {
     for (const protocol::TaskInput& input :
-         call.host.task_of(*replica->job, *replica->record).inputs) {
+         call.tasks.task_of(*replica->job, *replica->record).inputs) {
       files.push_back(input.path);
     }
   }
@@ -191,7 +192,7 @@ void call_agent_upload(Call&& call) {
   const auto replica = assigned_replica_of(call);
   const auto offset = replica ? number_of(call, "offset") : std::nullopt;
   if (!offset) return;
-  const std::uint64_t uploaded = uploaded_bytes(call.host, replica->key);
+  const std::uint64_t uploaded = uploaded_bytes(call.backends, replica->key);
   if (!call.awaits_body) return answer_with(call, {{"uploaded", uploaded}});
   if (*offset != uploaded || replica->running->is_finishing) {
     return refuse(call, core::ErrorCode::conflict,
@@ -199,7 +200,7 @@ void call_agent_upload(Call&& call) {
                   "continue from there", "/offset");
   }
   if (const auto opened = call.api.uploads(); !opened) return refuse(call, opened.error());
-  const std::string path = call.host.agents().upload_file(replica->key);
+  const std::string path = call.backends.agents().upload_file(replica->key);
   // Not O_APPEND: a broken request that is still being written then only repeats the same bytes.
   base::FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600));
   if (!file.is_open() || ::lseek(file.get(), static_cast<off_t>(uploaded), SEEK_SET) < 0) {
@@ -220,26 +221,27 @@ void call_agent_finish(Call&& call) {
                   "try again later");
   }
   if (end.ticks) {
-    if (const auto taken = call.host.agents().take_ticks(replica->key, *end.ticks); !taken)
+    if (const auto taken = call.backends.agents().take_ticks(replica->key, *end.ticks); !taken)
       return refuse(call, taken.error());
   }
   const auto uploads = call.api.uploads();
   if (!uploads) return refuse(call, uploads.error());
   replica->running->is_finishing = true;
-  Host& host = call.host;
-  const std::string& name = host.cluster().nodes()[call.caller.agent->value].node.name;
+  EventSink& events = call.events;
+  const std::string& name = events.cluster().nodes()[call.caller.agent->value].node.name;
   AgentUploads::Upload upload{.key = replica->key,
-                              .file = host.agents().upload_file(replica->key),
+                              .file = call.backends.agents().upload_file(replica->key),
                               .sha256 = end.sha256,
-                              .folder = host.folder_of(*replica->job, *replica->record),
-                              .limits = host.task_of(*replica->job, *replica->record).limits,
-                              .log_key = log_key_of(host, *replica),
-                              .node_key = host.node_note_key(name)->key()};
-  (*uploads)->unpack(std::move(upload),
-                     [asked = std::make_shared<Call>(std::move(call)), key = replica->key,
-                      bytes = uploaded_bytes(host, replica->key)](const core::Result<void>& done) {
-                       finish_upload(*asked, key, bytes, done);
-                     });
+                              .folder = events.folder_of(*replica->job, *replica->record),
+                              .limits = call.tasks.task_of(*replica->job, *replica->record).limits,
+                              .log_key = log_key_of(call.keys, *replica),
+                              .node_key = call.keys.of_node(name)->key()};
+  (*uploads)->unpack(
+      std::move(upload),
+      [asked = std::make_shared<Call>(std::move(call)), key = replica->key,
+       bytes = uploaded_bytes(call.backends, replica->key)](const core::Result<void>& done) {
+        finish_upload(*asked, key, bytes, done);
+      });
 }
 
 }  // namespace nexa::daemon

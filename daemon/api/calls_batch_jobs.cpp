@@ -42,7 +42,7 @@ bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
            "'batch_job' must consist of a Slurm job ID, a hexadecimal submission ID and an "
            "optional step ID",
            {}, "/batch_job");
-  } else if (!call.host.cluster().setup().slurm) {
+  } else if (!call.events.cluster().setup().slurm) {
     refuse(call, core::ErrorCode::unsupported,
            "this nexad does not run replicas in Slurm, so the Slurm job would wait forever",
            "submit the job with 'nexa submit'", "/batch_job");
@@ -53,7 +53,7 @@ bool take_batch_job(const Call& call, std::optional<BatchJob>& batch_job) {
 }
 
 const JobRecord* job_asked_by(const Call& call, const BatchJob& batch_job) {
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   // The others are of other steps, or of a job that had this number earlier.
   for (const core::JobId id : cluster.asked_with(call.caller.user, batch_job.id)) {
     const JobRecord* job = cluster.find(id);

@@ -23,7 +23,7 @@ std::optional<std::string> account_of(const Call& call) {
   if (!name) return std::nullopt;
   const std::string own = "user:" + call.caller.user;
   if (name->empty()) return own;
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   if (name->find(':') == std::string::npos) {
     const ledger::AccountNames& known = cluster.ledger().names();
     const bool is_org =
@@ -50,7 +50,7 @@ std::string balance_text(const ledger::Balance& balance) {
 
 /// What somebody has to whom nobody has paid anything yet.
 Json empty_balance(const Call& call, const std::string& account) {
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   const bool is_user = account.starts_with("user:");
   const bool is_new = is_user && cluster.is_welcome(account.substr(5));
   const std::string nothing = base::to_text(core::Credits{});
@@ -126,7 +126,7 @@ std::optional<std::string> user_in(const Call& call, const char* name) {
 
 void answer_balance(const Call& call, const std::string& name) {
   CallAnswer answer;
-  const ledger::Ledger& ledger = call.host.cluster().ledger();
+  const ledger::Ledger& ledger = call.events.cluster().ledger();
   const auto id = ledger.names().find(name);
   if (!id) {
     answer.result = empty_balance(call, name);
@@ -137,7 +137,7 @@ void answer_balance(const Call& call, const std::string& name) {
                      {"held", credit_text(account.debits_pending)},
                      {"available", balance_text(account.available())}};
   }
-  const auto& billed = call.host.cluster().billing().accounts;
+  const auto& billed = call.events.cluster().billing().accounts;
   if (const auto found = billed.find(name); found != billed.end()) {
     answer.result["debt"] = base::to_text(found->second.debt);
     if (!found->second.restriction.empty())
@@ -162,7 +162,7 @@ void call_credit_statement(Call&& call) {
     since = core::Time{core::Duration{static_cast<std::int64_t>(*given)}};
   }
   // Only the ledger's file has all of its history.
-  if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
+  if (const auto done = call.events.commit_ledger(); !done) return refuse(call, done.error());
   const auto page = page_of(call);
   const auto newest_first = page ? flag_of(call, "newest_first") : std::nullopt;
   if (!newest_first) return;
@@ -205,21 +205,21 @@ void call_dispute_open(Call&& call) {
   if (job == nullptr) return;
   const core::JobId id = job->id;
   if (!tell(call, DisputeOpened{.job = id, .by = call.caller.user})) return;
-  const formats::CreditSource& credits = call.host.cluster().setup().credits;
+  const formats::CreditSource& credits = call.events.cluster().setup().credits;
   CallAnswer answer;
   answer.result = {
       {"job", id.value},
       {"bond", base::to_text(credits.bond)},
       {"deadline_us",
-       (call.host.cluster().time() + credits.dispute_timeout).time_since_epoch().count()}};
+       (call.events.cluster().time() + credits.dispute_timeout).time_since_epoch().count()}};
   call.answer(std::move(answer));
 }
 
 void call_dispute_list(Call&& call) {
   CallAnswer answer;
   answer.result["disputes"] = Json::array();
-  for (const auto& [id, dispute] : call.host.cluster().disputes()) {
-    const JobRecord* job = call.host.cluster().find(id);
+  for (const auto& [id, dispute] : call.events.cluster().disputes()) {
+    const JobRecord* job = call.events.cluster().find(id);
     if (job == nullptr || !may_see(call.caller, *job)) continue;
     Json json{{"job", id.value},
               {"by", dispute.by},

@@ -19,9 +19,9 @@
 #include "daemon/api/calls.hpp"
 #include "daemon/api/replaced_results.hpp"
 #include "daemon/store/purged_files.hpp"
-#include "daemon/store/stored_result.hpp"
 #include "daemon/verify/evidence_source.hpp"
 #include "daemon/verify/job_assurance.hpp"
+#include "daemon/verify/stored_result.hpp"
 #include "formats/job/output_patterns.hpp"
 #include "protocol/node_files.hpp"
 #include "verify/attest/assurance.hpp"
@@ -165,7 +165,7 @@ void accept_body(const Call& call, base::FileDescriptor file, std::uint64_t byte
 
 void call_input_put(Call&& call) {
   if (call.awaits_body) {
-    auto file = base::make_unnamed_file(call.host.state().path());
+    auto file = base::make_unnamed_file(call.events.state().path());
     return file ? accept_body(call, std::move(*file), UINT64_MAX) : refuse(call, file.error());
   }
   if (!call.body.is_open()) {
@@ -207,8 +207,8 @@ void call_job_result(Call&& call) {
   };
   base::Workers& workers = call.workers;
   const auto listing = std::make_shared<Listing>(Listing{
-      asked->is_named ? StoredResult::of_replica(call.host, job, *asked->replica)
-                      : StoredResult::of_verdict(call.host, job, StoredResult::Fallback::valid),
+      asked->is_named ? StoredResult::of_replica(call.events, job, *asked->replica)
+                      : StoredResult::of_verdict(call.events, job, StoredResult::Fallback::valid),
       job.description.outputs,
       Json{{"job", job.id.value}, {"outcome", is_accepted ? "accepted" : to_text(job.phase())}},
       std::move(call), std::nullopt});
@@ -235,7 +235,7 @@ void call_job_file(Call&& call) {
   if (!name) return;
   const auto asked = asked_outputs(call);
   if (!asked) return;
-  const std::string outputs = call.host.folder_of(*asked->job, *asked->replica) + "/outputs";
+  const std::string outputs = call.events.folder_of(*asked->job, *asked->replica) + "/outputs";
   answer_file(call, open_below(outputs, *name), *name);
 }
 
@@ -259,13 +259,13 @@ void call_job_log(Call&& call) {
     return;
   }
   const std::string name = *stream == "signed" ? protocol::job_log_file : *stream;
-  answer_file(call, open_below(call.host.folder_of(*job, *job->find(replica)), name), name);
+  answer_file(call, open_below(call.events.folder_of(*job, *job->find(replica)), name), name);
 }
 
 void call_job_archive(Call&& call) {
   const JobRecord* job = accepted_job_of(call);
   if (job == nullptr) return;
-  auto source = EvidenceSource::collect(call.host, *job);
+  auto source = EvidenceSource::collect(call.events, call.keys, *job);
   if (!source) {
     refuse(call, source.error());
     return;

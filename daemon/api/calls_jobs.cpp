@@ -7,11 +7,12 @@
 #include "core/error_names.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
-#include "daemon/api/job_sources.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/replaced_results.hpp"
 #include "daemon/api/setting_warnings.hpp"
 #include "daemon/backend/slurm_submission.hpp"
+#include "daemon/state/admission.hpp"
+#include "daemon/tasks/job_sources.hpp"
 #include "daemon/verify/result_findings.hpp"
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
@@ -41,7 +42,7 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
     // Whoever knows a digest need not know the file.
     const bool is_here = input.sha256 &&
                          call.api.input_owners().may_use(call.caller.user, *input.sha256) &&
-                         call.host.cache().find(*input.sha256);
+                         call.tasks.cache().find(*input.sha256);
     if (is_here || (dry_run && input.sha256)) continue;
     refuse(call, core::ErrorCode::not_found, "the input '" + input.name + "' has not been uploaded",
            "upload inputs before submitting the job", "/description/inputs/" + std::to_string(i));
@@ -69,7 +70,7 @@ core::Error fault_at(const char* pointer, core::ErrorCode code, std::string mess
 /// What is wrong because of who asks: others' jobs and files are not there for everybody.
 core::Result<void> check_rights(const Call& call, const core::JobDescription& job) {
   for (const core::JobDependency& dependency : job.after) {
-    const JobRecord* earlier = call.host.cluster().find(core::JobId{dependency.job});
+    const JobRecord* earlier = call.events.cluster().find(core::JobId{dependency.job});
     if (earlier != nullptr && !earlier->control && may_see(call.caller, *earlier)) continue;
     return fault_at("/after", core::ErrorCode::not_found,
                     "job " + std::to_string(dependency.job) + " not found",
@@ -81,7 +82,7 @@ core::Result<void> check_rights(const Call& call, const core::JobDescription& jo
                     "submit the job on the cluster, or remove 'isolation: native'");
   }
   // Its replicas are submitted as another user, whose rights in Slurm are not the caller's.
-  if (call.host.cluster().setup().slurm && job.slurm != core::JobSlurmWishes{} &&
+  if (call.events.cluster().setup().slurm && job.slurm != core::JobSlurmWishes{} &&
       !has_account(call.caller.user)) {
     return fault_at("/slurm", core::ErrorCode::refused,
                     "Slurm options need an account on the cluster", "remove the key 'slurm'");
@@ -107,26 +108,26 @@ core::Result<void> check_size(const core::JobDescription& job, std::uint32_t tas
 core::Result<JobPlan> plan_of(const Call& call, const core::JobDescription& job,
                               std::uint32_t tasks) {
   if (auto allowed = check_rights(call, job); !allowed) return allowed.error();
-  if (auto there = check_sources(call.host, job); !there) return there.error();
+  if (auto there = check_sources(call.events, job); !there) return there.error();
   if (auto fits = check_size(job, tasks); !fits) return fits.error();
-  if (job.deadline && *job.deadline <= call.host.now()) {
+  if (job.deadline && *job.deadline <= call.events.now()) {
     return fault_at("/deadline", core::ErrorCode::invalid_argument,
                     "the deadline has already passed", "omit it, or specify a later time");
   }
-  return call.host.cluster().plan(job, call.caller.user, tasks);
+  return plan_job(call.events.cluster(), job, call.caller.user, tasks);
 }
 
 /// A private nexad grants its only user the credits that a job has to reserve.
 void grant_missing_credits(const Call& call, core::JobDescription job, std::uint32_t tasks) {
-  if (!call.host.is_private()) return;
+  if (!call.events.is_private()) return;
   // A sponsor's limits may leave the whole cost to the user.
   job.money.sponsor.clear();
   for (std::int64_t credits = 1000; credits <= 1'000'000'000'000; credits *= 10) {
-    const auto plan = call.host.cluster().plan(job, call.caller.user, tasks);
+    const auto plan = plan_job(call.events.cluster(), job, call.caller.user, tasks);
     if (plan || plan.error().where.file != "/price") return;
     const CreditGranted grant{
         .user = call.caller.user, .amount = core::Credits::whole(credits), .by = call.caller.user};
-    if (!call.host.tell(grant)) return;
+    if (!call.events.tell(grant)) return;
   }
 }
 
@@ -141,7 +142,7 @@ void answer_dry_run(const Call& call, const core::JobDescription& job,
                      {"reasons", Json::array()},
                      {"quote", quote_json(plan->quote, tasks)},
                      {"contract", core::to_hex(plan->contract_digest)}};
-    add_setting_warnings(call.host.cluster().setup(), job, *plan, answer.result);
+    add_setting_warnings(call.events.cluster().setup(), job, *plan, answer.result);
   } else {
     answer.result = {{"possible", false}, {"reasons", Json::array()}};
     answer.result["reasons"].push_back({{"code", core::to_string(plan.error().code)},
@@ -176,14 +177,14 @@ void call_job_submit(Call&& call) {
   }
   auto job = description_of(call, *dry_run);
   if (!job) return;
-  const auto fits = call.host.backend().fit(*job);
+  const SlurmReplicas* const slurm = call.backends.slurm();
+  const core::Result<void> fits = slurm != nullptr ? slurm->fit(*job) : core::Result<void>();
   if (*dry_run) return answer_dry_run(call, *job, fits);
   if (!fits) return refuse(call, fits.error(), fits.error().where.file);
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   // What cannot be is refused without a trace: only what was taken is a fact.
-  if (const auto able = call.host.backend().check(); !able) {
-    refuse(call, able.error());
-    return;
+  if (LocalBackend* const local = call.backends.local()) {
+    if (const auto able = local->check(); !able) return refuse(call, able.error());
   }
   if (batch_job && job->array) {
     refuse(call, core::ErrorCode::unsupported, "a single Slurm job cannot wait for an array", {},
@@ -207,7 +208,7 @@ void call_job_submit(Call&& call) {
                   .array_first = first,
                   .array_index = index,
                   .batch_job = batch_job};
-    const auto taken = call.host.tell(fact);
+    const auto taken = call.events.tell(fact);
     if (!taken) {
       // All of an array or none: nothing of it has been started yet.
       for (const Json& job_taken : answer.result["jobs"]) {
@@ -221,7 +222,7 @@ void call_job_submit(Call&& call) {
   }
   const auto last = cluster.find(core::JobId{cluster.next_job().value - 1});
   answer.result["quote"] = quote_json(last->plan.quote, tasks);
-  add_setting_warnings(call.host.cluster().setup(), *job, last->plan, answer.result);
+  add_setting_warnings(call.events.cluster().setup(), *job, last->plan, answer.result);
   call.answer(std::move(answer));
 }
 
@@ -269,7 +270,7 @@ void call_job_show(Call&& call) {
   const JobRecord* job = job_of(call);
   if (job == nullptr) return;
   CallAnswer answer;
-  answer.result = job_json(call.host.cluster(), *job);
+  answer.result = job_json(call.events.cluster(), *job);
   call.answer(std::move(answer));
 }
 
@@ -277,15 +278,15 @@ void call_job_verdict(Call&& call) {
   const JobRecord* job = decided_job_of(call);
   if (job == nullptr) return;
   // Whoever is told where something lies in the ledger will look there.
-  if (const auto done = call.host.commit_ledger(); !done) {
+  if (const auto done = call.events.commit_ledger(); !done) {
     refuse(call, done.error());
     return;
   }
   CallAnswer answer;
   answer.result =
-      verdict_json(call.host.cluster(), *job,
-                   call.caller.is_over_http() ? "ledger.jsonl" : call.host.state().ledger());
-  add_findings(answer.result, call.host, *job);
+      verdict_json(call.events.cluster(), *job,
+                   call.caller.is_over_http() ? "ledger.jsonl" : call.events.state().ledger());
+  add_findings(answer.result, call.events, *job);
   add_affected_jobs(answer.result, call, *job);
   add_input_warnings(answer.result, call, *job);
   call.answer(std::move(answer));
@@ -297,7 +298,7 @@ void call_job_cancel(Call&& call) {
   const core::JobId id = job->id;
   if (!tell(call, JobWithdrawn{.job = id, .by = call.caller.user})) return;
   CallAnswer answer;
-  answer.result = {{"job", id.value}, {"state", to_text(call.host.cluster().find(id)->phase())}};
+  answer.result = {{"job", id.value}, {"state", to_text(call.events.cluster().find(id)->phase())}};
   call.answer(std::move(answer));
 }
 
@@ -307,7 +308,7 @@ void call_job_assign(Call&& call) {
   const core::JobId id = job->id;
   const auto node = text_of(call, "node");
   if (!node || !tell(call, JobAssigned{.job = id, .node = *node})) return;
-  answer_with(call, job_json(call.host.cluster(), *call.host.cluster().find(id)));
+  answer_with(call, job_json(call.events.cluster(), *call.events.cluster().find(id)));
 }
 
 void call_job_rate(Call&& call) {
@@ -324,7 +325,7 @@ void call_job_rate(Call&& call) {
                  "one line of at most 1024 bytes");
   });
   if (!is_valid || !tell(call, rated)) return;
-  answer_with(call, job_json(call.host.cluster(), *call.host.cluster().find(rated.job)));
+  answer_with(call, job_json(call.events.cluster(), *call.events.cluster().find(rated.job)));
 }
 
 void call_job_wait(Call&& call) {
@@ -337,7 +338,7 @@ void call_job_wait(Call&& call) {
   for (const Json& item : *list) {
     const std::uint64_t number = item.is_number_unsigned() ? item.get<std::uint64_t>() : 0;
     const core::JobId id{static_cast<std::uint32_t>(std::min<std::uint64_t>(number, UINT32_MAX))};
-    const JobRecord* job = call.host.cluster().find(id);
+    const JobRecord* job = call.events.cluster().find(id);
     if (job == nullptr || !may_see(call.caller, *job)) {
       refuse(call, core::ErrorCode::not_found, "job " + item.dump() + " not found",
              "'nexa queue --all' shows your jobs", "/job");
@@ -351,9 +352,10 @@ void call_job_wait(Call&& call) {
 namespace {
 
 /// Where a replica waits that the cluster's own scheduler is to start, as a line.
-std::string queue_text(const Host& host, const JobRecord& job, const QueuedReplica& replica) {
+std::string queue_text(const EventSink& events, const Backends& backends, const JobRecord& job,
+                       const QueuedReplica& replica) {
   std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
-                     host.backend().pending_reason({job.id, replica.replica, replica.attempt});
+                     backends.pending_reason({job.id, replica.replica, replica.attempt});
   if (!replica.refused.empty()) text += "\n  last refusal: " + replica.refused;
   return text + '\n';
 }
@@ -363,8 +365,8 @@ std::string queue_text(const Host& host, const JobRecord& job, const QueuedRepli
 void call_job_explain(Call&& call) {
   const JobRecord* job = job_of(call);
   if (job == nullptr) return;
-  const Cluster& cluster = call.host.cluster();
-  const core::Time now = std::max(call.host.now(), cluster.time());
+  const Cluster& cluster = call.events.cluster();
+  const core::Time now = std::max(call.events.now(), cluster.time());
   CallAnswer answer;
   answer.result = {{"job", job->id.value}, {"state", to_text(job->phase())}};
   const auto why = cluster.coordinator().explain(job->id, now);
@@ -394,7 +396,8 @@ void call_job_explain(Call&& call) {
     const std::string reason = reason_text(cluster, *job);
     if (!reason.empty()) text += ": " + reason;
     text += '\n';
-    for (const QueuedReplica& replica : job->queued) text += queue_text(call.host, *job, replica);
+    for (const QueuedReplica& replica : job->queued)
+      text += queue_text(call.events, call.backends, *job, replica);
     if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
     answer.result["text"] = text;
   }

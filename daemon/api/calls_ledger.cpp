@@ -18,7 +18,7 @@ using Prover =
 
 /// A proof takes a pass over the ledger's file, so a worker makes it.
 void answer_with_proof(Call&& call, Prover prove) {
-  const auto checkpoint = call.host.sign_ledger();
+  const auto checkpoint = call.events.sign_ledger(call.keys.ledger());
   if (!checkpoint) return refuse(call, checkpoint.error());
   constexpr unsigned most_open_proofs = 8;
   unsigned& open = call.api.open_proofs[call.caller.user];
@@ -29,7 +29,7 @@ void answer_with_proof(Call&& call, Prover prove) {
   ++open;
   const auto asked = std::make_shared<Call>(std::move(call));
   const auto proof = std::make_shared<core::Result<Json>>(Json());
-  asked->workers.run([proof, prove = std::move(prove), path = asked->host.state().ledger(),
+  asked->workers.run([proof, prove = std::move(prove), path = asked->events.state().ledger(),
                       head = *checkpoint] { *proof = prove(path, head); },
                      [asked, proof] {
                        --asked->api.open_proofs[asked->caller.user];
@@ -43,7 +43,7 @@ bool may_read_entry(const Call& call, std::uint64_t entry) {
   if (call.caller.is_admin) return true;
   const JobRecord* const job = job_of(call);
   if (job == nullptr) return false;
-  const std::vector<JobEntry> entries = call.host.cluster().entries_of(job->id);
+  const std::vector<JobEntry> entries = call.events.cluster().entries_of(job->id);
   if (std::any_of(entries.begin(), entries.end(),
                   [&](const JobEntry& one) { return one.number == entry; })) {
     return true;
@@ -57,11 +57,11 @@ bool may_read_entry(const Call& call, std::uint64_t entry) {
 }  // namespace
 
 void call_ledger_checkpoint(Call&& call) {
-  const auto head = call.host.sign_ledger();
+  const auto head = call.events.sign_ledger(call.keys.ledger());
   if (!head) return refuse(call, head.error());
   answer_with(call, {{"size", head->checkpoint.tree.size},
                      {"checkpoint", base::to_text(head->note)},
-                     {"key", call.host.ledger_key().key().to_text()}});
+                     {"key", call.keys.ledger().key().to_text()}});
 }
 
 void call_ledger_proof(Call&& call) {

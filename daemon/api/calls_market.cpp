@@ -20,17 +20,18 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 /// A replica's run time as far as it counts: on an agent, what its heartbeats prove.
-Json payment_json(const Host& host, const JobRecord& job, const ReplicaRecord& replica) {
-  const Cluster& cluster = host.cluster();
+Json payment_json(const EventSink& events, const Backends& backends, const JobRecord& job,
+                  const ReplicaRecord& replica) {
+  const Cluster& cluster = events.cluster();
   const NodeRecord& node = cluster.nodes()[replica.node.value];
-  core::Duration time = replica.left.value_or(host.now()) - replica.started;
+  core::Duration time = replica.left.value_or(events.now()) - replica.started;
   Json json{{"replica", replica.replica.value},
             {"node", node.node.name},
             {"started_us", replica.started.time_since_epoch().count()}};
   if (replica.left) json["ended_us"] = replica.left->time_since_epoch().count();
   if (node.agent) {
     const auto* const running =
-        host.agents().find({job.id, replica.replica, replica.attempt}, node.id);
+        backends.agents().find({job.id, replica.replica, replica.attempt}, node.id);
     time =
         core::seconds(static_cast<std::int64_t>(running != nullptr ? running->tick : replica.tick));
     if (const auto& word = running != nullptr ? running->word : replica.word)
@@ -94,20 +95,20 @@ std::vector<Contributor> ranked_contributors(const Cluster& cluster) {
 
 void call_job_escrow(Call&& call) {
   if (const JobRecord* job = job_of(call))
-    answer_with(call, escrow_json(call.host.cluster(), *job));
+    answer_with(call, escrow_json(call.events.cluster(), *job));
 }
 
 void call_job_stream(Call&& call) {
   const JobRecord* job = job_of(call);
   if (job == nullptr) return;
-  const ledger::StreamMode mode = call.host.cluster().setup().credits.stream;
+  const ledger::StreamMode mode = call.events.cluster().setup().credits.stream;
   Json result{{"job", job->id.value},
               {"mode", mode == ledger::StreamMode::none     ? "none"
                        : mode == ledger::StreamMode::vested ? "vested"
                                                             : "immediate"},
               {"replicas", Json::array()}};
   for (const ReplicaRecord& replica : job->replicas) {
-    result["replicas"].push_back(payment_json(call.host, *job, replica));
+    result["replicas"].push_back(payment_json(call.events, call.backends, *job, replica));
   }
   answer_with(call, std::move(result));
 }
@@ -115,9 +116,9 @@ void call_job_stream(Call&& call) {
 void call_bounty_list(Call&& call) {
   const auto page = page_of(call);
   if (!page) return;
-  const auto& jobs = call.host.cluster().jobs();
+  const auto& jobs = call.events.cluster().jobs();
   Json result;
-  add_page(result, "bounties", *page, call.host.cluster().next_job().value, [&](std::size_t id) {
+  add_page(result, "bounties", *page, call.events.cluster().next_job().value, [&](std::size_t id) {
     const auto found = jobs.find(core::JobId{static_cast<std::uint32_t>(id)});
     if (found == jobs.end() || found->second.decided) return Json();
     const core::JobDescription& job = found->second.description;
@@ -132,9 +133,9 @@ void call_bounty_list(Call&& call) {
 }
 
 void call_sponsor_list(Call&& call) {
-  const ledger::Ledger& ledger = call.host.cluster().ledger();
+  const ledger::Ledger& ledger = call.events.cluster().ledger();
   Json sponsors = Json::array();
-  for (const core::SponsorPurse& purse : call.host.cluster().setup().sponsors) {
+  for (const core::SponsorPurse& purse : call.events.cluster().setup().sponsors) {
     const auto account = ledger.names().find("sponsor:" + purse.name);
     sponsors.push_back(
         {{"name", purse.name},
@@ -148,7 +149,7 @@ void call_sponsor_list(Call&& call) {
 void call_leaderboard(Call&& call) {
   const auto page = page_of(call);
   if (!page) return;
-  const std::vector<Contributor> ranked = ranked_contributors(call.host.cluster());
+  const std::vector<Contributor> ranked = ranked_contributors(call.events.cluster());
   Json result;
   add_page(result, "contributors", *page, ranked.size(), [&](std::size_t index) {
     const Contributor& one = ranked[index];

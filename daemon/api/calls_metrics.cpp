@@ -6,10 +6,10 @@
 #include <string>
 #include <utility>
 
+#include "base/metrics/metric_sheet.hpp"
 #include "core/build_info.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
-#include "daemon/metric_sheet.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -19,10 +19,10 @@ double sample(Number number) {
   return static_cast<double>(number);
 }
 
-void add_node_metrics(MetricSheet& sheet, const Cluster& cluster) {
+void add_node_metrics(base::MetricSheet& sheet, const Cluster& cluster) {
   for (const NodeRecord& node : cluster.nodes()) {
-    const MetricSheet::Labels kind{{"tier", node.node.tier},
-                                   {"kind", node.agent ? "agent" : "site"}};
+    const base::MetricSheet::Labels kind{{"tier", node.node.tier},
+                                         {"kind", node.agent ? "agent" : "site"}};
     const std::string state(state_word(node));
     sheet.add("nodes", "Nodes by state.", 1, {kind[0], kind[1], {"state", state}});
     const bool offers_cores = state == "up" || node.running > 0;
@@ -47,7 +47,7 @@ void add_node_metrics(MetricSheet& sheet, const Cluster& cluster) {
   }
 }
 
-void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, const Load& load) {
+void add_job_metrics(base::MetricSheet& sheet, const Cluster& cluster, const Load& load) {
   for (const auto& [id, job] : cluster.jobs()) {
     if (job.decided) continue;
     for (const ReplicaRecord& replica : job.replicas) {
@@ -75,21 +75,21 @@ void add_job_metrics(MetricSheet& sheet, const Cluster& cluster, const Load& loa
 }  // namespace
 
 void call_metrics(Call&& call) {
-  const Host& host = call.host;
-  MetricSheet sheet;
+  const EventSink& events = call.events;
+  base::MetricSheet sheet;
   sheet.add("build_info", "The running version.", 1,
             {{"version", std::string(core::build_version())}});
-  add_node_metrics(sheet, host.cluster());
-  add_job_metrics(sheet, host.cluster(), load_of(host));
-  sheet.add("verdict_seconds", "Time from submission to verdict.", host.verdict_times());
-  sheet.add("commit_seconds", "Time to make events durable.", host.commit_times());
-  sheet.add("ledger_entries_total", "Entries of the ledger.", sample(host.cluster().entries()));
+  add_node_metrics(sheet, events.cluster());
+  add_job_metrics(sheet, events.cluster(), load_of(events, call.backends));
+  sheet.add("verdict_seconds", "Time from submission to verdict.", events.verdict_times());
+  sheet.add("commit_seconds", "Time to make events durable.", events.commit_times());
+  sheet.add("ledger_entries_total", "Entries of the ledger.", sample(events.cluster().entries()));
   sheet.add("database_up", "Whether the database of lists is usable.",
             call.api.lists().is_up() ? 1 : 0);
   sheet.add("database_lag_entries", "Ledger entries that the database lacks.",
             sample(call.api.lists().lag()));
   struct statvfs disk {};
-  if (::statvfs(host.state().path().c_str(), &disk) == 0) {
+  if (::statvfs(events.state().path().c_str(), &disk) == 0) {
     sheet.add("state_free_bytes", "Free space for the state directory.",
               sample(disk.f_bavail) * sample(disk.f_frsize));
   }

@@ -20,26 +20,26 @@ using Json = nlohmann::ordered_json;
 
 Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   json["drained"] = node.drained;
-  if (const SlurmNode* const known = call.host.backend().slurm_node(node.node.name)) {
+  if (const SlurmNode* const known = call.backends.slurm_node(node.node.name)) {
     json["slurm_state"] = known->state;
     if (!known->reason.empty()) json["slurm_reason"] = known->reason;
-    json["state"] = service_state(call.host, node);
+    json["state"] = service_state(call.events, call.backends, node);
   }
   if (node.agent && node.node.owner == call.caller.user) {
-    json["earnings"] = earnings_json(call.host.cluster(), node);
-    const Json details = node_json(call.host.cluster(), node);
+    json["earnings"] = earnings_json(call.events.cluster(), node);
+    const Json details = node_json(call.events.cluster(), node);
     for (const char* const name : {"idle", "measured_speed"}) {
       if (details.contains(name)) json[name] = details[name];
     }
   }
-  json.update(assessment_json(call.host.cluster(), node,
+  json.update(assessment_json(call.events.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
   return json;
 }
 
 /// Null after an answer.
 const NodeRecord* node_called(const Call& call, const std::string& name, const char* pointer) {
-  const NodeRecord* node = call.host.cluster().find_node(name);
+  const NodeRecord* node = call.events.cluster().find_node(name);
   if (node != nullptr) return node;
   refuse(call, core::ErrorCode::not_found, "unknown node '" + name + '\'',
          "'nexa node list' shows all nodes", pointer);
@@ -52,7 +52,7 @@ std::optional<std::set<core::NodeId>> nodes_to_screen(const Call& call) {
   if (!all) return std::nullopt;
   std::set<core::NodeId> nodes;
   if (*all) {
-    for (const NodeRecord& node : call.host.cluster().nodes()) nodes.insert(node.id);
+    for (const NodeRecord& node : call.events.cluster().nodes()) nodes.insert(node.id);
     return nodes;
   }
   const auto names = call.params.find("nodes");
@@ -83,7 +83,7 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
   } else if (node.quarantine && !is_retest) {
     row["result"] = known["state"];
     row["detail"] = known["assessment"]["evidence"];
-  } else if (const SlurmNode* const slurm = call.host.backend().slurm_node(node.node.name);
+  } else if (const SlurmNode* const slurm = call.backends.slurm_node(node.node.name);
              slurm != nullptr && slurm->is_out_of_service() &&
              !(is_retest && slurm->is_drained_by_nexad())) {
     row["result"] = slurm->is_drained_by_nexad() ? "drained" : "skipped";
@@ -95,15 +95,15 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
 
 }  // namespace
 
-std::string_view service_state(const Host& host, const NodeRecord& node) {
+std::string_view service_state(const EventSink& events, const Backends& backends,
+                               const NodeRecord& node) {
   const std::string_view state = state_word(node);
-  const SlurmNode* const known =
-      state == "up" ? host.backend().slurm_node(node.node.name) : nullptr;
+  const SlurmNode* const known = state == "up" ? backends.slurm_node(node.node.name) : nullptr;
   return known != nullptr && known->is_out_of_service() ? known->state : state;
 }
 
 Json assessed_row(const Call& call, const NodeRecord& node) {
-  return with_assessment(node_row_json(call.host.cluster(), node), call, node);
+  return with_assessment(node_row_json(call.events.cluster(), node), call, node);
 }
 
 void call_node_list(Call&& call) {
@@ -111,12 +111,13 @@ void call_node_list(Call&& call) {
   NodeQuery query;
   if (!page || !read_params(call, [&](base::JsonRecord& json) { node_query_fields(json, query); }))
     return;
-  const auto nodes = call.host.cluster().nodes();
-  const std::vector<core::NodeId> order = ordered_nodes(call.host.cluster(), query.order);
+  const auto nodes = call.events.cluster().nodes();
+  const std::vector<core::NodeId> order = ordered_nodes(call.events.cluster(), query.order);
   CallAnswer answer;
   add_page(answer.result, "nodes", *page, order.size(), [&](std::size_t index) {
     const NodeRecord& node = nodes[order[index].value];
-    return matches_query(call.host, node, query) ? assessed_row(call, node) : Json();
+    return matches_query(call.events, call.backends, node, query) ? assessed_row(call, node)
+                                                                  : Json();
   });
   call.answer(std::move(answer));
 }
@@ -125,8 +126,8 @@ void call_node_reputation(Call&& call) {
   const NodeRecord* const node = node_of(call);
   if (node == nullptr) return;
   std::vector<ReputationPoint> points = node->reputation;
-  if (const auto ppm = call.host.cluster().coordinator().validator().reputation(node->id))
-    points.push_back({call.host.now(), *ppm});
+  if (const auto ppm = call.events.cluster().coordinator().validator().reputation(node->id))
+    points.push_back({call.events.now(), *ppm});
   Json result{{"points", Json::array()}};
   for (const ReputationPoint& point : points) {
     result["points"].push_back(
@@ -139,10 +140,9 @@ void call_node_show(Call&& call) {
   const NodeRecord* node = node_of(call);
   if (node == nullptr) return;
   CallAnswer answer;
-  answer.result = with_assessment(node_json(call.host.cluster(), *node), call, *node);
+  answer.result = with_assessment(node_json(call.events.cluster(), *node), call, *node);
   // The public key, which whoever checks an attestation of the node needs.
-  if (const auto key = call.host.node_note_key(node->node.name))
-    answer.result["key"] = key->to_text();
+  if (const auto key = call.keys.of_node(node->node.name)) answer.result["key"] = key->to_text();
   call.answer(std::move(answer));
 }
 
@@ -154,7 +154,7 @@ void call_node_drain(Call&& call) {
   if (!undo) return;
   if (!tell(call, NodeDrained{.node = *name, .undo = *undo, .by = call.caller.user})) return;
   CallAnswer answer;
-  answer.result = assessed_row(call, *call.host.cluster().find_node(*name));
+  answer.result = assessed_row(call, *call.events.cluster().find_node(*name));
   call.answer(std::move(answer));
 }
 
@@ -162,7 +162,7 @@ void call_node_screen(Call&& call) {
   if (!demand_admin(call)) return;
   const auto nodes = nodes_to_screen(call);
   if (!nodes) return;
-  if (call.host.cluster().rules() == validator::RuleSet::strikes) {
+  if (call.events.cluster().rules() == validator::RuleSet::strikes) {
     refuse(call, core::ErrorCode::unsupported, "the rule set 'strikes' has no control jobs",
            "remove 'rules' from 'validation' in the cluster file");
     return;
@@ -170,7 +170,7 @@ void call_node_screen(Call&& call) {
   CallAnswer answer;
   answer.result["nodes"] = Json::array();
   for (const core::NodeId id : *nodes) {
-    const NodeRecord& node = call.host.cluster().nodes()[id.value];
+    const NodeRecord& node = call.events.cluster().nodes()[id.value];
     // Only a node that is named gets the chance to return.
     const NodeFence& fence = node.screening.fence;
     const bool is_retest =
@@ -180,8 +180,8 @@ void call_node_screen(Call&& call) {
     if (row["result"] == "requested") {
       const auto told =
           is_retest
-              ? start_retest(call.host, node)
-              : call.host.tell(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
+              ? start_retest(call.events, node)
+              : call.events.tell(ScreeningAsked{.node = node.node.name, .by = call.caller.user});
       if (!told) return refuse(call, told.error());
       // The client waits for these counts to grow, and a retest may have cancelled a control job.
       row["controls"] = assessed_row(call, node)["controls"];
@@ -206,8 +206,8 @@ void call_node_pardon(Call&& call) {
             PardonGranted{.node = node->node.name, .reason = *reason, .by = call.caller.user}))
     return;
   // The administrator will look for the refund in the ledger's file.
-  if (const auto done = call.host.commit(); !done) return refuse(call, done.error());
-  if (const auto done = call.host.commit_ledger(); !done) return refuse(call, done.error());
+  if (const auto done = call.events.commit(); !done) return refuse(call, done.error());
+  if (const auto done = call.events.commit_ledger(); !done) return refuse(call, done.error());
   CallAnswer answer;
   answer.result = assessed_row(call, *node);
   call.answer(std::move(answer));

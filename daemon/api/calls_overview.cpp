@@ -37,9 +37,9 @@ core::Duration coverage_window(const Cluster& cluster) {
   return 2 * cluster.setup().screening.value_or(formats::ScreeningSettings{}).period;
 }
 
-NodeTotals totals_of_nodes(const Host& host) {
-  const Cluster& cluster = host.cluster();
-  const core::Time recently = host.now() - coverage_window(cluster);
+NodeTotals totals_of_nodes(const EventSink& events, const Backends& backends) {
+  const Cluster& cluster = events.cluster();
+  const core::Time recently = events.now() - coverage_window(cluster);
   NodeTotals all;
   all.states.resize(cluster.tiers().names().size());
   for (const NodeRecord& node : cluster.nodes()) {
@@ -54,7 +54,8 @@ NodeTotals totals_of_nodes(const Host& host) {
     all.unvested += cluster.paymaster().money().pending_rewards(node.id);
     all.staked += stake_of(cluster, node);
     if (node.removed) continue;
-    ++all.states.at(cluster.tiers().rank_of(node.spec.tier).value)[service_state(host, node)];
+    ++all.states.at(
+        cluster.tiers().rank_of(node.spec.tier).value)[service_state(events, backends, node)];
     ++all.present;
     all.flagged += assessment_of(cluster, node, {}).status == "ok" ? 0 : 1;
     all.tested += node.screening.passed > 0 ? 1 : 0;
@@ -87,9 +88,9 @@ void add_agreements(Agreements& pairs, const JobRecord& job) {
 }  // namespace
 
 void call_overview(Call&& call) {
-  const Cluster& cluster = call.host.cluster();
-  const Load load = load_of(call.host);
-  const NodeTotals nodes = totals_of_nodes(call.host);
+  const Cluster& cluster = call.events.cluster();
+  const Load load = load_of(call.events, call.backends);
+  const NodeTotals nodes = totals_of_nodes(call.events, call.backends);
   Json result;
   result["queue"] = {{"held", load.held}, {"waiting", load.waiting}, {"running", load.running}};
   if (load.waiting > 0)
@@ -124,7 +125,7 @@ void call_overview(Call&& call) {
 void call_network(Call&& call) {
   constexpr std::uint32_t recent_jobs = 1000;
   if (!demand_admin(call)) return;
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   Agreements pairs;
   const std::uint32_t last = cluster.next_job().value - 1;
   const std::uint32_t jobs = std::min(last, recent_jobs);
@@ -138,7 +139,7 @@ void call_network(Call&& call) {
                                {"owner", node.node.owner},
                                {"site", node.node.site},
                                {"tier", node.node.tier},
-                               {"state", service_state(call.host, node)}});
+                               {"state", service_state(call.events, call.backends, node)}});
   }
   for (const auto& [pair, counts] : pairs) {
     result["links"].push_back({{"a", pair.first.value},

@@ -8,6 +8,7 @@
 #include "base/yaml/codec.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "protocol/key_names.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -42,14 +43,14 @@ void registration_fields(base::JsonRecord& json, AgentJoined& joined, base::Publ
 }
 
 Json statistics_json(const Call& call, const NodeRecord& node) {
-  Json all = node_json(call.host.cluster(), node);
+  Json all = node_json(call.events.cluster(), node);
   all.update(assessed_row(call, node));
   Json result;
   for (const char* const name : {"name", "state", "running", "trust", "reputation_ppm", "results",
                                  "controls", "rating", "idle", "measured_speed"}) {
     if (all.contains(name)) result[name] = std::move(all[name]);
   }
-  result["earnings"] = earnings_json(call.host.cluster(), node);
+  result["earnings"] = earnings_json(call.events.cluster(), node);
   return result;
 }
 
@@ -58,7 +59,7 @@ Json statistics_json(const Call& call, const NodeRecord& node) {
 void call_node_register(Call&& call) {
   // On the socket any user of the machine could otherwise add nodes.
   if (!call.caller.is_over_http() && !demand_admin(call)) return;
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   AgentJoined joined;
   joined.node.owner = call.caller.user;
   joined.node.tier = cluster.base_tier();
@@ -69,13 +70,13 @@ void call_node_register(Call&& call) {
     return;
   if (joined.offer.stake == no_stake_given) joined.offer.stake = cluster.least_stake(joined.offer);
   const std::string& name = joined.node.name;
-  if (call.host.backend().slurm_node(name) != nullptr) {
+  if (call.backends.slurm_node(name) != nullptr) {
     return refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",
                   "choose another name", "/name");
   }
-  joined.key =
-      base::NoteKey(node_name(cluster.setup().name, name), base::NoteAlgorithm::ed25519, key)
-          .to_text();
+  joined.key = base::NoteKey(protocol::node_name(cluster.setup().name, name),
+                             base::NoteAlgorithm::ed25519, key)
+                   .to_text();
   const NodeRecord* const known = cluster.find_node(name);
   const bool has_this_key = known != nullptr && known->agent && known->enrolled_key == joined.key &&
                             known->node.owner == joined.node.owner;
@@ -93,7 +94,7 @@ void call_node_revoke(Call&& call) {
   const NodeRecord* const node = own_agent_of(call);
   if (node == nullptr) return;
   if (!node->removed && !tell(call, AgentRevoked{node->node.name, call.caller.user})) return;
-  call.host.agents().revoked(node->id);
+  call.backends.agents().revoked(node->id);
   answer_with(call, assessed_row(call, *node));
 }
 
@@ -126,7 +127,7 @@ void call_node_withdraw(Call&& call) {
   const NodeRecord* const node = own_agent_of(call);
   if (node == nullptr) return;
   const auto paid_out = [&] {
-    const ledger::Ledger& ledger = call.host.cluster().ledger();
+    const ledger::Ledger& ledger = call.events.cluster().ledger();
     const auto account = ledger.names().find("node:" + std::to_string(node->id.value));
     return account ? ledger.account(*account).debits_posted : 0;
   };

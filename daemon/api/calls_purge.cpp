@@ -11,7 +11,7 @@ void call_job_purge(Call&& call) {
   const core::JobId id = job->id;
   if (!tell(call, JobPurged{.job = id, .by = call.caller.user})) return;
 
-  const Cluster& cluster = call.host.cluster();
+  const Cluster& cluster = call.events.cluster();
   const NeededFiles needed(cluster);
   const std::vector<core::JobInput>& inputs = cluster.find(id)->description.inputs;
   CallAnswer answer;

@@ -1,4 +1,4 @@
-// Signing in to the dashboard. A session is a token in a cookie; see docs/admin/dashboard.md.
+// Signing in to the dashboard. A session is a token in a cookie; see docs/admin/http-api.md.
 
 #include <algorithm>
 #include <optional>
@@ -32,10 +32,10 @@ TokenRecord session_of(const Caller& caller) {
 /// Each token has its own limit, so that a leaked one cannot lock its user out. False after an
 /// answer.
 bool has_room_for(const Call& call, const TokenRecord& session) {
-  const auto& tokens = call.host.cluster().tokens();
+  const auto& tokens = call.events.cluster().tokens();
   const auto count = std::count_if(tokens.begin(), tokens.end(), [&](const auto& one) {
     return one.second.is_session && one.second.user == session.user &&
-           one.second.parent == session.parent && !one.second.is_forgotten(call.host.now());
+           one.second.parent == session.parent && !one.second.is_forgotten(call.events.now());
   });
   if (count < most_sessions) return true;
   refuse(call, core::ErrorCode::refused, "you already have 200 sessions",
@@ -66,7 +66,7 @@ void call_session_link(Call&& call) {
     if (!demand_admin(call)) return;
     session.scope = TokenScope::submit;
   }
-  const core::Time now = call.host.now();
+  const core::Time now = call.events.now();
   answer_with(call, {{"user", session.user},
                      {"url", call.api.url},
                      {"self_signed", !call.api.fingerprint.empty()},
@@ -77,11 +77,11 @@ void call_session_link(Call&& call) {
 void call_session_open(Call&& call) {
   const auto code = text_of(call, "code");
   if (!code) return;
-  const core::Time now = call.host.now();
+  const core::Time now = call.events.now();
   std::optional<TokenRecord> session = call.api.sign_in_codes.take(*code, now);
   if (session) session->expires = now + session_lifetime;
   if (session && !session->parent.empty()) {
-    const auto& tokens = call.host.cluster().tokens();
+    const auto& tokens = call.events.cluster().tokens();
     const auto parent = tokens.find(session->parent);
     session->expires =
         std::min(session->expires, parent == tokens.end() ? now : parent->second.expires);

@@ -43,7 +43,7 @@ bool may_create(const Call& call, const TokenRecord& token) {
            "list the user under 'administrators' in the cluster file", "/user");
     return false;
   }
-  const auto& tokens = call.host.cluster().tokens();
+  const auto& tokens = call.events.cluster().tokens();
   const auto of_user = std::count_if(tokens.begin(), tokens.end(), [&](const auto& one) {
     return one.second.user == token.user && !one.second.is_session;
   });
@@ -70,11 +70,11 @@ void call_token_create(Call&& call) {
     if (json.has("expires_s")) json.field("expires_s", lifetime_s, 0, 36'500 * seconds_per_day);
   });
   if (!is_valid || !may_create(call, token)) return;
-  if (lifetime_s != 0) token.expires = call.host.now() + core::seconds(lifetime_s);
+  if (lifetime_s != 0) token.expires = call.events.now() + core::seconds(lifetime_s);
   const protocol::Token made = protocol::new_token(call.api.fingerprint);
   token.hash = base::sha256(made.secret);
   if (!tell(call, TokenCreated{made.id, token})) return;
-  Json result = token_json(made.id, call.host.cluster().tokens().at(made.id), call.host.now());
+  Json result = token_json(made.id, call.events.cluster().tokens().at(made.id), call.events.now());
   result["token"] = to_text(made);
   if (!made.fingerprint.empty()) result["fingerprint"] = made.fingerprint;
   answer_with(call, std::move(result));
@@ -82,9 +82,9 @@ void call_token_create(Call&& call) {
 
 void call_token_list(Call&& call) {
   Json rows = Json::array();
-  for (const auto& [id, token] : call.host.cluster().tokens()) {
+  for (const auto& [id, token] : call.events.cluster().tokens()) {
     if (call.caller.is_admin || token.user == call.caller.user)
-      rows.push_back(token_json(id, token, call.host.now()));
+      rows.push_back(token_json(id, token, call.events.now()));
   }
   answer_with(call, {{"tokens", std::move(rows)}});
 }
@@ -93,7 +93,7 @@ void call_token_revoke(Call&& call) {
   const auto id = text_of(call, "token");
   if (!id) return;
   const Caller& caller = call.caller;
-  const auto& tokens = call.host.cluster().tokens();
+  const auto& tokens = call.events.cluster().tokens();
   const auto found = tokens.find(*id);
   if (found == tokens.end() || (!caller.is_admin && found->second.user != caller.user)) {
     return refuse(call, core::ErrorCode::not_found, "unknown token ID",
@@ -103,7 +103,7 @@ void call_token_revoke(Call&& call) {
     return refuse(call, core::ErrorCode::refused, "this token can only revoke itself");
   }
   if (!found->second.revoked && !tell(call, TokenRevoked{*id, caller.user})) return;
-  answer_with(call, token_json(*id, found->second, call.host.now()));
+  answer_with(call, token_json(*id, found->second, call.events.now()));
 }
 
 }  // namespace nexa::daemon

@@ -52,29 +52,30 @@ std::int64_t next_live_job(const Cluster& cluster, std::int64_t id, bool goes_do
   return found == jobs.end() ? 0 : found->first.value;
 }
 
-Json queue_row(const Host& host, const JobRecord& job) {
-  Json row = row_json(host.cluster(), job);
+Json queue_row(const EventSink& events, const Backends& backends, const JobRecord& job) {
+  Json row = row_json(events.cluster(), job);
   if (job.phase() == JobPhase::waiting && !job.queued.empty() && !row.contains("reason")) {
     const QueuedReplica& first = job.queued.front();
-    row["reason"] = host.backend().pending_reason({job.id, first.replica, first.attempt});
+    row["reason"] = backends.pending_reason({job.id, first.replica, first.attempt});
   }
   return row;
 }
 
 }  // namespace
 
-Result<std::unique_ptr<ListIndex>> ListIndex::create(base::Poller& poller, Host& host,
+Result<std::unique_ptr<ListIndex>> ListIndex::create(base::Poller& poller, EventSink& events,
+                                                     const Keys& keys, const Backends& backends,
                                                      base::Workers& workers,
                                                      const DatabaseOptions& options) {
-  std::unique_ptr<ListIndex> index(new ListIndex(host, workers));
-  if (host.is_private()) return index;
+  std::unique_ptr<ListIndex> index(new ListIndex(events, backends, workers));
+  if (events.is_private()) return index;
   auto thread = base::Workers::create(poller, 1);
   if (!thread) return thread.error();
   index->thread_ = std::move(*thread);
   index->tables_ = std::make_unique<ListTables>(
-      ListTables::Source{.database = options.uri.empty() ? host.state().lists() : options.uri,
-                         .origin = host.coordinator_key().key().to_text(),
-                         .ledger = host.state().ledger()});
+      ListTables::Source{.database = options.uri.empty() ? events.state().lists() : options.uri,
+                         .origin = keys.coordinator().key().to_text(),
+                         .ledger = events.state().ledger()});
   index->must_rebuild_ = options.rebuild;
   return index;
 }
@@ -83,16 +84,16 @@ Result<std::unique_ptr<ListIndex>> ListIndex::create(base::Poller& poller, Host&
 
 bool ListIndex::has_work() const {
   return tables_ && !is_busy_ &&
-         (!is_up_ || is_behind_ || lag() > 0 || written_state_ != host_.cluster().time());
+         (!is_up_ || is_behind_ || lag() > 0 || written_state_ != events_.cluster().time());
 }
 
 std::optional<core::Duration> ListIndex::until_next_event() const {
   if (!has_work()) return std::nullopt;
-  return std::max(next_write_ - host_.now(), core::Duration{});
+  return std::max(next_write_ - events_.now(), core::Duration{});
 }
 
 void ListIndex::advance() {
-  if (!has_work() || host_.now() < next_write_) return;
+  if (!has_work() || events_.now() < next_write_) return;
   is_busy_ = true;
   if (is_up_) return write_batch();
   open();
@@ -109,13 +110,13 @@ void ListIndex::went_down(const core::Error& error) {
     spdlog::warn("cannot use the database, so lists and statements are slower: {}", error.message);
   }
   is_up_ = false;
-  next_write_ = host_.now() + between_connections;
+  next_write_ = events_.now() + between_connections;
 }
 
 void ListIndex::open() {
   const auto opened = std::make_shared<Result<ListTables::Contents>>(ListTables::Contents{});
-  const ListTables::Expected expected{.last_job = host_.cluster().next_job().value - 1,
-                                      .purges = host_.cluster().purge_count(),
+  const ListTables::Expected expected{.last_job = events_.cluster().next_job().value - 1,
+                                      .purges = events_.cluster().purge_count(),
                                       .rebuild = must_rebuild_};
   thread_->run([this, opened, expected] { *opened = tables_->open(expected); },
                [this, opened] {
@@ -134,7 +135,7 @@ void ListIndex::open() {
 }
 
 void ListIndex::write_batch() {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   struct Batch {
     std::vector<ListedJob> jobs;
     Result<void> done;
@@ -152,7 +153,7 @@ void ListIndex::write_batch() {
     batch->jobs.push_back(listed_job(cluster, id));
   }
   written_state_ = cluster.time();
-  const std::uint64_t entries = host_.committed_entries();
+  const std::uint64_t entries = events_.committed_entries();
   thread_->run(
       [this, batch, purges, entries] {
         batch->done = tables_->add(batch->jobs, purges, entries);
@@ -166,12 +167,12 @@ void ListIndex::write_batch() {
           last_job_ = std::max(last_job_, job.id);
           stale_.erase(job.id);
           const bool is_live =
-              job.state.empty() && host_.cluster().find(core::JobId{job.id}) != nullptr;
+              job.state.empty() && events_.cluster().find(core::JobId{job.id}) != nullptr;
           if (is_live || changed.contains(job.id)) stale_.insert(job.id);
         }
         entries_ = batch->entries;
         is_behind_ = batch->jobs.size() == jobs_per_batch || entries_ < entries;
-        next_write_ = host_.now() + (is_behind_ ? core::Duration{} : between_batches);
+        next_write_ = events_.now() + (is_behind_ ? core::Duration{} : between_batches);
       });
 }
 
@@ -180,7 +181,7 @@ void ListIndex::write_batch() {
 /// `rows` are the database's, which is believed for jobs up to `last_job_` that are not stale.
 void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
                       const JobPage& done) const {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const std::int64_t last = cluster.next_job().value - 1;
   const std::int64_t step = filter.newest_first ? -1 : 1;
   std::int64_t id = filter.after ? *filter.after + step : filter.newest_first ? last : 1;
@@ -206,7 +207,8 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
       return done(std::move(page), static_cast<std::uint32_t>(id - step));
     }
     if (matches)
-      page.push_back(is_indexed ? std::move((*rows)[next_row].second) : queue_row(host_, *job));
+      page.push_back(is_indexed ? std::move((*rows)[next_row].second)
+                                : queue_row(events_, backends_, *job));
     if (has_row) ++next_row;
     if (is_read && !is_live) cluster.release_final_jobs();
   }
@@ -214,7 +216,8 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
 }
 
 void ListIndex::list_jobs(const JobFilter& filter, JobPage done) {
-  const bool has_final_jobs = host_.cluster().jobs().size() + 1 < host_.cluster().next_job().value;
+  const bool has_final_jobs =
+      events_.cluster().jobs().size() + 1 < events_.cluster().next_job().value;
   if (!is_up_ || !filter.includes_finished || !has_final_jobs)
     return merge(filter, std::nullopt, done);
   const auto rows = std::make_shared<Result<FinalRows>>(FinalRows{});
@@ -235,7 +238,8 @@ void ListIndex::list_jobs(const JobFilter& filter, JobPage done) {
 void ListIndex::read_from_file(const std::string& account, core::Time since, StatementRead done) {
   const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   workers_.run(
-      [read, account, since, path = host_.state().ledger(), entries = host_.committed_entries()] {
+      [read, account, since, path = events_.state().ledger(),
+       entries = events_.committed_entries()] {
         *read = journal::read_statement(path, entries, account, since);
       },
       [read, done = std::move(done)] { done(*read); });
@@ -246,7 +250,7 @@ void ListIndex::read_statement(const std::string& account, core::Time since, Sta
   if (!is_up_ || lag() > most_caught_up) return read_from_file(account, since, std::move(done));
   const auto read = std::make_shared<Result<journal::FileStatement>>(journal::FileStatement{});
   thread_->run(
-      [this, read, account, since, entries = host_.committed_entries()] {
+      [this, read, account, since, entries = events_.committed_entries()] {
         const auto added = tables_->add({}, std::nullopt, entries);
         const auto lines = added ? tables_->lines_of(account) : added.error();
         *read = lines ? journal::statement_of_lines(*lines, account, since) : lines.error();

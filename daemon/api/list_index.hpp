@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "base/os/workers.hpp"
-#include "daemon/host.hpp"
+#include "daemon/backend/backends.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "daemon/store/list_tables.hpp"
 #include "journal/ledger_statement.hpp"
 
@@ -32,7 +33,8 @@ class ListIndex {
   using StatementRead = std::function<void(const core::Result<journal::FileStatement>&)>;
 
   /// `poller`, `host` and `workers` must outlive the result. A private nexad gets no database.
-  static core::Result<std::unique_ptr<ListIndex>> create(base::Poller& poller, Host& host,
+  static core::Result<std::unique_ptr<ListIndex>> create(base::Poller& poller, EventSink& events,
+                                                         const Keys& keys, const Backends& backends,
                                                          base::Workers& workers,
                                                          const DatabaseOptions& options);
 
@@ -45,12 +47,13 @@ class ListIndex {
   [[nodiscard]] std::optional<core::Duration> until_next_event() const;
   [[nodiscard]] bool is_up() const { return is_up_; }
   /// Ledger entries that the database does not have yet.
-  [[nodiscard]] std::uint64_t lag() const { return host_.committed_entries() - entries_; }
+  [[nodiscard]] std::uint64_t lag() const { return events_.committed_entries() - entries_; }
 
  private:
   using FinalRows = std::vector<std::pair<std::uint32_t, nlohmann::ordered_json>>;
 
-  ListIndex(Host& host, base::Workers& workers) : host_(host), workers_(workers) {}
+  ListIndex(EventSink& events, const Backends& backends, base::Workers& workers)
+      : events_(events), backends_(backends), workers_(workers) {}
   [[nodiscard]] bool has_work() const;
   void open();
   void write_batch();
@@ -58,7 +61,8 @@ class ListIndex {
   void merge(const JobFilter& filter, std::optional<FinalRows> rows, const JobPage& done) const;
   void read_from_file(const std::string& account, core::Time since, StatementRead done);
 
-  Host& host_;
+  EventSink& events_;
+  const Backends& backends_;
   base::Workers& workers_;
   std::unique_ptr<ListTables> tables_;  ///< used by `thread_` alone
   std::unique_ptr<base::Workers> thread_;

@@ -36,16 +36,16 @@ void add_averages(Json& columns, Iterator first, Iterator last) {
 
 }  // namespace
 
-Load load_of(const Host& host) {
-  const Cluster& cluster = host.cluster();
+Load load_of(const EventSink& events, const Backends& backends) {
+  const Cluster& cluster = events.cluster();
   Load load;
-  load.time = host.now();
+  load.time = events.now();
   load.tiers.resize(cluster.tiers().names().size());
   const auto tier_of = [&](const NodeRecord& node) -> Load::Tier& {
     return load.tiers.at(cluster.tiers().rank_of(node.spec.tier).value);
   };
   for (const NodeRecord& node : cluster.nodes()) {
-    if (node.running > 0 || service_state(host, node) == "up")
+    if (node.running > 0 || service_state(events, backends, node) == "up")
       tier_of(node).cores += node.spec.capacity.cores;
   }
   for (const auto& [id, job] : cluster.jobs()) {
@@ -67,10 +67,10 @@ Load load_of(const Host& host) {
   return load;
 }
 
-void LoadHistory::advance(const Host& host) {
-  if (host.now() < next_) return;
-  next_ = host.now() + between_load_samples;
-  samples_.push_back(load_of(host));
+void LoadHistory::advance(const EventSink& events, const Backends& backends) {
+  if (events.now() < next_) return;
+  next_ = events.now() + between_load_samples;
+  samples_.push_back(load_of(events, backends));
   if (samples_.size() > most_load_samples) samples_.pop_front();
 }
 

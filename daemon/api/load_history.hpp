@@ -10,7 +10,8 @@
 
 namespace nexa::daemon {
 
-class Host;
+class Backends;
+class EventSink;
 
 /// The queue and the use of cores at one time. Control jobs count only for the cores.
 struct Load {
@@ -26,12 +27,12 @@ struct Load {
   ledger::Amount credits_held = 0;
   std::vector<Tier> tiers;  ///< in the order of `TierTable::names`
 };
-Load load_of(const Host& host);
+Load load_of(const EventSink& events, const Backends& backends);
 
 /// A sample of the load for every ten seconds of the last day. It is kept in memory only.
 class LoadHistory {
  public:
-  void advance(const Host& host);
+  void advance(const EventSink& events, const Backends& backends);
   [[nodiscard]] core::Time next_sample() const { return next_; }
   /// Columns of at most 360 averages, followed by `current`.
   [[nodiscard]] nlohmann::ordered_json to_json(const Load& current) const;

@@ -20,16 +20,17 @@ void node_query_fields(base::JsonRecord& json, NodeQuery& query) {
   if (json.has("order")) json.choice("order", query.order, orders);
 }
 
-bool matches_query(const Host& host, const NodeRecord& node, const NodeQuery& query) {
+bool matches_query(const EventSink& events, const Backends& backends, const NodeRecord& node,
+                   const NodeQuery& query) {
   const auto has_text = [&](const std::string& text) {
     return text.find(query.search) != std::string::npos;
   };
   return (query.tier.empty() || node.node.tier == query.tier) &&
          (query.owner.empty() || node.node.owner == query.owner) &&
          (has_text(node.node.name) || has_text(node.node.owner) || has_text(node.node.site)) &&
-         (!query.available || service_state(host, node) == "up") &&
+         (!query.available || service_state(events, backends, node) == "up") &&
          (!query.flagged ||
-          (!node.removed && assessment_of(host.cluster(), node, {}).status != "ok"));
+          (!node.removed && assessment_of(events.cluster(), node, {}).status != "ok"));
 }
 
 std::vector<core::NodeId> ordered_nodes(const Cluster& cluster, NodeOrder order) {

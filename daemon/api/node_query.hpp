@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/text/json_record.hpp"
-#include "daemon/host.hpp"
+#include "daemon/backend/backends.hpp"
 
 namespace nexa::daemon {
 
@@ -22,7 +22,8 @@ struct NodeQuery {
 };
 void node_query_fields(base::JsonRecord& json, NodeQuery& query);
 
-bool matches_query(const Host& host, const NodeRecord& node, const NodeQuery& query);
+bool matches_query(const EventSink& events, const Backends& backends, const NodeRecord& node,
+                   const NodeQuery& query);
 /// The cheapest or the most reputable first.
 std::vector<core::NodeId> ordered_nodes(const Cluster& cluster, NodeOrder order);
 

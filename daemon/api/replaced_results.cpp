@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "daemon/api/calls.hpp"
-#include "daemon/api/job_sources.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
+#include "daemon/tasks/job_sources.hpp"
 #include "daemon/verify/job_assurance.hpp"
 #include "formats/job/job_source.hpp"
 
@@ -26,13 +26,14 @@ constexpr std::size_t most_affected_jobs = 1000;
 
 /// The digests of files that an earlier result had and the current one lacks. Nothing if an
 /// attestation is no longer stored.
-std::optional<std::set<core::Digest>> withdrawn_files(const Host& host, const JobRecord& job) {
+std::optional<std::set<core::Digest>> withdrawn_files(const EventSink& events,
+                                                      const JobRecord& job) {
   std::vector<core::ReplicaId> results{job.decided->canonical};
   for (const JobRevised& revised : job.revisions) results.push_back(revised.canonical);
   std::set<core::Digest> digests;
   for (const core::ReplicaId id : results) {
     const ReplicaRecord& replica = *job.find(id);
-    const auto files = attested_files(host.folder_of(job, replica));
+    const auto files = attested_files(events.folder_of(job, replica));
     if (!files) return std::nullopt;
     for (const verify::OutputFile& file : *files) {
       if (replica.verdict.state == validator::ReplicaState::valid) {
@@ -75,15 +76,15 @@ std::string_view use_of_result(const WrongResult& wrong, const JobRecord& later)
 }  // namespace
 
 Json recently_replaced(const Call& call) {
-  const Cluster& cluster = call.host.cluster();
-  std::map<core::JobId, core::Time> times = call.host.history().replaced_jobs(call.caller.user);
+  const Cluster& cluster = call.events.cluster();
+  std::map<core::JobId, core::Time> times = call.events.history().replaced_jobs(call.caller.user);
   for (const auto& [id, job] : cluster.jobs()) {
     const auto time = replaced_at(job);
     if (time && job.user == call.caller.user) times[id] = *time;
   }
   Json list = Json::array();
   for (const auto& [id, time] : times) {
-    if (call.host.now() - time > replacement_notice || id >= cluster.next_job()) continue;
+    if (call.events.now() - time > replacement_notice || id >= cluster.next_job()) continue;
     list.push_back({{"job", id.value}, {"replaced_us", time.time_since_epoch().count()}});
   }
   return list;
@@ -92,8 +93,8 @@ Json recently_replaced(const Call& call) {
 void add_affected_jobs(Json& verdict, const Call& call, const JobRecord& job) {
   const auto replaced = replaced_at(job);
   if (!replaced) return;
-  const Cluster& cluster = call.host.cluster();
-  const auto files = withdrawn_files(call.host, job);
+  const Cluster& cluster = call.events.cluster();
+  const auto files = withdrawn_files(call.events, job);
   WrongResult wrong{job.id, *replaced, files.value_or(std::set<core::Digest>()), {}};
   Json list = Json::array();
   std::size_t reads = 0;
@@ -102,7 +103,7 @@ void add_affected_jobs(Json& verdict, const Call& call, const JobRecord& job) {
        ++id.value) {
     // `Cluster::find` would keep every final job in memory until the call ends.
     const bool is_live = cluster.jobs().contains(id);
-    const auto stored = is_live ? std::nullopt : call.host.history().get(id);
+    const auto stored = is_live ? std::nullopt : call.events.history().get(id);
     if (!is_live) ++reads;
     const JobRecord* const later = stored ? &stored->record : cluster.find(id);
     const std::string_view use = later == nullptr ? "" : use_of_result(wrong, *later);
@@ -129,7 +130,7 @@ void add_input_warnings(Json& response, const Call& call, const JobRecord& job) 
     for (const core::JobInput& input : reader.description.inputs) {
       const auto source = formats::job::parse_job_source(input.source);
       const JobRecord* const earlier =
-          source ? call.host.cluster().find(core::JobId{source->job}) : nullptr;
+          source ? call.events.cluster().find(core::JobId{source->job}) : nullptr;
       if (earlier == nullptr || earlier->canonical().value == 0) continue;
       if (std::count(readers.begin(), readers.end(), earlier) == 0) readers.push_back(earlier);
       const std::string what =

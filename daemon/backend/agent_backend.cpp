@@ -11,7 +11,8 @@
 #include "base/crypto/sha256.hpp"
 #include "base/text/values.hpp"
 #include "daemon/backend/class_reports.hpp"
-#include "daemon/host.hpp"
+#include "daemon/backend/executors.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "ledger/proofs/payword.hpp"
 
 namespace nexa::daemon {
@@ -41,8 +42,8 @@ bool is_tier_check_due(const Cluster& cluster, const NodeRecord& node, core::Tim
          now - node.agent->checked > tier_check_period;
 }
 
-AgentBackend::AgentBackend(Host& host) : host_(host) {
-  for (const NodeRecord& node : host.cluster().nodes()) {
+AgentBackend::AgentBackend(EventSink& events) : events_(events) {
+  for (const NodeRecord& node : events.cluster().nodes()) {
     if (node.agent && node.agent->online) session_of(node.id);
   }
 }
@@ -51,18 +52,19 @@ AgentBackend::Session& AgentBackend::session_of(core::NodeId node) {
   const auto [found, is_new] = sessions_.try_emplace(node);
   if (is_new) {
     found->second.head = base::random_digest();
-    found->second.heard = host_.now();
+    found->second.heard = events_.now();
   }
   return found->second;
 }
 
 std::string AgentBackend::upload_file(const core::ReplicaAttempt& key) const {
-  return host_.state().uploads() + '/' + to_text(key);
+  return events_.state().uploads() + '/' + to_text(key);
 }
 
 void AgentBackend::remove_stale_uploads() const {
   std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(host_.state().uploads(), ignored)) {
+  for (const auto& entry :
+       std::filesystem::directory_iterator(events_.state().uploads(), ignored)) {
     const auto key = core::parse_replica_attempt(entry.path().filename().string());
     if (!key || !running_.contains(*key)) std::filesystem::remove_all(entry.path(), ignored);
   }
@@ -71,14 +73,14 @@ void AgentBackend::remove_stale_uploads() const {
 // --- replicas
 
 void AgentBackend::submit(const core::ReplicaAttempt& key) {
-  const JobRecord& job = *host_.cluster().find(key.job);
+  const JobRecord& job = *events_.cluster().find(key.job);
   const ReplicaRecord& replica = *job.find(key.replica);
   if (replica.phase != ReplicaPhase::on_node || running_.contains(key)) return;
   Running& running = running_[key];
   running.node = replica.node;
   running.resources = job.plan.request.per_slot;
   // The agent may have had to wait for nexad.
-  running.deadline = std::max(replica.started + job.plan.limit, host_.now() + upload_timeout);
+  running.deadline = std::max(replica.started + job.plan.limit, events_.now() + upload_timeout);
   running.tick = replica.tick;
   running.word = replica.word;
   Session& session = session_of(replica.node);
@@ -89,10 +91,10 @@ void AgentBackend::submit(const core::ReplicaAttempt& key) {
 }
 
 void AgentBackend::resume(const core::ReplicaAttempt& key) {
-  const JobRecord& job = *host_.cluster().find(key.job);
+  const JobRecord& job = *events_.cluster().find(key.job);
   const ReplicaRecord& replica = *job.find(key.replica);
   submit(key);
-  if (::access(host_.folder_of(job, replica).c_str(), F_OK) == 0) return handed_in(key);
+  if (::access(events_.folder_of(job, replica).c_str(), F_OK) == 0) return handed_in(key);
   if (replica.stopped) cancel(key);
 }
 
@@ -121,7 +123,7 @@ void AgentBackend::forget(const core::ReplicaAttempt& key) {
 void AgentBackend::handed_in(const core::ReplicaAttempt& key) {
   if (!running_.contains(key)) return;
   forget(key);
-  host_.replica_ended(key);
+  record_end(events_, key);
 }
 
 void AgentBackend::lose(const core::ReplicaAttempt& key, ReplicaEnding ending, std::string how,
@@ -135,7 +137,7 @@ void AgentBackend::lose(const core::ReplicaAttempt& key, ReplicaEnding ending, s
                          .message = std::move(message),
                          .exit_status = 0,
                          .usage = {}};
-  static_cast<void>(host_.tell(lost).has_value());
+  static_cast<void>(events_.tell(lost).has_value());
 }
 
 void AgentBackend::revoked(core::NodeId node) {
@@ -150,7 +152,7 @@ void AgentBackend::revoked(core::NodeId node) {
 // --- in a Slurm cluster
 
 bool AgentBackend::place(const core::ReplicaAttempt& key) {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const JobRecord* const job = cluster.find(key.job);
   const QueuedReplica* const queued = job == nullptr ? nullptr : job->find_queued(key.replica);
   queued_.erase(key);
@@ -164,20 +166,20 @@ bool AgentBackend::place(const core::ReplicaAttempt& key) {
            node.spec.capacity.contains(session_of(id).used + queued->request.per_slot);
   };
   const auto id = cluster.coordinator().direct_node({key.job, key.replica, has_room}, queued->since,
-                                                    host_.now());
+                                                    events_.now());
   if (!id) {
     queued_.insert(key);
     return false;
   }
   // If the coordinator objects, it queues another attempt.
   const std::string& name = cluster.nodes()[id->value].node.name;
-  if (host_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, name, 0, {}})) submit(key);
+  if (events_.tell(ReplicaPlaced{key.job, key.replica, key.attempt, name, 0, {}})) submit(key);
   return true;
 }
 
 void AgentBackend::place_queued(std::size_t most_misses) {
   const auto has_room = [&](const auto& session) {
-    const NodeRecord& node = host_.cluster().nodes()[session.first.value];
+    const NodeRecord& node = events_.cluster().nodes()[session.first.value];
     return node.agent->takes_work() && session.second.used.cores < node.spec.capacity.cores;
   };
   auto next = queued_.begin();
@@ -185,7 +187,7 @@ void AgentBackend::place_queued(std::size_t most_misses) {
          std::any_of(sessions_.begin(), sessions_.end(), has_room)) {
     const core::ReplicaAttempt key = *next;
     if (place(key)) {
-      host_.unqueue_after_commit(key);
+      placed_.push_back(key);
     } else {
       --most_misses;
     }
@@ -202,8 +204,8 @@ core::Result<void> AgentBackend::take_ticks(const core::ReplicaAttempt& key,
     running.word = ticks.anchor;
     running.recorded = {};
   }
-  const core::Time started = host_.cluster().find(key.job)->find(key.replica)->started;
-  const auto elapsed = static_cast<std::uint64_t>((host_.now() - started) / core::seconds(1));
+  const core::Time started = events_.cluster().find(key.job)->find(key.replica)->started;
+  const auto elapsed = static_cast<std::uint64_t>((events_.now() - started) / core::seconds(1));
   // Clocks differ a little. Pay never exceeds the time that nexad has measured.
   if (ticks.tick <= running.tick || ticks.tick > elapsed + elapsed / 100 + 2) return {};
   // After a long outage the agent counts from a tick that was not recorded. The reply corrects it.
@@ -220,24 +222,24 @@ core::Result<void> AgentBackend::take_ticks(const core::ReplicaAttempt& key,
 }
 
 void AgentBackend::record_ticks(const core::ReplicaAttempt& key, Running& running) {
-  const ReplicaRecord& replica = *host_.cluster().find(key.job)->find(key.replica);
+  const ReplicaRecord& replica = *events_.cluster().find(key.job)->find(key.replica);
   if (running.word == replica.word) return;
-  running.recorded = host_.now();
+  running.recorded = events_.now();
   const ReplicaTicked ticked{key.job, key.replica, running.tick, *running.word};
-  static_cast<void>(host_.tell(ticked).has_value());
+  static_cast<void>(events_.tell(ticked).has_value());
 }
 
 void AgentBackend::follow_state(core::NodeId id, const protocol::Heartbeat& heartbeat) {
   Session& session = session_of(id);
-  const NodeRecord& node = host_.cluster().nodes()[id.value];
-  const core::Time now = host_.now();
+  const NodeRecord& node = events_.cluster().nodes()[id.value];
+  const core::Time now = events_.now();
   const bool is_other_state =
       node.agent->online == heartbeat.leaving || node.agent->resting != heartbeat.resting;
   const bool is_new_offer = heartbeat.offer &&
                             heartbeat.offer->revision > node.agent->offer.revision &&
                             (heartbeat.offer->revision != session.refused_revision ||
                              now - session.changed > between_offer_retries);
-  const bool is_new_class = is_new_report(host_.cluster(), node, heartbeat.host_class) &&
+  const bool is_new_class = is_new_report(events_.cluster(), node, heartbeat.host_class) &&
                             heartbeat.host_class != session.host_class;
   if (!is_other_state && !is_new_offer && !is_new_class) return;
   const bool is_leaving = heartbeat.leaving && node.agent->online;
@@ -248,15 +250,15 @@ void AgentBackend::follow_state(core::NodeId id, const protocol::Heartbeat& hear
   session.changed = now;
   session.reply_at = {};
   has_new_room_ = true;
-  if (is_new_class) report_class(host_, node, session.host_class = heartbeat.host_class);
+  if (is_new_class) report_class(events_, node, session.host_class = heartbeat.host_class);
   if (is_new_offer) {
-    const auto taken = host_.tell(AgentOffered{node.node.name, *heartbeat.offer});
+    const auto taken = events_.tell(AgentOffered{node.node.name, *heartbeat.offer});
     session.refused_revision = taken ? 0 : heartbeat.offer->revision;
     session.offer_error = taken ? "" : taken.error().message;
   }
   if (!is_other_state) return;
   const AgentSeen seen{node.node.name, !heartbeat.leaving, heartbeat.resting};
-  static_cast<void>(host_.tell(seen).has_value());
+  static_cast<void>(events_.tell(seen).has_value());
 }
 
 core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
@@ -267,22 +269,22 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
     return core::make_error(core::ErrorCode::conflict, "the heartbeat does not continue the chain",
                             "ask for the session's head, and send a new heartbeat");
   }
-  const core::Duration interval = host_.cluster().setup().agents.heartbeat;
+  const core::Duration interval = events_.cluster().setup().agents.heartbeat;
   std::set<core::ReplicaAttempt> held;
   for (const protocol::HeldReplica& replica : heartbeat.replicas) {
     Running* const running = held.insert(replica.key).second ? find(replica.key, node) : nullptr;
     if (running == nullptr || !replica.ticks) continue;
     if (auto taken = take_ticks(replica.key, *replica.ticks); !taken) return taken;
-    if (host_.now() - running->recorded >= interval * heartbeats_per_recorded_tick) {
+    if (events_.now() - running->recorded >= interval * heartbeats_per_recorded_tick) {
       record_ticks(replica.key, *running);
     }
   }
   reply_now(session.reply);
   session.head = digest;
-  session.heard = host_.now();
+  session.heard = events_.now();
   session.has_left = heartbeat.leaving;
   session.reply = std::move(reply);
-  session.reply_at = host_.now() + interval;
+  session.reply_at = events_.now() + interval;
   is_idle_ = false;
   follow_state(node, heartbeat);
   if (!heartbeat.waits || held != session.replicas) reply_now(session.reply);
@@ -293,13 +295,13 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
 
 void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
   if (session.reply_at <= now) reply_now(session.reply);
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const NodeRecord& node = cluster.nodes()[id.value];
   const formats::AgentSettings& settings = cluster.setup().agents;
   const core::Duration silence = now - session.heard;
   if (node.agent->online && silence > settings.heartbeat * heartbeats_until_offline) {
     static_cast<void>(
-        host_.tell(AgentSeen{node.node.name, false, node.agent->resting}).has_value());
+        events_.tell(AgentSeen{node.node.name, false, node.agent->resting}).has_value());
   }
   if (!node.agent->online) {
     // An agent that was stopped has ended its replicas. Only a restart or an upload is worth a
@@ -317,7 +319,7 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
       now - session.check_asked > between_tier_requests && is_tier_check_due(cluster, node, now) &&
       cluster.rules() != validator::RuleSet::strikes) {
     session.check_asked = now;
-    static_cast<void>(host_.tell(ScreeningAsked{node.node.name, "tier check"}).has_value());
+    static_cast<void>(events_.tell(ScreeningAsked{node.node.name, "tier check"}).has_value());
   }
 }
 
@@ -338,7 +340,7 @@ void AgentBackend::advance(core::Time now) {
   if (sessions_.empty()) return;
   if (now >= next_sweep_) sweep(now);
   const bool is_periodic = now >= next_placing_;
-  if (is_periodic) next_placing_ = now + host_.cluster().setup().agents.heartbeat;
+  if (is_periodic) next_placing_ = now + events_.cluster().setup().agents.heartbeat;
   if (std::exchange(has_new_room_, false) || is_periodic) {
     place_queued(is_periodic ? SIZE_MAX : most_quick_misses);
   }

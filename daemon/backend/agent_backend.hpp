@@ -8,13 +8,14 @@
 #include <string>
 #include <vector>
 
+#include <utility>
 #include "daemon/backend/backend.hpp"
 #include "daemon/state/cluster.hpp"
 #include "protocol/agent_messages.hpp"
 
 namespace nexa::daemon {
 
-class Host;
+class EventSink;
 
 /// Whether an agent's next control job is the timed one that checks its claimed tier.
 bool is_tier_check_due(const Cluster& cluster, const NodeRecord& node, core::Time now);
@@ -38,8 +39,8 @@ class AgentBackend final : public Backend {
     std::vector<std::string> input_files;  ///< once the agent has asked for one
   };
 
-  /// The host must outlive this.
-  explicit AgentBackend(Host& host);
+  /// `events` must outlive this.
+  explicit AgentBackend(EventSink& events);
 
   void submit(const core::ReplicaAttempt& key) override;
   void cancel(const core::ReplicaAttempt& key) override;
@@ -48,12 +49,14 @@ class AgentBackend final : public Backend {
   [[nodiscard]] std::string pending_reason(const core::ReplicaAttempt& /*key*/) const override {
     return "waits for an agent";
   }
-  [[nodiscard]] bool is_remote() const override { return true; }
   void resume(const core::ReplicaAttempt& key) override;
 
   /// Gives a replica from Slurm's queue to an agent that is free now. False: it will be tried
   /// again.
   bool place(const core::ReplicaAttempt& key);
+  /// The replicas placed since the last call. They leave Slurm's queue once those events are
+  /// durable.
+  std::vector<core::ReplicaAttempt> take_placed() { return std::exchange(placed_, {}); }
 
   /// What the agent's next heartbeat must name as `previous`.
   const core::Digest& head_of(core::NodeId node) { return session_of(node).head; }
@@ -108,10 +111,11 @@ class AgentBackend final : public Backend {
   void look_at(core::NodeId id, Session& session, core::Time now);
   void place_queued(std::size_t most_misses);
 
-  Host& host_;
+  EventSink& events_;
   std::map<core::NodeId, Session> sessions_;
   std::map<core::ReplicaAttempt, Running> running_;
   std::set<core::ReplicaAttempt> queued_;  ///< in a Slurm cluster: those that agents may take
+  std::vector<core::ReplicaAttempt> placed_;
   bool has_new_room_ = false;
   bool is_idle_ = false;  ///< no agent is online and none has a replica
   core::Time next_sweep_{};

@@ -1,7 +1,7 @@
 #include "daemon/backend/class_reports.hpp"
 
 #include "base/yaml/codec.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "formats/hardware/host_class.hpp"
 
 namespace nexa::daemon {
@@ -11,20 +11,20 @@ bool is_new_report(const Cluster& cluster, const NodeRecord& node, const std::st
          base::is_host_class(host_class);
 }
 
-void report_class(Host& host, const NodeRecord& node, const std::string& host_class) {
-  if (!is_new_report(host.cluster(), node, host_class)) return;
-  static_cast<void>(host.tell(HostClassReported{{node.node.name}, host_class}).has_value());
+void report_class(EventSink& events, const NodeRecord& node, const std::string& host_class) {
+  if (!is_new_report(events.cluster(), node, host_class)) return;
+  static_cast<void>(events.tell(HostClassReported{{node.node.name}, host_class}).has_value());
 }
 
-void report_own_class(Host& host) {
-  if (host.cluster().setup().slurm) return;
+void report_own_class(EventSink& events) {
+  if (events.cluster().setup().slurm) return;
   HostClassReported report{.nodes = {}, .host_class = formats::detect_host_class()};
-  for (const NodeRecord& node : host.cluster().nodes()) {
-    if (!node.agent && is_new_report(host.cluster(), node, report.host_class)) {
+  for (const NodeRecord& node : events.cluster().nodes()) {
+    if (!node.agent && is_new_report(events.cluster(), node, report.host_class)) {
       report.nodes.push_back(node.node.name);
     }
   }
-  if (!report.nodes.empty()) static_cast<void>(host.tell(report).has_value());
+  if (!report.nodes.empty()) static_cast<void>(events.tell(report).has_value());
 }
 
 }  // namespace nexa::daemon

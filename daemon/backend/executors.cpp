@@ -7,13 +7,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <thread>
 #include <utility>
 
 #include "base/os/posix_file.hpp"
 #include "base/os/process_family.hpp"
 #include "base/os/read_file.hpp"
-#include "daemon/child_main.hpp"
+#include "base/text/plain_text.hpp"
 #include "worker/executor.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -24,14 +23,8 @@ using core::Result;
 
 /// What an executor has, once it was asked to end, to kill its sandbox and to say so.
 constexpr core::Duration time_to_stop = core::seconds(10);
+constexpr std::size_t longest_failure_message = 4096;  ///< a node chooses it
 constexpr std::size_t longest_record = std::size_t{8} << 20;
-
-/// At once. When thousands of results come together, more of them would only keep nexad from taking
-/// the rest; fewer, and some large ones would keep all others waiting.
-std::size_t most_examined_at_once() {
-  static const std::size_t most = 2 * std::size_t{std::thread::hardware_concurrency()} + 2;
-  return most;
-}
 
 /// Ends the bubblewrap that a killed executor has left.
 void end_session_of(const std::string& folder) {
@@ -100,9 +93,22 @@ ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& 
   return lost;
 }
 
+void record_end(EventSink& events, const core::ReplicaAttempt& key,
+                const std::function<bool(const ReplicaLost&)>& retry) {
+  const JobRecord* job = events.cluster().find(key.job);
+  const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
+  if (replica == nullptr || replica->phase != ReplicaPhase::on_node) return;
+  if (replica->attempt != key.attempt) return;
+  ClusterFact left = what_is_left(events.folder_of(*job, *replica), key, replica->stopped);
+  auto* const lost = std::get_if<ReplicaLost>(&left);
+  if (lost != nullptr && lost->message.size() > longest_failure_message) {
+    lost->message = base::plain_line(lost->message.substr(0, longest_failure_message));
+  }
+  if (lost == nullptr || !retry || !retry(*lost)) static_cast<void>(events.tell(left).has_value());
+}
+
 Executors::~Executors() {
   for (const auto& [key, running] : replicas_) poller_.remove(running.process.handle());
-  for (const auto& [key, process] : examinations_) poller_.remove(process.handle());
 }
 
 Result<void> Executors::watch(const Key& key, base::Subprocess process) {
@@ -163,67 +169,6 @@ std::optional<core::Time> Executors::next_event() const {
     if (running.kill_at && (!next || *running.kill_at < *next)) next = running.kill_at;
   }
   return next;
-}
-
-Result<void> Executors::examine(const Key& key, const Examination& examination) {
-  const std::string folder = folder_of(key);
-  ::unlink((folder + "/examined.json").c_str());
-  if (auto written = worker::write_record(folder + "/examination.json", to_json(examination));
-      !written) {
-    return written;
-  }
-  if (examinations_.size() >= most_examined_at_once()) {
-    unexamined_.insert(key);
-    return {};
-  }
-  return start_examination(key);
-}
-
-Result<void> Executors::start_examination(const Key& key) {
-  const std::string folder = folder_of(key);
-  auto process = fork_server_.start(examine_result_mode, folder, folder + "/examiner.log");
-  if (!process) return process.error();
-  const int handle = process->handle();
-  examinations_.insert_or_assign(key, std::move(*process));
-  return poller_.add(handle, [this, key](const base::Poller::Happened&) { examined(key); });
-}
-
-/// One that cannot be started must not keep the others waiting.
-void Executors::start_waiting_examinations() {
-  while (!unexamined_.empty() && examinations_.size() < most_examined_at_once()) {
-    const Key key = *unexamined_.begin();
-    unexamined_.erase(unexamined_.begin());
-    if (auto started = start_examination(key); !started) result_examined_(key, started.error());
-  }
-}
-
-void Executors::examined(const Key& key) {
-  const auto found = examinations_.find(key);
-  if (found == examinations_.end()) return;
-  poller_.remove(found->second.handle());
-  const int end = found->second.reap();
-  examinations_.erase(found);
-  start_waiting_examinations();
-  const std::string folder = folder_of(key);
-  if (const auto text = base::read_file(folder + "/examined.json", longest_record)) {
-    result_examined_(key, parse_examined(*text));
-    return;
-  }
-  const auto log = base::read_file(folder + "/examiner.log", 4096);
-  const std::string said = log ? log->substr(0, log->find('\n')) : std::string();
-  if (end == -SIGSEGV || end == -SIGBUS || end == -SIGABRT || end == -SIGXCPU) {
-    // The job chose the outputs and their comparators, and the file at fault may be that of an
-    // earlier replica: this proves nothing against the node.
-    const std::string what = end == -SIGXCPU ? "ran out of time" : "crashed";
-    result_examined_(key, core::make_error(core::ErrorCode::unsupported,
-                                           "the comparison of its outputs " + what +
-                                               (said.empty() ? "" : ": " + said)));
-    return;
-  }
-  const bool will_not_pass = end == exit_will_not_pass;
-  result_examined_(
-      key, core::make_error(will_not_pass ? core::ErrorCode::unsupported : core::ErrorCode::io,
-                            "the verification process exited without a result: " + said));
 }
 
 }  // namespace nexa::daemon

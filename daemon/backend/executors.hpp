@@ -13,32 +13,28 @@
 #include "core/model/replica_attempt.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/store/state_folder.hpp"
-#include "daemon/verify/examination.hpp"
 #include "protocol/replica_task.hpp"
 #include "worker/fork_server.hpp"
 #include "worker/sandbox_trial.hpp"
 
 namespace nexa::daemon {
 
-/// The exit status of an examination that would fail again, and is no fault of what it looked at.
-inline constexpr int exit_will_not_pass = 3;
-
-/// The processes that run replicas and examine results, one for each, by the folders of the
+/// The processes that run replicas, one for each, by the folders of the
 /// replicas. They outlive the daemon, and are found again.
 class Executors {
  public:
   using Key = core::ReplicaAttempt;
   /// A replica has ended: what it left is in its folder.
   using ReplicaEnded = std::function<void(const Key&)>;
-  using ResultExamined = std::function<void(const Key&, core::Result<Examined>)>;
 
-  /// `program` is nexad's own, for the fork server. `poller` and `state` must outlive this.
-  Executors(base::Poller& poller, const StateFolder& state, std::string program)
+  /// All three must outlive this.
+  Executors(base::Poller& poller, const StateFolder& state, worker::ForkServer& fork_server)
       : poller_(poller),
         state_(state),
-        fork_server_(std::move(program)),
+        fork_server_(fork_server),
         trial_(state.path() + "/trial") {}
   Executors(const Executors&) = delete;
   Executors& operator=(const Executors&) = delete;
@@ -46,7 +42,6 @@ class Executors {
   ~Executors();
 
   void on_replica_ended(ReplicaEnded handler) { replica_ended_ = std::move(handler); }
-  void on_result_examined(ResultExamined handler) { result_examined_ = std::move(handler); }
 
   /// Whether replicas can be run here at all. Errors: those of `SandboxTrial::run`.
   core::Result<void> try_sandbox() { return trial_.run(fork_server_); }
@@ -55,8 +50,6 @@ class Executors {
   core::Result<void> start(const Key& key, const protocol::ReplicaTask& task);
   /// Asks it to end, and makes it end if it does not within some seconds. Nothing where none runs.
   void stop(const Key& key, core::Time now);
-  /// Examines in a process of its own, once there are not too many of them.
-  core::Result<void> examine(const Key& key, const Examination& examination);
 
   /// Kills those that were asked to end and did not.
   void advance(core::Time now);
@@ -74,23 +67,22 @@ class Executors {
   }
   core::Result<void> watch(const Key& key, base::Subprocess process);
   void ended(const Key& key);
-  void examined(const Key& key);
-  core::Result<void> start_examination(const Key& key);
-  void start_waiting_examinations();
 
   base::Poller& poller_;
   const StateFolder& state_;
-  worker::ForkServer fork_server_;
+  worker::ForkServer& fork_server_;
   worker::SandboxTrial trial_;
   ReplicaEnded replica_ended_;
-  ResultExamined result_examined_;
   std::map<Key, Running> replicas_;
-  std::map<Key, base::Subprocess> examinations_;
-  std::set<Key> unexamined_;  ///< that wait for one of these to end
 };
 
 /// What the executor of a replica has left in its folder, as a fact: committed, failed, or lost
 /// where it left nothing. `stopped`: it was told to end.
 ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& key, bool stopped);
+
+/// Records the end of a replica from the files in its directory, unless the attempt has ended or
+/// been replaced. A loss is not recorded if `retry` returns true.
+void record_end(EventSink& events, const core::ReplicaAttempt& key,
+                const std::function<bool(const ReplicaLost&)>& retry = {});
 
 }  // namespace nexa::daemon

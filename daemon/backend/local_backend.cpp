@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -15,19 +15,25 @@ constexpr std::uint32_t most_attempts = 3;
 
 }  // namespace
 
-LocalBackend::LocalBackend(Host& host, Executors& executors) : host_(host), executors_(executors) {
-  executors.on_replica_ended([&host](const core::ReplicaAttempt& key) { host.replica_ended(key); });
+LocalBackend::LocalBackend(base::Poller& poller, EventSink& events, const TaskBuilder& tasks,
+                           worker::ForkServer& fork_server)
+    : events_(events), tasks_(tasks), executors_(poller, events.state(), fork_server) {
+  executors_.on_replica_ended([this](const core::ReplicaAttempt& key) { ended(key); });
+}
+
+void LocalBackend::ended(const core::ReplicaAttempt& attempt) {
+  record_end(events_, attempt, [&](const ReplicaLost& lost) { return retry(attempt, lost); });
 }
 
 const ReplicaRecord& LocalBackend::record_of(const core::ReplicaAttempt& attempt) const {
-  return *host_.cluster().find(attempt.job)->find(attempt.replica);
+  return *events_.cluster().find(attempt.job)->find(attempt.replica);
 }
 
 void LocalBackend::submit(const core::ReplicaAttempt& attempt) {
   const ReplicaRecord& replica = record_of(attempt);
   if (replica.phase != ReplicaPhase::on_node) return;
   const auto started =
-      executors_.start(attempt, host_.task_of(*host_.cluster().find(attempt.job), replica));
+      executors_.start(attempt, tasks_.task_of(*events_.cluster().find(attempt.job), replica));
   if (started) return;
   const ReplicaLost lost{.job = attempt.job,
                          .replica = attempt.replica,
@@ -36,18 +42,18 @@ void LocalBackend::submit(const core::ReplicaAttempt& attempt) {
                          .message = started.error().message,
                          .exit_status = 0,
                          .usage = {}};
-  if (!retry(attempt, lost)) static_cast<void>(host_.tell(lost).has_value());
+  if (!retry(attempt, lost)) static_cast<void>(events_.tell(lost).has_value());
 }
 
 void LocalBackend::cancel(const core::ReplicaAttempt& attempt) {
-  if (retry_at_.erase(attempt) > 0) return host_.replica_ended(attempt);
-  executors_.stop(attempt, host_.now());
+  if (retry_at_.erase(attempt) > 0) return ended(attempt);
+  executors_.stop(attempt, events_.now());
 }
 
 void LocalBackend::resume(const core::ReplicaAttempt& attempt) {
   const bool stopped = record_of(attempt).stopped;
   submit(attempt);
-  if (stopped) executors_.stop(attempt, host_.now());
+  if (stopped) executors_.stop(attempt, events_.now());
 }
 
 bool LocalBackend::retry(const core::ReplicaAttempt& attempt, const ReplicaLost& lost) {
@@ -58,7 +64,7 @@ bool LocalBackend::retry(const core::ReplicaAttempt& attempt, const ReplicaLost&
   if (is_temporary) {
     spdlog::warn("cannot run replica {} of job {} on this machine: {}", attempt.replica.value,
                  attempt.job.value, lost.message);
-    retry_at_[attempt] = host_.now() + retry_after;
+    retry_at_[attempt] = events_.now() + retry_after;
   } else {
     start_next_attempt(attempt);
   }
@@ -67,7 +73,7 @@ bool LocalBackend::retry(const core::ReplicaAttempt& attempt, const ReplicaLost&
 
 void LocalBackend::start_next_attempt(const core::ReplicaAttempt& attempt) {
   const ReplicaRetried retried{attempt.job, attempt.replica, attempt.attempt + 1};
-  static_cast<void>(host_.tell(retried).has_value());
+  static_cast<void>(events_.tell(retried).has_value());
 }
 
 void LocalBackend::advance(core::Time now) {

@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
 
@@ -18,16 +18,16 @@ void SlurmBatchJobs::decided(const JobRecord& job) {
 /// that nobody is asked about all that were ever decided.
 void SlurmBatchJobs::compare(const std::vector<std::uint32_t>& open) {
   const std::set<std::uint32_t> may_wait(open.begin(), open.end());
-  for (const auto& [id, job] : host_.cluster().jobs()) {
+  for (const auto& [id, job] : events_.cluster().jobs()) {
     if (!job.batch_job) continue;
     if (!job.decided) {
       watch(job);
     } else if (may_wait.contains(job.batch_job->id) &&
-               host_.cluster().asked_with(job.user, job.batch_job->id).back() == id) {
+               events_.cluster().asked_with(job.user, job.batch_job->id).back() == id) {
       decided(job);
     }
   }
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   for (const std::uint32_t waiting : may_wait) {
     for (const core::JobId id : cluster.final_jobs_asked_with(waiting)) {
       const JobRecord* const job = cluster.find(id);
@@ -38,10 +38,10 @@ void SlurmBatchJobs::compare(const std::vector<std::uint32_t>& open) {
 }
 
 void SlurmBatchJobs::ended(std::uint32_t id, const std::string& user) {
-  for (const core::JobId asked : host_.cluster().asked_with(user, id)) {
-    const JobRecord* job = host_.cluster().find(asked);
+  for (const core::JobId asked : events_.cluster().asked_with(user, id)) {
+    const JobRecord* job = events_.cluster().find(asked);
     if (job == nullptr || job->decided) continue;
-    static_cast<void>(host_.tell(JobWithdrawn{asked, "scancel"}).has_value());
+    static_cast<void>(events_.tell(JobWithdrawn{asked, "scancel"}).has_value());
   }
 }
 

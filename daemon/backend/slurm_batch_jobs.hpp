@@ -9,14 +9,14 @@
 
 namespace nexa::daemon {
 
-class Host;
+class EventSink;
 
 /// The jobs that users have given to Slurm themselves (`BatchJob`). Each waits there until the
 /// jobs that it has asked nexad for are decided. Who ends it ends those jobs, too.
 class SlurmBatchJobs {
  public:
   /// Both must outlive this.
-  SlurmBatchJobs(Host& host, SlurmGateway& gateway) : host_(host), gateway_(gateway) {}
+  SlurmBatchJobs(EventSink& events, SlurmGateway& gateway) : events_(events), gateway_(gateway) {}
 
   /// Replicas of the job are about to wait in Slurm.
   void watch(const JobRecord& job);
@@ -27,7 +27,7 @@ class SlurmBatchJobs {
   void ended(std::uint32_t id, const std::string& user);
 
  private:
-  Host& host_;
+  EventSink& events_;
   SlurmGateway& gateway_;
 };
 

@@ -34,14 +34,14 @@ SlurmBilling::~SlurmBilling() {
 }
 
 const formats::BillingSettings* SlurmBilling::settings() const {
-  const auto& slurm = host_.cluster().setup().slurm;
+  const auto& slurm = events_.cluster().setup().slurm;
   return slurm && slurm->billing ? &*slurm->billing : nullptr;
 }
 
 std::optional<core::Duration> SlurmBilling::until_next_event() const {
-  const bool has_work = settings() != nullptr || !host_.cluster().billing().accounts.empty();
+  const bool has_work = settings() != nullptr || !events_.cluster().billing().accounts.empty();
   if (running_ != 0 || !has_work) return std::nullopt;
-  return std::max(next_poll_ - host_.now(), core::Duration{});
+  return std::max(next_poll_ - events_.now(), core::Duration{});
 }
 
 void SlurmBilling::run(Task task, std::function<void()> then) {
@@ -66,14 +66,14 @@ void SlurmBilling::run(Task task, std::function<void()> then) {
 }
 
 void SlurmBilling::advance() {
-  const core::Time now = host_.now();
+  const core::Time now = events_.now();
   hooks_.collect(now);
   const core::Duration interval =
       settings() == nullptr ? formats::BillingSettings{}.interval : settings()->interval;
   next_poll_ = std::min(next_poll_, now + interval);  // the file may have changed
-  const bool begins = settings() != nullptr && host_.cluster().billing().since == core::Time{};
+  const bool begins = settings() != nullptr && events_.cluster().billing().since == core::Time{};
   if (begins) {
-    static_cast<void>(host_.tell(SlurmJobsBilled{{}, now}).has_value());
+    static_cast<void>(events_.tell(SlurmJobsBilled{{}, now}).has_value());
     spdlog::info("billing Slurm jobs that end from now on");
   }
   if (running_ != 0 || now < next_poll_) return;
@@ -83,10 +83,10 @@ void SlurmBilling::advance() {
 }
 
 void SlurmBilling::poll() {
-  const BillingState& state = host_.cluster().billing();
+  const BillingState& state = events_.cluster().billing();
   const core::Time known = std::max(state.until, read_until_);
-  const core::Time until = std::min(host_.now(), known + longest_advance);
-  const bool is_review = host_.now() >= next_review_;
+  const core::Time until = std::min(events_.now(), known + longest_advance);
+  const bool is_review = events_.now() >= next_review_;
   if (next_review_ == core::Time{})
     run([](const SlurmAccounting& slurm) { return slurm.check_associations(); });
   const std::int64_t from_s =
@@ -94,22 +94,22 @@ void SlurmBilling::poll() {
                 : std::max(state.horizon_s(), whole_seconds(known - query_overlap));
   const auto jobs = std::make_shared<std::vector<SlurmUsage>>();
   run(
-      [=,
-       user = host_.cluster().setup().controls.user](const SlurmAccounting& slurm) -> Result<void> {
+      [=, user = events_.cluster().setup().controls.user](
+          const SlurmAccounting& slurm) -> Result<void> {
         auto ended = slurm.ended_jobs(from_s - 1, whole_seconds(until) + 1, user);
         if (!ended) return ended.error();
         *jobs = std::move(*ended);
         return {};
       },
       [this, jobs, until, is_review] {
-        if (is_review) next_review_ = host_.now() + review_interval;
+        if (is_review) next_review_ = events_.now() + review_interval;
         book(std::move(*jobs), until);
         restrict_accounts();
       });
 }
 
 void SlurmBilling::book(std::vector<SlurmUsage> jobs, core::Time until) {
-  const BillingState& state = host_.cluster().billing();
+  const BillingState& state = events_.cluster().billing();
   if (settings() == nullptr) return;
   read_until_ = until;
   std::erase_if(jobs, [&](const SlurmUsage& job) { return !state.is_new(job); });
@@ -122,13 +122,13 @@ void SlurmBilling::book(std::vector<SlurmUsage> jobs, core::Time until) {
     // Only the last event moves the mark, so a crash in between repeats the query.
     const SlurmJobsBilled fact{{first, first + static_cast<std::ptrdiff_t>(count)},
                                next == jobs.size() ? until : state.until};
-    if (const auto done = host_.tell(fact); !done)
+    if (const auto done = events_.tell(fact); !done)
       spdlog::error("billing: {}", done.error().message);
   } while (next < jobs.size());
 }
 
 void SlurmBilling::restrict_accounts() {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   std::vector<std::string> demoted;
   for (const auto& [name, billed] : cluster.billing().accounts) {
     const ledger::Account& sums =
@@ -192,7 +192,7 @@ void SlurmBilling::change_restriction(const std::string& account, const BilledAc
 }
 
 void SlurmBilling::record(const AccountRestricted& fact) {
-  if (!host_.tell(fact) || !host_.commit()) return;
+  if (!events_.tell(fact) || !events_.commit()) return;
   if (fact.action.empty()) {
     spdlog::info("account {} is no longer restricted", fact.account);
   } else {
@@ -200,7 +200,7 @@ void SlurmBilling::record(const AccountRestricted& fact) {
   }
   if (settings() == nullptr || settings()->notify.empty()) return;
   hooks_.start({settings()->notify, fact.account, fact.action.empty() ? "restored" : fact.action},
-               host_.now());
+               events_.now());
 }
 
 }  // namespace nexa::daemon

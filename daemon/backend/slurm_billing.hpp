@@ -7,9 +7,9 @@
 #include <string>
 
 #include "base/os/workers.hpp"
+#include "daemon/backend/hooks.hpp"
 #include "daemon/backend/slurm_accounting.hpp"
-#include "daemon/hooks.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
 
@@ -21,7 +21,7 @@ namespace nexa::daemon {
 /// whichever daemon restarts.
 class SlurmBilling {
  public:
-  SlurmBilling(Host& host, base::Poller& poller) : host_(host), poller_(poller) {}
+  SlurmBilling(EventSink& events, base::Poller& poller) : events_(events), poller_(poller) {}
   SlurmBilling(const SlurmBilling&) = delete;
   SlurmBilling& operator=(const SlurmBilling&) = delete;
   ~SlurmBilling();
@@ -43,7 +43,7 @@ class SlurmBilling {
                           const std::string& action);
   void record(const AccountRestricted& fact);
 
-  Host& host_;
+  EventSink& events_;
   base::Poller& poller_;
   Hooks hooks_;
   base::FileDescriptor cancel_;

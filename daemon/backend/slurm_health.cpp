@@ -7,7 +7,7 @@
 #include <set>
 
 #include "base/os/read_file.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
 #include "protocol/control_job.hpp"
@@ -36,11 +36,11 @@ bool is_fenced_off(const NodeRecord& node) {
 void SlurmHealth::node_changed(const SlurmNode* before, const SlurmNode& node) {
   is_unsettled_ = true;
   if (before == nullptr || !before->is_out_of_service() || node.is_out_of_service()) return;
-  const NodeRecord* const record = host_.cluster().find_node(node.name);
-  if (record == nullptr || is_fenced_off(*record) || !host_.cluster().setup().screening) return;
+  const NodeRecord* const record = events_.cluster().find_node(node.name);
+  if (record == nullptr || is_fenced_off(*record) || !events_.cluster().setup().screening) return;
   if (before->is_drained_by_nexad()) return;  // it has just passed
   spdlog::info("node {} has returned to service; screening it", node.name);
-  static_cast<void>(host_.tell(ScreeningAsked{node.name, "return to service"}).has_value());
+  static_cast<void>(events_.tell(ScreeningAsked{node.name, "return to service"}).has_value());
 }
 
 void SlurmHealth::job_decided(const JobRecord& job) {
@@ -48,16 +48,16 @@ void SlurmHealth::job_decided(const JobRecord& job) {
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.verdict.state != validator::ReplicaState::invalid) continue;
     for (const core::NodeId id : replica.other_nodes) {
-      nodes.insert(host_.cluster().nodes()[id.value].node.name);
+      nodes.insert(events_.cluster().nodes()[id.value].node.name);
     }
   }
   for (const std::string& node : nodes) {
-    static_cast<void>(host_.tell(ScreeningAsked{node, "outvoted replica"}).has_value());
+    static_cast<void>(events_.tell(ScreeningAsked{node, "outvoted replica"}).has_value());
   }
 }
 
 std::optional<core::Time> SlurmHealth::next_event() const {
-  if (!is_unsettled_ && !hooks_.is_running() && seen_ == host_.cluster().time())
+  if (!is_unsettled_ && !hooks_.is_running() && seen_ == events_.cluster().time())
     return std::nullopt;
   return next_pass_;
 }
@@ -68,7 +68,7 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
   next_pass_ = now + between_health_passes;
   is_unsettled_ = false;
   hooks_.collect(now);
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   std::set<core::NodeId> retests;
   for (const auto& [key, slurm] : jobs) {
     const JobRecord* const job =
@@ -92,19 +92,19 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
 }
 
 void SlurmHealth::look_for_fault(const NodeRecord& node) {
-  const auto standing = host_.cluster().coordinator().validator().standing(node.id)->attribution;
+  const auto standing = events_.cluster().coordinator().validator().standing(node.id)->attribution;
   const NodeFence& fence = node.screening.fence;
   if (!has_wrong_results(node, standing)) {
     if (fence.stage == FenceStage::noted) move_to(node, FenceStage::none);
     return;
   }
   if (standing.fault.job == fence.evidence) return;
-  const auto& settings = host_.cluster().setup().screening;
+  const auto& settings = events_.cluster().setup().screening;
   const bool drains = is_fenced_off(node) ||
                       ((!settings || settings->drain) && !standing.spared && breaker_allows(node));
   const NodeFenced fact{node.node.name, drains ? FenceStage::to_drain : FenceStage::noted,
                         standing.fault.job, reason_for(node, standing.fault)};
-  if (!host_.tell(fact)) return;
+  if (!events_.tell(fact)) return;
   spdlog::warn("node {} is {} in Slurm: {}", fact.node, drains ? "drained" : "not drained",
                fact.reason);
   notify(node, drains ? "drained" : "faulty");
@@ -114,22 +114,22 @@ void SlurmHealth::look_for_fault(const NodeRecord& node) {
 bool SlurmHealth::breaker_allows(const NodeRecord& node) const {
   std::uint64_t size = 0;
   std::uint64_t drained = 0;
-  for (const NodeRecord& other : host_.cluster().nodes()) {
+  for (const NodeRecord& other : events_.cluster().nodes()) {
     if (other.removed || other.agent || other.node.tier != node.node.tier) continue;
     ++size;
     if (is_fenced_off(other)) ++drained;
   }
-  const std::uint64_t share_ppm = host_.cluster().setup().validation.breaker_ppm;
+  const std::uint64_t share_ppm = events_.cluster().setup().validation.breaker_ppm;
   return drained < std::max<std::uint64_t>(1, size * share_ppm / 1'000'000);
 }
 
 std::string SlurmHealth::reason_for(const NodeRecord& node, const validator::Loss& fault) const {
   std::string reason = evidence_text(fault.evidence, fault.job);
-  const JobRecord* const job = host_.cluster().find(fault.job);
+  const JobRecord* const job = events_.cluster().find(fault.job);
   if (job != nullptr && job->control && !job->replicas.empty()) {
     constexpr std::size_t longest_output = 4096;
     const std::string file =
-        host_.folder_of(*job, job->replicas.back()) + "/outputs/" + protocol::control_output;
+        events_.folder_of(*job, job->replicas.back()) + "/outputs/" + protocol::control_output;
     const auto core = protocol::wrong_core_in(base::read_file(file, longest_output).value_or(""));
     if (core) reason += fmt::format(" on core {}", *core);
   }
@@ -171,7 +171,7 @@ void SlurmHealth::follow_stage(const NodeRecord& node, const SlurmNode& known, b
       if (known.is_drained_by_nexad()) return drain(known.name, {});
       // A drain may still be on its way to Slurm.
       is_unsettled_ = true;
-      if (host_.now() - fence.since > repeat_drain_after) move_to(node, FenceStage::none);
+      if (events_.now() - fence.since > repeat_drain_after) move_to(node, FenceStage::none);
       return;
   }
 }
@@ -181,25 +181,26 @@ void SlurmHealth::move_to(const NodeRecord& node, FenceStage stage) {
   if (stage == FenceStage::passed) spdlog::info("node {} has passed its retest", node.node.name);
   const auto told =
       stage == FenceStage::testing
-          ? start_retest(host_, node)
-          : host_.tell(NodeFenced{node.node.name, stage, fence.evidence, fence.reason});
+          ? start_retest(events_, node)
+          : events_.tell(NodeFenced{node.node.name, stage, fence.evidence, fence.reason});
   if (!told) spdlog::error("{}", told.error().message);
 }
 
 void SlurmHealth::drain(const std::string& node, const std::string& reason) {
   is_unsettled_ = true;
   Command& last = commands_[node];
-  if (last.reason == reason && host_.now() - last.sent < repeat_drain_after) return;
+  if (last.reason == reason && events_.now() - last.sent < repeat_drain_after) return;
   // The stage must be on disk first, or after a crash nothing would resume the node.
-  if (!host_.commit()) return;
-  last = {reason, host_.now()};
+  if (!events_.commit()) return;
+  last = {reason, events_.now()};
   gateway_.drain(node, reason);
 }
 
 void SlurmHealth::notify(const NodeRecord& node, const char* event) {
-  const auto& settings = host_.cluster().setup().screening;
+  const auto& settings = events_.cluster().setup().screening;
   if (!settings || settings->notify.empty()) return;
-  hooks_.start({settings->notify, node.node.name, event, node.screening.fence.reason}, host_.now());
+  hooks_.start({settings->notify, node.node.name, event, node.screening.fence.reason},
+               events_.now());
 }
 
 }  // namespace nexa::daemon

@@ -4,13 +4,13 @@
 #include <optional>
 #include <string>
 
+#include "daemon/backend/hooks.hpp"
 #include "daemon/backend/slurm_gateway.hpp"
-#include "daemon/hooks.hpp"
 #include "daemon/state/cluster.hpp"
 
 namespace nexa::daemon {
 
-class Host;
+class EventSink;
 
 /// Drains nodes with a confirmed fault in Slurm, and resumes them once they pass a sweep.
 ///
@@ -18,7 +18,7 @@ class Host;
 /// restarts on either side lose nothing. A drain with an administrator's reason is never changed.
 class SlurmHealth {
  public:
-  SlurmHealth(Host& host, SlurmGateway& gateway) : host_(host), gateway_(gateway) {}
+  SlurmHealth(EventSink& events, SlurmGateway& gateway) : events_(events), gateway_(gateway) {}
 
   /// Screens a node that returns to service.
   void node_changed(const SlurmNode* before, const SlurmNode& node);
@@ -43,7 +43,7 @@ class SlurmHealth {
     core::Time sent{};
   };
 
-  Host& host_;
+  EventSink& events_;
   SlurmGateway& gateway_;
   Hooks hooks_;
   std::map<std::string, Command> commands_;

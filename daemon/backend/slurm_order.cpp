@@ -5,7 +5,7 @@
 #include <limits>
 #include <string>
 
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -107,7 +107,7 @@ std::vector<SiteFactor> site_factor_changes(std::span<const SlurmJob> waiting,
 }
 
 std::optional<core::Time> SlurmOrder::next_event() const {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const bool is_wanted = cluster.setup().slurm->priority != formats::SlurmPriority{};
   if (!is_wanted || cluster.coordinator().queue_length() < 2) return std::nullopt;
   return told_at_ + tell_every;
@@ -117,7 +117,7 @@ void SlurmOrder::advance(core::Time now, const std::map<core::ReplicaAttempt, Sl
   const auto due = next_event();
   if (!due || *due > now) return;
   told_at_ = now;
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const formats::SlurmPriority& priority = cluster.setup().slurm->priority;
   std::vector<SlurmJob> waiting;
   std::array<WeighedOrder, 4> orders{{{priority.policy, {}},

@@ -12,7 +12,7 @@
 
 namespace nexa::daemon {
 
-class Host;
+class EventSink;
 
 /// What Slurm should add to the priority of a replica's job.
 struct SiteFactor {
@@ -39,14 +39,14 @@ std::vector<SiteFactor> site_factor_changes(std::span<const SlurmJob> waiting,
 class SlurmOrder {
  public:
   /// Both must outlive this.
-  SlurmOrder(const Host& host, SlurmGateway& gateway) : host_(host), gateway_(gateway) {}
+  SlurmOrder(const EventSink& events, SlurmGateway& gateway) : events_(events), gateway_(gateway) {}
 
   /// `jobs` is what Slurm said last.
   void advance(core::Time now, const std::map<core::ReplicaAttempt, SlurmJob>& jobs);
   [[nodiscard]] std::optional<core::Time> next_event() const;
 
  private:
-  const Host& host_;
+  const EventSink& events_;
   SlurmGateway& gateway_;
   core::Time told_at_{};
 };

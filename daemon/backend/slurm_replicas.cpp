@@ -9,7 +9,7 @@
 #include "base/text/values.hpp"
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/backend/slurm_submission.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "worker/node_replica.hpp"
 
 namespace nexa::daemon {
@@ -129,12 +129,14 @@ coordinator::ReplicaEnding ending_of(const std::string& how) {
 
 }  // namespace
 
-SlurmReplicas::SlurmReplicas(base::Poller& poller, Host& host)
-    : host_(host),
+SlurmReplicas::SlurmReplicas(base::Poller& poller, EventSink& events, const Keys& keys,
+                             const TaskBuilder& tasks)
+    : events_(events),
+      tasks_(tasks),
       gateway_(
-          poller, host.cluster().setup().slurm->gateway,
+          poller, events.cluster().setup().slurm->gateway,
           // Made once for each state folder, and public: see `base::NoteKey::id`.
-          host.coordinator_key().key().id(),
+          keys.coordinator().key().id(),
           {.known = [this](const std::vector<SlurmJob>& jobs) { compare(jobs); },
            .refused = [this](const core::ReplicaAttempt& key, const std::string& message,
                              bool may_pass) { refused(key, message, may_pass); },
@@ -145,25 +147,25 @@ SlurmReplicas::SlurmReplicas(base::Poller& poller, Host& host)
                                      const std::string& user) { batch_jobs_.ended(id, user); },
            .node_changed = [this](const SlurmNode* before,
                                   const SlurmNode& node) { health_.node_changed(before, node); }}),
-      batch_jobs_(host, gateway_) {}
+      batch_jobs_(events, gateway_) {}
 
 Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
-    base::Poller& poller, Host& host,
+    base::Poller& poller, EventSink& events, const Keys& keys, const TaskBuilder& tasks,
     std::function<void(base::FileDescriptor, std::uint32_t)> serve_user) {
-  std::unique_ptr<SlurmReplicas> slurm(new SlurmReplicas(poller, host));
+  std::unique_ptr<SlurmReplicas> slurm(new SlurmReplicas(poller, events, keys, tasks));
   SlurmReplicas* const self = slurm.get();
   NodeHandlers handlers;
-  handlers.key_of = [&host](const std::string& node) -> Result<base::PublicKey> {
-    const auto key = host.node_note_key(node);
+  handlers.key_of = [&keys](const std::string& node) -> Result<base::PublicKey> {
+    const auto key = keys.of_node(node);
     if (!key) return key.error();
     return key->key();
   };
   handlers.offer_key = [self](const std::string& node, const base::PublicKey& key) {
     self->enrol(node, key);
   };
-  handlers.class_reported = [&host](const std::string& node, const std::string& host_class) {
-    if (const NodeRecord* const record = host.cluster().find_node(node))
-      report_class(host, *record, host_class);
+  handlers.class_reported = [&events](const std::string& node, const std::string& host_class) {
+    if (const NodeRecord* const record = events.cluster().find_node(node))
+      report_class(events, *record, host_class);
   };
   handlers.task_of = [self](const core::ReplicaAttempt& key, const std::string& node) {
     return self->start_on(key, node);
@@ -172,12 +174,12 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
     return self->place_of(key, node);
   };
   handlers.handed_in = [self](const core::ReplicaAttempt& key) { self->handed_in(key); };
-  handlers.commit = [&host] { return host.commit(); };
+  handlers.commit = [&events] { return events.commit(); };
   handlers.serve_user = std::move(serve_user);
-  const formats::SlurmSettings& settings = *host.cluster().setup().slurm;
+  const formats::SlurmSettings& settings = *events.cluster().setup().slurm;
   NodeServer::Options options;
   options.address = settings.listen == "off" ? "" : settings.listen;
-  options.receiving = host.state().receiving();
+  options.receiving = events.state().receiving();
   options.credentials = std::make_shared<base::Munge>(settings.munge_socket);
   auto nodes = NodeServer::open(std::move(options), poller, std::move(handlers));
   if (!nodes) return nodes.error();
@@ -198,18 +200,18 @@ void SlurmReplicas::offer(const JobRecord& job, const QueuedReplica& replica) {
                                      [](const ReplicaRecord& one) { return one.has_failed(); });
     return is_last ? refuse(key, "the job reached its time limit", true) : offer_later(key);
   }
-  if (is_throttled(host_.cluster(), job)) {
+  if (is_throttled(events_.cluster(), job)) {
     throttled_.insert(key);
     return;
   }
-  const auto submission = submission_of(host_.cluster(), gateway_.nodes(), job, replica);
+  const auto submission = submission_of(events_.cluster(), gateway_.nodes(), job, replica);
   // As long as no node takes it, there is nothing that Slurm could do.
   if (!submission) return offer_later(key);
   gateway_.submit(*submission);
 }
 
 Result<void> SlurmReplicas::fit(core::JobDescription& job) const {
-  return fit_to_nodes(host_.cluster(), gateway_.nodes(), job);
+  return fit_to_nodes(events_.cluster(), gateway_.nodes(), job);
 }
 
 void SlurmReplicas::job_decided(const JobRecord& job) {
@@ -218,26 +220,26 @@ void SlurmReplicas::job_decided(const JobRecord& job) {
   health_.job_decided(job);
   if (throttle_of(job) == 0) return;
   for (const core::ReplicaAttempt& key : std::exchange(throttled_, {}))
-    submit_at_[key] = host_.now();
+    submit_at_[key] = events_.now();
 }
 
 void SlurmReplicas::offer_later(const core::ReplicaAttempt& key) {
   const core::Duration turn = pause_for_each * std::ssize(submit_at_);
-  submit_at_[key] = host_.now() + std::max(pause_after_refusal, turn);
+  submit_at_[key] = events_.now() + std::max(pause_after_refusal, turn);
 }
 
 void SlurmReplicas::submit(const JobRecord& job, const QueuedReplica& replica) {
   batch_jobs_.watch(job);
   const core::Duration pause = pause_after(replica.attempt);
   if (pause > core::Duration{}) {
-    submit_at_[key_of(job, replica)] = host_.now() + pause;
+    submit_at_[key_of(job, replica)] = events_.now() + pause;
   } else {
     offer(job, replica);
   }
 }
 
 void SlurmReplicas::submit(const core::ReplicaAttempt& key) {
-  if (const auto* queued = find_queued(key)) submit(*host_.cluster().find(key.job), *queued);
+  if (const auto* queued = find_queued(key)) submit(*events_.cluster().find(key.job), *queued);
 }
 
 void SlurmReplicas::cancel(const core::ReplicaAttempt& key) {
@@ -260,7 +262,7 @@ void SlurmReplicas::advance(core::Time now) {
     return due;
   };
   for (const core::ReplicaAttempt& key : take_due(submit_at_)) {
-    if (const auto* queued = find_queued(key)) offer(*host_.cluster().find(key.job), *queued);
+    if (const auto* queued = find_queued(key)) offer(*events_.cluster().find(key.job), *queued);
   }
   for (const core::ReplicaAttempt& key : take_due(ask_anew_at_)) ask_anew(key);
   for (const core::ReplicaAttempt& key : take_due(give_up_at_)) give_up(key);
@@ -285,15 +287,15 @@ const SlurmJob* SlurmReplicas::find(const core::ReplicaAttempt& key) const {
 }
 
 const QueuedReplica* SlurmReplicas::find_queued(const core::ReplicaAttempt& key) const {
-  const JobRecord* job = host_.cluster().find(key.job);
+  const JobRecord* job = events_.cluster().find(key.job);
   const QueuedReplica* queued = job == nullptr ? nullptr : job->find_queued(key.replica);
   return queued != nullptr && queued->attempt == key.attempt ? queued : nullptr;
 }
 
 const ReplicaRecord* SlurmReplicas::find_begun(const core::ReplicaAttempt& key) const {
-  const JobRecord* job = host_.cluster().find(key.job);
+  const JobRecord* job = events_.cluster().find(key.job);
   const ReplicaRecord* replica = job == nullptr ? nullptr : job->find(key.replica);
-  if (replica == nullptr || host_.cluster().nodes()[replica->node.value].agent) return nullptr;
+  if (replica == nullptr || events_.cluster().nodes()[replica->node.value].agent) return nullptr;
   return replica->attempt == key.attempt ? replica : nullptr;
 }
 
@@ -303,7 +305,7 @@ void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
   std::map<core::ReplicaAttempt, SlurmJob> known;
   for (const SlurmJob& job : jobs) known.insert_or_assign(job.key, job);
   jobs_ = known;
-  const std::set<core::ReplicaAttempt> wanted = open_attempts(host_.cluster());
+  const std::set<core::ReplicaAttempt> wanted = open_attempts(events_.cluster());
   std::vector<core::ReplicaAttempt> unknown;
   for (const core::ReplicaAttempt& key : wanted) {
     if (!known.contains(key)) unknown.push_back(key);
@@ -312,9 +314,9 @@ void SlurmReplicas::compare(const std::vector<SlurmJob>& jobs) {
   for (const core::ReplicaAttempt& key : wanted) {
     if (const QueuedReplica* queued = find_queued(key)) {
       if (known.contains(key) || submit_at_.contains(key)) continue;
-      submit(*host_.cluster().find(key.job), *queued);
+      submit(*events_.cluster().find(key.job), *queued);
     } else if (const ReplicaRecord* replica = find_begun(key)) {
-      if (!known.contains(key)) give_up_at_.try_emplace(key, host_.now() + upload_timeout);
+      if (!known.contains(key)) give_up_at_.try_emplace(key, events_.now() + upload_timeout);
       if (replica->stopped) gateway_.cancel(key);
     }
   }
@@ -335,17 +337,17 @@ void SlurmReplicas::changed(const SlurmJob& job) {
   jobs_.insert_or_assign(job.key, job);
   refusals_.erase(job.key);
   if (job.state == SlurmState::pending && job.reason == without_nodes) {
-    ask_anew_at_.try_emplace(job.key, host_.now() + longest_pause * (job.key.attempt + 1));
+    ask_anew_at_.try_emplace(job.key, events_.now() + longest_pause * (job.key.attempt + 1));
   }
   if (job.state == SlurmState::pending && is_permanent(job.reason)) {
-    ask_anew_at_.try_emplace(job.key, host_.now() + permanent_reason_timeout);
+    ask_anew_at_.try_emplace(job.key, events_.now() + permanent_reason_timeout);
   }
   if (!is_over(job)) return;
   const ReplicaRecord* replica = find_begun(job.key);
   const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node;
-  if (was_cancelled_by_person(job, was_open) && !host_.cluster().find(job.key.job)->decided) {
+  if (was_cancelled_by_person(job, was_open) && !events_.cluster().find(job.key.job)->decided) {
     // Whoever ends a job of Slurm wants it to end, and not another one in its place.
-    static_cast<void>(host_.tell(JobWithdrawn{job.key.job, "scancel"}).has_value());
+    static_cast<void>(events_.tell(JobWithdrawn{job.key.job, "scancel"}).has_value());
   } else if (find_queued(job.key) != nullptr) {
     ended_in_queue(job);
   }
@@ -387,7 +389,7 @@ void SlurmReplicas::ended_in_queue(const SlurmJob& job) {
 void SlurmReplicas::refuse(const core::ReplicaAttempt& key, const std::string& message,
                            bool for_good) {
   const ReplicaRefused fact{key.job, key.replica, key.attempt, for_good, message};
-  static_cast<void>(host_.tell(fact).has_value());
+  static_cast<void>(events_.tell(fact).has_value());
 }
 
 /// Nodes that it was kept from when it was submitted may take it by now. If no node ever will, its
@@ -396,7 +398,7 @@ void SlurmReplicas::ask_anew(const core::ReplicaAttempt& key) {
   const SlurmJob* job = find(key);
   if (job == nullptr || find_queued(key) == nullptr) return;
   if (is_permanent(job->reason)) {
-    const std::string request = slurm_request_text(*host_.cluster().find(key.job));
+    const std::string request = slurm_request_text(*events_.cluster().find(key.job));
     refuse(key, "Slurm would never start it (" + job->reason + "); " + request, true);
   } else if (job->reason == without_nodes) {
     refuse(key, "Slurm has found no node for it", false);
@@ -404,7 +406,7 @@ void SlurmReplicas::ask_anew(const core::ReplicaAttempt& key) {
     return;
   }
   // That is on the disk first, or after a crash this would pass for its user's scancel.
-  if (host_.commit()) gateway_.cancel(key);
+  if (events_.commit()) gateway_.cancel(key);
 }
 
 void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& message,
@@ -418,7 +420,7 @@ void SlurmReplicas::refused(const core::ReplicaAttempt& key, const std::string& 
   }
   if (!is_wanted) return;
   spdlog::warn("Slurm can never run replica {}: {}", to_text(key), message);
-  const std::string request = slurm_request_text(*host_.cluster().find(key.job));
+  const std::string request = slurm_request_text(*events_.cluster().find(key.job));
   refuse(key, "Slurm says '" + message + "'; " + request, true);
 }
 
@@ -428,7 +430,7 @@ std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const
     return "waits until Slurm accepts it: " + refusal->second;
   }
   const SlurmJob* job = find(key);
-  if (job == nullptr && host_.cluster().find(key.job)->description.offsite)
+  if (job == nullptr && events_.cluster().find(key.job)->description.offsite)
     return "waits for a node";
   std::string text = "waits in Slurm";
   if (job != nullptr && job->id != 0) text += " as job " + std::to_string(job->id);
@@ -439,7 +441,7 @@ std::string SlurmReplicas::pending_reason(const core::ReplicaAttempt& key) const
 void SlurmReplicas::expect_hand_in(const SlurmJob& job) {
   const core::Duration time = has_result(job) ? upload_timeout : patience_without_results;
   const auto waiting = give_up_at_.try_emplace(job.key, core::Time::max()).first;
-  waiting->second = std::min(waiting->second, host_.now() + time);
+  waiting->second = std::min(waiting->second, events_.now() + time);
 }
 
 /// Of a replica that has ended, and of which Slurm has told how.
@@ -453,10 +455,10 @@ void SlurmReplicas::look_for_killing(const core::ReplicaAttempt& key) {
 }
 
 void SlurmReplicas::count_killed(core::JobId job) {
-  if (host_.cluster().find(job)->decided || ++killed_[job] <= most_killed) return;
+  if (events_.cluster().find(job)->decided || ++killed_[job] <= most_killed) return;
   const std::string why =
       "nexad, since " + std::to_string(killed_[job]) + " replicas were killed on nodes that are up";
-  static_cast<void>(host_.tell(JobWithdrawn{job, why}).has_value());
+  static_cast<void>(events_.tell(JobWithdrawn{job, why}).has_value());
 }
 
 void SlurmReplicas::give_up(const core::ReplicaAttempt& key) {
@@ -465,7 +467,7 @@ void SlurmReplicas::give_up(const core::ReplicaAttempt& key) {
   const SlurmJob* slurm = find(key);
   const std::string how = slurm == nullptr || slurm->how.empty() ? "vanished" : slurm->how;
   const auto ending = replica->stopped ? coordinator::ReplicaEnding::aborted : ending_of(how);
-  static_cast<void>(host_
+  static_cast<void>(events_
                         .tell(ReplicaLost{.job = key.job,
                                           .replica = key.replica,
                                           .ending = ending,

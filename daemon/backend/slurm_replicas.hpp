@@ -17,11 +17,11 @@
 #include "daemon/backend/slurm_gateway.hpp"
 #include "daemon/backend/slurm_health.hpp"
 #include "daemon/backend/slurm_order.hpp"
+#include "daemon/events/keys.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/tasks/task_builder.hpp"
 
 namespace nexa::daemon {
-
-class Host;
 
 /// The replicas of a cluster whose nodes are Slurm's: jobs in its queue, which nodes run, fetch the
 /// tasks of, and hand in. What is wanted follows from the cluster's facts; Slurm's state is
@@ -35,7 +35,7 @@ class SlurmReplicas final : public Backend {
   /// (`NodeHandlers`). The cluster must have `ClusterFile::slurm`; all of these must outlive this.
   /// Errors: those of listening.
   static core::Result<std::unique_ptr<SlurmReplicas>> open(
-      base::Poller& poller, Host& host,
+      base::Poller& poller, EventSink& events, const Keys& keys, const TaskBuilder& tasks,
       std::function<void(base::FileDescriptor, std::uint32_t)> serve_user);
 
   void submit(const core::ReplicaAttempt& key) override;
@@ -43,15 +43,19 @@ class SlurmReplicas final : public Backend {
   void advance(core::Time now) override;
   [[nodiscard]] std::optional<core::Time> next_event() const override;
   [[nodiscard]] std::string pending_reason(const core::ReplicaAttempt& key) const override;
-  [[nodiscard]] bool is_remote() const override { return true; }
   void resume(const core::ReplicaAttempt& key) override;
-  void job_decided(const JobRecord& job) override;
-  core::Result<void> fit(core::JobDescription& job) const override;
-  [[nodiscard]] const SlurmNode* slurm_node(const std::string& name) const override {
+
+  void job_decided(const JobRecord& job);
+  /// Checks a new job against Slurm's nodes, and may relax default rules that they cannot meet.
+  /// Errors: `unsatisfiable`, with a JSON Pointer as the file.
+  core::Result<void> fit(core::JobDescription& job) const;
+  /// What Slurm reports about a node; null if nothing.
+  [[nodiscard]] const SlurmNode* slurm_node(const std::string& name) const {
     return gateway_.nodes().find(name);
   }
 
-  bool adopt_link(base::FileDescriptor socket) override { return nodes_->adopt(std::move(socket)); }
+  /// Serves the node link on a connection that came through the HTTPS server. False: it does not.
+  bool adopt_link(base::FileDescriptor socket) { return nodes_->adopt(std::move(socket)); }
 
   /// Puts a replica that the job has in its queue into Slurm's, unless it is there.
   void submit(const JobRecord& job, const QueuedReplica& replica);
@@ -59,7 +63,8 @@ class SlurmReplicas final : public Backend {
   [[nodiscard]] const SlurmJob* find(const core::ReplicaAttempt& key) const;
 
  private:
-  SlurmReplicas(base::Poller& poller, Host& host);
+  SlurmReplicas(base::Poller& poller, EventSink& events, const Keys& keys,
+                const TaskBuilder& tasks);
 
   void offer(const JobRecord& job, const QueuedReplica& replica);
   void offer_later(const core::ReplicaAttempt& key);
@@ -90,11 +95,12 @@ class SlurmReplicas final : public Backend {
   [[nodiscard]] std::optional<HandInPlace> place_of(const core::ReplicaAttempt& key,
                                                     const std::string& node) const;
 
-  Host& host_;
+  EventSink& events_;
+  const TaskBuilder& tasks_;
   SlurmGateway gateway_;
-  SlurmOrder order_{host_, gateway_};
+  SlurmOrder order_{events_, gateway_};
   SlurmBatchJobs batch_jobs_;
-  SlurmHealth health_{host_, gateway_};
+  SlurmHealth health_{events_, gateway_};
   std::unique_ptr<NodeServer> nodes_;
   std::map<core::ReplicaAttempt, SlurmJob> jobs_;
   std::map<core::ReplicaAttempt, core::Time> submit_at_;    ///< what Slurm would not take

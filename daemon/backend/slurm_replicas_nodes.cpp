@@ -3,8 +3,10 @@
 #include <filesystem>
 
 #include <spdlog/spdlog.h>
+#include "daemon/backend/executors.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
+#include "protocol/key_names.hpp"
 
 namespace nexa::daemon {
 
@@ -14,13 +16,13 @@ using core::Result;
 void SlurmReplicas::resume(const core::ReplicaAttempt& key) {
   const ReplicaRecord* replica = find_begun(key);
   if (replica == nullptr) return;
-  if (std::filesystem::exists(host_.folder_of(*host_.cluster().find(key.job), *replica)))
+  if (std::filesystem::exists(events_.folder_of(*events_.cluster().find(key.job), *replica)))
     handed_in(key);
 }
 
 void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
   give_up_at_.erase(key);
-  host_.replica_ended(key);
+  record_end(events_, key);
   const SlurmJob* job = find(key);
   if (job == nullptr || !is_over(*job)) return;
   look_for_killing(key);
@@ -30,15 +32,15 @@ void SlurmReplicas::handed_in(const core::ReplicaAttempt& key) {
 /// A node without a disk has a new key after each boot. Its old key stays as long as a result that
 /// was signed with it may still be verified.
 void SlurmReplicas::enrol(const std::string& node, const base::PublicKey& key) {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   const formats::SlurmSettings& settings = *cluster.setup().slurm;
   const NodeRecord* const record = cluster.find_node(node);
   if (!settings.enrol || settings.keys.contains(node) || record == nullptr || record->removed ||
       record->agent)
     return;
-  const std::string text =
-      base::NoteKey(node_name(cluster.setup().name, node), base::NoteAlgorithm::ed25519, key)
-          .to_text();
+  const std::string text = base::NoteKey(protocol::node_name(cluster.setup().name, node),
+                                         base::NoteAlgorithm::ed25519, key)
+                               .to_text();
   if (text == record->enrolled_key || !base::NoteKey::parse(text)) return;
   for (const auto& [id, job] : cluster.jobs()) {
     for (const ReplicaRecord& replica : job.replicas) {
@@ -47,14 +49,14 @@ void SlurmReplicas::enrol(const std::string& node, const base::PublicKey& key) {
   }
   spdlog::info("node {} enrols with {} key {}", node,
                record->enrolled_key.empty() ? "the" : "the new", text);
-  static_cast<void>(host_.tell(NodeEnrolled{node, text}).has_value());
+  static_cast<void>(events_.tell(NodeEnrolled{node, text}).has_value());
 }
 
 const ReplicaRecord* SlurmReplicas::find_running(const core::ReplicaAttempt& key,
                                                  const std::string& node) const {
   const ReplicaRecord* replica = find_begun(key);
   const bool runs = replica != nullptr && replica->phase == ReplicaPhase::on_node &&
-                    host_.cluster().nodes()[replica->node.value].node.name == node;
+                    events_.cluster().nodes()[replica->node.value].node.name == node;
   return runs ? replica : nullptr;
 }
 
@@ -80,12 +82,12 @@ Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt
     if (auto given = check_given_to(key, node); !given) return given.error();
     std::set<std::string> others = names_in(find(key)->node);
     others.erase(node);
-    const auto placed = host_.tell(ReplicaPlaced{key.job,
-                                                 key.replica,
-                                                 key.attempt,
-                                                 node,
-                                                 find(key)->launch,
-                                                 {others.begin(), others.end()}});
+    const auto placed = events_.tell(ReplicaPlaced{key.job,
+                                                   key.replica,
+                                                   key.attempt,
+                                                   node,
+                                                   find(key)->launch,
+                                                   {others.begin(), others.end()}});
     // Without the select plugin, Slurm may put two replicas into one fault domain.
     if (!placed && placed.error().code == core::ErrorCode::refused) {
       return core::make_error(core::ErrorCode::conflict, placed.error().message);
@@ -97,15 +99,15 @@ Result<protocol::ReplicaTask> SlurmReplicas::start_on(const core::ReplicaAttempt
     return core::make_error(core::ErrorCode::refused,
                             "replica " + to_text(key) + " is not expected on node " + node);
   }
-  return host_.task_of(*host_.cluster().find(key.job), *replica);
+  return tasks_.task_of(*events_.cluster().find(key.job), *replica);
 }
 
 std::optional<HandInPlace> SlurmReplicas::place_of(const core::ReplicaAttempt& key,
                                                    const std::string& node) const {
   const ReplicaRecord* replica = find_running(key, node);
   if (replica == nullptr) return std::nullopt;
-  const JobRecord& job = *host_.cluster().find(key.job);
-  return HandInPlace{host_.folder_of(job, *replica), host_.task_of(job, *replica).limits};
+  const JobRecord& job = *events_.cluster().find(key.job);
+  return HandInPlace{events_.folder_of(job, *replica), tasks_.task_of(job, *replica).limits};
 }
 
 }  // namespace nexa::daemon

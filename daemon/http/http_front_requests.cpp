@@ -8,10 +8,10 @@
 #include <algorithm>
 
 #include "base/crypto/sha256.hpp"
+#include "base/metrics/metric_sheet.hpp"
 #include "base/text/values.hpp"
 #include "daemon/http/browser_requests.hpp"
 #include "daemon/http/http_front.hpp"
-#include "daemon/metric_sheet.hpp"
 #include "protocol/node_stream.hpp"
 
 namespace nexa::daemon {
@@ -235,7 +235,7 @@ void HttpFront::continue_job(Client& client) {
 // --- what nexad says
 
 std::string HttpFront::own_metrics() const {
-  MetricSheet sheet;
+  base::MetricSheet sheet;
   for (const auto& [kind, count] : responses_) {
     sheet.add("http_responses_total", "HTTP responses by call and status.",
               static_cast<double>(count),

@@ -58,8 +58,8 @@ std::string own_host_name() {
   return name.data();
 }
 
-bool is_wildcard(const std::string& host) {
-  return host == "0.0.0.0" || host == "::";
+bool is_wildcard(const std::string& events) {
+  return events == "0.0.0.0" || events == "::";
 }
 
 /// The front of a nexad that was killed may hold the port for a moment.
@@ -100,16 +100,16 @@ class HttpGateway::LinkResponder final : public Responder {
   std::uint64_t id_;
 };
 
-HttpGateway::HttpGateway(HttpOptions options, std::string program, base::Poller& poller, Host& host,
-                         Api& api)
+HttpGateway::HttpGateway(HttpOptions options, std::string program, base::Poller& poller,
+                         EventSink& events, Api& api)
     : options_(std::move(options)),
       program_(std::move(program)),
       poller_(poller),
-      host_(host),
+      events_(events),
       api_(api),
       rates_(options_.rate_limit),
-      last_event_(static_cast<std::uint64_t>(host.now().time_since_epoch().count())) {
-  for (const NodeRecord& node : host.cluster().nodes()) node_states_.push_back(state_word(node));
+      last_event_(static_cast<std::uint64_t>(events.now().time_since_epoch().count())) {
+  for (const NodeRecord& node : events.cluster().nodes()) node_states_.push_back(state_word(node));
   api_.on_job_changed([this](const JobRecord& job) {
     if (!job.control) publish("job", job.user, job_event(job));
   });
@@ -117,9 +117,9 @@ HttpGateway::HttpGateway(HttpOptions options, std::string program, base::Poller&
 
 Result<std::unique_ptr<HttpGateway>> HttpGateway::open(const HttpOptions& options,
                                                        std::string program, base::Poller& poller,
-                                                       Host& host, Api& api) {
+                                                       EventSink& events, Api& api) {
   std::unique_ptr<HttpGateway> gateway(
-      new HttpGateway(options, std::move(program), poller, host, api));
+      new HttpGateway(options, std::move(program), poller, events, api));
   if (auto done = gateway->listen(); !done) return done.error();
   if (auto done = gateway->start_front(); !done) return done.error();
   return gateway;
@@ -132,16 +132,16 @@ HttpGateway::~HttpGateway() {
 
 // --- the front
 
-Result<void> HttpGateway::load_certificate(const std::string& host) {
+Result<void> HttpGateway::load_certificate(const std::string& events) {
   const bool is_own = options_.certificate_file.empty();
   if (is_own) {
-    options_.certificate_file = host_.state().path() + "/keys/tls.crt";
-    options_.key_file = host_.state().path() + "/keys/tls.key";
+    options_.certificate_file = events_.state().path() + "/keys/tls.crt";
+    options_.key_file = events_.state().path() + "/keys/tls.key";
   }
   if (is_own && ::access(options_.certificate_file.c_str(), F_OK) != 0) {
     std::vector<std::string> names{own_host_name(), "localhost", "127.0.0.1", "::1"};
-    if (!is_wildcard(host) && std::find(names.begin(), names.end(), host) == names.end())
-      names.push_back(host);
+    if (!is_wildcard(events) && std::find(names.begin(), names.end(), events) == names.end())
+      names.push_back(events);
     if (auto made = base::create_tls_identity(options_.certificate_file, options_.key_file, names);
         !made)
       return made;
@@ -161,13 +161,13 @@ Result<void> HttpGateway::listen() {
   if (!listener) return listener.error();
   listener_ = std::move(*listener);
   const std::string written = options_.listen.substr(0, options_.listen.rfind(':'));
-  const std::string host =
+  const std::string events =
       written.starts_with('[') ? written.substr(1, written.size() - 2) : written;
-  if (options_.tls || !options_.certificate_file.empty() || !base::is_loopback_host(host)) {
-    if (auto loaded = load_certificate(host); !loaded) return loaded;
+  if (options_.tls || !options_.certificate_file.empty() || !base::is_loopback_host(events)) {
+    if (auto loaded = load_certificate(events); !loaded) return loaded;
   }
   api_.url = std::string(tls_.key.empty() ? "http://" : "https://") +
-             (is_wildcard(host) ? own_host_name() : written) + ':' +
+             (is_wildcard(events) ? own_host_name() : written) + ':' +
              std::to_string(protocol::port_of(listener_));
   spdlog::info("listening on {}://{}:{}{}{}", tls_.key.empty() ? "http" : "https", written,
                protocol::port_of(listener_), tls_.key.empty() ? "" : ", fingerprint ",
@@ -176,7 +176,7 @@ Result<void> HttpGateway::listen() {
 }
 
 Result<void> HttpGateway::start_front() {
-  next_start_ = host_.now() + between_front_starts;
+  next_start_ = events_.now() + between_front_starts;
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, ends.data()) != 0) {
     return base::system_error("create", "a socket", errno);
@@ -235,15 +235,16 @@ void HttpGateway::read() {
 }
 
 void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
-  const core::Time now = host_.now();
+  const core::Time now = events_.now();
   Json params = Json::object();
   const bool is_open_to_all = !needs_credentials(head.name);
-  const Result<Caller> caller = is_open_to_all ? Caller{}
-                                               : authenticate(api_, host_.cluster(), now, head.who,
-                                                              head.name, line.text, params);
+  const Result<Caller> caller =
+      is_open_to_all
+          ? Caller{}
+          : authenticate(api_, events_.cluster(), now, head.who, head.name, line.text, params);
   OpenCall open{caller.value_or(Caller{}), {}};
   if (open.caller.agent)
-    open.identity = "node:" + host_.cluster().nodes()[open.caller.agent->value].node.name;
+    open.identity = "node:" + events_.cluster().nodes()[open.caller.agent->value].node.name;
   if (!open.caller.token.empty()) open.identity = "user:" + open.caller.user;
   const std::string bucket = open.identity.empty() ? head.peer : open.identity;
   const bool is_counted = head.kind != Kind::further_call && head.name != "link.open";
@@ -296,11 +297,11 @@ void HttpGateway::close_call(std::uint64_t id) {
 }
 
 void HttpGateway::end_invalid_calls() {
-  const core::Time now = host_.now();
+  const core::Time now = events_.now();
   for (auto open = calls_.begin(); open != calls_.end();) {
     const auto& [id, call] = *open++;
     if (call.identity.empty()) continue;
-    const auto valid = check_credentials(api_, host_.cluster(), now, call.caller);
+    const auto valid = check_credentials(api_, events_.cluster(), now, call.caller);
     if (!valid) refuse(std::uint64_t{id}, {.status = 401, .error = valid.error()});
   }
   api_.drop_disconnected();
@@ -309,13 +310,13 @@ void HttpGateway::end_invalid_calls() {
 // --- events
 
 void HttpGateway::publish(const char* type, const std::string& reader, const Json& event) {
-  last_event_ =
-      std::max(last_event_ + 1, static_cast<std::uint64_t>(host_.now().time_since_epoch().count()));
+  last_event_ = std::max(last_event_ + 1,
+                         static_cast<std::uint64_t>(events_.now().time_since_epoch().count()));
   send({.kind = Kind::broadcast, .id = last_event_, .name = type, .who = reader}, event);
 }
 
 void HttpGateway::publish_nodes() {
-  const Cluster& cluster = host_.cluster();
+  const Cluster& cluster = events_.cluster();
   if (std::exchange(published_state_, cluster.time()) == cluster.time()) return;
   node_states_.resize(cluster.nodes().size());
   for (const NodeRecord& node : cluster.nodes()) {
@@ -326,14 +327,14 @@ void HttpGateway::publish_nodes() {
 }
 
 void HttpGateway::flush() {
-  const core::Time now = host_.now();
+  const core::Time now = events_.now();
   if (now >= next_check_) {
     next_check_ = now + between_credential_checks;
     end_invalid_calls();
     rates_.forget_idle(now);
   }
   publish_nodes();
-  api_.load_history.advance(host_);
+  api_.load_history.advance(events_, api_.backends());
   if (link_ && (is_broken_ || !link_->flush())) {
     spdlog::error("the HTTP front has ended; starting another");
     stop_front();
@@ -352,7 +353,7 @@ void HttpGateway::flush() {
 std::optional<core::Duration> HttpGateway::until_next_event() const {
   core::Time next = api_.load_history.next_sample();
   if (!link_ || !calls_.empty()) next = std::min(next, link_ ? next_check_ : next_start_);
-  return std::max(next - host_.now(), core::Duration{});
+  return std::max(next - events_.now(), core::Duration{});
 }
 
 }  // namespace nexa::daemon

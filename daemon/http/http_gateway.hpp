@@ -26,7 +26,7 @@ class HttpGateway {
   /// the certificate; `invalid_argument`.
   static core::Result<std::unique_ptr<HttpGateway>> open(const HttpOptions& options,
                                                          std::string program, base::Poller& poller,
-                                                         Host& host, Api& api);
+                                                         EventSink& events, Api& api);
   HttpGateway(const HttpGateway&) = delete;
   HttpGateway& operator=(const HttpGateway&) = delete;
   ~HttpGateway();
@@ -42,9 +42,10 @@ class HttpGateway {
   };
   class LinkResponder;
 
-  HttpGateway(HttpOptions options, std::string program, base::Poller& poller, Host& host, Api& api);
+  HttpGateway(HttpOptions options, std::string program, base::Poller& poller, EventSink& events,
+              Api& api);
   core::Result<void> listen();
-  core::Result<void> load_certificate(const std::string& host);
+  core::Result<void> load_certificate(const std::string& events);
   core::Result<void> start_front();
   void stop_front();
   void read();
@@ -60,7 +61,7 @@ class HttpGateway {
   HttpOptions options_;
   std::string program_;
   base::Poller& poller_;
-  Host& host_;
+  EventSink& events_;
   Api& api_;
   base::TlsIdentity tls_;
   base::FileDescriptor listener_;

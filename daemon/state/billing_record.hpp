@@ -1,14 +1,10 @@
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
-#include <map>
 #include <set>
 #include <string>
-#include <utility>
 
 #include "core/credits.hpp"
-#include "core/time.hpp"
 
 // What a cluster records about the jobs of Slurm that it bills.
 
@@ -35,24 +31,6 @@ struct BilledAccount {
   std::set<std::string> users;  ///< who has run jobs on it, and so may see its statement
   std::string restriction;      ///< see `AccountRestricted`
   std::string previous_limit;
-};
-
-struct BillingState {
-  /// How long after its end a job may appear in Slurm's accounting and still be booked.
-  static constexpr core::Duration longest_delay = core::seconds(std::int64_t{2} * 86'400);
-
-  core::Time since{};  ///< jobs that ended earlier are free; zero: billing has not begun
-  core::Time until{};
-  std::map<std::pair<std::uint32_t, std::int64_t>, std::int64_t> booked;  ///< ID and start: end
-  std::map<std::string, BilledAccount> accounts;  ///< by their names in the ledger
-
-  /// Jobs that ended before this are no longer remembered, and are not booked.
-  [[nodiscard]] std::int64_t horizon_s() const {
-    return std::max(since, until - longest_delay).time_since_epoch() / core::seconds(1);
-  }
-  [[nodiscard]] bool is_new(const SlurmUsage& job) const {
-    return job.end_s >= horizon_s() && !booked.contains({job.id, job.start_s});
-  }
 };
 
 /// The ledger account of a user's name, or of `org:NAME`.

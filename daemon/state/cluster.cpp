@@ -101,12 +101,14 @@ Result<void> Cluster::on(const Founded& /*fact*/, core::Time now) {
   }
   if (auto created = create_parts_from_text(); !created) return created;
   if (auto founded = ledger_.found({.ledger = setup_.name}, now); !founded) return founded;
-  mint_ = *ledger_.open("op:mint", now);
+  treasury_.open_mint(now);
   next_epoch_ = now + setup_.validation.epoch;
   for (const core::SponsorPurse& purse : setup_.sponsors) {
     const auto account = ledger_.open("sponsor:" + purse.name, now);
     if (!account) return account.error();
-    if (auto done = move(mint_, *account, purse.amount, ledger::Reason::grant, now); !done) {
+    if (auto done =
+            treasury_.move(treasury_.mint(), *account, purse.amount, ledger::Reason::grant, now);
+        !done) {
       return done;
     }
     ledger::SponsorTerms terms;
@@ -240,12 +242,6 @@ void Cluster::check() const {
 
 // --- what is asked for
 
-const NodeRecord* Cluster::find_node(std::string_view name) const {
-  const auto found = std::find_if(nodes_.begin(), nodes_.end(),
-                                  [&](const NodeRecord& node) { return node.node.name == name; });
-  return found == nodes_.end() ? nullptr : &*found;
-}
-
 Result<void> Cluster::accepts(const formats::ClusterText& text) const {
   const auto other = read_setup(text);
   if (!other) return other.error();
@@ -253,8 +249,8 @@ Result<void> Cluster::accepts(const formats::ClusterText& text) const {
     return core::make_error(
         core::ErrorCode::unsupported,
         std::string("the cluster was initialized with a different '") + what + '\'',
-        "this setting is fixed at initialization; nodes, policy, validation, credits and welcome "
-        "may change: use the old file, or another state directory");
+        "name, trusted_tier, credits.stream, sponsors and the presence of 'slurm' are fixed at "
+        "initialization: restore the setting, or use another state directory");
   };
   const formats::ClusterFile& own = setup_;
   if (other->name != own.name) return differs("name");

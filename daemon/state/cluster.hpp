@@ -17,13 +17,17 @@
 #include "core/bytes/digest.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"
+#include "daemon/state/billing.hpp"
 #include "daemon/state/cluster_effect.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/entry_index.hpp"
 #include "daemon/state/job_history.hpp"
 #include "daemon/state/job_record.hpp"
 #include "daemon/state/node_record.hpp"
+#include "daemon/state/screening.hpp"
 #include "daemon/state/tier_table.hpp"
+#include "daemon/state/tokens.hpp"
+#include "daemon/state/treasury.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "ledger/accounts/ledger.hpp"
 #include "ledger/accounts/ledger_bank.hpp"
@@ -58,7 +62,7 @@ class Cluster {
 
   /// Takes a fact, and decides. An error means that it changed nothing that anybody will notice,
   /// and is the answer to who asked; such facts are recorded as well. Errors: `not_found` for a
-  /// job, node or account; `conflict`; `refused` for want of money; those of `plan`.
+  /// job, node or account; `conflict`; `refused` for want of money; those of `plan_job`.
   core::Result<void> apply(const ClusterFact& fact, core::Time now);
   /// What followed from the last fact.
   [[nodiscard]] std::span<const ClusterEffect> effects() const { return effects_; }
@@ -67,13 +71,6 @@ class Cluster {
   /// When a `Woke` is due; nothing: at no time that is known.
   [[nodiscard]] std::optional<core::Time> next_wakeup() const;
 
-  /// What would become of a job now. Errors: `unsatisfiable` where no node, or too few apart, can
-  /// run it; `invalid_argument` for rules that cannot be kept; `not_found` for a tier, capability,
-  /// sponsor or job that it names; `refused` where it may cost more than its cap or than there is.
-  /// `where.file` is the JSON Pointer of what is to blame in the description. There has to be money
-  /// for so many `tasks`, each of which is a job as described.
-  [[nodiscard]] core::Result<JobPlan> plan(const core::JobDescription& job, const std::string& user,
-                                           std::uint32_t tasks = 1) const;
   /// The number of the next job.
   [[nodiscard]] core::JobId next_job() const { return core::JobId{last_job_ + 1}; }
   /// Whether the cluster can go on with other files. Errors: `unsupported` with what differs and
@@ -102,10 +99,18 @@ class Cluster {
   /// The smallest stake with which an agent may make this offer.
   [[nodiscard]] core::Credits least_stake(const protocol::AgentOffer& offer) const;
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
-  [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
+  [[nodiscard]] const NodeRecord* find_node(std::string_view name) const {
+    return daemon::find_node(nodes_, name);
+  }
+  [[nodiscard]] const std::map<std::string, core::GpuTypeId>& gpu_types() const {
+    return gpu_types_;
+  }
   [[nodiscard]] const ControlState& controls() const { return controls_; }
   [[nodiscard]] const BillingState& billing() const { return billing_; }
-  [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_; }
+  [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_.by_id; }
+  [[nodiscard]] const Treasury& treasury() const { return treasury_; }
+  /// The terms on which a job would be paid for now.
+  [[nodiscard]] ledger::JobTerms terms_of(const JobPlan& plan, core::JobId id) const;
   /// What the price policy charges for one core hour on a tier.
   [[nodiscard]] core::Credits rate_of(const std::string& tier) const;
   /// What a replica's use costs: by its job's terms, or by today's once those are forgotten.
@@ -143,7 +148,9 @@ class Cluster {
   [[nodiscard]] std::vector<JobEntry> entries_of(core::JobId job) const;
   [[nodiscard]] core::Time time() const { return time_; }
   /// What somebody who has never submitted a job will be given.
-  [[nodiscard]] bool is_welcome(const std::string& user) const { return !welcomed_.contains(user); }
+  [[nodiscard]] bool is_welcome(const std::string& user) const {
+    return !treasury_.has_welcomed(user);
+  }
 
   /// Checks every invariant by a recount. For tests and after a recovery.
   void check() const;
@@ -174,16 +181,24 @@ class Cluster {
   core::Result<void> on(const PardonGranted& fact, core::Time now);
   core::Result<void> on(const NodeFenced& fact, core::Time now);
   core::Result<void> on(const NodeEnrolled& fact, core::Time now);
-  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now);
-  core::Result<void> on(const AccountRestricted& fact, core::Time now);
+  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now) {
+    return billing_.apply(fact, setup_, nodes_, treasury_, now);
+  }
+  core::Result<void> on(const AccountRestricted& fact, core::Time /*now*/) {
+    return billing_.apply(fact);
+  }
+  core::Result<void> on(const TokenCreated& fact, core::Time now) {
+    return tokens_.apply(fact, now);
+  }
+  core::Result<void> on(const TokenRevoked& fact, core::Time now) {
+    return tokens_.apply(fact, now);
+  }
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
   core::Result<void> on(const JobPurged& fact, core::Time now);
   core::Result<void> on(const Compacted& fact, core::Time now);
   core::Result<void> on(const Woke& fact, core::Time now);
-  core::Result<void> on(const TokenCreated& fact, core::Time now);
-  core::Result<void> on(const TokenRevoked& fact, core::Time now);
   core::Result<void> on(const AgentJoined& fact, core::Time now);
   core::Result<void> on(const AgentOffered& fact, core::Time now);
   core::Result<void> on(const AgentSeen& fact, core::Time now);
@@ -243,20 +258,6 @@ class Cluster {
   void judge_tier(const JobRecord& job, core::Time now);
 
   // Jobs.
-  [[nodiscard]] core::Result<core::TierMask> tiers_for(const core::JobDescription& job) const;
-  [[nodiscard]] core::Result<void> check_room(const core::JobDescription& job,
-                                              const JobPlan& plan) const;
-  [[nodiscard]] core::Result<void> check_provider(const std::string& name, const std::string& user,
-                                                  const JobPlan& plan) const;
-  [[nodiscard]] core::Result<void> apply_max_rate(const core::JobDescription& job,
-                                                  JobPlan& plan) const;
-  /// Whether it may cost no more than the user allows.
-  [[nodiscard]] static core::Result<void> check_price(const core::JobDescription& job,
-                                                      const JobPlan& plan, ledger::Amount cost);
-  [[nodiscard]] core::Result<void> check_money(const core::JobDescription& job, const JobPlan& plan,
-                                               const std::string& user, std::uint32_t tasks) const;
-  [[nodiscard]] ledger::JobTerms terms_of(const JobPlan& plan, core::JobId id) const;
-  [[nodiscard]] core::Result<void> check_dependencies(const core::JobDescription& job) const;
   core::Result<void> release(JobRecord& job, core::Time now);
   void release_dependents(core::JobId job, core::Time now);
   void end_held(JobRecord& job, validator::Outcome outcome, std::string reason, core::Time now);
@@ -273,7 +274,6 @@ class Cluster {
   // Control jobs.
   /// Cancels a control job whose replica has ended badly for a reason that need not be the node's.
   bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);
-  void count_control(const JobRecord& job);
 
   // Final jobs.
   void compact(core::Time now);
@@ -283,15 +283,9 @@ class Cluster {
   [[nodiscard]] const FinalJob* find_final(core::JobId id) const;
 
   // Money.
-  core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now);
-  core::Result<void> move(ledger::AccountId from, ledger::AccountId to, core::Credits amount,
-                          ledger::Reason reason, core::Time now);
-  [[nodiscard]] static std::shared_ptr<const ledger::PricePolicy> price_policy_of(
-      const formats::ClusterFile& setup);
-  core::Result<void> bill(const SlurmUsage& job, core::Time now);
-  core::Result<void> book(ledger::BillKind kind, const SlurmUsage& job, ledger::AccountId from,
-                          ledger::AccountId to, core::Credits amount, core::Time now);
-  core::Result<void> repay_debt(const std::string& account, core::Time now);
+  core::Result<ledger::AccountId> welcome(const std::string& user, core::Time now) {
+    return treasury_.welcome(user, setup_.welcome, now);
+  }
   [[nodiscard]] core::UserId user_number(const std::string& user);
 
   formats::ClusterFile setup_;
@@ -304,12 +298,12 @@ class Cluster {
   EntryIndex entries_;
   ledger::Ledger ledger_;
   ledger::LedgerBank bank_{ledger_};
+  Treasury treasury_{ledger_, bank_};
   std::optional<coordinator::VerdictNotes> notes_;
   std::shared_ptr<const ledger::PricePolicy> price_;
   std::shared_ptr<ledger::RewardPolicy> reward_;
   std::unique_ptr<coordinator::Coordinator> coordinator_;
   std::unique_ptr<coordinator::Paymaster> paymaster_;
-  ledger::AccountId mint_{};
 
   std::vector<NodeRecord> nodes_;
   std::map<std::string, core::OwnerId> owners_;
@@ -318,7 +312,6 @@ class Cluster {
   std::map<std::string, core::HostClassId> host_classes_;
   std::map<std::string, core::GpuTypeId> gpu_types_;
   std::map<std::string, core::UserId> users_;
-  std::set<std::string> welcomed_;
 
   std::map<core::JobId, JobRecord> jobs_;
   std::set<core::JobId> vesting_;  ///< final jobs whose credits may still move
@@ -330,11 +323,10 @@ class Cluster {
   std::map<core::JobId, DisputeRecord> disputes_;
   ControlState controls_;
   BillingState billing_;
-  std::map<std::string, TokenRecord> tokens_;  ///< by ID
+  Tokens tokens_;
   std::set<core::NodeId> changing_agents_;
   std::uint64_t purge_count_ = 0;
   std::uint32_t last_job_ = 0;
-  std::uint64_t moves_ = 0;
   std::uint32_t stakings_ = 0;
   core::Time next_epoch_{};
   core::Time time_{};

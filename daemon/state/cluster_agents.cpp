@@ -1,4 +1,4 @@
-// Contributors' agents, and the tokens with which people reach the HTTP API.
+// Contributors' agents.
 
 #include <fmt/format.h>
 
@@ -30,26 +30,6 @@ core::Error offer_error(ErrorCode code, const char* pointer, std::string message
 }
 
 }  // namespace
-
-// --- tokens
-
-Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
-  std::erase_if(tokens_, [&](const auto& known) { return known.second.is_forgotten(now); });
-  const auto [token, is_new] = tokens_.emplace(fact.id, fact.token);
-  if (!is_new) return make_error(ErrorCode::conflict, "the token ID is in use", "try again");
-  token->second.created = now;
-  return {};
-}
-
-Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
-  if (!tokens_.contains(fact.id)) return make_error(ErrorCode::not_found, "unknown token");
-  for (auto& [id, record] : tokens_) {
-    if (id != fact.id && record.parent != fact.id) continue;
-    record.revoked = true;
-    record.expires = std::min(record.expires, now);
-  }
-  return {};
-}
 
 // --- offers
 
@@ -286,7 +266,8 @@ Result<void> Cluster::on(const AgentPaidOut& fact, core::Time now) {
   const auto to = welcome(node.node.owner, now);
   if (!to) return to.error();
   if (!from) return {};
-  return move(*from, *to, spendable(ledger_, "node:" + number), ledger::Reason::grant, now);
+  return treasury_.move(*from, *to, spendable(ledger_, "node:" + number), ledger::Reason::grant,
+                        now);
 }
 
 }  // namespace nexa::daemon

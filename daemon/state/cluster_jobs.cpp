@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "coordinator/price_terms.hpp"
 #include "core/assert.hpp"
+#include "daemon/state/admission.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_family.hpp"
 
@@ -14,39 +16,14 @@ using ledger::AccountId;
 
 // --- money
 
-Result<void> Cluster::move(AccountId from, AccountId to, core::Credits amount,
-                           ledger::Reason reason, core::Time now) {
-  if (amount.micro() <= 0) return {};
-  ledger::Transfer transfer;
-  // Ids of jobs and nodes begin with 4d and 4e, see `ledger/contracts/money_id.hpp`.
-  transfer.id = ledger::TransferId{(ledger::Amount{0x53} << 120) | ++moves_};
-  transfer.debit = from;
-  transfer.credit = to;
-  transfer.amount = static_cast<ledger::Amount>(amount.micro());
-  transfer.reason = reason;
-  const ledger::Status status = ledger_.book(transfer, now);
-  if (status == ledger::Status::booked) return {};
-  return core::make_error(core::ErrorCode::refused,
-                          "the ledger refuses it: " + std::string(ledger::name(status)));
-}
-
-Result<AccountId> Cluster::welcome(const std::string& user, core::Time now) {
-  const auto account = ledger_.open(account_of_holder(user), now);
-  if (!account) return account.error();
-  if (welcomed_.insert(user).second) {
-    if (auto done = move(mint_, *account, setup_.welcome, ledger::Reason::grant, now); !done) {
-      return done.error();
-    }
-  }
-  return *account;
-}
-
 Result<void> Cluster::on(const CreditGranted& fact, core::Time now) {
   const auto account = welcome(fact.user, now);
   if (!account) return account.error();
-  if (auto done = move(mint_, *account, fact.amount, ledger::Reason::grant, now); !done)
+  if (auto done =
+          treasury_.move(treasury_.mint(), *account, fact.amount, ledger::Reason::grant, now);
+      !done)
     return done;
-  return repay_debt(account_of_holder(fact.user), now);
+  return billing_.repay_debt(account_of_holder(fact.user), treasury_, now);
 }
 
 Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
@@ -58,8 +35,9 @@ Result<void> Cluster::on(const CreditTransferred& fact, core::Time now) {
     return core::make_error(core::ErrorCode::refused, fact.from + " has insufficient credits",
                             "'nexa credit balance' shows the available credits");
   }
-  if (auto done = move(*from, *to, fact.amount, ledger::Reason::grant, now); !done) return done;
-  return repay_debt(account_of_holder(fact.to), now);
+  if (auto done = treasury_.move(*from, *to, fact.amount, ledger::Reason::grant, now); !done)
+    return done;
+  return billing_.repay_debt(account_of_holder(fact.to), treasury_, now);
 }
 
 Result<void> Cluster::on(const DisputeOpened& fact, core::Time now) {
@@ -99,7 +77,7 @@ void Cluster::on(const validator::DisputeDecided& decided, core::Time /*now*/) {
 // --- jobs
 
 Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
-  auto planned = plan(fact.description, fact.user);
+  auto planned = plan_job(*this, fact.description, fact.user);
   if (!planned) return planned.error();
   NEXA_ASSERT(fact.job == next_job(), "jobs are numbered in the order in which they are asked for");
   last_job_ = fact.job.value;
@@ -252,7 +230,7 @@ Result<void> Cluster::on(const JobAssigned& fact, core::Time now) {
         "to choose before the job can start, put 'provider: NODE' into the job file");
   }
   JobRecord& job = live->second;
-  if (auto fits = check_provider(fact.node, job.user, job.plan); !fits) return fits;
+  if (auto fits = check_provider(*this, fact.node, job.user, job.plan); !fits) return fits;
   job.provider = fact.node;
   for (const QueuedReplica& queued : job.queued) {
     effects_.emplace_back(UnqueueReplica{job.id, queued.replica, queued.attempt});
@@ -273,6 +251,36 @@ void Cluster::give_up_overdue(core::Time now) {
       coordinator_->cancel(job.id, now);
     }
   }
+}
+
+ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
+  const core::TierMask trusted = tiers_.numbers_of(setup_.trusted_tier);
+  core::TierMask ranks = 0;
+  for (const NodeRecord& node : nodes_) {
+    if (((plan.request.tiers | trusted) >> node.spec.tier.value & 1) == 0) continue;
+    ranks |= core::TierMask{1} << tiers_.rank_of(node.spec.tier).value;
+  }
+  // Agents of these tiers may join later.
+  const core::TierMask agents = plan.request.tiers & tiers_.agent_numbers();
+  for (std::uint8_t number = 0; number < core::max_tiers; ++number) {
+    if ((agents >> number & 1) != 0)
+      ranks |= core::TierMask{1} << tiers_.rank_of(core::TierId{number}).value;
+  }
+  return coordinator::price_terms({.id = id,
+                                   .request = plan.request,
+                                   .cores_held = plan.request.cores(),
+                                   .time_limit = plan.limit,
+                                   .tiers = ranks,
+                                   .max_replicas = plan.rules.max_total_results,
+                                   .nodes_set_prices = rules_ == validator::RuleSet::lottery},
+                                  setup_.credits, price_, reward_);
+}
+
+ledger::Amount Cluster::price_of(const JobRecord& job, const ledger::ReplicaReport& use) const {
+  if (paymaster_->money().totals(job.id)) return paymaster_->money().price_of(job.id, use);
+  return std::min(
+      price_->price({.tier = use.tier, .work = use.work.value_or(0), .usage = use.usage}, {}),
+      job.plan.quote.replica);
 }
 
 }  // namespace nexa::daemon

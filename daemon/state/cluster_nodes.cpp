@@ -109,7 +109,7 @@ Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledge
   if (node.agent) nodes_[node.id.value].agent->not_earned += missing;
   const auto own = ledger_.open("node:" + std::to_string(node.id.value), now);
   if (!own) return own.error();
-  if (auto done = move(mint_, *own, missing, reason, now); !done) return done;
+  if (auto done = treasury_.move(treasury_.mint(), *own, missing, reason, now); !done) return done;
   return paymaster_->money().stake(node.id, *own, static_cast<ledger::Amount>(missing.micro()),
                                    ++stakings_, now);
 }

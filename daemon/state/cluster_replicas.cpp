@@ -193,7 +193,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   decided.classes = verdict.classes;
   if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
   job.decided = std::move(decided);
-  if (job.control) count_control(job);
+  if (job.control) controls_.count(job, nodes_[job.control->node.value].screening);
   if (job.control && job.description.name == protocol::timed_name) judge_tier(job, now);
   effects_.emplace_back(JobWasDecided{job.id});
   newly_decided_.push_back(job.id);

@@ -1,14 +1,9 @@
-// Control jobs, screening on request, and pardons.
+// Passes control jobs, fences and pardons on to the coordinator.
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/crypto/sha256.hpp"
-#include "base/text/values.hpp"
-#include "core/assert.hpp"
 #include "daemon/state/cluster.hpp"
-#include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -18,41 +13,6 @@ using core::Result;
 core::Error unknown_node(const std::string& name) {
   return core::make_error(core::ErrorCode::not_found, "unknown node '" + name + '\'',
                           "'nexa node list' shows all nodes");
-}
-
-JobPlan control_plan(const ControlAsked& fact, const NodeRecord& node, const std::string& cluster) {
-  JobPlan plan;
-  plan.rules.target_nresults = 1;
-  plan.rules.min_quorum = 1;
-  plan.rules.distinct = validator::distinct_machine;
-  plan.request = request_of(fact.description);
-  plan.request.tiers = core::TierMask{1} << node.spec.tier.value;
-  // The built-in job asks for a generous amount, and must fit every node.
-  plan.request.per_slot.memory_kib =
-      std::min(plan.request.per_slot.memory_kib, node.spec.capacity.memory_kib);
-  plan.limit = fact.description.time_limit + hand_over_time;
-  plan.contract = contract_text(cluster, fact.job, fact.user, fact.description, plan.rules);
-  plan.contract_digest = base::sha256(plan.contract);
-  return plan;
-}
-
-std::string control_problem(const JobRecord& job) {
-  if (!job.withdrawn.empty()) return job.withdrawn;
-  if (job.replicas.empty()) return job.refused.empty() ? "it could not be started" : job.refused;
-  const ReplicaRecord& replica = job.replicas.back();
-  if (replica.lost) return replica.lost->message;
-  if (replica.digest) return "wrong answer";
-  return replica.problem.empty() ? "it did not finish in time" : replica.problem;
-}
-
-ledger::Note pardon_note(const NodeRecord& node) {
-  const PardonRecord& pardon = *node.screening.pardon;
-  const std::string object = nlohmann::ordered_json{{"node", std::to_string(node.id.value)},
-                                                    {"by", pardon.by},
-                                                    {"reason", pardon.reason},
-                                                    {"refund", base::to_text(pardon.refund)}}
-                                 .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  return {.type = "pardon", .body = object.substr(1, object.size() - 2)};
 }
 
 }  // namespace
@@ -72,12 +32,10 @@ void Cluster::on(const validator::ControlWanted& wanted, core::Time /*now*/) {
 Result<void> Cluster::on(const ControlAsked& fact, core::Time now) {
   const NodeRecord* node = find_node(fact.node);
   if (node == nullptr) return unknown_node(fact.node);
-  const auto wanted = std::find(controls_.wanted.begin(), controls_.wanted.end(), node->id);
-  if (wanted == controls_.wanted.end() || fact.job != next_job()) {
+  if (fact.job != next_job() || !controls_.take_wanted(node->id)) {
     return core::make_error(core::ErrorCode::conflict,
                             "no such control job was requested for node '" + fact.node + '\'');
   }
-  controls_.wanted.erase(wanted);
   last_job_ = fact.job.value;
   JobRecord& job = jobs_[fact.job];
   job.id = fact.job;
@@ -103,37 +61,9 @@ Result<void> Cluster::on(const ControlAsked& fact, core::Time now) {
 }
 
 bool Cluster::excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now) {
-  if (!job.control || job.decided || replica.digest == job.control->answer) return false;
-  const bool crashed = replica.lost && replica.lost->ending == coordinator::ReplicaEnding::error;
-  if (protocol::control_seed_of(job.description.command)) {
-    // The kernels have no exit status. An older nexad looks for a program of that name.
-    if (!crashed || replica.lost->how != "exit_status") return false;
-    job.withdrawn = "the node's nexad is too old to run the built-in control job";
-  } else {
-    if (controls_.confirmed.contains(job.control->answer)) return false;
-    if (!crashed && !replica.digest) return false;
-    job.withdrawn = "no node has reproduced the digest of the control job '" +
-                    job.description.name + "' yet, so check it in the cluster file; here " +
-                    (crashed ? replica.lost->message
-                             : "the result has the digest " + core::to_hex(*replica.digest));
-  }
+  if (!controls_.excuses(job, replica)) return false;
   coordinator_->cancel(job.id, now);
   return true;
-}
-
-void Cluster::count_control(const JobRecord& job) {
-  NodeScreening& screening = nodes_[job.control->node.value].screening;
-  if (job.phase() == JobPhase::accepted) {
-    ++screening.passed;
-    if (takes_whole_node(job)) screening.last_clean = job.replicas.back().started;
-    if (!protocol::control_seed_of(job.description.command))
-      controls_.confirmed.insert(job.control->answer);
-    return;
-  }
-  const bool has_failed = job.phase() == JobPhase::failed;
-  ++(has_failed ? screening.failed : screening.inconclusive);
-  screening.last_problem =
-      "control job " + std::to_string(job.id.value) + ": " + control_problem(job);
 }
 
 Result<void> Cluster::on(const ScreeningAsked& fact, core::Time now) {
@@ -156,11 +86,7 @@ Result<void> Cluster::on(const NodeFenced& fact, core::Time now) {
   const NodeRecord* found = find_node(fact.node);
   if (found == nullptr) return unknown_node(fact.node);
   NodeRecord& node = nodes_[found->id.value];
-  // A retest that is requested again still counts if it has already begun.
-  const NodeFence& before = node.screening.fence;
-  const core::Time since =
-      before.stage == fact.stage && before.evidence == fact.evidence ? before.since : now;
-  node.screening.fence = {fact.stage, since, fact.evidence, fact.reason};
+  node.screening.fence = next_fence(node.screening.fence, fact, now);
   if (fact.stage != FenceStage::testing) return {};
   // A quarantined node gets no control job. The host keeps other replicas off it until it passes.
   if (node.quarantine) coordinator_->tell(validator::NodePardoned{node.id}, now);

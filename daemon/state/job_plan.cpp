@@ -61,19 +61,6 @@ Json rules_json(const Redundancy& rules) {
 
 }  // namespace
 
-core::Request request_of(const JobDescription& job) {
-  core::Request request;
-  // What a replica keeps in its working folder lies in memory.
-  request.per_slot = {.cores = job.resources.cores,
-                      .gpus = job.resources.gpus,
-                      .memory_kib = job.resources.memory_kib + job.resources.disk_kib};
-  request.gpu_memory_mib = static_cast<std::uint32_t>((job.resources.gpu_memory_kib + 1023) / 1024);
-  if (!job.is_native()) return request;
-  request.per_slot.memory_kib = job.resources.memory_kib;
-  request.slots = job.resources.task_count();
-  return request;
-}
-
 Result<Redundancy> rules_of(const JobDescription& job, const Redundancy& defaults) {
   const core::JobRedundancy& wish = job.redundancy;
   Redundancy rules = defaults;

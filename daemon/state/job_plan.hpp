@@ -13,10 +13,6 @@
 
 namespace nexa::daemon {
 
-/// What a replica has, beyond its own limit, for hashing its outputs and handing them over, before
-/// the engine takes it for lost. Executors end a job at its own limit themselves.
-inline constexpr core::Duration hand_over_time = core::seconds(120);
-
 /// What a cluster makes of a job: where it may run, by which rules, at what price.
 struct JobPlan {
   core::Request request;
@@ -29,9 +25,6 @@ struct JobPlan {
   std::string contract;
   core::Digest contract_digest;
 };
-
-/// What a job asks for, as the engine is told: a slot for each task. The tiers are still open.
-core::Request request_of(const core::JobDescription& job);
 
 /// The rules of a cluster with what the job wants otherwise. Errors: `invalid_argument` with the
 /// key of the description that is to blame in `where.file` (a JSON Pointer).

@@ -117,4 +117,12 @@ bool takes_whole_node(const JobRecord& job) {
          protocol::sweep_of(job.description.command);
 }
 
+std::optional<core::Time> replaced_at(const JobRecord& job) {
+  std::optional<core::Time> time;
+  for (const JobRevised& revised : job.revisions) {
+    if (revised.canonical_changed) time = revised.time;
+  }
+  return time;
+}
+
 }  // namespace nexa::daemon

@@ -166,4 +166,7 @@ struct DisputeRecord {
 /// Whether it is a control job that sweeps all cores of its node.
 bool takes_whole_node(const JobRecord& job);
 
+/// When a revision last replaced the job's result by a different one.
+std::optional<core::Time> replaced_at(const JobRecord& job);
+
 }  // namespace nexa::daemon

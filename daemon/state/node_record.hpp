@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include <span>
+#include <string_view>
 #include "core/model/cluster_setup.hpp"
 #include "core/node.hpp"
 #include "daemon/state/reputation_history.hpp"
@@ -70,5 +72,11 @@ struct NodeRecord {
     return name;
   }
 };
+
+inline const NodeRecord* find_node(std::span<const NodeRecord> nodes, std::string_view name) {
+  const auto found = std::find_if(nodes.begin(), nodes.end(),
+                                  [&](const NodeRecord& node) { return node.node.name == name; });
+  return found == nodes.end() ? nullptr : &*found;
+}
 
 }  // namespace nexa::daemon

@@ -62,11 +62,4 @@ struct NodeScreening {
   NodeFence fence{};
 };
 
-struct ControlState {
-  std::vector<core::NodeId> wanted;  ///< nodes for which the host has yet to submit a control job
-  /// Answers to the operator's job files that some node has reproduced. Until then the file or its
-  /// digest may be wrong, so failing it counts against no node.
-  std::set<core::Digest> confirmed;
-};
-
 }  // namespace nexa::daemon

@@ -6,9 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "daemon/log/format_header.hpp"
 #include "daemon/state/stored_fields.hpp"
-#include "daemon/store/format_header.hpp"
-#include "daemon/verify/job_assurance.hpp"
 
 namespace nexa::daemon {
 namespace {

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "base/crypto/sha256.hpp"
-#include "daemon/store/format_header.hpp"
+#include "daemon/log/format_header.hpp"
 #include "ledger/stored_fields.hpp"
 
 namespace nexa::core {

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "daemon/store/fact_log.hpp"
+#include "daemon/log/fact_log.hpp"
 #include "journal/ledger_journal.hpp"
 
 namespace nexa::daemon {

@@ -67,12 +67,4 @@ Result<base::NoteSigner> StateFolder::key(const std::string& file, const std::st
   return made;
 }
 
-std::string coordinator_name(const std::string& cluster) {
-  return cluster + "/coordinator";
-}
-
-std::string node_name(const std::string& cluster, const std::string& node) {
-  return cluster + "/node/" + node;
-}
-
 }  // namespace nexa::daemon

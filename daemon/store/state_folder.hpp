@@ -63,9 +63,4 @@ class StateFolder {
   std::string path_;
 };
 
-/// The identities of a cluster's keys: `NAME/coordinator`, `NAME/node/cpu-1`. In statements they
-/// stand behind `https://`.
-std::string coordinator_name(const std::string& cluster);
-std::string node_name(const std::string& cluster, const std::string& node);
-
 }  // namespace nexa::daemon

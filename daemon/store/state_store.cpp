@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/store/fact_replay.hpp"
+#include "daemon/log/fact_replay.hpp"
 
 namespace nexa::daemon {
 namespace {

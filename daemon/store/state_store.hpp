@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/log/fact_log.hpp"
 #include "daemon/state/cluster.hpp"
-#include "daemon/store/fact_log.hpp"
 #include "daemon/store/history_file.hpp"
 #include "daemon/store/replayed_ledger.hpp"
 #include "daemon/store/snapshot_file.hpp"

@@ -46,10 +46,10 @@ class TemporaryFolder {
 };
 
 /// The key that a result is signed with. Its node may have another one by now, or have left.
-Result<base::NoteKey> key_behind(const Host& host, const std::string& node,
+Result<base::NoteKey> key_behind(const EventSink& events, const Keys& keys, const std::string& node,
                                  const std::string& envelope) {
-  const auto current = host.node_note_key(node);
-  const auto [begin, end] = host.cluster().former_keys().equal_range(node);
+  const auto current = keys.of_node(node);
+  const auto [begin, end] = events.cluster().former_keys().equal_range(node);
   const auto signed_by = verify::parse_envelope(envelope, "envelope");
   for (auto former = begin; former != end && signed_by; ++former) {
     const std::string id = verify::envelope_key_id(former->second.key());
@@ -60,16 +60,16 @@ Result<base::NoteKey> key_behind(const Host& host, const std::string& node,
   return current || begin == end ? current : Result<base::NoteKey>(std::prev(end)->second);
 }
 
-Result<EvidenceReplica> evidence_of(const Host& host, const JobRecord& job,
+Result<EvidenceReplica> evidence_of(const EventSink& events, const Keys& keys, const JobRecord& job,
                                     const ReplicaRecord& replica) {
-  const core::VirtualNode& node = host.cluster().nodes()[replica.node.value].node;
+  const core::VirtualNode& node = events.cluster().nodes()[replica.node.value].node;
   std::string envelope;
-  const std::string file = host.folder_of(job, replica) + "/reveal.json";
+  const std::string file = events.folder_of(job, replica) + "/reveal.json";
   if (const auto text = base::read_file(file, longest_evidence)) {
     if (auto reveal = protocol::parse_replica_reveal(*text, file))
       envelope = std::move(reveal->envelope);
   }
-  const auto key = key_behind(host, node.name, envelope);
+  const auto key = key_behind(events, keys, node.name, envelope);
   if (!key) return key.error();
   EvidenceReplica evidence{
       .invocation = {.job = std::to_string(job.id.value),
@@ -87,13 +87,14 @@ Result<EvidenceReplica> evidence_of(const Host& host, const JobRecord& job,
 
 }  // namespace
 
-Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job) {
+Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& keys,
+                                               const JobRecord& job) {
   EvidenceSource source;
   JobEvidence& evidence = source.evidence_;
   evidence.job = std::to_string(job.id.value);
   evidence.contract = job.plan.contract;
   evidence.contract_digest = job.plan.contract_digest;
-  evidence.policy = base::sha256(host.cluster().setup_text().file);
+  evidence.policy = base::sha256(events.cluster().setup_text().file);
   // Of two signed verdicts the later one counts.
   evidence.decided = job.revisions.empty() ? job.decided->time : job.revisions.back().time;
   evidence.assurance = assurance_of(job, job.canonical());
@@ -102,25 +103,25 @@ Result<EvidenceSource> EvidenceSource::collect(Host& host, const JobRecord& job)
   evidence.canonical = {
       .job = evidence.job, .replica = canonical.replica.value, .attempt = canonical.attempt};
   for (const ReplicaRecord& replica : job.replicas) {
-    auto one = evidence_of(host, job, replica);
+    auto one = evidence_of(events, keys, job, replica);
     if (!one) return one.error();
     evidence.replicas.push_back(std::move(*one));
   }
   // The verdict names the files of the canonical replica, so no others can stand in for them.
-  source.stored_ = StoredResult::of_verdict(host, job, StoredResult::Fallback::identical);
+  source.stored_ = StoredResult::of_verdict(events, job, StoredResult::Fallback::identical);
   evidence.unverified = unverified_parts(job.description);
-  source.work_ = host.state().archives();
-  source.journal_ = host.state().ledger();
-  const auto entries = host.cluster().entries_of(job.id);
+  source.work_ = events.state().archives();
+  source.journal_ = events.state().ledger();
+  const auto entries = events.cluster().entries_of(job.id);
   for (const JobEntry& entry : entries) source.entries_.push_back(entry.number);
   if (source.entries_.size() > most_receipts) {
     source.entries_.erase(source.entries_.begin(),
                           source.entries_.end() - static_cast<std::ptrdiff_t>(most_receipts));
   }
-  auto checkpoint = host.sign_ledger();
+  auto checkpoint = events.sign_ledger(keys.ledger());
   if (!checkpoint) return checkpoint.error();
   source.checkpoint_ = std::move(*checkpoint);
-  source.coordinator_key_file_ = host.state().path() + "/keys/coordinator.key";
+  source.coordinator_key_file_ = events.state().path() + "/keys/coordinator.key";
   return source;
 }
 

@@ -6,9 +6,10 @@
 
 #include "base/os/posix_file.hpp"
 #include "core/result.hpp"
-#include "daemon/host.hpp"
-#include "daemon/store/stored_result.hpp"
+#include "daemon/events/event_sink.hpp"
+#include "daemon/events/keys.hpp"
 #include "daemon/verify/evidence.hpp"
+#include "daemon/verify/stored_result.hpp"
 #include "journal/checkpoint.hpp"
 
 namespace nexa::daemon {
@@ -27,7 +28,8 @@ class EvidenceSource {
  public:
   /// Signs the ledger as it is, so that receipts can be made of it. Errors: those of that; of
   /// reading what replicas have left.
-  static core::Result<EvidenceSource> collect(Host& host, const JobRecord& job);
+  static core::Result<EvidenceSource> collect(EventSink& events, const Keys& keys,
+                                              const JobRecord& job);
 
   /// One pass over the outputs, and one over the ledger for each receipt. Errors: those of
   /// `StoredResult::find_intact`, of `write_evidence_archive` and of proving entries.

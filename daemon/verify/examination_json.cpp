@@ -2,7 +2,7 @@
 
 #include "base/text/json_record.hpp"
 #include "base/text/strict_json.hpp"
-#include "daemon/store/fact_json.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "daemon/verify/examination.hpp"
 
 namespace nexa::daemon {

@@ -90,14 +90,6 @@ std::vector<verify::UnverifiedPart> unverified_parts(const core::JobDescription&
   return parts;
 }
 
-std::optional<core::Time> replaced_at(const JobRecord& job) {
-  std::optional<core::Time> time;
-  for (const JobRevised& revised : job.revisions) {
-    if (revised.canonical_changed) time = revised.time;
-  }
-  return time;
-}
-
 void add_assurance(nlohmann::ordered_json& json, const JobRecord& job) {
   if (!job.decided) return;
   json["assurance"] = verify::assurance_json(assurance_of(job, job.canonical()));

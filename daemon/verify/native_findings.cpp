@@ -6,6 +6,7 @@
 #include <set>
 #include <sstream>
 
+#include "daemon/tasks/task_builder.hpp"
 #include "isolation/native/changes.hpp"
 #include "isolation/native/file_list.hpp"
 

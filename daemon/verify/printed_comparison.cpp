@@ -12,6 +12,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "daemon/state/printed_difference.hpp"
+#include "daemon/tasks/task_builder.hpp"
 #include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
 #include "isolation/native/changes.hpp"

@@ -13,8 +13,9 @@
 #include <vector>
 
 #include "base/os/read_file.hpp"
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 #include "daemon/state/printed_difference.hpp"
+#include "daemon/tasks/task_builder.hpp"
 #include "daemon/verify/job_assurance.hpp"
 #include "daemon/verify/native_findings.hpp"
 #include "daemon/verify/result_stage.hpp"
@@ -134,7 +135,7 @@ Json disputed_lines(const Examination& examination, const Examined& examined) {
 }
 
 /// Of the valid replicas, those of the one whose standard output differs most.
-Json native_verdict(const Host& host, const JobRecord& job) {
+Json native_verdict(const EventSink& events, const JobRecord& job) {
   const auto rank = [](const Json& findings) {
     if (!findings.contains("stdout")) return findings.is_null() ? -2 : -1;
     return findings["stdout"].value("differing_lines", 0) != 0 ? 1 : 0;
@@ -142,7 +143,7 @@ Json native_verdict(const Host& host, const JobRecord& job) {
   Json chosen;
   for (const ReplicaRecord& replica : job.replicas) {
     if (!replica.agrees()) continue;
-    Json findings = read_findings(host.folder_of(job, replica));
+    Json findings = read_findings(events.folder_of(job, replica));
     if (rank(findings["native"]) > rank(chosen)) chosen = std::move(findings["native"]);
   }
   return chosen;
@@ -214,10 +215,10 @@ core::Result<Json> diagnosis_of(const Examination& examination,
   return json;
 }
 
-Json verdict_warnings(const Host& host, const JobRecord& job) {
+Json verdict_warnings(const EventSink& events, const JobRecord& job) {
   Json warnings = Json::array();
   const ReplicaRecord& canonical = *job.find(job.canonical());
-  const Json findings = read_findings(host.folder_of(job, canonical));
+  const Json findings = read_findings(events.folder_of(job, canonical));
   if (findings.contains("empty_output")) {
     warnings.push_back({{"code", "empty_output"},
                         {"message", findings["empty_output"]},
@@ -239,19 +240,19 @@ Json verdict_warnings(const Host& host, const JobRecord& job) {
 }
 
 /// The tolerance of the latest diagnosis that involves a replica which differs by rounding.
-Json rounding_suggestion(const Host& host, const JobRecord& job) {
+Json rounding_suggestion(const EventSink& events, const JobRecord& job) {
   for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
     if (std::none_of(replica->comparisons.begin(), replica->comparisons.end(),
                      [](const ResultComparison& one) { return one.is_rounding; })) {
       continue;
     }
-    Json findings = read_findings(host.folder_of(job, *replica));
+    Json findings = read_findings(events.folder_of(job, *replica));
     if (findings["diagnosis"].contains("suggestion")) return findings["diagnosis"]["suggestion"];
   }
   return {};
 }
 
-void add_host_classes(Json& verdict, const Host& host, const JobRecord& job) {
+void add_host_classes(Json& verdict, const EventSink& events, const JobRecord& job) {
   const validator::ClassNote& note = job.decided->classes;
   if (note.skipped != validator::SkippedCheck::none) {
     verdict["skipped_check"] =
@@ -263,11 +264,11 @@ void add_host_classes(Json& verdict, const Host& host, const JobRecord& job) {
   if (note.diverges) classes["diverges"] = true;
   if (note.is_contradicted) classes["contradicted"] = true;
   const bool is_accepted = job.canonical().value != 0;
-  Json suggestion = is_accepted ? rounding_suggestion(host, job) : Json();
+  Json suggestion = is_accepted ? rounding_suggestion(events, job) : Json();
   const JobRecord* const earlier =
-      note.learned_from.value == 0 ? nullptr : host.cluster().find(note.learned_from);
+      note.learned_from.value == 0 ? nullptr : events.cluster().find(note.learned_from);
   if (is_accepted && suggestion.is_null() && earlier != nullptr)
-    suggestion = rounding_suggestion(host, *earlier);
+    suggestion = rounding_suggestion(events, *earlier);
   if (!suggestion.is_null()) classes["suggestion"] = std::move(suggestion);
   if (!classes.is_null()) verdict["host_classes"] = std::move(classes);
 }
@@ -298,9 +299,9 @@ core::Result<void> write_findings(const Examination& examination, const Examined
   return worker::write_record(examination.folder + "/findings.json", findings_text(findings));
 }
 
-void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
+void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) {
   for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
-    Json findings = replica->digest ? read_findings(host.folder_of(job, *replica)) : Json();
+    Json findings = replica->digest ? read_findings(events.folder_of(job, *replica)) : Json();
     if (!findings.contains("diagnosis")) continue;
     verdict["diagnosis"] = std::move(findings["diagnosis"]);
     break;
@@ -310,17 +311,17 @@ void add_findings(Json& verdict, const Host& host, const JobRecord& job) {
       return one.reason == printed_difference;
     };
     if (std::none_of(replica.comparisons.begin(), replica.comparisons.end(), is_printed)) continue;
-    Json findings = read_findings(host.folder_of(job, replica));
+    Json findings = read_findings(events.folder_of(job, replica));
     if (findings.contains("disputed_stdout"))
       verdict["disputed_stdout"] = findings["disputed_stdout"];
   }
-  add_host_classes(verdict, host, job);
+  add_host_classes(verdict, events, job);
   if (job.canonical().value == 0) return;
   if (!job.description.native.snapshot.empty()) {
-    if (Json native = native_verdict(host, job); !native.is_null())
+    if (Json native = native_verdict(events, job); !native.is_null())
       verdict["native"] = std::move(native);
   }
-  if (Json warnings = verdict_warnings(host, job); !warnings.empty()) {
+  if (Json warnings = verdict_warnings(events, job); !warnings.empty()) {
     verdict["warnings"] = std::move(warnings);
   }
   for (const verify::UnverifiedPart& one : unverified_parts(job.description)) {

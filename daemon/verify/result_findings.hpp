@@ -11,7 +11,7 @@
 
 namespace nexa::daemon {
 
-class Host;
+class EventSink;
 
 /// Diagnoses why a proven result differs from earlier ones, and looks for signs of a failure that
 /// the script has hidden. Writes no file if there is nothing to report. Errors: `io`, and those of
@@ -21,6 +21,6 @@ core::Result<void> write_findings(const Examination& examination, const Examined
 
 /// Adds `diagnosis`, `disputed_stdout`, `native`, `warnings` and `unverified` to the verdict of a
 /// decided job, where it has any.
-void add_findings(nlohmann::ordered_json& verdict, const Host& host, const JobRecord& job);
+void add_findings(nlohmann::ordered_json& verdict, const EventSink& events, const JobRecord& job);
 
 }  // namespace nexa::daemon

@@ -6,19 +6,20 @@
 
 namespace nexa::daemon {
 
-core::Result<void> start_retest(Host& host, const NodeRecord& node) {
+core::Result<void> start_retest(EventSink& events, const NodeRecord& node) {
   const NodeFence& fence = node.screening.fence;
   const NodeFenced fact{node.node.name, FenceStage::testing, fence.evidence, fence.reason};
-  if (auto told = host.tell(fact); !told) return told;
+  if (auto told = events.tell(fact); !told) return told;
   std::vector<core::JobId> others;
-  for (const auto& [id, job] : host.cluster().jobs()) {
+  for (const auto& [id, job] : events.cluster().jobs()) {
     if (job.control && job.control->node == node.id && !job.decided &&
         job.description.name != protocol::retest_name) {
       others.push_back(id);
     }
   }
   for (const core::JobId id : others) {
-    if (auto told = host.tell(JobWithdrawn{id, "nexad, in favour of a retest"}); !told) return told;
+    if (auto told = events.tell(JobWithdrawn{id, "nexad, in favour of a retest"}); !told)
+      return told;
   }
   return {};
 }

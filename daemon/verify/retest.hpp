@@ -1,6 +1,6 @@
 #pragma once
 
-#include "daemon/host.hpp"
+#include "daemon/events/event_sink.hpp"
 
 namespace nexa::daemon {
 
@@ -8,6 +8,6 @@ namespace nexa::daemon {
 ///
 /// Any other control job of the node is cancelled. A node has one at a time, and on a drained node
 /// only a retest can start.
-core::Result<void> start_retest(Host& host, const NodeRecord& node);
+core::Result<void> start_retest(EventSink& events, const NodeRecord& node);
 
 }  // namespace nexa::daemon

@@ -1,4 +1,4 @@
-#include "daemon/host_clock.hpp"
+#include "daemon/events/host_clock.hpp"
 
 #include <gtest/gtest.h>
 

@@ -13,7 +13,7 @@ target_link_libraries(slurm_fuzz PRIVATE nexa_slurm_common)
 
 # Only what the fuzzers reach tells them of its branches: that slows the tests of the same build.
 set(reached core tier ledger validator scheduler coordinator base journal formats isolation verify
-  protocol daemon daemon_state slurm_common slurm_modules)
+  protocol daemon daemon_state daemon_log slurm_common slurm_modules)
 list(TRANSFORM reached PREPEND nexa_)
 foreach(target IN LISTS programs reached)
   target_compile_options(${target} PRIVATE -fsanitize=fuzzer-no-link

@@ -20,7 +20,9 @@
 #include "base/crypto/sha256.hpp"
 #include "daemon/api/server.hpp"
 #include "daemon/child_main.hpp"
+#include "daemon/daemon.hpp"
 #include "daemon/store/state_folder.hpp"
+#include "protocol/key_names.hpp"
 #include "tests/fuzz/temporary_folder.hpp"
 #include "worker/fork_server.hpp"
 
@@ -73,11 +75,11 @@ class Daemon {
   Daemon() {
     ask_for_job();
     for (const std::uint32_t replica : {1U, 2U}) {
-      require(host_
-                  ->tell(daemon::ReplicaCommitted{.job = core::JobId{1},
-                                                  .replica = core::ReplicaId{replica},
-                                                  .commitment = {},
-                                                  .usage = {}})
+      require(daemon_->events()
+                  .tell(daemon::ReplicaCommitted{.job = core::JobId{1},
+                                                 .replica = core::ReplicaId{replica},
+                                                 .commitment = {},
+                                                 .usage = {}})
                   .has_value());
     }
     for (const std::uint32_t replica : {1U, 2U}) {
@@ -85,9 +87,10 @@ class Daemon {
       fact.job = core::JobId{1};
       fact.replica = core::ReplicaId{replica};
       fact.digest = base::sha256("42");
-      require(host_->tell(fact).has_value());
+      require(daemon_->events().tell(fact).has_value());
     }
-    require(host_->cluster().find(core::JobId{1})->phase() == daemon::JobPhase::accepted);
+    require(daemon_->events().cluster().find(core::JobId{1})->phase() ==
+            daemon::JobPhase::accepted);
     ask_for_job();
     add_agent();
   }
@@ -95,20 +98,20 @@ class Daemon {
   /// The fuzzer cannot guess the head of the chain, and writes "head" for it.
   void serve_agent(protocol::Request request) {
     daemon::Caller caller;
-    caller.agent = host_->cluster().find_node("desk")->id;
+    caller.agent = daemon_->events().cluster().find_node("desk")->id;
     if (request.with.contains("previous") && request.with["previous"] == "head") {
-      request.with["previous"] = core::to_hex(host_->agents().head_of(*caller.agent));
+      request.with["previous"] = core::to_hex(daemon_->backends().agents().head_of(*caller.agent));
     }
     api_->serve(request.call, caller, std::move(request.with), {},
                 std::make_shared<IgnoringResponder>(), request.id % 2 == 0);
-    host_->agents().advance(host_->now());
-    host_->cluster().check();
+    daemon_->backends().agents().advance(daemon_->events().now());
+    daemon_->events().cluster().check();
     ++changes_;
   }
 
   /// Sends a line and reads what comes back; `may_wait` if that may be nothing.
   void serve(const std::string& line, bool may_wait) {
-    const core::Time before = host_->cluster().time();
+    const core::Time before = daemon_->events().cluster().time();
     require(client_.send(line + '\n').has_value());
     const protocol::Request hello{
         .id = last_word, .call = "hello", .with = nlohmann::ordered_json::object()};
@@ -132,13 +135,13 @@ class Daemon {
     }
     // What waits stays an open call of its connection, which may have a few of them.
     if (!answered) client_ = protocol::LineChannel(connected(folder_.path() + "/socket"));
-    if (host_->cluster().time() == before) return;
+    if (daemon_->events().cluster().time() == before) return;
     ++changes_;
-    host_->cluster().check();
+    daemon_->events().cluster().check();
   }
 
   [[nodiscard]] bool is_worn_out() const {
-    return changes_ >= most_changes || host_->cluster().jobs().size() >= most_jobs;
+    return changes_ >= most_changes || daemon_->events().cluster().jobs().size() >= most_jobs;
   }
 
  private:
@@ -148,39 +151,40 @@ class Daemon {
     joined.node.tier = "cpu";
     joined.offer.memory_kib = 1 << 21;
     joined.key =
-        base::NoteKey(daemon::node_name("test.example/main", "desk"), base::NoteAlgorithm::ed25519,
-                      base::SigningKey::generate().public_key())
+        base::NoteKey(protocol::node_name("test.example/main", "desk"),
+                      base::NoteAlgorithm::ed25519, base::SigningKey::generate().public_key())
             .to_text();
-    require(host_->tell(joined).has_value());
-    require(host_->tell(daemon::AgentSeen{"desk", true, false}).has_value());
+    require(daemon_->events().tell(joined).has_value());
+    require(daemon_->events().tell(daemon::AgentSeen{"desk", true, false}).has_value());
     ask_for_job("desk");
-    host_->agents().submit({core::JobId{3}, core::ReplicaId{1}, 0});
+    daemon_->backends().agents().submit({core::JobId{3}, core::ReplicaId{1}, 0});
   }
 
   void ask_for_job(const std::string& agent = {}) {
     daemon::JobAsked fact;
     fact.description.offsite = !agent.empty();
     fact.description.provider = agent;
-    fact.job = host_->cluster().next_job();
+    fact.job = daemon_->events().cluster().next_job();
     fact.user = "alice";
     fact.description.name = "sample";
     fact.description.command = {"true"};
     fact.description.time_limit = core::seconds(60);
     fact.description.outputs = {{.path = "out.txt", .comparator = "exact", .optional = false}};
-    require(host_->tell(fact).has_value());
+    require(daemon_->events().tell(fact).has_value());
   }
 
   TemporaryFolder folder_;
   base::Poller poller_ = value_of(base::Poller::create());
-  std::unique_ptr<daemon::Host> host_ =
-      value_of(daemon::Host::open({.state = folder_.path() + "/state",
-                                   .setup = {.file = cluster_file},
-                                   .setup_file = "cluster.yaml",
-                                   .program = "/proc/self/exe",
-                                   .version = "fuzz"},
-                                  poller_));
+  std::unique_ptr<daemon::Daemon> daemon_ =
+      value_of(daemon::Daemon::open({.state = folder_.path() + "/state",
+                                     .setup = {.file = cluster_file},
+                                     .setup_file = "cluster.yaml",
+                                     .program = "/proc/self/exe",
+                                     .version = "fuzz"},
+                                    poller_));
   std::unique_ptr<base::Workers> workers_ = value_of(base::Workers::create(poller_, 1));
-  std::unique_ptr<daemon::Api> api_ = value_of(daemon::Api::create(poller_, *host_, *workers_));
+  std::unique_ptr<daemon::Api> api_ =
+      value_of(daemon::Api::create(poller_, daemon_->api_parts(), *workers_));
   std::unique_ptr<daemon::Server> server_ =
       value_of(daemon::Server::open({.socket = folder_.path() + "/socket"}, poller_, *api_));
   protocol::LineChannel client_{connected(folder_.path() + "/socket")};

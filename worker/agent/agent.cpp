@@ -15,6 +15,7 @@
 
 #include "base/crypto/secrets.hpp"
 #include "base/crypto/sha256.hpp"
+#include "base/text/json_members.hpp"
 #include "base/text/json_record.hpp"
 #include "formats/hardware/host_class.hpp"
 #include "protocol/credentials.hpp"
@@ -44,11 +45,6 @@ void assignment_fields(base::JsonRecord& json, Assignment& assignment) {
             });
   json.field("heartbeat_ms", assignment.heartbeat_ms);
   json.field("revision", assignment.revision);
-}
-
-std::string text_member(const Json& object, const char* name) {
-  const auto found = object.find(name);
-  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
 bool is_resting(const AgentConfig& config) {
@@ -197,16 +193,16 @@ class Agent {
     adopt_terms(reply);
     if (reply.value("state", Json()) != status_.value("state", Json()) ||
         !status_.value("error", "").empty()) {
-      context_.log(fmt::format("{} is {} in {}", config_.name, text_member(reply, "state"),
+      context_.log(fmt::format("{} is {} in {}", config_.name, base::text_in(reply, "state"),
                                config_.cluster));
     }
     for (const char* const name :
          {"state", "tier", "rate", "listed_price", "measured_speed", "earnings", "idle"})
       status_[name] = reply.value(name, Json());
     status_["error"] = "";
-    note("offer_error", reply.contains("offer_error")
-                            ? "nexad refuses the new settings: " + text_member(reply, "offer_error")
-                            : "");
+    note("offer_error", reply.contains("offer_error") ? "nexad refuses the new settings: " +
+                                                            base::text_in(reply, "offer_error")
+                                                      : "");
     std::map<core::ReplicaAttempt, std::unique_ptr<AgentReplica>> assigned;
     for (const Assignment::Replica& one : assignment_.replicas) {
       const auto key = core::parse_replica_attempt(one.key);

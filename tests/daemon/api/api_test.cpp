@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/daemon.hpp"
 #include "tests/base/scratch.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
@@ -39,12 +40,12 @@ class ApiTest : public ::testing::Test {
     return recorder;
   }
   void submit_as_alice() {
-    ASSERT_TRUE(
-        host_->tell(JobAsked{.job = core::JobId{1}, .user = "alice", .description = small_job()}));
+    ASSERT_TRUE(daemon_->events().tell(
+        JobAsked{.job = core::JobId{1}, .user = "alice", .description = small_job()}));
   }
   void cancel_as_alice() {
     call("alice", "job.cancel", {{"job", 1U}});
-    ASSERT_TRUE(host_->commit());
+    ASSERT_TRUE(daemon_->events().commit());
   }
 
   [[nodiscard]] bool is_asked_to_stop() const { return api_->is_asked_to_stop(); }
@@ -53,14 +54,14 @@ class ApiTest : public ::testing::Test {
  private:
   base::testing::Scratch scratch_;
   base::Poller poller_ = *base::Poller::create();
-  std::unique_ptr<Host> host_ = *Host::open({.state = scratch_.file("state"),
-                                             .setup = {.file = four_nodes},
-                                             .setup_file = "cluster.yaml",
-                                             .program = "/bin/false",
-                                             .version = "test"},
-                                            poller_);
+  std::unique_ptr<Daemon> daemon_ = *Daemon::open({.state = scratch_.file("state"),
+                                                   .setup = {.file = four_nodes},
+                                                   .setup_file = "cluster.yaml",
+                                                   .program = "/bin/false",
+                                                   .version = "test"},
+                                                  poller_);
   std::unique_ptr<base::Workers> workers_ = *base::Workers::create(poller_, 1);
-  std::unique_ptr<Api> api_ = *Api::create(poller_, *host_, *workers_);
+  std::unique_ptr<Api> api_ = *Api::create(poller_, daemon_->api_parts(), *workers_);
 };
 
 TEST_F(ApiTest, AuthorizesCallersOfAnyTransport) {

@@ -21,6 +21,7 @@
 #include "daemon/api/relay.hpp"
 #include "daemon/api/server.hpp"
 #include "daemon/backend/node_server.hpp"
+#include "daemon/daemon.hpp"
 #include "protocol/client.hpp"
 #include "protocol/remote_client.hpp"
 #include "protocol/remote_lines.hpp"
@@ -101,15 +102,15 @@ class RelayTest : public ::testing::Test {
   /// A job of alice that two replicas have computed, and nobody has looked at.
   core::JobId job_with_results() {
     JobAsked asked;
-    asked.job = host_->cluster().next_job();
+    asked.job = daemon_->events().cluster().next_job();
     asked.user = "alice";
     asked.description.name = "sample";
     asked.description.command = {"true"};
     asked.description.time_limit = core::seconds(60);
     asked.description.outputs = {{.path = "out.txt", .comparator = "exact", .optional = false}};
-    EXPECT_TRUE(host_->tell(asked));
+    EXPECT_TRUE(daemon_->events().tell(asked));
     for (const std::uint32_t replica : {1U, 2U}) {
-      EXPECT_TRUE(host_->tell(ReplicaCommitted{
+      EXPECT_TRUE(daemon_->events().tell(ReplicaCommitted{
           .job = asked.job, .replica = core::ReplicaId{replica}, .commitment = {}, .usage = {}}));
     }
     return asked.job;
@@ -120,22 +121,22 @@ class RelayTest : public ::testing::Test {
       fact.job = job;
       fact.replica = core::ReplicaId{replica};
       fact.digest = base::sha256("42");
-      EXPECT_TRUE(host_->tell(fact));
+      EXPECT_TRUE(daemon_->events().tell(fact));
     }
-    // What `Host::commit` says, which would also start and examine replicas.
-    EXPECT_EQ(host_->cluster().find(job)->phase(), JobPhase::accepted);
+    // What `EventSink::commit` says, which would also start and examine replicas.
+    EXPECT_EQ(daemon_->events().cluster().find(job)->phase(), JobPhase::accepted);
   }
 
   base::testing::Scratch scratch_;
   base::Poller poller_ = value_of(base::Poller::create());
-  std::unique_ptr<Host> host_ = value_of(Host::open({.state = scratch_.file("state"),
-                                                     .setup = {.file = four_nodes},
-                                                     .setup_file = "cluster.yaml",
-                                                     .program = "/bin/false",
-                                                     .version = "test"},
-                                                    poller_));
+  std::unique_ptr<Daemon> daemon_ = value_of(Daemon::open({.state = scratch_.file("state"),
+                                                           .setup = {.file = four_nodes},
+                                                           .setup_file = "cluster.yaml",
+                                                           .program = "/bin/false",
+                                                           .version = "test"},
+                                                          poller_));
   std::unique_ptr<base::Workers> workers_ = value_of(base::Workers::create(poller_, 1));
-  std::unique_ptr<Api> api_ = value_of(Api::create(poller_, *host_, *workers_));
+  std::unique_ptr<Api> api_ = value_of(Api::create(poller_, daemon_->api_parts(), *workers_));
   std::unique_ptr<Server> server_ =
       value_of(Server::open({.socket = scratch_.file("socket")}, poller_, *api_));
   std::vector<std::thread> relays_;
@@ -178,7 +179,7 @@ TEST_F(RelayTest, AnInputArrivesWhole) {
   });
   ASSERT_TRUE(answer) << answer.error().message;
   EXPECT_EQ(answer->result["sha256"], core::to_hex(base::sha256(bytes)));
-  const auto kept = host_->cache().find(base::sha256(bytes));
+  const auto kept = daemon_->tasks().cache().find(base::sha256(bytes));
   ASSERT_TRUE(kept);
   EXPECT_EQ(base::testing::bytes_of(*kept), bytes);
 }
@@ -202,8 +203,8 @@ TEST_F(RelayTest, AnInputWithoutRoomIsRefusedAndTheConnectionGoesOn) {
 TEST_F(RelayTest, AFileOfNexadComesBack) {
   const core::JobId job = job_with_results();
   decide(job);
-  const JobRecord& record = *host_->cluster().find(job);
-  const std::string folder = host_->folder_of(record, record.replicas.front());
+  const JobRecord& record = *daemon_->events().cluster().find(job);
+  const std::string folder = daemon_->events().folder_of(record, record.replicas.front());
   fs::create_directories(folder);
   const std::string printed(200'000, 'p');
   std::ofstream(folder + "/stdout") << printed;

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "daemon/backend/slurm_accounting.hpp"
-#include "daemon/store/fact_json.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "daemon/store/history_file.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 

@@ -4,7 +4,8 @@
 
 #include <algorithm>
 
-#include "daemon/store/fact_json.hpp"
+#include "daemon/log/fact_json.hpp"
+#include "daemon/state/admission.hpp"
 #include "ledger/accounts/check.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
@@ -185,33 +186,33 @@ TEST(Cluster, SaysWhyAJobCannotBe) {
   TestCluster cluster;
   core::JobDescription job = small_job();
   job.resources.cores = 64;
-  auto plan = cluster->plan(job, "alice");
+  auto plan = plan_job(*cluster, job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().code, core::ErrorCode::unsatisfiable);
   EXPECT_EQ(plan.error().where.file, "/resources/cores");
 
   job = small_job();
   job.tier = "hpc";
-  plan = cluster->plan(job, "alice");
+  plan = plan_job(*cluster, job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().message, "the nodes of tier 'hpc' are reserved for arbitration");
 
   job = small_job();
   job.redundancy.target_nresults = 5;
   job.redundancy.min_quorum = 5;
-  plan = cluster->plan(job, "alice");
+  plan = plan_job(*cluster, job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().where.file, "/redundancy/distinct");
 
   job = small_job();
   job.money.max_price = core::Credits::from_micro(1);
-  plan = cluster->plan(job, "alice");
+  plan = plan_job(*cluster, job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().code, core::ErrorCode::refused);
 
   job = small_job();
   job.time_limit = core::seconds(10'000'000);
-  plan = cluster->plan(job, "alice");
+  plan = plan_job(*cluster, job, "alice");
   ASSERT_FALSE(plan);
   EXPECT_EQ(plan.error().code, core::ErrorCode::refused);
   EXPECT_NE(plan.error().message.find("alice has 1000.000000 available"), std::string::npos);

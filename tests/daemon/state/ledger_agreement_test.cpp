@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/state/admission.hpp"
 #include "simulator/results/validation_observer.hpp"
 #include "simulator/run/validated_simulation.hpp"
 #include "tests/daemon/cluster_samples.hpp"
@@ -86,7 +87,7 @@ class LedgerAgreement : public ::testing::Test {
   ledger::Amount compare(const std::string& credits) {
     SCOPED_TRACE(credits);
     TestCluster cluster(cluster_file(credits), core::Time{});
-    const JobPlan plan = cluster->plan(job_, "alice").value();
+    const JobPlan plan = plan_job(*cluster, job_, "alice").value();
     const core::Platform platform = platform_like(*cluster);
     const core::Workload workload = workload_like(plan);
     Reports reports;

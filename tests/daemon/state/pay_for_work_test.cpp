@@ -6,6 +6,7 @@
 #include <map>
 
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/state/admission.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::pay_for_work_test {
@@ -145,7 +146,7 @@ TEST(NodePrices, ACapChoosesTheFirstNodeAndLimitsThePayOfTheCheck) {
     EXPECT_EQ(cluster[JobId{id}].replicas.front().node, NodeId{0});
   }
   job.money.max_rate = core::Credits::from_micro(500'000);
-  EXPECT_EQ(cluster->plan(job, "alice").error().hint, "one asks 0.900000");
+  EXPECT_EQ(plan_job(*cluster, job, "alice").error().hint, "one asks 0.900000");
 }
 
 TEST(IdleNodes, SayWhyTheyRunNothing) {

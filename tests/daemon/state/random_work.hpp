@@ -8,6 +8,7 @@
 #include "core/rng.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/store/state_folder.hpp"
+#include "protocol/key_names.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon {
@@ -34,7 +35,7 @@ validation: {trusted_tier: hpc, newcomer_results: 2, vest_results: 3, epoch: 5m,
     if (!slurm) return {.file = file};
     file += "slurm:\n  listen: 127.0.0.1:7310\n  keys:\n";
     for (int node = 1; node <= 8; ++node) {
-      const base::NoteSigner key(node_name(name, 'n' + std::to_string(node)),
+      const base::NoteSigner key(protocol::node_name(name, 'n' + std::to_string(node)),
                                  base::NoteAlgorithm::ed25519, base::SigningKey::generate());
       file += "    - " + key.key().to_text() + '\n';
     }

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "daemon/store/fact_json.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
 namespace nexa::daemon::recorded_quorum_test {

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "daemon/state/admission.hpp"
 #include "simulator/run/validated_simulation.hpp"
 #include "tests/daemon/state/two_hosts.hpp"
 
@@ -135,7 +136,7 @@ class SimulatorAgreement : public ::testing::Test {
   /// Lets both hosts decide, compares, and returns what the simulator's has decided.
   Simulated compare(const Scene& scene) {
     TestCluster cluster(many_nodes(scene.rules), core::Time{});
-    const JobPlan plan = cluster->plan(job_, "alice").value();
+    const JobPlan plan = plan_job(*cluster, job_, "alice").value();
     Simulated simulated = simulate(cluster, plan, scene);
     for (const TimedFact& one : facts_of(*cluster, scene, simulated)) {
       wake_until(cluster, one.time);

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "core/rng.hpp"
+#include "daemon/state/admission.hpp"
 #include "ledger/policy_descriptor.hpp"
 #include "tests/daemon/state/two_hosts.hpp"
 
@@ -127,7 +128,7 @@ class SimulatorPredicts {
     job.time_limit = core::seconds(600);
     for (const std::uint32_t cores : {1U, 2U, 4U}) {
       job.resources.cores = cores;
-      plan_ = cluster_->plan(job, "user1").value();
+      plan_ = plan_job(*cluster_, job, "user1").value();
       workload.request_classes.push_back(plan_.request);
     }
     // nexad counts jobs from 1, so job 0 asks for what no node has.

@@ -12,9 +12,10 @@
 #include "base/crypto/note_key.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/backend/slurm_submission.hpp"
-#include "daemon/host.hpp"
-#include "daemon/store/fact_json.hpp"
+#include "daemon/daemon.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "daemon/store/state_folder.hpp"
+#include "protocol/key_names.hpp"
 #include "tests/base/scratch.hpp"
 #include "tests/daemon/cluster_samples.hpp"
 
@@ -27,7 +28,7 @@ using core::ReplicaId;
 const std::string cluster_name = "test.example/slurm";
 
 std::string key_line(const std::string& node) {
-  const base::NoteSigner key(node_name(cluster_name, node), base::NoteAlgorithm::ed25519,
+  const base::NoteSigner key(protocol::node_name(cluster_name, node), base::NoteAlgorithm::ed25519,
                              base::SigningKey::generate());
   return "    - " + key.key().to_text() + '\n';
 }
@@ -307,30 +308,30 @@ class SlurmReplicasTest : public ::testing::Test {
     EXPECT_EQ(::chmod(gateway.c_str(), 0700), 0);
     std::string setup = slurm_setup("arbitrated") + "  gateway: " + gateway + '\n';
     setup.replace(setup.find(":7310"), 5, ":0");
-    host_ = taken(Host::open({.state = scratch_.file("state"),
-                              .setup = {.file = setup},
-                              .setup_file = "cluster.yaml",
-                              .program = "/bin/false",
-                              .version = "test"},
-                             poller_));
-    slurm_ = dynamic_cast<SlurmReplicas*>(&host_->backend());
+    daemon_ = taken(Daemon::open({.state = scratch_.file("state"),
+                                  .setup = {.file = setup},
+                                  .setup_file = "cluster.yaml",
+                                  .program = "/bin/false",
+                                  .version = "test"},
+                                 poller_));
+    slurm_ = daemon_->backends().slurm();
   }
 
   JobId ask(const core::JobDescription& description = small_job()) {
-    const JobId job = host_->cluster().next_job();
+    const JobId job = daemon_->events().cluster().next_job();
     tell(JobAsked{.job = job, .user = "alice", .description = description});
     return job;
   }
   void tell(const ClusterFact& fact) {
-    const auto done = host_->tell(fact);
+    const auto done = daemon_->events().tell(fact);
     EXPECT_TRUE(done) << done.error().message;
   }
-  const JobRecord& record(JobId job) { return *host_->cluster().find(job); }
+  const JobRecord& record(JobId job) { return *daemon_->events().cluster().find(job); }
 
   /// All that the gateway has heard, once this is part of it.
   std::string wait_for(const std::string& text) {
     for (int round = 0; round < 10'000; ++round) {
-      slurm_->advance(host_->now());
+      slurm_->advance(daemon_->events().now());
       EXPECT_TRUE(poller_.wait(core::Duration{2000}));
       const std::string heard = base::testing::bytes_of(scratch_.file("heard"));
       if (heard.find(text) != std::string::npos) return heard;
@@ -345,7 +346,7 @@ class SlurmReplicasTest : public ::testing::Test {
 
   base::testing::Scratch scratch_;
   base::Poller poller_ = taken(base::Poller::create());
-  std::unique_ptr<Host> host_;
+  std::unique_ptr<Daemon> daemon_;
   SlurmReplicas* slurm_ = nullptr;
 };
 
@@ -430,7 +431,7 @@ TEST_F(SlurmReplicasTest, WhatNoNodeTakesIsOfferedOnceOneDoes) {
   ask(large);
   EXPECT_EQ(say(known(stray)).find("submit"), std::string::npos);
   drain("n3", true);
-  slurm_->advance(host_->now() + core::seconds(11));
+  slurm_->advance(daemon_->events().now() + core::seconds(11));
   const std::string heard = wait_for(R"("features":"nexa_tier_cpu","exclude":["n[1-2,4-5]"]}})");
   EXPECT_NE(heard.find(R"("memory_mib":2048,)"), std::string::npos);
 }
@@ -439,9 +440,9 @@ TEST_F(SlurmReplicasTest, AReplicaThatSlurmHasNoNodeForIsAskedForAnew) {
   const JobId job = ask();
   const std::string waits = R"({"key":"1.1.0","id":5,"state":"pending","reason":"BeginTime"})";
   say(known("") + R"({"job":)" + waits + "}\n" + known(waits + ',' + stray));
-  slurm_->advance(host_->now() + core::seconds(200));
+  slurm_->advance(daemon_->events().now() + core::seconds(200));
   EXPECT_EQ(record(job).find_queued(ReplicaId{1})->attempt, 0U);
-  slurm_->advance(host_->now() + core::seconds(301));
+  slurm_->advance(daemon_->events().now() + core::seconds(301));
   EXPECT_EQ(record(job).find_queued(ReplicaId{1})->attempt, 1U);
   wait_for(R"({"cancel":{"key":"1.1.0"}})");
 }
@@ -453,7 +454,7 @@ TEST_F(SlurmReplicasTest, SlurmIsNotStormedWithWhatItHasNotTaken) {
              R"(.1.0","message":"too many jobs","may_pass":true}})" + '\n';
   }
   say(lines + known(stray));
-  slurm_->advance(host_->now() + core::seconds(11));
+  slurm_->advance(daemon_->events().now() + core::seconds(11));
   EXPECT_TRUE(slurm_->next_event()) << "all of them were due";
 }
 

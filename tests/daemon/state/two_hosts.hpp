@@ -4,6 +4,7 @@
 #include <map>
 #include <sstream>
 
+#include "core/model/job_request.hpp"
 #include "protocol/control_job.hpp"
 #include "simulator/results/validation_observer.hpp"
 #include "simulator/run/validated_simulation.hpp"
@@ -19,7 +20,7 @@ using validator::FailureKind;
 inline core::JobDescription control_like_simulated() {
   core::JobDescription job = protocol::builtin_control({});
   job.resources.memory_kib = job.resources.disk_kib = 0;
-  job.time_limit = core::seconds(600) - hand_over_time;
+  job.time_limit = core::seconds(600) - core::hand_over_time;
   return job;
 }
 

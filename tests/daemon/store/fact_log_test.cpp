@@ -1,4 +1,4 @@
-#include "daemon/store/fact_log.hpp"
+#include "daemon/log/fact_log.hpp"
 
 #include <gtest/gtest.h>
 #include <signal.h>
@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "daemon/store/fact_json.hpp"
+#include "daemon/log/fact_json.hpp"
 #include "tests/base/scratch.hpp"
 
 namespace nexa::daemon::fact_log_test {

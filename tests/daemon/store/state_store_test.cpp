@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/os/read_file.hpp"
-#include "daemon/store/fact_replay.hpp"
+#include "daemon/log/fact_replay.hpp"
 #include "journal/ledger_statement.hpp"
 #include "tests/base/scratch.hpp"
 #include "tests/daemon/state/random_work.hpp"

@@ -1,0 +1,227 @@
+#include "daemon/events/event_sink.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/random.h>
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+#include "daemon/store/purged_files.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+/// The ledger's file may lag behind the facts, from which it can be made again, by this.
+constexpr core::Duration ledger_lag = core::Duration{200'000};
+
+Result<core::Digest> random_secret() {
+  core::Digest secret;
+  const auto wanted = static_cast<ssize_t>(secret.bytes.size());
+  if (::getrandom(secret.bytes.data(), secret.bytes.size(), 0) == wanted) return secret;
+  return base::system_error("read", "random bytes", errno);
+}
+
+}  // namespace
+
+EventSink::EventSink(StateFolder state, std::unique_ptr<StateStore> store, bool is_private)
+    : is_private_(is_private),
+      state_(std::move(state)),
+      store_(std::move(store)),
+      cluster_(store_->cluster()) {}
+
+Result<void> EventSink::begin_recovery(const formats::ClusterText& setup,
+                                       const std::string& version) {
+  const auto& fault = store_->snapshot_fault();
+  if (fault) {
+    spdlog::warn("{}: {}; the state was rebuilt from the event log", fault->where.file,
+                 fault->message);
+  }
+  if (!store_->log().is_of_current_format()) {
+    spdlog::info("migrating the event log to the current format");
+    if (auto done = store_->migrate(); !done) return done;
+  }
+  has_replayed_ = store_->events_to_replay() > 0;
+  clock_.emplace(cluster_ ? cluster_->time() + core::Duration{1} : core::Time{});
+  if (!cluster_) {
+    if (auto done = found(setup); !done) return done;
+  } else {
+    if (setup != cluster_->setup_text()) {
+      if (auto done = tell(SetupChanged{setup}); !done) return done;
+    }
+    if (auto done = follow_rule_set(); !done) return done;
+    if (auto done = tell(Restarted{version}); !done) return done;
+  }
+  return {};
+}
+
+Result<void> EventSink::end_recovery() {
+  if (has_replayed_) {
+    if (auto done = snapshot(); !done) return done;
+    static_cast<void>(tell(Woke{}).has_value());
+  }
+  pending_.clear();
+  return commit();
+}
+
+Result<void> EventSink::found(const formats::ClusterText& setup) {
+  const auto secret = random_secret();
+  if (!secret) return secret.error();
+  base::Diagnostics diagnostics;
+  const auto file =
+      formats::decode_cluster(setup, "cluster.yaml", tier::default_catalog(), diagnostics);
+  if (!file) return file.error();
+  const Founded fact{.setup = setup,
+                     .secret = *secret,
+                     .rules = file->validation.config().rule_set,
+                     .isolation = file->slurm ? core::Isolation::native : core::Isolation::sandbox};
+  if (auto done = store_->found(fact, clock_->now()); !done) return done;
+  cluster_ = store_->cluster();
+  return {};
+}
+
+Result<void> EventSink::follow_rule_set() {
+  const validator::RuleSet wanted = cluster_->setup().validation.config().rule_set;
+  if (wanted == cluster_->rules()) return {};
+  spdlog::info("the rule set changes from '{}' to '{}'; earlier decisions stand",
+               name_of(cluster_->rules()), name_of(wanted));
+  return tell(RulesChanged{wanted});
+}
+
+core::Time EventSink::next_time() const {
+  return std::max(clock_->now(), cluster_->time() + core::Duration{1});
+}
+
+Result<void> EventSink::tell(const ClusterFact& fact) {
+  auto answer = store_->apply(fact, next_time());
+  const auto effects = cluster_->effects();
+  pending_.insert(pending_.end(), effects.begin(), effects.end());
+  note(fact);
+  return answer;
+}
+
+/// Which job a fact is about, if any.
+void EventSink::note(const ClusterFact& fact) {
+  std::visit(
+      [this](const auto& it) {
+        if constexpr (requires { it.job; }) {
+          changed_.insert(it.job);
+          concerned_.insert(it.job);
+        }
+      },
+      fact);
+}
+
+void EventSink::note(const ClusterEffect& effect) {
+  if (std::holds_alternative<StopExecutor>(effect) ||
+      std::holds_alternative<UnqueueReplica>(effect))
+    return;
+  const core::JobId id = std::visit([](const auto& it) { return it.job; }, effect);
+  changed_.insert(id);
+  if (std::holds_alternative<JobWasDecided>(effect)) {
+    const JobRecord& job = *cluster_->find(id);
+    if (!job.control) verdict_times_.add(job.decided->time - job.submitted);
+  } else if (std::holds_alternative<VerdictWasRevised>(effect)) {
+    const JobRecord& job = *cluster_->find(id);
+    if (!job.revisions.back().canonical_changed) return;
+    spdlog::warn("job {} of {}: the accepted result was wrong and has been replaced", id.value,
+                 job.user);
+  }
+}
+
+Result<void> EventSink::commit() {
+  // Side effects send further events, such as that an executor could not be started.
+  while (true) {
+    const bool had_facts = store_->log().has_uncommitted();
+    const core::Time began = now();
+    if (auto done = store_->commit_events(); !done) return done;
+    if (had_facts) commit_times_.add(now() - began);
+    if (had_facts && !ledger_due_) ledger_due_ = now() + ledger_lag;
+    delete_what_is_purged();
+    const std::vector<ClusterEffect> effects = std::exchange(pending_, {});
+    for (const ClusterEffect& effect : effects) note(effect);
+    if (after_commit_) after_commit_(effects, std::exchange(concerned_, {}));
+    if (!store_->log().has_uncommitted() && pending_.empty()) break;
+  }
+  for (const core::JobId job : std::exchange(changed_, {})) {
+    if (job_changed_) job_changed_(job);
+  }
+  return {};
+}
+
+Result<void> EventSink::commit_ledger() {
+  ledger_due_.reset();
+  return store_->commit_ledger();
+}
+
+Result<void> EventSink::commit_ledger_if_due() {
+  if (!ledger_due_ || *ledger_due_ > now()) return {};
+  return commit_ledger();
+}
+
+void EventSink::delete_what_is_purged() {
+  const std::set<core::JobId> jobs = store_->take_purges();
+  if (jobs.empty()) return;
+  const NeededFiles needed(*cluster_);
+  for (const core::JobId id : jobs) {
+    const JobRecord* const job = cluster_->find(id);
+    if (job == nullptr) continue;
+    if (const auto done = delete_purged_files(state_, *job, needed); !done) {
+      spdlog::warn("job {} was not purged completely: {}", id.value, done.error().message);
+    }
+  }
+}
+
+Result<void> EventSink::snapshot() {
+  auto taken = store_->take_snapshot(next_time());
+  if (!taken) return taken.error();
+  pending_.insert(pending_.end(), cluster_->effects().begin(), cluster_->effects().end());
+  delete_what_is_purged();  // a later start will not replay the events that ask for it
+  if (const auto saved = store_->save(std::move(*taken)); !saved) {
+    spdlog::warn("no snapshot was written, so the next start replays more events: {}: {}",
+                 saved.error().where.file, saved.error().message);
+  }
+  return {};
+}
+
+Result<void> EventSink::snapshot_if_due() {
+  if (!store_->is_snapshot_due(now())) return {};
+  if (auto done = snapshot(); !done) return done;
+  // The rebuilt engine must take a step before it can explain why a job waits.
+  static_cast<void>(tell(Woke{}).has_value());
+  return commit();
+}
+
+void EventSink::snapshot_before_stop() {
+  // What follows from its event is found by the next start, as after a crash.
+  if (const auto done = snapshot(); !done) {
+    spdlog::warn("no snapshot was written: {}", done.error().message);
+  }
+}
+
+Result<void> EventSink::change_setup(const formats::ClusterText& setup) {
+  if (auto done = tell(SetupChanged{setup}); !done) return done;
+  return follow_rule_set();
+}
+
+Result<journal::SignedCheckpoint> EventSink::sign_ledger(const base::NoteSigner& key) {
+  if (auto done = commit(); !done) return done.error();
+  if (auto done = commit_ledger(); !done) return done.error();
+  if (last_signed_ && last_signed_->checkpoint.tree.size == committed_entries())
+    return *last_signed_;
+  auto checkpoint = store_->ledger().sign_checkpoint(key, now());
+  if (checkpoint) last_signed_ = *checkpoint;
+  return checkpoint;
+}
+
+void EventSink::advance() {
+  cluster_->release_final_jobs();
+  const auto wakeup = cluster_->next_wakeup();
+  if (wakeup && *wakeup <= now()) static_cast<void>(tell(Woke{}).has_value());
+}
+
+std::optional<core::Time> EventSink::next_event() const {
+  return earlier(cluster_->next_wakeup(), ledger_due_);
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,114 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+#include "base/metrics/histogram.hpp"
+#include "core/result.hpp"
+#include "daemon/events/host_clock.hpp"
+#include "daemon/state/cluster.hpp"
+#include "daemon/store/state_folder.hpp"
+#include "daemon/store/state_store.hpp"
+
+namespace nexa::daemon {
+
+/// Applies each event to the `Cluster`, appends it to the event log, and releases its side effects
+/// only after fsync.
+///
+/// Single-threaded. `tell` applies an event; `commit` persists all events since the last commit
+/// with one write. No response may report the outcome of an event before the commit.
+class EventSink {
+ public:
+  /// Runs the side effects of durable events, which concern `jobs`. It may send further events.
+  using AfterCommit = std::function<void(std::span<const ClusterEffect> effects,
+                                         const std::set<core::JobId>& jobs)>;
+
+  /// `is_private`: nexad was started by `nexa run`, for its user alone.
+  EventSink(StateFolder state, std::unique_ptr<StateStore> store, bool is_private);
+
+  /// Initializes the cluster, or records the restart and any change of the cluster file.
+  core::Result<void> begin_recovery(const formats::ClusterText& setup, const std::string& version);
+  /// Commits those events without their side effects, which backends derive from the state.
+  core::Result<void> end_recovery();
+
+  [[nodiscard]] const Cluster& cluster() const { return *cluster_; }
+  [[nodiscard]] bool is_private() const { return is_private_; }
+  [[nodiscard]] const HistoryFile& history() const { return store_->history(); }
+  [[nodiscard]] const StateFolder& state() const { return state_; }
+  /// The directory with a replica's result.
+  [[nodiscard]] std::string folder_of(const JobRecord& job, const ReplicaRecord& replica) const {
+    return state_.replica(job.id, replica.replica, replica.attempt);
+  }
+  [[nodiscard]] core::Time now() const { return clock_->now(); }
+  [[nodiscard]] core::Duration clock_was_behind() const { return clock_->was_behind(); }
+
+  /// The result of `Cluster::apply`.
+  core::Result<void> tell(const ClusterFact& fact);
+  /// After an error the events since the last commit may be lost, and the process must exit.
+  core::Result<void> commit();
+  /// Brings the ledger's file up to date with the events.
+  core::Result<void> commit_ledger();
+  /// The same, some time after the first event that the file lacks.
+  core::Result<void> commit_ledger_if_due();
+  /// Commits, and writes a snapshot if one is due. If it cannot be saved, that is only logged.
+  core::Result<void> snapshot_if_due();
+  /// Before a stop, so that the next start, perhaps of another release, has nothing to replay.
+  void snapshot_before_stop();
+  /// Switches to a cluster file that `Cluster::accepts`.
+  core::Result<void> change_setup(const formats::ClusterText& setup);
+  /// Commits, and signs the ledger. Errors: those of `journal::LedgerJournal::sign_checkpoint`.
+  core::Result<journal::SignedCheckpoint> sign_ledger(const base::NoteSigner& key);
+  /// How many entries the ledger's file has.
+  [[nodiscard]] std::uint64_t committed_entries() const {
+    return store_->ledger().committed_entries();
+  }
+  /// How long it has taken to make events durable, and jobs to get their verdicts.
+  [[nodiscard]] const base::Histogram& commit_times() const { return commit_times_; }
+  [[nodiscard]] const base::Histogram& verdict_times() const { return verdict_times_; }
+
+  void after_commit(AfterCommit handler) { after_commit_ = std::move(handler); }
+  /// Called for each job whose record has changed, at the end of a commit.
+  void on_job_changed(std::function<void(core::JobId)> handler) {
+    job_changed_ = std::move(handler);
+  }
+
+  /// Sends `Woke` if it is due.
+  void advance();
+  [[nodiscard]] std::optional<core::Time> next_event() const;
+
+ private:
+  core::Result<void> found(const formats::ClusterText& setup);
+  core::Result<void> follow_rule_set();
+  void note(const ClusterFact& fact);
+  void note(const ClusterEffect& effect);
+  core::Result<void> snapshot();
+  void delete_what_is_purged();
+  [[nodiscard]] core::Time next_time() const;
+
+  bool is_private_;
+  StateFolder state_;
+  std::unique_ptr<StateStore> store_;
+  const Cluster* cluster_;  ///< of the store
+  std::optional<HostClock> clock_;
+  bool has_replayed_ = false;
+  std::optional<journal::SignedCheckpoint> last_signed_;
+  base::Histogram commit_times_{{0.001, 0.004, 0.016, 0.064, 0.25, 1, 4}};
+  base::Histogram verdict_times_{{1, 10, 60, 600, 3600, 21'600, 86'400}};
+  std::vector<ClusterEffect> pending_;
+  std::set<core::JobId> concerned_;  ///< by the events since the last write
+  std::set<core::JobId> changed_;
+  std::optional<core::Time> ledger_due_;
+  AfterCommit after_commit_;
+  std::function<void(core::JobId)> job_changed_;
+};
+
+/// The earlier of two times, either of which may be absent.
+inline std::optional<core::Time> earlier(std::optional<core::Time> a, std::optional<core::Time> b) {
+  return !a || (b && *b < *a) ? b : a;
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,164 @@
+#include "daemon/events/retention.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <charconv>
+#include <filesystem>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "base/text/hex.hpp"
+#include "daemon/store/purged_files.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+constexpr core::Duration least_time_between_sweeps = core::seconds(10);
+/// Measuring takes at most one part in so many of the time.
+constexpr int pause_per_measuring = 100;
+constexpr std::size_t purges_at_once = 20;
+/// An input is uploaded before its job is submitted.
+constexpr core::Duration time_to_submit = core::seconds(600);
+/// A job of sbatch needs a node from Slurm before it can fetch its result.
+constexpr core::Duration time_to_deliver = core::seconds(86'400);
+
+/// Adds a file or a tree to an item, if it exists.
+void add_usage(const std::string& path, StoredItem& item) {
+  struct stat status {};
+  if (::lstat(path.c_str(), &status) != 0) return;
+  constexpr std::uint64_t block_bytes = 512;
+  item.bytes += static_cast<std::uint64_t>(status.st_blocks) * block_bytes;
+  if (!S_ISDIR(status.st_mode)) return;
+  for (const std::string& entry : entries_of_directory(path)) add_usage(entry, item);
+}
+
+std::string last_part_of(const std::string& path) {
+  return path.substr(path.rfind('/') + 1);
+}
+
+/// Offers `take` the items beyond the limits, the oldest first. It returns whether the item goes.
+template <class Take>
+void select_beyond(const formats::RetentionLimits& limits, const std::vector<StoredItem>& items,
+                   core::Time now, Take take) {
+  std::uint64_t bytes = 0;
+  for (const StoredItem& item : items) bytes += item.bytes;
+  for (const StoredItem& item : items) {
+    const bool is_old = limits.max_age && now - item.written >= *limits.max_age;
+    const bool is_too_much = limits.max_size_kib && bytes > *limits.max_size_kib << 10;
+    if (!is_old && !is_too_much) return;
+    if (take(item, is_too_much)) bytes -= item.bytes;
+  }
+}
+
+}  // namespace
+
+RetentionSweeper::Usage RetentionSweeper::measure(const StateFolder& state) {
+  Usage usage;
+  for (const std::string& job : entries_of_directory(state.path() + "/jobs")) {
+    // Its last change is the start of its last replica, so no later than the verdict.
+    StoredItem outputs{.name = last_part_of(job), .written = time_of_change(job)};
+    StoredItem logs = outputs;
+    for (const std::string& replica : entries_of_directory(job)) {
+      add_usage(replica + "/outputs", outputs);
+      for (const char* const name : {"/stdout", "/stderr"}) add_usage(replica + name, logs);
+    }
+    usage.outputs.push_back(std::move(outputs));
+    usage.logs.push_back(std::move(logs));
+  }
+  for (const std::string& prefix : entries_of_directory(state.cache())) {
+    for (const std::string& file : entries_of_directory(prefix)) {
+      StoredItem input{.name = last_part_of(prefix) + last_part_of(file),
+                       .written = time_of_change(file)};
+      add_usage(file, input);
+      if (base::digest_of_hex(input.name)) usage.inputs.push_back(std::move(input));
+    }
+  }
+  for (auto* const items : {&usage.outputs, &usage.logs, &usage.inputs}) {
+    std::sort(items->begin(), items->end(), [](const StoredItem& a, const StoredItem& b) {
+      return std::tuple(a.written, a.name.size(), a.name) <
+             std::tuple(b.written, b.name.size(), b.name);
+    });
+  }
+  return usage;
+}
+
+void RetentionSweeper::apply(const Usage& usage) {
+  const Cluster& cluster = events_.cluster();
+  const formats::Retention& retention = cluster.setup().retention;
+  const core::Time now = events_.now();
+  const NeededFiles needed(cluster);
+
+  std::map<core::JobId, JobPurged> purges;
+  const auto select_jobs = [&](const formats::RetentionLimits& limits,
+                               const std::vector<StoredItem>& items, bool is_outputs) {
+    select_beyond(limits, items, now, [&](const StoredItem& item, bool is_too_much) {
+      core::JobId id;
+      std::from_chars(item.name.data(), item.name.data() + item.name.size(), id.value);
+      cluster.release_final_jobs();
+      const JobRecord* const job = cluster.find(id);
+      if (job == nullptr || !job->decided || job->has_open_replica()) return false;
+      if (is_outputs && needed.has_outputs_of(id)) return false;
+      if (job->purged && (is_outputs ? job->purged->outputs : job->purged->logs)) return false;
+      if (job->batch_job && now - job->decided->time < time_to_deliver) return false;
+      const bool is_old = limits.max_age && now - job->decided->time >= *limits.max_age;
+      if (!is_old && !is_too_much) return false;
+      const JobPurged nothing{
+          .job = id, .by = {}, .outputs = false, .logs = false, .inputs = false};
+      JobPurged& purge = purges.try_emplace(id, nothing).first->second;
+      (is_outputs ? purge.outputs : purge.logs) = true;
+      return true;
+    });
+  };
+  select_jobs(retention.outputs, usage.outputs, true);
+  select_jobs(retention.logs, usage.logs, false);
+  for (auto purge = purges.rbegin(); purge != purges.rend(); ++purge) {
+    planned_.push_back(purge->second);
+  }
+
+  // Inputs belong to no single job, so their deletion is no event.
+  std::size_t inputs = 0;
+  select_beyond(retention.inputs, usage.inputs, now, [&](const StoredItem& item, bool) {
+    const core::Digest digest = *base::digest_of_hex(item.name);
+    const std::string path = path_of_input(events_.state(), digest);
+    if (needed.has_input(digest)) return false;
+    const core::Duration least_age =
+        std::min(time_to_submit, retention.inputs.max_age.value_or(time_to_submit));
+    if (now - time_of_change(path) < least_age || ::unlink(path.c_str()) != 0) return false;
+    ++inputs;
+    return true;
+  });
+  if (!purges.empty() || inputs > 0) {
+    spdlog::info("retention: purging {} jobs and {} inputs", purges.size(), inputs);
+  }
+}
+
+void RetentionSweeper::advance() {
+  if (!events_.cluster().setup().retention.is_set()) return planned_.clear();
+  for (std::size_t count = 0; count < purges_at_once && !planned_.empty(); ++count) {
+    static_cast<void>(events_.tell(planned_.back()).has_value());  // a re-run may have begun
+    planned_.pop_back();
+  }
+  if (is_measuring_ || !planned_.empty() || events_.now() < next_sweep_) return;
+  is_measuring_ = true;
+  const auto usage = std::make_shared<Usage>();
+  workers_.run([usage, state = events_.state()] { *usage = measure(state); },
+               [this, usage, begun = events_.now()] {
+                 is_measuring_ = false;
+                 apply(*usage);
+                 const core::Time now = events_.now();
+                 next_sweep_ = now + std::clamp(pause_per_measuring * (now - begun),
+                                                least_time_between_sweeps, core::seconds(3600));
+               });
+}
+
+std::optional<core::Duration> RetentionSweeper::until_next_event() const {
+  if (is_measuring_ || !events_.cluster().setup().retention.is_set()) return std::nullopt;
+  if (!planned_.empty()) return core::Duration{};
+  return std::max(next_sweep_ - events_.now(), core::Duration{});
+}
+
+}  // namespace nexa::daemon

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/os/workers.hpp"
+#include "daemon/events/event_sink.hpp"
+
+namespace nexa::daemon {
+
+/// The outputs or the logs of one job, or one input.
+struct StoredItem {
+  std::string name;  ///< the job ID, or the digest
+  core::Time written{};
+  std::uint64_t bytes = 0;  ///< on the disk
+};
+
+/// Applies the `retention` of the cluster file. A worker thread measures the state directory; jobs
+/// beyond the limits are then purged by events, a few at a time. Does nothing without limits.
+class RetentionSweeper {
+ public:
+  /// `workers` must end before this does.
+  RetentionSweeper(EventSink& events, base::Workers& workers)
+      : events_(events), workers_(workers) {}
+
+  void advance();
+  [[nodiscard]] std::optional<core::Duration> until_next_event() const;
+
+ private:
+  /// Each list begins with the oldest.
+  struct Usage {
+    std::vector<StoredItem> outputs;
+    std::vector<StoredItem> logs;
+    std::vector<StoredItem> inputs;
+  };
+
+  static Usage measure(const StateFolder& state);
+  void apply(const Usage& usage);
+
+  EventSink& events_;
+  base::Workers& workers_;
+  bool is_measuring_ = false;
+  core::Time next_sweep_{};
+  std::vector<JobPurged> planned_;
+};
+
+}  // namespace nexa::daemon

@@ -1,0 +1,293 @@
+#include "daemon/service.hpp"
+
+#include <signal.h>
+#include <spdlog/spdlog.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <utility>
+
+#include "base/crypto/secrets.hpp"
+#include "base/os/workers.hpp"
+#include "core/build_info.hpp"
+#include "daemon/api/relay.hpp"
+#include "daemon/api/server.hpp"
+#include "daemon/backend/slurm_billing.hpp"
+#include "daemon/daemon.hpp"
+#include "daemon/events/retention.hpp"
+#include "daemon/http/http_gateway.hpp"
+#include "daemon/screening/screener.hpp"
+#include "daemon/service_manager.hpp"
+#include "formats/config/unused_settings.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using core::Result;
+
+constexpr unsigned worker_threads = 2;
+/// How long a private daemon delays its end for control jobs. The rest run at its next start.
+constexpr core::Duration time_for_controls = core::seconds(5);
+
+/// What asks the daemon to do something from outside, as descriptors.
+class Signals {
+ public:
+  static Result<Signals> catch_all() {
+    sigset_t set;
+    ::sigemptyset(&set);
+    for (const int number : {SIGTERM, SIGINT, SIGHUP}) ::sigaddset(&set, number);
+    ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
+    ::signal(SIGPIPE, SIG_IGN);
+    base::FileDescriptor descriptor(::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK));
+    if (!descriptor.is_open()) return base::system_error("create", "a signal descriptor", errno);
+    return Signals(std::move(descriptor));
+  }
+  [[nodiscard]] int descriptor() const { return descriptor_.get(); }
+  /// The next one; 0 if there is none.
+  [[nodiscard]] int take() const {
+    signalfd_siginfo info{};
+    if (::read(descriptor_.get(), &info, sizeof info) != sizeof info) return 0;
+    return static_cast<int>(info.ssi_signo);
+  }
+
+ private:
+  explicit Signals(base::FileDescriptor descriptor) : descriptor_(std::move(descriptor)) {}
+  base::FileDescriptor descriptor_;
+};
+
+void log_error(const core::Error& error) {
+  std::string place = error.where.file;
+  if (error.where.line > 0) place += ':' + std::to_string(error.where.line);
+  spdlog::error("{}{}{}", place, place.empty() ? "" : ": ", error.message);
+  if (!error.hint.empty()) spdlog::error("  = help: {}", error.hint);
+}
+
+void log_unused_settings(const std::string& file) {
+  for (const std::string& line : formats::cluster_file_warnings(file)) spdlog::warn("{}", line);
+}
+
+/// The event loop of nexad, with its transports and periodic work.
+class Service {
+ public:
+  explicit Service(DaemonOptions options) : options_(std::move(options)) {}
+
+  Result<void> run() {
+    auto signals = Signals::catch_all();
+    if (!signals) return signals.error();
+    auto created = base::Poller::create();
+    if (!created) return created.error();
+    base::Poller& poller = poller_.emplace(std::move(*created));
+    base::Diagnostics diagnostics;
+    const auto setup = formats::read_cluster_text(options_.cluster, diagnostics);
+    if (!setup) return setup.error();
+    auto daemon = Daemon::open(
+        {.state = options_.state,
+         .setup = *setup,
+         .setup_file = options_.cluster,
+         .program = options_.program,
+         .version = std::string(core::build_version()),
+         .is_private = options_.for_one,
+         .replace_lost_keys = options_.replace_lost_keys,
+         .serve_user = [this](base::FileDescriptor connection,
+                              std::uint32_t user) { relays_->start(std::move(connection), user); }},
+        poller);
+    if (!daemon) return daemon.error();
+    daemon_ = std::move(*daemon);
+    auto workers = base::Workers::create(poller, worker_threads);
+    if (!workers) return workers.error();
+    workers_ = std::move(*workers);
+    screener_ = std::make_unique<Screener>(events(), daemon_->backends(), daemon_->tasks().cache(),
+                                           *workers_);
+    load_named_controls();
+    retention_.emplace(events(), *workers_);
+    billing_.emplace(events(), poller);
+    if (auto opened = open_transports(poller); !opened) return opened;
+    const auto added = poller.add(signals->descriptor(), [&](const base::Poller::Happened&) {
+      for (int number = signals->take(); number != 0; number = signals->take()) on_signal(number);
+    });
+    if (!added) return added;
+    greet();
+    const Result<void> done = loop(poller);
+    tell_service_manager("STOPPING=1");
+    relays_.reset();
+    server_.reset();
+    gateway_.reset();
+    api_.reset();
+    workers_.reset();
+    screener_.reset();
+    retention_.reset();
+    billing_.reset();
+    if (done) events().snapshot_before_stop();
+    daemon_.reset();
+    return done;
+  }
+
+ private:
+  EventSink& events() { return daemon_->events(); }
+
+  Result<void> open_transports(base::Poller& poller) {
+    auto api = Api::create(poller, daemon_->api_parts(), *workers_,
+                           {options_.database, options_.rebuild_database});
+    if (!api) return api.error();
+    api_ = std::move(*api);
+    if (!options_.http.listen.empty()) {
+      auto gateway = HttpGateway::open(options_.http, options_.program, poller, events(), *api_);
+      if (!gateway) return gateway.error();
+      gateway_ = std::move(*gateway);
+    }
+    auto server =
+        Server::open({.socket = options_.socket, .open_to_all = !options_.for_one}, poller, *api_);
+    if (!server) return server.error();
+    server_ = std::move(*server);
+    relays_ = std::make_unique<Relays>(options_.program, poller, *server_);
+    return {};
+  }
+
+  void greet() {
+    if (events().clock_was_behind() > core::Duration{}) {
+      spdlog::warn(
+          "the clock is {} s behind the last recorded event; continuing from that event's time",
+          events().clock_was_behind() / core::seconds(1));
+    }
+    spdlog::info("cluster {}: {} nodes, {} jobs, state {}, socket {}",
+                 events().cluster().setup().name, events().cluster().nodes().size(),
+                 events().cluster().next_job().value - 1, options_.state, options_.socket);
+    tell_service_manager("READY=1");
+  }
+
+  void on_signal(int number) {
+    if (number == SIGHUP) {
+      reload();
+      load_named_controls();
+    } else {
+      was_signalled_ = true;
+      api_->ask_to_stop();
+    }
+  }
+
+  void reload() {
+    base::Diagnostics diagnostics;
+    const auto setup = formats::read_cluster_text(options_.cluster, diagnostics);
+    if (setup && *setup == events().cluster().setup_text()) return;
+    const bool is_sound = setup && formats::decode_cluster(*setup, options_.cluster,
+                                                           tier::default_catalog(), diagnostics);
+    if (!is_sound) {
+      spdlog::error("reload failed; keeping the current configuration\n{}", diagnostics.to_text());
+      return;
+    }
+    if (const auto fits = events().cluster().accepts(*setup); !fits) {
+      log_error(fits.error());
+      return;
+    }
+    if (const auto done = daemon_->change_setup(*setup); !done) {
+      log_error(done.error());
+      return;
+    }
+    log_unused_settings(options_.cluster);
+    spdlog::info("reloaded the cluster file: {} nodes, policy {}",
+                 events().cluster().nodes().size(), events().cluster().setup().policy.text);
+  }
+
+  /// After an error the control jobs stay as they were.
+  void load_named_controls() {
+    base::Diagnostics diagnostics;
+    auto named =
+        formats::load_controls(events().cluster().setup().controls, options_.cluster, diagnostics);
+    if (named) return screener_->use(std::move(*named));
+    spdlog::error("cannot read the control jobs\n{}", diagnostics.to_text());
+  }
+
+  /// Without this, a node that lies in each `nexa run` would never get to fail a control job.
+  Result<void> finish_controls(base::Poller& poller) {
+    const core::Time end = events().now() + time_for_controls;
+    while (!was_signalled_ && screener_->is_busy()) {
+      const core::Duration left = end - events().now();
+      if (left <= core::Duration{}) break;
+      const auto waited = poller.wait(std::min(left, daemon_->until_next_event().value_or(left)));
+      if (!waited) return waited;
+      if (auto done = settle(); !done) return done;
+    }
+    return {};
+  }
+
+  Result<void> loop(base::Poller& poller) {
+    screener_->advance();
+    while (!api_->is_asked_to_stop()) {
+      std::optional<core::Duration> timeout = daemon_->until_next_event();
+      for (const auto next : {retention_->until_next_event(), screener_->until_next_event(),
+                              billing_->until_next_event(), api_->lists().until_next_event(),
+                              gateway_ ? gateway_->until_next_event() : std::nullopt}) {
+        if (next) timeout = std::min(*next, timeout.value_or(*next));
+      }
+      if (auto waited = poller.wait(timeout); !waited) return waited;
+      retention_->advance();
+      billing_->advance();
+      if (auto done = settle(); !done) return done;
+    }
+    if (auto done = settle(); !done) return done;
+    if (options_.for_one) {
+      if (auto done = finish_controls(poller); !done) return done;
+    }
+    return events().commit_ledger();
+  }
+
+  /// Persists the events, runs their side effects, and only then sends responses.
+  Result<void> settle() {
+    daemon_->advance();
+    if (auto done = events().commit(); !done) return done;
+    if (auto done = events().commit_ledger_if_due(); !done) return done;
+    screener_->advance();
+    if (auto done = events().commit(); !done) return done;
+    flush();
+    if (auto done = events().snapshot_if_due(); !done) return done;
+    flush();
+    api_->lists().advance();
+    return {};
+  }
+
+  void flush() {
+    server_->flush();
+    if (gateway_) gateway_->flush();
+  }
+
+  DaemonOptions options_;
+  bool was_signalled_ = false;
+  // In the order in which they depend on each other, also when `run` fails halfway.
+  std::optional<base::Poller> poller_;
+  std::unique_ptr<Daemon> daemon_;
+  std::unique_ptr<Screener> screener_;
+  std::optional<RetentionSweeper> retention_;
+  std::optional<SlurmBilling> billing_;
+  std::unique_ptr<base::Workers> workers_;
+  std::unique_ptr<Api> api_;
+  std::unique_ptr<HttpGateway> gateway_;
+  std::unique_ptr<Server> server_;
+  std::unique_ptr<Relays> relays_;  ///< of users of other machines
+};
+
+}  // namespace
+
+std::string faults_of_cluster_file(const std::string& path, const std::string& state) {
+  if (!base::check_readable(path)) return {};
+  base::Diagnostics diagnostics;
+  const auto cluster = formats::load_cluster(path, tier::default_catalog(), diagnostics);
+  // The copy that `nexa run` keeps in the state directory has no job files beside it.
+  const bool is_copy = path == state + "/cluster.yaml";
+  if (cluster && !is_copy) {
+    static_cast<void>(formats::load_controls(cluster->controls, path, diagnostics).has_value());
+  }
+  return diagnostics.to_text();
+}
+
+Result<void> run_daemon(const DaemonOptions& options) {
+  for (const std::string& warning : base::protect_secrets()) spdlog::warn("{}", warning);
+  if (!options.for_one) log_unused_settings(options.cluster);  // `nexa run` prints them itself
+  // A daemon of one command must not outlive it, even if that is killed.
+  if (options.for_one) ::prctl(PR_SET_PDEATHSIG, SIGTERM);
+  return Service(options).run();
+}
+
+}  // namespace nexa::daemon

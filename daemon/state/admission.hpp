@@ -1,0 +1,29 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include "core/result.hpp"
+#include "daemon/state/cluster.hpp"
+#include "daemon/state/job_plan.hpp"
+
+// What a cluster makes of a job before it takes it: rules, room and price.
+
+namespace nexa::daemon {
+
+/// What would become of a job now. Errors: `unsatisfiable` where no node, or too few apart, can
+/// run it; `invalid_argument` for rules that cannot be kept; `not_found` for a tier, capability,
+/// sponsor or job that it names; `refused` where it may cost more than its cap or than there is.
+/// `where.file` is the JSON Pointer of what is to blame in the description. There has to be money
+/// for so many `tasks`, each of which is a job as described.
+core::Result<JobPlan> plan_job(const Cluster& cluster, const core::JobDescription& job,
+                               const std::string& user, std::uint32_t tasks = 1);
+
+/// Whether a job may be assigned to the node `name`. Errors: as of `plan_job`.
+core::Result<void> check_provider(const Cluster& cluster, const std::string& name,
+                                  const std::string& user, const JobPlan& plan);
+
+/// Whether `cost` is within the user's cap. Errors: `refused`.
+core::Result<void> check_price(const core::JobDescription& job, const JobPlan& plan,
+                               ledger::Amount cost);
+
+}  // namespace nexa::daemon

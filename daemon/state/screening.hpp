@@ -1,0 +1,37 @@
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+#include "daemon/state/cluster_fact.hpp"
+#include "daemon/state/job_record.hpp"
+#include "daemon/state/node_record.hpp"
+#include "ledger/accounts/entry.hpp"
+
+namespace nexa::daemon {
+
+/// Which control jobs are due, and what their results count for.
+struct ControlState {
+  std::vector<core::NodeId> wanted;  ///< nodes for which the host has yet to submit a control job
+  /// Answers to the operator's job files that some node has reproduced. Until then the file or its
+  /// digest may be wrong, so failing it counts against no node.
+  std::set<core::Digest> confirmed;
+
+  /// Takes a node off `wanted`. False if it was not on it.
+  bool take_wanted(core::NodeId node);
+  /// Whether a control job's replica has ended badly for a reason that need not be the node's. If
+  /// so, the job is marked as withdrawn, and the caller cancels it.
+  bool excuses(JobRecord& job, const ReplicaRecord& replica) const;
+  /// Adds a decided control job to its node's record.
+  void count(const JobRecord& job, NodeScreening& screening);
+};
+
+JobPlan control_plan(const ControlAsked& fact, const NodeRecord& node, const std::string& cluster);
+
+/// The node's fence after the event.
+NodeFence next_fence(const NodeFence& before, const NodeFenced& fact, core::Time now);
+
+/// The ledger's record of the node's last pardon.
+ledger::Note pardon_note(const NodeRecord& node);
+
+}  // namespace nexa::daemon

@@ -1,0 +1,131 @@
+#include "daemon/tasks/task_builder.hpp"
+
+#include <vector>
+#include "base/tree/output_tree.hpp"
+#include "daemon/state/job_plan.hpp"
+#include "daemon/tasks/job_sources.hpp"
+#include "formats/job/job_source.hpp"
+#include "protocol/key_names.hpp"
+#include "worker/result_statement.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+constexpr std::string_view scheme = "https://";
+
+std::string uri(const std::string& name) {
+  return std::string(scheme) + name;
+}
+
+std::vector<std::pair<std::string, std::string>> environment_of(const JobRecord& job) {
+  std::vector<std::pair<std::string, std::string>> environment = job.description.environment;
+  environment.emplace_back("NEXA_JOB_ID", std::to_string(job.id.value));
+  environment.emplace_back("NEXA_JOB_NAME", job.description.name);
+  if (job.array_first != 0) {
+    environment.emplace_back("NEXA_ARRAY_INDEX", std::to_string(job.array_index));
+  }
+  return environment;
+}
+
+protocol::TaskLimits limits_of(const core::JobDescription& job) {
+  protocol::TaskLimits limits{.wall = job.time_limit,
+                              .cores = job.resources.cores,
+                              .gpus = job.resources.gpus,
+                              .memory_bytes = job.resources.memory_kib << 10,
+                              .disk_bytes = job.resources.disk_kib << 10,
+                              .processes = job.resources.processes,
+                              .files = job.resources.files};
+  if (job.is_native()) {
+    limits.disk_bytes = base::TreeLimits{}.bytes;  // the file systems are the limit
+    limits.log_bytes = native_log_bytes;
+  }
+  return limits;
+}
+
+void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::ReplicaTask& task) {
+  const core::JobNative& native = job.description.native;
+  protocol::NativeTask& added = task.native.emplace();
+  added.view = {.stage = native.snapshot,
+                .replica = replica.replica.value,
+                .has_snapshot = !native.snapshot.empty(),
+                .directories = {native.directory}};
+  added.view.directories.insert(added.view.directories.end(), native.writable.begin(),
+                                native.writable.end());
+  if (!added.view.has_snapshot) {
+    added.view.stage = "job-" + core::to_hex(job.plan.contract_digest).substr(0, 12);
+    return;
+  }
+  added.compared = {job.description.outputs, job.description.resources.task_count() > 1};
+  task.outputs = {{.path = ".", .optional = true}};
+}
+
+}  // namespace
+
+verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica) {
+  return {.job = std::to_string(job.id.value),
+          .replica = replica.replica.value,
+          .attempt = replica.attempt};
+}
+
+verify::JobBinding binding_of(const JobRecord& job, const ReplicaRecord& replica) {
+  return {.contract = job.plan.contract_digest,
+          .nonce = replica.nonce,
+          .comparator = worker::bound_comparator(comparator_text(job.description))};
+}
+
+std::string node_uri_of(const Cluster& cluster, const ReplicaRecord& replica) {
+  return uri(
+      protocol::node_name(cluster.setup().name, cluster.nodes()[replica.node.value].node.name));
+}
+
+/// What a node that copies waits for, another replica of the job; and what one that replays hands
+/// in again, its own last result.
+std::string TaskBuilder::source_of_copies(const JobRecord& job,
+                                          const ReplicaRecord& replica) const {
+  const NodeRecord& node = events_.cluster().nodes()[replica.node.value];
+  if (node.node.misbehaviour.fault == core::VirtualFault::copies) {
+    return events_.state().replica(job.id, core::ReplicaId{replica.replica.value == 1 ? 2U : 1U},
+                                   0);
+  }
+  if (node.node.misbehaviour.fault != core::VirtualFault::replays || !node.last_result) return {};
+  const JobRecord& earlier = *events_.cluster().find(node.last_result->first);
+  return events_.folder_of(earlier, *earlier.find(node.last_result->second));
+}
+
+protocol::ReplicaTask TaskBuilder::task_of(const JobRecord& job,
+                                           const ReplicaRecord& replica) const {
+  const core::VirtualNode& node = events_.cluster().nodes()[replica.node.value].node;
+  const std::string& cluster = events_.cluster().setup().name;
+  protocol::ReplicaTask task;
+  task.invocation = invocation_of(job, replica);
+  task.binding = binding_of(job, replica);
+  task.node_name = node.name;
+  task.node_uri = node_uri_of(events_.cluster(), replica);
+  task.node_key_file = events_.state().node_key_file(node.name);
+  task.build_type = uri(cluster + (job.description.is_native() ? "/native-job/v1" : "/job/v1"));
+  task.command = job.description.command;
+  task.script = job.description.script;
+  if (job.description.container) task.container = job.description.container->image;
+  task.images = events_.state().images();
+  task.environment = environment_of(job);
+  for (const core::JobInput& input : job.description.inputs) {
+    if (formats::job::is_job_source(input.source)) continue;
+    const auto path = input.sha256 ? cache_.find(*input.sha256) : std::nullopt;
+    task.inputs.push_back({.name = input.name,
+                           .path = path.value_or(cache_.folder() + "/absent"),
+                           .sha256 = input.sha256.value_or(core::Digest{}),
+                           .executable = input.executable});
+  }
+  for (const core::JobOutput& output : job.description.outputs) {
+    task.outputs.push_back({.path = output.path, .optional = output.optional});
+  }
+  add_sources(events_, job, task);
+  task.limits = limits_of(job.description);
+  task.network = job.description.network;
+  task.misbehaviour = node.misbehaviour;
+  task.copy_from = source_of_copies(job, replica);
+  if (job.description.is_native()) make_native(job, replica, task);
+  return task;
+}
+
+}  // namespace nexa::daemon

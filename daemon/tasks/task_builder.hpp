@@ -1,0 +1,39 @@
+#pragma once
+
+#include <string>
+#include <utility>
+#include "base/tree/content_cache.hpp"
+#include "daemon/events/event_sink.hpp"
+#include "protocol/replica_task.hpp"
+
+namespace nexa::daemon {
+
+/// How much of each log of a native replica nexad keeps. Its user gets all of it.
+inline constexpr std::uint64_t native_log_bytes = std::uint64_t{16} << 20;
+
+/// Describes replicas to the nodes that run them, with their inputs from the cache.
+class TaskBuilder {
+ public:
+  /// `events` must outlive this.
+  TaskBuilder(const EventSink& events, base::ContentCache cache)
+      : events_(events), cache_(std::move(cache)) {}
+
+  [[nodiscard]] const base::ContentCache& cache() const { return cache_; }
+  /// What a node needs to run a replica.
+  [[nodiscard]] protocol::ReplicaTask task_of(const JobRecord& job,
+                                              const ReplicaRecord& replica) const;
+
+ private:
+  [[nodiscard]] std::string source_of_copies(const JobRecord& job,
+                                             const ReplicaRecord& replica) const;
+
+  const EventSink& events_;
+  base::ContentCache cache_;
+};
+
+// What the attestation of a replica must repeat from its task.
+verify::Invocation invocation_of(const JobRecord& job, const ReplicaRecord& replica);
+verify::JobBinding binding_of(const JobRecord& job, const ReplicaRecord& replica);
+std::string node_uri_of(const Cluster& cluster, const ReplicaRecord& replica);
+
+}  // namespace nexa::daemon

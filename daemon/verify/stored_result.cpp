@@ -1,0 +1,65 @@
+#include "daemon/verify/stored_result.hpp"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/events/event_sink.hpp"
+#include "formats/job/output_patterns.hpp"
+
+namespace nexa::daemon {
+
+StoredResult StoredResult::of_replica(const EventSink& events, const JobRecord& job,
+                                      const ReplicaRecord& replica) {
+  StoredResult stored;
+  stored.job_ = job.id;
+  stored.outputs_ = job.description.outputs;
+  stored.most_files_ = job.description.resources.files;
+  stored.copies_.push_back(
+      {replica.replica, events.folder_of(job, replica) + "/outputs", replica.digest.value()});
+  return stored;
+}
+
+StoredResult StoredResult::of_verdict(const EventSink& events, const JobRecord& job,
+                                      Fallback fallback) {
+  const ReplicaRecord& canonical = *job.find(job.canonical());
+  StoredResult stored = of_replica(events, job, canonical);
+  for (const ReplicaRecord& other : job.replicas) {
+    if (&other == &canonical || !other.digest) continue;
+    if (other.digest != canonical.digest && (!other.agrees() || fallback == Fallback::identical)) {
+      continue;
+    }
+    stored.copies_.push_back(
+        {other.replica, events.folder_of(job, other) + "/outputs", *other.digest});
+  }
+  std::stable_partition(stored.copies_.begin(), stored.copies_.end(),
+                        [&](const Copy& copy) { return copy.digest == canonical.digest; });
+  return stored;
+}
+
+core::Result<IntactResult> StoredResult::find_intact() const {
+  std::string damage;
+  for (const Copy& copy : copies_) {
+    auto tree = formats::job::hash_job_outputs(copy.directory, outputs_, most_files_);
+    if (tree && tree->digest == copy.digest) {
+      return IntactResult{copy.replica, copy.directory, std::move(*tree), damage};
+    }
+    const bool is_gone =
+        tree ? tree->entries.empty() : tree.error().code == core::ErrorCode::not_found;
+    const std::string state = is_gone ? "are missing"
+                              : tree  ? "have changed"
+                                      : "cannot be read (" + tree.error().message + ')';
+    spdlog::warn("job {}: the stored files in {} {}", job_.value, copy.directory, state);
+    damage += fmt::format("{}stored files of replica {} {}", damage.empty() ? "" : "; ",
+                          copy.replica.value, state);
+  }
+  return core::make_error(
+      core::ErrorCode::corrupt,
+      fmt::format("no stored result of job {} matches the digests of its verdict: {}", job_.value,
+                  damage),
+      "run the job again, or ask the administrator to restore its files from a backup");
+}
+
+}  // namespace nexa::daemon
