@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Checks the direction of every #include against the table of the modules.
 
-A module may include itself, the modules in its row, and the libraries in LIBRARIES that name it.
-The pure modules include nothing but modules and the standard library, and of that only what can
-neither read a clock nor touch a file.
+A module may include the modules in its row, and the libraries in LIBRARIES that name it. Within a
+module, a subdirectory may include only itself and those before it in LAYERS. The pure modules
+include nothing but modules and the standard library, and of that only what can neither read a clock
+nor touch a file.
 """
 
 import re
@@ -13,6 +14,7 @@ import tidy
 # Which modules each module may include, as in docs/dev/architecture.md.
 PURE = {"core", "tier", "ledger", "validator", "scheduler", "coordinator", "simulator"}
 DECISIONS = PURE - {"simulator"}
+SYSTEM = {"base", "journal", "formats", "isolation", "verify"}
 MODULES = {
     "core": set(),
     "tier": {"core"},
@@ -22,47 +24,69 @@ MODULES = {
     "coordinator": DECISIONS,
     "simulator": DECISIONS,
     "tuner": PURE,
-    "io": DECISIONS,
-    "plugins": {"core", "validator", "scheduler", "io"},
-    "protocol": {"core", "validator", "io"},
-    "worker": {"core", "ledger", "validator", "io", "protocol"},
-    "daemon": DECISIONS | {"io", "protocol", "worker"},
-    "experiment": PURE | {"tuner", "io"},
-    "cli": PURE | {"tuner", "io", "protocol", "worker", "daemon", "experiment"},
+    "base": {"core", "validator"},
+    "journal": {"core", "ledger", "base"},
+    "formats": DECISIONS | {"base"},
+    "isolation": {"core", "base", "formats"},
+    "verify": {"core", "ledger", "validator", "base", "formats", "isolation"},
+    "plugins": {"core", "validator", "scheduler", "base", "formats", "isolation"},
+    "protocol": {"core", "validator"} | SYSTEM - {"journal"},
+    "worker": {"core", "ledger", "validator", "protocol"} | SYSTEM - {"journal"},
+    "daemon": DECISIONS | SYSTEM | {"protocol", "worker"},
+    "experiment": PURE | {"tuner", "base", "journal", "formats", "daemon/state", "daemon/log"},
+    "cli": PURE | SYSTEM | {"tuner", "protocol", "worker", "experiment"},
+}
+# The parts of each module, lowest first. "." stands for the files at its top, and a name may be
+# that of a file, without its suffix. Parts that "+" joins may include each other.
+LAYERS = {
+    "core": ". bytes containers model storage",
+    "ledger": ". containers proofs accounts contracts escrow stored_fields policies",
+    "validator": "compare .+policies",
+    "scheduler": ". containers placement queue backfill slurm+engine+pass policies",
+    "simulator": ".+behaviours workloads model results audit credits run",
+    "tuner": ".+mpi",
+    "base": "os text yaml crypto tree net sql metrics",
+    "formats": "fields records slurm traces job config results hardware",
+    "isolation": "sandbox native",
+    "verify": "compare attest",
+    "worker": ". agent",
+    "daemon": "state log store events tasks verify backend screening api http .",
+    "experiment": "run+site compare study replay",
+    "cli": "common sim ledger result job slurm doctor node agent manual .",
+    "plugins": "slurm",
 }
 # daemon/state is pure too. Beyond the pure modules it may include only these, which do no I/O.
 STATE_INCLUDES = (r"daemon/state/.+|protocol/(control_job|agent_messages)\.hpp"
-                  r"|io/(text/.+|crypto/sha256\.hpp"
-                  r"|config/(cluster|tier)_file\.hpp|job/job_file\.hpp)")
-# All their sources are in subdirectories.
-WITHOUT_LOOSE_FILES = ("io", "experiment")
-HOSTS = {"io", "protocol", "worker", "daemon", "experiment", "cli"}
+                  r"|base/(text/.+|crypto/sha256\.hpp)"
+                  r"|formats/(config/(cluster|tier)_file|job/job_file)\.hpp")
+HOSTS = SYSTEM | {"protocol", "worker", "daemon", "experiment", "cli"}
 
 # Which modules may include the headers of a library. A header that matches no row and is not of
 # the standard library is a finding in every module.
 LIBRARIES = [
-    (r"hwloc(\.h|/.+)", {"io"}),
-    (r"yaml-cpp/.+", {"io"}),
-    (r"(hdf5|hdf5_hl|H5\w+)\.h", {"io"}),
-    (r"(zlib|zconf|lzma|zstd)\.h", {"io"}),
-    (r"sodium(\.h|/.+)", {"io"}),
-    (r"curl/.+", {"io"}),
-    (r"seccomp\.h", {"io"}),
-    (r"munge\.h", {"io"}),
-    (r"archive(_entry)?\.h|re2/.+", {"io"}),
-    (r"openssl/.+", {"io"}),
-    (r"(sqlite3|libpq-fe)\.h", {"io"}),
+    (r"hwloc(\.h|/.+)", {"formats"}),
+    (r"yaml-cpp/.+", {"base"}),
+    (r"(hdf5|hdf5_hl|H5\w+)\.h", {"formats", "verify"}),
+    (r"(zlib|zconf|lzma|zstd)\.h", {"base", "formats"}),
+    (r"sodium(\.h|/.+)", {"base"}),
+    (r"curl/.+", {"base"}),
+    (r"seccomp\.h", {"isolation"}),
+    (r"munge\.h", {"base"}),
+    (r"archive(_entry)?\.h|re2/.+", {"base", "isolation", "verify"}),
+    (r"openssl/.+", {"base"}),
+    (r"(sqlite3|libpq-fe)\.h", {"base", "verify"}),
     (r"nlohmann/.+", HOSTS | {"plugins"}),
     (r"fmt/.+", HOSTS | {"tuner"}),
     (r"spdlog/.+", {"cli", "daemon"}),
     (r"CLI/.+", {"cli", "daemon"}),
-    (r"boost/beast/.+|prometheus/.+", {"daemon"}),
-    (r"Eigen/.+", {"validator", "tuner", "io"}),
+    (r"boost/beast/.+", {"daemon"}),
+    (r"prometheus/.+", {"base"}),
+    (r"Eigen/.+", {"validator", "tuner", "formats"}),
     (r"boost/lockfree/.+", {"plugins"}),
     (r"boost/.+", {"tuner"}),
     (r"mpi\.h", {"tuner"}),
     (r"slurm/.+|src/.+|config\.h", {"plugins"}),
-    (r"(\w+mmintrin|arm_neon)\.h", {"io"}),
+    (r"(\w+mmintrin|arm_neon)\.h", {"formats"}),
     # POSIX and Linux
     (r"(unistd|fcntl|signal|termios|dirent|dlfcn|fnmatch|poll|pwd|grp|netdb|sched|spawn|cpuid)\.h",
      HOSTS | {"tuner", "plugins"}),
@@ -95,7 +119,8 @@ def problem(module, quote, header):
     """Why `module` may not include the header, or None."""
     target = header.split("/")[0]
     if quote == '"' and target in MODULES:
-        if target != module and target not in MODULES[module]:
+        allowed = (module, *MODULES[module])
+        if not header.startswith(tuple(f"{name}/" for name in allowed)):
             return f"is not allowed: {module} must not know {target}"
         return None
     if quote == "<" and header in STANDARD:
@@ -110,6 +135,26 @@ def problem(module, quote, header):
     return "is neither of the standard library nor in the table of tests/tidy/layers.py"
 
 
+def layer_of(path):
+    """The position in LAYERS and the name of the part that has a file; None if there is none."""
+    module, first, *rest = path.split("/")
+    names = [first] if rest else [first.split(".")[0], "."]
+    layers = [layer.split("+") for layer in LAYERS.get(module, ".").split()]
+    return next(((rank, name) for name in names for rank, layer in enumerate(layers)
+                 if name in layer), None)
+
+
+def layer_problem(path, header):
+    """Why a file may not include a header of its own module, or None."""
+    module = path.split("/")[0]
+    if not header.startswith(module + "/"):
+        return None
+    own, other = layer_of(path), layer_of(header)
+    if own and other and other[0] > own[0]:
+        return f"is not allowed: in {module}, {own[1]} lies below {other[1]}"
+    return None
+
+
 def state_problem(quote, header):
     """Why daemon/state may not include the header, or None."""
     if quote == "<":
@@ -120,41 +165,54 @@ def state_problem(quote, header):
 
 
 def check(root):
-    findings = [f"{path.relative_to(root)}: belongs in a subdirectory"
-                for module in WITHOUT_LOOSE_FILES for path in (root / module).glob("*.[ch]pp")]
+    findings = []
     for module in MODULES:
         for path in tidy.files(root / module, "*.cpp", "*.hpp", "*.h", "*.c"):
+            name = str(path.relative_to(root))
+            if not layer_of(name):
+                findings.append(f"{name}: belongs in a subdirectory that LAYERS lists")
             for number, text in tidy.lines(path):
                 match = INCLUDE.match(text)
-                why = match and problem(module, match[1], match[2])
+                why = match and (problem(module, match[1], match[2])
+                                 or layer_problem(name, match[2]))
                 if match and path.parent == root / "daemon/state":
                     why = why or state_problem(match[1], match[2])
                 if why:
-                    where = f"{path.relative_to(root)}:{number}"
-                    findings.append(f"{where}: #include {match[1]}{match[2]} {why}")
+                    findings.append(f"{name}:{number}: #include {match[1]}{match[2]} {why}")
     return findings
 
 
 GOOD = {
     "core/time.hpp": "#pragma once\n#include <chrono>\n#include <cstdint>\n",
     "scheduler/engine/engine.cpp": '#include "scheduler/engine/engine.hpp"\n#include "core/time.hpp"\n',
-    "base/os/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "tier/catalog.hpp"\n',
+    "base/yaml/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "base/os/a.hpp"\n',
+    "experiment/replay/a.cpp": '#include "daemon/log/fact_replay.hpp"\n',
     "cli/main.cpp": "#include <CLI/CLI.hpp>\n#include <nlohmann/json.hpp>\n#include <iostream>\n",
     "plugins/slurm/a.cpp": '#include "config.h"\n#include "src/common/log.h"\n'
                            '#include "plugins/slurm/a.hpp"\n',
     "build/core/generated.cpp": "#include <fstream>\n",
 }
 BAD = [
-    ({"scheduler/a.cpp": '#include "ledger/accounts/ledger.hpp"\n'}, "scheduler must not know ledger"),
-    ({"worker/a.cpp": '#include "daemon/host.hpp"\n'}, "worker must not know daemon"),
+    ({"cli/sim/a.cpp": '#include "daemon/log/fact_log.hpp"\n'}, "cli must not know daemon"),
+    ({"experiment/run/a.cpp": '#include "daemon/api/api.hpp"\n'}, "must not know daemon"),
+    ({"isolation/native/a.cpp": '#include "verify/compare/a.hpp"\n'}, "must not know verify"),
+    ({"daemon/store/a.cpp": '#include "daemon/api/api.hpp"\n'}, "store lies below api"),
+    ({"daemon/api/a.cpp": '#include "daemon/daemon.hpp"\n'}, r"api lies below \."),
+    ({"scheduler/policy.hpp": '#include "scheduler/pass.hpp"\n'}, "lies below pass"),
+    ({"daemon/misc/a.cpp": ""}, "that LAYERS lists"),
+    ({"scheduler/a.cpp": '#include "ledger/accounts/ledger.hpp"\n'},
+     "scheduler must not know ledger"),
+    ({"worker/a.cpp": '#include "daemon/daemon.hpp"\n'}, "worker must not know daemon"),
     ({"protocol/a.cpp": '#include "worker/executor.hpp"\n'}, "protocol must not know worker"),
     ({"experiment/run/a.cpp": '#include "cli/app.hpp"\n'}, "experiment must not know cli"),
     ({"daemon/state/a.cpp": '#include "base/os/storage.hpp"\n'}, "pure module daemon/state"),
     ({"daemon/state/a.cpp": "#include <fstream>\n"}, "pure module daemon/state"),
-    ({"io/a.hpp": ""}, "belongs in a subdirectory"),
+    ({"base/a.hpp": ""}, "belongs in a subdirectory"),
     ({"core/a.cpp": '#include "scheduler/engine/engine.hpp"\n'}, "core must not know scheduler"),
-    ({"scheduler/policies/a.cpp": '#include "formats/traces/swf.hpp"\n'}, "scheduler must not know io"),
-    ({"io/a.cpp": '#include "simulator/run/simulation.hpp"\n'}, "io must not know simulator"),
+    ({"scheduler/policies/a.cpp": '#include "formats/traces/swf.hpp"\n'},
+     "scheduler must not know formats"),
+    ({"base/os/a.cpp": '#include "simulator/run/simulation.hpp"\n'},
+     "base must not know simulator"),
     ({"simulator/a.cpp": '\n  #  include "cli/common/table.hpp"\n'},
      r"a\.cpp:2: .* must not know cli"),
     ({"daemon/a.cpp": '#include "cli/common/table.hpp"\n'}, "daemon must not know cli"),
@@ -169,11 +227,11 @@ BAD = [
     ({"cli/a.cpp": "#include <hdf5.h>\n"}, "not allowed in cli"),
     ({"simulator/a.cpp": "#include <nlohmann/json.hpp>\n"}, "not allowed in simulator"),
     ({"daemon/a.cpp": "#include <slurm/slurm.h>\n"}, "not allowed in daemon"),
-    ({"io/a.cpp": '#include "src/common/log.h"\n'}, "not allowed in io"),
+    ({"base/os/a.cpp": '#include "src/common/log.h"\n'}, "not allowed in base"),
     ({"plugins/slurm/a.cpp": '#include "daemon/inbox.hpp"\n'}, "plugins must not know daemon"),
-    ({"io/a.cpp": "#include <folly/Range.h>\n"}, "neither of the standard library"),
-    ({"io/a.cpp": '#include "yaml.hpp"\n'}, "not written from the root"),
-    ({"core/a.cpp": '#include "../io/yaml.hpp"\n'}, "not written from the root"),
+    ({"base/os/a.cpp": "#include <folly/Range.h>\n"}, "neither of the standard library"),
+    ({"base/os/a.cpp": '#include "yaml.hpp"\n'}, "not written from the root"),
+    ({"core/a.cpp": '#include "../base/yaml.hpp"\n'}, "not written from the root"),
 ]
 
 if __name__ == "__main__":
