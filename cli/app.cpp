@@ -1,9 +1,8 @@
 #include "cli/app.hpp"
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
 #include <cstdio>
-#include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,10 +21,12 @@
 #include "cli/job/run.hpp"
 #include "cli/job/submit.hpp"
 #include "cli/job/token.hpp"
-#include "cli/ledger/ledger.hpp"
 #include "cli/ledger/attest.hpp"
 #include "cli/ledger/key.hpp"
+#include "cli/ledger/ledger.hpp"
+#include "cli/manual/help.hpp"
 #include "cli/manual/manual.hpp"
+#include "cli/manual/usage_errors.hpp"
 #include "cli/node/cluster_init.hpp"
 #include "cli/node/node.hpp"
 #include "cli/result/result.hpp"
@@ -38,7 +39,6 @@
 #include "cli/slurm/slurm_job.hpp"
 #include "cli/slurm/slurm_step.hpp"
 #include "core/build_info.hpp"
-#include "core/suggest.hpp"
 
 namespace nexa::cli {
 
@@ -51,50 +51,22 @@ std::string version_text() {
 
 void add_global_options(CLI::App& root, GlobalOptions& options) {
   root.add_flag("--json", options.json, "Print one JSON document instead of text");
-  root.add_flag("--parsable", options.parsable,
-                "Separate table columns with '|'; --no-header omits headers");
+  root.add_flag("--parsable", options.parsable, "Separate table columns with '|'");
   root.add_flag("--no-header", options.no_header, "Omit table headers");
   root.add_option("--color", options.color, "When to use colour: auto, always or never")
       ->check(CLI::IsMember({"auto", "always", "never"}))
       ->option_text("WHEN")
       ->type_name("WHEN");
-  root.add_flag("-q,--quiet", options.quiet,
-                "Suppress notes and progress; -v,--verbose prints more");
+  root.add_flag("-q,--quiet", options.quiet, "Suppress notes and progress");
   root.add_flag("-v,--verbose", options.verbose, "Print more detail to standard error");
   protocol::ApiServer& server = server_options();
-  root.add_option("--server", server.url,
-                  "Use nexad's HTTP API, with --token and optionally --fingerprint")
+  root.add_option("--server", server.url, "Use nexad's HTTP API (default: $NEXA_SERVER)")
       ->type_name("URL");
-  root.add_option("--token", server.token)->group("");
-  root.add_option("--fingerprint", server.fingerprint)->group("");
-}
-
-/// Keeps the list of commands on one screen: three options are described with their neighbours.
-class RootFormatter final : public CLI::Formatter {
- public:
-  std::string make_group(std::string group, bool is_positional,
-                         std::vector<const CLI::Option*> options) const override {
-    std::erase_if(options, [](const CLI::Option* option) {
-      return option->check_lname("no-header") || option->check_lname("verbose") ||
-             option->check_lname("version");
-    });
-    std::string text = CLI::Formatter::make_group(group, is_positional, options);
-    text.pop_back();  // the hidden options add a line break
-    return text;
-  }
-};
-
-/// Every page of help says what is understood everywhere.
-void mention_global_options(CLI::App& app) {
-  for (CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
-    const bool is_group = !sub->get_subcommands([](const CLI::App*) { return true; }).empty();
-    if (!is_group) {
-      sub->footer(
-          "Global options: --json --quiet --verbose --color WHEN --parsable --no-header\n\n" +
-          sub->get_footer());
-    }
-    mention_global_options(*sub);
-  }
+  root.add_option("--token", server.token, "Token for --server (default: $NEXA_TOKEN)")
+      ->type_name("TOKEN");
+  root.add_option("--fingerprint", server.fingerprint,
+                  "Fingerprint of the server's self-signed certificate")
+      ->type_name("PIN");
 }
 
 /// Output that is lost, for example on a full disk, is no success.
@@ -106,99 +78,6 @@ int flushed(int exit_code) {
                           .where = {}};
   std::fputs(error_text(error).c_str(), stderr);
   return exit_code == exit_done ? exit_code_of(error.code) : exit_code;
-}
-
-/// The command that was meant last, e.g. `sim run`, and what it is called.
-struct Command {
-  const CLI::App* app = nullptr;
-  std::string name = "nexa";
-};
-
-Command command_of(const CLI::App& root) {
-  Command command{&root, "nexa"};
-  while (!command.app->get_subcommands().empty()) {
-    command.app = command.app->get_subcommands().front();
-    command.name += ' ' + command.app->get_name();
-  }
-  return command;
-}
-
-std::vector<std::string> subcommands_of(const CLI::App& app) {
-  std::vector<std::string> names;
-  for (const CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
-    names.push_back(sub->get_name());
-  }
-  return names;
-}
-
-std::vector<std::string> flags_of(const Command& command) {
-  std::vector<std::string> names;
-  for (const CLI::App* app = command.app; app != nullptr; app = app->get_parent()) {
-    for (const CLI::Option* option : app->get_options()) {
-      for (const std::string& name : option->get_lnames()) names.push_back("--" + name);
-    }
-  }
-  return names;
-}
-
-std::string nearest_or_help(const std::string& typed, const std::vector<std::string>& names,
-                            const std::string& command) {
-  const std::vector<std::string_view> candidates(names.begin(), names.end());
-  const std::string_view near = core::nearest(typed, candidates);
-  if (!near.empty()) return "did you mean '" + std::string(near) + "'?";
-  return "'" + command + " --help' lists the commands and options";
-}
-
-core::Error usage_error(std::string message, std::string hint) {
-  return {.code = core::ErrorCode::invalid_argument,
-          .message = std::move(message),
-          .hint = std::move(hint),
-          .where = {}};
-}
-
-core::Error unknown_word(const Command& command, const std::string& typed) {
-  if (typed.starts_with('-')) {
-    const std::string flag = typed.substr(0, typed.find('='));
-    return usage_error("unknown option '" + flag + "' for '" + command.name + "'",
-                       nearest_or_help(flag, flags_of(command), command.name));
-  }
-  const std::vector<std::string> known = subcommands_of(*command.app);
-  if (known.empty()) {
-    return usage_error("'" + command.name + "' does not accept the argument '" + typed + "'",
-                       "'" + command.name + " --help' shows the usage");
-  }
-  return usage_error("unknown command '" + command.name + ' ' + typed + "'",
-                     nearest_or_help(typed, known, command.name));
-}
-
-/// True for `sm` in `nexa sm run`, where the parser has taken `run` for the command.
-bool stands_before_command(const std::string& word, const CLI::App& root,
-                           const std::vector<std::string>& words) {
-  if (word.starts_with('-') || root.get_subcommands().empty()) return false;
-  const std::string command = root.get_subcommands().front()->get_name();
-  return std::find(words.begin(), words.end(), word) <
-         std::find(words.begin(), words.end(), command);
-}
-
-/// The parser's own messages start in upper case and know no suggestions.
-core::Error to_error(const CLI::App& root, const CLI::ParseError& error,
-                     const std::vector<std::string>& words) {
-  Command command = command_of(root);
-  const std::vector<std::string> unknown = root.remaining(true);
-  if (!unknown.empty() && stands_before_command(unknown.front(), root, words)) {
-    command = Command{&root, "nexa"};
-  }
-  if (!unknown.empty()) return unknown_word(command, unknown.front());
-  if (command.app->get_require_subcommand_min() > 0) {
-    const std::vector<std::string> known = subcommands_of(*command.app);
-    return usage_error("'" + command.name + "' requires a subcommand",
-                       "one of: " + base::comma_separated(known));
-  }
-  std::string message = error.what();
-  if (!message.empty() && message[0] >= 'A' && message[0] <= 'Z') {
-    message[0] = static_cast<char>(message[0] - 'A' + 'a');
-  }
-  return usage_error(std::move(message), "'" + command.name + " --help' shows the usage");
 }
 
 bool wants_json(int argc, char** argv) {
@@ -214,11 +93,42 @@ std::string command_line(int argc, char** argv) {
   return text;
 }
 
+/// `nexa job list`, `submit`, `cancel` and `explain`: the commands `nexa queue` and so on.
+void add_job_aliases(CLI::App& job, CommandContext& context) {
+  const std::size_t own = job.get_subcommands({}).size();
+  add_submit_command(job, context);
+  add_queue_commands(job, context);
+  const std::vector<CLI::App*> commands = job.get_subcommands({});
+  for (CLI::App* alias : std::span(commands).subspan(own)) {
+    const std::string original = "nexa " + alias->get_name();
+    if (alias->get_name() == "queue") alias->name("list");
+    alias->description(alias->get_description() + "; same as '" + original + '\'');
+    std::string footer = alias->get_footer();
+    for (std::size_t at = 0; (at = footer.find("  " + original, at)) != std::string::npos;) {
+      at += 2;
+      footer.replace(at, original.size(), "nexa job " + alias->get_name());
+    }
+    alias->footer(footer);
+  }
+}
+
+int print_help(const CLI::App& root, int argc, char** argv, GlobalOptions& options) {
+  std::vector<std::string> words(argv + 2, argv + argc);
+  std::erase_if(words, [](const std::string& word) { return word.starts_with('-'); });
+  const auto text = help_text(root, words);
+  options.json = wants_json(argc, argv);
+  if (!text) return report_error(text.error(), options);
+  base::print(*text);
+  return flushed(exit_done);
+}
+
 }  // namespace
 
 int run_app(int argc, char** argv) {
   CommandContext context;
-  CLI::App root("nexapod: a tier-aware batch scheduler", "nexa");
+  CLI::App root(
+      "nexapod: run batch jobs on independent nodes, verify their results, and simulate policies",
+      "nexa");
   root.set_help_flag("-h,--help", "Print this help and exit");
   root.set_version_flag("--version", version_text, "Print the version and exit");
   root.get_formatter()->column_width(34);
@@ -228,6 +138,7 @@ int run_app(int argc, char** argv) {
   add_submit_command(root, context);
   add_queue_commands(root, context);
   add_job_commands(root, context);
+  add_job_aliases(*root.get_subcommand("job"), context);
   add_credit_commands(root, context);
   add_dispute_commands(root, context);
   add_dashboard_command(root, context);
@@ -253,17 +164,16 @@ int run_app(int argc, char** argv) {
       "Examples:\n"
       "  nexa run examples/01-monte-carlo/job.yaml\n"
       "  nexa sim run configs/scenarios/demo.yaml");
-  mention_global_options(root);
-  root.get_help_ptr()->description("Print this help and exit; --version prints the version");
-  root.formatter(std::make_shared<RootFormatter>());
-  root.get_formatter()->column_width(34);
+  arrange_help(root);
+  if (argc > 1 && std::string_view(argv[1]) == "help")
+    return print_help(root, argc, argv, context.options);
   try {
     root.parse(argc, argv);
   } catch (const CLI::Success& success) {
     return flushed(root.exit(success));
   } catch (const CLI::ParseError& error) {
     context.options.json = wants_json(argc, argv);
-    return report_error(to_error(root, error, {argv + 1, argv + argc}), context.options);
+    return report_error(usage_error_of(root, error, {argv + 1, argv + argc}), context.options);
   }
   if (root.get_subcommands().empty()) std::fputs(root.help().c_str(), stdout);
   return flushed(context.exit_code);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace nexa::base {
@@ -113,6 +114,36 @@ std::string cell(std::string_view text) {
   return escaped;
 }
 
+std::string reference_row(const FieldShape& field) {
+  const std::string fallback = field.required               ? "required"
+                               : field.default_text.empty() ? ""
+                                                            : "`" + field.default_text + "`";
+  return fmt::format("| `{}` | {} | {} | {} |\n", field.key, cell(value_text(field.shape)),
+                     cell(fallback), cell(field.doc));
+}
+
+void append_reference(std::string& out, const Shape& shape, const std::string& title);
+
+/// Mappings that a key such as `kind` tells apart. The keys that all have are listed once.
+void append_variants(std::string& out, std::vector<Shape> variants, const std::string& title) {
+  const auto has = [](const Shape& variant, const FieldShape& field) {
+    return std::any_of(variant.fields.begin(), variant.fields.end(), [&](const FieldShape& own) {
+      return reference_row(own) == reference_row(field);
+    });
+  };
+  Shape common = variants.front();
+  for (const Shape& variant : variants) {
+    std::erase_if(common.fields, [&](const FieldShape& field) { return !has(variant, field); });
+  }
+  append_reference(out, common, title);
+  for (Shape& variant : variants) {
+    std::erase_if(variant.fields, [&](const FieldShape& field) { return has(common, field); });
+    const bool is_named = !variant.fields.empty() && variant.fields[0].shape.choices.size() == 1;
+    append_reference(out, variant,
+                     is_named ? title + ": " + variant.fields[0].shape.choices[0] : title);
+  }
+}
+
 void append_reference(std::string& out, const Shape& shape, const std::string& title) {
   if (shape.kind == ShapeKind::list) {
     append_reference(out, shape.parts.at(0), title + "[]");
@@ -120,20 +151,15 @@ void append_reference(std::string& out, const Shape& shape, const std::string& t
   }
   if (shape.kind == ShapeKind::one_of) {
     // Lists of what stands alone too would only repeat it.
-    for (const Shape& part : shape.parts) {
-      if (part.kind == ShapeKind::mapping && !part.open) append_reference(out, part, title);
-    }
+    std::vector<Shape> variants = shape.parts;
+    std::erase_if(variants,
+                  [](const Shape& part) { return part.kind != ShapeKind::mapping || part.open; });
+    if (!variants.empty()) append_variants(out, std::move(variants), title);
     return;
   }
   if (shape.kind != ShapeKind::mapping || shape.fields.empty()) return;
   out += fmt::format("\n## {}\n\n| key | value | default | meaning |\n|---|---|---|---|\n", title);
-  for (const FieldShape& field : shape.fields) {
-    const std::string fallback = field.required               ? "required"
-                                 : field.default_text.empty() ? ""
-                                                              : "`" + field.default_text + "`";
-    out += fmt::format("| `{}` | {} | {} | {} |\n", field.key, cell(value_text(field.shape)),
-                       cell(fallback), cell(field.doc));
-  }
+  for (const FieldShape& field : shape.fields) out += reference_row(field);
   for (const FieldShape& field : shape.fields) {
     append_reference(out, field.shape, title + "." + field.key);
   }

@@ -216,7 +216,7 @@ CLI::App* add_job_command(CLI::App& group, CommandContext& context, const char* 
 }  // namespace
 
 void add_job_commands(CLI::App& root, CommandContext& context) {
-  CLI::App* job = root.add_subcommand("job", "Show jobs, their verdicts and results");
+  CLI::App* job = root.add_subcommand("job", "List and show jobs, their verdicts and results");
   job->require_subcommand(1);
   job->fallthrough();
   job->footer(
@@ -242,7 +242,7 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
                       "  nexa job result 17 --output pi\n"
                       "  nexa job result 17 --archive 17.tar",
                       given, fetch_result);
-  result->add_option("--output", given->output, "Write the files to a new directory")
+  result->add_option("-o,--output,--out", given->output, "Write the files to a new directory")
       ->type_name("DIR");
   result
       ->add_option("--archive", given->archive,

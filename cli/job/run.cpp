@@ -232,7 +232,8 @@ void add_run_command(CLI::App& root, CommandContext& context) {
       "  nexa run job.yaml --output result --archive result.tar");
   const auto given = std::make_shared<RunArguments>();
   run->add_option("file", given->file, "Job file")->required()->type_name("JOB.yaml");
-  run->add_option("--output", given->output, "New directory for the outputs (default: NAME-JOB)")
+  run->add_option("-o,--output,--out", given->output,
+                  "New directory for the outputs (default: NAME-JOB)")
       ->type_name("DIR");
   run->add_option("--archive", given->archive,
                   "Also write a signed archive of the result and its evidence")

@@ -56,6 +56,19 @@ std::string ledger_text(const Answered& verdict, const GlobalOptions& options) {
   return text + table.text(options);
 }
 
+/// The `why` of a verdict in plain words. One of a later release is shown as it is.
+std::string cause_text(const std::string& why) {
+  if (why == "poison") return "it fails on several nodes";
+  if (why == "too_many_errors") return "too many replicas failed";
+  if (why == "too_many_replicas") return "it reached its limit of replicas";
+  if (why == "no_agreement") return "the results do not agree";
+  if (why == "unplaceable") return "no node can run a further replica";
+  if (why == "arbiters_disagree") return "the trusted nodes disagree";
+  if (why == "nondeterministic") return "its results differ from run to run";
+  if (why == "wrong_answer") return "the result is not the known answer";
+  return shown(why);
+}
+
 }  // namespace
 
 std::string verdict_line(const Answered& verdict) {
@@ -63,7 +76,7 @@ std::string verdict_line(const Answered& verdict) {
   const std::string rule = text_in(verdict, "rule");
   if (!rule.empty() && rule != "none") text += " by " + shown(rule);
   const std::string why = text_in(verdict, "why");
-  if (!why.empty() && why != "none") text += ", " + shown(why);
+  if (!why.empty() && why != "none") text += ", " + cause_text(why);
   if (!text_in(verdict, "reason").empty()) text += ": " + cell(verdict, "reason");
   const Answered& quorum = member(verdict, "quorum");
   if (number_in(quorum, "of").value_or(0) > 0) {

@@ -156,7 +156,9 @@ void add_sign_and_archive(CLI::App& attest, CommandContext& context) {
   sign->add_option("statement", signed_with->statement, "in-toto statement (JSON)")
       ->type_name("FILE.json")
       ->required();
-  sign->add_option("--key", signed_with->key, "Private key file")->type_name("FILE")->required();
+  sign->add_option("--key,--key-file", signed_with->key, "Private key file")
+      ->type_name("FILE")
+      ->required();
   sign->callback([signed_with, &context] {
     context.exit_code = sign_statement(*signed_with, context.options);
   });
@@ -172,9 +174,12 @@ void add_sign_and_archive(CLI::App& attest, CommandContext& context) {
       ->add_option("folder", packed->folder, "Directory with the result files and JOB.intoto.jsonl")
       ->type_name("DIR")
       ->required();
-  archive->add_option("--out", packed->file, "Archive")->type_name("FILE.tar")->required();
+  archive->add_option("-o,--out,--output", packed->file, "Archive")
+      ->type_name("FILE.tar")
+      ->required();
   archive
-      ->add_option("--key", packed->key, "Private key for a minisign signature, FILE.tar.minisig")
+      ->add_option("--key,--key-file", packed->key,
+                   "Private key for a minisign signature, FILE.tar.minisig")
       ->type_name("FILE");
   archive->callback(
       [packed, &context] { context.exit_code = archive_result(*packed, context.options); });

@@ -140,7 +140,7 @@ void add_new_and_show(CLI::App& key, CommandContext& context) {
   made->add_option("name", wanted->name, "Key name: the owner's identity without https://")
       ->type_name("NAME")
       ->required();
-  made->add_option("--out", wanted->file, "Output file for the private key")
+  made->add_option("-o,--out,--output", wanted->file, "Output file for the private key")
       ->type_name("FILE")
       ->required();
   made->add_flag("--witness", wanted->is_witness, "Generate a key for 'nexa ledger witness' only");
@@ -184,7 +184,9 @@ void add_records(CLI::App& key, CommandContext& context) {
       "Examples:\n"
       "  nexa key add --log L --index 7 --identity URI --key n01.key --voucher registrar.key\n"
       "  nexa key add --log L --index 90 --identity URI --key new.key --voucher n01.key");
-  add->add_option("--key", added->key, "New private key file")->type_name("FILE")->required();
+  add->add_option("--key,--key-file", added->key, "New private key file")
+      ->type_name("FILE")
+      ->required();
   add->add_option("--voucher", added->signer, "Earlier key of the identity, or the registrar's key")
       ->type_name("FILE")
       ->required();

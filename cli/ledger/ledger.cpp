@@ -70,7 +70,7 @@ void add_prove(CLI::App& ledger, CommandContext& context) {
       ->add_option("--old-size", given->old_size,
                    "Number of entries in the witness's last checkpoint")
       ->type_name("N");
-  prove->add_option("-o,--output", given->output, "Output file (default: standard output)")
+  prove->add_option("-o,--output,--out", given->output, "Output file (default: standard output)")
       ->type_name("FILE");
   prove->callback([given, &context] { context.exit_code = prove_ledger(*given, context.options); });
 }
@@ -85,13 +85,13 @@ void add_checkpoint(CLI::App& ledger, CommandContext& context) {
       "  nexa ledger checkpoint ledger.jsonl --key-file log.key");
   const auto given = std::make_shared<LedgerCheckpointArguments>();
   add_journal(*checkpoint, given->journal);
-  checkpoint->add_option("--key-file", given->key_file, "Private key file of the log")
+  checkpoint->add_option("--key-file,--key", given->key_file, "Private key file of the log")
       ->type_name("FILE")
       ->required();
   checkpoint->add_option("--origin", given->origin, "Log name (default: read from the journal)")
       ->type_name("NAME");
   checkpoint
-      ->add_option("-o,--output", given->output,
+      ->add_option("-o,--output,--out", given->output,
                    "Output file (default: 'checkpoint' next to the journal)")
       ->type_name("FILE");
   checkpoint
@@ -126,7 +126,7 @@ void add_witness(CLI::App& ledger, CommandContext& context) {
       ->add_option("--state", given->state,
                    "State directory (default: ~/.local/state/nexapod/witness)")
       ->type_name("DIR");
-  witness->add_option("-o,--output", given->output, "Output file (default: standard output)")
+  witness->add_option("-o,--output,--out", given->output, "Output file (default: standard output)")
       ->type_name("FILE");
   witness
       ->add_option("--time", given->time, "Timestamp in seconds since 1970 (default: current time)")
@@ -149,7 +149,7 @@ void add_export(CLI::App& ledger, CommandContext& context) {
   command->add_option("--checkpoint", given->checkpoint, "Checkpoint to export up to")
       ->type_name("FILE")
       ->required();
-  command->add_option("--out", given->folder, "Output directory; created if missing")
+  command->add_option("-o,--out,--output", given->folder, "Output directory; created if missing")
       ->type_name("DIR")
       ->required();
   command->callback(

@@ -13,6 +13,7 @@
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
+#include "cli/manual/command_reference.hpp"
 #include "cli/manual/completion.hpp"
 #include "core/build_info.hpp"
 #include "formats/config/cluster_file.hpp"
@@ -93,6 +94,9 @@ void add_manual_commands(CLI::App& root, CommandContext& context) {
   manual->callback([word, &root, &context] {
     const auto done = write_manual(root, *word);
     if (!done) context.exit_code = report_error(done.error(), context.options);
+  });
+  root.add_subcommand("reference", "Print docs/reference/cli.md")->group("")->callback([&root] {
+    base::print(command_reference(base::describe_command(root, "nexa")));
   });
 }
 

@@ -191,7 +191,8 @@ void add_cluster_commands(CLI::App& root, CommandContext& context) {
       "  nexa cluster init\n"
       "  nexa cluster init --nexad head.example.org:7310 --owner physics");
   const auto given = std::make_shared<InitArguments>();
-  init->add_option("--dir", given->folder, "Directory for the files (default: /etc/nexapod)")
+  init->add_option("-o,--dir,--out,--output", given->folder,
+                   "Directory for the files (default: /etc/nexapod)")
       ->type_name("DIR");
   init->add_option("--name", given->name, "Name of the cluster (default: nexapod/ClusterName)")
       ->type_name("NAME");

@@ -241,7 +241,7 @@ void add_ensemble(CLI::App& result, CommandContext& context) {
   command->add_option("runs", arguments->runs, "Table of the trusted runs")
       ->type_name("RUNS.csv")
       ->required();
-  command->add_option("-o,--output", arguments->output, "Output file for the summary")
+  command->add_option("-o,--output,--out", arguments->output, "Output file for the summary")
       ->type_name("FILE.json")
       ->required();
   command->callback(

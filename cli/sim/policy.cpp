@@ -244,7 +244,9 @@ void add_check_and_new(CLI::App& policy, CommandContext& context) {
   start->add_option("--kind", created->kind, "order, filter, score or backfill")
       ->check(CLI::IsMember({"order", "filter", "score", "backfill"}))
       ->type_name("KIND");
-  start->add_option("--dir", created->folder, "Output directory (default: scheduler/policies)")
+  start
+      ->add_option("-o,--dir,--out,--output", created->folder,
+                   "Output directory (default: scheduler/policies)")
       ->type_name("DIR");
   start->callback(
       [created, &context] { context.exit_code = start_policy(*created, context.options); });

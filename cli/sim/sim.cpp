@@ -24,7 +24,7 @@ void add_inputs(CLI::App& run, std::vector<std::string>& scenarios, experiment::
 }
 
 void add_outputs(CLI::App& run, experiment::SimFlags& flags) {
-  run.add_option("--out", flags.out, "Write all jobs and time series as HDF5")
+  run.add_option("-o,--out,--output", flags.out, "Write all jobs and time series as HDF5")
       ->type_name("FILE.h5");
   run.add_option("--csv", flags.csv, "Write DIR/jobs.csv in Batsim format")->type_name("DIR");
   run.add_option("--report", flags.report, "Write an HTML report")->type_name("FILE.html");

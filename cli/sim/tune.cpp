@@ -286,7 +286,7 @@ void add_apply(CLI::App& tune, CommandContext& context) {
       ->required();
   apply->add_option("--point", flags->point, "Point number (default: the best point)")
       ->type_name("K");
-  apply->add_option("--out", flags->out, "Output file (default: standard output)")
+  apply->add_option("-o,--out,--output", flags->out, "Output file (default: standard output)")
       ->type_name("FILE.yaml");
   apply
       ->add_option("--scenario", flags->scenario,

@@ -21,7 +21,7 @@ struct EngineState;
 class Pass;
 
 /// The policy `slurm`: when slurmctld would start which job, and where. The engine keeps the jobs
-/// and nodes and reports each change. `docs/tuning/slurm-model.md` describes the rules.
+/// and nodes and reports each change. `docs/tuning/your-site.md` describes the rules.
 class SlurmScheduler {
  public:
   explicit SlurmScheduler(EngineState& state);

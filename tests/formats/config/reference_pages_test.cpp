@@ -36,9 +36,9 @@ TEST(ReferencePages, AreUpToDate) {
   expect_page("job", "Job", "user/job-files", job_reference());
   expect_page("cluster", "Cluster", "admin/cluster-file", cluster_reference());
   expect_page("node", "Node", "reference/node-link", node_link_reference());
-  expect_page("tiers", "Tier", "admin/tiers", tiers_reference());
-  expect_page("scenario", "Scenario", "tuning/first-simulation", scenario_reference());
-  expect_page("platform", "Platform", "tuning/first-simulation", platform_reference());
+  expect_page("tiers", "Tier", "admin/screening", tiers_reference());
+  expect_page("scenario", "Scenario", "tuning/tutorial", scenario_reference());
+  expect_page("platform", "Platform", "tuning/tutorial", platform_reference());
   expect_page("study", "Study", "tuning/studies", study_reference());
 }
 

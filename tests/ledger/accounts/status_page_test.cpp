@@ -1,4 +1,4 @@
-// docs/concepts/ledger.md lists every status as the code describes it. UPDATE=1 writes the list
+// docs/reference/ledger.md lists every status as the code describes it. UPDATE=1 writes the list
 // anew.
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@
 namespace nexa::ledger::status_page_test {
 namespace {
 
-const std::string path = test_paths::source_dir() + "/docs/concepts/ledger.md";
+const std::string path = test_paths::source_dir() + "/docs/reference/ledger.md";
 const std::string begin_mark = "<!-- statuses:begin -->\n";
 const std::string end_mark = "<!-- statuses:end -->\n";
 
