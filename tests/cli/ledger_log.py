@@ -8,7 +8,7 @@ import shutil
 import time
 
 import common
-import docs_commands
+import docs_lab
 from common import SOURCES, CommandTest
 
 VECTORS = SOURCES / "tests/data/vectors"
@@ -473,20 +473,20 @@ class Documents(LedgerTest):
     PAGE = "docs/admin/auditing.md"
 
     def test_the_commands_of_the_page_work(self):
-        shown = docs_commands.commands(self.PAGE)
+        shown = docs_lab.commands(self.PAGE)
         self.assertGreater(len(shown), 8)
         environment = {**common.ENVIRONMENT, "HOME": str(self.folder), "XDG_STATE_HOME": ""}
         (self.folder / "log.key").unlink()
         for line in shown:
-            command = docs_commands.Documents.with_path(line)
+            command = docs_lab.with_path(line)
             done = common.subprocess.run(["sh", "-c", command], cwd=self.folder, env=environment,
                                          capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual(done.returncode, 0, line + done.stderr)
         self.assertTrue((self.folder / ".local/state/nexapod/log").is_dir())
 
     def test_the_output_of_the_page_is_what_is_printed(self):
-        command = docs_commands.commands(self.PAGE)[0].split()[1:]
-        whole, changed = docs_commands.Documents.blocks(self.PAGE, "text")[:2]
+        command = docs_lab.commands(self.PAGE)[0].split()[1:]
+        whole, changed = docs_lab.blocks(self.PAGE, "text")[:2]
         self.assertEqual(self.succeeds(*command), whole)
         self.put([*self.lines[:4], self.lines[4].replace('"3900"', '"4000"'), *self.lines[5:]])
         done = self.nexa("ledger", "verify", "ledger.jsonl")
