@@ -1,4 +1,4 @@
-# nexad with Prometheus and Grafana. docs/admin/containers.md says how to create the secrets.
+# nexad with Prometheus and Grafana. docs/admin/install.md says how to create the secrets.
 name: nexapod
 
 services:

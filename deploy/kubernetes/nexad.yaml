@@ -1,5 +1,5 @@
 # One nexad owns the state directory, so there is never more than one replica. The ConfigMap
-# nexapod-cluster holds cluster.yaml; see docs/admin/containers.md.
+# nexapod-cluster holds cluster.yaml; see docs/admin/install.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

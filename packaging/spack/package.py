@@ -1,4 +1,4 @@
-"""Spack recipe. docs/admin/packages.md says how to use it."""
+"""Spack recipe. docs/admin/install.md says how to use it."""
 # Spack injects its API, which has no type information.
 # flake8: noqa: F403, F405
 # mypy: ignore-errors

@@ -470,7 +470,7 @@ class Balance(LedgerTest):
 
 
 class Documents(LedgerTest):
-    PAGE = "docs/admin/auditing.md"
+    PAGE = "docs/reference/ledger.md"
 
     def test_the_commands_of_the_page_work(self):
         shown = docs_lab.commands(self.PAGE)
