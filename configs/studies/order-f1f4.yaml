@@ -3,7 +3,7 @@
 # In which order should jobs start? Tuned on jobs that are drawn, judged on a recorded year of the
 # SP2 at KTH Stockholm, beside orders that are known to be good: smallest area first, WFP3, UNICEP
 # and the four that were found by regression (F1 to F4). `nexa tune configs/studies/order-f1f4.yaml`
-# runs it; docs/tuning/studies.md explains each line.
+# runs it; docs/tuning/studies.md explains the format.
 
 name: order-f1f4
 seed: 1

@@ -57,10 +57,28 @@ class Runner(PageTest):
 
 
 class Pages(PageTest):
-    def test_first_simulation(self):
-        document = "docs/tuning/first-simulation.md"
+    def test_tutorial(self):
+        document = "docs/tuning/tutorial.md"
         platform, scenario = blocks(document, "yaml")
-        self.run_page(document, 4, [("lab.yaml", platform), ("lab-scenario.yaml", scenario)])
+        self.run_page(document, 6, [("lab.yaml", platform), ("lab-scenario.yaml", scenario)])
+
+    def test_your_site(self):
+        # The export needs Slurm, and the search takes too long.
+        self.run_page("docs/tuning/your-site.md", 4, skip=["nexa site export", "nexa tune"])
+        self.shell("nexa tune configs/studies/campus-priorities.yaml --check")
+
+    def test_attacks(self):
+        self.run_page("docs/tuning/attacks.md", 3)
+
+    def test_studies(self):
+        document = "docs/tuning/studies.md"
+        self.run_page(document, 2, [("lab-study.yaml", blocks(document, "yaml")[0])],
+                      skip=["order-f1f4.yaml", "mpirun"])
+        self.shell("nexa tune configs/studies/order-f1f4.yaml --check")
+
+    def test_writing_a_policy(self):
+        self.run_page("docs/tuning/writing-a-policy.md", 1, skip=["make build"])
+        self.assertIn("scheduler/policies/xfactor.cpp", self.files())
 
 
 if __name__ == "__main__":
