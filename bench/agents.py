@@ -106,7 +106,7 @@ class Run:
             raise measure.Failure("agents have gone offline")
         return len(events)
 
-    async def figures(self, agents: int, followers: int, seconds: float) -> list[list[str]]:
+    async def figures(self, agents: int, followers: int, seconds: float) -> str:
         async with asyncio.TaskGroup() as group:
             tasks = []
             for _ in range(followers):
@@ -133,14 +133,13 @@ class Run:
             await asyncio.sleep(3)
             for task in tasks:
                 task.cancel()
-        return [["connected agents; followers", f"{agents:,}; {followers}"],
-                ["heartbeats per second", f"{heartbeats / took:.0f}"],
-                ["events that every follower received; lost", f"{self.check_events(agents):,}; 0"],
-                ["submission: median; p99", f"{1000 * statistics.median(self.latencies):.0f} ms; "
-                 f"{1000 * statistics.quantiles(self.latencies, n=100)[98]:.0f} ms"],
-                ["CPU of nexad and its front", f"{cpu / took:.2f} cores"],
-                ["their memory: before the agents; halfway; at the end",
-                 f"{empty:.0f}; {halfway:.0f}; {end:.0f} MiB"]]
+        return (f"nexad serves {agents:,} agents, at {heartbeats / took:.0f} heartbeats per "
+                f"second, while each of {followers} clients receives all "
+                f"{self.check_events(agents):,} events.\n"
+                f"A submission takes {1000 * statistics.median(self.latencies):.0f} ms (p99 "
+                f"{1000 * statistics.quantiles(self.latencies, n=100)[98]:.0f} ms). The server "
+                f"uses {cpu / took:.2f} cores, and {empty:.0f} MiB before the agents connect, "
+                f"{halfway:.0f} MiB halfway and {end:.0f} MiB at the end.")
 
 
 def main() -> None:
@@ -151,9 +150,8 @@ def main() -> None:
     size = (100, 10, 6) if arguments.quick else (2000, 200, 60)
     with tempfile.TemporaryDirectory() as folder, \
             api_server(arguments.build, Path(folder), "mesh.yaml") as server:
-        rows = asyncio.run(Run(server).figures(*size))
-    measure.publish("agents", measure.table(["", "measured"], rows) + "\n\n"
-                    + measure.machine_line(facts), arguments.quick)
+        text = asyncio.run(Run(server).figures(*size))
+    measure.publish("agents", f"{text}\n\n{measure.machine_line(facts)}", arguments.quick)
 
 
 if __name__ == "__main__":

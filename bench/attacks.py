@@ -14,11 +14,11 @@ import measure
 FOLDER = os.path.join(measure.ROOT, "configs", "attacks")
 PAGE = os.path.join(measure.ROOT, "docs", "benchmarks", "attacks.md")
 MIXES = {"mix-honest": "honest",
-         "mix-saboteurs": "10 % saboteurs, one answer in ten wrong",
+         "mix-saboteurs": "10 % saboteurs, one result in ten wrong",
          "mix-colluders": "20 % colluders, one job in ten",
-         "mix-on-off": "10 % that build trust and betray",
-         "mix-colluding-on-off": "20 % that build trust, and betray together",
-         "mix-sdc": "1 % of nodes with silent corruption, one job in a hundred"}
+         "mix-on-off": "10 % that build trust, then lie",
+         "mix-colluding-on-off": "20 % that build trust, then collude",
+         "mix-sdc": "1 % that corrupt one job in 100"}
 COLUMNS = {"quorum of 2": "{policy: fixed, target_nresults: 2, min_quorum: 2}",
            "BOINC adaptive": "{policy: boinc_adaptive}",
            "`arbitrated`": None}  # as the file says
@@ -26,14 +26,14 @@ COLUMNS = {"quorum of 2": "{policy: fixed, target_nresults: 2, min_quorum: 2}",
 USERS = {**{mix.replace("mix-", "users-"): what for mix, what in MIXES.items()},
          "users-evaders": "10 % saboteurs that recognise control jobs"}
 RULE_SETS = ("strikes", "lottery")
-PAIRS = {"a04-commit-reveal": "A4, copiers, `commit_reveal`",
-         "a08-domain-placement": "A8, a farm of colluders, `domain_placement`",
-         "a10-identity-cost": "A10, liars under new names, `identity_cost`, `vesting`",
-         "a11-audit-floor": "A11, long sleepers, `audit_floor`",
-         "a11-vesting": "A11, long sleepers, `vesting`",
-         "a11-backtracking": "A11, long sleepers, `backtracking`",
-         "a13-cross-class": "A13, a defect of a host class, `cross_class`",
-         "a25-witness": "A25, a coordinator that spares a group, `witness`"}
+PAIRS = {"a04-commit-reveal": "copying results, `commit_reveal`",
+         "a08-domain-placement": "one owner's colluders, `domain_placement`",
+         "a10-identity-cost": "Sybil identities, `identity_cost` and `vesting`",
+         "a11-audit-floor": "sleepers, `audit_floor`",
+         "a11-vesting": "sleepers, `vesting`",
+         "a11-backtracking": "sleepers, `backtracking`",
+         "a13-cross-class": "a defective host class, `cross_class`",
+         "a25-witness": "a biased coordinator, `witness`"}
 
 
 def under(text, rules):
@@ -77,22 +77,25 @@ def run_all(nexa, quick):
     return {wanted[one["scenario"]]: one["run"] for one in runs}
 
 
-def share(validation):
-    if validation["wrong_accepted"] == 0:
-        return "0"
-    return f"{validation['wrong_share']:.1e}".replace("e-0", "e-")
+def cell(wrong, accepted, replicas):
+    share = f"{wrong / accepted:.1e}".replace("e-0", "e-") if wrong else "0"
+    return f"{share}, {replicas:.3f}"
 
 
-def mix_table(runs):
-    rows = []
+def mix_section(runs):
+    rows, convicted = [], 0
     for mix, what in MIXES.items():
-        cells = [runs[mix, column]["validation"] for column in COLUMNS]
-        ours = cells[-1]
-        rows.append([what]
-                    + [f"{share(cell)}, {cell['copies_per_job_steady']:.3f}" for cell in cells]
-                    + [str(ours["wrong_at_first"]),
-                       f"{ours['honest_convicted']} of {ours['honest_identities']}"])
-    return measure.table(["mix", *COLUMNS, "wrong at first", "honest convicted"], rows)
+        plain = [runs[mix, column]["validation"] for column in COLUMNS]
+        varying = runs[mix.replace("mix-", "users-"), "lottery"]["validation"]
+        figures = varying["attribution"]
+        convicted += plain[-1]["honest_convicted"] + varying["honest_convicted"]
+        rows.append([what,
+                     *(cell(one["wrong_accepted"], one["jobs_accepted"],
+                            one["copies_per_job_steady"]) for one in plain),
+                     cell(figures["reproducible_wrong"], figures["reproducible_accepted"],
+                          figures["replicas_per_reproducible_job"])])
+    table = measure.table(["nodes", *COLUMNS, "with erratic users"], rows)
+    return f"{table}\n\nHonest nodes convicted in the last two columns: {convicted}."
 
 
 def users_table(runs: dict[tuple[str, str], dict]) -> str:
@@ -124,11 +127,6 @@ def hostile_profit(run):
     return f"{sum(one['profit'] for one in hostile) / 1e6 / nodes:.2f}"
 
 
-def identities(validation):
-    hostile = [one for one in validation["behaviours"] if one["intent"] == "hostile"]
-    return sum(one["identities"] for one in hostile) or "–"
-
-
 def pair_table(runs):
     rows = []
     for pair, what in PAIRS.items():
@@ -139,13 +137,9 @@ def pair_table(runs):
         rows.append([what,
                      both(lambda run: run["validation"]["wrong_accepted"]),
                      both(lambda run: run["validation"]["wrong_at_first"]),
-                     both(lambda run: run["validation"]["honest_convicted"]),
-                     both(lambda run: run["validation"]["undetected"]),
-                     both(lambda run: identities(run["validation"])),
                      both(hostile_profit)])
-    return measure.table(["pair, off / on", "wrong in the end", "wrong at first",
-                          "honest convicted", "wrong and never convicted", "names of liars",
-                          "profit of a liar"], rows)
+    return measure.table(["attack and defence, off / on", "wrong in the end", "wrong at first",
+                          "credits per liar"], rows)
 
 
 def main():
@@ -154,11 +148,8 @@ def main():
     print("attacks ...", flush=True)
     nexa = measure.nexa_of(arguments.build)
     runs = run_all(nexa, arguments.quick)
-    tables = {"users": users_table(runs), "mixes": mix_table(runs), "pairs": pair_table(runs)}
-    for name, text in tables.items():
-        print("\n" + text)
-        if not arguments.quick:
-            measure.replace_section(name, text, PAGE)
+    measure.publish("mixes", mix_section(runs), arguments.quick, [users_table(runs)], PAGE)
+    measure.publish("pairs", pair_table(runs), arguments.quick, path=PAGE)
 
 
 if __name__ == "__main__":

@@ -64,17 +64,19 @@ def row(users: int, harmful: list[Run], greedy: list[Run]) -> list[str]:
             str(sum(run["attack"]["honest_penalized"] for run in harmful + greedy))]
 
 
-def report(search: Search) -> str:
+def report(search: Search) -> tuple[str, list[str]]:
+    """The section of the page, and the strategies that it leaves out."""
     best = {(name, users): search.best_scenario(name, users)
             for name in ("profit", "wrong") for users in USERS}
     rows = [row(users, search.runs(best["wrong", users]), search.runs(best["profit", users]))
             for users in USERS]
-    table = measure.table(["users", "profit to honest work", "wrong in 10,000", "floor",
-                           "to the floor", "replicas per job", "honest penalized"], rows)
-    strategies = [f"- With `users: {users}`, `{name}.yaml` finds `{line}`."
+    table = measure.table(["users", "profit ratio", "wrong in 10,000", "floor", "ratio to floor",
+                           "replicas per job", "honest penalized"], rows)
+    strategies = [(users, f"- With `users: {users}`, `{name}.yaml` finds `{line}`.")
                   for (name, users), scenario in best.items()
                   for line in scenario.splitlines() if line.startswith("attacker:")]
-    return "\n".join([table, "", *strategies])
+    return ("\n".join([table, "", *(line for users, line in strategies if users == 3)]),
+            [line for users, line in strategies if users != 3])
 
 
 def main() -> None:
@@ -84,10 +86,8 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as temporary:
         folder = Path(arguments.journals or temporary)
         folder.mkdir(parents=True, exist_ok=True)
-        text = report(Search(measure.nexa_of(arguments.build), folder, arguments.quick))
-    print(text)
-    if not arguments.quick:
-        measure.replace_section("best-responses", text, str(PAGE))
+        text, others = report(Search(measure.nexa_of(arguments.build), folder, arguments.quick))
+    measure.publish("best-responses", text, arguments.quick, others, str(PAGE))
 
 
 if __name__ == "__main__":

@@ -83,33 +83,31 @@ def settlement_table(output):
     return f"{table}\n\nSettlement takes {transfers}."
 
 
-def page_section(facts, durable, memory, money, redundancy):
-    sides = ("ledger", "sqlite_ascending_ids", "sqlite_random_ids")
-    rows = [[thousands(one["batch"]), *(thousands(one[side]["transfers_per_s"]) for side in sides),
-             f"**{one['ratio_to_ascending_ids']:.2f}x**", f"**{one['ratio_to_random_ids']:.2f}x**"]
-            for one in durable["durable"]]
-    on_disk = measure.table(["durable transfers/s, batches of", "ledger", "SQLite, ascending IDs",
-                             "SQLite, random IDs", "ratio, ascending", "ratio, random"], rows)
+def memory_table(memory):
     batches = sorted({one["batch"] for one in memory})
     mixes = dict.fromkeys(one["mix"] for one in memory)
     rate = {(one["mix"], one["batch"]): one["per_second"] for one in memory}
-    in_memory = measure.table(
+    return measure.table(
         ["transfers/s in memory"] + [f"batches of {thousands(batch)}" for batch in batches],
         [[mix] + [thousands(rate[mix, batch]) for batch in batches] for mix in mixes])
+
+
+def page_section(facts, durable, memory, redundancy):
+    sides = ("ledger", "sqlite_ascending_ids", "sqlite_random_ids")
+    rows = [[thousands(one["batch"]), *(thousands(one[side]["transfers_per_s"]) for side in sides)]
+            for one in durable["durable"]]
     verify = durable["verify"]
-    both = redundancy["plain"], redundancy["redundant"]
     return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}; SQLite {durable['sqlite']}.", on_disk,
-        in_memory,
-        f"Verification of {thousands(verify['entries'])} entries, "
-        f"{verify['bytes'] / 1e6:.0f} MB: {verify['verify_mb_per_s']:.0f} MB/s with a replay of "
-        f"the ledger, {verify['verify_without_replay_mb_per_s']:.0f} MB/s without; libsodium "
-        f"hashes {verify['libsodium_sha256_mb_per_s']:.0f} MB/s.",
-        f"Simulation of KTH-SP2 on {NODES} nodes with distinct owners: "
-        f"{both[1]['us_per_replica']:.2f} µs per replica with `adaptive` validation "
-        f"({thousands(both[1]['replicas'])} replicas), {both[0]['us_per_replica']:.2f} µs without "
-        f"({thousands(both[0]['replicas'])} replicas), a ratio of {redundancy['ratio']:.2f}.",
-        settlement_table(money)])
+        measure.table(["batch size", "ledger", f"SQLite {durable['sqlite']}, ascending IDs",
+                       "random IDs"], rows),
+        f"In memory, one core applies at least "
+        f"{min(one['per_second'] for one in memory) / 1e6:.1f} million transfers per second. "
+        f"A journal is verified at {verify['verify_mb_per_s']:.0f} MB/s, where libsodium hashes "
+        f"{verify['libsodium_sha256_mb_per_s']:.0f} MB/s.\n"
+        f"A replica of KTH-SP2 on {NODES} nodes is simulated in "
+        f"{redundancy['redundant']['us_per_replica']:.2f} µs with `adaptive` validation, and in "
+        f"{redundancy['plain']['us_per_replica']:.2f} µs without.",
+        measure.machine_line(facts)])
 
 
 def main():
@@ -121,9 +119,9 @@ def main():
         print(f"books {what.__name__.replace('_', ' ')} ...", flush=True)
         results[what.__name__] = what()
     measure.keep(arguments.build, "books", {"machine": facts, **results})
-    measure.publish("books", page_section(facts, results["durable"], results["in_memory"],
-                                          results["job_money"], results["redundancy"]),
-                    books.quick)
+    text = page_section(facts, results["durable"], results["in_memory"], results["redundancy"])
+    measure.publish("books", text, books.quick,
+                    [memory_table(results["in_memory"]), settlement_table(results["job_money"])])
 
 
 if __name__ == "__main__":

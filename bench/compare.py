@@ -213,23 +213,19 @@ def tiered_table(results):
 
 
 def page_section(results):
-    slow = results["conservative"]
-    parts = [f"Machine: {measure.machine_line(results['machine'])}.",
-             replay_table(results), tiered_table(results)]
+    rows = [[row["name"], *comparison_cells(row)[:4]]
+            for row in results["replays"] if "absent" not in row]
+    rows += [[f"tiered, {row['nodes']:,} nodes", *comparison_cells(row)[:4]]
+             for row in results["tiered"] if "timed_out" not in row]
+    slow, peaks = results["conservative"], results["memory"]
+    notes = (f"{peaks['jobs'][1]:,} jobs need {peaks['peak_kib'][1] / 1024:.0f} MiB, and each "
+             f"further job {peaks['bytes_per_job']:.0f} bytes.")
     if "nexa" in slow:
-        parts.append(f"RICC under conservative backfill: {seconds(slow['nexa']['wall']['median'])} "
-                     f"(median of {slow['runs']}), **{slow['to_easy']:.0f}x** the time of EASY. "
-                     f"Longest queue {slow['longest_queue']:,}, mean "
-                     f"wait {slow['mean_wait']:.3f} s, mean bounded slowdown "
-                     f"{slow['mean_bounded_slowdown']:.4f}.")
-    else:
-        parts.append(f"RICC under conservative backfill: "
-                     f"{slow.get('timed_out', 'trace not available')}.")
-    peaks = [f"{peak / 1024:.0f} MiB" for peak in results["memory"]["peak_kib"]]
-    jobs = [f"{jobs:,}" for jobs in results["memory"]["jobs"]]
-    parts.append(f"Memory: peak {peaks[0]} with {jobs[0]} jobs, {peaks[1]} with {jobs[1]}: "
-                 f"{results['memory']['bytes_per_job']:.0f} bytes per job.")
-    return "\n\n".join(parts)
+        notes += (f" Under conservative backfill, RICC takes "
+                  f"{seconds(slow['nexa']['wall']['median'])}, with up to "
+                  f"{slow['longest_queue']:,} waiting jobs.")
+    return "\n\n".join([measure.table(["workload", *COMPARISON_HEADER[:4]], rows), notes,
+                        measure.machine_line(results["machine"])])
 
 
 def main():
@@ -242,7 +238,8 @@ def main():
                "tiered": [tiered(bench, nodes) for nodes in (10_000, 100_000)],
                "memory": memory(bench), "conservative": conservative(bench)}
     measure.keep(arguments.build, "compare", results)
-    measure.publish("bench", page_section(results), bench.quick)
+    measure.publish("bench", page_section(results), bench.quick,
+                    [replay_table(results), tiered_table(results)])
 
 
 if __name__ == "__main__":

@@ -117,7 +117,7 @@ def row_for(name: str, nexa: str, size: int) -> list[str]:
     hashing = min(seconds for seconds, _ in rounds)
     cost: measure.Cost = min((cost for _, cost in rounds), key=operator.attrgetter("wall"))
     return [name, measure.seconds(cost.wall), f"{cost.wall / hashing:.1f}",
-            f"{cost.cpu / hashing:.1f}", f"{cost.peak_kib / 1024:.0f}"]
+            f"{cost.peak_kib / 1024:.0f}"]
 
 
 def main() -> None:
@@ -125,9 +125,8 @@ def main() -> None:
     nexa = measure.nexa_of(given.build)
     machine = measure.machine_line(measure.machine(nexa))
     rows = [row_for(name, nexa, 1 << (25 if given.quick else 30)) for name in FORMATS]
-    table = measure.table(["format", "time", "to hashing", "processor time to hashing",
-                           "peak MiB"], rows)
-    measure.publish("content", f"Machine: {machine}.\n\n{table}", given.quick)
+    table = measure.table(["format", "time", "ratio to hashing", "peak MiB"], rows)
+    measure.publish("content", f"{table}\n\n{machine}", given.quick)
 
 
 if __name__ == "__main__":

@@ -26,7 +26,8 @@ SWEEPS = 8
 LONG_RUN_SECONDS = 4  # a run that takes longer is not repeated
 
 # Growth per job, from the code: r running jobs, q waiting jobs, c candidate classes, b steps of
-# the plan. docs/benchmarks/performance.md explains them.
+# the plan. docs/benchmarks/performance.md summarizes them. A line is a run of equal jobs that move
+# together, and a shape is a pair of node count and time limit.
 ORDERS = {
     "fcfs+none": ("1 + log r", "1", "c"),
     "fcfs+easy": ("1 + log r", "r + q/64", "c + r"),
@@ -160,15 +161,17 @@ def cell(policy, points, column):
     return f"{ORDERS[policy][column]}; {slope_text}, {1e6 * points[-1][1]:.1f} µs"
 
 
-def page_section(facts, panels):
+def exponent_table(panels):
+    """Each cell has the complexity per job, the measured exponent, and the last measured time."""
     rows = [[f"`{policy}`", *(cell(policy, series[policy], column)
                               for column, series in enumerate(panels))] for policy in POLICIES]
     header = ["policy", "with jobs", "with queue length", "with node classes"]
-    return "\n\n".join([
-        "![Time per job against jobs, queue length and node classes](../images/growth.svg)",
-        "Each cell gives the theoretical complexity per job, the measured exponent, and the time "
-        "per job at the last measured point.",
-        measure.table(header, rows), f"Machine: {measure.machine_line(facts)}."])
+    return measure.table(header, rows)
+
+
+def page_section(facts):
+    return ("![Time per job against jobs, queue length and node classes](../images/growth.svg)"
+            f"\n\n{measure.machine_line(facts)}")
 
 
 def main():
@@ -191,7 +194,7 @@ def main():
         [(title + ": µs per job", label,
           [[(x, 1e6 * y) for x, y in series[policy]] for policy in POLICIES])
          for (title, label), series in zip(titles, panels)])
-    measure.publish("growth", page_section(facts, panels), growth.quick)
+    measure.publish("growth", page_section(facts), growth.quick, [exponent_table(panels)])
 
 
 if __name__ == "__main__":

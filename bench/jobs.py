@@ -177,28 +177,24 @@ class Jobs:
         return sorted(runs, key=lambda run: run["read_s"])[len(runs) // 2]
 
 
-def result_rows(overhead, rates, trees, files):
-    return [["`nexa run` of an empty job with 2 replicas, minus `bwrap true`",
-             f"{overhead['median_s'] * 1e3:.0f} ms ({overhead['least_s'] * 1e3:.0f} to "
-             f"{overhead['most_s'] * 1e3:.0f})"],
-            ["baseline: a loop of `bwrap true`", f"{rates['bare']:.0f} sandboxes/s"],
-            [f"hashing a tree of {trees['gib']} GiB with {trees['threads']} threads",
-             f"{trees['tree_s']:.2f} s"],
-            ["its throughput relative to SHA-256 in memory", f"{trees['ratio']:.2f}"],
-            [f"parsing and validating {files['jobs']:,} job files", f"{files['read_s']:.2f} s"],
-            ["loading the same files with yaml-cpp alone", f"{files['yaml_cpp_load_s']:.2f} s"]]
+def rate_table(rates):
+    places = {"disk": "on disk", "memory": "in memory"}
+    rows = [[f"{one['replicas']} replica(s), state {places[one['state']]}",
+             f"{one['jobs_per_s']:.0f}", f"{one['jobs_to_bare']:.2f}",
+             f"{one['replicas_to_bare']:.2f}"] for one in rates["nexad"]]
+    return measure.table(["empty jobs through nexad", "jobs/s", "jobs/s relative to baseline",
+                          "replicas/s relative to baseline"], rows)
 
 
 def page_section(facts, overhead, rates, trees, files):
-    places = {"disk": "on disk", "memory": "in memory"}
-    rate_rows = [[f"{one['replicas']} replica(s), state {places[one['state']]}",
-                  f"{one['jobs_per_s']:.0f}", f"{one['jobs_to_bare']:.2f}",
-                  f"{one['replicas_to_bare']:.2f}"] for one in rates["nexad"]]
-    return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}.",
-        measure.table(["measurement", "result"], result_rows(overhead, rates, trees, files)),
-        measure.table(["empty jobs through nexad", "jobs/s", "jobs/s relative to baseline",
-                       "replicas/s relative to baseline"], rate_rows)])
+    rate = {one["replicas"]: one["jobs_per_s"] for one in rates["nexad"] if one["state"] == "disk"}
+    return (f"nexad completes {rate[1]:.0f} empty jobs per second with one replica, and "
+            f"{rate[2]:.0f} with two; a loop of `bwrap true` starts {rates['bare']:.0f} "
+            "sandboxes.\n"
+            f"`nexa run` adds {overhead['median_s'] * 1e3:.0f} ms to a job with two replicas. "
+            f"Hashing {trees['gib']} GiB of cached outputs takes {trees['tree_s']:.2f} s with "
+            f"{trees['threads']} threads, and parsing {files['jobs']:,} job files "
+            f"{files['read_s']:.2f} s.\n\n{measure.machine_line(facts)}")
 
 
 def main():
@@ -211,7 +207,8 @@ def main():
             print(f"jobs {what.__name__} ...", flush=True)
             results[what.__name__] = what()
     measure.keep(arguments.build, "jobs", {"machine": facts, **results})
-    measure.publish("jobs", page_section(facts, **results), arguments.quick)
+    measure.publish("jobs", page_section(facts, **results), arguments.quick,
+                    [rate_table(results["rates"])])
 
 
 if __name__ == "__main__":

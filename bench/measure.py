@@ -173,11 +173,14 @@ def machine(nexa):
 
 
 def machine_line(facts):
-    text = (f"{facts['cpu']}, {facts['cores']} cores, {facts['memory_gib']} GiB, "
-            f"{facts['system']}; {facts['build']}; tree {facts['commit']}")
+    """Names the commit only if it identifies both the program and the benchmark."""
+    built = re.search(r"\(commit ([0-9a-f]+),", facts["build"])
+    is_known = built and not facts["commit"].endswith("-dirty")
+    text = (f"{facts['cpu']}, {facts['cores']} cores, {facts['memory_gib']} GiB; "
+            + (f"commit {built[1]}" if is_known else "uncommitted build"))
     if facts["load_before"] > 0.2:
-        text += f"; the machine was not idle before the run (load {facts['load_before']})"
-    return text
+        text += f"; not idle (load {facts['load_before']})"
+    return f"Machine: {text}."
 
 
 def table(header, rows):
@@ -205,11 +208,12 @@ def keep(build, name, results):
         json.dump(results, out, indent=2, ensure_ascii=False)
 
 
-def publish(name, text, quick):
-    """Prints a section, and puts it into the page unless it was only a try."""
-    print("\n" + text)
+def publish(name, text, quick, details=(), path=PAGE):
+    """Prints a section and its `details`. Unless the run was quick, the section also goes into the
+    page."""
+    print("", *details, text, sep="\n\n")
     if not quick:
-        replace_section(name, text)
+        replace_section(name, text, path)
 
 
 def seconds(value):

@@ -16,6 +16,7 @@ import measure
 
 LIARS = "behaviours: [{kind: saboteur, share: 0.1, rate: 0.1, whitewash_after: 1}]"
 ROUNDS = 2
+SIZES = (300, 10_000, 100_000)
 
 Case = tuple[int, float, str]  # nodes, load and policy
 
@@ -69,15 +70,12 @@ class Mesh:
         return float(one / two)
 
 
-def ratio_rows(mesh: Mesh, jobs: int, target: str, cases: dict[str, Case]) -> list[list[str]]:
-    """The time per replica of each case but the first, to that of the first."""
-    rounds = [[mesh.run(nodes, jobs, load, policy) for nodes, load, policy in cases.values()]
+def replica_times(mesh: Mesh, jobs: int, cases: list[Case]) -> list[str]:
+    """The time per replica of each case, as the best of alternating runs."""
+    rounds = [[mesh.run(nodes, jobs, load, policy) for nodes, load, policy in cases]
               for _ in range(ROUNDS)]
-    base, *others = (min(1e6 * run["cpu_s"] / run["replicas"] for run in runs)
-                     for runs in zip(*rounds, strict=True))
-    return [[f"per replica, {name}", f"{base:.1f} µs", f"{time:.1f} µs",
-             f"**{time / base:.2f}x**", target]
-            for name, time in zip(list(cases)[1:], others, strict=True)]
+    return [f"{min(1e6 * run['cpu_s'] / run['replicas'] for run in runs):.1f} µs"
+            for runs in zip(*rounds, strict=True)]
 
 
 def release_table(mesh: Mesh, release: str, jobs: int) -> str:
@@ -91,9 +89,8 @@ def release_table(mesh: Mesh, release: str, jobs: int) -> str:
         scenario = mesh.scenario(nodes, jobs, 0.3)
         rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(3)]
         base, time = (min(times[side] for times in rounds) for side in (0, 1))
-        rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"**{time / base:.2f}x**",
-                     "1.1x"])
-    return str(measure.table(["nodes", "release", "measured", "result", "target"], rows))
+        rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"{time / base:.2f}x"])
+    return str(measure.table(["nodes", "release", "measured", "ratio"], rows))
 
 
 def main() -> None:
@@ -104,30 +101,28 @@ def main() -> None:
     facts = measure.machine(mesh.nexa)
     jobs = 5_000 if arguments.quick else 100_000
     if arguments.release:
-        table = release_table(mesh, arguments.release, jobs)
-        measure.publish("mesh-release", f"Machine: {measure.machine_line(facts)}.\n\n{table}",
-                        arguments.quick)
+        print(f"{release_table(mesh, arguments.release, jobs)}\n\n{measure.machine_line(facts)}")
         return
-    rows = []
-    for policy in ("easy", "easy+trusted_first", "easy+cheapest_first"):
-        rows += ratio_rows(mesh, jobs, "1.5x", {
-            f"{nodes:,} nodes to 300, `{policy}`": (nodes, 0.3, policy)
-            for nodes in (300, 10_000, 100_000)})
-    for nodes in (300, 3000):
-        rows += ratio_rows(mesh, jobs, "2x", {
-            f"load {load} to 0.3, {nodes:,} nodes": (nodes, load, "easy") for load in (0.3, 0.8)})
+    rows = [[f"`{policy}`", *replica_times(mesh, jobs, [(nodes, 0.3, policy) for nodes in SIZES])]
+            for policy in ("easy", "easy+trusted_first", "easy+cheapest_first")]
+    table = measure.table(["time per replica", *(f"{nodes:,} nodes" for nodes in SIZES)], rows)
+    loads = [replica_times(mesh, jobs, [(nodes, load, "easy") for load in (0.3, 0.8)])
+             for nodes in (300, 3000)]
     baseline = [measure.program(arguments.build, "bench", "reference_easy"),
                 inputs.kth_repeated(10 * jobs, str(mesh.folder)), "100"]
     reference = statistics.median(measure.run(baseline).cpu for _ in range(5))
     large = mesh.run(100_000, 10 * jobs)
-    rows += [[f"{10 * jobs:,} jobs on 100,000 nodes, to the baseline", measure.seconds(reference),
-              measure.seconds(large["cpu_s"]), f"**{large['cpu_s'] / reference:.0f}x**", "40x"],
-             ["its peak memory", "", "", f"**{large['peak_rss_mib'] / 1024:.2f} GiB**", "1 GiB"],
-             [f"peak memory of {100 * jobs:,} jobs on 3,000 nodes, with HDF5 results", "", "",
-              f"**{mesh.streamed_peak_mib(3000, 100 * jobs) / 1024:.2f} GiB**", "2 GiB"],
-             ["8 seeds on two ranks, to one", "", "", f"**{mesh.speedup(jobs):.2f}x**", "1.85x"]]
-    table = measure.table(["", "base", "measured", "result", "target"], rows)
-    measure.publish("mesh", f"Machine: {measure.machine_line(facts)}.\n\n{table}", arguments.quick)
+    text = "\n\n".join([
+        table,
+        f"At a load of 0.8 the queue grows throughout, and a replica takes {loads[0][1]} instead "
+        f"of {loads[0][0]} on 300 nodes, and {loads[1][1]} instead of {loads[1][0]} on 3,000.\n"
+        f"{10 * jobs:,} jobs on 100,000 nodes take {measure.seconds(large['cpu_s'])}, "
+        f"{large['cpu_s'] / reference:.0f} times the baseline, and "
+        f"{large['peak_rss_mib'] / 1024:.2f} GiB. {100 * jobs:,} jobs on 3,000 nodes need "
+        f"{mesh.streamed_peak_mib(3000, 100 * jobs) / 1024:.2f} GiB with HDF5 output.\n"
+        f"Two MPI ranks run 8 seeds {mesh.speedup(jobs):.2f} times as fast as one.",
+        measure.machine_line(facts)])
+    measure.publish("mesh", text, arguments.quick)
 
 
 if __name__ == "__main__":

@@ -14,7 +14,6 @@ from pathlib import Path
 import measure
 
 STUDY = Path(measure.ROOT) / "configs/studies/order-f1f4.yaml"
-PAGE = Path(measure.ROOT) / "docs/tuning/results.md"
 TRACES = Path(os.environ.get("NEXA_TRACES_DIR") or Path(measure.ROOT) / "../shared/traces") / "swf"
 # The log, the processors of its machine, and its jobs.
 LOGS = {"KTH-SP2": ("KTH-SP2-1996-2.1-cln", 100, 27992),
@@ -50,14 +49,11 @@ def whole_logs(nexa, policies):
     return slowdowns, longest_waits
 
 
-def table_of_logs(figures, policies, decimals):
-    """A row for each policy, with the least figure of each log in bold."""
-    texts = {key: f"{value:.{decimals}f}" for key, value in figures.items()}
-    least = {name: min((figures[policy, name], texts[policy, name]) for policy in policies)[1]
-             for name in LOGS}
+def table_of_logs(slowdowns, longest_waits, policies):
+    """A row for each policy, with the longest waits in parentheses."""
     return measure.table(["policy", *LOGS], [
-        [policy, *(f"**{texts[policy, name]}**" if texts[policy, name] == least[name]
-                   else texts[policy, name] for name in LOGS)] for policy in policies])
+        [policy, *(f"{slowdowns[policy, name]:.2f} ({longest_waits[policy, name]:.1f})"
+                   for name in LOGS)] for policy in policies])
 
 
 def difference(values, reference):
@@ -107,19 +103,13 @@ def main():
             for row in found["holdout"]}
     values = ", ".join(f"`{key}: {value}`" for key, value in found["best"][0]["values"].items())
     text = "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}.",
-        f"{found['runs']} runs in {measure.seconds(tuning.wall)}, hold-out included; racing saved "
-        f"{found['runs_saved']} more. Found: {values}.",
-        "Mean bounded slowdown of whole logs, the least in bold:",
-        table_of_logs(slowdowns, policies, 2),
-        "Longest wait in days:",
-        table_of_logs(longest_waits, policies, 1),
-        f"The tuned order on {PARTS} parts of each log, with the interval of 95 %:",
+        table_of_logs(slowdowns, longest_waits, policies),
+        f"The study takes {found['runs']:,} runs and {measure.seconds(tuning.wall)}, and finds "
+        f"{values}.", measure.machine_line(facts)])
+    measure.publish("orders", text, arguments.quick, [
+        f"The tuned order on {PARTS} parts of each log, with 95 % confidence intervals:",
         measure.table(["log", "to the default", "best of the others", "to that"],
                       judge(rows, found["holdout_blocks"]))])
-    print("\n" + text)
-    if not arguments.quick:
-        measure.replace_section("orders", text, PAGE)
 
 
 if __name__ == "__main__":

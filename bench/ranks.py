@@ -4,7 +4,6 @@ usage: ranks.py BUILD [--quick]     with mpirun
 """
 
 import json
-import os
 import resource
 import statistics
 import tempfile
@@ -13,7 +12,6 @@ from pathlib import Path
 
 import measure
 
-PAGE = Path(measure.ROOT) / "docs/tuning/scaling.md"
 # Runs of this many jobs take about a quarter of a second, and those of one job nearly nothing.
 JOBS = 100_000
 REPETITIONS = 3
@@ -63,16 +61,10 @@ def main():
     rates = {ranks: rate(nexa, ranks, JOBS, 400, repetitions) for ranks in (1, 2)}
     _, runs, processor = tune(nexa, EMPTY_RANKS, 1, 20_000)
     each = processor / runs
-    text = "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}.",
-        measure.table(["ranks", "runs per second", "to one rank"], [
-            [str(ranks), f"{value:.1f}", f"{value / rates[1]:.2f}"]
-            for ranks, value in rates.items()]),
-        f"{runs} runs of one job on {EMPTY_RANKS} ranks took {each * 1e3:.2f} ms of processor time "
-        f"each, all ranks together, on {os.cpu_count()} cores."])
-    print("\n" + text)
-    if not arguments.quick:
-        measure.replace_section("ranks", text, PAGE)
+    text = (f"A study makes {rates[1]:.1f} runs per second on one rank, and {rates[2]:.1f} on two. "
+            f"An empty run on {EMPTY_RANKS} ranks costs {each * 1e3:.2f} ms of CPU time in all."
+            f"\n\n{measure.machine_line(facts)}")
+    measure.publish("ranks", text, arguments.quick)
 
 
 if __name__ == "__main__":

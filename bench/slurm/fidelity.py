@@ -18,7 +18,7 @@ from plugins import ENDED, PLACED, SOURCES, times
 
 import measure  # found by the path of plugins
 from cluster import NODES, ClusterError
-from fidelity_figures import Outcome, section
+from fidelity_figures import Outcome, details, section
 from jobs import Client
 from nexapod_cluster import STAKE, STAKE_PER_REPLICA, NexapodCluster
 
@@ -207,10 +207,8 @@ def main():
     measure.keep(arguments.build, "fidelity", {
         "machine": facts, "jobs": jobs,
         "outcomes": {name: [vars(one) for one in column] for name, column in outcomes.items()}})
-    text = section(facts, jobs, outcomes)
-    print("\n" + text)
-    if not arguments.quick:
-        measure.replace_section("fidelity", text, SOURCES / "docs/benchmarks/fidelity.md")
+    measure.publish("fidelity", section(facts, outcomes), arguments.quick, details(jobs, outcomes),
+                    SOURCES / "docs/benchmarks/fidelity.md")
 
 
 if __name__ == "__main__":

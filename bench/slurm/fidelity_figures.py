@@ -8,7 +8,8 @@ from itertools import combinations
 import measure
 from cluster import NODES
 
-
+PAGE_ROWS = ("rank correlation of start times", "mean wait", "longest wait", "jobs accepted",
+             "replicas", "credits paid to nodes")
 TRUSTED = [node[0] for node in NODES if node[1] == "hpc"]
 
 
@@ -106,20 +107,30 @@ def cell(form, values):
     return f"{text} ({form.format(min(values))} to {form.format(max(values))})"
 
 
-def section(facts, jobs, outcomes):
+def table(outcomes, only=None):
     """`outcomes` are lists by the name of their column; the first is that of the real run."""
     real, = next(iter(outcomes.values()))
     rows = [[what, *(cell(form, [figure(one, real) for one in column])
-                     for column in outcomes.values())] for what, form, figure in figures()]
+                     for column in outcomes.values())]
+            for what, form, figure in figures() if only is None or what in only]
+    return measure.table(["", *outcomes], rows)
+
+
+def section(facts, outcomes):
+    columns = {name: column for name, column in outcomes.items() if name != "simulated"}
+    return f"{table(columns, PAGE_ROWS)}\n\n{measure.machine_line(facts)}"
+
+
+def details(jobs, outcomes):
+    real, = next(iter(outcomes.values()))
     runs = [job["run"] for job in jobs]
     work = sum(job["run"] * job["cores"] for job in jobs)
     replayed = "; ".join(one.replayed for column in outcomes.values() for one in column
                          if one.replayed)
-    return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}.",
+    return [
         f"{len(jobs)} jobs, submitted within {real.submits[-1]:.0f} s; run times have a median of "
         f"{statistics.median(runs):.2f} s and a mean of {statistics.mean(runs):.2f} s, and "
         f"total {work:.0f} core-seconds without replication. On Slurm a replica held its cores "
         f"for {real.overhead:.2f} s longer than the job ran.",
-        measure.table(["", *outcomes], rows),
-        f"`nexa replay` of the event log of `sched/nexapod` reports: {replayed}."])
+        table(outcomes),
+        f"`nexa replay` of the event log of `sched/nexapod` reports: {replayed}."]

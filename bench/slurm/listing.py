@@ -122,10 +122,9 @@ def main() -> None:
         for _ in range(1 if arguments.quick else 3):
             for target in targets:
                 target.load(3 if arguments.quick else 8)
-        ours, theirs = figures = [target.figures() for target in targets]
+        figures = [target.figures() for target in targets]
     rows = [[target.name, f"{rate:.1f}", measure.seconds(p99), f"{size // 1000:,} kB"]
             for target, (rate, p99, size) in zip(targets, figures)]
-    rows.append(["nexad / slurmrestd", *(f"{a / b:.3g}" for a, b in zip(ours, theirs))])
     measure.publish("listing", measure.table(["", "lists per second", "p99", "response"], rows)
                     + "\n\n" + measure.machine_line(facts), arguments.quick)
 

@@ -97,13 +97,13 @@ class Bench:
         replica, _ = self.run(self.directory(), script, VERIFY)
         return [[f"a replica of a {seconds} s job that writes {mib} MiB, beyond hashing",
                  f"{plain:.2f} s + {hashing:.2f} s", f"{replica:.2f} s",
-                 f"**{100 * (replica - plain - hashing) / plain:+.1f} %**", "2 %"]]
+                 f"**{100 * (replica - plain - hashing) / plain:+.1f} %**"]]
 
     def many_files(self, files: int) -> list[list[str]]:
         empty = self.run(self.directory(), "echo 1 > out", VERIFY)
         full = self.run(self.directory(files), "echo 1 > out", VERIFY)
         return [[f"{files:,} files of 1 KiB in the working directory: {what}", f"{before:.2f} s",
-                 f"{after:.2f} s", f"**{after - before:+.2f} s**", "2 s"]
+                 f"{after:.2f} s", f"**{after - before:+.2f} s**"]
                 for what, before, after in zip(("a replica", "the submitting job"), empty, full)]
 
     def monitored_calls(self, calls: int) -> list[list[str]]:
@@ -120,7 +120,7 @@ class Bench:
             plain, verified = seconds
             rows.append([f"{calls:,} {what} in an array task", f"{plain:.2f} s",
                          f"{verified:.2f} s",
-                         f"**{1e6 * (verified - plain) / calls:+.0f} µs each**", ""])
+                         f"**{1e6 * (verified - plain) / calls:+.0f} µs each**"])
         return rows
 
     def polling(self, jobs: int, seconds: int) -> list[list[str]]:
@@ -145,7 +145,7 @@ class Bench:
         wall = time.monotonic() - begin
         busy = int(spent[1]) / 1e6
         return [[f"slurmctld's time left by the gateway's polling, {jobs:,} queued jobs",
-                 f"{wall:.0f} s", f"{wall - busy:.1f} s", f"**{1 - busy / wall:.3f}**", "0.97"]]
+                 f"{wall:.0f} s", f"{wall - busy:.1f} s", f"**{1 - busy / wall:.3f}**"]]
 
 
 def main() -> None:
@@ -163,9 +163,8 @@ def main() -> None:
                         + bench.monitored_calls(100_000) + bench.polling(50_000, 60))
         finally:
             bench.lab.down()
-    table = measure.table(["", "without", "with", "result", "target"], rows)
-    measure.publish("slurm-native", f"Machine: {measure.machine_line(facts)}.\n\n{table}",
-                    arguments.quick)
+    table = measure.table(["", "without", "with", "result"], rows)
+    measure.publish("slurm-native", f"{table}\n\n{measure.machine_line(facts)}", arguments.quick)
 
 
 if __name__ == "__main__":

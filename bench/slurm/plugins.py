@@ -290,20 +290,31 @@ def share_row(what, jobs, run):
 
 def section(facts, plugins, results):
     small, placed = results["small"], results["placed"]
-    rows = [ratio_row(f"{plugins.small:,} small jobs, 6 nodes: {text}", unit, small["stock"],
-                      small["plugins"])
-            for text, unit in (("submitted per second, while others run", "submitted/s"),
-                               ("completed per second", "ended/s"),
-                               ("completed per CPU second of `slurmctld`", "per CPU second"))]
-    for kind, what in (("plugins", "ordinary jobs"), ("replicas", "replicas")):
-        for text, unit in (("submitted per CPU second of `slurmctld`", "submitted per CPU second"),
-                           ("placed per CPU second of `slurmctld`", "per CPU second")):
-            name = f"{plugins.waiting:,} {what}, {plugins.nodes:,} emulated nodes: {text}"
-            rows.append(ratio_row(name, unit, placed["stock"], placed[kind]))
+    rows = [ratio_row(f"small jobs {text}", unit, small["stock"], small["plugins"])
+            for text, unit in (("submitted per second", "submitted/s"),
+                               ("completed per second", "ended/s"))]
+    rows += [ratio_row(f"{what} placed per CPU second", "per CPU second", placed["stock"],
+                       placed[kind])
+             for kind, what in (("plugins", "ordinary jobs"), ("replicas", "replicas"))]
+    share = share_row(*results["shares"][-1])[-1].strip("*")
+    _, _, median, slow, most = call_rows(plugins, results["calls"])[-1]
+    added = command_row("sbatch", results["commands"]["sbatch"])[3].strip("*")
     return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}. "
-        f"{len(small['stock'])} rounds of small jobs, {len(placed['stock'])} of placements.",
         measure.table(["throughput", "stock", "with plugins", "ratio", "range"], rows),
+        f"The plugins take {share} of slurmctld's CPU time for a replica, and hold its job lock "
+        f"for {median} (p99 {slow.strip('*')}, at most {most}). "
+        f"The time of `sbatch` changes by {added}.",
+        measure.machine_line(facts)])
+
+
+def detail_tables(plugins, results):
+    small, placed = results["small"], results["placed"]
+    rows = [ratio_row("small jobs completed", "per CPU second", small["stock"], small["plugins"])]
+    rows += [ratio_row(f"{what} submitted", "submitted per CPU second", placed["stock"],
+                       placed[kind])
+             for kind, what in (("plugins", "ordinary jobs"), ("replicas", "replicas"))]
+    return [
+        measure.table(["per CPU second", "stock", "with plugins", "ratio", "range"], rows),
         measure.table(["CPU time of `slurmctld` per job", "total", "in plugins", "share"],
                       [share_row(*run) for run in results["shares"]]),
         measure.table(["command latency", "stock", "with the SPANK plugin", "added",
@@ -311,7 +322,7 @@ def section(facts, plugins, results):
                       [command_row(*item) for item in results["commands"].items()]),
         measure.table([f"plugin time under the job lock, {plugins.waiting:,} replicas, "
                        f"{plugins.most_nodes:,} emulated nodes", "calls per job", "median", "p99",
-                       "maximum"], call_rows(plugins, results["calls"]))])
+                       "maximum"], call_rows(plugins, results["calls"]))]
 
 
 def main():
@@ -332,7 +343,8 @@ def main():
         results["calls"] = plugins.time_calls()
     facts["load_after"] = round(os.getloadavg()[0], 2)
     measure.keep(arguments.build, "slurm", {"machine": facts, **results})
-    measure.publish("slurm", section(facts, plugins, results), arguments.quick)
+    measure.publish("slurm", section(facts, plugins, results), arguments.quick,
+                    detail_tables(plugins, results))
 
 
 if __name__ == "__main__":

@@ -206,10 +206,16 @@ def main():
         rows.append([f"results {verb} per second, in a burst of {count:,}",
                      f"**{statistics.median(values):,.0f}**",
                      f"{min(values):,.0f} to {max(values):,.0f}"])
-    measure.publish("replicas", "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}. Times: {rounds} rounds, with the interquartile "
-        f"range. Rates: {runs} runs, with the full range.",
-        measure.table(["measurement", "median", "range"], rows)]), arguments.quick)
+    median = {row[0]: row[1].strip("*") for row in rows}
+    received, decided = (statistics.median(run[key] for run in rates)
+                         for key in ("taken", "decided"))
+    text = (f"A sandboxed replica adds {median['added by a replica in total']} to a Slurm job that "
+            f"writes 1 MiB, and the sandbox alone {median['added by a sandbox']}.\n"
+            f"In a burst of {count:,} results, nexad receives {received:,.0f} per second and "
+            f"decides {decided:,.0f}.\n\n{measure.machine_line(facts)}")
+    measure.publish("replicas", text, arguments.quick, [
+        f"Times: {rounds} rounds, with the interquartile range. Rates: {runs} runs, with the full "
+        "range.", measure.table(["measurement", "median", "range"], rows)])
 
 
 if __name__ == "__main__":

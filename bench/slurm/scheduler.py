@@ -19,14 +19,11 @@ RATES = (("placed per second", "placed/s"),
 
 
 def section(facts, plugins, placed):
-    what = f"{plugins.waiting:,} jobs, {plugins.nodes:,} emulated nodes"
-    rows = [ratio_row(f"{what}: {text}", unit, placed["sched/backfill"], placed["sched/nexapod"])
+    rows = [ratio_row(text, unit, placed["sched/backfill"], placed["sched/nexapod"])
             for text, unit in RATES]
-    return "\n\n".join([
-        f"Machine: {measure.machine_line(facts)}. Load after the run: {facts['load_after']}. "
-        f"{plugins.rounds} rounds.",
-        measure.table(["throughput", "`sched/backfill`", "`sched/nexapod`", "ratio", "range"],
-                      rows)])
+    header = [f"{plugins.waiting:,} jobs, {plugins.nodes:,} emulated nodes", "`sched/backfill`",
+              "`sched/nexapod`", "ratio", "range"]
+    return f"{measure.table(header, rows)}\n\n{measure.machine_line(facts)}"
 
 
 def main():

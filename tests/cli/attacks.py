@@ -1,5 +1,5 @@
 """The experiments of configs/attacks: each attack works with the defence off and fails with it on,
-and the mixes keep the targets that docs/benchmarks/attacks.md names."""
+and the mixes stay within bounds on wrong results and replicas."""
 
 import unittest
 
