@@ -5,7 +5,6 @@ import gzip
 import hashlib
 import json
 import os
-import re
 import shutil
 import stat
 import subprocess
@@ -13,6 +12,7 @@ import tarfile
 import unittest
 
 import common
+import docs_lab
 from common import SOURCES, CommandTest
 
 COORDINATOR = "nexapod.example/coordinator"
@@ -378,32 +378,19 @@ class Archives(AttestTest):
         subprocess.run(command, check=True, cwd=self.folder, capture_output=True)
 
 
-class Document(CommandTest):
+class Document(docs_lab.PageTest):
     """Runs what docs/user/verifying-results.md shows, in the folder that it names."""
 
     def setUp(self):
         super().setUp()
         shutil.copytree(SOURCES / "tests/data/attest", self.folder, dirs_exist_ok=True)
-        text = (SOURCES / "docs/user/verifying-results.md").read_text(encoding="utf-8")
-        self.blocks = re.findall(r"^```(sh|text)\n(.*?)^```$", text, re.M | re.S)
 
     def test_its_commands_work_and_print_what_it_shows(self):
         programs = [name for name in ("minisign", "openssl", "sha256sum", "tar")
                     if shutil.which(name) is None]
         if programs:
             self.skipTest(f"not installed: {', '.join(programs)}")
-        printed = ""
-        self.assertGreaterEqual([kind for kind, _ in self.blocks].count("sh"), 7)
-        for kind, text in self.blocks:
-            if kind == "text" and "NOT VERIFIED" not in text:
-                self.assertEqual(printed, text)
-            if kind == "sh":
-                environment = {**common.ENVIRONMENT, "PATH": os.path.dirname(common.NEXA) + ":" +
-                               os.environ["PATH"]}
-                done = subprocess.run(["sh", "-e", "-c", text], cwd=self.folder, env=environment,
-                                      capture_output=True, text=True, timeout=300, check=False)
-                self.assertEqual(done.returncode, 0, text + done.stdout + done.stderr)
-                printed = done.stdout
+        self.run_page("docs/user/verifying-results.md", 7)
 
 
 if __name__ == "__main__":
