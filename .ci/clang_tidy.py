@@ -19,7 +19,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 BUILD = ROOT / "build/tidy"
-OUTSIDE_PRODUCT = ("tests/", "bench/", "tests/fuzz/")
+OUTSIDE_PRODUCT = ("tests/", "bench/")
 # These define functions of the same name in several files, such as main, or Slurm's macros.
 CHECKED_ALONE = ("bench/", "tests/fuzz/", "tuner/mpi/", "plugins/slurm/plugins/",
                  "plugins/slurm/scheduling/controller_")

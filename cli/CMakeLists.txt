@@ -5,6 +5,7 @@ nexa_module(cli DEPENDS core tier ledger validator scheduler coordinator simulat
 
 add_executable(nexa main.cpp)
 target_link_libraries(nexa PRIVATE nexa_cli nexa_compiler)
+target_compile_options(nexa PRIVATE ${NEXA_HOST_CODE_OPTIONS})
 if(TARGET nexa_mpi)
   add_dependencies(nexa nexa_mpi)
 endif()

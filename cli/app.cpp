@@ -125,6 +125,7 @@ int print_help(const CLI::App& root, int argc, char** argv, GlobalOptions& optio
 }  // namespace
 
 int run_app(int argc, char** argv) {
+  if (const auto status = run_agent_helper(argc, argv)) return *status;
   CommandContext context;
   CLI::App root(
       "nexapod: run batch jobs on independent nodes, verify their results, and simulate policies",

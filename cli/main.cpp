@@ -2,7 +2,6 @@
 #include <exception>
 #include <new>
 
-#include "cli/agent/agent_commands.hpp"
 #include "cli/app.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/internal_error.hpp"
@@ -10,7 +9,6 @@
 int main(int argc, char** argv) {
   nexa::cli::install_assert_handler();
   try {
-    if (const auto status = nexa::cli::run_agent_helper(argc, argv)) return *status;
     return nexa::cli::run_app(argc, argv);
   } catch (const std::bad_alloc&) {
     std::fputs(

@@ -49,9 +49,32 @@ if(NEXA_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(nexa_compiler INTERFACE -Wno-subobject-linkage)
 endif()
 
+# Most code outside the pure modules waits for I/O, and optimizing it further only takes time.
+set(NEXA_HOST_CODE_OPTIONS $<$<CONFIG:Release>:-O1>)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  # The passes of -O1 that take longest on large functions with many destructors.
+  foreach(pass inline-functions-called-once ipa-modref thread-jumps tree-dominator-opts tree-pta
+      tree-sra)
+    list(APPEND NEXA_HOST_CODE_OPTIONS $<$<CONFIG:Release>:-fno-${pass}>)
+  endforeach()
+  # Garbage collection takes a tenth of the compiler's time, and frees little.
+  target_compile_options(nexa_compiler INTERFACE --param=ggc-min-heapsize=1500000)
+endif()
+if(NOT NEXA_DEVELOPER_MODE)
+  # Developers' builds have checked the format strings.
+  target_compile_definitions(nexa_compiler INTERFACE FMT_CONSTEVAL=)
+endif()
+
+# A compiler takes up to 2.5 GB for a module, so a machine with many cores may run fewer at once.
+cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
+math(EXPR compilers "(${memory_mib} + 500) / 2500")
+if(compilers LESS 1)
+  set(compilers 1)
+endif()
+set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
+
 if(NEXA_DEVELOPER_MODE)
-  # Optimising the modules that do I/O takes longer than it saves the tests.
-  set(NEXA_HOST_CODE_OPTIONS $<$<CONFIG:Release>:-O1>)
   find_program(NEXA_LLD ld.lld)
   if(NEXA_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     target_link_options(nexa_compiler INTERFACE -fuse-ld=lld)
@@ -95,6 +118,11 @@ if(NEXA_FUZZERS)
   if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     message(FATAL_ERROR "the fuzzers need clang, found ${CMAKE_CXX_COMPILER_ID}: use --preset dev")
   endif()
+endif()
+
+set(NEXA_FAST_CODE_OPTIONS ${NEXA_HOST_CODE_OPTIONS})
+if(NOT NEXA_DEVELOPER_MODE)
+  set(NEXA_FAST_CODE_OPTIONS $<$<CONFIG:Release>:-O2>)
 endif()
 
 if(NEXA_LINK_TIME_OPTIMIZATION)

@@ -1,38 +1,82 @@
-# nexa_module(NAME [DEPENDS module...] [LIBRARIES target...] [EXCEPT path...])
+# nexa_module(NAME [DEPENDS module...] [LIBRARIES target...] [EXCEPT path...]
+#             [UNITS unit...] [FAST unit...] [ALONE source...])
 #
-# A folder becomes the static library nexa_NAME: every .cpp below it is built (but for those named
-# after EXCEPT), every .hpp is checked to compile on its own, and only the modules in DEPENDS may
-# be linked (the include directions themselves are checked by tests/tidy/layers.py).
+# A directory becomes the static library nexa_NAME. Every .cpp below it is built, except those
+# after EXCEPT, and every .hpp is checked to compile on its own. tests/tidy/layers.py checks the
+# direction of includes.
+#
+# Unless NEXA_UNITY_BUILD is off, the sources are compiled as one translation unit, because most of
+# the time for a single source goes to its headers and their templates. Each of UNITS and FAST is a
+# further one, given as subdirectories joined by `+`. ALONE lists sources that join no unit.
+#
+# The pure modules get the build type's optimization. The others get NEXA_HOST_CODE_OPTIONS, or
+# NEXA_FAST_CODE_OPTIONS for the units in FAST, which process bulk data. `.` is the remaining unit.
 function(nexa_module name)
-  cmake_parse_arguments(arg "" "" "DEPENDS;LIBRARIES;EXCEPT" ${ARGN})
-  set(folder "${CMAKE_CURRENT_SOURCE_DIR}")
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${folder}/*.cpp")
-  file(GLOB_RECURSE headers CONFIGURE_DEPENDS "${folder}/*.hpp")
-  foreach(file IN LISTS arg_EXCEPT)
-    list(FILTER sources EXCLUDE REGEX "/${name}/${file}")
-    list(FILTER headers EXCLUDE REGEX "/${name}/${file}")
+  cmake_parse_arguments(arg "" "" "DEPENDS;LIBRARIES;EXCEPT;UNITS;FAST;ALONE" ${ARGN})
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "*.cpp")
+  file(GLOB_RECURSE headers CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "*.hpp")
+  foreach(path IN LISTS arg_EXCEPT arg_ALONE)
+    list(FILTER sources EXCLUDE REGEX "^${path}")
+    list(FILTER headers EXCLUDE REGEX "^${path}")
   endforeach()
 
-  add_library(nexa_${name} STATIC ${sources})
-  target_sources(nexa_${name} PUBLIC
+  set(target nexa_${name})
+  add_library(${target} STATIC ${arg_ALONE})
+  target_sources(${target} PUBLIC
     FILE_SET HEADERS BASE_DIRS "${PROJECT_SOURCE_DIR}" FILES ${headers})
-  nexa_unity(nexa_${name})
+  set(options "")
   if(NOT name MATCHES "^(core|tier|ledger|validator|scheduler|coordinator|simulator|tuner)$")
-    target_compile_options(nexa_${name} PRIVATE ${NEXA_HOST_CODE_OPTIONS})
+    set(options ${NEXA_HOST_CODE_OPTIONS})
   elseif(name MATCHES "^(core|validator|scheduler|simulator)$")
-    target_compile_options(nexa_${name} PRIVATE ${NEXA_TESTED_CODE_OPTIONS})
+    set(options ${NEXA_TESTED_CODE_OPTIONS})
+  endif()
+  if(arg_ALONE)
+    set_source_files_properties(${arg_ALONE} PROPERTIES COMPILE_OPTIONS "${options}")
   endif()
   list(TRANSFORM arg_DEPENDS PREPEND nexa_)
-  target_link_libraries(nexa_${name} PUBLIC ${arg_DEPENDS} PRIVATE nexa_compiler ${arg_LIBRARIES})
+  target_link_libraries(${target} PUBLIC ${arg_DEPENDS} PRIVATE nexa_compiler ${arg_LIBRARIES})
+
+  set(units ${arg_UNITS} ${arg_FAST})
+  list(REMOVE_ITEM units .)
+  foreach(unit ${units} .)
+    set(members ${sources})
+    if(NOT unit STREQUAL ".")
+      string(REPLACE "+" "|" directories "${unit}")
+      list(FILTER members INCLUDE REGEX "^(${directories})/")
+      list(REMOVE_ITEM sources ${members})
+    endif()
+    if(NEXA_UNITY_BUILD)
+      nexa_join_sources(members "${name}_${unit}")
+    endif()
+    target_sources(${target} PRIVATE ${members})
+    if(unit IN_LIST arg_FAST)
+      set_source_files_properties(${members} PROPERTIES COMPILE_OPTIONS "${NEXA_FAST_CODE_OPTIONS}")
+    else()
+      set_source_files_properties(${members} PROPERTIES COMPILE_OPTIONS "${options}")
+    endif()
+  endforeach()
+endfunction()
+
+# nexa_join_sources(VARIABLE NAME)
+#
+# Replaces a list of sources by one generated source that includes them.
+function(nexa_join_sources variable name)
+  file(RELATIVE_PATH directory "${PROJECT_SOURCE_DIR}" "${CMAKE_CURRENT_SOURCE_DIR}")
+  list(TRANSFORM ${variable} REPLACE "^.+$" "#include \"${directory}/\\0\"\n" OUTPUT_VARIABLE lines)
+  list(JOIN lines "" lines)
+  string(REGEX REPLACE "_\\.$" "" name "${name}")
+  string(MAKE_C_IDENTIFIER "${name}" name)
+  set(joined "${CMAKE_CURRENT_BINARY_DIR}/unit_${name}.cpp")
+  file(CONFIGURE OUTPUT "${joined}" CONTENT "${lines}" @ONLY)
+  set(${variable} "${joined}" PARENT_SCOPE)
 endfunction()
 
 # nexa_unity(TARGET...)
 #
-# Compiles the sources of each target several at a time, unless NEXA_UNITY_BUILD is off. Two thirds
-# of what a source takes alone are its headers and their templates.
+# For targets that are no modules: compiles their sources several at a time.
 function(nexa_unity)
   set_target_properties(${ARGN} PROPERTIES
-    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 24)
+    UNITY_BUILD ${NEXA_UNITY_BUILD} UNITY_BUILD_BATCH_SIZE 40)
 endfunction()
 
 # nexa_for_plugins(TARGET...)

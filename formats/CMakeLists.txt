@@ -1,10 +1,10 @@
 nexa_module(formats DEPENDS core tier ledger validator scheduler coordinator base
+  FAST records+traces+results ALONE hardware/node_benchmark.cpp
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt ZLIB::ZLIB nexa::hdf5 nexa::hwloc
             Threads::Threads Eigen3::Eigen)
 
 # A measurement must not depend on the build type.
-set_source_files_properties(hardware/node_benchmark.cpp PROPERTIES
-  COMPILE_OPTIONS "-O3;-DNDEBUG" SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(hardware/node_benchmark.cpp PROPERTIES COMPILE_OPTIONS "-O3;-DNDEBUG")
 
 include(embed)
 nexa_embed(nexa_formats web/dist/report.html report_template)

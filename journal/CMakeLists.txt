@@ -1,1 +1,1 @@
-nexa_module(journal DEPENDS core ledger base LIBRARIES Threads::Threads)
+nexa_module(journal FAST . DEPENDS core ledger base LIBRARIES Threads::Threads)

@@ -104,7 +104,7 @@ NEXA_STORED_BY_HAND(ledger::JobPlan) {
 
 NEXA_STORED_BY_HAND(ledger::JobRecord) {
   Stored<ledger::JobPlan>::fields(serializer, stored);
-  Stored<ledger::JobProgress>::fields(serializer, stored);
+  Members<ledger::JobProgress>::store(serializer, stored);
 }
 
 NEXA_STORED_BY_HAND(ledger::JobStore) {

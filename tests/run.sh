@@ -2,7 +2,7 @@
 # Builds and runs each test once, except the long ones. This is `make test`.
 #
 #   g++, optimised       the pure modules, experiment, cli, the commands, the pages, Slurm clusters
-#   clang, ASan, UBSan   io, protocol, worker, daemon, the plugins, the fuzz targets
+#   clang, ASan, UBSan   the other modules, the plugins, the fuzz targets
 #
 # Both check the golden hashes. Results are left in build/results as JUnit XML.
 set -euo pipefail

@@ -4,22 +4,34 @@
 
 namespace nexa::base {
 
-TableCore::TableCore(std::string expected) {
+TableCore::TableCore(std::string expected, std::shared_ptr<const void> defaults)
+    : defaults_(std::move(defaults)) {
   shape_.kind = ShapeKind::mapping;
   shape_.expected = std::move(expected);
 }
 
-void TableCore::add(FieldShape field, Decoder decoder, Writer writer) {
-  shape_.fields.push_back(std::move(field));
-  decoders_.push_back(std::move(decoder));
-  writers_.push_back(std::move(writer));
+void TableCore::add(std::string&& key, std::string&& doc, bool required, const void* member,
+                    AnyCodec codec) {
+  const bool has_default = !required && codec.print != nullptr;
+  std::string fallback = has_default ? codec.print(codec.codec.get(), member) : std::string();
+  shape_.fields.push_back(
+      {std::move(key), std::move(doc), std::move(fallback), required, *codec.shape});
+  const std::ptrdiff_t offset =
+      static_cast<const char*>(member) - static_cast<const char*>(defaults());
+  members_.push_back({offset, has_default, std::move(codec)});
 }
 
 std::string TableCore::write_from(const void* owner) const {
   std::string text;
-  for (std::size_t i = 0; i < writers_.size(); ++i) {
-    const std::optional<std::string> value = writers_[i](owner);
-    if (value) text += (text.empty() ? "" : ", ") + shape_.fields[i].key + ": " + *value;
+  for (std::size_t i = 0; i < members_.size(); ++i) {
+    const Member& member = members_[i];
+    const auto write = [&member](const void* from) {
+      return member.codec.write(member.codec.codec.get(),
+                                static_cast<const char*>(from) + member.offset);
+    };
+    const std::optional<std::string> value = write(owner);
+    if (!value || (member.has_default && value == write(defaults()))) continue;
+    text += (text.empty() ? "" : ", ") + shape_.fields[i].key + ": " + *value;
   }
   return "{" + text + "}";
 }
@@ -52,7 +64,9 @@ void TableCore::decode_into(const Cursor& at, void* owner) const {
     }
     const auto index = static_cast<std::size_t>(found - fields.begin());
     seen[index] = true;
-    decoders_[index](at.entry(entry), owner);
+    const Member& member = members_[index];
+    member.codec.decode(member.codec.codec.get(), at.entry(entry),
+                        static_cast<char*>(owner) + member.offset);
   }
   for (std::size_t i = 0; i < fields.size(); ++i) {
     if (!fields[i].required || seen[i]) continue;

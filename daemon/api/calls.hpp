@@ -113,8 +113,7 @@ void add_page(nlohmann::ordered_json& result, const char* name, const Page& page
 /// The node that `node` names; null after an answer.
 const NodeRecord* node_of(const Call& call);
 /// `state_word`, or what Slurm says of a node that is out of its service.
-std::string_view service_state(const EventSink& events, const Backends& backends,
-                               const NodeRecord& node);
+std::string_view service_state(const Backends& backends, const NodeRecord& node);
 /// A row of `node.list` as the caller may see it.
 nlohmann::ordered_json assessed_row(const Call& call, const NodeRecord& node);
 /// Tells a transport that `awaits_body` to write at most `bytes` into a file, and fewer if the disk

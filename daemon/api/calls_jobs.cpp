@@ -352,7 +352,7 @@ void call_job_wait(Call&& call) {
 namespace {
 
 /// Where a replica waits that the cluster's own scheduler is to start, as a line.
-std::string queue_text(const EventSink& events, const Backends& backends, const JobRecord& job,
+std::string queue_text(const Backends& backends, const JobRecord& job,
                        const QueuedReplica& replica) {
   std::string text = "replica " + std::to_string(replica.replica.value) + ' ' +
                      backends.pending_reason({job.id, replica.replica, replica.attempt});
@@ -397,7 +397,7 @@ void call_job_explain(Call&& call) {
     if (!reason.empty()) text += ": " + reason;
     text += '\n';
     for (const QueuedReplica& replica : job->queued)
-      text += queue_text(call.events, call.backends, *job, replica);
+      text += queue_text(call.backends, *job, replica);
     if (!job->queued.empty()) text += slurm_request_text(*job) + '\n';
     answer.result["text"] = text;
   }

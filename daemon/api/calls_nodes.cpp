@@ -23,7 +23,7 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
   if (const SlurmNode* const known = call.backends.slurm_node(node.node.name)) {
     json["slurm_state"] = known->state;
     if (!known->reason.empty()) json["slurm_reason"] = known->reason;
-    json["state"] = service_state(call.events, call.backends, node);
+    json["state"] = service_state(call.backends, node);
   }
   if (node.agent && node.node.owner == call.caller.user) {
     json["earnings"] = earnings_json(call.events.cluster(), node);
@@ -95,8 +95,7 @@ Json screening_row(const Call& call, const NodeRecord& node, bool is_retest) {
 
 }  // namespace
 
-std::string_view service_state(const EventSink& events, const Backends& backends,
-                               const NodeRecord& node) {
+std::string_view service_state(const Backends& backends, const NodeRecord& node) {
   const std::string_view state = state_word(node);
   const SlurmNode* const known = state == "up" ? backends.slurm_node(node.node.name) : nullptr;
   return known != nullptr && known->is_out_of_service() ? known->state : state;

@@ -54,8 +54,7 @@ NodeTotals totals_of_nodes(const EventSink& events, const Backends& backends) {
     all.unvested += cluster.paymaster().money().pending_rewards(node.id);
     all.staked += stake_of(cluster, node);
     if (node.removed) continue;
-    ++all.states.at(
-        cluster.tiers().rank_of(node.spec.tier).value)[service_state(events, backends, node)];
+    ++all.states.at(cluster.tiers().rank_of(node.spec.tier).value)[service_state(backends, node)];
     ++all.present;
     all.flagged += assessment_of(cluster, node, {}).status == "ok" ? 0 : 1;
     all.tested += node.screening.passed > 0 ? 1 : 0;
@@ -139,7 +138,7 @@ void call_network(Call&& call) {
                                {"owner", node.node.owner},
                                {"site", node.node.site},
                                {"tier", node.node.tier},
-                               {"state", service_state(call.events, call.backends, node)}});
+                               {"state", service_state(call.backends, node)}});
   }
   for (const auto& [pair, counts] : pairs) {
     result["links"].push_back({{"a", pair.first.value},

@@ -45,7 +45,7 @@ Load load_of(const EventSink& events, const Backends& backends) {
     return load.tiers.at(cluster.tiers().rank_of(node.spec.tier).value);
   };
   for (const NodeRecord& node : cluster.nodes()) {
-    if (node.running > 0 || service_state(events, backends, node) == "up")
+    if (node.running > 0 || service_state(backends, node) == "up")
       tier_of(node).cores += node.spec.capacity.cores;
   }
   for (const auto& [id, job] : cluster.jobs()) {

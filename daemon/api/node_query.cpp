@@ -28,7 +28,7 @@ bool matches_query(const EventSink& events, const Backends& backends, const Node
   return (query.tier.empty() || node.node.tier == query.tier) &&
          (query.owner.empty() || node.node.owner == query.owner) &&
          (has_text(node.node.name) || has_text(node.node.owner) || has_text(node.node.site)) &&
-         (!query.available || service_state(events, backends, node) == "up") &&
+         (!query.available || service_state(backends, node) == "up") &&
          (!query.flagged ||
           (!node.removed && assessment_of(events.cluster(), node, {}).status != "ok"));
 }

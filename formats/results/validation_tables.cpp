@@ -109,7 +109,7 @@ RowTable<coordinator::ReplicaRecord> replicas_table(const Handle& file,
   table.number<std::uint32_t>({"job_id", "", "job ID, as in /jobs"},
                               [](const Row& row) { return row.job.value; });
   table.number<std::uint32_t>({"replica", "", "replica number within the job, from 1"},
-                              [](const Row& row) { return row.row.value; });
+                              [](const Row& row) { return row.replica.value; });
   table.number<std::uint32_t>({"node", "", "identity that it is attributed to, as in /identities"},
                               [](const Row& row) { return row.node.value; });
   table.number<std::uint32_t>({"machine", "", "first identity of the same machine"},
