@@ -405,12 +405,13 @@ class Run(ClientTest):
                    "job.explain": lambda _: {"job": 17, "state": "failed", "text": "it failed"},
                    "job.wait": lambda _: [
                        {"jobs": [{"job": 17, "state": "failed", "outcome": "failed"}]}]})
-        why = "job 17: failed, too_many_errors\n  replica 1 on n01: exit_status: status 3\n"
+        why = ("job 17: failed, too many replicas failed\n"
+               "  replica 1 on n01: exit_status: status 3\n")
         self.assertEqual(self.succeeds("explain", 17), why)
         self.assertEqual(self.document("explain", 17)["text"], why)
         done = self.nexa("run", "job.yaml")
         self.assertEqual(done.returncode, 1, done.stderr)
-        self.assertIn("job 17: failed, too_many_errors\n", done.stdout)
+        self.assertIn("job 17: failed, too many replicas failed\n", done.stdout)
         self.assertIn("exit_status: status 3", done.stdout)
         self.assertEqual(self.files(), ["job.yaml"])
 

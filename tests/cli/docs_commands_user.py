@@ -36,7 +36,7 @@ class UserPages(docs_lab.PageTest):
         document = "docs/user/reproducible-jobs.md"
         [job] = docs_lab.blocks(document, "yaml")
         printed = self.run_page(document, 3, [("fit.yaml", job)])
-        self.assertIn("job 1: failed, nondeterministic", printed[0])
+        self.assertIn("job 1: failed, its results differ from run to run", printed[0])
         hint = docs_lab.blocks(document, "text")[0].partition("\noutputs:")[2]
         self.write("fit.yaml", job.partition("\noutputs:")[0] + "\noutputs:" + hint)
         self.assertIn(": accepted by quorum", self.shell("nexa run fit.yaml --compare"))
