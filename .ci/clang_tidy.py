@@ -4,11 +4,13 @@
 usage: clang_tidy.py FILE_WITH_PATHS
 
 The files of one module are checked as one translation unit, which parses their headers once and
-finds helpers of the same name before a unity build makes them meet.
+finds helpers of the same name before a unity build makes them meet. A file is skipped if it
+differs from the base commit only in its path, includes, comments and namespaces.
 """
 
 import json
 import os
+import re
 import shlex
 import subprocess
 import sys
@@ -68,10 +70,29 @@ def check(name: str, paths: dict[str, str], flags: list[str]) -> bool:
     return done.returncode == 0
 
 
+def git(*words: str) -> str:
+    return subprocess.check_output(["git", *words], cwd=ROOT, text=True)
+
+
+def essence(text: str) -> str:
+    return re.sub(r"(?m)^#include .*|^namespace .*|(?:^|(?<=\s))//.*|\b[a-z]+::|\s", "", text)
+
+
+def only_moved() -> set[str]:
+    base = subprocess.check_output([ROOT / ".ci/changed", "--base"], text=True).strip()
+    changes = git("diff", "--name-status", "--find-renames=30%", "-l0", "--diff-filter=MR", base,
+                  "--", "*.cpp", "*.hpp") if base else ""
+    return {paths[-1] for _, *paths in map(str.split, changes.splitlines())
+            if essence(git("show", f"{base}:{paths[0]}"))
+            == essence((ROOT / paths[-1]).read_text(encoding="utf-8"))}
+
+
 def main() -> int:
     listed = Path(sys.argv[1]).read_text(encoding="utf-8").splitlines()
     if ".clang-tidy" in listed:
-        listed = subprocess.check_output(["git", "ls-files"], cwd=ROOT, text=True).splitlines()
+        listed = git("ls-files").splitlines()
+    else:
+        listed = sorted(set(listed) - only_moved())
     added = set(subprocess.check_output([ROOT / ".ci/added"], text=True).splitlines())
     flags = compile_flags()
     texts = {source: (ROOT / source).read_text(encoding="utf-8") for source in flags

@@ -102,7 +102,7 @@ void add_job_aliases(CLI::App& job, CommandContext& context) {
   for (CLI::App* alias : std::span(commands).subspan(own)) {
     const std::string original = "nexa " + alias->get_name();
     if (alias->get_name() == "queue") alias->name("list");
-    alias->description(alias->get_description() + "; same as '" + original + '\'');
+    alias->description("Same as '" + original + '\'');
     std::string footer = alias->get_footer();
     for (std::size_t at = 0; (at = footer.find("  " + original, at)) != std::string::npos;) {
       at += 2;

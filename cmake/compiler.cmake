@@ -42,7 +42,7 @@ if(NEXA_DEVELOPER_MODE)
       -Wno-error=stringop-overflow -Wno-error=stringop-overread -Wno-error=maybe-uninitialized)
   endif()
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  target_compile_options(nexa_compiler INTERFACE -Wno-restrict)  # for the same reason
+  target_compile_options(nexa_compiler INTERFACE -Wno-restrict -Wno-maybe-uninitialized)  # likewise
 endif()
 if(NEXA_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # It takes each source for a header, with types that others see.
@@ -128,7 +128,9 @@ endif()
 if(NEXA_LINK_TIME_OPTIMIZATION)
   include(CheckIPOSupported)
   check_ipo_supported(RESULT NEXA_IPO_SUPPORTED LANGUAGES CXX)
-  set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ${NEXA_IPO_SUPPORTED})
+  if(NEXA_IPO_SUPPORTED)  # see nexa_module
+    target_link_options(nexa_compiler INTERFACE ${CMAKE_CXX_COMPILE_OPTIONS_IPO})
+  endif()
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     # The same mistakes of g++ 12 about std::string, pages of them while it links.
     target_link_options(nexa_compiler INTERFACE -Wno-stringop-overflow)

@@ -9,8 +9,9 @@
 # the time for a single source goes to its headers and their templates. Each of UNITS and FAST is a
 # further one, given as subdirectories joined by `+`. ALONE lists sources that join no unit.
 #
-# The pure modules get the build type's optimization. The others get NEXA_HOST_CODE_OPTIONS, or
-# NEXA_FAST_CODE_OPTIONS for the units in FAST, which process bulk data. `.` is the remaining unit.
+# The pure modules get the build type's optimization, and link-time optimization if that is on. The
+# others get NEXA_HOST_CODE_OPTIONS, or NEXA_FAST_CODE_OPTIONS for the units in FAST, which process
+# bulk data. There `.` stands for the remaining unit.
 function(nexa_module name)
   cmake_parse_arguments(arg "" "" "DEPENDS;LIBRARIES;EXCEPT;UNITS;FAST;ALONE" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" "*.cpp")
@@ -27,6 +28,8 @@ function(nexa_module name)
   set(options "")
   if(NOT name MATCHES "^(core|tier|ledger|validator|scheduler|coordinator|simulator|tuner)$")
     set(options ${NEXA_HOST_CODE_OPTIONS})
+  elseif(NEXA_IPO_SUPPORTED)
+    set_target_properties(${target} PROPERTIES INTERPROCEDURAL_OPTIMIZATION ON)
   elseif(name MATCHES "^(core|validator|scheduler|simulator)$")
     set(options ${NEXA_TESTED_CODE_OPTIONS})
   endif()

@@ -2,7 +2,9 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <algorithm>
 #include <map>
+#include <set>
 #include <sstream>
 #include <vector>
 
@@ -12,9 +14,8 @@ namespace {
 using base::CommandDoc;
 using base::OptionDoc;
 
-/// An option that so many commands have in the same form is described once.
-constexpr int least_shared = 3;
-using RowCounts = std::map<std::string, int>;
+/// By the name of an option: how many commands have each row for it.
+using RowCounts = std::map<std::string, std::map<std::string, int>>;
 
 std::string in_cell(const std::string& text) {
   std::string escaped;
@@ -27,7 +28,7 @@ std::string option_row(const OptionDoc& option) {
   if (!usage.empty() && !option.value.empty()) usage += ' ';
   usage += option.value + (option.is_repeated ? "…" : "");
   std::string meaning = option.description;
-  if (!option.choices.empty())
+  if (!option.choices.empty() && meaning.find(option.choices.back()) == std::string::npos)
     meaning += fmt::format("; one of {}", fmt::join(option.choices, ", "));
   if (!option.default_value.empty()) meaning += "; default: " + option.default_value;
   if (option.is_required) meaning += "; required";
@@ -43,17 +44,31 @@ bool is_help(const OptionDoc& option) {
 }
 
 bool is_alias(const CommandDoc& command) {
-  return command.description.find("; same as '") != std::string::npos;
+  return command.description.starts_with("Same as '");
 }
 
 void count_options(const CommandDoc& group, RowCounts& counts) {
   for (const CommandDoc& command : group.commands) {
     if (is_alias(command)) continue;
     for (const OptionDoc& option : command.options) {
-      if (!option.names.empty() && !is_help(option)) ++counts[option_row(option)];
+      if (!option.names.empty() && !is_help(option))
+        ++counts[option.names.back()][option_row(option)];
     }
     count_options(command, counts);
   }
+}
+
+/// The rows that are printed once: of each option the commonest, if three commands have it.
+std::set<std::string> shared_rows(const CommandDoc& root) {
+  RowCounts counts;
+  count_options(root, counts);
+  std::set<std::string> shared;
+  for (const auto& [name, rows] : counts) {
+    const auto most = std::max_element(
+        rows.begin(), rows.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
+    if (most->second >= 3) shared.insert(most->first);
+  }
+  return shared;
 }
 
 /// The footer of a command's help, without its examples and the global options.
@@ -68,7 +83,7 @@ std::string footer_notes(const std::string& footer) {
   return notes;
 }
 
-std::string command_sections(const CommandDoc& group, const RowCounts& counts,
+std::string command_sections(const CommandDoc& group, const std::set<std::string>& common,
                              const std::string& heading) {
   std::string text;
   for (const CommandDoc& command : group.commands) {
@@ -79,8 +94,7 @@ std::string command_sections(const CommandDoc& group, const RowCounts& counts,
     std::vector<std::string> shared;
     for (const OptionDoc& option : command.options) {
       if (is_help(option)) continue;
-      const auto count = counts.find(option_row(option));
-      if (count != counts.end() && count->second >= least_shared) {
+      if (common.contains(option_row(option))) {
         shared.push_back(option.names.back());
       } else {
         rows += option_row(option);
@@ -90,7 +104,7 @@ std::string command_sections(const CommandDoc& group, const RowCounts& counts,
     if (!shared.empty())
       text +=
           fmt::format("\n[Shared options](#shared-options): `{}`.\n", fmt::join(shared, "`, `"));
-    text += command_sections(command, counts, heading + '#');
+    text += command_sections(command, common, heading + '#');
   }
   return text;
 }
@@ -98,14 +112,11 @@ std::string command_sections(const CommandDoc& group, const RowCounts& counts,
 }  // namespace
 
 std::string command_reference(const CommandDoc& root) {
-  RowCounts counts;
-  count_options(root, counts);
+  const std::set<std::string> common = shared_rows(root);
   std::string global;
   for (const OptionDoc& option : root.options) global += option_row(option);
   std::string shared;
-  for (const auto& [row, count] : counts) {
-    if (count >= least_shared) shared += row;
-  }
+  for (const std::string& row : common) shared += row;
   return "<!-- Generated from the commands' option tables; see docs/dev/testing.md. -->\n"
          "# The command `nexa`\n\n"
          "Every command and option. `nexa help COMMAND` adds examples, and [output.md](output.md) "
@@ -114,7 +125,7 @@ std::string command_reference(const CommandDoc& root) {
          "## Global options\n\nEvery command accepts these, before or after its name.\n" +
          option_table(global) +
          "\n## Shared options\n\nEach command lists those that it accepts.\n" +
-         option_table(shared) + command_sections(root, counts, "##");
+         option_table(shared) + command_sections(root, common, "##");
 }
 
 }  // namespace nexa::cli

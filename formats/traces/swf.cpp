@@ -54,7 +54,8 @@ class SwfReader {
     std::memmove(storage(), storage() + begin_, end_ - begin_);
     end_ -= begin_;
     begin_ = 0;
-    const Result<std::size_t> count = source_.read(std::span<char>(storage() + end_, base::chunk_bytes));
+    const Result<std::size_t> count =
+        source_.read(std::span<char>(storage() + end_, base::chunk_bytes));
     if (!count) return located(count.error(), 0);
     end_ += *count;
     at_end_ = *count == 0;

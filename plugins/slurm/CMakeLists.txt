@@ -4,7 +4,6 @@ include(slurm)
 
 add_compile_options(${NEXA_HOST_CODE_OPTIONS})
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
-set(CMAKE_INTERPROCEDURAL_OPTIMIZATION OFF)  # which does not know what Slurm looks up by name
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_VISIBILITY_INLINES_HIDDEN ON)
 

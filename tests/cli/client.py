@@ -52,6 +52,15 @@ class Submit(ClientTest):
         self.assertFalse(sent["dry_run"])
         self.assertEqual(sent["description"]["name"], "pi")
 
+    def test_the_aliases_under_job_do_the_same(self):
+        nexad = self.fake({
+            "job.queue": lambda _: {"jobs": []},
+            "job.explain": lambda _: {"job": 17, "state": "queued", "text": "it waits"}})
+        for alias, command, *words in (("submit", "submit", "job.yaml"), ("list", "queue", "--all"),
+                                       ("explain", "explain", 17), ("cancel", "cancel", 17)):
+            self.assertEqual(self.document("job", alias, *words), self.document(command, *words))
+        self.assertEqual(len(nexad.asked("job.cancel")), 2)
+
     def test_inputs_are_sent_and_named_by_what_they_are(self):
         self.write("sub/job.yaml", JOB + "inputs:\n  - data.csv\n  - {from: tools, name: bin}\n")
         self.write("sub/data.csv", "1,2\n")

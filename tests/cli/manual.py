@@ -30,6 +30,20 @@ class Manual(common.CommandTest):
                 self.assertIn(option, self.text_of(page), page.name)
         self.assertIn("--replace-lost-keys", self.text_of("man8/nexad.8"))
 
+    def test_the_command_reference_is_up_to_date_and_has_every_option(self):
+        page = (common.SOURCES / "docs/reference/cli.md").read_text(encoding="utf-8")
+        self.assertEqual(page, self.succeeds("reference"),
+                         "run: nexa reference > docs/reference/cli.md")
+        for man_page in self.folder.glob("man1/nexa-*"):
+            command = man_page.stem.split("-")
+            section = page.split(f" `{' '.join(command)}`\n")[1].split("\n#")[0]
+            if "Same as '" in section:
+                continue
+            help_text = self.succeeds(*command[1:], "--help")
+            for option in re.findall(r"(?m)^  (?:-[\w-]+,)*(--[\w-]+)", help_text):
+                if option != "--help":
+                    self.assertIn(option, section, command)
+
     def test_each_file_page_has_the_keys_of_its_schema(self):
         for kind in ("job", "cluster", "tiers", "scenario", "platform"):
             page = self.text_of(f"man5/nexapod-{kind}.5")

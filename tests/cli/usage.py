@@ -1,6 +1,7 @@
 """How the command is called: help, version, mistyped words, exit codes, streams."""
 
 import json
+import re
 
 import common
 from common import CommandTest
@@ -16,7 +17,8 @@ COMMANDS = ["", "sim", "sim run", "replay", "policy", "policy list", "policy doc
             "tune apply", "tune evaluate", "slurm-check", "slurm-step", "sim compare", "site",
             "site export", "completion", "token", "token create", "token list", "token revoke",
             "agent", "agent join", "agent run", "agent set", "agent status", "agent pause",
-            "agent resume", "node revoke", "node withdraw", "dashboard"]
+            "agent resume", "node revoke", "node withdraw", "dashboard",
+            "job list", "job submit", "job cancel", "job explain"]
 
 
 class Help(CommandTest):
@@ -37,6 +39,33 @@ class Help(CommandTest):
                 self.assertEqual(last[0], "Examples:", text)
                 for example in last[1:]:
                     self.assertTrue(example.startswith("  nexa " + command), example)
+
+    def test_the_commands_are_grouped_by_audience(self):
+        title, *groups = self.succeeds("--help").split("\n\nFor ")
+        self.assertIn("verify", title)
+        found = {group.split(":")[0]: re.findall(r"(?m)^  (\w+)  ", group) for group in groups}
+        self.assertIn("submit", found["researchers"])
+        self.assertEqual(found["contributors of machines"], ["agent"])
+        self.assertIn("doctor", found["administrators"])
+        self.assertIn("sim", found["policy tuners"])
+
+    def test_help_as_a_command(self):
+        for command in ("", "job", "job show", "sim run", "job list"):
+            self.assertEqual(self.succeeds("help", *command.split()),
+                             self.succeeds(*command.split(), "--help"))
+        for option in ("--json", "--server", "--token", "--verbose", "--version"):
+            self.assertIn(option, self.succeeds("help", "options"))
+        self.fails(2, "help", "verdict", says="did you mean 'nexa job verdict'?")
+
+    def test_each_spelling_of_the_output_option_works_wherever_one_does(self):
+        for command in ("run", "job result", "sim run", "tune apply", "attest archive", "key new",
+                        "ledger prove", "ledger checkpoint", "ledger witness", "ledger export",
+                        "result ensemble", "policy new", "cluster init"):
+            line = re.search(r"(?m)^  (-o,\S+)", self.succeeds(*command.split(), "--help"))
+            self.assertLessEqual({"-o", "--out", "--output"}, set(line[1].split(",")), command)
+        for flag in ("-o", "--out", "--output"):
+            self.succeeds("key", "new", "example.org/a", flag, f"key{flag}")
+            self.assertIn(f"key{flag}", self.files())
 
     def test_the_version_names_commit_and_compiler(self):
         self.assertRegex(self.succeeds("--version"),
@@ -63,6 +92,20 @@ class Mistakes(CommandTest):
                 (["policy", "list", "--jsn"], "unknown option '--jsn'", "'--json'"),
                 (["schema", "scenaro"], "no schema for 'scenaro'", "'scenario'")]:
             self.fails(2, *words, says=[f"nexa: error: {message}", f"did you mean {hint}?"])
+
+    def test_a_wrong_guess_names_the_right_command(self):
+        for guess, command in [
+                ("status", "queue"), ("jobs", "queue"), ("squeue", "queue"), ("sbatch x", "submit"),
+                ("verdict 17", "job verdict"), ("logs 17", "job log"), ("nodes", "node list"),
+                ("list nodes", "node list"), ("jobs show 1", "job show"), ("job ls", "job list"),
+                ("job status 17", "job show"), ("job kill 17", "job cancel"),
+                ("job run job.yaml", "run"), ("job 17", "job show 17"),
+                ("result 17", "job result"), ("sim demo.yaml", "sim run demo.yaml"),
+                ("key create", "key new"), ("token new", "token create"),
+                ("credits", "credit"), ("version", "--version"),
+                ("verify", "attest verify' or 'nexa ledger verify")]:
+            with self.subTest(guess):
+                self.fails(2, *guess.split(), says=f"did you mean 'nexa {command}'?")
 
     def test_wrong_values_of_options(self):
         for words, message in [

@@ -184,7 +184,7 @@ def check(root):
 
 GOOD = {
     "core/time.hpp": "#pragma once\n#include <chrono>\n#include <cstdint>\n",
-    "scheduler/engine/engine.cpp": '#include "scheduler/engine/engine.hpp"\n#include "core/time.hpp"\n',
+    "scheduler/engine/a.cpp": '#include "scheduler/queue/a.hpp"\n#include "core/time.hpp"\n',
     "base/yaml/a.cpp": '#include <yaml-cpp/yaml.h>\n#include <fstream>\n#include "base/os/a.hpp"\n',
     "experiment/replay/a.cpp": '#include "daemon/log/fact_replay.hpp"\n',
     "cli/main.cpp": "#include <CLI/CLI.hpp>\n#include <nlohmann/json.hpp>\n#include <iostream>\n",
