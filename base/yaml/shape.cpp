@@ -126,21 +126,20 @@ void append_reference(std::string& out, const Shape& shape, const std::string& t
 
 /// Mappings that a key such as `kind` tells apart. The keys that all have are listed once.
 void append_variants(std::string& out, std::vector<Shape> variants, const std::string& title) {
-  const auto has = [](const Shape& variant, const FieldShape& field) {
-    return std::any_of(variant.fields.begin(), variant.fields.end(), [&](const FieldShape& own) {
+  const auto has = [](const Shape& one, const FieldShape& field) {
+    return std::any_of(one.fields.begin(), one.fields.end(), [&](const FieldShape& own) {
       return reference_row(own) == reference_row(field);
     });
   };
   Shape common = variants.front();
-  for (const Shape& variant : variants) {
-    std::erase_if(common.fields, [&](const FieldShape& field) { return !has(variant, field); });
+  for (const Shape& one : variants) {
+    std::erase_if(common.fields, [&](const FieldShape& field) { return !has(one, field); });
   }
   append_reference(out, common, title);
-  for (Shape& variant : variants) {
-    std::erase_if(variant.fields, [&](const FieldShape& field) { return has(common, field); });
-    const bool is_named = !variant.fields.empty() && variant.fields[0].shape.choices.size() == 1;
-    append_reference(out, variant,
-                     is_named ? title + ": " + variant.fields[0].shape.choices[0] : title);
+  for (Shape& one : variants) {
+    std::erase_if(one.fields, [&](const FieldShape& field) { return has(common, field); });
+    const bool is_named = !one.fields.empty() && one.fields[0].shape.choices.size() == 1;
+    append_reference(out, one, is_named ? title + ": " + one.fields[0].shape.choices[0] : title);
   }
 }
 

@@ -247,7 +247,7 @@ Finding look_at_spank(const Machine& machine) {
     const std::string found = fmt::format("no line of {} loads spank_nexapod.so", file);
     if (!machine.is_node) return {Health::skipped, found + ", which nodes need", ""};
     return {Health::problem, found,
-            fmt::format("add '{}' to {}, and run 'scontrol reconfigure'",
+            fmt::format("add '{} options=on' to {}, and run 'scontrol reconfigure'",
                         plugstack_line(machine.places.settings), place_to_write(file))};
   }
   const SpankLine& line = *machine.spank;

@@ -77,7 +77,10 @@ std::string verdict_line(const Answered& verdict) {
   if (!rule.empty() && rule != "none") text += " by " + shown(rule);
   const std::string why = text_in(verdict, "why");
   if (!why.empty() && why != "none") text += ", " + cause_text(why);
-  if (!text_in(verdict, "reason").empty()) text += ": " + cell(verdict, "reason");
+  std::string reason = shown(text_in(verdict, "reason"));
+  constexpr std::string_view said_by_cause = "its results differ; ";
+  if (reason.starts_with(said_by_cause)) reason.erase(0, said_by_cause.size());
+  if (!reason.empty()) text += ": " + reason;
   const Answered& quorum = member(verdict, "quorum");
   if (number_in(quorum, "of").value_or(0) > 0) {
     text += fmt::format(", {} of {} replicas agree", cell(quorum, "agreeing"), cell(quorum, "of"));

@@ -16,31 +16,45 @@ struct Synonym {
 };
 
 constexpr auto synonyms = std::to_array<Synonym>({
-    {"ls", "list"},       {"ps", "list"},        {"status", "show"},    {"status", "list"},
-    {"info", "show"},     {"describe", "show"},  {"get", "show"},       {"show", "list"},
-    {"show", "balance"},  {"show", "doc"},       {"logs", "log"},       {"cat", "log"},
-    {"output", "result"}, {"outputs", "result"}, {"fetch", "result"},   {"download", "result"},
-    {"why", "explain"},   {"kill", "cancel"},    {"stop", "cancel"},    {"stop", "pause"},
-    {"rm", "cancel"},     {"rm", "revoke"},      {"delete", "purge"},   {"delete", "revoke"},
-    {"remove", "revoke"}, {"add", "join"},       {"add", "create"},     {"create", "new"},
-    {"new", "create"},    {"generate", "new"},   {"start", "run"},      {"setup", "init"},
-    {"check", "verify"},  {"resume", "drain"},   {"undrain", "drain"},  {"history", "statement"},
-    {"simulate", "sim"},  {"worker", "agent"},   {"sbatch", "submit"},  {"srun", "run"},
-    {"squeue", "queue"},  {"sacct", "queue"},    {"scancel", "cancel"}, {"qsub", "submit"},
-    {"qstat", "queue"},   {"qdel", "cancel"},
+    {"ls", "list"},        {"ps", "list"},        {"status", "show"},   {"status", "list"},
+    {"info", "show"},      {"describe", "show"},  {"get", "show"},      {"show", "list"},
+    {"show", "balance"},   {"show", "doc"},       {"logs", "log"},      {"cat", "log"},
+    {"output", "result"},  {"outputs", "result"}, {"fetch", "result"},  {"download", "result"},
+    {"why", "explain"},    {"kill", "cancel"},    {"stop", "cancel"},   {"stop", "pause"},
+    {"rm", "cancel"},      {"rm", "revoke"},      {"delete", "purge"},  {"delete", "revoke"},
+    {"remove", "revoke"},  {"add", "join"},       {"add", "create"},    {"create", "new"},
+    {"new", "create"},     {"generate", "new"},   {"start", "run"},     {"setup", "init"},
+    {"check", "verify"},   {"resume", "drain"},   {"undrain", "drain"}, {"history", "statement"},
+    {"simulate", "sim"},   {"sbatch", "submit"},  {"srun", "run"},      {"squeue", "queue"},
+    {"scancel", "cancel"}, {"qsub", "submit"},    {"qstat", "queue"},   {"qdel", "cancel"},
 });
 
-/// Words that stand for one command, wherever they are typed.
+/// Words that stand for one command, after `nexa` and after `nexa job`.
 constexpr auto shortcuts = std::to_array<Synonym>({
     {"list", "nexa queue"},
     {"ls", "nexa queue"},
     {"ps", "nexa queue"},
     {"status", "nexa queue"},
     {"jobs", "nexa queue"},
+    {"sacct", "nexa queue --all"},
+    {"fetch", "nexa job result"},
+    {"download", "nexa job result"},
+    {"output", "nexa job result"},
+    {"outputs", "nexa job result"},
     {"nodes", "nexa node list"},
+    {"workers", "nexa node list"},
+    {"worker", "nexa node list"},
     {"sinfo", "nexa node list"},
     {"version", "nexa --version"},
-    {"wait", "nexa submit --wait"},
+    {"validate", "nexa submit --dry-run"},
+    {"wait", "nexa job show"},
+});
+
+/// The same, if a job file follows.
+constexpr auto with_job_file = std::to_array<Synonym>({
+    {"verify", "nexa run"},
+    {"check", "nexa submit --dry-run"},
+    {"apply", "nexa submit"},
 });
 
 /// The word, its singular, and their synonyms.
@@ -99,13 +113,23 @@ Names guess_commands(const CLI::App& group, const std::string& typed, const std:
   while (root->get_parent() != nullptr) root = root->get_parent();
 
   if (is_root) {
+    for (const Synonym& verb : with_job_file) {
+      if (verb.typed == typed && (next.ends_with(".yaml") || next == "-f"))
+        return {std::string(verb.word)};
+    }
+    if (typed == "status" && next.find_first_of("0123456789") == 0)
+      return {"nexa job show " + next};
     if (const CLI::App* found = find_pair(*root, typed, next)) return {full_name(*found)};
-    if (const CLI::App* found = find_pair(*root, next, typed)) return {full_name(*found)};
+    if (const CLI::App* found =
+            find_pair(*root, next, typed == "get" && next.ends_with('s') ? "list" : typed))
+      return {full_name(*found)};
   } else if (const CLI::App* found = first_among(group, meanings_of(typed))) {
     return {full_name(*found)};
   }
   // A job ID or a file in place of a verb: `nexa job 17`, `nexa sim demo.yaml`, `nexa result 17`.
-  if (typed.find_first_of("0123456789./") != std::string::npos) {
+  const bool is_of_a_result =
+      group.get_name() == "result" && (typed == "get" || typed == "fetch" || typed == "show");
+  if (is_of_a_result || typed.find_first_of("0123456789./") != std::string::npos) {
     if (const CLI::App* found = first_among(group, {"run", "show", "verify", "open"}))
       return {full_name(*found) + ' ' + typed};
     return find_in_groups(*root, group.get_name());

@@ -143,6 +143,7 @@ void answer_dry_run(const Call& call, const core::JobDescription& job,
                      {"quote", quote_json(plan->quote, tasks)},
                      {"contract", core::to_hex(plan->contract_digest)}};
     add_setting_warnings(call.events.cluster().setup(), job, *plan, answer.result);
+    if (!call.params.contains("batch_job")) add_script_warnings(job, answer.result);
   } else {
     answer.result = {{"possible", false}, {"reasons", Json::array()}};
     answer.result["reasons"].push_back({{"code", core::to_string(plan.error().code)},
@@ -223,6 +224,7 @@ void call_job_submit(Call&& call) {
   const auto last = cluster.find(core::JobId{cluster.next_job().value - 1});
   answer.result["quote"] = quote_json(last->plan.quote, tasks);
   add_setting_warnings(call.events.cluster().setup(), *job, last->plan, answer.result);
+  if (!batch_job) add_script_warnings(*job, answer.result);
   call.answer(std::move(answer));
 }
 

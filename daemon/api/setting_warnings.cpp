@@ -1,5 +1,7 @@
 #include "daemon/api/setting_warnings.hpp"
 
+#include <algorithm>
+#include <string_view>
 #include "formats/config/unused_settings.hpp"
 
 namespace nexa::daemon {
@@ -11,6 +13,28 @@ void add_setting_warnings(const formats::ClusterFile& cluster, const core::JobDe
                                   {"message", setting.message},
                                   {"hint", setting.hint},
                                   {"pointer", setting.place.pointer}});
+  }
+}
+
+void add_script_warnings(const core::JobDescription& job, nlohmann::ordered_json& result) {
+  if (job.is_native()) return;
+  const auto warn = [&result](const std::string& message, const char* hint) {
+    result["warnings"].push_back(
+        {{"code", "unused_setting"}, {"message", message}, {"hint", hint}, {"pointer", "/script"}});
+  };
+  if (job.script.starts_with("#SBATCH") || job.script.find("\n#SBATCH") != std::string::npos) {
+    warn("the script's '#SBATCH' lines have no effect in a job file",
+         "use the keys 'array', 'resources' and 'time_limit'");
+  }
+  const std::string_view script = job.script;
+  for (std::size_t at = 0; (at = script.find("SLURM_", at + 1)) != std::string_view::npos;) {
+    if (script[at - 1] != '$' && !script.substr(0, at).ends_with("${")) continue;
+    const std::string_view rest = script.substr(at, 64);
+    const std::string name(rest.substr(0, rest.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ_")));
+    const auto is_it = [&name](const auto& variable) { return variable.first == name; };
+    if (std::any_of(job.environment.begin(), job.environment.end(), is_it)) continue;
+    return warn("the script reads " + name + ", which is not set in a sandbox",
+                "use NEXA_ARRAY_INDEX or NEXA_JOB_ID, or set it in the job file");
   }
 }
 

@@ -11,4 +11,7 @@ namespace nexa::daemon {
 void add_setting_warnings(const formats::ClusterFile& cluster, const core::JobDescription& job,
                           const JobPlan& plan, nlohmann::ordered_json& result);
 
+/// Adds `warnings` if the script of a job file relies on Slurm, which its sandbox lacks.
+void add_script_warnings(const core::JobDescription& job, nlohmann::ordered_json& result);
+
 }  // namespace nexa::daemon

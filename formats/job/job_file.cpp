@@ -32,11 +32,27 @@ void complete_from_image(const base::Cursor& root, job::Imported& read, const Im
   if (!has_program) fields.command = std::move(pinned->command);
 }
 
+/// Such as a batch script. A job file may begin with `#!` too.
+bool is_script(const base::SourcePtr& source) {
+  if (!source->text().starts_with("#!") && !source->text().starts_with("#SBATCH")) return false;
+  base::Diagnostics unused;
+  const auto document = base::parse_yaml(source, unused);
+  return !document || base::Cursor(*document, unused).node().kind != base::YamlKind::mapping;
+}
+
 }  // namespace
 
 core::Result<JobFile> decode_job(const base::SourcePtr& source, base::Diagnostics& diagnostics,
                                  const ImageLookup& images) {
   const std::size_t errors_before = diagnostics.count();
+  if (is_script(source)) {
+    diagnostics.add(core::make_error(
+        core::ErrorCode::invalid_argument, "this is a script, not a job file",
+        "on a Slurm cluster, verify it with 'sbatch --nexa-redundancy=2 SCRIPT'; otherwise write a "
+        "job file with the script under 'script' and its results under 'outputs'",
+        {.file = source->file(), .line = 1, .column = 1}));
+    return diagnostics.first_error();
+  }
   const auto document = base::parse_yaml(source, diagnostics);
   if (!document) return diagnostics.first_error();
   const base::Cursor root(*document, diagnostics);

@@ -52,9 +52,19 @@ class Submit(ClientTest):
         self.assertFalse(sent["dry_run"])
         self.assertEqual(sent["description"]["name"], "pi")
 
+    def test_a_script_in_place_of_a_job_file(self):
+        nexad = self.fake()
+        for script in ("#!/bin/bash\n#SBATCH -n 4\nsrun ./a.out\n", "#SBATCH -n 4\necho 'a: [\n"):
+            self.write("job.sh", script)
+            self.fails(2, "submit", "job.sh",
+                       says=["job.sh:1:1", "not a job file", "sbatch --nexa-redundancy=2"])
+        self.assertEqual(nexad.asked("job.submit"), [])
+        self.write("job.yaml", "#!/usr/bin/env -S nexa submit\n" + JOB)
+        self.succeeds("submit", "job.yaml")
+
     def test_the_aliases_under_job_do_the_same(self):
         nexad = self.fake({
-            "job.queue": lambda _: {"jobs": []},
+            "job.list": lambda _: {"jobs": []},
             "job.explain": lambda _: {"job": 17, "state": "queued", "text": "it waits"}})
         for alias, command, *words in (("submit", "submit", "job.yaml"), ("list", "queue", "--all"),
                                        ("explain", "explain", 17), ("cancel", "cancel", 17)):
@@ -422,6 +432,7 @@ class Run(ClientTest):
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertIn("job 17: failed, too many replicas failed\n", done.stdout)
         self.assertIn("exit_status: status 3", done.stdout)
+        self.assertIn("nexa job log 17", done.stdout)
         self.assertEqual(self.files(), ["job.yaml"])
 
     def test_an_array_is_written_side_by_side(self):

@@ -60,6 +60,19 @@ class Cluster(DaemonTest):
         self.assertEqual(self.nexa("submit", "paired.yaml", "--dry-run").stderr, "")
         self.assertEqual([one["pointer"] for one in warnings], ["/redundancy/target_nresults"])
 
+    def test_a_script_that_relies_on_slurm_gets_a_warning(self):
+        self.start_daemon()
+        for script, warning in (("#!/bin/sh\n#SBATCH --array=1-3\ntrue", "'#SBATCH' lines have no"),
+                                ("echo $SLURM_ARRAY_TASK_ID", "reads SLURM_ARRAY_TASK_ID, which"),
+                                ('echo "${SLURM_NTASKS}x"', "reads SLURM_NTASKS, which")):
+            self.write("job.yaml", f"name: one\nscript: {json.dumps(script)}\noutputs: [y]\n")
+            for words in (["--dry-run"], []):
+                self.assertRegex(self.nexa("submit", "job.yaml", *words).stderr,
+                                 f"job.yaml:2:.*{warning}")
+        self.write("job.yaml", "name: one\nscript: echo MY_SLURM_X $SLURM_N\noutputs: [y]\n"
+                               "environment: {SLURM_N: '1'}\n")
+        self.assertEqual(self.nexa("submit", "job.yaml", "--dry-run").stderr, "")
+
     def test_nexad_reports_unused_keys_when_it_starts(self):
         self.write("cluster.yaml", cluster(
             "policy: credibility, rules: strikes, p_trusted: 1, value: 2, cross_class: 1",

@@ -102,6 +102,9 @@ class Mistakes(CommandTest):
                 ("job run job.yaml", "run"), ("job 17", "job show 17"),
                 ("result 17", "job result"), ("sim demo.yaml", "sim run demo.yaml"),
                 ("key create", "key new"), ("token new", "token create"),
+                ("fetch 2", "job result"), ("result get 2", "job result"), ("status 2", "job show 2"),
+                ("get jobs", "job list"), ("get nodes", "node list"), ("verify job.yaml", "run"),
+                ("check job.yaml", "submit --dry-run"), ("worker list", "node list"),
                 ("credits", "credit"), ("version", "--version"),
                 ("verify", "attest verify' or 'nexa ledger verify")]:
             with self.subTest(guess):
