@@ -9,7 +9,7 @@ namespace nexa::ledger {
 namespace {
 
 // The heaps of the standard library have the greatest first.
-constexpr auto later = [](const auto& a, const auto& b) { return a.at > b.at; };
+constexpr auto is_later = [](const auto& a, const auto& b) { return a.at > b.at; };
 constexpr auto needs_more = [](const auto& a, const auto& b) {
   return a.valid_needed > b.valid_needed;
 };
@@ -31,11 +31,11 @@ bool Vesting::waits(RewardHandle reward, std::uint32_t serial) const {
 
 void Vesting::set_timer(core::Time at, RewardHandle reward) {
   timers_.push_back({at, reward, entries_.at(reward).serial});
-  std::push_heap(timers_.begin(), timers_.end(), later);
+  std::push_heap(timers_.begin(), timers_.end(), is_later);
 }
 
 void Vesting::pop_timer() {
-  std::pop_heap(timers_.begin(), timers_.end(), later);
+  std::pop_heap(timers_.begin(), timers_.end(), is_later);
   timers_.pop_back();
 }
 
@@ -151,7 +151,7 @@ void Vesting::remove(RewardHandle reward) {
 std::vector<RewardHandle> Vesting::compact() {
   const auto is_dead = [this](const auto& it) { return !waits(it.reward, it.serial); };
   std::erase_if(timers_, is_dead);
-  std::make_heap(timers_.begin(), timers_.end(), later);
+  std::make_heap(timers_.begin(), timers_.end(), is_later);
   for (std::uint32_t place = 0; place < nodes_.size(); ++place) {
     std::vector<Node::Waiting>& waiting = nodes_[place].waiting;
     std::erase_if(waiting, is_dead);

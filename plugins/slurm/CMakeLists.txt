@@ -62,6 +62,9 @@ target_link_libraries(nexa_slurm_scheduling PUBLIC nexa_slurm_engine PRIVATE nex
 
 # Not the other two, of which each plugin takes only the few objects that it needs.
 nexa_unity(nexa_slurm_gateway nexa_slurm_engine nexa_slurm_scheduling)
+if(NEXA_SLURM_MISSING)  # then only tests link them
+  nexa_unity(nexa_slurm_modules nexa_slurm_common)
+endif()
 
 add_custom_target(nexa_slurm
   DEPENDS nexa_slurm_common nexa_slurm_gateway nexa_slurm_scheduling)

@@ -1,4 +1,4 @@
-#include "daemon/backend/executors.hpp"
+#include "daemon/verify/examiners.hpp"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@
 
 #include "tests/base/scratch.hpp"
 
-namespace nexa::daemon::executors_test {
+namespace nexa::daemon::examiners_test {
 namespace {
 
 /// Processes that this one has started and not yet waited for.
@@ -38,16 +38,12 @@ std::vector<pid_t> children() {
 struct Examinations {
   Examinations() {
     std::filesystem::create_symlink(std::filesystem::read_symlink("/proc/self/exe"), program);
-    executors.on_result_examined([this](const core::ReplicaAttempt& key, const auto&) {
-      EXPECT_FALSE(answered[key.job]);
-      answered[key.job] = true;
-    });
     for (std::uint32_t job = 0; job < count; ++job) {
       const std::string folder = state.replica(core::JobId{job}, core::ReplicaId{1}, 0);
       std::filesystem::create_directories(folder);
       logs.push_back(folder + "/examiner.log");
       EXPECT_EQ(::mkfifo(logs.back().c_str(), 0600), 0);
-      EXPECT_TRUE(executors.examine({core::JobId{job}, core::ReplicaId{1}, 0}, {}));
+      EXPECT_TRUE(examiners.examine({core::JobId{job}, core::ReplicaId{1}, 0}, {}));
     }
   }
 
@@ -72,13 +68,18 @@ struct Examinations {
   std::string program = scratch.file("nexad");
   StateFolder state = *StateFolder::open(scratch.file("state"));
   base::Poller poller = *base::Poller::create();
-  Executors executors{poller, state, program};
+  worker::ForkServer fork_server{program};
+  Examiners examiners{poller, state, fork_server,
+                      [this](const core::ReplicaAttempt& key, const auto&) {
+                        EXPECT_FALSE(answered[key.job]);
+                        answered[key.job] = true;
+                      }};
   std::vector<std::string> logs;
   std::vector<base::FileDescriptor> readers;
   std::map<core::JobId, bool> answered;
 };
 
-TEST(Executors, ExamineSomeResultsAtOnceAndTheOthersLater) {
+TEST(Examiners, ExamineSomeResultsAtOnceAndTheOthersLater) {
   Examinations examinations;
   const std::size_t begun = children().size();
   EXPECT_GT(begun, 2U);
@@ -87,7 +88,7 @@ TEST(Executors, ExamineSomeResultsAtOnceAndTheOthersLater) {
   examinations.wait_for_all();
 }
 
-TEST(Executors, AnswerForExaminationsThatCanNoLongerBeStarted) {
+TEST(Examiners, AnswerForExaminationsThatCanNoLongerBeStarted) {
   Examinations examinations;
   std::filesystem::remove(examinations.program);
   examinations.remove_logs();
@@ -96,4 +97,4 @@ TEST(Executors, AnswerForExaminationsThatCanNoLongerBeStarted) {
 }
 
 }  // namespace
-}  // namespace nexa::daemon::executors_test
+}  // namespace nexa::daemon::examiners_test
