@@ -107,6 +107,14 @@ if(NEXA_SANITIZE_ADDRESS)
   # Such a program has 800,000 addresses that would be adjusted at each start.
   target_link_options(nexa_compiler INTERFACE
     $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-no-pie>)
+  # Up to g++ 13 and clang 16, LeakSanitizer sometimes misreads the thread-local storage of a
+  # library that was loaded with dlopen, and crashes at exit (google/sanitizers#1322).
+  set(defaults "${PROJECT_BINARY_DIR}/generated/sanitizer_defaults.cpp")
+  file(CONFIGURE OUTPUT "${defaults}" CONTENT
+    "extern \"C\" const char* __asan_default_options() { return \"intercept_tls_get_addr=0\"; }\n")
+  add_library(nexa_sanitizer_defaults OBJECT "${defaults}")
+  target_sources(nexa_compiler INTERFACE
+    $<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:$<TARGET_OBJECTS:nexa_sanitizer_defaults>>)
   # For what the tests run, not for the tests: instrumented code that is not optimised at all
   # takes three times as long.
   set(NEXA_TESTED_CODE_OPTIONS -O1)
