@@ -101,9 +101,10 @@ std::string command_sections(const CommandDoc& group, const std::set<std::string
       }
     }
     text += option_table(rows);
-    if (!shared.empty())
+    if (!shared.empty()) {
       text +=
           fmt::format("\n[Shared options](#shared-options): `{}`.\n", fmt::join(shared, "`, `"));
+    }
     text += command_sections(command, common, heading + '#');
   }
   return text;

@@ -236,12 +236,11 @@ void call_agent_finish(Call&& call) {
                               .limits = call.tasks.task_of(*replica->job, *replica->record).limits,
                               .log_key = log_key_of(call.keys, *replica),
                               .node_key = call.keys.of_node(name)->key()};
+  const std::uint64_t bytes = uploaded_bytes(call.backends, replica->key);
   (*uploads)->unpack(
       std::move(upload),
       [asked = std::make_shared<Call>(std::move(call)), key = replica->key,
-       bytes = uploaded_bytes(call.backends, replica->key)](const core::Result<void>& done) {
-        finish_upload(*asked, key, bytes, done);
-      });
+       bytes](const core::Result<void>& done) { finish_upload(*asked, key, bytes, done); });
 }
 
 }  // namespace nexa::daemon

@@ -206,9 +206,10 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
         (has_more_rows && next_row == rows->size())) {
       return done(std::move(page), static_cast<std::uint32_t>(id - step));
     }
-    if (matches)
+    if (matches) {
       page.push_back(is_indexed ? std::move((*rows)[next_row].second)
                                 : queue_row(events_, backends_, *job));
+    }
     if (has_row) ++next_row;
     if (is_read && !is_live) cluster.release_final_jobs();
   }

@@ -34,9 +34,10 @@ void verify_share(const std::string& text, formats::ScenarioSpec& spec,
                                      base::decimal_text(*share_ppm, 6));
   const auto document =
       base::parse_yaml(std::make_shared<const base::Source>("--verify", yaml), diagnostics);
-  if (document)
+  if (document) {
     formats::validation_codec().decode(base::Cursor(*document, diagnostics),
                                        spec.validation.emplace());
+  }
 }
 
 }  // namespace

@@ -40,9 +40,10 @@ void read_scheduler_parameter(const ConfValues& values, const ConfPair& pair, st
     conf.rules.has_backfill = false;
   } else if (setting != core::slurm_settings.end() && (name != "sched_interval" || text != "-1")) {
     const auto number = base::whole_number_in(text);
-    if (!number)
+    if (!number) {
       values.fail(pair,
                   fmt::format("{} is {}, but must be a whole number", name, base::in_quotes(text)));
+    }
     conf.rules.settings.*setting->member = number.value_or(0);
   } else if (name == "defer" || name == "defer_batch") {
     conf.rules.defers = true;

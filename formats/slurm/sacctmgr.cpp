@@ -114,9 +114,10 @@ class AccountingReader {
                          const std::string& type = {}) {
       if (most) limits.push_back({std::string(column.name), column.scope, resource, type, *most});
     };
-    if (column.only == "jobs")
+    if (column.only == "jobs") {
       return add(LimitedResource::jobs,
                  value({column.name, column.long_name}, base::whole_number_in));
+    }
     const auto tres = value({column.name, column.long_name}, [&](std::string_view field) {
       return parse_tres(column.only.empty() ? base::lower_case(field)
                                             : fmt::format("{}={}", column.only, field));

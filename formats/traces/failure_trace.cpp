@@ -160,9 +160,10 @@ class TraceReader {
       return corrupt(fmt::format("the line has {} columns, not {}", fields.size(), lanl_columns));
     }
     const auto system = number_of<std::uint32_t>(fields[lanl_system]);
-    if (!system)
+    if (!system) {
       return corrupt(
           fmt::format("{} is not a valid system ID", base::in_quotes(fields[lanl_system])));
+    }
     if (system_ == 0) system_ = *system;
     if (*system != system_) return {};
     const auto node = number_of<std::uint32_t>(fields[lanl_node]);
