@@ -44,6 +44,12 @@ class Manual(common.CommandTest):
                 if option != "--help":
                     self.assertIn(option, section, command)
 
+    def test_pages_that_released_messages_and_files_name_exist(self):
+        for page in ("cluster slurm tiers validation admin/cluster-file admin/containers "
+                     "admin/dashboard admin/http-api admin/packages admin/slurm admin/tiers "
+                     "reference/validation tuning/studies tuning/your-site").split():
+            self.assertTrue((common.SOURCES / f"docs/{page}.md").is_file(), page)
+
     def test_each_file_page_has_the_keys_of_its_schema(self):
         for kind in ("job", "cluster", "tiers", "scenario", "platform"):
             page = self.text_of(f"man5/nexapod-{kind}.5")
