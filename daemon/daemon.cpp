@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 #include <algorithm>
 #include <utility>
+
 #include "daemon/backend/class_reports.hpp"
 #include "daemon/store/state_check.hpp"
 

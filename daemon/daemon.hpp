@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+
 #include "daemon/api/api.hpp"
 #include "daemon/backend/backends.hpp"
 #include "daemon/events/event_sink.hpp"

@@ -6,6 +6,7 @@
 #include <span>
 #include <utility>
 #include <vector>
+
 #include "core/storage/stored.hpp"
 
 /// BOINC's CreditNew, for comparison with the other rewards: the one place of the ledger where

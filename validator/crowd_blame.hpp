@@ -4,6 +4,7 @@
 #include <deque>
 #include <span>
 #include <vector>
+
 #include "core/storage/stored.hpp"
 
 namespace nexa::validator {

@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+
 #include "core/storage/stored.hpp"
 
 namespace nexa::validator {

@@ -1,6 +1,7 @@
 #include "worker/child_main.hpp"
 
 #include <cstdio>
+
 #include "base/crypto/secrets.hpp"
 #include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"

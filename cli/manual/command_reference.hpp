@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+
 #include "base/text/command_doc.hpp"
 
 namespace nexa::cli {

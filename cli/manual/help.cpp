@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <array>
 #include <memory>
+
 #include "cli/manual/command_guesses.hpp"
 #include "cli/manual/usage_errors.hpp"
 #include "core/assert.hpp"

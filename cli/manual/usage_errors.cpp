@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 #include <algorithm>
 #include <string_view>
+
 #include "base/text/words.hpp"
 #include "cli/manual/command_guesses.hpp"
 #include "core/suggest.hpp"

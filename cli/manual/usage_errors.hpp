@@ -3,6 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <string>
 #include <vector>
+
 #include "core/result.hpp"
 
 namespace nexa::cli {

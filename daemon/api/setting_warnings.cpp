@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string_view>
+
 #include "formats/config/unused_settings.hpp"
 
 namespace nexa::daemon {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <utility>
+
 #include "daemon/backend/backend.hpp"
 #include "daemon/state/cluster.hpp"
 #include "protocol/agent_messages.hpp"

@@ -2,6 +2,7 @@
 
 #include <utility>
 #include <vector>
+
 #include "core/assert.hpp"
 
 namespace nexa::daemon {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+
 #include "daemon/backend/agent_backend.hpp"
 #include "daemon/backend/local_backend.hpp"
 #include "daemon/backend/slurm_replicas.hpp"

@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include <spdlog/spdlog.h>
+
 #include "daemon/backend/executors.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 #include "daemon/events/event_sink.hpp"

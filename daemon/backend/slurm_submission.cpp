@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+
 #include "base/text/name_list.hpp"
 #include "base/text/values.hpp"
 #include "daemon/backend/slurm_accounting.hpp"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <utility>
+
 #include "daemon/store/purged_files.hpp"
 
 namespace nexa::daemon {

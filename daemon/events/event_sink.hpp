@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <vector>
+
 #include "base/metrics/histogram.hpp"
 #include "core/result.hpp"
 #include "daemon/events/host_clock.hpp"

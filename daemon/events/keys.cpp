@@ -1,6 +1,7 @@
 #include "daemon/events/keys.hpp"
 
 #include <utility>
+
 #include "protocol/key_names.hpp"
 
 namespace nexa::daemon {

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <string>
+
 #include "base/crypto/note_key.hpp"
 #include "core/result.hpp"
 #include "daemon/state/cluster.hpp"

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+
 #include "core/result.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_plan.hpp"

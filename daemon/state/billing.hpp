@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <utility>
+
 #include "daemon/state/billing_record.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/node_record.hpp"

@@ -9,6 +9,7 @@
 
 #include <span>
 #include <string_view>
+
 #include "core/model/cluster_setup.hpp"
 #include "core/node.hpp"
 #include "daemon/state/reputation_history.hpp"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+
 #include "base/crypto/sha256.hpp"
 #include "base/text/values.hpp"
 #include "core/model/job_request.hpp"

@@ -3,6 +3,7 @@
 #include <set>
 #include <string>
 #include <vector>
+
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/job_record.hpp"
 #include "daemon/state/node_record.hpp"

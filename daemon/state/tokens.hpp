@@ -2,6 +2,7 @@
 
 #include <map>
 #include <string>
+
 #include "core/result.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/token_record.hpp"

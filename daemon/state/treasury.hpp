@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+
 #include "core/credits.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"

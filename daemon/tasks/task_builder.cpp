@@ -1,6 +1,7 @@
 #include "daemon/tasks/task_builder.hpp"
 
 #include <vector>
+
 #include "base/tree/output_tree.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "daemon/tasks/job_sources.hpp"

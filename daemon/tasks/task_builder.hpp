@@ -2,6 +2,7 @@
 
 #include <string>
 #include <utility>
+
 #include "base/tree/content_cache.hpp"
 #include "daemon/events/event_sink.hpp"
 #include "protocol/replica_task.hpp"

@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 #include <thread>
+
 #include "base/os/read_file.hpp"
 #include "worker/replica_folder.hpp"
 

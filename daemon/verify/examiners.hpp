@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+
 #include "base/os/poller.hpp"
 #include "base/os/subprocess.hpp"
 #include "core/model/replica_attempt.hpp"

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 #include <algorithm>
 #include <utility>
+
 #include "validator/compare/comparator.hpp"
 
 namespace nexa::daemon {

@@ -3,6 +3,7 @@
 #include <map>
 #include <optional>
 #include <set>
+
 #include "daemon/events/event_sink.hpp"
 #include "daemon/events/keys.hpp"
 #include "daemon/tasks/task_builder.hpp"

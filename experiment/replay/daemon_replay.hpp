@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+
 #include "core/result.hpp"
 
 namespace nexa::experiment {

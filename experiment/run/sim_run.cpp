@@ -2,6 +2,7 @@
 
 #include <sys/resource.h>
 #include <utility>
+
 #include "core/build_info.hpp"
 #include "experiment/run/simulate.hpp"
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+
 #include "experiment/run/sim_outputs.hpp"
 #include "experiment/run/sim_summary.hpp"
 #include "simulator/run/simulation.hpp"

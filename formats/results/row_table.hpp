@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <utility>
 #include <vector>
+
 #include "core/result.hpp"
 #include "formats/results/table.hpp"
 

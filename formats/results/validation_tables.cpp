@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 #include <vector>
+
 #include "core/behaviour.hpp"
 
 namespace nexa::formats::hdf5 {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+
 #include "coordinator/run_records.hpp"
 #include "core/model/platform.hpp"
 #include "formats/results/row_table.hpp"
