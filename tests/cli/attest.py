@@ -390,7 +390,12 @@ class Document(docs_lab.PageTest):
                     if shutil.which(name) is None]
         if programs:
             self.skipTest(f"not installed: {', '.join(programs)}")
-        self.run_page("docs/user/verifying-results.md", 7)
+        document = "docs/user/verifying-results.md"
+        printed = self.run_page(document, 7)
+        # Whole, so that no warning or failed check can be left out.
+        for (script, shown), output in zip(docs_lab.examples(docs_lab.page(document)), printed):
+            if shown is not None:
+                self.assertEqual(output, shown, script)
 
 
 if __name__ == "__main__":

@@ -22,6 +22,8 @@ class UserPages(docs_lab.PageTest):
     def test_quickstart(self):
         document = "docs/user/quickstart.md"
         printed = self.run_page(document, 6)
+        self.assertIn("job 1: accepted by quorum", printed[0])
+        self.assertRegex("".join(printed), r"verified: [23] nodes for the canonical result 1\.")
         self.assertEqual(printed[1], docs_lab.blocks(document, "text")[1])
         self.assertIn("Signature and comment signature verified", printed[3])
         self.assertRegex(printed[4], r"liar +mallory +cpu +work +invalid ")
@@ -41,7 +43,7 @@ class UserPages(docs_lab.PageTest):
         self.write("fit.yaml", job.partition("\noutputs:")[0] + "\noutputs:" + hint)
         self.assertIn(": accepted by quorum", self.shell("nexa run fit.yaml --compare"))
 
-    def test_other_pages_show_no_unchecked_output(self):
+    def test_pages_that_are_not_run_have_no_blocks_marked_as_checked(self):
         for name in ("sbatch-and-srun", "credits", "dashboard", "agent"):
             for language in ("sh", "text"):
                 self.assertEqual(docs_lab.blocks(f"docs/user/{name}.md", language), [], name)
