@@ -75,7 +75,8 @@ def git(*words: str) -> str:
 
 
 def essence(text: str) -> str:
-    return re.sub(r"(?m)^#include .*|^namespace .*|(?:^|(?<=\s))//.*|\b[a-z]+::|\s", "", text)
+    comment = r"(?:^|(?<=\s))//(?!.*NOLINT).*"
+    return re.sub(rf"(?m)^#include .*|^namespace .*|{comment}|\b[a-z]+::|\s", "", text)
 
 
 def only_moved() -> set[str]:
