@@ -176,10 +176,7 @@ class RunCommand {
         text += base::labelled_line("archive", given_.archive);
       }
     }
-    if (text_in(verdict, "outcome") == "failed" && !verdict_failures(verdict).empty()) {
-      text += base::labelled_line(
-          "log", fmt::format("nexa job log {} --replica 1 --stderr", cell(verdict, "job")));
-    }
+    text += failure_log_line(verdict);
     text += assurance_lines(verdict) + unverified_text(verdict) +
             host_class_text(verdict, SubmittedBy::job_file) +
             base::labelled_line("cost", cost_cell(verdict));

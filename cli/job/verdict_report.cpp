@@ -126,6 +126,16 @@ std::string verdict_failures(const Answered& verdict) {
   return text;
 }
 
+std::string failure_log_line(const Answered& verdict) {
+  if (text_in(verdict, "outcome") != "failed") return "";
+  for (const Answered& replica : rows_in(verdict, "replicas")) {
+    if (!member(replica, "failure").is_object()) continue;
+    return base::labelled_line("log", fmt::format("nexa job log {} --replica {} --stderr",
+                                                  cell(verdict, "job"), cell(replica, "replica")));
+  }
+  return "";
+}
+
 std::string money_text(const Answered& answer) {
   const Answered& money = member(answer, "money");
   constexpr std::array<std::pair<const char*, const char*>, 7> parts{

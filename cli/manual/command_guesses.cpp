@@ -16,17 +16,17 @@ struct Synonym {
 };
 
 constexpr auto synonyms = std::to_array<Synonym>({
-    {"ls", "list"},        {"ps", "list"},        {"status", "show"},   {"status", "list"},
-    {"info", "show"},      {"describe", "show"},  {"get", "show"},      {"show", "list"},
-    {"show", "balance"},   {"show", "doc"},       {"logs", "log"},      {"cat", "log"},
-    {"output", "result"},  {"outputs", "result"}, {"fetch", "result"},  {"download", "result"},
-    {"why", "explain"},    {"kill", "cancel"},    {"stop", "cancel"},   {"stop", "pause"},
-    {"rm", "cancel"},      {"rm", "revoke"},      {"delete", "purge"},  {"delete", "revoke"},
-    {"remove", "revoke"},  {"add", "join"},       {"add", "create"},    {"create", "new"},
-    {"new", "create"},     {"generate", "new"},   {"start", "run"},     {"setup", "init"},
-    {"check", "verify"},   {"resume", "drain"},   {"undrain", "drain"}, {"history", "statement"},
-    {"simulate", "sim"},   {"sbatch", "submit"},  {"srun", "run"},      {"squeue", "queue"},
-    {"scancel", "cancel"}, {"qsub", "submit"},    {"qstat", "queue"},   {"qdel", "cancel"},
+    {"ls", "list"},       {"ps", "list"},           {"status", "show"},    {"status", "list"},
+    {"info", "show"},     {"describe", "show"},     {"get", "show"},       {"show", "list"},
+    {"show", "balance"},  {"show", "doc"},          {"logs", "log"},       {"cat", "log"},
+    {"output", "result"}, {"outputs", "result"},    {"fetch", "result"},   {"download", "result"},
+    {"why", "explain"},   {"kill", "cancel"},       {"stop", "cancel"},    {"stop", "pause"},
+    {"rm", "cancel"},     {"rm", "revoke"},         {"delete", "purge"},   {"delete", "revoke"},
+    {"remove", "revoke"}, {"add", "join"},          {"add", "create"},     {"create", "new"},
+    {"new", "create"},    {"generate", "new"},      {"start", "run"},      {"setup", "init"},
+    {"check", "verify"},  {"history", "statement"}, {"simulate", "sim"},   {"sbatch", "submit"},
+    {"srun", "run"},      {"squeue", "queue"},      {"scancel", "cancel"}, {"qsub", "submit"},
+    {"qstat", "queue"},   {"qdel", "cancel"},
 });
 
 /// Words that stand for one command, after `nexa` and after `nexa job`.
@@ -112,6 +112,8 @@ Names guess_commands(const CLI::App& group, const std::string& typed, const std:
   const CLI::App* root = &group;
   while (root->get_parent() != nullptr) root = root->get_parent();
 
+  if (typed == "undrain" || (typed == "resume" && group.get_name() == "node"))
+    return {"nexa node drain --undo"};
   if (is_root) {
     for (const Synonym& verb : with_job_file) {
       if (verb.typed == typed && (next.ends_with(".yaml") || next == "-f"))

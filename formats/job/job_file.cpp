@@ -32,9 +32,11 @@ void complete_from_image(const base::Cursor& root, job::Imported& read, const Im
   if (!has_program) fields.command = std::move(pinned->command);
 }
 
-/// Such as a batch script. A job file may begin with `#!` too.
+/// Such as a batch script. A job file may begin with `#!` too, and then names nexa.
 bool is_script(const base::SourcePtr& source) {
   if (!source->text().starts_with("#!") && !source->text().starts_with("#SBATCH")) return false;
+  if (source->line(1).starts_with("#!") && source->line(1).find("nexa") != std::string_view::npos)
+    return false;
   base::Diagnostics unused;
   const auto document = base::parse_yaml(source, unused);
   return !document || base::Cursor(*document, unused).node().kind != base::YamlKind::mapping;

@@ -61,6 +61,8 @@ class Submit(ClientTest):
         self.assertEqual(nexad.asked("job.submit"), [])
         self.write("job.yaml", "#!/usr/bin/env -S nexa submit\n" + JOB)
         self.succeeds("submit", "job.yaml")
+        self.write("job.yaml", "#!/usr/bin/env -S nexa submit\n" + JOB + "inputs: a: b\n")
+        self.fails(2, "submit", "job.yaml", says="job.yaml:6:")
 
     def test_the_aliases_under_job_do_the_same(self):
         nexad = self.fake({
@@ -415,6 +417,16 @@ class Run(ClientTest):
         self.write("out/x", "mine")
         self.fails(1, "run", "job.yaml", "--output", "out", says="not an empty directory")
         self.assertEqual(nexad.calls, [])
+
+    def test_a_failed_run_names_the_log_of_a_replica_that_failed(self):
+        failed = {"job": 17, "outcome": "failed", "replicas": [
+            {"replica": 1, "node": "n01", "state": "inconclusive"},
+            {"replica": 2, "node": "n02", "state": "error",
+             "failure": {"how": "exit_status", "message": "status 3"}}]}
+        self.fake({"job.verdict": lambda _: failed,
+                   "job.wait": lambda _: [
+                       {"jobs": [{"job": 17, "state": "failed", "outcome": "failed"}]}]})
+        self.assertIn("nexa job log 17 --replica 2 --stderr", self.nexa("run", "job.yaml").stdout)
 
     def test_a_failed_job(self):
         failed = {"job": 17, "outcome": "failed", "why": "too_many_errors", "rule": "none",

@@ -106,6 +106,7 @@ class Mistakes(CommandTest):
                 ("status 2", "job show 2"),
                 ("get jobs", "job list"), ("get nodes", "node list"), ("verify job.yaml", "run"),
                 ("check job.yaml", "submit --dry-run"), ("worker list", "node list"),
+                ("node resume n1", "node drain --undo"), ("undrain n1", "node drain --undo"),
                 ("credits", "credit"), ("version", "--version"),
                 ("verify", "attest verify' or 'nexa ledger verify")]:
             with self.subTest(guess):
