@@ -35,7 +35,7 @@ struct Limits {
   static constexpr std::size_t tag_bytes = 1024;
   static constexpr std::size_t software = 32;
   static constexpr std::size_t dependencies = 1000;
-  static constexpr std::uint64_t array_tasks = 10'000;
+  static constexpr std::uint64_t array_tasks = 100'000;
 };
 
 /// Something that is wrong with a description.

@@ -125,7 +125,7 @@ TEST(JobFile, ReportsManyErrorsInOnePass) {
       "outputs: [../x, a/b, a]\n"
       "network: yes\n"
       "environment: {NEXA_JOB_ID: 1, 2X: b}\n"
-      "array: 0-99999\n");
+      "array: 0-999999\n");
   find_error(found, 1, 1, "unknown key 'nam'");
   find_error(found, 1, 1, "missing key 'name'");
   const base::Diagnostic* command =
@@ -146,7 +146,7 @@ TEST(JobFile, ReportsManyErrorsInOnePass) {
   EXPECT_EQ(network->hint, "write true");
   find_error(found, 8, 15, "reserved");
   find_error(found, 8, 31, "is not a valid environment variable name");
-  find_error(found, 9, 8, "has 100000 tasks; the limit is 10000");
+  find_error(found, 9, 8, "has 1000000 tasks; the limit is 100000");
   EXPECT_EQ(found.count(), 13U) << found.to_text();
 }
 

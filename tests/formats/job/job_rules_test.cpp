@@ -150,10 +150,10 @@ TEST(JobRules, RedundancyOfAJobGoesOverThatOfItsCluster) {
   EXPECT_EQ(job::applied({}, rules), rules);
 }
 
-TEST(JobRules, ArraysHaveAtMostTenThousandTasks) {
-  EXPECT_TRUE(good_job(small_job("array: 0-9999\n")).array);
+TEST(JobRules, ArraysHaveAtMostAHundredThousandTasks) {
+  EXPECT_TRUE(good_job(small_job("array: 0-99999\n")).array);
   EXPECT_TRUE(good_job(small_job("array: 5-5\n")).array);
-  expect_one_error(wrong_job(small_job("array: 0-10000\n")), 4, 8, "has 10001 tasks");
+  expect_one_error(wrong_job(small_job("array: 0-100000\n")), 4, 8, "has 100001 tasks");
   expect_one_error(wrong_job(small_job("array: 9-0\n")), 4, 8, "has no tasks");
   expect_one_error(wrong_job(small_job("array: 0-9:0\n")), 4, 8, "has no tasks");
   expect_one_error(wrong_job(small_job("array: 10\n")), 4, 8, "a range such as", "write 0-9");
