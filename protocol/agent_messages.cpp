@@ -56,6 +56,13 @@ void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
   if (json.has("host_class", !heartbeat.host_class.empty()))
     json.field("host_class", heartbeat.host_class);
   if (json.has("unpacks", heartbeat.unpacks)) json.field("unpacks", heartbeat.unpacks);
+  if (json.has("rest", heartbeat.rest != Rest::unknown)) {
+    // A later agent may know further reasons.
+    std::string name(rest_names.at(static_cast<std::size_t>(heartbeat.rest)));
+    json.field("rest", name);
+    const auto* const known = std::find(rest_names.begin(), rest_names.end(), name);
+    if (known != rest_names.end()) heartbeat.rest = static_cast<Rest>(known - rest_names.begin());
+  }
   json.list("replicas", heartbeat.replicas, [](base::JsonRecord& item, HeldReplica& replica) {
     std::string text = to_text(replica.key);
     item.field("replica", text);
@@ -64,6 +71,7 @@ void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
     if (item.is_reading() && key) replica.key = *key;
     ticks_field(item, replica.ticks);
     if (item.has("returned", !replica.returned.empty())) item.field("returned", replica.returned);
+    printed_field(item, replica.printed);
   });
 }
 

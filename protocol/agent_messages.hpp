@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -8,6 +9,7 @@
 #include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
 #include "core/model/replica_attempt.hpp"
+#include "protocol/printed_logs.hpp"
 
 // What an agent sends to nexad. `docs/reference/agent-protocol.md` describes the exchange.
 
@@ -42,7 +44,13 @@ struct HeldReplica {
   core::ReplicaAttempt key;
   std::optional<Ticks> ticks;  ///< none before it has started
   std::string returned{};      ///< why the agent gives it back; empty: it does not
+  PrintedLogs printed{};       ///< what nexad has asked for with `follow`
 };
+
+/// Why an agent takes no replicas.
+enum class Rest : std::uint8_t { unknown, paused, hours, in_use, disk };
+inline constexpr std::array<std::string_view, 5> rest_names{"unknown", "paused", "hours", "in_use",
+                                                            "disk"};
 
 struct Heartbeat {
   core::Digest previous;  ///< SHA-256 of the last heartbeat as it was signed
@@ -53,6 +61,7 @@ struct Heartbeat {
   std::vector<HeldReplica> replicas;
   std::string host_class;  ///< empty: unchanged
   bool unpacks = false;    ///< the agent supports packed directories
+  Rest rest = Rest::unknown;
 };
 
 /// The end of an upload.

@@ -28,7 +28,8 @@ class Client {
   static core::Result<Client> connect(const ApiServer& server);
 
   /// Makes a client of a socket that is connected.
-  explicit Client(base::FileDescriptor socket) : channel_(std::move(socket)) {}
+  explicit Client(base::FileDescriptor socket)
+      : channel_(std::move(socket), client_channel_limits) {}
 
   /// While a call waits, `tick` is asked at least every 50 ms and after each signal; where it says
   /// false, the call ends with `conflict`, and the client is of no more use.

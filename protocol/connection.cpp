@@ -169,11 +169,13 @@ std::optional<Line> LineChannel::next() {
 }
 
 Result<void> LineChannel::send(std::string line, base::FileDescriptor descriptor) {
-  if (line.size() > limits_.line_bytes) {
+  const std::size_t most_bytes =
+      limits_.sent_line_bytes == 0 ? limits_.line_bytes : limits_.sent_line_bytes;
+  if (line.size() > most_bytes) {
     return make_error(
         ErrorCode::limit_exceeded,
         "a response of " + std::to_string(line.size()) + " bytes is too large",
-        "request less data; a line has at most " + std::to_string(limits_.line_bytes) + " bytes");
+        "request less data; a line has at most " + std::to_string(most_bytes) + " bytes");
   }
   if (queue_.size() >= limits_.queue_lines || queued_bytes_ + line.size() > limits_.queue_bytes) {
     return make_error(

@@ -23,7 +23,16 @@ struct ChannelLimits {
   std::size_t line_bytes = most_line_bytes;         ///< of a line, its line break included
   std::size_t queue_bytes = std::size_t{16} << 20;  ///< that wait for the reader
   std::size_t queue_lines = 4096;                   ///< … and lines, some with descriptors
+  std::size_t sent_line_bytes = 0;  ///< in place of `line_bytes` for sending, unless zero
 };
+
+/// nexad's end of a client's connection. `job.wait` may send a line for each task of an array at
+/// once.
+inline constexpr ChannelLimits server_channel_limits{.queue_bytes = 2 * most_reply_bytes,
+                                                     .queue_lines = std::size_t{1} << 18,
+                                                     .sent_line_bytes = most_reply_bytes};
+inline constexpr ChannelLimits client_channel_limits{.line_bytes = most_reply_bytes,
+                                                     .sent_line_bytes = most_line_bytes};
 
 /// Lines over a Unix stream socket, each with at most one file descriptor (SCM_RIGHTS).
 ///

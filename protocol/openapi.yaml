@@ -151,6 +151,14 @@ paths:
           in: query
           description: Skip what this job or array has done with the same program and inputs
           schema: {type: integer}
+        - name: steps
+          in: query
+          description: For a job named WORKFLOW.STEP, all steps of its workflow, separated by commas
+          schema: {type: string}
+        - name: task_list
+          in: query
+          description: The SHA-256 of an upload with the tasks of the array 0-N, in JSON Lines
+          schema: {type: string}
       requestBody:
         content:
           application/yaml: {schema: {type: string, description: a job file}}
@@ -208,6 +216,18 @@ paths:
         "200":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/JobList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/resubmissions:
+    post:
+      operationId: job.resubmit
+      summary: Run those of these jobs again that have failed or were cancelled
+      security: [{token: [submit]}]
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Resubmission"}}}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Resubmitted"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/wait:
     post:
@@ -355,6 +375,21 @@ paths:
         "200": {$ref: "#/components/responses/File"}
         "206": {$ref: "#/components/responses/File"}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/jobs/{job}/tail:
+    get:
+      operationId: job.tail
+      summary: A part of a replica's log, unverified, also while it runs
+      security: [{token: [submit]}]
+      parameters:
+        - {$ref: "#/components/parameters/job"}
+        - {$ref: "#/components/parameters/replicaNumber"}
+        - {name: stream, in: query, schema: {type: string, enum: [stdout, stderr]}}
+        - {name: offset, in: query, schema: {type: integer}}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/LogPart"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/jobs/{job}/archive:
     get:
       operationId: job.archive
@@ -438,6 +473,18 @@ paths:
         "201":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Registered"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/enrolments:
+    post:
+      operationId: node.enrol
+      summary: Register an agent without a token, if enrolment is open
+      security: []
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/Registration"}}}
+      responses:
+        "201":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Enrolled"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/nodes/{node}:
     get:
@@ -529,6 +576,30 @@ paths:
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Node"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/nodes/{node}/leave:
+    post:
+      operationId: node.leave
+      summary: Revoke your agent's key, and pay out its credits once they are free
+      security: [{token: [node]}]
+      parameters:
+        - {$ref: "#/components/parameters/node"}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Statistics"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/nodes/{node}/work:
+    get:
+      operationId: node.work
+      summary: Your agent's latest tasks, and its earnings over time
+      security: [{token: [read]}]
+      parameters:
+        - {$ref: "#/components/parameters/node"}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Work"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/nodes/{node}/drain:
     post:
       operationId: node.drain
@@ -583,6 +654,18 @@ paths:
         "200":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Session"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/nodes/{node}/departure:
+    post:
+      operationId: agent.leave
+      summary: As node.leave, with the key of the agent
+      security: [{nodeKey: []}]
+      parameters:
+        - {$ref: "#/components/parameters/node"}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/Statistics"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/nodes/{node}/heartbeat:
     post:
@@ -1224,7 +1307,7 @@ components:
               environment:
                 {type: object, additionalProperties: {$ref: "#/components/schemas/Scalar"}}
               inputs: {$ref: "#/components/schemas/JobInputs"}
-        max_failures: {type: integer, minimum: 1, maximum: 10000}
+        max_failures: {type: integer, minimum: 1, maximum: 100000}
     # tests/cli/api_schemas.py compares this with schemas/job.schema.json. It has no defaults,
     # because client generators make a key with a default mandatory.
     JobDescription:
@@ -1458,12 +1541,59 @@ components:
       required: [jobs]
       properties:
         jobs: {type: array, items: {$ref: "#/components/schemas/JobState"}}
+    Workflow:
+      type: object
+      required: [name, user, submitted_us, steps]
+      properties:
+        name: {type: string}
+        user: {type: string}
+        submitted_us: {type: integer}
+        steps:
+          type: array
+          items:
+            type: object
+            required: [step, size, counts]
+            properties:
+              {step: {type: string}, job: {type: integer}, array: {type: integer},
+               size: {type: integer}, counts: {type: object, additionalProperties: {type: integer}}}
+    Resubmission:
+      type: object
+      required: [jobs]
+      properties:
+        jobs:
+          type: array
+          description: Job IDs and selectors, each after those that it depends on
+          items: {type: string}
+    Resubmitted:
+      type: object
+      required: [jobs]
+      properties:
+        jobs:
+          type: array
+          items:
+            type: object
+            required: [job, replaces]
+            properties: {job: {type: integer}, replaces: {type: integer}}
+    LogPart:
+      type: object
+      required: [job, verified, offset, data, ended]
+      properties:
+        job: {type: integer}
+        verified: {type: boolean, description: Always false}
+        offset: {type: integer, description: Later than the one asked for if bytes were dropped}
+        data: {type: string, description: Base64}
+        ended: {type: boolean}
+        replica: {type: integer, description: Absent while none has started}
+        attempt: {type: integer}
+        node: {type: string}
+        abandoned: {type: string, description: Why the replica was stopped or lost}
     JobList:
       type: object
       required: [jobs]
       properties:
         jobs: {type: array, items: {$ref: "#/components/schemas/JobRow"}}
         arrays: {type: array, items: {$ref: "#/components/schemas/Array"}}
+        workflows: {type: array, items: {$ref: "#/components/schemas/Workflow"}}
         next_cursor: {type: string}
         replaced:
           type: array
@@ -1901,7 +2031,8 @@ components:
             {claimed_tier: {type: string}, containers: {type: boolean}, paused: {type: boolean},
              resting: {type: boolean}, listed: {type: boolean},
              price: {$ref: "#/components/schemas/Credits"},
-             rate: {$ref: "#/components/schemas/Credits"}, checked_us: {type: integer}}
+             rate: {$ref: "#/components/schemas/Credits"}, checked_us: {type: integer},
+             seen_us: {type: integer}, left: {type: boolean}}
         earnings: {$ref: "#/components/schemas/Earnings"}
         site: {type: string}
         listed_price: {$ref: "#/components/schemas/Credits"}
@@ -1930,7 +2061,7 @@ components:
       allOf:
         - {$ref: "#/components/schemas/Node"}
         - type: object
-          required: [number, rack, host_class, capabilities, pending_rewards]
+          required: [number, rack, host_class, capabilities]
           properties:
             number: {type: integer}
             rack: {type: string}
@@ -1952,6 +2083,12 @@ components:
                 node: {$ref: "#/components/schemas/Credits"}
                 vest: {$ref: "#/components/schemas/Credits"}
                 stake: {$ref: "#/components/schemas/Credits"}
+            wrong_results:
+              type: array
+              items:
+                type: object
+                required: [job, visible]
+                properties: {job: {type: integer}, visible: {type: boolean}}
             strikes:
               type: array
               items:
@@ -1994,6 +2131,33 @@ components:
       properties:
         cluster: {type: string}
         node: {$ref: "#/components/schemas/Node"}
+    Enrolled:
+      type: object
+      required: [cluster, node]
+      properties:
+        cluster: {type: string}
+        node: {$ref: "#/components/schemas/Node"}
+        token: {type: string, description: Of the new owner; only in the first response}
+    Work:
+      type: object
+      required: [tasks, earned]
+      properties:
+        tasks:
+          type: array
+          items:
+            type: object
+            required: [job, replica, cores, state, started_us, earned]
+            properties:
+              {job: {type: integer}, replica: {type: integer}, cores: {type: integer},
+               state: {type: string}, started_us: {type: integer}, ended_us: {type: integer},
+               control: {type: boolean}, failure: {type: string},
+               earned: {$ref: "#/components/schemas/Credits"}}
+        earned:
+          type: array
+          items:
+            type: object
+            required: [time_us, credits]
+            properties: {time_us: {type: integer}, credits: {$ref: "#/components/schemas/Credits"}}
     Earnings:
       type: object
       required: [earned, unvested, withdrawable, stake]
@@ -2002,9 +2166,10 @@ components:
         unvested: {$ref: "#/components/schemas/Credits"}
         withdrawable: {$ref: "#/components/schemas/Credits"}
         stake: {$ref: "#/components/schemas/Credits"}
+        vested_by_us: {type: integer, description: When all rewards have vested at the latest}
     Statistics:
       type: object
-      required: [name, state, running, controls, earnings]
+      required: [name, state, running, controls]
       properties:
         name: {type: string}
         state: {type: string}
@@ -2014,6 +2179,7 @@ components:
         rating: {$ref: "#/components/schemas/NodeRating"}
         earnings: {$ref: "#/components/schemas/Earnings"}
         withdrawn: {$ref: "#/components/schemas/Credits"}
+        owner: {type: string}
         trust: {type: string}
         reputation_ppm: {type: integer}
         idle: {type: string}
@@ -2069,6 +2235,13 @@ components:
         replica: {type: string}
         ticks: {$ref: "#/components/schemas/Ticks"}
         returned: {type: string, description: Why the agent gives the replica back}
+        printed:
+          type: object
+          description: By stream
+          additionalProperties:
+            type: object
+            required: [offset, data]
+            properties: {offset: {type: integer}, data: {type: string, description: Base64}}
     Heartbeat:
       type: object
       required: [previous, replicas]
@@ -2081,6 +2254,7 @@ components:
         replicas: {type: array, items: {$ref: "#/components/schemas/HeldReplica"}}
         host_class: {type: string}
         unpacks: {type: boolean}
+        rest: {type: string, description: "paused, hours, in_use or disk"}
     AssignedReplica:
       type: object
       required: [replica, tick]
@@ -2090,6 +2264,10 @@ components:
         nonce:
           type: string
           description: "Differs when the ID names another replica, as after a restore"
+        follow:
+          type: object
+          description: By stream, the offset from which nexad wants the log
+          additionalProperties: {type: integer}
     Assigned:
       type: object
       required:
@@ -2155,6 +2333,7 @@ components:
         reserved: {$ref: "#/components/schemas/Credits"}
         released: {$ref: "#/components/schemas/Credits"}
         transfer: {type: string}
+        net_cost: {$ref: "#/components/schemas/Credits"}
     Statement:
       type: object
       required: [account, opening, closing, held, lines]
@@ -2207,7 +2386,7 @@ components:
         sponsors: {type: array, items: {$ref: "#/components/schemas/Sponsor"}}
     Contributor:
       type: object
-      required: [rank, nodes, valid_results, earned, listed]
+      required: [rank, nodes, valid_results, listed]
       properties:
         rank: {type: integer}
         owner: {type: string}

@@ -26,13 +26,14 @@ bool is_call_name(std::string_view name) {
          std::all_of(name.begin(), name.end(), [&](char c) { return is_letter(c) || c == '.'; });
 }
 
-Result<Json> parse_object(std::string_view line, const char* what) {
-  if (line.size() >= most_line_bytes) {
+Result<Json> parse_object(std::string_view line, const char* what, std::size_t most_bytes,
+                          const base::JsonLimits& limits) {
+  if (line.size() >= most_bytes) {
     return make_error(ErrorCode::limit_exceeded,
                       std::string(what) + " has " + std::to_string(line.size()) + " bytes",
-                      "a line must be shorter than " + std::to_string(most_line_bytes) + " bytes");
+                      "a line must be shorter than " + std::to_string(most_bytes) + " bytes");
   }
-  auto document = base::parse_strict_json(line, what, line_limits);
+  auto document = base::parse_strict_json(line, what, limits);
   if (!document) return std::move(document).error();
   if (!document->is_object()) {
     return make_error(ErrorCode::corrupt, std::string(what) + " is not a JSON object",
@@ -64,7 +65,7 @@ CallError call_error_of(const Json& object) {
 }  // namespace
 
 Result<Request> parse_request(std::string_view line) {
-  auto document = parse_object(line, "the request");
+  auto document = parse_object(line, "the request", most_line_bytes, line_limits);
   if (!document) return std::move(document).error();
   Request request;
   const auto id = id_of(*document, "the request");
@@ -94,7 +95,8 @@ Result<Request> parse_request(std::string_view line) {
 }
 
 Result<Reply> parse_reply(std::string_view line) {
-  auto document = parse_object(line, "the response");
+  auto document = parse_object(line, "the response", most_reply_bytes,
+                               {.depth = line_limits.depth, .values = 4'000'000});
   if (!document) return std::move(document).error();
   Reply reply;
   const auto id = id_of(*document, "the response");

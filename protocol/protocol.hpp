@@ -25,6 +25,8 @@ inline constexpr int protocol_version = 1;
 
 /// Of one line, its line break included.
 inline constexpr std::size_t most_line_bytes = std::size_t{4} << 20;
+/// Of a response, which may have a row for each task of an array.
+inline constexpr std::size_t most_reply_bytes = std::size_t{32} << 20;
 
 struct Request {
   std::uint64_t id = 0;  ///< chosen by the client, repeated in what answers it

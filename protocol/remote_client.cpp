@@ -38,7 +38,7 @@ Result<std::optional<formats::NodeLinkFile>> find_remote_nexad(const std::string
 RemoteClient::RemoteClient(NodeStream remote, base::FileDescriptor passed_on,
                            base::FileDescriptor socket)
     : remote_(std::move(remote)),
-      passed_on_(std::move(passed_on)),
+      passed_on_(std::move(passed_on), server_channel_limits),
       socket_(std::move(socket)),
       thread_([this] {
         // Whoever waits for an answer sees that the connection has ended.

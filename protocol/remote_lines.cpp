@@ -162,7 +162,8 @@ class LineRelay {
   }
 
   Result<void> receive() {
-    auto line = remote_.read_line(most_line_bytes);
+    auto line =
+        remote_.read_line(place_ == RelayPlace::with_user ? most_reply_bytes : most_line_bytes);
     if (!line) return line.error();
     if (!line->starts_with(file_line_begin)) return pass_on(std::move(*line), {});
     std::uint64_t bytes = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text/json_fields.hpp"
+#include "base/text/json_record.hpp"
 #include "protocol/node_files.hpp"
 
 namespace nexa::worker {
@@ -66,6 +67,32 @@ Result<protocol::ReplicaTask> NodeClient::fetch_task(const core::ReplicaAttempt&
     }
   }
   return task;
+}
+
+Result<core::Duration> NodeClient::offer_logs(const core::ReplicaAttempt& replica,
+                                              const std::string& directory) {
+  constexpr std::size_t part_bytes = std::size_t{16} << 10;  // a message has at most 64 KiB
+  constexpr int most_parts = 16;
+  // The caller passes signals on to the executor, and must not wait for long.
+  stream_.set_patience(core::seconds(5));
+  protocol::PrintedLogs printed;
+  for (int parts = 0;; ++parts) {
+    Json request{{"log", to_text(replica)}};
+    base::JsonRecord record(request);
+    protocol::printed_field(record, printed);
+    if (auto sent = protocol::send_message(stream_, request); !sent) return sent.error();
+    const auto response = protocol::read_message(stream_);
+    if (!response) return response.error();
+    protocol::LogWish wish;
+    const auto read = base::read_json(*response, "nexad's response", [&](base::JsonRecord& json) {
+      protocol::log_wish_fields(json, wish);
+    });
+    if (!read) return read.error();
+    if (wish.follow) printed = protocol::read_printed(directory, *wish.follow, part_bytes);
+    if (!wish.follow || protocol::bytes_in(printed) == 0 || parts == most_parts) {
+      return core::Duration(std::chrono::milliseconds(wish.pause_ms));
+    }
+  }
 }
 
 Result<void> NodeClient::hand_in(const std::vector<HandIn>& results) {

@@ -9,6 +9,7 @@
 #include "core/result.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
+#include "protocol/printed_logs.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::worker {
@@ -35,6 +36,11 @@ class NodeClient {
   /// Hands in results, `most_handed_in` at most. After a success nexad has them on its disk, or
   /// wants them no more. Errors: also `io`.
   core::Result<void> hand_in(const std::vector<HandIn>& results);
+
+  /// Sends what nexad wants of the logs in a running replica's directory. Returns when to offer
+  /// them again. Errors: also `unsupported` from a nexad up to 0.2.0.
+  core::Result<core::Duration> offer_logs(const core::ReplicaAttempt& replica,
+                                          const std::string& directory);
 
   /// For the requests about checks.
   protocol::NodeStream& stream() { return stream_; }

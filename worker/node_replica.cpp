@@ -65,6 +65,18 @@ class Connection {
   Result<void> hand_in(const std::vector<NodeClient::HandIn>& results) {
     return over([&](NodeClient& client) { return client.hand_in(results); });
   }
+  /// Returns the pause until the next offer.
+  core::Duration offer_logs(const SpoolEntry& entry) {
+    if (protocol::bytes_in(protocol::read_printed(entry.replica(), {}, 1)) == 0) {
+      return pause_between_looks;
+    }
+    const auto pause =
+        over([&](NodeClient& client) { return client.offer_logs(entry.key(), entry.replica()); });
+    close();
+    if (pause) return *pause;
+    return pause.error().code == ErrorCode::unsupported ? std::chrono::hours(24)
+                                                        : longest_between_looks;
+  }
   [[nodiscard]] bool is_open() const { return client_.has_value(); }
   void close() { client_.reset(); }
 
@@ -145,11 +157,17 @@ bool run_executor_of(const SpoolEntry& entry, Connection& nexad) {
     return false;
   }
   std::optional<int> status;
+  auto next_offer = Clock::now() + pause_between_looks;
   while (!(status = child->try_wait())) {
-    const int number =
-        ::sigtimedwait(&signals, nullptr, nexad.is_open() ? &longest_held_connection : nullptr);
+    const timespec until_offer{
+        .tv_sec = std::max<std::time_t>(
+            std::chrono::ceil<std::chrono::seconds>(next_offer - Clock::now()).count(), 1),
+        .tv_nsec = 0};
+    const int number = ::sigtimedwait(&signals, nullptr,
+                                      nexad.is_open() ? &longest_held_connection : &until_offer);
     if (number < 0) {
       nexad.close();
+      if (Clock::now() >= next_offer) next_offer = Clock::now() + nexad.offer_logs(entry);
     } else if (number != SIGCHLD) {
       child->signal(number);
     }

@@ -112,6 +112,7 @@ struct HttpClient::State {
   const CurlLibrary& curl;
   std::vector<ServerUrl> servers;  ///< the one in use first
   std::string fingerprint;
+  std::string peer;
   CURL* handle = curl.init();
   CURLM* multi = curl.multi_init();
   std::array<char, CURL_ERROR_SIZE> detail{};
@@ -184,14 +185,21 @@ struct HttpClient::State {
            set(CURLOPT_CAINFO, static_cast<char*>(nullptr));
   }
 
+  bool sign(const S3Keys& keys) {
+    return set(curl_aws_sigv4, ("aws:amz:" + keys.region + ":s3").c_str()) &&
+           set(CURLOPT_USERNAME, keys.id.c_str()) && set(CURLOPT_PASSWORD, keys.secret.c_str());
+  }
+
   bool prepare(curl_slist* headers) {
     const HttpExchange& it = *request;
     const bool done =
+        (it.signed_with == nullptr || sign(*it.signed_with)) &&
         set(CURLOPT_PROXY, is_loopback_host(servers[0].host) ? "" : nullptr) &&
         set(CURLOPT_URL, (servers[0].text() + it.target).c_str()) &&
         set(CURLOPT_HTTPHEADER, headers) && set(CURLOPT_CUSTOMREQUEST, it.method.c_str()) &&
         set(CURLOPT_FRESH_CONNECT, it.may_repeat ? 0L : 1L) && set(CURLOPT_LOW_SPEED_LIMIT, 1L) &&
         set(CURLOPT_LOW_SPEED_TIME, it.stall_seconds) && set(CURLOPT_HTTPGET, 1L);
+    if (it.method == "HEAD") return done && set(CURLOPT_NOBODY, 1L);
     if (it.file >= 0) {
       return done && set(CURLOPT_UPLOAD, 1L) &&
              set(CURLOPT_INFILESIZE_LARGE, static_cast<curl_off_t>(it.file_bytes));
@@ -238,7 +246,7 @@ struct HttpClient::State {
   [[nodiscard]] core::Error error_of(CURLcode code) const {
     constexpr int not_verified = 60;  // libcurl has renamed it
     if (code == CURLE_ABORTED_BY_CALLBACK || code == CURLE_WRITE_ERROR) {
-      return core::make_error(ErrorCode::conflict, "interrupted while waiting for nexad");
+      return core::make_error(ErrorCode::conflict, "interrupted while waiting for " + peer);
     }
     if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH) {
       return core::make_error(
@@ -253,7 +261,7 @@ struct HttpClient::State {
           "pass --fingerprint with the value that nexad logs at its start");
     }
     return core::make_error(ErrorCode::unreachable,
-                            "cannot reach nexad at " + to_text(servers) + ": " + reason,
+                            "cannot reach " + peer + " at " + to_text(servers) + ": " + reason,
                             "check the URL, and that nexad runs with --listen");
   }
 };
@@ -261,12 +269,15 @@ struct HttpClient::State {
 HttpClient::HttpClient(std::unique_ptr<State> state) : state_(std::move(state)) {}
 
 Result<std::unique_ptr<HttpClient>> HttpClient::create(std::vector<ServerUrl> servers,
-                                                       std::string fingerprint) {
+                                                       std::string fingerprint, std::string peer) {
   const auto curl = CurlLibrary::load();
   if (!curl) return curl.error();
   last_server().put_first(servers);
-  std::unique_ptr<HttpClient> client(new HttpClient(std::unique_ptr<State>(new State{
-      .curl = **curl, .servers = std::move(servers), .fingerprint = std::move(fingerprint)})));
+  std::unique_ptr<HttpClient> client(
+      new HttpClient(std::unique_ptr<State>(new State{.curl = **curl,
+                                                      .servers = std::move(servers),
+                                                      .fingerprint = std::move(fingerprint),
+                                                      .peer = std::move(peer)})));
   if (client->state_->set_up()) return client;
   return core::make_error(ErrorCode::unsupported, "libcurl lacks a required option",
                           "install the Debian package 'libcurl4'");

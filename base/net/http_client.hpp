@@ -33,6 +33,8 @@ inline constexpr std::chrono::seconds longest_takeover{45};
 bool is_server_url(std::string_view text);
 bool is_loopback_host(const std::string& host);
 
+struct S3Keys;
+
 struct HttpExchange {
   std::string method = "GET";
   std::string target;  ///< path and query
@@ -46,6 +48,7 @@ struct HttpExchange {
   long stall_seconds = 60;  ///< without a byte in either direction; 0: no limit
   /// Receives the body of a 2xx response. False ends the request.
   std::function<bool(std::string_view)> sink{};
+  const S3Keys* signed_with = nullptr;  ///< by AWS's version 4
 };
 
 struct HttpReply {
@@ -59,9 +62,10 @@ struct HttpReply {
 class HttpClient {
  public:
   /// Without a fingerprint, the system's CAs must vouch for the server. Errors: `unsupported`
-  /// without libcurl.
+  /// without libcurl. Errors name the server as `peer`.
   static core::Result<std::unique_ptr<HttpClient>> create(std::vector<ServerUrl> servers,
-                                                          std::string fingerprint);
+                                                          std::string fingerprint,
+                                                          std::string peer = "nexad");
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
   ~HttpClient();

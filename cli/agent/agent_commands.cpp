@@ -22,7 +22,6 @@
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
 #include "worker/child_main.hpp"
-#include "worker/executor.hpp"
 #include "worker/sandbox_trial.hpp"
 
 namespace nexa::cli {
@@ -70,6 +69,30 @@ Result<void> apply_server(worker::AgentConfig& config) {
   return config.fingerprint.empty() ? Result<void>() : base::check_fingerprint(config.fingerprint);
 }
 
+Result<void> apply_idle_rule(const AgentArguments& given, worker::IdleRule& rule) {
+  if (given.when_idle == "off") {
+    rule.after = {};
+  } else if (!given.when_idle.empty()) {
+    const auto after = base::parse_duration(given.when_idle);
+    if (!after || *after < core::seconds(1) || *after > core::seconds(86'400)) {
+      return core::make_error(core::ErrorCode::invalid_argument,
+                              "--when-idle must be a time from 1s to 24h, such as 5m; or off");
+    }
+    rule.after = *after;
+  }
+  if (given.idle_load.empty()) return {};
+  const auto load = base::parse_decimal(given.idle_load, 3);
+  if (!load || *load < 1 || *load > 4'096'000) {
+    return core::make_error(core::ErrorCode::invalid_argument,
+                            "--idle-load must be a number of cores from 0.001 to 4096");
+  }
+  if (rule.after == core::Duration{}) {
+    return core::make_error(core::ErrorCode::invalid_argument, "--idle-load needs --when-idle");
+  }
+  rule.load_millicores = static_cast<std::uint32_t>(*load);
+  return {};
+}
+
 void add_limit_options(CLI::App& command, AgentArguments& given) {
   command.add_option("--cores", given.cores, "Cores to offer")
       ->check(whole_number(1, 4096))
@@ -79,6 +102,12 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
       ->type_name("SIZE");
   command.add_option("--hours", given.hours, "When to take work: always, or such as 22:00-06:00")
       ->type_name("HOURS");
+  command
+      .add_option("--when-idle", given.when_idle,
+                  "Take work only after so long without use, such as 5m; or off")
+      ->type_name("TIME");
+  command.add_option("--idle-load", given.idle_load, "Busy cores that count as use (default: 0.5)")
+      ->type_name("CORES");
   command
       .add_option("--host-class", given.host_class,
                   "The host class to report, or auto to detect it")
@@ -92,7 +121,7 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
   command
       .add_flag_function(
           "--listed,!--unlisted", [&given](std::int64_t count) { given.is_listed = count > 0; },
-          "Show your name on the leaderboard, or not")
+          "Show your name and earnings to others, or not")
       ->option_text(" ");
 }
 
@@ -106,7 +135,7 @@ void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& gi
       "  nexa agent join https://nexa.example.org:7443 --cores 4 --hours 22:00-06:00");
   join->add_option("url", given->url, "Address of nexad")->required()->type_name("URL");
   join->add_option("--token", server_options().token,
-                   "With the scope 'node' (default: $NEXA_TOKEN)")
+                   "With the scope 'node' (default: $NEXA_TOKEN; none for open enrolment)")
       ->type_name("TOKEN");
   join->add_option("--fingerprint", server_options().fingerprint,
                    "Of nexad's certificate (default: the token's)")
@@ -196,6 +225,7 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
   }
   if (!given.host_class.empty())
     config.host_class = given.host_class == "auto" ? "" : given.host_class;
+  if (auto applied = apply_idle_rule(given, config.idle); !applied) return applied;
   if (!given.hours.empty()) config.hours = given.hours;
   const auto hours = worker::is_within_hours(config.hours, 0);
   return hours ? Result<void>() : hours.error();
@@ -207,12 +237,9 @@ Result<void> try_agent_sandbox(const worker::AgentHome& home) {
 }
 
 std::optional<int> run_agent_helper(int argc, char** argv) {
-  if (argc != 3) return std::nullopt;
-  if (argv[1] == worker::fork_server_mode)
-    return worker::serve_forks(argc, argv, worker::run_child);
-  if (argv[1] != worker::execute_replica_mode) return std::nullopt;
-  base::close_from(STDERR_FILENO + 1);  // libcurl's sockets
-  return worker::run_executor(argv[2]);
+  if (argc != 3 || argv[1] != worker::fork_server_mode) return std::nullopt;
+  base::close_from(base::Subprocess::passed_as + 1);  // libcurl's sockets
+  return worker::serve_forks(argc, argv, worker::run_child);
 }
 
 void add_agent_commands(CLI::App& root, CommandContext& context) {
@@ -263,6 +290,13 @@ void add_agent_commands(CLI::App& root, CommandContext& context) {
       context.exit_code = change_agent(given->state, change, context.options);
     });
   }
+  add_command(*agent, "leave", "Leave the cluster, and get the stake back",
+              "It revokes the agent's key, and needs no token. Earnings and the stake go to your\n"
+              "account, without a further command, once all rewards have vested.\n\n"
+              "Examples:\n  nexa agent leave\n  nexa agent leave --json")
+      ->callback([given, &context] {
+        context.exit_code = leave_cluster(agent_home(given->state), context.options);
+      });
   for (CLI::App* command : agent->get_subcommands([](const CLI::App*) { return true; })) {
     command
         ->add_option("--state", given->state, "Directory (default: ~/.local/state/nexapod-agent)")

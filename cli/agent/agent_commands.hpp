@@ -26,6 +26,8 @@ struct AgentArguments {
   std::string price;
   std::string stake;
   std::string hours;
+  std::string when_idle;
+  std::string idle_load;
   std::string host_class;
   std::optional<bool> is_listed;
   MeasureOptions measure;
@@ -39,6 +41,7 @@ core::Result<void> apply_agent_limits(const AgentArguments& given, worker::Agent
 core::Result<void> try_agent_sandbox(const worker::AgentHome& home);
 
 int join_agent(const AgentArguments& given, CommandContext& context);
+int leave_cluster(const worker::AgentHome& home, const GlobalOptions& options);
 int run_agent(const worker::AgentHome& home, const std::string& metrics_file,
               const std::string& fault, const GlobalOptions& options);
 int show_agent(const worker::AgentHome& home, bool as_metrics, const GlobalOptions& options);

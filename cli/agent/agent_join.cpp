@@ -1,4 +1,4 @@
-// `nexa agent join`.
+// `nexa agent join` and `nexa agent leave`.
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "base/crypto/key_file.hpp"
+#include "base/crypto/secrets.hpp"
+#include "base/os/read_file.hpp"
 #include "base/os/run_program.hpp"
 #include "base/text/json_record.hpp"
 #include "base/text/values.hpp"
@@ -23,6 +25,18 @@ namespace nexa::cli {
 namespace {
 
 using core::Result;
+
+/// Without a token, with the one that an earlier open enrolment at this address has given.
+protocol::ApiServer server_to_join(const worker::AgentHome& home, const std::string& url) {
+  protocol::ApiServer server = api_server_at(url);
+  const auto earlier = home.load();
+  const auto urls = base::parse_server_urls(url);
+  if (server.token.empty() && earlier && urls && earlier->server == base::to_text(*urls)) {
+    server.token = base::read_file(home.token_file(), 4096).value_or("");
+    server.token.erase(server.token.find_last_not_of('\n') + 1);
+  }
+  return server;
+}
 
 /// What is known from an earlier join, or else the defaults.
 Result<worker::AgentConfig> config_to_join_with(const worker::AgentHome& home,
@@ -45,7 +59,7 @@ Result<worker::AgentConfig> config_to_join_with(const worker::AgentHome& home,
                             "give a second agent its own directory with --state");
   }
   config->server = base::to_text(*url);
-  config->fingerprint = protocol::pin_of(api_server_at(given.url));
+  config->fingerprint = protocol::pin_of(server_to_join(home, given.url));
   config->offer.runs_containers =
       !base::find_in_path("podman", base::PathFolders::absolute).empty();
   if (auto applied = apply_agent_limits(given, *config); !applied) return applied.error();
@@ -77,13 +91,19 @@ Answered registration_of(worker::AgentConfig& config, const NodeRegistration& me
 
 Result<Answered> register_agent(const worker::AgentHome& home, const std::string& url,
                                 Answered with) {
-  const auto client = protocol::ApiClient::create(api_server_at(url));
+  const protocol::ApiServer server = server_to_join(home, url);
+  protocol::ApiClient::Authorize anonymous;
+  if (server.token.empty()) anonymous = [](std::string_view, const Answered&) { return ""; };
+  const auto client = protocol::ApiClient::create(server, anonymous);
   if (!client) return client.error();
   for (bool is_first = true;; is_first = false) {
     const auto key = own_or_new_key(home, text_in(with, "name"));
     if (!key) return key.error();
     with["key"] = core::to_hex(key->key().key().bytes);
-    auto joined = (*client)->request("node.register", with, {});
+    auto joined = (*client)->request(anonymous ? "node.enrol" : "node.register", with, {});
+    if (!joined && anonymous && (*client)->status() == 404 && (*client)->error_pointer().empty()) {
+      return protocol::ApiClient::create(server).error();  // a nexad up to 0.2.0 needs a token
+    }
     if (joined || !is_first || (*client)->error_pointer() != "/key") return joined;
     ::unlink(home.key_file().c_str());  // it was revoked
   }
@@ -110,6 +130,12 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   auto joined = register_agent(home, given.url, registration_of(*config, *measured, has_stake));
   if (!joined) return joined;
   config->cluster = text_in(*joined, "cluster");
+  if (const std::string token = text_in(*joined, "token"); !token.empty()) {
+    if (done = base::write_private_file(home.token_file(), token + '\n'); !done)
+      return done.error();
+    joined->erase("token");
+    (*joined)["token_file"] = home.token_file();
+  }
   if (!has_stake) {
     config->offer.stake =
         base::parse_credits(text_in(member(*joined, "node"), "stake")).value_or(core::Credits{});
@@ -147,8 +173,40 @@ int join_agent(const AgentArguments& given, CommandContext& context) {
     base::print(fmt::format("it becomes tier {} when it passes a timed control job\n",
                             cell(agent, "claimed_tier")));
   }
+  if (joined->contains("token_file")) {
+    base::print(fmt::format("your token for the dashboard and for further machines is in {}\n",
+                            cell(*joined, "token_file")));
+  }
   base::print(fmt::format("start it with: nexa agent run{}\n",
                           given.state.empty() ? "" : " --state " + shown(given.state)));
+  return exit_done;
+}
+
+int leave_cluster(const worker::AgentHome& home, const GlobalOptions& options) {
+  const auto config = home.load();
+  const auto key = config ? base::read_key_file(home.key_file()) : config.error();
+  const auto client = key ? worker::agent_client(*config, *key) : key.error();
+  const auto left =
+      client ? (*client)->request("agent.leave", {{"node", config->name}}, {}) : client.error();
+  if (!left) {
+    core::Error error = left.error();
+    if (client && (*client)->status() == 401) {
+      error.hint = "if it has not left already, 'nexa node withdraw " + config->name +
+                   "' returns its credits";
+    }
+    return report_error(error, options);
+  }
+  if (options.json) base::print(document_text(document_of("nexa.agent_leave/1", *left)));
+  if (options.json || options.quiet) return exit_done;
+  const Answered& rest = member(*left, "earnings");
+  base::print(fmt::format("{} has left {}; {} credits went to the account of {}\n", config->name,
+                          config->cluster, cell(*left, "withdrawn"), cell(*left, "owner")));
+  if (cell(rest, "stake") == "0.000000" && cell(rest, "unvested") == "0.000000") return exit_done;
+  base::print(fmt::format("the stake of {} and {} unvested credits follow {}\n",
+                          cell(rest, "stake"), cell(rest, "unvested"),
+                          rest.contains("vested_by_us")
+                              ? "by " + time_cell(rest, "vested_by_us")
+                              : "once its results are settled and it is not quarantined"));
   return exit_done;
 }
 

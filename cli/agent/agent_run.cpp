@@ -60,6 +60,7 @@ Answered agent_status(const worker::AgentHome& home, const worker::AgentConfig& 
   if (home.lock()) status.update({{"state", "stopped"}, {"running", 0}, {"idle", ""}});
   status.update({{"paused", config.paused},
                  {"hours", config.hours},
+                 {"when_idle_s", config.idle.after / core::seconds(1)},
                  {"cores", config.offer.cores},
                  {"memory_kib", config.offer.memory_kib},
                  {"disk_kib", config.disk_kib},
@@ -73,6 +74,11 @@ std::string agent_status_text(const Answered& status, const worker::AgentConfig&
   for (const char* const name :
        {"name", "cluster", "server", "state", "paused", "hours", "cores"}) {
     text += base::labelled_line(name, cell(status, name));
+  }
+  if (config.idle.after != core::Duration{}) {
+    text += base::labelled_line(
+        "when idle", fmt::format("for {}, below {} busy cores", base::to_text(config.idle.after),
+                                 base::decimal_text(config.idle.load_millicores, 3)));
   }
   text += base::labelled_line("memory", base::memory_text(config.offer.memory_kib));
   text += base::labelled_line(

@@ -18,22 +18,22 @@ namespace nexa::cli {
 
 int fetch_task_results(protocol::Client& client, const std::string& selector,
                        const std::string& directory, const std::vector<std::string>& only,
-                       const GlobalOptions& options) {
+                       std::uint32_t replica, const GlobalOptions& options) {
   const auto is_free = check_is_free(directory);
   const auto array = is_free ? show_array(client, selector) : is_free.error();
   if (!array) return report_call_error(array.error(), options);
   Answered tasks = rows_in(*array, "tasks");
   std::size_t fetched = 0;
   for (Answered& task : tasks) {
-    if (text_in(task, "state") != "accepted") continue;
+    if (text_in(task, "state") != "accepted" && replica == 0) continue;
     const std::string index = std::to_string(number_in(task, "index").value_or(0));
     const auto job = static_cast<std::uint32_t>(number_in(task, "job").value_or(0));
     const auto written =
-        write_outputs(client, job, fmt::format("{}/{}", directory, index), 0, only);
+        write_outputs(client, job, fmt::format("{}/{}", directory, index), replica, only);
     if (!written) {
       const core::ErrorCode code = written.error().code;
       if (code == core::ErrorCode::unreachable || code == core::ErrorCode::io ||
-          StopSignals::stop_wanted()) {
+          code == core::ErrorCode::refused || StopSignals::stop_wanted()) {
         return report_call_error(written.error(), options);
       }
       task["error"] = written.error().message;

@@ -12,6 +12,6 @@ namespace nexa::cli {
 /// exit code, which is 1 if a task has no result. `only` is as for `write_outputs`.
 int fetch_task_results(protocol::Client& client, const std::string& selector,
                        const std::string& directory, const std::vector<std::string>& only,
-                       const GlobalOptions& options);
+                       std::uint32_t replica, const GlobalOptions& options);
 
 }  // namespace nexa::cli

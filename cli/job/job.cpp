@@ -39,6 +39,7 @@ struct JobArguments {
   std::string archive;
   std::uint32_t replica = 0;
   bool standard_error = false;
+  bool follows = false;
 };
 
 std::string failure_cell(const Answered& replica) {
@@ -204,9 +205,22 @@ core::Result<std::string> read_log(protocol::Client& client, JobArguments& given
 }
 
 int show_log(protocol::Client& client, const JobArguments& named, const GlobalOptions& options) {
+  if (named.follows && options.json) {
+    return report_error(
+        core::make_error(core::ErrorCode::invalid_argument, "--follow prints text, not JSON"),
+        options);
+  }
+  if (named.follows) {
+    return follow_job_log(client, named.job, named.replica,
+                          named.standard_error ? "stderr" : "stdout", options);
+  }
   JobArguments given = named;
   const auto text = read_log(client, given);
-  if (!text) return report_call_error(text.error(), options);
+  if (!text) {
+    core::Error error = text.error();
+    if (error.code == core::ErrorCode::conflict) error.hint = "--follow prints the log as it grows";
+    return report_call_error(error, options);
+  }
   if (options.json) {
     base::print(document_text(Answered{{"schema", "nexa.job_log/1"},
                                        {"job", given.job},
@@ -224,9 +238,9 @@ using JobAction = int (*)(protocol::Client&, const JobArguments&, const GlobalOp
 int act_on_job(JobArguments given, JobAction action, const GlobalOptions& options) {
   auto link = connect_daemon(given.daemon, options);
   if (!link) return report_call_error(link.error(), options);
-  if (may_select_several(given.selector) && !given.output.empty() && given.archive.empty() &&
-      given.replica == 0) {
-    return fetch_task_results(link->client, given.selector, given.output, given.files, options);
+  if (may_select_several(given.selector) && !given.output.empty() && given.archive.empty()) {
+    return fetch_task_results(link->client, given.selector, given.output, given.files,
+                              given.replica, options);
   }
   auto job = selected_job(link->client, given.selector);
   if (!job) {
@@ -288,7 +302,9 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
       "  nexa job result 20_all --file fit.csv --output fits",
       given, fetch_result);
   CLI::Option* output =
-      result->add_option("-o,--output,--out", given->output, "Write the files to a new directory")
+      result
+          ->add_option("-o,--output,--out", given->output,
+                       "Write the files to a new directory, or to s3://BUCKET/PREFIX")
           ->type_name("DIR");
   result->add_option("--file", given->files, "Write only this output; may be repeated")
       ->needs(output)
@@ -302,16 +318,17 @@ void add_job_commands(CLI::App& root, CommandContext& context) {
       ->check(whole_number(1, UINT32_MAX))
       ->excludes("--archive")
       ->type_name("N");
-  CLI::App* log = add_job_command(*job, context, "log", "Print a replica's log after the verdict",
+  CLI::App* log = add_job_command(*job, context, "log", "Print or follow a replica's log",
                                   "Examples:\n"
-                                  "  nexa job log 17 --replica 2\n"
-                                  "  nexa job log 17 --stderr",
+                                  "  nexa job log 17 --follow\n"
+                                  "  nexa job log 17 --replica 2 --stderr",
                                   given, show_log);
   log->add_option("--replica", given->replica, "Replica (default: the canonical one)")
       ->check(whole_number(0, UINT32_MAX))
       ->type_name("N");
   log->add_flag("--stderr", given->standard_error,
                 "Print standard error instead of standard output");
+  log->add_flag("-f,--follow", given->follows, "Print it, unverified, while the replica runs");
   add_job_purge_command(*job, context);
 }
 

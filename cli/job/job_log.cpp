@@ -4,11 +4,89 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
+#include <cstdio>
+#include <thread>
+#include <utility>
+#include <vector>
 
 #include "base/os/posix_file.hpp"
+#include "base/text/base64.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
+#include "cli/common/ask.hpp"
+#include "cli/common/exit_code.hpp"
 
 namespace nexa::cli {
+namespace {
+
+class LogFollower {
+ public:
+  LogFollower(std::uint32_t job, std::uint32_t replica, const char* stream, bool is_quiet)
+      : job_(job), named_(replica), replica_(replica), stream_(stream), is_quiet_(is_quiet) {}
+
+  /// False after the end.
+  core::Result<bool> print_more(protocol::Client& client) {
+    const auto answer = client.call(
+        "job.tail",
+        {{"job", job_}, {"replica", replica_}, {"stream", stream_}, {"offset", offset_}});
+    if (!answer) return answer.error();
+    const Answered& part = answer->result;
+    if (const auto replica = number_in(part, "replica")) {
+      const std::string source = fmt::format("replica {} on {}", *replica, cell(part, "node"));
+      const std::int64_t attempt = number_in(part, "attempt").value_or(0);
+      // The job has ended with the replica that was abandoned.
+      if (source == source_ && replica_ == 0) return false;
+      if (source != source_ || attempt != attempt_) {
+        note(fmt::format("job {}: following {}; its log is UNVERIFIED", job_, source));
+        source_ = source;
+        attempt_ = attempt;
+        replica_ = *replica;
+        if (std::exchange(offset_, 0) != 0) return true;
+      }
+    }
+    const auto bytes =
+        base::from_base64(text_in(part, "data")).value_or(std::vector<std::uint8_t>{});
+    const std::int64_t start = number_in(part, "offset").value_or(offset_);
+    if (start > offset_) note(fmt::format("{} bytes are no longer kept", start - offset_));
+    offset_ = start + std::ssize(bytes);
+    base::print(std::string(bytes.begin(), bytes.end()));
+    std::fflush(stdout);
+    if (!flag_in(part, "ended")) {
+      if (bytes.empty()) std::this_thread::sleep_for(std::chrono::milliseconds(300));
+      return true;
+    }
+    if (source_.empty()) note(fmt::format("job {} has no log: no replica ran", job_));
+    if (!part.contains("abandoned")) return false;
+    note(source_ + " has not finished: " + cell(part, "abandoned"));
+    replica_ = offset_ = 0;
+    return named_ == 0;
+  }
+
+ private:
+  void note(const std::string& text) const {
+    if (!is_quiet_) base::print_note("note", text);
+  }
+
+  std::uint32_t job_;
+  std::uint32_t named_;
+  std::int64_t replica_;
+  std::int64_t attempt_ = 0;
+  std::int64_t offset_ = 0;
+  std::string source_;
+  const char* stream_;
+  bool is_quiet_;
+};
+
+}  // namespace
+
+int follow_job_log(protocol::Client& client, std::uint32_t job, std::uint32_t replica,
+                   const char* stream, const GlobalOptions& options) {
+  LogFollower follower(job, replica, stream, options.quiet);
+  core::Result<bool> goes_on = true;
+  while (goes_on && *goes_on) goes_on = follower.print_more(client);
+  return goes_on ? exit_done : report_call_error(goes_on.error(), options);
+}
 
 core::Result<std::uint32_t> replica_to_show(protocol::Client& client, std::uint32_t job) {
   const auto verdict = client.call("job.verdict", Answered{{"job", job}});

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <string>
 
+#include "cli/common/command.hpp"
 #include "core/result.hpp"
 #include "protocol/client.hpp"
 
@@ -15,5 +16,10 @@ core::Result<std::uint32_t> replica_to_show(protocol::Client& client, std::uint3
 /// What a replica printed, to `stdout` or `stderr`. Bytes of any kind.
 core::Result<std::string> read_job_log(protocol::Client& client, std::uint32_t job,
                                        std::uint32_t replica, const char* stream);
+
+/// Prints the log of a replica as it grows, until the replica ends. With replica 0, nexad chooses
+/// one, and another if that is lost. Returns the exit code.
+int follow_job_log(protocol::Client& client, std::uint32_t job, std::uint32_t replica,
+                   const char* stream, const GlobalOptions& options);
 
 }  // namespace nexa::cli

@@ -14,10 +14,13 @@
 #include <utility>
 
 #include "base/crypto/sha256.hpp"
+#include "base/net/s3_upload.hpp"
 #include "base/os/atomic_file.hpp"
 #include "base/os/posix_file.hpp"
 #include "base/text/hex.hpp"
+#include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
+#include "cli/common/stop_signals.hpp"
 #include "verify/attest/assurance.hpp"
 #include "verify/attest/statement_names.hpp"
 
@@ -88,11 +91,27 @@ Result<void> keep_only(const std::vector<std::string>& paths, Answered& listing)
                     "'nexa job result " + job + "' lists its outputs");
 }
 
+/// One for all results of a command, so that they share a connection.
+base::S3Upload& s3_upload() {
+  static base::S3Upload upload(base::fetch_limits_from_environment(),
+                               [] { return !StopSignals::stop_wanted(); });
+  return upload;
+}
+
+/// `s3://bucket/results/` and `s3://bucket/results` are one prefix, also with `/INDEX` appended.
+std::string s3_prefix(std::string url) {
+  const auto are_slashes = [](char a, char b) { return a == '/' && b == '/'; };
+  url.erase(std::unique(url.begin() + std::string_view("s3://").size(), url.end(), are_slashes),
+            url.end());
+  if (url.ends_with('/')) url.pop_back();
+  return url;
+}
+
 class OutputWriter {
  public:
   OutputWriter(protocol::Client& client, std::uint32_t job, const std::string& folder)
-      : client_(client), job_(job) {
-    written_.folder = folder;
+      : client_(client), job_(job), is_s3_(base::is_s3_url(folder)) {
+    written_.folder = is_s3_ ? s3_prefix(folder) : folder;
   }
 
   Result<WrittenOutputs> run(std::uint32_t replica, const std::vector<std::string>& only) {
@@ -107,9 +126,14 @@ class OutputWriter {
     written_.listing = answer->result;
     if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
     if (auto there = keep_only(only, written_.listing); !there) return there.error();
+    if (is_s3_ && is_unverified_listing(written_.listing)) {
+      return make_error(ErrorCode::refused, "these outputs are unverified, so they do not go to S3",
+                        "write them to a directory");
+    }
     const Answered entries = rows_in(written_.listing, "files");
     if (entries.empty()) return std::move(written_);
-    if (auto made = base::make_folders(written_.folder); !made) return made.error();
+    if (auto made = is_s3_ ? Result<void>() : base::make_folders(written_.folder); !made)
+      return made.error();
     // Links come last, so that no file can be written through one.
     for (const bool links : {false, true}) {
       for (const Answered& entry : entries) {
@@ -131,6 +155,10 @@ class OutputWriter {
     }
     const std::string path = written_.folder + '/' + name;
     const std::string kind = text_in(entry, "kind");
+    if (is_s3_ && kind == "link") {
+      base::print_note("warning", "S3 has no symbolic links, so '" + shown(name) + "' is left out");
+    }
+    if (is_s3_) return kind == "file" ? upload_file(entry, name, path) : Result<void>();
     if (kind == "folder") return base::make_folders(path);
     if (auto made = base::make_folders(fs::path(path).parent_path().string()); !made) return made;
     auto done = kind == "link" ? write_link(entry, name, path) : write_file(entry, name, path);
@@ -151,40 +179,70 @@ class OutputWriter {
     return {};
   }
 
-  Result<void> write_file(const Answered& entry, const std::string& name, const std::string& path) {
+  Result<base::FileDescriptor> open_output(const std::string& name) {
     Answered request{{"job", job_}, {"name", name}};
     if (const auto replica = number_in(written_.listing, "replica")) request["replica"] = *replica;
-    const auto answer = client_.call("job.file", request);
+    auto answer = client_.call("job.file", request);
     if (!answer) return answer.error();
-    if (!answer->descriptor.is_open()) {
-      return make_error(ErrorCode::corrupt,
-                        "invalid response from nexad: missing output '" + name + "'");
-    }
+    if (answer->descriptor.is_open()) return std::move(answer->descriptor);
+    return make_error(ErrorCode::corrupt,
+                      "invalid response from nexad: missing output '" + name + "'");
+  }
+
+  /// Passes the file to `use`, and compares it with the entry's digest.
+  Result<void> read_checked(const base::FileDescriptor& file, const Answered& entry,
+                            const std::function<Result<void>(std::string_view)>& use) {
+    const std::string name = text_in(entry, "name");
+    base::Sha256Stream digest;
+    auto copied = read_all(file, name, [&](std::string_view bytes) {
+      digest.add(bytes);
+      written_.bytes += bytes.size();
+      return use(bytes);
+    });
+    if (!copied) return copied;
+    const std::string found = to_hex(digest.finish());
+    if (found == text_in(entry, "sha256")) return {};
+    return make_error(ErrorCode::corrupt,
+                      "the output '" + name + "' has the SHA-256 " + found + " instead of " +
+                          cell(entry, "sha256"),
+                      "the result stored by nexad was modified; run the job again");
+  }
+
+  Result<void> write_file(const Answered& entry, const std::string& name, const std::string& path) {
+    const auto from = open_output(name);
+    if (!from) return from.error();
     const mode_t mode = flag_in(entry, "executable") ? executable_mode : plain_mode;
     const base::FileDescriptor to(
         ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, mode));
     if (!to.is_open()) return base::system_error("write", path, errno);
-    base::Sha256Stream digest;
-    auto copied = read_all(answer->descriptor, name, [&](std::string_view bytes) -> Result<void> {
-      digest.add(bytes);
-      written_.bytes += bytes.size();
-      if (!base::write_all(to.get(), bytes)) return base::system_error("write", path, errno);
-      return {};
+    auto copied = read_checked(*from, entry, [&](std::string_view bytes) {
+      return base::write_all(to.get(), bytes) ? Result<void>()
+                                              : base::system_error("write", path, errno);
     });
-    if (!copied) return copied;
-    const std::string found = to_hex(digest.finish());
-    if (found != text_in(entry, "sha256")) {
-      ::unlink(path.c_str());
-      return make_error(ErrorCode::corrupt,
-                        "the output '" + name + "' has the SHA-256 " + found + " instead of " +
-                            cell(entry, "sha256"),
-                        "the result stored by nexad was modified; run the job again");
-    }
-    return {};
+    if (!copied) ::unlink(path.c_str());
+    return copied;
+  }
+
+  Result<void> upload_file(const Answered& entry, const std::string& name, const std::string& url) {
+    const auto from = open_output(name);
+    if (!from) return from.error();
+    const std::uint64_t before = written_.bytes;
+    auto done = read_checked(*from, entry, [](std::string_view) { return Result<void>(); });
+    if (!done) return done;
+    done = s3_upload().put({.url = url,
+                            .file = from->get(),
+                            .bytes = written_.bytes - before,
+                            .sha256 = text_in(entry, "sha256"),
+                            .metadata = {"nexa-job: " + std::to_string(job_),
+                                         std::string("nexa-verified: ") +
+                                             (flag_in(entry, "verified") ? "true" : "false")}});
+    if (done) written_.names.push_back(name);
+    return done;
   }
 
   protocol::Client& client_;
   std::uint32_t job_;
+  bool is_s3_;
   WrittenOutputs written_;
 };
 
@@ -199,6 +257,11 @@ std::string free_folder(const std::string& wanted) {
 }
 
 Result<void> check_is_free(const std::string& folder) {
+  if (base::is_s3_url(folder)) return s3_upload().check(s3_prefix(folder) + "/FILE");
+  if (folder.find("://") != std::string::npos) {
+    return make_error(ErrorCode::invalid_argument, "cannot write outputs to '" + folder + "'",
+                      "name a directory, or s3://BUCKET/PREFIX");
+  }
   std::error_code failure;
   const fs::file_status status = fs::symlink_status(folder, failure);
   if (status.type() == fs::file_type::not_found) return {};

@@ -32,7 +32,8 @@ std::string listing_warning(const Answered& listing);
 /// Whether its level of assurance is the lowest.
 bool is_unverified_listing(const Answered& listing);
 
-/// Writes the accepted result of a job, or the outputs of `replica`, into a folder, which is made.
+/// Writes the accepted result of a job, or the outputs of `replica`, into a folder, which is made,
+/// or below an `s3://` prefix.
 /// `only` names the files or directories to write; none: all.
 /// Each file is compared with its SHA-256 while it is copied; nothing that is there is overwritten,
 /// no link is followed, and nothing is written outside of the folder, whatever nexad says. Errors:

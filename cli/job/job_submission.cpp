@@ -1,11 +1,15 @@
 #include "cli/job/job_submission.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <optional>
 #include <system_error>
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
 #include "base/text/values.hpp"
 #include "base/text/words.hpp"
 #include "base/yaml/document.hpp"
@@ -77,6 +81,27 @@ std::vector<std::size_t> inputs_of(const PreparedJob& job) {
   return inputs;
 }
 
+/// Takes a long list of tasks out of the description, and uploads it. Returns its digest, or an
+/// empty text if the tasks fit into the request.
+Result<std::string> upload_task_list(protocol::Client& client, core::JobDescription& description) {
+  constexpr std::size_t most_bytes_in_request = std::size_t{256} << 10;
+  const std::string lines = description.array ? formats::task_lines(*description.array) : "";
+  if (lines.size() <= most_bytes_in_request) return std::string();
+  const std::string digest = core::to_hex(base::sha256(lines));
+  // A nexad up to 0.2.0, which would ignore the list, refuses this call.
+  const auto known = client.call("input.find", {{"sha256", Answered::array({digest})}});
+  if (!known) return known.error();
+  description.array->tasks = {};
+  if (!member(known->result, "found").empty()) return digest;
+  auto file = base::make_unnamed_file();
+  if (!file) return file.error();
+  if (!base::write_all(file->get(), lines) || ::lseek(file->get(), 0, SEEK_SET) != 0) {
+    return base::system_error("write", "the list of tasks", errno);
+  }
+  const auto stored = client.call("input.put", Answered::object(), std::move(*file));
+  return stored ? Result<std::string>(digest) : stored.error();
+}
+
 }  // namespace
 
 bool JobSubmission::load() {
@@ -124,8 +149,12 @@ Result<Answered> JobSubmission::ask(protocol::Client& client, core::JobDescripti
   if (description.is_native() && description.native.directory.empty()) {
     description.native.directory = std::filesystem::current_path(ignored);
   }
+  const auto task_list = upload_task_list(client, description);
+  if (!task_list) return task_list.error();
   Answered with{{"description", Answered::parse(formats::to_json(description))},
                 {"dry_run", dry_run}};
+  if (!task_list->empty()) with["task_list"] = *task_list;
+  if (!steps_.empty()) with["steps"] = steps_;
   if (reuse_ != 0) with["reuse"] = reuse_;
   if (rerun_ != 0) {
     // A nexad up to 0.2.0 would run all tasks.

@@ -22,9 +22,14 @@ class JobSubmission {
       : path_(std::move(path)), options_(options), rerun_(rerun) {}
 
   /// A step of the workflow in the file at `path`. `earlier` is its last job or array, or zero.
+  /// `steps` has the names of all steps, separated by commas.
   JobSubmission(std::string path, const GlobalOptions& options, formats::JobFile step,
-                std::uint32_t earlier)
-      : path_(std::move(path)), options_(options), reuse_(earlier), file_(std::move(step)) {}
+                std::uint32_t earlier, std::string steps)
+      : path_(std::move(path)),
+        options_(options),
+        reuse_(earlier),
+        steps_(std::move(steps)),
+        file_(std::move(step)) {}
 
   /// Reads the file. False: the errors are in `diagnostics()`.
   bool load();
@@ -57,6 +62,7 @@ class JobSubmission {
   const GlobalOptions& options_;
   std::uint32_t rerun_ = 0;
   std::uint32_t reuse_ = 0;
+  std::string steps_;
   std::optional<formats::JobFile> file_;
   std::optional<formats::WorkflowFile> workflow_;
   base::Diagnostics diagnostics_;

@@ -318,7 +318,7 @@ void add_run_command(CLI::App& root, CommandContext& context) {
       ->required()
       ->type_name("JOB.yaml");
   run->add_option("-o,--output,--out", given->output,
-                  "New directory for the outputs (default: NAME-JOB)")
+                  "New directory or s3:// URL for the outputs (default: NAME-JOB)")
       ->type_name("DIR");
   run->add_option("--archive", given->archive,
                   "Also write a signed archive of the result and its evidence")

@@ -72,7 +72,11 @@ class WorkflowRun {
     if (!earlier) return report_call_error(earlier.error(), options_);
     formats::JobFile file = step.file;
     formats::bind_steps(file.job, jobs_);
-    JobSubmission submission(given_.file, options_, std::move(file), *earlier);
+    std::string steps;
+    for (const formats::WorkflowStep& one : workflow_.steps) {
+      steps += (steps.empty() ? "" : ",") + one.name;
+    }
+    JobSubmission submission(given_.file, options_, std::move(file), *earlier, std::move(steps));
     if (given_.compare) submission.demand_comparison(link_.hello);
     const auto answer = submission.submit(link_.client);
     // An earlier step may fail before this one is submitted.

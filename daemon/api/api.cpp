@@ -12,6 +12,24 @@
 #include "daemon/verify/job_assurance.hpp"
 
 namespace nexa::daemon {
+namespace {
+
+/// Finding out why a job waits takes time in proportion to the queue, so a client that waits for
+/// many jobs gets that only for the first few.
+nlohmann::ordered_json wait_event(const Cluster& cluster, const JobRecord& job,
+                                  const std::vector<core::JobId>& jobs) {
+  constexpr std::size_t most_in_detail = 1000;
+  constexpr std::ptrdiff_t first_few = 10;
+  if (jobs.size() <= most_in_detail ||
+      std::find(jobs.begin(), jobs.begin() + first_few, job.id) != jobs.begin() + first_few) {
+    return progress_json(cluster, job);
+  }
+  return {{"job", job.id.value},
+          {"state", to_text(job.phase())},
+          {"replicas", nlohmann::ordered_json::array()}};
+}
+
+}  // namespace
 
 Api::Api(base::Poller& poller, const ApiParts& parts, base::Workers& workers,
          std::unique_ptr<InputCopies> input_copies)
@@ -93,7 +111,7 @@ void Api::wait_for(const Call& call, std::vector<core::JobId> jobs) {
   waiting.asked_for.insert(waiting.jobs.begin(), waiting.jobs.end());
   for (const core::JobId id : waiting.jobs) {
     const JobRecord& job = *parts_.events.cluster().find(id);
-    waiting.responder->send_event(progress_json(parts_.events.cluster(), job));
+    waiting.responder->send_event(wait_event(parts_.events.cluster(), job, waiting.jobs));
     if (!job.decided) waiting.undecided.insert(id);
   }
   if (waiting.undecided.empty()) {
@@ -124,7 +142,7 @@ void Api::job_changed(core::JobId id) {
   if (job_changed_) job_changed_(*job);
   for (Waiting& waiting : waiting_) {
     if (!waiting.asked_for.contains(id)) continue;
-    waiting.responder->send_event(progress_json(parts_.events.cluster(), *job));
+    waiting.responder->send_event(wait_event(parts_.events.cluster(), *job, waiting.jobs));
     if (job->decided) waiting.undecided.erase(id);
     if (waiting.undecided.empty()) answer(waiting);
   }

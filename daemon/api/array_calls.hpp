@@ -19,6 +19,12 @@ core::Result<ArrayRecord> select_tasks(const Call& call, const std::string& sele
 /// The arrays that `job.list` shows in place of their tasks, with counts by state.
 nlohmann::ordered_json array_rows(const Cluster& cluster, const std::string& user, bool all);
 
+/// The workflows that `job.list` shows, with the counts of each step.
+nlohmann::ordered_json workflow_rows(const Cluster& cluster, const std::string& user, bool all);
+
+/// Whether the caller could submit one job with this description now.
+core::Result<void> check_submission(const Call& call, const core::JobDescription& job);
+
 /// The jobs that one submission asks for.
 struct AskedJobs {
   core::JobDescription common;
@@ -27,6 +33,7 @@ struct AskedJobs {
   std::uint32_t rerun = 0;   ///< the array whose tasks they replace
   std::uint32_t reused = 0;  ///< the earlier job or array, if it makes some or all of them needless
   std::vector<core::JobId> superseded{};  ///< open tasks of that array which they replace
+  std::vector<std::string> steps{};       ///< see `JobAsked`
   nlohmann::ordered_json warnings = nlohmann::ordered_json::array();
 
   [[nodiscard]] core::JobDescription description_at(std::uint32_t index) const;

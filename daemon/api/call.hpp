@@ -32,6 +32,7 @@ struct Caller {
   bool is_session = false;  ///< the token is a browser's cookie
   /// A session that was started on the Unix socket may manage its user's agents, as the user may.
   bool is_from_socket = false;
+  std::string address{};  ///< only of an HTTP client without credentials
 
   [[nodiscard]] bool is_over_http() const { return !token.empty() || agent.has_value(); }
 };

@@ -404,6 +404,7 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
                    {"listed", node.agent->offer.is_listed},
                    {"price", base::to_text(node.agent->offer.price)},
                    {"rate", base::to_text(cluster.rate_of(node.node.tier))}};
+  if (node.agent->has_left) json["agent"]["left"] = true;
   if (node.agent->checked != core::Time{}) json["agent"]["checked_us"] = us(node.agent->checked);
   return json;
 }

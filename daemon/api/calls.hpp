@@ -37,6 +37,8 @@ void call_job_verdict(Call&& call);
 void call_job_result(Call&& call);
 void call_job_file(Call&& call);
 void call_job_log(Call&& call);
+void call_job_tail(Call&& call);
+void call_job_resubmit(Call&& call);
 void call_job_archive(Call&& call);
 void call_job_cancel(Call&& call);
 void call_job_purge(Call&& call);
@@ -55,6 +57,9 @@ void call_node_drain(Call&& call);
 void call_node_screen(Call&& call);
 void call_node_pardon(Call&& call);
 void call_node_register(Call&& call);
+void call_node_enrol(Call&& call);
+void call_node_leave(Call&& call);
+void call_node_work(Call&& call);
 void call_node_revoke(Call&& call);
 void call_node_availability(Call&& call);
 void call_node_withdraw(Call&& call);
@@ -120,6 +125,12 @@ void add_page(nlohmann::ordered_json& result, const char* name, const Page& page
 
 /// The node that `node` names; null after an answer.
 const NodeRecord* node_of(const Call& call);
+/// The same, if it is the caller's agent.
+const NodeRecord* own_agent_of(const Call& call);
+/// An unlisted agent's earnings are only for its owner and for administrators.
+bool may_see_earnings(const Caller& caller, const NodeRecord& node);
+/// `earnings_json`, and when the unvested part is free.
+nlohmann::ordered_json earnings_outlook(const Cluster& cluster, const NodeRecord& node);
 /// `state_word`, or what Slurm says of a node that is out of its service.
 std::string_view service_state(const Backends& backends, const NodeRecord& node);
 /// A row of `node.list` as the caller may see it.

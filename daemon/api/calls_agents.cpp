@@ -96,7 +96,7 @@ Json assignment_json(const EventSink& events, const Backends& backends, core::No
             {"rate", base::to_text(cluster.rate_of(node.node.tier))},
             {"listed_price", base::to_text(listed_price(cluster, node))},
             {"earnings", earnings_json(cluster, node)},
-            {"idle", idle_reason(cluster, node)},
+            {"idle", idle_reason(cluster, node, backends.agents().rest_of(id))},
             {"terms", terms_json(node)}};
   if (const auto speed = cluster.paymaster().meter().speed_ppm(id)) {
     json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
@@ -105,6 +105,9 @@ Json assignment_json(const EventSink& events, const Backends& backends, core::No
     json["replicas"].push_back({{"replica", to_text(key)},
                                 {"tick", backends.agents().find(key, id)->tick},
                                 {"nonce", cluster.find(key.job)->find(key.replica)->nonce}});
+    auto offsets = backends.live_logs().wanted(key, events.now());
+    base::JsonRecord record(json["replicas"].back());
+    protocol::follow_field(record, offsets);
   }
   if (const std::string& error = backends.agents().offer_error_of(id); !error.empty())
     json["offer_error"] = error;
@@ -149,12 +152,19 @@ void call_agent_heartbeat(Call&& call) {
   const core::NodeId node = *call.caller.agent;
   const core::Digest digest = base::sha256(
       protocol::signed_request(events.cluster().setup().name, "agent.heartbeat", call.params));
+  bool is_followed = false;
+  for (const protocol::HeldReplica& replica : heartbeat.replicas) {
+    if (call.backends.agents().find(replica.key, node) == nullptr) continue;
+    call.backends.live_logs().add(replica.key, replica.printed);
+    is_followed = is_followed || call.backends.live_logs().wanted(replica.key, events.now());
+  }
   const auto taken = call.backends.agents().take_heartbeat(
       node, heartbeat, digest,
       [&events, &backends = call.backends, node, responder = call.responder] {
         responder->answer(CallAnswer{assignment_json(events, backends, node), {}});
       });
-  if (!taken) refuse(call, taken.error());
+  if (!taken) return refuse(call, taken.error());
+  if (is_followed) call.backends.agents().reply_within(node, core::seconds(1));
 }
 
 void call_agent_task(Call&& call) {

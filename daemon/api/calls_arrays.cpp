@@ -99,6 +99,36 @@ Json array_rows(const Cluster& cluster, const std::string& user, bool all) {
   return rows;
 }
 
+Json workflow_rows(const Cluster& cluster, const std::string& user, bool all) {
+  Json rows = Json::array();
+  for (const auto& [key, steps] : cluster.arrays().workflows) {
+    if (!user.empty() && key.first != user) continue;
+    Json row{{"name", key.second}, {"user", key.first}, {"steps", Json::array()}};
+    core::Time submitted{};
+    bool is_open = false;
+    for (const WorkflowStep& step : steps) {
+      Json one{{"step", step.name}, {"size", 0}, {"counts", Json::object()}};
+      const auto array = cluster.arrays().by_id.find(step.job);
+      if (array != cluster.arrays().by_id.end()) {
+        const Json summary = array_summary(cluster, step.job.value, array->second);
+        for (const char* const name : {"array", "size", "counts"}) one[name] = summary[name];
+        submitted = std::max(submitted, array->second.submitted);
+        const std::vector<ArrayTask>& tasks = array->second.tasks;
+        is_open = is_open || std::any_of(tasks.begin(), tasks.end(), is_open_task);
+      } else if (const JobRecord* const job = cluster.find(step.job)) {
+        one.update({{"job", job->id.value}, {"size", 1}});
+        one["counts"][std::string(to_text(job->phase()))] = 1;
+        submitted = std::max(submitted, job->submitted);
+        is_open = is_open || !job->decided;
+      }
+      row["steps"].push_back(std::move(one));
+    }
+    row["submitted_us"] = submitted.time_since_epoch().count();
+    if (all || is_open) rows.push_back(std::move(row));
+  }
+  return rows;
+}
+
 void call_array_show(Call&& call) {
   const auto array = tasks_of_call(call);
   if (!array) return;

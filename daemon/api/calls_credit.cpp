@@ -1,3 +1,4 @@
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -79,8 +80,31 @@ Json line_json(const journal::FileStatement& read, const ledger::StatementLine& 
   return json;
 }
 
+/// What a job has cost the account, after refunds.
+struct NetCost {
+  ledger::Amount paid = 0;
+  ledger::Amount received = 0;
+  ledger::Amount held = 0;
+  std::size_t last_line = 0;
+};
+
+std::map<core::JobId, NetCost> net_costs(const ledger::Statement& statement) {
+  std::map<core::JobId, NetCost> costs;
+  for (std::size_t i = 0; i < statement.lines.size(); ++i) {
+    const ledger::StatementLine& line = statement.lines[i];
+    const auto job = ledger::job_of(line.transfer);
+    if (!job) continue;
+    NetCost& cost = costs[*job];
+    (line.is_debit ? cost.paid : cost.received) += line.moved;
+    if (line.is_debit) cost.held += line.reserved - line.released;
+    cost.last_line = i;
+  }
+  return costs;
+}
+
+/// `is_whole`: it starts with the account's first line, so that the cost of each job is known.
 Json statement_json(const std::string& account, const journal::FileStatement& read,
-                    const Page& page, bool newest_first) {
+                    const Page& page, bool newest_first, bool is_whole) {
   const ledger::Statement& statement = read.statement;
   Json json{{"account", account}, {"opening", balance_text(statement.opening.balance())}};
   const std::size_t count = statement.lines.size();
@@ -88,8 +112,17 @@ Json statement_json(const std::string& account, const journal::FileStatement& re
   Page from = page;
   if (newest_first && page.cursor)
     from.cursor = static_cast<std::uint32_t>(count - std::min<std::size_t>(count, *page.cursor));
+  const std::map<core::JobId, NetCost> costs = net_costs(statement);
   add_page(json, "lines", from, count, [&](std::size_t index) {
-    return line_json(read, statement.lines[newest_first ? count - 1 - index : index]);
+    if (newest_first) index = count - 1 - index;
+    Json line = line_json(read, statement.lines[index]);
+    const auto job = ledger::job_of(statement.lines[index].transfer);
+    if (!job || !is_whole) return line;
+    const NetCost& cost = costs.at(*job);
+    if (cost.last_line == index && cost.held == 0 && cost.paid >= cost.received) {
+      line["net_cost"] = credit_text(cost.paid - cost.received);
+    }
+    return line;
   });
   if (newest_first && json.contains("next_cursor"))
     json["next_cursor"] = std::to_string(count - from.cursor.value_or(0) - json["lines"].size());
@@ -170,7 +203,8 @@ void call_credit_statement(Call&& call) {
   asked->api.lists().read_statement(
       *name, since, [=](const core::Result<journal::FileStatement>& read) {
         if (!read) return refuse(*asked, read.error());
-        answer_with(*asked, statement_json(*name, *read, *page, *newest_first));
+        answer_with(*asked,
+                    statement_json(*name, *read, *page, *newest_first, since == core::Time{}));
       });
 }
 

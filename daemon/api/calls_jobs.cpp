@@ -65,10 +65,14 @@ void call_job_list(Call&& call) {
       return answer_with(call, {{"jobs", Json::array()}});
     filter.user = call.caller.user;
   }
+  if (const auto& arrays = call.events.cluster().arrays().by_id; !arrays.empty()) {
+    filter.first_array = arrays.begin()->first.value;
+  }
   Json more = Json::object();
   if (Json replaced = recently_replaced(call); !replaced.empty()) more["replaced"] = replaced;
   if (filter.groups_arrays && !filter.after) {
     more["arrays"] = array_rows(call.events.cluster(), filter.user, *all);
+    more["workflows"] = workflow_rows(call.events.cluster(), filter.user, *all);
   }
   call.api.lists().list_jobs(
       filter, [responder = call.responder, more](Json rows, std::optional<std::uint32_t> next) {

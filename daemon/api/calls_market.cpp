@@ -66,12 +66,14 @@ Json payment_json(const EventSink& events, const Backends& backends, const JobRe
 struct Contributor {
   std::string owner;
   bool is_listed = false;
+  bool is_shown = false;  ///< with its name and earnings
   std::uint64_t nodes = 0;
   std::uint64_t valid = 0;
   ledger::Amount earned = 0;
 };
 
-std::vector<Contributor> ranked_contributors(const Cluster& cluster) {
+/// Private earnings count as none, so that a rank does not reveal them.
+std::vector<Contributor> ranked_contributors(const Cluster& cluster, const Caller& viewer) {
   std::map<std::string, Contributor> by_owner;
   for (const NodeRecord& node : cluster.nodes()) {
     if (!node.agent) continue;
@@ -84,7 +86,11 @@ std::vector<Contributor> ranked_contributors(const Cluster& cluster) {
     sum.earned += earned_by(cluster, node);
   }
   std::vector<Contributor> ranked;
-  for (auto& [owner, sum] : by_owner) ranked.push_back(std::move(sum));
+  for (auto& [owner, sum] : by_owner) {
+    sum.is_shown = sum.is_listed || owner == viewer.user || viewer.is_admin;
+    if (!sum.is_shown) sum.earned = 0;
+    ranked.push_back(std::move(sum));
+  }
   std::stable_sort(ranked.begin(), ranked.end(), [](const Contributor& a, const Contributor& b) {
     return std::tie(a.earned, a.valid) > std::tie(b.earned, b.valid);
   });
@@ -154,17 +160,15 @@ void call_sponsor_list(Call&& call) {
 void call_leaderboard(Call&& call) {
   const auto page = page_of(call);
   if (!page) return;
-  const std::vector<Contributor> ranked = ranked_contributors(call.events.cluster());
+  const std::vector<Contributor> ranked = ranked_contributors(call.events.cluster(), call.caller);
   Json result;
   add_page(result, "contributors", *page, ranked.size(), [&](std::size_t index) {
     const Contributor& one = ranked[index];
     Json row{{"rank", index + 1},
              {"nodes", one.nodes},
              {"valid_results", one.valid},
-             {"earned", credit_text(one.earned)},
              {"listed", one.is_listed}};
-    if (one.is_listed || one.owner == call.caller.user || call.caller.is_admin)
-      row["owner"] = one.owner;
+    if (one.is_shown) row.update({{"earned", credit_text(one.earned)}, {"owner", one.owner}});
     return row;
   });
   answer_with(call, std::move(result));

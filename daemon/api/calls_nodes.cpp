@@ -5,8 +5,10 @@
 #include <vector>
 
 #include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/node_idleness.hpp"
 #include "daemon/api/node_query.hpp"
 #include "daemon/backend/slurm_nodes.hpp"
 #include "daemon/verify/node_assessment.hpp"
@@ -26,11 +28,23 @@ Json with_assessment(Json json, const Call& call, const NodeRecord& node) {
     json["state"] = service_state(call.backends, node);
   }
   if (node.agent && node.node.owner == call.caller.user) {
-    json["earnings"] = earnings_json(call.events.cluster(), node);
-    const Json details = node_json(call.events.cluster(), node);
-    for (const char* const name : {"idle", "measured_speed"}) {
-      if (details.contains(name)) json[name] = details[name];
+    const Cluster& cluster = call.events.cluster();
+    const AgentBackend& agents = call.backends.agents();
+    json["earnings"] = earnings_outlook(cluster, node);
+    if (std::string why = idle_reason(cluster, node, agents.rest_of(node.id)); !why.empty()) {
+      json["idle"] = std::move(why);
     }
+    if (const auto speed = cluster.paymaster().meter().speed_ppm(node.id)) {
+      json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
+    }
+  }
+  if (node.agent && (node.node.owner == call.caller.user || call.caller.is_admin)) {
+    const core::Time seen = call.backends.agents().last_seen(node.id);
+    if (seen != core::Time{}) json["agent"]["seen_us"] = seen.time_since_epoch().count();
+  }
+  if (!may_see_earnings(call.caller, node)) {
+    json.erase("accounts");
+    json.erase("pending_rewards");
   }
   json.update(assessment_json(call.events.cluster(), node,
                               call.caller.is_admin ? std::string() : call.caller.user));
@@ -140,6 +154,11 @@ void call_node_show(Call&& call) {
   if (node == nullptr) return;
   CallAnswer answer;
   answer.result = with_assessment(node_json(call.events.cluster(), *node), call, *node);
+  for (const core::JobId id : node->wrong_in) {
+    const JobRecord* const job = call.events.cluster().find(id);
+    answer.result["wrong_results"].push_back(
+        {{"job", id.value}, {"visible", job != nullptr && may_see(call.caller, *job)}});
+  }
   // The public key, which whoever checks an attestation of the node needs.
   if (const auto key = call.keys.of_node(node->node.name)) answer.result["key"] = key->to_text();
   call.answer(std::move(answer));

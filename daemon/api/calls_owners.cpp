@@ -1,30 +1,25 @@
 // What contributors do with their agents.
 
+#include <arpa/inet.h>
+
 #include <algorithm>
+#include <array>
 #include <string>
 #include <utility>
 
+#include "base/crypto/secrets.hpp"
+#include "base/crypto/sha256.hpp"
 #include "base/text/json_record.hpp"
 #include "base/yaml/codec.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "protocol/credentials.hpp"
 #include "protocol/key_names.hpp"
 
 namespace nexa::daemon {
 namespace {
 
 using Json = nlohmann::ordered_json;
-
-/// The agent that `node` names, if it is the caller's; null after an answer.
-const NodeRecord* own_agent_of(const Call& call) {
-  const NodeRecord* const node = node_of(call);
-  if (node == nullptr) return nullptr;
-  if (node->agent && (call.caller.is_admin || node->node.owner == call.caller.user)) return node;
-  refuse(call, core::ErrorCode::refused,
-         "'" + node->node.name + (node->agent ? "' is not your agent" : "' is not an agent"), {},
-         "/node");
-  return nullptr;
-}
 
 void registration_fields(base::JsonRecord& json, AgentJoined& joined, base::PublicKey& key) {
   constexpr const char* a_name = "a name of up to 64 letters, digits, '.', '_' and '-'";
@@ -50,33 +45,147 @@ Json statistics_json(const Call& call, const NodeRecord& node) {
                                  "controls", "rating", "idle", "measured_speed"}) {
     if (all.contains(name)) result[name] = std::move(all[name]);
   }
-  result["earnings"] = earnings_json(call.events.cluster(), node);
+  if (may_see_earnings(call.caller, node)) {
+    result["earnings"] = earnings_outlook(call.events.cluster(), node);
+  }
   return result;
 }
 
-}  // namespace
+/// Applies an event that pays an agent out, and answers with the amount.
+void answer_with_payout(const Call& call, const NodeRecord& node, const ClusterFact& fact) {
+  const auto paid_out = [&] {
+    const ledger::Ledger& ledger = call.events.cluster().ledger();
+    const auto account = ledger.names().find("node:" + std::to_string(node.id.value));
+    return account ? ledger.account(*account).debits_posted : 0;
+  };
+  const ledger::Amount before = paid_out();
+  if (!tell(call, fact)) return;
+  if (std::holds_alternative<AgentRevoked>(fact)) call.backends.agents().revoked(node.id);
+  Json result = statistics_json(call, node);
+  result["withdrawn"] = credit_text(paid_out() - before);
+  result["owner"] = node.node.owner;
+  answer_with(call, std::move(result));
+}
 
-void call_node_register(Call&& call) {
-  // On the socket any user of the machine could otherwise add nodes.
-  if (!call.caller.is_over_http() && !demand_admin(call)) return;
+/// Without its owner. Nothing after an answer.
+std::optional<AgentJoined> registration_of(const Call& call) {
   const Cluster& cluster = call.events.cluster();
   AgentJoined joined;
-  joined.node.owner = call.caller.user;
   joined.node.tier = cluster.base_tier();
   constexpr auto no_stake_given = core::Credits::from_micro(-1);
   joined.offer.stake = no_stake_given;
   base::PublicKey key;
   if (!read_params(call, [&](base::JsonRecord& json) { registration_fields(json, joined, key); }))
-    return;
+    return std::nullopt;
   if (joined.offer.stake == no_stake_given) joined.offer.stake = cluster.least_stake(joined.offer);
   const std::string& name = joined.node.name;
   if (call.backends.slurm_node(name) != nullptr) {
-    return refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",
-                  "choose another name", "/name");
+    refuse(call, core::ErrorCode::conflict, "the node name '" + name + "' is taken",
+           "choose another name", "/name");
+    return std::nullopt;
   }
   joined.key = base::NoteKey(protocol::node_name(cluster.setup().name, name),
                              base::NoteAlgorithm::ed25519, key)
                    .to_text();
+  return joined;
+}
+
+/// A name for the /24 or /48 of an address. It is keyed, because all users can read it.
+std::string network_name(const Keys& keys, const std::string& address) {
+  std::array<std::uint8_t, sizeof(in6_addr)> bytes{};
+  const std::string plain = address.substr(0, address.find_first_of("%/"));
+  const bool is_ipv4 = ::inet_pton(AF_INET, plain.c_str(), bytes.data()) == 1;
+  if (!is_ipv4) ::inet_pton(AF_INET6, plain.c_str(), bytes.data());
+  const std::string purpose =
+      "nexapod/network/v1 " + std::string(bytes.begin(), bytes.begin() + (is_ipv4 ? 3 : 6));
+  const base::Signature keyed = keys.coordinator().signing_key().sign(core::bytes_of(purpose));
+  // The space keeps it apart from the names of users.
+  return "network " + core::to_hex(base::sha256(core::to_hex(keyed.bytes))).substr(0, 12);
+}
+
+/// It does not expire, because nobody could tell that a request for another one is the guest's.
+core::Result<std::string> token_for_guest(const Call& call, const std::string& guest) {
+  TokenRecord token;
+  token.user = token.by = guest;
+  token.scope = TokenScope::node;
+  token.label = "open enrolment";
+  const protocol::Token made = protocol::new_token(call.api.fingerprint);
+  token.hash = base::sha256(made.secret);
+  if (auto told = call.events.tell(TokenCreated{made.id, token}); !told) return told.error();
+  return to_text(made);
+}
+
+}  // namespace
+
+const NodeRecord* own_agent_of(const Call& call) {
+  const NodeRecord* const node = node_of(call);
+  if (node == nullptr) return nullptr;
+  if (node->agent && (call.caller.is_admin || node->node.owner == call.caller.user)) return node;
+  refuse(call, core::ErrorCode::refused,
+         "'" + node->node.name + (node->agent ? "' is not your agent" : "' is not an agent"), {},
+         "/node");
+  return nullptr;
+}
+
+bool may_see_earnings(const Caller& caller, const NodeRecord& node) {
+  return !node.agent || (node.agent->offer.is_listed && !node.removed) || caller.is_admin ||
+         caller.user == node.node.owner || caller.agent == node.id;
+}
+
+Json earnings_outlook(const Cluster& cluster, const NodeRecord& node) {
+  Json json = earnings_json(cluster, node);
+  const core::Time latest = cluster.paymaster().money().vested_by(node.id);
+  if (latest != core::Time{} && latest != core::never) {
+    json["vested_by_us"] = latest.time_since_epoch().count();
+  }
+  return json;
+}
+
+void call_node_enrol(Call&& call) {
+  const Cluster& cluster = call.events.cluster();
+  if (cluster.setup().agents.open_enrolment == 0 || call.caller.address.empty()) {
+    return refuse(call, core::ErrorCode::refused, "this cluster takes agents only with a token",
+                  "ask its administrator for one with the scope 'node', and pass it with --token");
+  }
+  auto joined = registration_of(call);
+  if (!joined) return;
+  Json result{{"cluster", cluster.setup().name}};
+  const NodeRecord* const known = cluster.find_node(joined->node.name);
+  if (known == nullptr) {
+    joined->node.owner = "guest-" + core::to_hex(base::random_digest()).substr(0, 12);
+    joined->node.site = network_name(call.keys, call.caller.address);
+    // Anybody may call this, and a refused event would still be written to the log.
+    if (auto fits = cluster.check_joining(*joined, call.events.now()); !fits) {
+      return refuse(call, fits.error(), fits.error().where.file);
+    }
+    if (const auto& tiers = cluster.tiers().names();
+        std::find(tiers.begin(), tiers.end(), joined->node.tier) == tiers.end()) {
+      return refuse(call, core::ErrorCode::not_found, "unknown tier '" + joined->node.tier + '\'',
+                    {}, "/tier");
+    }
+    if (!tell(call, *joined)) return;
+    const auto token = token_for_guest(call, joined->node.owner);
+    if (!token) return refuse(call, token.error());
+    result["token"] = *token;
+  } else if (!is_guest(*known) || known->removed || known->enrolled_key != joined->key) {
+    // With its key, the first response was lost. The key is public, so no token is sent again.
+    return refuse(call, core::ErrorCode::conflict,
+                  "the node name '" + joined->node.name + "' is taken",
+                  "choose another one with --name", "/name");
+  }
+  result["node"] = assessed_row(call, *cluster.find_node(joined->node.name));
+  answer_with(call, std::move(result));
+}
+
+void call_node_register(Call&& call) {
+  // On the socket any user of the machine could otherwise add nodes.
+  if (!call.caller.is_over_http() && !demand_admin(call)) return;
+  const Cluster& cluster = call.events.cluster();
+  auto registration = registration_of(call);
+  if (!registration) return;
+  AgentJoined& joined = *registration;
+  joined.node.owner = call.caller.user;
+  const std::string& name = joined.node.name;
   const NodeRecord* const known = cluster.find_node(name);
   const bool has_this_key = known != nullptr && known->agent && known->enrolled_key == joined.key &&
                             known->node.owner == joined.node.owner;
@@ -124,18 +233,16 @@ void call_node_offer(Call&& call) {
 }
 
 void call_node_withdraw(Call&& call) {
-  const NodeRecord* const node = own_agent_of(call);
-  if (node == nullptr) return;
-  const auto paid_out = [&] {
-    const ledger::Ledger& ledger = call.events.cluster().ledger();
-    const auto account = ledger.names().find("node:" + std::to_string(node->id.value));
-    return account ? ledger.account(*account).debits_posted : 0;
-  };
-  const ledger::Amount before = paid_out();
-  if (!tell(call, AgentPaidOut{node->node.name})) return;
-  Json result = statistics_json(call, *node);
-  result["withdrawn"] = credit_text(paid_out() - before);
-  answer_with(call, std::move(result));
+  if (const NodeRecord* const node = own_agent_of(call)) {
+    answer_with_payout(call, *node, AgentPaidOut{node->node.name});
+  }
+}
+
+void call_node_leave(Call&& call) {
+  if (const NodeRecord* const node = call.caller.agent ? node_of(call) : own_agent_of(call)) {
+    const std::string& by = call.caller.agent ? node->node.owner : call.caller.user;
+    answer_with_payout(call, *node, AgentRevoked{node->node.name, by, true});
+  }
 }
 
 void call_node_statistics(Call&& call) {

@@ -1,8 +1,12 @@
 #include <algorithm>
+#include <sstream>
 #include <utility>
 #include <vector>
 
+#include "base/os/read_file.hpp"
+#include "base/text/hex.hpp"
 #include "base/text/json_record.hpp"
+#include "base/yaml/codec.hpp"
 #include "core/error_names.hpp"
 #include "daemon/api/array_calls.hpp"
 #include "daemon/api/call_json.hpp"
@@ -19,6 +23,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+constexpr std::size_t most_steps = 1000;
+
 /// False after an answer. To try a job out, its inputs need not be here.
 bool are_uploaded(const Call& call, const std::vector<core::JobInput>& inputs, bool dry_run,
                   bool are_of_task) {
@@ -34,6 +40,20 @@ bool are_uploaded(const Call& call, const std::vector<core::JobInput>& inputs, b
   return true;
 }
 
+/// A list of tasks that is too long for a request comes as an upload.
+core::Result<void> add_uploaded_tasks(const Call& call, const Json& named,
+                                      core::JobDescription& job) {
+  constexpr std::size_t most_list_bytes = std::size_t{128} << 20;
+  const auto digest = base::digest_of_hex(named.is_string() ? named.get<std::string>() : "");
+  const auto path =
+      digest && has_input(call, *digest) ? call.tasks.cache().find(*digest) : std::nullopt;
+  if (!path) {
+    return core::make_error(core::ErrorCode::not_found, "the list of tasks has not been uploaded");
+  }
+  const auto lines = base::read_file(*path, most_list_bytes);
+  return lines ? formats::add_task_lines(job, *lines) : lines.error();
+}
+
 /// The description of a call; nothing after an answer.
 std::optional<core::JobDescription> description_of(const Call& call, bool dry_run) {
   const auto found = call.params.find("description");
@@ -45,6 +65,12 @@ std::optional<core::JobDescription> description_of(const Call& call, bool dry_ru
   if (!job) {
     refuse(call, job.error(), "/description");
     return std::nullopt;
+  }
+  if (const auto named = call.params.find("task_list"); named != call.params.end()) {
+    if (const auto added = add_uploaded_tasks(call, *named, *job); !added) {
+      refuse(call, added.error(), "/description/array");
+      return std::nullopt;
+    }
   }
   if (!are_uploaded(call, job->inputs, dry_run, false)) return std::nullopt;
   for (std::size_t i = 0; job->array && i < job->array->tasks.size(); ++i) {
@@ -161,10 +187,20 @@ void answer_again(const Call& call, const JobRecord& job) {
 std::optional<AskedJobs> jobs_of_call(const Call& call, core::JobDescription job) {
   std::uint32_t rerun = 0;
   core::JobId reuse;
+  std::vector<std::string> steps;
   const auto fields = [&](base::JsonRecord& json) {
     if (json.has("rerun")) json.field("rerun", rerun, 1);
     if (json.has("reuse")) json.field("reuse", reuse.value, 1);
     json.require(rerun == 0 || reuse.value == 0, "reuse", "absent beside 'rerun'");
+    std::string list;
+    if (json.has("steps")) json.field("steps", list);
+    std::istringstream names(list);
+    for (std::string name; std::getline(names, name, ',');) steps.push_back(name);
+    const auto is_own = [&](const std::string& step) { return job.name.ends_with('.' + step); };
+    json.require(list.empty() || (steps.size() <= most_steps &&
+                                  std::all_of(steps.begin(), steps.end(), base::is_name) &&
+                                  std::any_of(steps.begin(), steps.end(), is_own)),
+                 "steps", "the names of a workflow's steps, with the one that ends the job's name");
   };
   if (!read_params(call, fields)) return std::nullopt;
   auto asked = asked_jobs(call, std::move(job), rerun);
@@ -172,6 +208,7 @@ std::optional<AskedJobs> jobs_of_call(const Call& call, core::JobDescription job
     refuse(call, asked.error(), asked.error().where.file);
     return std::nullopt;
   }
+  asked->steps = std::move(steps);
   if (reuse.value != 0) reuse_earlier(call, reuse, *asked);
   return std::move(*asked);
 }
@@ -188,6 +225,7 @@ void take_jobs(const Call& call, const AskedJobs& asked, const std::optional<Bat
                   .array_first = asked.common.array ? first : 0,
                   .array_index = index,
                   .batch_job = batch_job};
+    if (index == asked.indexes.front()) fact.steps = asked.steps;
     const auto taken = call.events.tell(fact);
     if (!taken) {
       // All of an array or none: nothing of it has been started yet.
@@ -216,6 +254,17 @@ void take_jobs(const Call& call, const AskedJobs& asked, const std::optional<Bat
 }
 
 }  // namespace
+
+core::Result<void> check_submission(const Call& call, const core::JobDescription& job) {
+  for (const core::JobInput& input : job.inputs) {
+    if (!input.sha256 || has_input(call, *input.sha256)) continue;
+    return core::make_error(core::ErrorCode::not_found,
+                            "its input '" + input.name + "' is no longer stored",
+                            "submit the job file again");
+  }
+  const auto plan = plan_of(call, job, 1);
+  return plan ? core::Result<void>() : plan.error();
+}
 
 void call_job_submit(Call&& call) {
   if (call.awaits_body) return call.answer(CallAnswer{});

@@ -211,15 +211,16 @@ void ListIndex::merge(const JobFilter& filter, std::optional<FinalRows> rows,
     const bool is_live = !is_indexed && cluster.jobs().contains(job_id);
     const bool is_read = is_live || (!is_indexed && filter.includes_finished);
     const JobRecord* const job = is_read ? cluster.find(job_id) : nullptr;
-    const bool matches = is_indexed ? has_row : job != nullptr && passes_filter(*job, filter);
+    const bool matches =
+        (is_indexed ? has_row : job != nullptr && passes_filter(*job, filter)) &&
+        !(filter.groups_arrays &&
+          is_of_listed_array(cluster, job, has_row ? &(*rows)[next_row].second : nullptr));
     if (is_read && !is_live) ++scanned;
     if ((matches && page.size() == limit) || (filter.limit && scanned > most_scanned) ||
         (has_more_rows && next_row == rows->size())) {
       return done(std::move(page), static_cast<std::uint32_t>(id - step));
     }
-    if (matches &&
-        !(filter.groups_arrays &&
-          is_of_listed_array(cluster, job, has_row ? &(*rows)[next_row].second : nullptr))) {
+    if (matches) {
       page.push_back(is_indexed ? std::move((*rows)[next_row].second)
                                 : queue_row(events_, backends_, *job));
     }

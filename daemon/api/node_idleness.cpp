@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <array>
 #include <map>
 #include <vector>
 
@@ -15,6 +16,10 @@ namespace {
 
 /// Every heartbeat of an idle agent asks.
 constexpr std::size_t most_jobs_for_idleness = 1000;
+constexpr std::array<const char*, protocol::rest_names.size()> rest_texts{
+    "it is outside its hours, or paused on the machine", "it is paused on the machine",
+    "it is outside its hours", "the machine is in use, or has not been idle for long enough",
+    "its disk is full"};
 
 std::string_view why_not_here(const Cluster& cluster, const NodeRecord& node, const JobRecord& job,
                               scheduler::RejectCode code) {
@@ -50,7 +55,8 @@ std::string_view why_not_here(const Cluster& cluster, const NodeRecord& node, co
 
 }  // namespace
 
-std::string why_unavailable(const Cluster& cluster, const NodeRecord& node) {
+std::string why_unavailable(const Cluster& cluster, const NodeRecord& node, protocol::Rest rest) {
+  if (node.agent && node.agent->has_left) return "it has left the cluster";
   if (node.removed) return node.agent ? "its key was revoked" : "it is not in the cluster file";
   if (node.quarantine) {
     if (node.quarantine->why == validator::QuarantineReason::expelled) return "it was expelled";
@@ -61,7 +67,7 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node) {
   if (node.drained) return "an administrator has drained it";
   if (node.agent && !node.agent->online) return "its agent is offline";
   if (node.agent && node.agent->paused) return "it was paused through the API";
-  if (node.agent && node.agent->resting) return "it is outside its hours, or paused on the machine";
+  if (node.agent && node.agent->resting) return rest_texts.at(static_cast<std::size_t>(rest));
   if (node.agent && node.agent->priced_out) {
     const core::Credits highest = is_paid_for_work(cluster, true)
                                       ? prices_of(cluster, node.node.tier).highest()
@@ -76,9 +82,9 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node) {
   return {};
 }
 
-std::string idle_reason(const Cluster& cluster, const NodeRecord& node) {
+std::string idle_reason(const Cluster& cluster, const NodeRecord& node, protocol::Rest rest) {
   if (node.running > 0) return {};
-  if (std::string why = why_unavailable(cluster, node); !why.empty()) return why;
+  if (std::string why = why_unavailable(cluster, node, rest); !why.empty()) return why;
   if (cluster.coordinator().queue_length() == 0) return "no job is waiting";
   std::map<std::string_view, std::size_t> counts;
   std::size_t seen = 0;

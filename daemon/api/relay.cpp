@@ -93,7 +93,8 @@ int run_relay(const std::string& user) {
                  user.c_str());
     return 1;
   }
-  protocol::LineChannel nexad{base::FileDescriptor(base::Subprocess::passed_as)};
+  protocol::LineChannel nexad{base::FileDescriptor(base::Subprocess::passed_as),
+                              protocol::client_channel_limits};
   auto first = nexad.feed() ? nexad.next() : std::nullopt;
   if (!first || !first->descriptor.is_open()) return 1;
   protocol::NodeStream remote(std::move(first->descriptor), patience_with_users);

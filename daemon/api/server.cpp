@@ -17,8 +17,6 @@ using core::Result;
 constexpr unsigned for_all = 0666;
 constexpr unsigned for_us = 0600;
 constexpr std::chrono::milliseconds rest_without_descriptors{100};
-/// `job.wait` sends a line for each task of an array at once. The limit of bytes still applies.
-constexpr protocol::ChannelLimits client_limits{.queue_lines = std::size_t{1} << 16};
 
 }  // namespace
 
@@ -99,8 +97,9 @@ bool Server::serve_at(base::FileDescriptor socket, std::uint32_t user) {
   if (!may_connect(caller)) return false;
   const std::uint64_t number = ++last_connection_;
   const int descriptor = socket.get();
-  connections_.emplace(number, Connection{protocol::LineChannel(std::move(socket), client_limits),
-                                          std::move(caller)});
+  connections_.emplace(
+      number, Connection{protocol::LineChannel(std::move(socket), protocol::server_channel_limits),
+                         std::move(caller)});
   const auto added =
       poller_.add(descriptor, [this, number](const base::Poller::Happened& happened) {
         to_flush_.insert(number);

@@ -272,7 +272,7 @@ void AgentBackend::follow_state(core::NodeId id, const protocol::Heartbeat& hear
     session.offer_error = taken ? "" : taken.error().message;
   }
   if (!is_other_state) return;
-  const AgentSeen seen{node.node.name, !heartbeat.leaving, heartbeat.resting};
+  const AgentSeen seen{node.node.name, !heartbeat.leaving, heartbeat.resting, now};
   static_cast<void>(events_.tell(seen).has_value());
 }
 
@@ -303,6 +303,8 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
   session.head = digest;
   session.heard = events_.now();
   session.has_left = heartbeat.leaving;
+  session.has_beaten = true;
+  session.rest = heartbeat.rest;
   session.cannot_unpack = !heartbeat.unpacks;
   session.reply = std::move(reply);
   session.reply_at = events_.now() + interval;
@@ -310,6 +312,23 @@ core::Result<void> AgentBackend::take_heartbeat(core::NodeId node,
   follow_state(node, heartbeat);
   if (!heartbeat.waits || held != session.replicas) reply_now(session.reply);
   return {};
+}
+
+void AgentBackend::reply_within(core::NodeId node, core::Duration wait) {
+  Session& session = session_of(node);
+  session.reply_at = std::min(session.reply_at, events_.now() + wait);
+}
+
+core::Time AgentBackend::last_seen(core::NodeId node) const {
+  const auto session = sessions_.find(node);
+  return session != sessions_.end() && session->second.has_beaten
+             ? session->second.heard
+             : events_.cluster().nodes()[node.value].agent->seen;
+}
+
+protocol::Rest AgentBackend::rest_of(core::NodeId node) const {
+  const auto session = sessions_.find(node);
+  return session == sessions_.end() ? protocol::Rest::unknown : session->second.rest;
 }
 
 // --- time
@@ -322,7 +341,8 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
   const core::Duration silence = now - session.heard;
   if (node.agent->online && silence > settings.heartbeat * heartbeats_until_offline) {
     static_cast<void>(
-        events_.tell(AgentSeen{node.node.name, false, node.agent->resting}).has_value());
+        events_.tell(AgentSeen{node.node.name, false, node.agent->resting, last_seen(id)})
+            .has_value());
   }
   if (!node.agent->online) {
     // An agent that was stopped has ended its replicas. Only a restart or an upload is worth a

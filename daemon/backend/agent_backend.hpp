@@ -77,6 +77,11 @@ class AgentBackend final : public Backend {
   }
   /// Whether the agent's last heartbeat shows a release without packed directories.
   [[nodiscard]] bool cannot_unpack(core::NodeId node) { return session_of(node).cannot_unpack; }
+  /// Shortens the wait for the response to the agent's heartbeat.
+  void reply_within(core::NodeId node, core::Duration wait);
+  /// When the agent's last heartbeat came, as far as nexad knows; zero: never.
+  [[nodiscard]] core::Time last_seen(core::NodeId node) const;
+  [[nodiscard]] protocol::Rest rest_of(core::NodeId node) const;
   /// Null unless the replica runs on this node.
   Running* find(const core::ReplicaAttempt& key, core::NodeId node);
   core::Result<void> take_ticks(const core::ReplicaAttempt& key, const protocol::Ticks& ticks);
@@ -107,6 +112,8 @@ class AgentBackend final : public Backend {
     core::Time check_asked{};
     bool has_left = false;  ///< its last heartbeat said that it is shutting down
     bool cannot_unpack = false;
+    bool has_beaten = false;  ///< to this process of nexad
+    protocol::Rest rest = protocol::Rest::unknown;
   };
 
   Session& session_of(core::NodeId node);

@@ -18,7 +18,8 @@ core::Result<std::unique_ptr<Backends>> Backends::open(base::Poller& poller, Eve
     backends->local_ = std::make_unique<LocalBackend>(poller, events, tasks, fork_server);
     return backends;
   }
-  auto slurm = SlurmReplicas::open(poller, events, keys, tasks, std::move(serve_user));
+  auto slurm = SlurmReplicas::open(poller, events, keys, tasks, backends->live_logs(),
+                                   std::move(serve_user));
   if (!slurm) return slurm.error();
   backends->slurm_ = std::move(*slurm);
   return backends;

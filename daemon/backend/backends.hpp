@@ -7,6 +7,7 @@
 #include <string>
 
 #include "daemon/backend/agent_backend.hpp"
+#include "daemon/backend/live_logs.hpp"
 #include "daemon/backend/local_backend.hpp"
 #include "daemon/backend/slurm_replicas.hpp"
 
@@ -36,6 +37,7 @@ class Backends {
   [[nodiscard]] LocalBackend* local() const { return local_.get(); }
   [[nodiscard]] SlurmReplicas* slurm() const { return slurm_.get(); }
   [[nodiscard]] AgentBackend& agents() const { return *agents_; }
+  [[nodiscard]] LiveLogs& live_logs() const { return *live_logs_; }
 
   /// What Slurm reports about a node; null if nothing, or without Slurm.
   [[nodiscard]] const SlurmNode* slurm_node(const std::string& name) const {
@@ -63,6 +65,7 @@ class Backends {
 
   const EventSink& events_;
   const Cluster& cluster_;
+  std::unique_ptr<LiveLogs> live_logs_ = std::make_unique<LiveLogs>();
   std::unique_ptr<LocalBackend> local_;
   std::unique_ptr<SlurmReplicas> slurm_;
   std::unique_ptr<AgentBackend> agents_;

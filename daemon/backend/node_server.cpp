@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "base/os/posix_file.hpp"
+#include "base/text/json_record.hpp"
 #include "daemon/store/state_folder.hpp"
 #include "protocol/node_files.hpp"
 #include "protocol/remote_user.hpp"
@@ -265,6 +266,8 @@ Result<void> NodeServer::answer_requests(Session& session) {
       answered = send_task(stream, *node, task->get<std::string>());
     } else if (const auto replicas = replicas_of(*request); !replicas.empty()) {
       answered = take_results(stream, *node, replicas);
+    } else if (handlers_.printed && request->contains("log")) {
+      answered = take_printed(stream, *node, *request);
     } else if (handlers_.checks != nullptr && is_check_request(*request)) {
       answered = answer_check_request({stream, *node, *handlers_.checks, *main_, *places_,
                                        options_.receiving + '/' + std::to_string(++last_received_)},
@@ -321,6 +324,26 @@ Result<void> NodeServer::send_task(protocol::NodeStream& stream, const std::stri
     sent = protocol::send_input(stream, input.path);
   }
   return sent ? stream.flush() : sent;
+}
+
+Result<void> NodeServer::take_printed(protocol::NodeStream& stream, const std::string& node,
+                                      const Json& request) {
+  std::optional<core::ReplicaAttempt> key;
+  protocol::PrintedLogs printed;
+  auto read = base::read_json(request, "the request", [&](base::JsonRecord& json) {
+    std::string replica;
+    json.field("log", replica);
+    key = core::parse_replica_attempt(replica);
+    json.require(key.has_value(), "log", "a replica ID such as 12.1.0");
+    protocol::printed_field(json, printed);
+  });
+  if (!read) return read;
+  auto wish = main_->ask([&] { return handlers_.printed(*key, node, printed); });
+  if (!wish) return ending();
+  Json response = Json::object();
+  base::JsonRecord record(response);
+  protocol::log_wish_fields(record, *wish);
+  return protocol::send_message(stream, response);
 }
 
 Result<void> NodeServer::take_results(protocol::NodeStream& stream, const std::string& node,

@@ -24,9 +24,12 @@
 #include "daemon/backend/executors.hpp"
 #include "protocol/node_link.hpp"
 #include "protocol/node_stream.hpp"
+#include "protocol/printed_logs.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::daemon {
+
+using protocol::LogWish;
 
 /// Where the folder of a replica goes that a node hands in, and what there may be in it.
 struct HandInPlace {
@@ -63,6 +66,10 @@ struct NodeHandlers {
   std::function<void(const std::string& node, const std::string& host_class)> class_reported =
       nullptr;
   CheckDesk* checks = nullptr;  ///< must outlive the server
+  /// Gets what a running replica has printed.
+  std::function<LogWish(const core::ReplicaAttempt&, const std::string& node,
+                        const protocol::PrintedLogs&)>
+      printed = nullptr;
 };
 
 /// Gives the nodes of a Slurm cluster the tasks of replicas, and takes what came of them.
@@ -116,6 +123,8 @@ class NodeServer {
   core::Result<void> hand_over_user(Session& session, const protocol::Introduction& said);
   core::Result<void> send_task(protocol::NodeStream& stream, const std::string& node,
                                const std::string& replica);
+  core::Result<void> take_printed(protocol::NodeStream& stream, const std::string& node,
+                                  const nlohmann::ordered_json& request);
   core::Result<void> take_results(protocol::NodeStream& stream, const std::string& node,
                                   const std::vector<core::ReplicaAttempt>& replicas);
 

@@ -152,7 +152,7 @@ SlurmReplicas::SlurmReplicas(base::Poller& poller, EventSink& events, const Keys
 
 Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
     base::Poller& poller, EventSink& events, const Keys& keys, const TaskBuilder& tasks,
-    std::function<void(base::FileDescriptor, std::uint32_t)> serve_user) {
+    LiveLogs& live_logs, std::function<void(base::FileDescriptor, std::uint32_t)> serve_user) {
   std::unique_ptr<SlurmReplicas> slurm(new SlurmReplicas(poller, events, keys, tasks));
   SlurmReplicas* const self = slurm.get();
   NodeHandlers handlers;
@@ -175,6 +175,10 @@ Result<std::unique_ptr<SlurmReplicas>> SlurmReplicas::open(
     return self->place_of(key, node);
   };
   handlers.handed_in = [self](const core::ReplicaAttempt& key) { self->handed_in(key); };
+  handlers.printed = [self, &live_logs](const core::ReplicaAttempt& key, const std::string& node,
+                                        const protocol::PrintedLogs& printed) {
+    return self->take_printed(live_logs, key, node, printed);
+  };
   handlers.commit = [&events] { return events.commit(); };
   handlers.checks = &self->checks_;
   handlers.serve_user = std::move(serve_user);

@@ -12,6 +12,7 @@
 #include "base/os/poller.hpp"
 #include "core/result.hpp"
 #include "daemon/backend/backend.hpp"
+#include "daemon/backend/live_logs.hpp"
 #include "daemon/backend/node_server.hpp"
 #include "daemon/backend/slurm_batch_jobs.hpp"
 #include "daemon/backend/slurm_checks.hpp"
@@ -37,7 +38,7 @@ class SlurmReplicas final : public Backend {
   /// Errors: those of listening.
   static core::Result<std::unique_ptr<SlurmReplicas>> open(
       base::Poller& poller, EventSink& events, const Keys& keys, const TaskBuilder& tasks,
-      std::function<void(base::FileDescriptor, std::uint32_t)> serve_user);
+      LiveLogs& live_logs, std::function<void(base::FileDescriptor, std::uint32_t)> serve_user);
 
   void submit(const core::ReplicaAttempt& key) override;
   void cancel(const core::ReplicaAttempt& key) override;
@@ -96,6 +97,8 @@ class SlurmReplicas final : public Backend {
                                                const std::string& node);
   [[nodiscard]] std::optional<HandInPlace> place_of(const core::ReplicaAttempt& key,
                                                     const std::string& node) const;
+  LogWish take_printed(LiveLogs& logs, const core::ReplicaAttempt& key, const std::string& node,
+                       const protocol::PrintedLogs& printed) const;
 
   EventSink& events_;
   const TaskBuilder& tasks_;

@@ -96,4 +96,21 @@ std::optional<HandInPlace> SlurmReplicas::place_of(const core::ReplicaAttempt& k
   return HandInPlace{events_.folder_of(job, *replica), tasks_.task_of(job, *replica).limits};
 }
 
+LogWish SlurmReplicas::take_printed(LiveLogs& logs, const core::ReplicaAttempt& key,
+                                    const std::string& node,
+                                    const protocol::PrintedLogs& printed) const {
+  // All replicas together then make at most 20 connections per second.
+  constexpr std::uint64_t pause_ms_per_replica = 50;
+  constexpr std::uint64_t least_pause_ms = 5000;
+  constexpr std::uint64_t pause_ms_if_followed = 1000;
+  if (find_running(key, node) != nullptr) {
+    logs.add(key, printed);
+    if (const auto offsets = logs.wanted(key, events_.now()))
+      return {offsets, pause_ms_if_followed};
+  }
+  std::uint64_t running = 0;
+  for (const NodeRecord& one : events_.cluster().nodes()) running += one.agent ? 0 : one.running;
+  return {std::nullopt, std::max(least_pause_ms, running * pause_ms_per_replica)};
+}
+
 }  // namespace nexa::daemon

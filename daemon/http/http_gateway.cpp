@@ -34,7 +34,7 @@ constexpr core::Duration between_credential_checks = core::seconds(1);
 int cost_of_call(std::string_view name) {
   if (name == "network") return 50;
   return name.starts_with("ledger.") || name == "credit.statement" || name == "job.archive" ||
-                 name == "overview"
+                 name == "overview" || name == "node.work" || name == "node.enrol"
              ? 10
              : 1;
 }
@@ -246,7 +246,7 @@ void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
   const bool is_open_to_all = !needs_credentials(head.name);
   const Result<Caller> caller =
       is_open_to_all
-          ? Caller{}
+          ? Caller{.user = {}, .address = head.peer}
           : authenticate(api_, events_.cluster(), now, head.who, head.name, line.text, params);
   OpenCall open{caller.value_or(Caller{}), {}};
   if (open.caller.agent)
@@ -275,7 +275,9 @@ void HttpGateway::serve(const LinkHead& head, protocol::Line line) {
   calls_.emplace(head.id, std::move(open));
   api_.serve(head.name, *caller, std::move(params), std::move(line.descriptor),
              std::make_shared<LinkResponder>(*this, head.id), head.kind == Kind::call_without_body);
-  if (head.name.ends_with(".revoke") || head.name == "session.close") end_invalid_calls();
+  if (head.name.ends_with(".revoke") || head.name == "session.close" ||
+      head.name.ends_with(".leave"))
+    end_invalid_calls();
 }
 
 void HttpGateway::send(const LinkHead& head, const Json& body, base::FileDescriptor file) {

@@ -134,6 +134,7 @@ void fields(JsonRecord& json, JobAsked& fact) {
       array.field("index", fact.array_index);
     });
   }
+  if (json.has("steps", !fact.steps.empty())) json.field("steps", fact.steps);
   if (!json.has("batch_job", fact.batch_job.has_value())) return;
   BatchJob& batch_job = fact.batch_job ? *fact.batch_job : fact.batch_job.emplace();
   json.object("batch_job", [&](JsonRecord& part) {
@@ -311,6 +312,7 @@ void fields(JsonRecord& json, TokenRevoked& fact) {
 void fields(JsonRecord& json, AgentJoined& fact) {
   json.field("node", fact.node.name);
   json.field("owner", fact.node.owner);
+  if (json.has("site", !fact.node.site.empty())) json.field("site", fact.node.site);
   json.field("tier", fact.node.tier);
   json.field("gpus", fact.node.capacity.gpus);
   json.field("gpu_type", fact.node.gpu_type);
@@ -328,6 +330,9 @@ void fields(JsonRecord& json, AgentSeen& fact) {
   json.field("node", fact.node);
   json.field("online", fact.online);
   json.field("resting", fact.resting);
+  core::Duration heard = fact.heard.time_since_epoch();
+  if (json.has("heard_us", heard.count() != 0)) json.field("heard_us", heard);
+  if (json.is_reading()) fact.heard = core::Time{heard};
 }
 
 void fields(JsonRecord& json, AgentPaused& fact) {
@@ -339,6 +344,7 @@ void fields(JsonRecord& json, AgentPaused& fact) {
 void fields(JsonRecord& json, AgentRevoked& fact) {
   json.field("node", fact.node);
   json.field("by", fact.by);
+  if (json.has("leaves", fact.leaves)) json.field("leaves", fact.leaves);
 }
 
 void fields(JsonRecord& json, AgentPaidOut& fact) {

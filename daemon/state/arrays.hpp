@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "daemon/state/job_record.hpp"
@@ -30,13 +31,22 @@ struct ArrayRecord {
   void put(const JobRecord& job);
 };
 
+struct WorkflowStep {
+  std::string name;
+  core::JobId job;  ///< its latest job or array; zero: it was not submitted
+};
+
 /// By the ID of the first job. Arrays of releases up to 0.2.0 are missing after a snapshot of
 /// those.
 struct Arrays {
   std::map<core::JobId, ArrayRecord> by_id;
+  /// By user and name. A job named `WORKFLOW.STEP` is the latest run of that step.
+  std::map<std::pair<std::string, std::string>, std::vector<WorkflowStep>> workflows;
 
-  /// Any job that was taken.
-  void add(const Cluster& cluster, const JobRecord& job);
+  /// Any job that was taken, with `JobAsked::steps`.
+  void add(const Cluster& cluster, const JobRecord& job, const std::vector<std::string>& steps);
+  /// The job that has since taken the place of this one in its array or workflow, or else itself.
+  [[nodiscard]] core::JobId successor_of(const JobRecord& job) const;
   /// Any job that was decided. Returns the open tasks, if its failure is to stop the array.
   std::vector<core::JobId> note_verdict(const JobRecord& job);
 };

@@ -101,6 +101,7 @@ class Cluster {
   [[nodiscard]] const std::map<core::JobId, JobRecord>& jobs() const { return jobs_; }
   /// The smallest stake with which an agent may make this offer.
   [[nodiscard]] core::Credits least_stake(const protocol::AgentOffer& offer) const;
+  [[nodiscard]] core::Result<void> check_joining(const AgentJoined& fact, core::Time now) const;
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
   [[nodiscard]] const NodeRecord* find_node(std::string_view name) const {
     return daemon::find_node(nodes_, name);
@@ -258,9 +259,8 @@ class Cluster {
   core::Result<NodeRecord*> agent_named(const std::string& name);
   [[nodiscard]] core::Result<void> check_offer(const std::string& owner, const AgentOffer& offer,
                                                core::Credits staked) const;
-  [[nodiscard]] core::Result<void> check_joining(const AgentJoined& fact) const;
   core::Result<void> stake_from_owner(const NodeRecord& node, core::Time now);
-  /// Applies the offers and tiers of `changing_agents_` where possible. Whether any was applied.
+  /// Applies new offers and tiers, and pays out the agents that have left. True on a change.
   bool follow_offers(core::Time now);
   void judge_tier(const JobRecord& job, core::Time now);
 

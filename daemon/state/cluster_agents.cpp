@@ -29,6 +29,30 @@ core::Error offer_error(ErrorCode code, const char* pointer, std::string message
   return make_error(code, std::move(message), std::move(hint), {.file = pointer});
 }
 
+/// The fault domain of a new agent: that of its owner's other agents, if there are any.
+const std::string& site_of_joining(std::span<const NodeRecord> nodes,
+                                   const core::VirtualNode& node) {
+  for (const NodeRecord& other : nodes) {
+    if (other.agent && other.node.owner == node.owner) return other.node.site;
+  }
+  return node.site.empty() ? node.owner : node.site;
+}
+
+Result<void> check_room_for_guest(std::span<const NodeRecord> nodes,
+                                  const formats::AgentSettings& settings, core::Time now) {
+  std::uint32_t present = 0;
+  std::uint32_t of_today = 0;
+  for (const NodeRecord& node : nodes) {
+    if (!is_guest(node)) continue;
+    present += node.removed ? 0 : 1;
+    of_today += now - node.agent->joined < core::seconds(86'400) ? 1 : 0;
+  }
+  // The other half stays free for contributors with a token.
+  if (of_today < settings.open_enrolment && present < settings.max_nodes / 2) return {};
+  return make_error(ErrorCode::refused, "this cluster takes no more agents without a token now",
+                    "try again tomorrow, or ask its administrator for a token");
+}
+
 }  // namespace
 
 // --- offers
@@ -107,6 +131,13 @@ bool Cluster::follow_offers(core::Time now) {
   std::erase_if(changing_agents_, [&](core::NodeId id) {
     NodeRecord& node = nodes_[id.value];
     AgentRecord& agent = *node.agent;
+    if (agent.has_left) {
+      if (paymaster_->money().pending_rewards(id) > 0 || paymaster_->money().locked_stake(id) > 0 ||
+          (node.quarantine && node.quarantine->until != core::never)) {
+        return false;
+      }
+      return on(AgentPaidOut{node.node.name}, now).has_value();
+    }
     core::VirtualNode wanted = node.node;
     wanted.tier = agent.earned_tier;
     wanted.capacity.cores = agent.offer.cores;
@@ -153,7 +184,7 @@ void Cluster::judge_tier(const JobRecord& job, core::Time now) {
 
 // --- joining and leaving
 
-Result<void> Cluster::check_joining(const AgentJoined& fact) const {
+Result<void> Cluster::check_joining(const AgentJoined& fact, core::Time now) const {
   const std::string& name = fact.node.name;
   if (const NodeRecord* const known = find_node(name)) {
     if (!known->agent || known->node.owner != fact.node.owner || !known->removed) {
@@ -173,24 +204,29 @@ Result<void> Cluster::check_joining(const AgentJoined& fact) const {
     }
     return check_offer(fact.node.owner, fact.offer, known->node.stake - missing_stake(*known));
   }
+  const std::string& site = site_of_joining(nodes_, fact.node);
+  if (site != fact.node.owner) {
+    if (auto room = check_room_for_guest(nodes_, setup_.agents, now); !room) return room;
+  }
   std::uint32_t all = 0;
   std::uint32_t of_owner = 0;
   for (const NodeRecord& node : nodes_) {
     all += node.agent && !node.removed ? 1 : 0;
     // Revoked ones count, or an owner could create identities without end.
-    of_owner += node.agent && node.node.owner == fact.node.owner ? 1 : 0;
+    of_owner += node.agent && node.node.site == site ? 1 : 0;
   }
   if (all >= setup_.agents.max_nodes || of_owner >= setup_.agents.max_per_owner) {
     return make_error(ErrorCode::refused,
-                      fmt::format("this cluster takes at most {} agents, and {} of each owner",
-                                  setup_.agents.max_nodes, setup_.agents.max_per_owner),
+                      fmt::format("this cluster takes at most {} agents, and {} of each {}",
+                                  setup_.agents.max_nodes, setup_.agents.max_per_owner,
+                                  site == fact.node.owner ? "owner" : "network"),
                       "an administrator can raise the limits under 'agents' in the cluster file");
   }
   return check_offer(fact.node.owner, fact.offer, {});
 }
 
 Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
-  if (auto fits = check_joining(fact); !fits) return fits;
+  if (auto fits = check_joining(fact, now); !fits) return fits;
   const auto& tiers = tiers_.names();
   auto claimed = std::find(tiers.begin(), tiers.end(), fact.node.tier);
   if (claimed == tiers.end()) {
@@ -200,20 +236,22 @@ Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
   if (*claimed == setup_.trusted_tier)
     claimed = claimed == tiers.begin() ? claimed + 1 : claimed - 1;
   if (auto admitted = tiers_.admit_agents(); !admitted) return admitted;
-  const AgentRecord agent{
-      .offer = fact.offer, .claimed_tier = *claimed, .earned_tier = base_tier()};
+  AgentRecord agent{
+      .offer = fact.offer, .claimed_tier = *claimed, .earned_tier = base_tier(), .joined = now};
   if (find_node(fact.node.name) == nullptr) {
     core::VirtualNode node = fact.node;
     node.tier = base_tier();
-    node.site = node.owner;
+    node.site = site_of_joining(nodes_, fact.node);
     node.capacity.cores = fact.offer.cores;
     node.capacity.memory_kib = fact.offer.memory_kib;
     if (auto joined = join(node, now, agent); !joined) return joined;
   }
   NodeRecord& node = **agent_named(fact.node.name);
-  const core::Credits not_earned = node.agent->not_earned;
-  node.agent = agent;
-  node.agent->not_earned = not_earned;
+  agent.not_earned = node.agent->not_earned;
+  agent.joined = node.agent->joined;
+  agent.seen = node.agent->seen;
+  agent.recent_replicas = std::move(node.agent->recent_replicas);
+  node.agent = std::move(agent);
   node.removed = false;
   node.node.stake = fact.offer.stake;
   changing_agents_.insert(node.id);
@@ -227,6 +265,8 @@ Result<void> Cluster::on(const AgentSeen& fact, core::Time now) {
   if (!node) return node.error();
   (*node)->agent->online = fact.online;
   (*node)->agent->resting = fact.resting;
+  (*node)->agent->seen =
+      fact.heard == core::Time{} && fact.online ? now : std::max(fact.heard, (*node)->agent->seen);
   tell_availability(**node, now);
   return {};
 }
@@ -243,9 +283,12 @@ Result<void> Cluster::on(const AgentRevoked& fact, core::Time now) {
   const auto node = agent_named(fact.node);
   if (!node) return node.error();
   (*node)->removed = true;
-  (*node)->agent->online = false;
+  if (std::exchange((*node)->agent->online, false)) (*node)->agent->seen = now;
   tell_availability(**node, now);
-  return {};
+  if (!fact.leaves) return {};
+  (*node)->agent->has_left = true;
+  changing_agents_.insert((*node)->id);
+  return on(AgentPaidOut{fact.node}, now);
 }
 
 Result<void> Cluster::on(const AgentPaidOut& fact, core::Time now) {

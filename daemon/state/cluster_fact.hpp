@@ -74,6 +74,7 @@ struct JobAsked {
   std::optional<BatchJob> batch_job = std::nullopt;
   /// False in the events of releases up to 0.2.0, in which no quorum was strict.
   bool allows_strict_quorum = true;
+  std::vector<std::string> steps{};  ///< of the workflow whose step it is; empty: unchanged
 };
 
 struct JobWithdrawn {
@@ -261,7 +262,7 @@ struct TokenRevoked {
 
 /// A contributor registers a machine, or gives a revoked one a new key.
 struct AgentJoined {
-  core::VirtualNode node;  ///< name, owner, claimed tier and GPUs
+  core::VirtualNode node;  ///< name, owner, claimed tier and GPUs; of a guest also the site
   AgentOffer offer;
   std::string key;  ///< as `base::NoteKey::to_text` gives it
 };
@@ -276,6 +277,7 @@ struct AgentSeen {
   std::string node;
   bool online = false;
   bool resting = false;
+  core::Time heard{};  ///< its last heartbeat; zero in releases up to 0.2.0
 };
 
 struct AgentPaused {
@@ -287,6 +289,7 @@ struct AgentPaused {
 struct AgentRevoked {
   std::string node;
   std::string by;
+  bool leaves = false;  ///< see `AgentRecord::has_left`
 };
 
 /// An agent's vested earnings move to its owner's account; after a revocation its stake does too.

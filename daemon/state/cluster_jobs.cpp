@@ -103,7 +103,7 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   }
   auto released = job.held ? Result<void>() : release(job, now);
   if (released) {
-    arrays_.add(*this, job);
+    arrays_.add(*this, job, fact.steps);
   } else {
     // Nothing of it was booked; it is as if it had never been asked for, but for its number.
     if (deadline) deadlines_.erase({*deadline, fact.job});

@@ -36,7 +36,8 @@ Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node, const Age
   core::NodeSpec spec{.tier = *tier,
                       .capacity = node.capacity,
                       .speed_permille = node.speed_permille,
-                      .owner = intern(owners_, node.owner),
+                      // Guests from one network are one owner to the validator.
+                      .owner = intern(owners_, offer != nullptr ? node.site : node.owner),
                       .site = intern(sites_, node.site),
                       .price_per_core_hour = node.price_per_core_hour,
                       .gpu_memory_mib = node.gpu_memory_mib};

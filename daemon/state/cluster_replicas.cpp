@@ -130,6 +130,10 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
     }
   }
   ++nodes_[replica.node.value].running;
+  if (auto& agent = nodes_[replica.node.value].agent) {
+    constexpr std::size_t kept_replicas = 50;
+    keep_latest(agent->recent_replicas, {job.id, replica.replica}, kept_replicas);
+  }
   job.replicas.push_back(std::move(replica));
   // In a cluster with a scheduler of its own it runs already.
   if (!setup_.slurm || nodes_[job.replicas.back().node.value].agent)
@@ -172,6 +176,12 @@ void Cluster::note_states(JobRecord& job, std::span<const validator::ReplicaVerd
   for (const validator::ReplicaVerdict& verdict : replicas) {
     ReplicaRecord* const replica = job.find(verdict.replica);
     if (replica == nullptr) continue;
+    constexpr std::size_t kept_wrong_results = 20;
+    std::vector<core::JobId>& wrong_in = nodes_[replica->node.value].wrong_in;
+    const bool was_wrong = replica->verdict.state == validator::ReplicaState::invalid;
+    const bool is_wrong = verdict.state == validator::ReplicaState::invalid;
+    if (was_wrong && !is_wrong) std::erase(wrong_in, job.id);
+    if (is_wrong && !was_wrong) keep_latest(wrong_in, job.id, kept_wrong_results);
     replica->verdict = verdict;
     note_reputation(replica->node);
   }

@@ -34,6 +34,10 @@ struct AgentRecord {
   bool changing = false;       ///< it drains, so that its offer or tier can change
   bool priced_out = false;     ///< its price is above what its tier pays
   core::Credits not_earned{};  ///< stake that has passed through its own account
+  bool has_left = false;  ///< it is revoked, and its credits go to its owner once they are free
+  core::Time joined{};
+  core::Time seen{};  ///< its last heartbeat that an event has recorded
+  std::vector<std::pair<core::JobId, core::ReplicaId>> recent_replicas{};  ///< see `keep_latest`
 
   [[nodiscard]] bool takes_work() const {
     return online && !resting && !paused && !changing && !priced_out;
@@ -61,6 +65,7 @@ struct NodeRecord {
   std::vector<ReputationPoint> reputation{};
   std::string reported_class{};
   std::uint32_t classes_introduced = 0;  ///< that no node had reported before
+  std::vector<core::JobId> wrong_in{};   ///< the latest jobs in which its result was invalid
 
   /// As the cluster file sets it, or else as reported, with the GPU model in its second part.
   [[nodiscard]] std::string host_class() const {
@@ -73,6 +78,19 @@ struct NodeRecord {
     return name;
   }
 };
+
+/// Appends a value, and drops the first one if there are then more than `most`.
+template <class Value>
+void keep_latest(std::vector<Value>& values, Value value, std::size_t most) {
+  if (values.size() >= most) values.erase(values.begin());
+  values.push_back(std::move(value));
+}
+
+/// Whether the node is an agent whose owner has enrolled without a token. The site of any other
+/// agent is its owner.
+inline bool is_guest(const NodeRecord& node) {
+  return node.agent && node.node.site != node.node.owner;
+}
 
 inline const NodeRecord* find_node(std::span<const NodeRecord> nodes, std::string_view name) {
   const auto found = std::find_if(nodes.begin(), nodes.end(),

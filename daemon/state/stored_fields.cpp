@@ -52,7 +52,8 @@ NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_i
             purged, provider, rating);
 NEXA_STORED(daemon::ArrayTask, index, job, end);
 NEXA_STORED(daemon::ArrayRecord, user, name, submitted, tasks, failures);
-NEXA_STORED(daemon::Arrays, by_id);
+NEXA_STORED(daemon::WorkflowStep, name, job);
+NEXA_STORED(daemon::Arrays, by_id, workflows);
 NEXA_STORED(daemon::DisputeRecord, by, opened, decided, upheld);
 NEXA_STORED(daemon::JobEntry, number, what, kind, amount, from, to);
 NEXA_STORED(daemon::FinalJob, record, totals, entries);
@@ -71,11 +72,12 @@ NEXA_STORED(daemon::ControlState, wanted, confirmed);
 NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containers, is_listed,
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
-            resting, paused, changing, priced_out, not_earned);
+            resting, paused, changing, priced_out, not_earned, has_left, joined, seen,
+            recent_replicas);
 NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
             running, last_result, screening, enrolled_key, agent, rating_stars, ratings, reputation,
-            reported_class, classes_introduced);
+            reported_class, classes_introduced, wrong_in);
 NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
 NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
             is_session, parent);

@@ -206,6 +206,10 @@ Result<std::vector<ListedJob>> ListTables::jobs(const JobFilter& filter) {
   if (!filter.user.empty()) sql += " AND owner = " + parameter(filter.user);
   if (!filter.state.empty()) sql += " AND state = " + parameter(filter.state);
   if (!filter.name.empty()) sql += " AND name = " + parameter(filter.name);
+  if (filter.groups_arrays) {
+    sql += R"( AND (json NOT LIKE '%,"array":{%' OR id < CAST()" +
+           parameter(std::to_string(filter.first_array)) + " AS bigint))";
+  }
   if (filter.after) {
     sql += filter.newest_first ? " AND id < CAST(" : " AND id > CAST(";
     sql += parameter(std::to_string(*filter.after)) + " AS bigint)";

@@ -19,7 +19,8 @@ struct JobFilter {
   bool newest_first = false;
   std::optional<std::uint32_t> after;  ///< the last ID of the previous page
   std::optional<std::size_t> limit;
-  bool groups_arrays = false;  ///< leaves out the tasks of the cluster's `Arrays`
+  bool groups_arrays = false;              ///< leaves out the tasks of the cluster's `Arrays`
+  std::uint32_t first_array = UINT32_MAX;  ///< of those
 };
 
 /// A row of `nexa_jobs`.

@@ -18,6 +18,8 @@ base::Codec<AgentSettings> agents_codec() {
   table.optional("max_nodes", &A::max_nodes, number({0, 100'000}), "maximum number of agents")
       .optional("max_per_owner", &A::max_per_owner, number({1, 100'000}),
                 "maximum number of agents of one owner")
+      .optional("open_enrolment", &A::open_enrolment, number({0, 100'000}),
+                "number of agents per day that may join without a token; requires a trusted tier")
       .optional("min_stake", &A::min_stake, credit_amount(),
                 "credits that the owner must stake on each agent")
       .optional("heartbeat", &A::heartbeat,

@@ -18,6 +18,7 @@ struct TierRates {
 struct AgentSettings {
   std::uint32_t max_nodes = 5000;
   std::uint32_t max_per_owner = 100;
+  std::uint32_t open_enrolment = 0;  ///< agents per day that may join without a token
   core::Credits min_stake{};
   core::Duration heartbeat = core::seconds(5);
   core::Duration lost_after = core::seconds(300);

@@ -195,6 +195,26 @@ void check_sponsors(const std::vector<SponsorFields>& sponsors, base::Diagnostic
   }
 }
 
+void check_open_enrolment(const ClusterFields& fields, const base::Cursor& root,
+                          base::Diagnostics& diagnostics) {
+  if (!fields.agents || fields.agents->open_enrolment == 0) return;
+  const base::Place place = key_places(root)["agents"];
+  const std::uint8_t distinct = fields.validation.rules().distinct;
+  if (fields.validation.trusted_tier.value.empty()) {
+    diagnostics.add(place, "open enrolment requires a trusted tier, which finds colluding agents",
+                    "set validation.trusted_tier");
+  } else if (fields.validation.config().rule_set != validator::RuleSet::lottery ||
+             (distinct & (validator::distinct_owner | validator::distinct_site)) == 0) {
+    diagnostics.add(place, "open enrolment requires the defences against Sybil identities",
+                    "under 'validation', use 'rules: lottery' and keep 'owner' in 'distinct'");
+  } else if (fields.welcome <
+             std::max(fields.agents->min_stake,
+                      fields.credits.stake_per_replica + fields.credits.stake_per_replica)) {
+    diagnostics.add(place, "agents without a token could not pay their stake",
+                    "raise 'welcome', or lower the stakes");
+  }
+}
+
 void check_trusted_tier(const ClusterFields& fields, const std::vector<PlacedNode>& nodes,
                         const tier::Catalog& tiers, base::Diagnostics& diagnostics) {
   const base::Located<std::string>& trusted = fields.validation.trusted_tier;
@@ -382,6 +402,7 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
     }
     if (!fields.agents) check_distinct(fields, nodes, place_of_nodes(root), diagnostics);
     check_stakes(fields, nodes, diagnostics);
+    check_open_enrolment(fields, root, diagnostics);
   }
   auto slurm = slurm_settings(fields, nodes, diagnostics);
   if (diagnostics.count() != errors_before) return diagnostics.first_error();

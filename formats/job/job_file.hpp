@@ -36,6 +36,12 @@ std::string to_json(const core::JobDescription& job);
 /// `limit_exceeded`.
 core::Result<core::JobDescription> parse_job_json(std::string_view json, const std::string& what);
 
+/// The tasks of an array in JSON Lines, each as an item of the key `tasks`.
+std::string task_lines(const core::JobArray& array);
+/// Gives such tasks to a job whose array is the range of their indexes. Errors: those of
+/// `parse_job_json`, but any JSON that the key accepts will do.
+core::Result<void> add_task_lines(core::JobDescription& job, std::string_view lines);
+
 /// JSON Schema and reference page of a job file.
 std::string job_json_schema();
 std::string job_reference();

@@ -3,6 +3,8 @@
 // differ from what their absence means, so that texts in old journals stay as they are.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
@@ -122,13 +124,15 @@ Json native_json(const core::JobNative& native) {
   return object;
 }
 
+Json task_json(const core::JobTask& task) {
+  Json one{{"environment", map_json(task.environment)}};
+  if (!task.inputs.empty()) one["inputs"] = inputs_json(task.inputs);
+  return one;
+}
+
 Json array_json(const core::JobArray& array) {
   Json object = Json::object();
-  for (const core::JobTask& task : array.tasks) {
-    Json one{{"environment", map_json(task.environment)}};
-    if (!task.inputs.empty()) one["inputs"] = inputs_json(task.inputs);
-    object["tasks"].push_back(std::move(one));
-  }
+  for (const core::JobTask& task : array.tasks) object["tasks"].push_back(task_json(task));
   if (!array.csv.empty()) object["csv"] = array.csv;
   if (!array.files.empty()) object["files"] = array.files;
   if (object.empty() && array.max_failures == 0) return job::to_text(array);
@@ -197,6 +201,26 @@ core::Error json_error(core::ErrorCode code, std::string message, std::string hi
                           {.file = what, .line = 0, .column = 0});
 }
 
+core::Result<core::JobDescription> decode_job_json(const Json& parsed, const std::string& what) {
+  base::YamlDocument document(std::make_shared<const base::Source>(what, std::string()));
+  document.set_root(node_of(parsed, document));
+  base::Diagnostics diagnostics;
+  const base::Cursor root(document, diagnostics);
+  job::Fields fields;
+  job::file_table().decode(root, fields);
+  core::JobDescription job = fields.description();
+  if (diagnostics.ok()) {
+    for (const job::Problem& problem : job::problems(job)) {
+      diagnostics.add(base::Place{}, problem.message, problem.hint);
+    }
+  }
+  if (!diagnostics.ok()) {
+    const core::Error first = diagnostics.first_error();
+    return json_error(first.code, first.message, first.hint, what);
+  }
+  return job;
+}
+
 }  // namespace
 
 std::string to_json(const core::JobDescription& job) {
@@ -212,27 +236,56 @@ core::Result<core::JobDescription> parse_job_json(std::string_view json, const s
   }
   const auto parsed = base::parse_strict_json(json, what, job_json_limits);
   if (!parsed) return parsed.error();
-  base::YamlDocument document(std::make_shared<const base::Source>(what, std::string()));
-  document.set_root(node_of(*parsed, document));
-  base::Diagnostics diagnostics;
-  const base::Cursor root(document, diagnostics);
-  job::Fields fields;
-  job::file_table().decode(root, fields);
-  core::JobDescription job = fields.description();
-  if (diagnostics.ok()) {
-    for (const job::Problem& problem : job::problems(job)) {
-      diagnostics.add(base::Place{}, problem.message, problem.hint);
-    }
-  }
-  if (!diagnostics.ok()) {
-    const core::Error first = diagnostics.first_error();
-    return json_error(first.code, first.message, first.hint, what);
-  }
-  if (to_json(job) != json) {
+  auto job = decode_job_json(*parsed, what);
+  if (job && to_json(*job) != json) {
     return json_error(core::ErrorCode::corrupt, "the job is not in canonical form",
                       "the canonical form has all keys, in order, and no whitespace", what);
   }
   return job;
+}
+
+std::string task_lines(const core::JobArray& array) {
+  std::string lines;
+  for (const core::JobTask& task : array.tasks) {
+    lines += task_json(task).dump(-1, ' ', false, Json::error_handler_t::replace) + '\n';
+  }
+  return lines;
+}
+
+core::Result<void> add_task_lines(core::JobDescription& job, std::string_view lines) {
+  constexpr std::size_t bytes_at_once = std::size_t{256} << 10;  // bounds the parser's memory
+  const core::JobArray range = job.array.value_or(core::JobArray{});
+  const auto count = static_cast<std::uint64_t>(std::count(lines.begin(), lines.end(), '\n'));
+  if (!job.array || !range.tasks.empty() || range.first != 0 || range.step != 1 ||
+      count != std::uint64_t{range.last} + 1 || !lines.ends_with('\n')) {
+    return core::make_error(core::ErrorCode::invalid_argument,
+                            "the array must be the range 0-N, for a list of N + 1 lines");
+  }
+  Json part = job_json(job);
+  std::vector<core::JobTask> tasks;
+  while (!lines.empty()) {
+    const std::string what = fmt::format("the tasks from {} on", tasks.size());
+    const std::size_t end = lines.find('\n', std::min(bytes_at_once, lines.size() - 1));
+    std::string list = '[' + std::string(lines.substr(0, end)) + ']';
+    lines.remove_prefix(end + 1);
+    std::replace(list.begin(), list.end(), '\n', ',');
+    auto parsed = base::parse_strict_json(list, what, job_json_limits);
+    if (!parsed) return parsed.error();
+    part["array"] = {{"tasks", std::move(*parsed)}};
+    auto decoded = decode_job_json(part, what);
+    if (!decoded) {
+      core::Error error = std::move(decoded).error();
+      error.message = what + ": " + error.message;
+      return error;
+    }
+    std::move(decoded->array->tasks.begin(), decoded->array->tasks.end(),
+              std::back_inserter(tasks));
+  }
+  if (tasks.size() != count) {
+    return core::make_error(core::ErrorCode::invalid_argument, "each line must have one task");
+  }
+  job.array->tasks = std::move(tasks);
+  return {};
 }
 
 }  // namespace nexa::formats

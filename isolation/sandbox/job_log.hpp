@@ -14,6 +14,16 @@ namespace nexa::isolation {
 /// end. An I/O error leaves the copy incomplete.
 void copy_log(int from, int to, std::uint64_t most_bytes);
 
+/// Bytes that a job has printed, and their position in all that it has printed.
+struct LogPart {
+  std::uint64_t offset = 0;
+  std::string bytes;
+};
+
+/// Reads the file of a `JobLog`, finished or not, from `offset` on. The part starts later if those
+/// bytes are no longer kept, and is empty if there are no more.
+LogPart read_log_part(const std::string& path, std::uint64_t offset, std::size_t most_bytes);
+
 /// A file that gets what a job prints, cut as by `copy_log`.
 class JobLog {
  public:
@@ -22,7 +32,8 @@ class JobLog {
 
   /// Reads what there is from a pipe. False at its end.
   bool read_from(int pipe);
-  /// Writes the end of a log that is too long. Until then the file has only its beginning.
+  /// Writes the end of a log that is too long. Until then the file has only its beginning, and a
+  /// ring buffer beside it has the latest bytes.
   void finish();
 
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
@@ -32,11 +43,17 @@ class JobLog {
   [[nodiscard]] const std::string& tail() const { return tail_; }
 
  private:
-  JobLog(base::FileDescriptor file, std::uint64_t most_bytes)
-      : file_(std::move(file)), most_bytes_(most_bytes), room_(most_bytes) {}
+  JobLog(std::string path, base::FileDescriptor file, std::uint64_t most_bytes)
+      : path_(std::move(path)),
+        file_(std::move(file)),
+        most_bytes_(most_bytes),
+        room_(most_bytes) {}
   void keep(std::string_view text);
+  void keep_in_ring(std::string_view text);
 
+  std::string path_;
   base::FileDescriptor file_;
+  base::FileDescriptor ring_;
   std::uint64_t most_bytes_;
   std::uint64_t room_;
   std::uint64_t bytes_ = 0;

@@ -210,6 +210,16 @@ Amount Vesting::pending(core::NodeId id) const {
   return of == nullptr ? 0 : of->pending;
 }
 
+core::Time Vesting::latest(core::NodeId id) const {
+  core::Time latest{};
+  const Node* const of = nodes_.find(id);
+  for (RewardHandle at = of == nullptr ? no_reward : of->first; at != no_reward;
+       at = entries_.at(at).next) {
+    latest = std::max(latest, entries_.at(at).latest);
+  }
+  return latest;
+}
+
 core::Time Vesting::next_event() const {
   for (const RewardHandle reward : ready_) {
     if (!frozen_.contains(entries_.at(reward).reward.job)) return core::Time{};

@@ -85,6 +85,8 @@ class Vesting {
   /// All pending rewards of a node, by id.
   [[nodiscard]] std::vector<RewardHandle> of_node(core::NodeId node) const;
   [[nodiscard]] Amount pending(core::NodeId node) const;
+  /// By when they have all vested, unless one is disputed; zero if there is none. Linear in them.
+  [[nodiscard]] core::Time latest(core::NodeId node) const;
 
   /// The next instant at which `due` may have more: the origin of time if it has some now,
   /// `core::never` if nothing is pending, or only what waits for a word and has no latest time.

@@ -181,6 +181,8 @@ class JobMoney {
   /// How many jobs have records of some 600 bytes; those of others are packed.
   [[nodiscard]] std::size_t unpacked_jobs() const { return jobs_.unpacked(); }
   [[nodiscard]] Amount pending_rewards(core::NodeId node) const { return vesting_.pending(node); }
+  /// See `Vesting::latest`.
+  [[nodiscard]] core::Time vested_by(core::NodeId node) const { return vesting_.latest(node); }
   [[nodiscard]] Amount locked_stake(core::NodeId node) const;
 
  private:

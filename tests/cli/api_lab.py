@@ -186,12 +186,12 @@ class ApiTest(Http, daemon_lab.DaemonTest):
 class FakeAgent:
     """Sends what a test tells it to."""
 
-    def __init__(self, test, name, owner=None, **more):
+    def __init__(self, test, name, owner=None, token=None, route="/nodes", **more):
         self.test, self.name, self.key = test, name, AgentKey(CLUSTER, name)
-        self.token = test.token(owner or name, "node")
+        self.token = token or (test.token(owner or name, "node") if route == "/nodes" else None)
         self.registration = {"name": name, "key": self.key.public,
                              "offer": {"cores": 1, "memory_kib": 1 << 20}, **more}
-        self.joined = test.http("POST", "/nodes", self.token, self.registration)
+        self.joined = test.http("POST", route, self.token, self.registration)
         self.head = None
 
     def signed(self, call, method, path, parameters, body=None):

@@ -19,6 +19,7 @@ class Routes(ApiTest):
     cluster = agent_lab.MESH.replace("nodes:\n", """nodes:
   - {name: "cpu-[1-3]", tier: cpu, owner: "lab-[1-3]", cores: 1, memory: 1 GiB, stake: 10}
 """) + "sponsors: [{name: fund, amount: 100}]\n"
+    cluster = cluster.replace("agents:\n", "agents:\n  open_enrolment: 1\n")
 
     def setUp(self):
         super().setUp()
@@ -54,6 +55,9 @@ class Routes(ApiTest):
             "job.purge": ({"job": purged}, None), "job.rate": (job, {"stars": 4}),
             "job.file": ({**job, "name": "out.txt"}, None),
             "job.log": ({**job, "replica": 1, "stream": "stdout"}, None),
+            "job.resubmit": ({}, {"jobs": [f"{done}"]}), "node.work": (node, None),
+            "node.enrol": ({}, {**spare.registration, "name": "guest"}),
+            "node.leave": ({"node": "spare"}, None), "agent.leave": (node, None),
             "node.register": ({}, spare.registration), "node.show": (node, None),
             "node.statistics": (node, None), "node.withdraw": (node, None),
             "node.reputation": (node, None), "node.offer": (node, {"price": "0.1"}),
@@ -99,7 +103,8 @@ class Routes(ApiTest):
 
     def test_every_route_answers_as_the_document_says(self):
         scopes = self.guarded()
-        order = sorted(self.operations, key=lambda call: call.endswith((".revoke", ".cancel")))
+        order = sorted(self.operations, key=lambda call: (
+            call.endswith((".revoke", ".cancel", ".leave"))))
         # There is no Slurm, and no result to finish.
         failing = {"link.open": 426, "agent.finish": 409, "check.attestation": 404}
         for call in order:

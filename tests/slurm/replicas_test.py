@@ -151,6 +151,15 @@ class Outcomes(ReplicasTest):
         if shutil.which("openssl"):
             self.check_with_openssl(archive, number)
 
+    def test_a_node_sends_the_log_that_is_followed(self):
+        number = self.submit(job("seq 20000; sleep 50", tier="cpu"))
+        output = self.start("job", "log", number, "--follow", "--socket", self.socket)
+        self.assertEqual([output.stdout.readline() for _ in range(20000)],
+                         [f"{line + 1}\n" for line in range(20000)])
+        self.assertEqual(self.state_of(number), "running")
+        self.succeeds("cancel", number)
+        self.assertIn("UNVERIFIED", output.communicate(timeout=60)[1])
+
     def check_archive(self, number, keys):
         """What anybody can check who has the archive and the keys of nodes."""
         archive = self.folder / "archive.tar"

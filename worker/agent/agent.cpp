@@ -33,6 +33,7 @@ struct Assignment {
     std::string key;
     std::uint64_t tick = 0;
     std::string nonce;
+    std::optional<protocol::LogOffsets> follow;
   };
   std::vector<Replica> replicas;
   std::uint32_t heartbeat_ms = 5000;
@@ -45,17 +46,17 @@ void assignment_fields(base::JsonRecord& json, Assignment& assignment) {
               item.field("replica", replica.key);
               item.field("tick", replica.tick);
               if (item.has("nonce")) item.field("nonce", replica.nonce);
+              protocol::follow_field(item, replica.follow);
             });
   json.field("heartbeat_ms", assignment.heartbeat_ms);
   json.field("revision", assignment.revision);
 }
 
-bool is_resting(const AgentConfig& config) {
+bool is_within_own_hours(const AgentConfig& config) {
   const std::time_t now = std::time(nullptr);
   std::tm local{};
   ::localtime_r(&now, &local);
-  return config.paused ||
-         !is_within_hours(config.hours, local.tm_hour * 60 + local.tm_min).value_or(false);
+  return is_within_hours(config.hours, local.tm_hour * 60 + local.tm_min).value_or(false);
 }
 
 class Agent {
@@ -69,7 +70,9 @@ class Agent {
     Result<void> beaten;
     for (int pause_ms = 0; !stop_;) {
       follow_server();
-      client_->set_tick([this] { return !stop_ && !reload() && context_.returns == returns_; });
+      client_->set_tick([this] {
+        return !stop_ && !reload() && !watch_machine() && context_.returns == returns_;
+      });
       beaten = beat(false);
       if (client_->status() == 401) break;
       // Interrupted for new settings, or nexad has begun another chain.
@@ -129,6 +132,44 @@ class Agent {
     return true;
   }
 
+  /// Whether the machine has become idle, or has ceased to be.
+  bool watch_machine() {
+    if (config_.idle.after == core::Duration{}) use_ = {};
+    if (config_.idle.after == core::Duration{} || Clock::now() < next_sample_) return false;
+    next_sample_ = Clock::now() + std::chrono::seconds(2);
+    const bool was_idle = use_.is_idle();
+    use_.add(sample_machine_use(), config_.idle);
+    for (const auto& [key, replica] : replicas_) {
+      if (use_.is_active()) replica->make_way(use_.is_reclaimed());
+    }
+    return use_.is_idle() != was_idle;
+  }
+
+  /// `unknown`: it takes replicas.
+  [[nodiscard]] protocol::Rest reason_to_rest() const {
+    using protocol::Rest;
+    if (config_.paused) return Rest::paused;
+    if (!is_within_own_hours(config_)) return Rest::hours;
+    if (config_.idle.after != core::Duration{} && !use_.is_idle()) return Rest::in_use;
+    return Clock::now() < rests_until_ ? Rest::disk : Rest::unknown;
+  }
+
+  [[nodiscard]] std::vector<protocol::HeldReplica> held_replicas() const {
+    std::map<std::string, protocol::LogOffsets> followed;
+    for (const Assignment::Replica& one : assignment_.replicas) {
+      if (one.follow) followed[one.key] = *one.follow;
+    }
+    // Of each of the two streams. A heartbeat has at most 1 MiB.
+    const std::size_t share = (std::size_t{256} << 10) / std::max<std::size_t>(followed.size(), 1);
+    std::vector<protocol::HeldReplica> held;
+    for (const auto& [key, replica] : replicas_) {
+      held.push_back({key, replica->ticks(), replica->returned()});
+      const auto from = followed.find(to_text(key));
+      if (from != followed.end()) held.back().printed = replica->printed(from->second, share);
+    }
+    return held;
+  }
+
   /// Logs a member of the status when it changes.
   void note(const char* name, const std::string& text) {
     if (status_.value(name, "") != text && !text.empty()) context_.log(text);
@@ -184,7 +225,9 @@ class Agent {
     }
     protocol::Heartbeat heartbeat;
     heartbeat.previous = *head_;
-    heartbeat.resting = is_resting(config_) || Clock::now() < rests_until_;
+    watch_machine();
+    heartbeat.rest = reason_to_rest();
+    heartbeat.resting = heartbeat.rest != protocol::Rest::unknown;
     heartbeat.leaving = is_leaving;
     heartbeat.unpacks = true;
     heartbeat.host_class =
@@ -192,8 +235,7 @@ class Agent {
     heartbeat.waits =
         !is_leaving && status_.contains("state") && status_.value("error", "").empty();
     if (config_.offer.revision > assignment_.revision) heartbeat.offer = config_.offer;
-    for (const auto& [key, replica] : replicas_)
-      heartbeat.replicas.push_back({key, replica->ticks(), replica->returned()});
+    heartbeat.replicas = held_replicas();
     base::JsonRecord record(with);
     protocol::heartbeat_fields(record, heartbeat);
     head_ = base::sha256(protocol::signed_request(config_.cluster, "agent.heartbeat", with));
@@ -297,6 +339,8 @@ class Agent {
   int returns_in_a_row_ = 0;
   Clock::time_point rests_until_;
   Clock::time_point next_trim_;
+  Clock::time_point next_sample_;
+  MachineUse use_;
   Json status_ = Json::object();
   std::map<core::ReplicaAttempt, std::unique_ptr<AgentReplica>> replicas_;
 };

@@ -46,6 +46,12 @@ void agent_config_fields(base::JsonRecord& json, AgentConfig& config) {
     json.field("host_class", config.host_class);
   if (json.has("disk_kib", config.disk_kib != 0))
     json.field("disk_kib", config.disk_kib, 0, std::uint64_t{1} << 50);
+  if (json.has("idle", config.idle != IdleRule{})) {
+    json.object("idle", [&](base::JsonRecord& part) {
+      part.field("after_us", config.idle.after);
+      part.field("load_millicores", config.idle.load_millicores, 1, 4'096'000);
+    });
+  }
 }
 
 /// Of `22`, `6:30` or `24:00`.

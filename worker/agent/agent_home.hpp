@@ -9,6 +9,7 @@
 #include "core/result.hpp"
 #include "protocol/agent_messages.hpp"
 #include "protocol/api_client.hpp"
+#include "worker/agent/machine_use.hpp"
 
 namespace nexa::worker {
 
@@ -24,6 +25,7 @@ struct AgentConfig {
   bool paused = false;
   std::string host_class;      ///< empty: detected
   std::uint64_t disk_kib = 0;  ///< for replicas, images and inputs; zero: see `AgentDisk`
+  IdleRule idle;
 };
 
 /// Whether a minute of the day is within `always`, or `22:00-06:00,12:00-13:00`. Errors:
@@ -36,6 +38,8 @@ struct AgentHome {
 
   [[nodiscard]] std::string config_file() const { return path + "/agent.json"; }
   [[nodiscard]] std::string key_file() const { return path + "/agent.key"; }
+  /// Only of an agent that has joined without a token.
+  [[nodiscard]] std::string token_file() const { return path + "/token"; }
   [[nodiscard]] std::string status_file() const { return path + "/status.json"; }
   [[nodiscard]] std::string replicas() const { return path + "/replicas"; }
   [[nodiscard]] std::string images() const { return path + "/images"; }

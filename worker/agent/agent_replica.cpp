@@ -3,9 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
-#include <sched.h>
 #include <signal.h>
-#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -27,7 +25,6 @@
 #include "isolation/native/file_list.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/node_files.hpp"
-#include "worker/executor.hpp"
 #include "worker/replica_failure.hpp"
 #include "worker/replica_folder.hpp"
 
@@ -38,7 +35,6 @@ using core::ErrorCode;
 using core::Result;
 
 constexpr int most_executors = 3;
-constexpr int executor_niceness = 10;
 /// nginx refuses larger bodies by default.
 constexpr std::uint64_t usual_proxy_limit = std::uint64_t{1} << 20;
 constexpr std::uint64_t least_piece_bytes = std::uint64_t{32} << 10;
@@ -66,26 +62,14 @@ core::Error stopped_error() {
 }
 
 /// The error, if the executor has failed because of this machine, as on a full disk.
-Result<void> fault_of_machine(const std::string& run) {
+Result<void> fault_of_machine(const std::string& run, bool was_slowed) {
   const auto text = base::read_file(run + "/failed.json", std::size_t{1} << 20);
   const auto failure = text ? protocol::parse_replica_failure(*text, "failed.json") : text.error();
+  if (failure && failure->how == protocol::FailedHow::wall_limit && was_slowed) {
+    return core::make_error(ErrorCode::io, "it ran out of time while the machine was in use");
+  }
   if (!failure || failure->how != protocol::FailedHow::machine) return {};
   return core::make_error(ErrorCode::io, failure->message);
-}
-
-/// Keeps this thread, and the processes that it starts, to so many CPUs and out of the owner's way.
-void confine_thread(std::uint32_t cores, const std::string& name) {
-  ::setpriority(PRIO_PROCESS, 0, executor_niceness);  // on Linux, of this thread only
-  cpu_set_t allowed{};
-  if (::sched_getaffinity(::getpid(), sizeof allowed, &allowed) != 0) return;
-  std::vector<std::size_t> cpus;
-  for (std::size_t cpu = 0; cpu < CPU_SETSIZE; ++cpu) {
-    if (CPU_ISSET(cpu, &allowed)) cpus.push_back(cpu);
-  }
-  cpu_set_t chosen{};
-  const std::size_t first = base::sha256(name).bytes[0];  // agents on one machine then differ
-  for (std::size_t i = 0; i < cores; ++i) CPU_SET(cpus[(first + i) % cpus.size()], &chosen);
-  ::sched_setaffinity(0, sizeof chosen, &chosen);
 }
 
 }  // namespace
@@ -109,18 +93,28 @@ void AgentReplica::run() {
     const long status = client_ ? client_->status() : 0;
     const bool tries_again =
         status == 404 || status == 401 || (status >= 400 && ++refusals < most_refusals);
-    if (!is_stopping_ && !nonce_.empty() && !tries_again) {
-      returned_ = done.error().message;
+    if (is_vacated_ || (!is_stopping_ && !nonce_.empty() && !tries_again)) {
+      returned_ = is_vacated_ ? "the machine is in use" : done.error().message;
       context_.log(fmt::format("replica {}: giving it back: {}", to_text(key_), returned_));
       isolation::native::remove_tree(folder_);
       break;
     }
     context_.log(fmt::format("replica {}: {}", to_text(key_),
                              is_stopping_ ? "stopped" : done.error().message));
-    if (!rest(looks_between_retries)) break;
+    if (!rest(looks_between_retries) && !is_vacated_) break;
   }
+  if (client_) context_.clients.give_back(connected_with_, std::move(client_));
   has_ended_ = true;
   if (!returned_.empty()) ++context_.returns;
+}
+
+void AgentReplica::make_way(bool vacates) {
+  const std::lock_guard lock(mutex_);
+  if (ended_ || nonce_.empty()) return;
+  was_slowed_ = true;
+  if (!vacates) return;
+  is_vacated_ = true;
+  stop();
 }
 
 AgentReplica::~AgentReplica() {
@@ -168,8 +162,11 @@ Result<void> AgentReplica::persist(const std::function<Result<void>()>& step) {
 }
 
 Result<void> AgentReplica::connect(const AgentConfig& config) {
-  auto client = agent_client(config, context_.key);
+  // After a failure, the spare connections are probably broken too.
+  auto client =
+      client_ ? agent_client(config, context_.key) : context_.clients.take(config, context_.key);
   if (!client) return client.error();
+  connected_with_ = config;
   client_ = std::move(*client);
   client_->set_tick([this] { return !is_stopping_; });
   return {};
@@ -192,7 +189,7 @@ Result<void> AgentReplica::work() {
   }
   if (ran) ran = execute();
   if (is_stopping_) return stopped_error();
-  if (ran && !nonce_.empty()) ran = fault_of_machine(run_);
+  if (ran && !nonce_.empty()) ran = fault_of_machine(run_, was_slowed_);
   const bool is_out_of_room =
       !ran && (ran.error().code == ErrorCode::io || ran.error().code == ErrorCode::limit_exceeded);
   if (is_out_of_room && !nonce_.empty()) return ran;
@@ -338,9 +335,8 @@ Result<base::Subprocess> AgentReplica::start_executor() {
   if (auto made = base::make_folder(run_); !made) return made.error();
   if (auto written = write_record(run_ + "/task.json", to_json(task_)); !written)
     return written.error();
-  confine_thread(config_.offer.cores, config_.name);
   context_.log(fmt::format("replica {}: started", to_text(key_)));
-  return base::Subprocess::start({context_.program, std::string(execute_replica_mode), run_}, -1);
+  return context_.executors.start(context_.program, config_, run_);
 }
 
 void AgentReplica::wait_for(const base::Subprocess& executor) const {
@@ -365,6 +361,9 @@ Result<void> AgentReplica::execute() {
       started_ = time_of_writing(run_ + "/task.json");
     }
     wait_for(*executor);
+    if (const auto said = base::read_file(run_ + "/executor.log", 4096); said && !said->empty()) {
+      context_.log(said->substr(0, said->find('\n')));
+    }
     // The owner's stop is no failure of the replica: it runs again after a restart.
     if (is_stopping_) ::unlink((run_ + "/failed.json").c_str());
   }

@@ -16,6 +16,7 @@
 #include "protocol/signed_log.hpp"
 #include "worker/agent/agent_disk.hpp"
 #include "worker/agent/agent_home.hpp"
+#include "worker/agent/agent_resources.hpp"
 #include "worker/agent/input_cache.hpp"
 
 namespace nexa::worker {
@@ -35,6 +36,8 @@ struct AgentContext {
   std::atomic<std::uint64_t> piece_bytes = std::uint64_t{8} << 20;
   AgentDisk disk{};
   InputCache inputs{};
+  ExecutorStarter executors{};
+  SpareClients clients{};
 };
 
 /// One replica on an agent, in a thread of its own: download, run, upload. Each step continues from
@@ -51,6 +54,12 @@ class AgentReplica {
   ~AgentReplica();
 
   void stop() { is_stopping_ = true; }
+  /// The owner uses the machine. With `vacates`, the replica is given back unless it has ended.
+  void make_way(bool vacates);
+  [[nodiscard]] protocol::PrintedLogs printed(const protocol::LogOffsets& from,
+                                              std::size_t most_bytes) const {
+    return protocol::read_printed(run_, from, most_bytes);
+  }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   void acknowledge(std::uint64_t tick) { known_tick_ = tick; }
   [[nodiscard]] const std::string& nonce() const { return nonce_; }
@@ -91,6 +100,7 @@ class AgentReplica {
   const std::string folder_;
   const std::string run_;  ///< the executor's directory
   std::unique_ptr<protocol::ApiClient> client_;
+  AgentConfig connected_with_;
   protocol::ReplicaTask task_;
   validator::LogKey log_key_{};
   std::uint64_t uploaded_ = 0;
@@ -104,6 +114,8 @@ class AgentReplica {
   std::optional<core::Time> ended_;
   std::atomic<std::uint64_t> known_tick_;
   std::atomic<bool> is_stopping_ = false;
+  std::atomic<bool> was_slowed_ = false;  ///< by the owner's own work
+  std::atomic<bool> is_vacated_ = false;
   std::atomic<bool> has_ended_ = false;
   std::thread thread_;
 };

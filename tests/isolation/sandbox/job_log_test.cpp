@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <string>
 
@@ -34,6 +35,31 @@ TEST(CutLog, KeepsBothEndsWithinItsLimit) {
             "first\n[nexapod: log truncated: the middle of 300000 bytes is omitted]\n.last");
   for (const std::uint64_t limit : {0U, 1U, 65U, 66U, 150'000U, 299'999U}) {
     EXPECT_EQ(kept(text, limit).size(), limit);
+  }
+}
+
+TEST(CutLog, IsReadAtThePositionsAtWhichItWasPrinted) {
+  std::string text;
+  for (int line = 0; line < 50'000; ++line) text += std::to_string(line) + '\n';
+  for (const std::uint64_t limit : {1001U, 70'000U, 288'889U, 400'000U}) {
+    const base::testing::Scratch scratch;
+    const std::string path = scratch.file("streamed", "");
+    const base::FileDescriptor from(
+        ::open(scratch.file("log", text).c_str(), O_RDONLY | O_CLOEXEC));
+    auto log = JobLog::create(path, limit);
+    const auto read_to_the_end = [&] {
+      std::uint64_t offset = 0;
+      for (LogPart part; !(part = read_log_part(path, offset, 777)).bytes.empty();) {
+        ASSERT_GE(part.offset, offset);
+        ASSERT_EQ(part.bytes, text.substr(part.offset, part.bytes.size()));
+        offset = part.offset + part.bytes.size();
+      }
+      EXPECT_EQ(offset, log->bytes()) << limit;
+    };
+    while (log->read_from(from.get())) read_to_the_end();
+    log->finish();
+    read_to_the_end();
+    EXPECT_NE(::access((path + ".ring").c_str(), F_OK), 0);
   }
 }
 

@@ -1,0 +1,191 @@
+#include "base/net/s3_upload.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+#include <thread>
+#include <utility>
+
+#include "base/crypto/sha256.hpp"
+#include "base/net/curl_library.hpp"
+#include "base/net/source_url.hpp"
+#include "base/text/plain_text.hpp"
+
+namespace nexa::base {
+namespace {
+
+constexpr std::uint64_t s3_part_bytes = std::uint64_t{64} << 20;
+constexpr const char* only_if_absent = "If-None-Match: *";
+
+std::string xml_text(const std::string& xml, const std::string& element) {
+  const std::size_t tag = xml.find('<' + element + '>');
+  if (tag == std::string::npos) return {};
+  const std::size_t begin = tag + element.size() + 2;
+  return xml.substr(begin, xml.find('<', begin) - begin);
+}
+
+std::string query_value(const std::string& text) {
+  std::string escaped;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_plain = std::isalnum(byte) != 0 || c == '-' || c == '.' || c == '_' || c == '~';
+    escaped += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
+  }
+  return escaped;
+}
+
+core::Error object_exists(const std::string& url) {
+  return core::make_error(core::ErrorCode::conflict, "'" + url + "' exists with other content",
+                          "choose another prefix, or delete the object");
+}
+
+/// S3 can report an error with the status 200.
+core::Result<void> s3_outcome(const std::string& url, const core::Result<HttpReply>& reply) {
+  if (!reply) return reply.error();
+  const std::string code = xml_text(reply->body, "Code");
+  if (reply->status / 100 == 2 && code.empty()) return {};
+  if (reply->status == 412) return object_exists(url);
+  return core::make_error(
+      reply->status / 100 == 4 ? core::ErrorCode::refused : core::ErrorCode::io,
+      plain_line(fmt::format("cannot write '{}': HTTP {} {} {}", url, reply->status, code,
+                             xml_text(reply->body, "Message").substr(0, 300))),
+      "check the bucket, $AWS_ACCESS_KEY_ID, $AWS_SECRET_ACCESS_KEY and $AWS_ENDPOINT_URL");
+}
+
+}  // namespace
+
+core::Result<void> S3Upload::check(const std::string& url) const {
+  if (const auto found = url_of_source(url, settings_); !found) return found.error();
+  if (settings_.s3_keys.id.empty() || settings_.s3_keys.secret.empty()) {
+    return core::make_error(
+        core::ErrorCode::refused,
+        "writing to S3 needs $AWS_ACCESS_KEY_ID and $AWS_SECRET_ACCESS_KEY",
+        "for a profile, run: eval \"$(aws configure export-credentials --format env)\"");
+  }
+  const auto curl = CurlLibrary::load();
+  if (!curl) return curl.error();
+  if ((*curl)->signs_for_s3()) return {};
+  return core::make_error(core::ErrorCode::unsupported,
+                          "writing to S3 needs libcurl 7.87 or newer");
+}
+
+core::Result<HttpReply> S3Upload::send(const std::string& url, const std::string& query,
+                                       HttpExchange request, const std::string& sha256) {
+  S3Keys& keys = settings_.s3_keys;
+  request.signed_with = &keys;
+  request.headers.push_back("x-amz-content-sha256: " + sha256);
+  if (!keys.session_token.empty()) {
+    request.headers.push_back("x-amz-security-token: " + keys.session_token);
+  }
+  for (unsigned attempt = 1;; ++attempt) {
+    const auto found = url_of_source(url, settings_);
+    if (!found) return found.error();
+    const std::size_t path = found->url.find('/', found->url.find("//") + 2);
+    if (const std::string server = found->url.substr(0, path); server != server_) {
+      auto servers = parse_server_urls(server);
+      auto client = servers ? HttpClient::create(std::move(*servers), {}, "S3") : servers.error();
+      if (!client) return client.error();
+      client_ = std::move(*client);
+      server_ = server;
+    }
+    request.target = found->url.substr(path) + query;
+    auto reply = client_->send(request, goes_on_);
+    const std::string region = reply ? reply->headers["x-amz-bucket-region"] : "";
+    const bool has_moved =
+        reply && reply->status >= 300 && !region.empty() && region != keys.region &&
+        region.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
+    const bool may_pass = reply ? reply->status >= 500 || reply->status == 429
+                                : reply.error().code == core::ErrorCode::unreachable;
+    if (has_moved) keys.region = region;
+    if (attempt < settings_.attempts && (has_moved || may_pass)) {
+      if (may_pass) std::this_thread::sleep_for(settings_.first_pause * attempt);
+      continue;
+    }
+    if (reply || reply.error().code == core::ErrorCode::conflict) return reply;
+    return core::make_error(core::ErrorCode::io, reply.error().message,
+                            "check $AWS_ENDPOINT_URL; $SSL_CERT_FILE can name a private CA");
+  }
+}
+
+core::Result<void> S3Upload::put(const Object& object) {
+  if (auto usable = check(object.url); !usable) return usable;
+  const auto head = [&] {
+    return send(object.url, {}, {.method = "HEAD", .target = {}}, core::to_hex(sha256("")));
+  };
+  const auto is_same = [&](core::Result<HttpReply> reply) {
+    return reply && reply->headers["x-amz-meta-nexa-sha256"] == object.sha256;
+  };
+  const auto known = head();
+  if (!known) return known.error();
+  if (known->status == 200)
+    return is_same(known) ? core::Result<void>() : object_exists(object.url);
+  std::vector<std::string> headers{"x-amz-meta-nexa-sha256: " + object.sha256};
+  for (const std::string& line : object.metadata) headers.push_back("x-amz-meta-" + line);
+  core::Result<void> done;
+  if (object.bytes > s3_part_bytes) {
+    done = put_in_parts(object, headers);
+  } else {
+    headers.emplace_back(only_if_absent);
+    done = s3_outcome(object.url, send(object.url, {},
+                                       {.method = "PUT",
+                                        .target = {},
+                                        .headers = headers,
+                                        .file = object.file,
+                                        .file_bytes = object.bytes},
+                                       object.sha256));
+  }
+  // A request that was repeated may have succeeded the first time.
+  return done || (done.error().code == core::ErrorCode::conflict && is_same(head()))
+             ? core::Result<void>()
+             : done;
+}
+
+core::Result<void> S3Upload::put_in_parts(const Object& object,
+                                          const std::vector<std::string>& metadata) {
+  const std::string empty = core::to_hex(sha256(""));
+  HttpExchange start{.method = "POST", .target = {}, .headers = metadata};
+  start.headers.emplace_back("Content-Length: 0");
+  const auto begun = send(object.url, "?uploads=", std::move(start), empty);
+  if (auto done = s3_outcome(object.url, begun); !done) return done;
+  const std::string upload = "uploadId=" + query_value(xml_text(begun->body, "UploadId"));
+  auto done = send_parts(object, upload);
+  if (!done) {
+    // Also after an interrupt, because the parts of an open upload are billed.
+    const auto goes_on = std::exchange(goes_on_, nullptr);
+    static_cast<void>(
+        send(object.url, '?' + upload, {.method = "DELETE", .target = {}}, empty).has_value());
+    goes_on_ = goes_on;
+  }
+  return done;
+}
+
+core::Result<void> S3Upload::send_parts(const Object& object, const std::string& upload) {
+  constexpr std::uint64_t most_parts = 10'000;
+  const std::uint64_t step = std::max(s3_part_bytes, object.bytes / most_parts + 1);
+  std::string list = "<CompleteMultipartUpload>";
+  for (std::uint64_t offset = 0; offset < object.bytes; offset += step) {
+    const std::uint64_t number = offset / step + 1;
+    auto reply = send(object.url, fmt::format("?partNumber={}&{}", number, upload),
+                      {.method = "PUT",
+                       .target = {},
+                       .file = object.file,
+                       .file_offset = offset,
+                       .file_bytes = std::min(step, object.bytes - offset)},
+                      "UNSIGNED-PAYLOAD");
+    if (auto done = s3_outcome(object.url, reply); !done) return done;
+    list += fmt::format("<Part><PartNumber>{}</PartNumber><ETag>{}</ETag></Part>", number,
+                        reply->headers["etag"]);
+  }
+  list += "</CompleteMultipartUpload>";
+  return s3_outcome(object.url, send(object.url, '?' + upload,
+                                     {.method = "POST",
+                                      .target = {},
+                                      .headers = {"Content-Type: application/xml", only_if_absent},
+                                      .body = list,
+                                      .stall_seconds = 600},
+                                     core::to_hex(sha256(list))));
+}
+
+}  // namespace nexa::base

@@ -1,0 +1,130 @@
+// Runs failed and cancelled jobs again, with the descriptions that nexad has stored.
+
+#include <fmt/format.h>
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/text/json_record.hpp"
+#include "base/text/values.hpp"
+#include "daemon/api/array_calls.hpp"
+#include "daemon/api/calls.hpp"
+#include "formats/job/job_source.hpp"
+
+namespace nexa::daemon {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+bool has_no_result(JobPhase phase) {
+  return phase == JobPhase::failed || phase == JobPhase::cancelled;
+}
+
+core::Result<std::vector<core::JobId>> jobs_to_resubmit(const Call& call, const std::string& text) {
+  std::vector<core::JobId> jobs;
+  const auto number = base::parse_integer(text);
+  if (!number || text.find('_') != std::string::npos) {
+    const auto array = select_tasks(call, text);
+    if (!array) return array.error();
+    for (const ArrayTask& task : array->tasks) {
+      if (has_no_result(task.end)) jobs.push_back(task.job);
+    }
+    return jobs;
+  }
+  const Cluster& cluster = call.events.cluster();
+  const core::JobId id{static_cast<std::uint32_t>(*number)};
+  const JobRecord* const job = id.value == *number ? cluster.find(id) : nullptr;
+  if (job == nullptr || !may_see(call.caller, *job)) {
+    return core::make_error(core::ErrorCode::not_found, "job " + text + " not found");
+  }
+  if (has_no_result(job->phase())) jobs.push_back(id);
+  return jobs;
+}
+
+class Resubmission {
+ public:
+  explicit Resubmission(const Call& call) : call_(call), cluster_(call.events.cluster()) {}
+
+  core::Result<void> add(core::JobId id) {
+    const JobRecord& old = *cluster_.find(id);
+    if (successor_of(id) != id) return {};
+    if (old.user != call_.caller.user || old.control || old.batch_job) {
+      return core::make_error(core::ErrorCode::refused,
+                              "only its submitter can run a job again, and not one from Slurm");
+    }
+    JobAsked fact{.job = cluster_.next_job(),
+                  .user = old.user,
+                  .description = old.description,
+                  .array_first = old.array_first,
+                  .array_index = old.array_index};
+    for (core::JobDependency& earlier : fact.description.after) {
+      earlier.job = successor_of(core::JobId{earlier.job}).value;
+    }
+    for (core::JobInput& input : fact.description.inputs) {
+      const auto source = formats::job::parse_job_source(input.source);
+      if (!source) continue;
+      input.source = fmt::format("job://{}{}{}", successor_of(core::JobId{source->job}).value,
+                                 source->path.empty() ? "" : "/", source->path);
+    }
+    auto done = check_submission(call_, fact.description);
+    if (done) done = call_.events.tell(fact);
+    if (done) submitted_[id] = fact.job;
+    return done;
+  }
+
+  [[nodiscard]] Json rows() const {
+    Json rows = Json::array();
+    for (const auto& [old, job] : submitted_) {
+      rows.push_back({{"job", job.value}, {"replaces", old.value}});
+    }
+    return rows;
+  }
+
+ private:
+  /// A job with a result stays what its dependents read.
+  [[nodiscard]] core::JobId successor_of(core::JobId id) const {
+    if (const auto found = submitted_.find(id); found != submitted_.end()) return found->second;
+    const JobRecord* const job = cluster_.find(id);
+    return job != nullptr && has_no_result(job->phase()) ? cluster_.arrays().successor_of(*job)
+                                                         : id;
+  }
+
+  const Call& call_;
+  const Cluster& cluster_;
+  std::map<core::JobId, core::JobId> submitted_;
+};
+
+}  // namespace
+
+void call_job_resubmit(Call&& call) {
+  constexpr std::size_t most_selectors = 1000;
+  std::vector<std::string> selectors;
+  const auto fields = [&](base::JsonRecord& json) {
+    json.field("jobs", selectors);
+    json.require(selectors.size() <= most_selectors, "jobs", "a list of at most 1000 selectors");
+  };
+  if (!read_params(call, fields)) return;
+  std::vector<core::JobId> jobs;
+  for (const std::string& selector : selectors) {
+    const auto selected = jobs_to_resubmit(call, selector);
+    if (!selected) return refuse(call, selected.error(), "/jobs");
+    jobs.insert(jobs.end(), selected->begin(), selected->end());
+  }
+  Resubmission resubmission(call);
+  for (const core::JobId id : jobs) {
+    const auto done = resubmission.add(id);
+    if (done) continue;
+    const std::size_t count = resubmission.rows().size();
+    return refuse(
+        call, done.error().code,
+        fmt::format("cannot run job {} again{}: {}", id.value,
+                    count == 0 ? "" : fmt::format(", after {} others were submitted", count),
+                    done.error().message),
+        done.error().hint, "/jobs");
+  }
+  answer_with(call, {{"jobs", resubmission.rows()}});
+}
+
+}  // namespace nexa::daemon
