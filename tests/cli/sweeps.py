@@ -64,13 +64,13 @@ class Sources(SweepTest):
     def test_errors_name_their_place(self):
         for table, says in (("a,b\n1,2\n3\n", "t.csv:3"), ("1,2\n3,4\n", "name the columns"),
                             ("a,a\n1,2\n", "twice"), ("a\n", "no rows"),
-                            ('a\n"1\n2\n', "t.csv:2"), ("a\n" + "1\n" * 10001, "10000 rows")):
+                            ('a\n"1\n2\n', "t.csv:2"), ("a\n" + "1\n" * 100001, "100000 rows")):
             self.write("work/t.csv", table)
             self.fails(2, "submit", self.job(INDEX, array={"csv": "t.csv"}), says=says)
-        many = list(range(101))
+        many = list(range(317))
         for array, says in (({"files": "*.none"}, "matches 0 files"), ([1, 2], "values: [a, b]"),
                             ({"values": [1], "range": "1-2"}, "exactly one"),
-                            ({"values": {"A": many, "B": many}}, "10000 combinations"),
+                            ({"values": {"A": many, "B": many}}, "100000 combinations"),
                             ({"values": {"no name": [1]}}, "task 0: 'no name'")):
             self.fails(2, "submit", self.job(INDEX, array=array), says=["job.yaml:1:", says])
         self.assertEqual(self.document("queue", "--all")["jobs"], [])
@@ -96,10 +96,13 @@ class Selectors(SweepTest):
 
     def test_one_can_wait_for_the_largest_array(self):
         self.succeeds("credit", "grant", getpass.getuser(), 100_000_000)
-        self.sweep("sleep 60", array="1-10000")
+        self.write("work/t.csv", "n,text\n" + "".join(f"{n},row {n}\n" for n in range(100000)))
+        self.sweep("sleep 60", array={"csv": "t.csv"})
+        self.assertEqual(self.document("job", "show", "1_99999")["description"]["environment"],
+                         {"n": "99999", "text": "row 99999"})
         waiting = self.start("wait", "1_all", "--socket", self.socket)
         self.succeeds("cancel", "1_all")
-        self.assertIn("10000 tasks: 10000 cancelled", waiting.communicate(timeout=100)[0])
+        self.assertIn("100000 tasks: 100000 cancelled", waiting.communicate(timeout=100)[0])
 
     def test_wrong_selectors(self):
         self.sweep(INDEX, array="1-2")
@@ -212,6 +215,8 @@ class PythonClient(ApiTest):
                          {0: [self.folder / "out/0/w"], 1: None})
         self.assertEqual((self.folder / "out/0/w").read_text(), "a,b\n")
         self.assertEqual(client.download(failed, "left", replica=1), [self.folder / "left/r"])
+        self.succeeds("job", "result", "1_failed", "--replica", 1, "-o", "all")
+        self.assertTrue((self.folder / "all/1/r").exists())
         client.submit({**job, "script": "touch r w"}, rerun=first)
         self.assertEqual(client.wait_array(f"{first}_[0,1]")["counts"]["accepted"], 2)
         with self.assertRaisesRegex(nexapod.ApiError, "not found"):
@@ -226,6 +231,25 @@ class PythonClient(ApiTest):
         client.wait_array(files)
         self.assertEqual([paths[0].read_text()
                           for paths in client.download_array(files, "files").values()], ["1", "2"])
+
+    def test_a_long_list_of_tasks_is_uploaded(self):
+        client = self.client("alice")
+        self.succeeds("credit", "grant", "alice", 100_000_000)
+        tasks = [{"environment": {"n": n, "text": "é" * 500}} for n in range(2000)]
+        job = {**BASE, "script": "sleep 60", "array": {"tasks": tasks, "max_failures": 7}}
+        jobs = client.submit(job)
+        shown = client.job(jobs[-1])["description"]
+        self.assertEqual((len(jobs), shown["environment"], shown["array"]["max_failures"]),
+                         (2000, {"n": "1999", "text": "é" * 500}, 7))
+        tasks[1500] = {"environment": {"1x": ""}}
+        self.assertRaisesRegex(nexapod.ApiError, "'1x' is not a valid", client.submit, job)
+        tasks[1500] = {"inputs": [{"from": "secret", "sha256": "0" * 64}]}
+        self.assertRaisesRegex(nexapod.ApiError, "has not been uploaded", client.submit, job)
+        self.assertEqual(len(client.cancel_array(jobs[0])), 2000)
+        (single,) = client.submit({**BASE, "script": INDEX})
+        self.restart_daemon()
+        page = client.request("GET", "/jobs", group_arrays=True, limit=1)
+        self.assertEqual([job["job"] for job in page["jobs"]], [single])
 
     def test_cancelling(self):
         client = self.client("alice")

@@ -5,7 +5,7 @@ import shutil
 
 import common
 from agent_lab import Agent, AgentTest
-from api_lab import ApiTest
+from api_lab import ApiTest, nexapod
 from daemon_lab import DaemonTest
 
 
@@ -101,6 +101,26 @@ class PythonClient(ApiTest):
         self.assertEqual(text.count(": unchanged\n"), 3, text)
         self.assertEqual(self.client("bob").submit_workflow(
             {"name": "flow", "steps": {"fit": {"script": "true", "outputs": []}}}), {"fit": 5})
+
+    def test_a_cancelled_workflow_is_resubmitted_with_its_dependencies(self):
+        client = self.client("alice")
+        flow = {"name": "my.flow", "steps": steps()}
+        flow["steps"]["prepare"] = {"script": "sleep 2; echo 12 > n", "outputs": ["n"]}
+        client.submit_workflow(flow)
+        client.cancel(1)
+        client.wait(4)
+        self.assertRaisesRegex(nexapod.ApiError, "4 again: job 2 has failed", client.resubmit, 4)
+        self.assertRaisesRegex(nexapod.ApiError, "not found", self.client("bob").resubmit, 1)
+        self.assertEqual(client.resubmit(1), [5])
+        self.restart_daemon()
+        self.assertEqual(client.resubmit(1, "2_all", 4), [6, 7, 8])
+        self.assertEqual(client.resubmit(1, "2_all", 4), [])
+        client.wait(8)
+        self.assertEqual(client.download(8, self.folder / "out")[0].read_text(), "12\n6\n")
+        self.assertEqual(client.submit_workflow(flow), {"prepare": 5, "fit": "2_all", "report": 8})
+        (listed,) = client.request("GET", "/jobs", group_arrays=True)["workflows"]
+        self.assertEqual([(step["step"], step["counts"]["accepted"]) for step in listed["steps"]],
+                         [("prepare", 1), ("fit", 2), ("report", 1)])
 
 
 class Example(AgentTest):

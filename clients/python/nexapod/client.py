@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import base64
+import io
 import json
 import os
 import shutil
@@ -15,10 +17,12 @@ from typing import Any, BinaryIO, NamedTuple, TypedDict, cast
 from urllib.parse import quote
 
 from .local_files import pack_directory, sha256_of, tasks_of_files, tasks_of_table
+from .s3 import S3Prefix, is_s3_url
 from .transport import ApiError, Transport
 from .workflow import bound, in_order
 
 Document = dict[str, Any]
+MOST_TASK_BYTES_IN_REQUEST = 32 << 10
 
 
 class Job(TypedDict):
@@ -150,9 +154,15 @@ class Client:
         run. An array's `csv` and `files` count from the current directory, and need a mapping."""
         return [one["job"] for one in self._submit(job, rerun=rerun)["jobs"]]
 
-    def _submit(self, job: Mapping[str, Any] | str, **query: int | None) -> Document:
-        text = job if isinstance(job, str) else json.dumps(self._with_tasks(job),
-                                                           ensure_ascii=False)
+    def _submit(self, job: Mapping[str, Any] | str, **query: int | str | None) -> Document:
+        if not isinstance(job, str):
+            job = self._with_tasks(job)
+            array = dict(job["array"]) if isinstance(job.get("array"), Mapping) else {}
+            lines = [json.dumps(task).encode() + b"\n" for task in array.pop("tasks", ())]
+            if sum(map(len, lines)) > MOST_TASK_BYTES_IN_REQUEST:
+                query["task_list"] = self._store(io.BytesIO(b"".join(lines)))
+                job = {**job, "array": {**array, "range": f"0-{len(lines) - 1}"}}
+        text = job if isinstance(job, str) else json.dumps(job, ensure_ascii=False)
         with self._transport.open("POST", "/jobs", query, text.encode(),
                                   {"Content-Type": "application/yaml"}) as response:
             return cast(Document, json.load(response))
@@ -162,11 +172,13 @@ class Client:
         each step its job's ID, or the selector of its array."""
         user = self.request("GET", "/info")["user"]
         jobs: dict[str, int | str] = {}
-        for step in in_order(workflow["steps"]):
+        steps = list(in_order(workflow["steps"]))
+        for step in steps:
             job = {**bound(workflow["steps"][step], jobs), "name": f"{workflow['name']}.{step}"}
             last = cast(Document, next(
                 self.jobs(user=user, name=job["name"], newest_first=True, limit=1), {}))
-            answer = self._submit(job, reuse=last.get("array", {}).get("first", last.get("job")))
+            answer = self._submit(job, reuse=last.get("array", {}).get("first", last.get("job")),
+                                  steps=",".join(steps))
             first = answer.get("reused") or answer["jobs"][0]["job"]
             jobs[step] = f"{first}_all" if "array" in job else first
         return jobs
@@ -194,6 +206,58 @@ class Client:
         for a task without a result."""
         return {one["index"]: self.download(one["job"], Path(directory, str(one["index"])), files)
                 if one["state"] == "accepted" else None for one in self.array(tasks)["tasks"]}
+
+    def resubmit(self, *jobs: int | str) -> list[int]:
+        """Runs those of these jobs and selected tasks again, unchanged, that have failed or were
+        cancelled. Name each after those that it depends on."""
+        submitted = self.request("POST", "/resubmissions", {"jobs": list(map(str, jobs))})
+        return [one["job"] for one in submitted["jobs"]]
+
+    def follow(self, job: int, stream: str = "stdout",
+               replica: int | None = None) -> Iterator[bytes]:
+        """The unverified log of one replica, in pieces, until that replica ends. Bytes that the
+        log's limit has dropped are left out."""
+        offset, attempt = 0, None
+        while True:
+            part = self.request("GET", f"/jobs/{job:d}/tail", replica=replica, stream=stream,
+                                offset=offset)
+            replica, before, attempt = part.get("replica", replica), attempt, part.get("attempt")
+            if attempt != before and offset > 0:
+                offset = 0  # the replica has started again
+                continue
+            data = base64.b64decode(part["data"])
+            offset = part["offset"] + len(data)
+            if part["ended"]:
+                return
+            if data:
+                yield data
+            else:
+                time.sleep(0.3)
+
+    def export(self, job: int | str, url: str, files: Sequence[str] = ()) -> list[str]:
+        """Copies the regular files of an accepted result below s3://BUCKET/PREFIX, with boto3. For
+        a selector, it copies each accepted task to PREFIX/INDEX. Returns the objects' URLs."""
+        if isinstance(job, str):
+            return [one for task in self.array(job)["tasks"] if task["state"] == "accepted"
+                    for one in self.export(task["job"], f"{url.rstrip('/')}/{task['index']}", files)]
+        prefix = S3Prefix(url)
+        result = self.request("GET", f"/jobs/{job:d}/result")
+        if result["assurance"]["level"] == "unverified":
+            raise ValueError(f"the outputs of job {job} are unverified")
+        written = []
+        for entry in _entries_at(result["files"], [files] if isinstance(files, str) else files):
+            if entry["kind"] == "file":
+                with cast(BinaryIO, tempfile.TemporaryFile()) as file:
+                    self._fetch(job, result["replica"], entry, file)
+                    written.append(prefix.put(file, entry, job))
+        return written
+
+    def _fetch(self, job: int, replica: int, entry: Document, file: BinaryIO) -> None:
+        query = {"name": entry["name"], "replica": replica}
+        with self._transport.open("GET", f"/jobs/{job:d}/file", query) as response:
+            shutil.copyfileobj(response, file)
+        if sha256_of(file) != entry["sha256"]:
+            raise OSError(f"'{entry['name']}' was not downloaded intact")
 
     def jobs(self, **filters: Any) -> Iterator[Job]:
         """Filters: all, user, state, name, newest_first, tasks."""
@@ -239,6 +303,8 @@ class Client:
         `assurance` says whether that result is verified. `files` names the outputs to write, by
         default all. `replica` takes that replica's files, unverified, also of a failed job."""
         result = self.request("GET", f"/jobs/{job:d}/result", replica=replica)
+        if is_s3_url(str(directory)):
+            raise ValueError("download() writes to a directory; export() writes to S3")
         root = Path(directory).resolve()
         written = []
         for entry in _entries_at(result["files"], [files] if isinstance(files, str) else files):
@@ -249,14 +315,12 @@ class Client:
                 raise ValueError(f"'{entry['name']}' lies outside {root}")
             path.parent.mkdir(parents=True, exist_ok=True)
             partial = path.with_name(path.name + ".partial")
-            query = {"name": entry["name"], "replica": result["replica"]}
-            with self._transport.open("GET", f"/jobs/{job:d}/file", query) as response, \
-                    partial.open("w+b") as file:
-                shutil.copyfileobj(response, file)
-                digest = sha256_of(file)
-            if digest != entry["sha256"]:
-                partial.unlink()
-                raise OSError(f"'{entry['name']}' was not downloaded intact")
+            try:
+                with partial.open("w+b") as file:
+                    self._fetch(job, result["replica"], entry, file)
+            except BaseException:
+                partial.unlink(missing_ok=True)
+                raise
             partial.chmod(partial.stat().st_mode | (0o100 if entry["executable"] else 0))
             written.append(partial.replace(path))
         return written

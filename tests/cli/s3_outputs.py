@@ -1,0 +1,125 @@
+"""Outputs that go to S3, with SeaweedFS on loopback as the server and boto3 as the reader."""
+
+import hashlib
+import json
+import os
+import socket
+import subprocess
+import unittest
+from pathlib import Path
+
+import common
+from api_lab import JOB, ApiTest, wait_until
+
+TOOLS = Path(os.environ.get("NEXA_S3_TOOLS", "/opt/s3-tools")) / "bin"
+KEYS = {"AWS_ACCESS_KEY_ID": "tester", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
+LISTING = """
+import hashlib
+found = {}
+for one in s3.list_objects_v2(Bucket="results").get("Contents", []):
+    got = s3.get_object(Bucket="results", Key=one["Key"])
+    metadata = {name.lower(): value for name, value in got["Metadata"].items()}
+    assert hashlib.sha256(got["Body"].read()).hexdigest() == metadata["nexa-sha256"]
+    found[one["Key"]] = [metadata["nexa-sha256"], metadata["nexa-verified"]]
+print(json.dumps(found))
+"""
+
+
+def free_ports(count):
+    listeners = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
+    ports = [listener.getsockname()[1] for listener in listeners]
+    for listener in listeners:
+        listener.close()
+    return ports
+
+
+def digest(content):
+    return hashlib.sha256(content).hexdigest()
+
+
+@unittest.skipUnless((TOOLS / "weed").exists(), "needs seaweedfs and boto3 in $NEXA_S3_TOOLS")
+class Outputs(ApiTest):
+    def setUp(self):
+        super().setUp()
+        names = [f"{part}.port{kind}" for part in ("s3", "master", "volume", "filer")
+                 for kind in ("", ".grpc")]
+        ports = free_ports(len(names))
+        identity = {"name": "tester", "actions": ["Admin", "Read", "Write", "List"],
+                    "credentials": [dict(zip(("accessKey", "secretKey"), KEYS.values()))]}
+        config = self.write("s3.json", json.dumps({"identities": [identity]}))
+        with open(self.folder / "weed.log", "wb") as log:
+            weed = subprocess.Popen(
+                [TOOLS / "weed", "server", "-s3", f"-s3.config={config}", "-ip=127.0.0.1",
+                 "-ip.bind=127.0.0.1", f"-dir={self.folder}", "-master.volumeSizeLimitMB=256",
+                 *(f"-{name}={port}" for name, port in zip(names, ports))],
+                cwd=self.folder, stdout=log, stderr=log)
+        self.addCleanup(weed.wait)
+        self.addCleanup(weed.kill)
+        self.variables = {"PATH": os.environ["PATH"], "HOME": str(self.folder), **KEYS,
+                          "AWS_ENDPOINT_URL": f"http://127.0.0.1:{ports[0]}",
+                          "AWS_DEFAULT_REGION": "us-east-1", "NEXA_SERVER": self.url,
+                          "NEXA_TOKEN": self.token("alice", "submit"),
+                          "PYTHONPATH": str(common.SOURCES / "clients/python"),
+                          "PYTHONDONTWRITEBYTECODE": "1"}
+        wait_until(lambda: self.python('s3.create_bucket(Bucket="results")').returncode == 0)
+        self.alice = self.client("alice")
+
+    def python(self, code):
+        start = 'import boto3, json, nexapod\ns3 = boto3.client("s3")\nclient = nexapod.Client()\n'
+        return subprocess.run([TOOLS / "python", "-c", start + code], env=self.variables,
+                              capture_output=True, text=True, check=False)
+
+    def objects(self):
+        done = self.python(LISTING)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return json.loads(done.stdout)
+
+    def remote(self, *words, **variables):
+        return subprocess.run([common.NEXA, *map(str, words)], env=self.variables | variables,
+                              cwd=self.folder, capture_output=True, text=True, check=False)
+
+    def refused(self, says, *words, **variables):
+        done = self.remote(*words, **variables)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(says, done.stderr)
+
+    def test_the_command_and_the_python_client(self):
+        script = ("mkdir d; : > d/empty; echo $NEXA_ARRAY_INDEX > 'd/a b+é%?.txt'; ln -s empty d/l;"
+                  "date +%N > t")
+        job = {**JOB, "script": script, "outputs": ["d", {"path": "t", "compare": False}]}
+        self.alice.wait_array(self.alice.submit({**job, "array": "1-2"})[0])
+        for _ in range(2):
+            done = self.remote("job", "result", "1_all", "--output", "s3://results/cli/")
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("'d/l' is left out", done.stderr)
+        done = self.python('assert len(client.export("1_all", "s3://results/python")) == 6')
+        self.assertEqual(done.returncode, 0, done.stderr)
+        found = self.objects()
+        self.assertEqual(len(found), 12)
+        self.assertEqual(found["cli/2/d/a b+é%?.txt"], [digest(b"2\n"), "true"])
+        self.assertEqual(found["cli/1/d/empty"], [digest(b""), "true"])
+        self.assertEqual(found["cli/1/t"][1], "false")
+        for key, value in found.items():
+            self.assertEqual(found[key.replace("cli/", "python/")], value)
+
+        self.refused("exists with other content", "job", "result", 2, "-o", "s3://results/cli/1")
+        self.assertIn("FileExistsError", self.python('client.export(2, "s3://results/cli/1")').stderr)
+        self.refused("HTTP 403", "job", "result", 2, "-o", "s3://results/x",
+                     AWS_SECRET_ACCESS_KEY="wrong")
+        (failed,) = self.alice.submit({**JOB, "script": "echo part > out.txt; exit 1"})
+        self.alice.wait(failed)
+        self.refused("unverified", "job", "result", failed, "--replica", 1, "-o", "s3://results/x")
+        self.assertEqual(self.objects(), found)
+
+        large = self.write("large.yaml", json.dumps({
+            **JOB, "script": "head -c 70000000 /dev/zero > out.txt", "resources": {"disk": "80 MiB"}}))
+        self.refused("$AWS_ACCESS_KEY_ID", "run", large, "-o", "s3://results", AWS_ACCESS_KEY_ID="")
+        self.assertEqual(list(self.alice.jobs())[-1]["job"], failed)
+        done = self.remote("run", large, "-o", "s3://results")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(self.objects()["out.txt"], [digest(bytes(70_000_000)), "true"])
+        self.assertEqual(list(self.folder.glob("s3:*")), [])
+
+
+if __name__ == "__main__":
+    common.main()
