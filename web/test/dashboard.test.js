@@ -136,6 +136,24 @@ describe('the dashboard', { skip }, () => {
     }
   });
 
+  it('shows no error on a Submit form that nobody has edited', async () => {
+    // As on a mesh without nodes of its own, where a job must allow contributors' machines.
+    await user.browser.run(`{
+      const real = fetch;
+      const reasons = [{ text: 'no agent has joined', hint: '', pointer: '/offsite' }];
+      window.restoreFetch = () => void (window.fetch = real);
+      window.fetch = async (url, options) =>
+        url.includes('dry_run') ? Response.json({ reasons }) : real(url, options);
+    }`);
+    await user.go('submit');
+    await user.see('Describe the job to see its cost');
+    assert.doesNotMatch(await user.text(), /No agent has joined/);
+    await user.fill('Name', 'my-job');
+    await user.see('No agent has joined');
+    await user.browser.run('restoreFetch()');
+    await user.go('jobs');
+  });
+
   it('validates a job while it is typed, submits it, and downloads its verified result', async () => {
     await user.press('Submit');
     const [, cost] = await user.see(/Held ([\d.]+) You have 1,000/);
@@ -261,7 +279,10 @@ describe('the dashboard', { skip }, () => {
 
   it('says why each job waits, follows the list live, and cancels', async () => {
     await user.go('jobs');
-    const first = await nexad.submit(tokens.alice, { script: 'sleep 600', provider: 'cpu-2' });
+    const first = await nexad.submit(tokens.alice, {
+      script: `echo '${markup}'; sleep 600`,
+      provider: 'cpu-2',
+    });
     const second = await nexad.submit(tokens.alice, { script: 'seq 3 > out', after: [first] });
     await user.see(new RegExp(`${second} sample held .* waits for job ${first}`));
     await inspect('jobs');
@@ -269,11 +290,45 @@ describe('the dashboard', { skip }, () => {
     await user.see(`Why it waits job ${second} is held`);
     await user.go(`jobs/${first}`);
     await user.see(/1 nexad [2-9] /);
+    await user.fill('Follow', 'stdout');
+    await user.see(`unverified ${markup}`);
     await inspect('job-running');
     await user.press('Cancel job');
     await user.see(/State running .* Press again to confirm/);
     await user.press('Cancel job');
     await user.see('State cancelled');
+  });
+
+  it('groups arrays and workflows, cancels them and submits them again', async () => {
+    const remote = ['--server', nexad.url, '--token', tokens.alice];
+    const sweep = { script: 'test $NEXA_ARRAY_INDEX != 2; seq 3 > out', array: '1-4' };
+    const array = await nexad.submit(tokens.alice, { name: 'sweep', time_limit: '1m', ...sweep });
+    const step = { outputs: ['out'], time_limit: '10m' };
+    const steps = {
+      prepare: { ...step, script: 'seq 3 > out' },
+      fit: { ...step, script: 'sleep 600', array: '1-5', inputs: ['step://prepare/out'] },
+      report: { ...step, script: 'seq 3 > out', after: ['fit'] },
+    };
+    await user.go('jobs');
+    await user.see(/sweep .* 3 accepted, 1 failed Resubmit 1 job/);
+    await nexad.nexa(
+      'submit',
+      nexad.write('flow.json', JSON.stringify({ name: 'flow', steps })),
+      ...remote,
+    );
+    await user.see(/flow .* 7 prepare 1 accepted fit \d running, \d waiting report 1 held/);
+    assert.doesNotMatch(await user.text(), /flow\.fit|sweep \[/);
+    await inspect('jobs-grouped');
+    for (let round = 0; round < 2; round++) {
+      if (round > 0) await user.press('Resubmit 6 jobs');
+      await user.press('Cancel 6 jobs');
+      await user.press('Cancel 6 jobs');
+      await user.see('fit 5 cancelled report 1 cancelled');
+    }
+    await user.press(`Array ${array}`);
+    await user.fill('State', 'failed');
+    await user.see(/Resubmit 1 job (?!.*sweep \[1\]).*sweep \[2\] failed/);
+    await inspect('array');
   });
 
   it('opens a dispute, and shows the statement', async () => {
@@ -287,6 +342,7 @@ describe('the dashboard', { skip }, () => {
     await user.press('Statement');
     const { balance } = await nexad.document('credit', 'balance', '--account', 'alice');
     await user.see(` ${balance} `);
+    await user.see(/Net cost of job/);
     await inspect('statement');
   });
 
@@ -332,6 +388,8 @@ describe('the dashboard', { skip }, () => {
     await user.press('Resume');
     await user.press('Withdraw');
     await user.see(/Moved [\d.]+ credits/);
+    await user.see(/Last seen 2\d+-.* if it leaves now, it returns by 2\d+-/);
+    await user.see(/Credits earned over time .* valid 0\.0\d+/);
     await inspect('my-nodes');
     await signIn('bob');
     await user.go('contributors');
@@ -348,7 +406,7 @@ describe('the dashboard', { skip }, () => {
   it('shows an administrator the liar, its evidence and who outvoted it', async () => {
     await signIn('root');
     await nexad.nexa('node', 'drain', 'liar', '--undo');
-    await nexad.submit(tokens.bob, { script: 'seq 3 > out', provider: 'liar' });
+    const lied = await nexad.submit(tokens.bob, { script: 'seq 3 > out', provider: 'liar' });
     await until(async () => (await nodeState('liar')) === 'quarantined');
     await user.see(/Wrong results caught [1-9]\d* [1-9] nodes? flagged/);
     await inspect('overview');
@@ -370,6 +428,8 @@ describe('the dashboard', { skip }, () => {
     await user.go('nodes/liar');
     await user.see(/Reason Wrong answer to control job \d+.*Reputation over time/);
     await inspect('node');
+    await user.see(new RegExp(`Wrong in job ${lied}\\b`));
+    assert.ok(await user.browser.run(`!!document.querySelector('main a[href="#/jobs/${lied}"]')`));
   });
 
   it('pardons, drains, screens and invites', async () => {

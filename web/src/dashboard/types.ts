@@ -54,6 +54,7 @@ export interface JobRow {
   ended_us?: number;
   assurance?: Assurance;
   replaced_us?: number;
+  array?: { first: number; index: number };
 }
 
 export interface Replica {
@@ -72,7 +73,7 @@ export interface Replica {
 }
 
 export interface Job extends JobRow {
-  description: { native?: { snapshot?: string } };
+  description: { isolation?: string; native?: { snapshot?: string } };
   quote: Quote;
   replicas: Replica[];
   money?: Record<'held' | 'reward' | 'pending' | 'fee' | 'arbitration' | 'refund', Credits>;
@@ -181,8 +182,18 @@ export interface ClusterNode {
   assessment: { status: string; evidence: string };
   controls: { passed: number; failed: number; problem?: string; last_clean_us?: number };
   pardon?: { time_us: number; by: string; reason: string; refund: Credits };
-  agent?: { paused: boolean; resting: boolean; listed: boolean; price: Credits };
-  earnings?: Record<'earned' | 'unvested' | 'withdrawable' | 'stake', Credits>;
+  agent?: {
+    paused: boolean;
+    resting: boolean;
+    listed: boolean;
+    price: Credits;
+    seen_us?: number;
+    left?: true;
+  };
+  earnings?: Record<'earned' | 'unvested' | 'withdrawable' | 'stake', Credits> & {
+    vested_by_us?: number;
+  };
+  wrong_results?: { job: number; visible: boolean }[];
   results?: Record<'valid' | 'invalid' | 'errors' | 'late', number>;
   strikes?: { kind: string; job: number; time_us: number }[];
 }

@@ -18,7 +18,7 @@ function withJobLinks(text: string, info: Info): ComponentChildren {
 }
 
 function Evidence({ node, info }: { node: ClusterNode; info: Info }): VNode {
-  const { assessment, controls, pardon, strikes = [] } = node;
+  const { assessment, controls, pardon, strikes = [], wrong_results: wrong = [] } = node;
   const struck = strikes.map((one) => `${dateTime(one.time_us)}: job ${one.job} (${one.kind})`);
   return (
     <Section title="Evidence">
@@ -26,6 +26,16 @@ function Evidence({ node, info }: { node: ClusterNode; info: Info }): VNode {
         of={[
           ['Assessment', <State is={assessment.status} />],
           ['Reason', withJobLinks(sentence(assessment.evidence), info)],
+          [
+            'Wrong in',
+            wrong.length > 0 &&
+              wrong.map(({ job, visible }, index) => (
+                <>
+                  {index > 0 && ', '}
+                  {visible ? <a href={`#/jobs/${job}`}>job {job}</a> : `job ${job}`}
+                </>
+              )),
+          ],
           ['Strikes', withJobLinks(struck.join('\n'), info)],
           ['Control jobs', `${count(controls.passed)} passed, ${count(controls.failed)} failed`],
           ['Last problem', withJobLinks(controls.problem ?? '', info)],

@@ -5,17 +5,47 @@ import { ApiError, nodePath, send, withQuery } from '../api.ts';
 import { Action, Check, Field } from '../forms.tsx';
 import { useApi } from '../live.ts';
 import { Facts, Figures, Loaded, NodeLink, type PageProps, Pager, State, Tier } from '../parts.tsx';
-import { bytes, credits, exactCredits, reputation, sentence } from '../text.ts';
+import {
+  bytes,
+  credits,
+  dateTime,
+  exactCredits,
+  reputation,
+  sentence,
+  timeBetween,
+} from '../text.ts';
 import type { ClusterNode, Credits, Info, NodeList } from '../types.ts';
+import { AgentWork } from './agent_work.tsx';
 
 type Agent = ClusterNode & Required<Pick<ClusterNode, 'agent' | 'earnings'>>;
 
-function advice({ state, agent, assessment, idle }: Agent): string {
-  if (state === 'offline') return "Start it with 'nexa agent run'.";
-  if (state === 'paused' && agent.resting)
-    return 'It is paused on the machine, or outside its hours.';
-  if (state === 'priced_out') return sentence(idle ?? '');
-  return sentence(assessment.evidence);
+/** Each open one makes nexad read an account's whole statement. */
+const mostOpenAtFirst = 3;
+
+function advice({ state, assessment }: Agent): string {
+  return state === 'offline' ? "Start it with 'nexa agent run'." : sentence(assessment.evidence);
+}
+
+function vesting({ earnings }: Agent): string {
+  const when = earnings.vested_by_us
+    ? `by ${dateTime(earnings.vested_by_us)} at the latest, unless a result is disputed`
+    : 'once further results confirm it';
+  return Number(earnings.unvested) > 0 ? `${credits(earnings.unvested)}, withdrawable ${when}` : '';
+}
+
+function stakeReturn({ earnings, state, agent }: Agent): string {
+  const stake = credits(earnings.stake);
+  if (Number(earnings.stake) === 0) return stake;
+  if (state === 'expelled') return `${stake}, not returned to an expelled node`;
+  const when =
+    state === 'quarantined'
+      ? 'after its quarantine'
+      : earnings.vested_by_us
+        ? `by ${dateTime(earnings.vested_by_us)}`
+        : 'once its results are settled';
+  return agent.left
+    ? `${stake}, returns to you ${when}`
+    : `${stake}; if it leaves now, it returns ${when}`;
 }
 
 function Terms({ node }: { node: Agent }): VNode {
@@ -46,19 +76,20 @@ function Terms({ node }: { node: Agent }): VNode {
         placeholder={exactCredits(node.stake)}
       />
       <Check on={edited.listed ?? node.agent.listed} onChange={(listed) => edit({ listed })}>
-        Show my name among the contributors
+        Show my name and earnings to other users
       </Check>
     </Action>
   );
 }
 
-function AgentCard({ node, info }: { node: Agent; info: Info }): VNode {
+function AgentCard({ node, info, open }: { node: Agent; info: Info; open: boolean }): VNode {
+  const [showsWork, setShowsWork] = useState(open);
   const path = nodePath(node.name);
   const { earnings, agent } = node;
   const pause = async (): Promise<void> =>
     void (await send('PUT', `${path}/availability`, { paused: !agent.paused }));
-  const withdraw = async (): Promise<string> =>
-    `Moved ${credits((await send<{ withdrawn: Credits }>('POST', `${path}/withdraw`)).withdrawn)} credits to your account.`;
+  const payOut = (route: string) => async (): Promise<string> =>
+    `Moved ${credits((await send<{ withdrawn: Credits }>('POST', `${path}/${route}`)).withdrawn)} credits to your account.`;
   return (
     <section>
       <h2>
@@ -81,15 +112,19 @@ function AgentCard({ node, info }: { node: Agent; info: Info }): VNode {
               </>,
             ],
             ['Running', counted(node.running, 'replica')],
-            ['Idle because', node.state === 'up' && node.idle],
+            ['Idle because', node.idle],
+            [
+              'Last seen',
+              agent.seen_us
+                ? `${dateTime(agent.seen_us)}, ${timeBetween(agent.seen_us)} ago`
+                : 'never',
+            ],
             ['Measured speed', node.measured_speed],
             ['Reputation', reputation(node)],
             ['Rate', `${credits(node.rate)} per core hour`],
-            [
-              'Earned',
-              `${credits(earnings.earned)}, of which ${credits(earnings.unvested)} has not vested`,
-            ],
-            ['Stake', credits(earnings.stake)],
+            ['Earned', credits(earnings.earned)],
+            ['Unvested', vesting(node)],
+            ['Stake', stakeReturn(node)],
           ]}
         />
         {info.manages_agents && (
@@ -98,10 +133,24 @@ function AgentCard({ node, info }: { node: Agent; info: Info }): VNode {
             {node.state !== 'revoked' && (
               <Action label={agent.paused ? 'Resume' : 'Pause'} run={pause} />
             )}
-            <Action label={`Withdraw ${credits(earnings.withdrawable)}`} run={withdraw} />
+            <Action label={`Withdraw ${credits(earnings.withdrawable)}`} run={payOut('withdraw')} />
+            {!agent.left && (
+              <Action
+                label="Leave the cluster"
+                warning="This revokes the machine's key."
+                run={payOut('leave')}
+              />
+            )}
           </div>
         )}
       </div>
+      {showsWork ? (
+        <AgentWork name={node.name} />
+      ) : (
+        <p class="row">
+          <button onClick={() => setShowsWork(true)}>Show tasks and earnings of {node.name}</button>
+        </p>
+      )}
     </section>
   );
 }
@@ -113,7 +162,7 @@ export function MyNodes({ info, route }: PageProps): VNode {
     >
       {(page) => {
         const agents = page.nodes.filter((node): node is Agent => node.earnings !== undefined);
-        const total = (kind: keyof Agent['earnings']): string =>
+        const total = (kind: 'earned' | 'unvested' | 'withdrawable' | 'stake'): string =>
           credits(agents.reduce((sum, node) => sum + Number(node.earnings[kind]), 0));
         if (agents.length === 0) {
           return (
@@ -136,7 +185,12 @@ export function MyNodes({ info, route }: PageProps): VNode {
               <p class="notice">To change your nodes, sign in with a token of the scope node.</p>
             )}
             {agents.map((node) => (
-              <AgentCard key={node.name} node={node} info={info} />
+              <AgentCard
+                key={node.name}
+                node={node}
+                info={info}
+                open={agents.length <= mostOpenAtFirst}
+              />
             ))}
             <Pager page={page} route={route} />
           </>

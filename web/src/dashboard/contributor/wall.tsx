@@ -11,7 +11,7 @@ interface Contributor {
   listed: boolean;
   nodes: number;
   valid_results: number;
-  earned: Credits;
+  earned?: Credits;
 }
 
 const leaders = 25;
@@ -41,8 +41,8 @@ export function Wall({ info }: PageProps): VNode {
         return (
           <>
             <p class="lead">
-              This cluster has {counted(contributors.length, 'contributor')}. They are named here
-              only if they opt in under <a href="#/my-nodes">My nodes</a>.
+              This cluster has {counted(contributors.length, 'contributor')}. Their names and
+              earnings appear only if they opt in under <a href="#/my-nodes">My nodes</a>.
             </p>
             <Section title="Leaderboard">
               <Table
@@ -53,7 +53,11 @@ export function Wall({ info }: PageProps): VNode {
                   ['Contributor', nameOf, 'wrap'],
                   ['Nodes', (one) => count(one.nodes), 'number'],
                   ['Valid results', (one) => count(one.valid_results), 'number'],
-                  ['Credits earned', (one) => credits(one.earned), 'number'],
+                  [
+                    'Credits earned',
+                    (one) => (one.earned ? credits(one.earned) : 'private'),
+                    'number',
+                  ],
                 ]}
               />
             </Section>

@@ -23,6 +23,7 @@ import { Logs, Outputs } from './job_files.tsx';
 import { Payments } from './job_payments.tsx';
 import { Differences, VerdictFacts } from './job_verdict.tsx';
 import { isOpen } from './jobs.tsx';
+import { LiveLog } from './live_log.tsx';
 
 function Timeline({ job }: { job: Job }): VNode {
   const now = nowUs();
@@ -99,6 +100,14 @@ function Headline({ job }: { job: Job }): VNode {
   );
 }
 
+async function resubmit({ job }: Job): Promise<string | void> {
+  const { jobs } = await send<{ jobs: { job: number }[] }>('POST', '/resubmissions', {
+    jobs: [String(job)],
+  });
+  if (jobs.length === 0) return 'It has been submitted again already.';
+  location.hash = `#/jobs/${jobs[0].job}`;
+}
+
 export function JobPage({ info, route }: PageProps): VNode {
   const path = `/jobs/${encodeURIComponent(route.item)}`;
   const [ticks, setTicks] = useState(false);
@@ -127,8 +136,14 @@ export function JobPage({ info, route }: PageProps): VNode {
               run={() => send('POST', `${path}/cancel`).then(() => 'Cancelled.')}
             />
           )}
+          {['failed', 'cancelled'].includes(job.state) && mayChange && job.user === info.user && (
+            <Action label="Resubmit" run={() => resubmit(job)} />
+          )}
           {(job.state === 'waiting' || job.state === 'held') && <Waiting job={job} />}
           <Timeline job={job} />
+          {job.state === 'running' && mayChange && !job.description.isolation && (
+            <LiveLog job={job.job} />
+          )}
           {isDecided && job.replicas.length > 0 && (
             <Loaded from={verdict}>
               {(found) => (

@@ -37,6 +37,8 @@ export interface Draft {
   /** A job file in YAML or JSON. */
   text: string;
   inputs: Input[];
+  /** Until then, the page shows no faults. */
+  isEdited?: boolean;
 }
 
 const noDigest = '0'.repeat(64);

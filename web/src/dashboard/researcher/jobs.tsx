@@ -4,10 +4,11 @@ import { anyOf, Filter } from '../forms.tsx';
 import { useApi } from '../live.ts';
 import { JobLink, Loaded, type PageProps, Pager, State, Table } from '../parts.tsx';
 import { dateTime, timeBetween } from '../text.ts';
-import type { JobRow, Paged } from '../types.ts';
+import type { Info, JobRow, Paged } from '../types.ts';
 import { ComparisonHint, Level, RecentlyReplaced } from './assurance.tsx';
+import { type Group, Groups, groupsOf, type JobGroups } from './job_groups.tsx';
 
-interface JobList extends Paged {
+interface JobList extends Paged, JobGroups {
   jobs: JobRow[];
   replaced?: { job: number }[];
 }
@@ -21,19 +22,44 @@ const assuranceCell = ({ assurance, replaced_us }: JobRow): VNode => (
 const openStates = ['held', 'waiting', 'running'];
 export const isOpen = (job: JobRow): boolean => openStates.includes(job.state);
 
-export function Jobs({ info, route }: PageProps): VNode {
-  const { state = '', name, user, cursor } = route.query;
-  const query = {
+/** With a filter for the state, the tasks of arrays are listed like other jobs. */
+function queryOf({ state = '', name, user, cursor, array }: PageProps['route']['query']): string {
+  const page = { cursor, limit: 50 };
+  if (array) return withQuery('/jobs', { ...page, tasks: `${array}_${state || 'all'}` });
+  return withQuery('/jobs', {
+    ...page,
     state,
     name,
     user,
-    cursor,
     all: !openStates.includes(state),
     newest_first: true,
-    limit: 50,
-  };
+    group_arrays: !state,
+  });
+}
+
+function ArrayHead({ array, info }: { array: string; info: Info }): VNode {
+  const { data } = useApi<JobGroups>(withQuery('/jobs', { group_arrays: true, limit: 1 }));
+  const arrays = data?.arrays?.filter((one) => String(one.array) === array) ?? [];
+  return (
+    <>
+      <p class="lead">
+        The tasks of array {array}. <a href="#/jobs">All jobs</a>
+      </p>
+      {arrays.length > 0 && <Groups groups={groupsOf({ arrays })} info={info} />}
+    </>
+  );
+}
+
+export function Jobs({ info, route }: PageProps): VNode {
+  const { state, name, user, cursor, array } = route.query;
+  const groupsIn = (page: JobList): Group[] =>
+    groupsOf(page).filter(
+      (group) =>
+        !name ||
+        [group.name, ...group.parts.map(({ step }) => `${group.name}.${step}`)].includes(name),
+    );
   const empty =
-    state || name || user || cursor ? (
+    state || name || user || cursor || array ? (
       'No job matches these filters.'
     ) : (
       <>
@@ -42,6 +68,7 @@ export function Jobs({ info, route }: PageProps): VNode {
     );
   return (
     <>
+      {array && <ArrayHead array={array} info={info} />}
       <div class="row">
         <Filter
           route={route}
@@ -49,21 +76,27 @@ export function Jobs({ info, route }: PageProps): VNode {
           label="State"
           options={anyOf([...openStates, 'accepted', 'failed', 'cancelled'])}
         />
-        <Filter route={route} name="name" label="Exact name" />
-        {info.admin && <Filter route={route} name="user" label="User" />}
+        {!array && <Filter route={route} name="name" label="Exact name" />}
+        {info.admin && !array && <Filter route={route} name="user" label="User" />}
       </div>
-      <Loaded from={useApi<JobList>(withQuery('/jobs', query))}>
+      <Loaded from={useApi<JobList>(queryOf(route.query))}>
         {(page) => (
           <>
             {page.replaced && <RecentlyReplaced jobs={page.replaced} />}
             {page.jobs.some((job) => job.assurance?.level === 'node_record') && <ComparisonHint />}
+            {groupsIn(page).length > 0 && (
+              <>
+                <Groups groups={groupsIn(page)} info={info} />
+                <h2>Single jobs</h2>
+              </>
+            )}
             <Table
               label="Jobs"
               rows={page.jobs}
-              empty={empty}
+              empty={groupsIn(page).length > 0 ? 'There are none.' : empty}
               columns={[
                 ['Job', (job) => <JobLink job={job.job} />],
-                ['Name', (job) => job.name],
+                ['Name', (job) => (job.array ? `${job.name} [${job.array.index}]` : job.name)],
                 ['State', (job) => <State is={job.state} />],
                 ['Assurance', assuranceCell],
                 info.admin && ['User', (job) => job.user],

@@ -17,6 +17,7 @@ interface Line {
   reserved?: Credits;
   released?: Credits;
   balance: Credits;
+  net_cost?: Credits;
 }
 
 export function Statement({ route }: PageProps): VNode {
@@ -76,6 +77,7 @@ export function Statement({ route }: PageProps): VNode {
                   'number',
                 ],
                 ['Amount', (line) => (Number(line.amount) === 0 ? '' : line.amount), 'number'],
+                ['Net cost of job', (line) => line.net_cost, 'number'],
                 ['Balance', (line) => line.balance, 'number'],
               ]}
             />

@@ -185,6 +185,9 @@ function Estimate({ checked, draft }: { checked?: Check; draft: Draft }): VNode 
           {faultText(fault)}
         </p>
       ))}
+      {checked?.faults.length === 0 && !checked.quote && (
+        <p class="empty">Describe the job to see its cost.</p>
+      )}
       {checked?.quote && (
         <>
           <Facts
@@ -217,14 +220,15 @@ function firstDraft(user: string, { provider }: PageProps['route']['query']): Dr
     inputs: [],
   };
   return provider
-    ? { ...draft, mode: 'form', fields: { ...draft.fields, '/provider': provider } }
+    ? { ...draft, mode: 'form', isEdited: true, fields: { ...draft.fields, '/provider': provider } }
     : draft;
 }
 
 export function Submit({ info, route }: PageProps): VNode {
   const [draft, setDraft] = useState(() => firstDraft(info.user, route.query));
   const [checked, setChecked] = useState<Check>();
-  const change = (changed: Partial<Draft>): void => setDraft((last) => ({ ...last, ...changed }));
+  const change = (changed: Partial<Draft>): void =>
+    setDraft((last) => ({ ...last, isEdited: last.isEdited || !changed.mode, ...changed }));
   useEffect(() => {
     drafts.set(info.user, draft);
     let isCurrent = true;
@@ -241,6 +245,7 @@ export function Submit({ info, route }: PageProps): VNode {
     const jobs = await submit(draft);
     location.hash = jobs.length === 1 ? `#/jobs/${jobs[0]}` : '#/jobs';
   };
+  const shown = checked && !draft.isEdited ? { ...checked, faults: [] } : checked;
   const modes = { form: 'Form', file: 'Job file' } as const;
   return (
     <div class="submit">
@@ -253,14 +258,14 @@ export function Submit({ info, route }: PageProps): VNode {
           ))}
         </div>
         {draft.mode === 'form' ? (
-          <Form draft={draft} change={change} faults={checked?.faults ?? []} info={info} />
+          <Form draft={draft} change={change} faults={shown?.faults ?? []} info={info} />
         ) : (
           <JobFile draft={draft} change={change} />
         )}
       </div>
       <section class="estimate">
         <h2>Cost in credits</h2>
-        <Estimate checked={checked} draft={draft} />
+        <Estimate checked={shown} draft={draft} />
         <Action label="Submit job" primary run={run} />
       </section>
     </div>
