@@ -47,6 +47,10 @@ Result<std::unique_ptr<Daemon>> Daemon::open(const ClusterOptions& options, base
 }
 
 Result<void> Daemon::recover(const ClusterOptions& options, base::Poller& poller) {
+  // A private nexad is started for a job, so the server loads while the state is read.
+  if (options.is_private) {
+    if (auto opened = fork_server_.open(); !opened) return opened;
+  }
   if (auto done = events_.begin_recovery(options.setup, options.version); !done) return done;
   if (auto done = keys_.load_node_keys(events_.state(), events_.cluster()); !done) return done;
   report_own_class(events_);

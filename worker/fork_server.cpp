@@ -16,7 +16,9 @@
 #include <optional>
 #include <span>
 #include <utility>
+
 #include "base/os/portable.hpp"
+#include "isolation/sandbox/job_sandbox.hpp"
 
 namespace nexa::worker {
 namespace {
@@ -25,7 +27,7 @@ using core::Result;
 
 /// The server's end of the socket.
 constexpr int server_fd = base::Subprocess::passed_as;
-/// Two paths and a word.
+/// Three paths and a word.
 constexpr std::size_t longest_request = 16'384;
 /// Room for the words of a child in the server's command line.
 constexpr std::size_t title_room = 4096;
@@ -33,12 +35,13 @@ constexpr std::size_t title_room = 4096;
 constexpr timeval longest_answer{10, 0};
 
 /// The words of a request, each with a zero byte behind it.
-std::string to_request(std::string_view mode, const std::string& folder,
-                       const std::string& output) {
+std::string to_request(std::string_view mode, const std::string& folder, const std::string& output,
+                       const std::string& sandbox_cache) {
   std::string text(mode);
   text.push_back('\0');
   text.append(folder).push_back('\0');
   text.append(output).push_back('\0');
+  text.append(sandbox_cache).push_back('\0');
   return text;
 }
 
@@ -46,6 +49,7 @@ struct ForkRequest {
   std::string mode;
   std::string folder;
   std::string output;
+  std::string sandbox_cache;
 };
 
 ForkRequest parse_fork_request(std::string_view text) {
@@ -59,6 +63,7 @@ ForkRequest parse_fork_request(std::string_view text) {
   request.mode = next();
   request.folder = next();
   request.output = next();
+  request.sandbox_cache = next();
   return request;
 }
 
@@ -138,8 +143,9 @@ Result<void> ForkServer::open() {
 }
 
 Result<base::Subprocess> ForkServer::start(std::string_view mode, const std::string& folder,
-                                           const std::string& output) {
-  const std::string request = to_request(mode, folder, output);
+                                           const std::string& output,
+                                           const std::string& sandbox_cache) {
+  const std::string request = to_request(mode, folder, output, sandbox_cache);
   if (request.size() > longest_request)
     return base::system_error("start a process for", folder, ENAMETOOLONG);
   // A server that somebody has killed is noticed only when it is asked.
@@ -171,6 +177,7 @@ int serve_forks(int count, char** arguments, ChildMain run_child) {
     if (size < 0 && errno == EINTR) continue;
     if (size <= 0) return 0;
     const ForkRequest request = parse_fork_request({buffer.data(), static_cast<std::size_t>(size)});
+    if (!request.sandbox_cache.empty()) isolation::prepare_job_sandboxes(request.sandbox_cache);
     const pid_t number = fork_sibling();
     if (number == 0) become_child(request, title, run_child);
     if (::send(server_fd, &number, sizeof number, MSG_NOSIGNAL) != sizeof number) return 0;

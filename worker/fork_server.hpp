@@ -28,12 +28,16 @@ class ForkServer {
   ~ForkServer();
 
   /// Starts `run_child` in a session of its own, with nothing as its input and `output` (appended
-  /// to) as what it prints. It goes on when this process ends. Errors: `io`.
+  /// to) as what it prints. It goes on when this process ends. For a child that runs a job,
+  /// `sandbox_cache` is the directory for `isolation::prepare_job_sandboxes`. Errors: `io`.
   core::Result<base::Subprocess> start(std::string_view mode, const std::string& folder,
-                                       const std::string& output);
+                                       const std::string& output,
+                                       const std::string& sandbox_cache = {});
+
+  /// Starts the server without waiting for it. `start` does this when necessary. Errors: `io`.
+  core::Result<void> open();
 
  private:
-  core::Result<void> open();
   void close();
 
   std::string program_;

@@ -64,7 +64,7 @@ Result<void> SandboxTrial::run(ForkServer& fork_server) {
   if (auto made = base::make_folder(folder_); !made) return made;
   const std::string report = folder_ + "/report";
   ::unlink(report.c_str());
-  const auto process = fork_server.start(try_sandbox_mode, folder_, report);
+  const auto process = fork_server.start(try_sandbox_mode, folder_, report, sandbox_cache());
   if (!process) return process.error();
   if (!ends_in_time(*process)) {
     process->kill();

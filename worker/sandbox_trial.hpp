@@ -25,6 +25,9 @@ class SandboxTrial {
   /// Errors: `unsupported`, with what is in the way and what to do.
   core::Result<void> run(ForkServer& fork_server);
 
+  /// For `ForkServer::start`, so that jobs run as the trial did.
+  [[nodiscard]] std::string sandbox_cache() const { return folder_ + "/cache"; }
+
  private:
   std::string folder_;
   bool has_worked_ = false;

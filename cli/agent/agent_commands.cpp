@@ -21,8 +21,8 @@
 #include "cli/common/machine_nodes.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/sim/scenario_options.hpp"
+#include "worker/agent/agent_resources.hpp"
 #include "worker/child_main.hpp"
-#include "worker/sandbox_trial.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -233,7 +233,7 @@ Result<void> apply_agent_limits(const AgentArguments& given, worker::AgentConfig
 
 Result<void> try_agent_sandbox(const worker::AgentHome& home) {
   worker::ForkServer forks(std::filesystem::read_symlink("/proc/self/exe").string());
-  return worker::SandboxTrial(home.path + "/trial").run(forks);
+  return worker::trial_of(home).run(forks);
 }
 
 std::optional<int> run_agent_helper(int argc, char** argv) {

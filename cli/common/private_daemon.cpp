@@ -79,10 +79,11 @@ Result<void> size_cluster_for(const std::string& file, const core::JobDescriptio
 /// Waits with growing pauses until `done` says true, at most so long. False: it never did.
 template <class Done>
 bool wait_until(milliseconds longest, Done done) {
-  const auto end = std::chrono::steady_clock::now() + longest;
-  for (milliseconds pause = least_pause; !done(); pause = std::min(pause * 2, most_pause)) {
-    if (std::chrono::steady_clock::now() >= end) return false;
-    std::this_thread::sleep_for(pause);
+  const auto start = std::chrono::steady_clock::now();
+  while (!done()) {
+    const auto waited = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - start);
+    if (waited > longest) return false;
+    std::this_thread::sleep_for(std::clamp(waited / 50, least_pause, most_pause));
   }
   return true;
 }

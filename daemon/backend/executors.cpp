@@ -176,7 +176,8 @@ Result<void> Executors::start(const Key& key, const protocol::ReplicaTask& task)
   }
   if (auto written = worker::write_record(folder + "/task.json", to_json(task)); !written)
     return written;
-  auto process = fork_server_.start(worker::execute_replica_mode, folder, folder + "/executor.log");
+  auto process = fork_server_.start(worker::execute_replica_mode, folder, folder + "/executor.log",
+                                    trial_.sandbox_cache());
   if (!process) return process.error();
   return watch(key, std::move(*process));
 }

@@ -16,9 +16,11 @@
 #include "formats/job/software_rules.hpp"
 #include "isolation/sandbox/gpu_arguments.hpp"
 #include "isolation/sandbox/job_defaults.hpp"
+#include "isolation/sandbox/job_etc.hpp"
 #include "isolation/sandbox/job_log.hpp"
 #include "isolation/sandbox/sandbox_arguments.hpp"
 #include "isolation/sandbox/sandbox_process.hpp"
+#include "isolation/sandbox/sandbox_support.hpp"
 #include "isolation/sandbox/system_call_filter.hpp"
 #include "isolation/sandbox/system_files.hpp"
 
@@ -80,9 +82,9 @@ std::vector<std::string> job_arguments(const JobRun& run, const JobStage& stage)
   if (!run.devices.empty() && has_place) {
     add({"--ro-bind", "/sys", "/sys"});
   } else if (has_place) {
-    add({"--tmpfs", "/sys"});
+    if (!run.root.empty()) add({"--tmpfs", "/sys"});
     for (const std::string& path : topology_directories()) add({"--ro-bind", path, path});
-    add({"--remount-ro", "/sys"});
+    if (!run.root.empty()) add({"--remount-ro", "/sys"});
   }
   for (const JobStage::Binding& binding : stage.bindings()) {
     add({binding.read_only ? "--ro-bind" : "--bind", binding.source, binding.inside});
@@ -365,9 +367,29 @@ ProcessLimits process_limits_of(const JobSandboxLimits& limits) {
           .processes = limits.processes};
 }
 
+struct Prepared {
+  std::optional<CachedEtc> etc;
+  SteadyClock::time_point until;
+};
+
+Prepared& prepared_for_jobs() {
+  static Prepared prepared;
+  return prepared;
+}
+
 }  // namespace
 
+void prepare_job_sandboxes(const std::string& cache) {
+  Prepared& prepared = prepared_for_jobs();
+  if (SteadyClock::now() < prepared.until) return;
+  prepared.etc = CachedEtc::provide("/etc", cache);
+  renew_sandbox_support();
+  prepare_job_call_filter();
+  prepared.until = SteadyClock::now() + std::chrono::seconds(1);
+}
+
 Result<JobResult> run_job_sandboxed(const JobRun& run) {
+  const Prepared& prepared = prepared_for_jobs();
   if (auto done = check_words(run); !done) return done.error();
   auto output = JobLog::create(run.output_file, run.limits.log_bytes);
   if (!output) return std::move(output).error();
@@ -383,7 +405,8 @@ Result<JobResult> run_job_sandboxed(const JobRun& run) {
                                 .used = run.used,
                                 .software_config = run.root.empty(),
                                 .software = run.software,
-                                .secrets = run.secrets});
+                                .secrets = run.secrets,
+                                .cached_etc = prepared.etc ? prepared.etc->path() : std::string()});
   if (!stage) return std::move(stage).error();
   // What bubblewrap leaves behind is waited for by this process.
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);

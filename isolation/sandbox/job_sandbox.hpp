@@ -93,4 +93,9 @@ struct JobResult {
 /// `not_found` for inputs and files of what it prints; `refused` for software directories.
 core::Result<JobResult> run_job_sandboxed(const JobRun& run);
 
+/// Does the work that all sandboxes have in common, for the processes that this one will fork. The
+/// result is used for a second. `cache` is the directory of a `CachedEtc`. Not for a process with
+/// threads.
+void prepare_job_sandboxes(const std::string& cache);
+
 }  // namespace nexa::isolation

@@ -18,12 +18,11 @@
 #include <utility>
 
 #include "base/os/posix_file.hpp"
-#include "base/os/read_file.hpp"
 #include "formats/job/software_rules.hpp"
+#include "isolation/sandbox/job_etc.hpp"
 #include "isolation/sandbox/private_mounts.hpp"
 #include "isolation/sandbox/sandbox_process.hpp"
 #include "isolation/sandbox/sandbox_support.hpp"
-#include "isolation/sandbox/system_files.hpp"
 
 namespace nexa::isolation {
 namespace {
@@ -36,13 +35,6 @@ core::Error stage_forbidden(const std::string& what, int error_number) {
   const std::string error = base::system_error(what, "its files", error_number).message;
   return sandbox_unsupported("cannot set up the sandbox: " + error,
                              sandbox_hint(sandbox_support(), error));
-}
-
-/// Writes a short file that is there, or makes it. False with errno.
-bool write_short(const std::string& path, std::string_view text, mode_t mode = 0444) {
-  const base::FileDescriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, mode));
-  if (!file.is_open() || !base::write_all(file.get(), text)) return false;
-  return ::fchmod(file.get(), mode) == 0 || errno == EPERM;
 }
 
 std::string real_path(const std::string& path) {
@@ -138,6 +130,17 @@ Result<std::vector<OpenSoftware>> take_software(const StagePlan& plan) {
   return trees;
 }
 
+/// The mount of the plan's cached `/etc`, or -1 if this job needs one of its own.
+int take_cached_etc(const StagePlan& plan, const std::vector<OpenSoftware>& software) {
+  if (plan.cached_etc.empty() || !plan.software_config || plan.network) return -1;
+  for (std::size_t i = 0; i < software.size(); ++i) {
+    for (const std::string& inside : {plan.software[i].path, software[i].real_path}) {
+      if (formats::job::is_within(inside, "/etc")) return -1;
+    }
+  }
+  return copy_mount(AT_FDCWD, plan.cached_etc.c_str(), false);
+}
+
 /// Makes the files of the stage readable for the job, whatever umask nexad was started with.
 class PublicUmask {
  public:
@@ -162,6 +165,7 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
   const base::FileDescriptor root(
       plan.root.empty() ? -1 : copy_mount(AT_FDCWD, plan.root.c_str(), false));
   if (!plan.root.empty() && !root.is_open()) return base::system_error("read", plan.root, errno);
+  const base::FileDescriptor etc(take_cached_etc(plan, *software));
   JobStage stage(place_of_stage(plan.used));
   if (stage.folder_.empty()) {
     return sandbox_unsupported("no mount point is available for the sandbox's files",
@@ -177,6 +181,7 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
     return done.error();
   }
   const PublicUmask mask;
+  if (auto done = stage.make_system_files(plan, etc.get()); !done) return done.error();
   if (auto done = stage.build(plan, trees->numbers); !done) return done.error();
   for (std::size_t i = 0; i < software->size(); ++i) {
     const auto done = stage.place_software(plan.software[i].path, (*software)[i]);
@@ -189,7 +194,6 @@ Result<JobStage> JobStage::enter(const StagePlan& plan) {
 }
 
 Result<void> JobStage::build(const StagePlan& plan, const std::vector<int>& inputs) {
-  if (auto done = make_system_files(plan); !done) return done;
   if (auto done = make_disk(plan); !done) return done;
   if (::mkdir((folder_ + "/input").c_str(), 0755) != 0) return stage_forbidden("create", errno);
   for (std::size_t i = 0; i < inputs.size(); ++i) {
@@ -199,7 +203,7 @@ Result<void> JobStage::build(const StagePlan& plan, const std::vector<int>& inpu
   }
   if (plan.script.empty()) return {};
   const std::string script = folder_ + "/script";
-  if (!write_short(script, plan.script, 0555)) return stage_forbidden("write", errno);
+  if (!write_public_file(script, plan.script, 0555)) return stage_forbidden("write", errno);
   bindings_.push_back({.source = script, .inside = "/script"});
   return {};
 }
@@ -226,28 +230,15 @@ Result<void> JobStage::make_disk(const StagePlan& plan) {
   return {};
 }
 
-// Libraries ask for the user's name and for the own host's number, and MPI needs both.
-Result<void> JobStage::make_system_files(const StagePlan& plan) {
+Result<void> JobStage::make_system_files(const StagePlan& plan, int cached_etc) {
   const std::string etc = folder_ + "/etc";
   if (::mkdir(etc.c_str(), 0755) != 0) return stage_forbidden("create", errno);
-  if (plan.software_config) {
-    if (auto done = make_software_config(); !done) return done;
+  if (cached_etc < 0 || !attach_mount(cached_etc, etc.c_str())) {
+    if (plan.software_config) {
+      if (auto done = make_software_config(); !done) return done;
+    }
+    if (auto done = write_basic_etc(etc, plan.network); !done) return done;
   }
-  bool is_done =
-      ::mkdir((etc + "/alternatives").c_str(), 0755) == 0 &&
-      write_short(etc + "/ld.so.cache", "") &&
-      write_short(etc + "/passwd",
-                  "root:x:0:0:root:/:/usr/sbin/nologin\n"
-                  "nobody:x:65534:65534:nobody:/work:/bin/sh\n") &&
-      write_short(etc + "/group", "root:x:0:\nnogroup:x:65534:\n") &&
-      write_short(etc + "/hosts", "127.0.0.1 localhost sandbox\n::1 localhost\n") &&
-      write_short(etc + "/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n");
-  if (is_done && plan.network) {
-    std::error_code error;
-    std::filesystem::create_directories(etc + "/ssl/certs", error);
-    is_done = !error && write_short(etc + "/resolv.conf", "");
-  }
-  if (!is_done) return stage_forbidden("write", errno);
   if (plan.root.empty()) {
     bindings_.push_back({.source = etc, .inside = "/etc"});
     return {};
@@ -267,20 +258,7 @@ Result<void> JobStage::make_software_config() {
   const auto bind = [](const std::string& from, const std::string& to) {
     return ::mount(from.c_str(), to.c_str(), nullptr, MS_BIND, nullptr) == 0;
   };
-  if (auto done = copy_software_config("/etc", etc, bind); !done) return done;
-  // Nodes in different time zones must print the same times.
-  bool is_done = ::symlink("/usr/share/zoneinfo/Etc/UTC", (etc + "/localtime").c_str()) == 0 &&
-                 write_short(etc + "/timezone", "Etc/UTC\n") &&
-                 ::symlink("/proc/self/mounts", (etc + "/mtab").c_str()) == 0;
-  // Without a salt, matplotlib writes random IDs into SVG files.
-  const std::string plots = etc + "/matplotlibrc";
-  const auto settings = base::read_file(plots, most_bytes);
-  if (is_done && settings && settings->find("\nsvg.hashsalt") == std::string::npos) {
-    is_done =
-        ::unlink(plots.c_str()) == 0 && write_short(plots, *settings + "\nsvg.hashsalt: nexapod\n");
-  }
-  if (!is_done) return stage_forbidden("write", errno);
-  return {};
+  return write_software_etc("/etc", etc, bind);
 }
 
 Result<void> JobStage::place_software(const std::string& path, const OpenSoftware& tree) {
@@ -321,7 +299,7 @@ Result<void> JobStage::place_input(const StageInput& input, int tree, const std:
     return copy_program(from.get(), static_cast<std::uint64_t>(status.st_size), target);
   }
   const bool is_made =
-      S_ISDIR(status.st_mode) ? ::mkdir(target.c_str(), 0755) == 0 : write_short(target, "");
+      S_ISDIR(status.st_mode) ? ::mkdir(target.c_str(), 0755) == 0 : write_public_file(target, "");
   if (!is_made) return stage_forbidden("create", errno);
   if (!attach_mount(tree, target.c_str())) {
     return stage_forbidden("mount", errno);

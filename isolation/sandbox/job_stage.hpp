@@ -30,6 +30,7 @@ struct StagePlan {
   bool software_config = false;   ///< copy the configuration of the node's software into `/etc`
   std::vector<SoftwareDirectory> software{};
   std::vector<std::string> secrets{};  ///< paths that no software directory may contain
+  std::string cached_etc{};            ///< the path of a `CachedEtc`; may be empty
 };
 
 /// Which limit of the job's disk has been reached.
@@ -76,7 +77,7 @@ class JobStage {
   explicit JobStage(std::string folder) : folder_(std::move(folder)) {}
   core::Result<void> build(const StagePlan& plan, const std::vector<int>& inputs);
   core::Result<void> make_disk(const StagePlan& plan);
-  core::Result<void> make_system_files(const StagePlan& plan);
+  core::Result<void> make_system_files(const StagePlan& plan, int cached_etc);
   core::Result<void> make_software_config();
   core::Result<void> place_root(int tree);
   core::Result<void> place_software(const std::string& path, const OpenSoftware& tree);

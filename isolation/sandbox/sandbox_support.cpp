@@ -40,6 +40,15 @@ bool knows_option(const std::string& program, const char* option) {
   return bytes && bytes->find(option) != std::string::npos;
 }
 
+SandboxSupport present_support() {
+  return find_sandbox_support(base::find_in_path("bwrap", base::PathFolders::absolute), "/proc");
+}
+
+SandboxSupport& known_support() {
+  static SandboxSupport support = present_support();
+  return support;
+}
+
 }  // namespace
 
 SandboxSupport find_sandbox_support(const std::string& bwrap, const std::string& proc) {
@@ -51,9 +60,11 @@ SandboxSupport find_sandbox_support(const std::string& bwrap, const std::string&
 }
 
 const SandboxSupport& sandbox_support() {
-  static const SandboxSupport support =
-      find_sandbox_support(base::find_in_path("bwrap", base::PathFolders::absolute), "/proc");
-  return support;
+  return known_support();
+}
+
+void renew_sandbox_support() {
+  known_support() = present_support();
 }
 
 std::string sandbox_hint(const SandboxSupport& support, const std::string& error) {

@@ -22,6 +22,8 @@ SandboxSupport find_sandbox_support(const std::string& bwrap, const std::string&
 /// This machine's. The first call must come before the process enters a user namespace, which hides
 /// the limits of the outer one.
 const SandboxSupport& sandbox_support();
+/// Looks again. Not for a process with threads.
+void renew_sandbox_support();
 
 /// The hint for an error with which the kernel or bubblewrap refused a sandbox.
 std::string sandbox_hint(const SandboxSupport& support, const std::string& error);

@@ -10,6 +10,7 @@
 #include <array>
 #include <cerrno>
 #include <memory>
+#include <string>
 
 #include "base/os/portable.hpp"
 #include "isolation/sandbox/sandbox_process.hpp"
@@ -140,9 +141,27 @@ core::Result<base::FileDescriptor> call_filter(bool is_job, bool may_use_network
   return file;
 }
 
+std::string& prepared_job_filter() {
+  static std::string program;
+  return program;
+}
+
 }  // namespace
 
+void prepare_job_call_filter() {
+  constexpr std::size_t longest = std::size_t{8} * 4096;  // the kernel's limit
+  const auto file = call_filter(true, false);
+  std::string& program = prepared_job_filter();
+  program.resize(longest);
+  const ssize_t size = file ? ::read(file->get(), program.data(), program.size()) : 0;
+  program.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
+}
+
 core::Result<base::FileDescriptor> job_call_filter(bool may_use_network) {
+  if (!may_use_network && !prepared_job_filter().empty()) {
+    base::FileDescriptor file = memory_file(core::bytes_of(prepared_job_filter()));
+    if (file.is_open()) return file;
+  }
   return call_filter(true, may_use_network);
 }
 

@@ -14,6 +14,8 @@ namespace nexa::isolation {
 /// another architecture, such as 32-bit ones, are refused as a whole. `prctl(PR_SET_PDEATHSIG)` has
 /// no effect. It also has the rules of `checker_call_filter`, but for sockets if `may_use_network`.
 core::Result<base::FileDescriptor> job_call_filter(bool may_use_network);
+/// Compiles it once for the processes that this one will fork. Not for a process with threads.
+void prepare_job_call_filter();
 
 /// The filter of a checker's sandbox. It replaces what `sandbox_support()` lacks, by denying
 /// sockets or new user namespaces.

@@ -336,7 +336,7 @@ Result<base::Subprocess> AgentReplica::start_executor() {
   if (auto written = write_record(run_ + "/task.json", to_json(task_)); !written)
     return written.error();
   context_.log(fmt::format("replica {}: started", to_text(key_)));
-  return context_.executors.start(context_.program, config_, run_);
+  return context_.executors.start(context_.program, context_.home, config_, run_);
 }
 
 void AgentReplica::wait_for(const base::Subprocess& executor) const {

@@ -44,6 +44,7 @@ std::string server_of(const AgentConfig& config) {
 }  // namespace
 
 core::Result<base::Subprocess> ExecutorStarter::start(const std::string& program,
+                                                      const AgentHome& home,
                                                       const AgentConfig& config,
                                                       const std::string& directory) {
   const std::lock_guard lock(mutex_);
@@ -53,7 +54,8 @@ core::Result<base::Subprocess> ExecutorStarter::start(const std::string& program
   std::optional<core::Result<base::Subprocess>> started;
   std::thread([&] {
     confine_thread(terms.first, config.name, terms.second);
-    started = forks_->start(execute_replica_mode, directory, directory + "/executor.log");
+    started = forks_->start(execute_replica_mode, directory, directory + "/executor.log",
+                            trial_of(home).sandbox_cache());
   }).join();
   return std::move(*started);
 }

@@ -9,17 +9,22 @@
 
 #include "worker/agent/agent_home.hpp"
 #include "worker/fork_server.hpp"
+#include "worker/sandbox_trial.hpp"
 
 // What would cost more than a short replica if each one had its own. Any thread may use it.
 
 namespace nexa::worker {
 
+inline SandboxTrial trial_of(const AgentHome& home) {
+  return SandboxTrial(home.path + "/trial");
+}
+
 /// Starts executors on the offered CPUs, and out of the owner's way.
 class ExecutorStarter {
  public:
   /// What the executor prints goes to `executor.log` in its directory.
-  core::Result<base::Subprocess> start(const std::string& program, const AgentConfig& config,
-                                       const std::string& directory);
+  core::Result<base::Subprocess> start(const std::string& program, const AgentHome& home,
+                                       const AgentConfig& config, const std::string& directory);
 
  private:
   std::mutex mutex_;
