@@ -149,17 +149,18 @@ void ListIndex::write_batch() {
     std::uint64_t entries = 0;
   };
   const auto batch = std::make_shared<Batch>();
+  // New jobs come first, or each batch of a large array would walk over all that are live.
+  const JobIds& ids = cluster.job_ids();
+  for (std::uint32_t id = ids.at_least(last_job_ + 1);
+       id <= ids.last && batch->jobs.size() < jobs_per_batch; id = ids.at_least(id + 1)) {
+    batch->jobs.push_back(listed_job(cluster, id));
+  }
   for (auto id = stale_.begin(); id != stale_.end() && batch->jobs.size() < jobs_per_batch; ++id) {
     if (!cluster.jobs().contains(core::JobId{*id})) batch->jobs.push_back(listed_job(cluster, *id));
   }
   // Only tables that have all purges may say so, since they are trusted after a restart.
   const auto purges =
       batch->jobs.size() < jobs_per_batch ? std::optional(cluster.purge_count()) : std::nullopt;
-  const JobIds& ids = cluster.job_ids();
-  for (std::uint32_t id = ids.at_least(last_job_ + 1);
-       id <= ids.last && batch->jobs.size() < jobs_per_batch; id = ids.at_least(id + 1)) {
-    batch->jobs.push_back(listed_job(cluster, id));
-  }
   written_state_ = cluster.time();
   const std::uint64_t entries = events_.committed_entries();
   thread_->run(

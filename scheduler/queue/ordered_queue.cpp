@@ -1,5 +1,6 @@
 #include "scheduler/queue/ordered_queue.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include "core/assert.hpp"
@@ -49,17 +50,17 @@ void OrderedQueue::sort_anew(core::Time now) {
 }
 
 std::size_t OrderedQueue::position(JobSlot slot) const {
+  const QueueEntry& entry = entry_of_[slot];
+  const auto& chunks = entries_.chunks();
+  const auto own = std::partition_point(chunks.begin(), chunks.end(), [&](const auto& chunk) {
+    return EarlierInQueue{}(chunk->items().back(), entry);
+  });
   std::size_t before = 0;
-  for (const auto& chunk : entries_.chunks()) {
-    if (!EarlierInQueue{}(chunk->items().back(), entry_of_[slot])) {
-      for (const QueueEntry& entry : chunk->items()) {
-        if (entry.job == slot) return before;
-        ++before;
-      }
-    }
-    before += chunk->items().size();
-  }
-  return before;
+  for (auto chunk = chunks.begin(); chunk != own; ++chunk) before += (*chunk)->items().size();
+  if (own == chunks.end()) return before;
+  const auto& items = (*own)->items();
+  const auto found = std::lower_bound(items.begin(), items.end(), entry, EarlierInQueue{});
+  return before + static_cast<std::size_t>(found - items.begin());
 }
 
 }  // namespace nexa::scheduler
