@@ -111,12 +111,14 @@ class Jobs:
         run = [self.nexa, "run", job, "--state", self.folder / "run", "--quiet", "--output",
                self.folder / "result"]
         timed(run, env=environment)  # founds the private cluster
-        beyond = []
+        beyond, sandboxes = [], []
         for _ in range(4 * self.rounds):
             sandbox = timed(BWRAP)
+            sandboxes.append(sandbox)
             beyond.append(timed(run, env=environment) - sandbox)
         return {"median_s": statistics.median(beyond), "least_s": min(beyond),
-                "most_s": max(beyond)}
+                "most_s": max(beyond),
+                "to_bare": 1 + statistics.median(beyond) / statistics.median(sandboxes)}
 
     def daemon_rate(self, place, replicas):
         """Jobs per second from the first submission to the last verdict."""
@@ -190,8 +192,9 @@ def page_section(facts, overhead, rates, trees, files):
     rate = {one["replicas"]: one["jobs_per_s"] for one in rates["nexad"] if one["state"] == "disk"}
     return (f"nexad completes {rate[1]:.0f} empty jobs per second with one replica, and "
             f"{rate[2]:.0f} with two; a loop of `bwrap true` starts {rates['bare']:.0f} "
-            "sandboxes.\n"
-            f"`nexa run` adds {overhead['median_s'] * 1e3:.0f} ms to a job with two replicas. "
+            f"sandboxes. With two, that is {2 * rate[2] / rates['bare']:.2f} replicas per sandbox.\n"
+            f"`nexa run` adds {overhead['median_s'] * 1e3:.0f} ms to a job with two replicas, "
+            f"and takes {overhead['to_bare']:.0f} times as long as `bwrap true`.\n"
             f"Hashing {trees['gib']} GiB of cached outputs takes {trees['tree_s']:.2f} s with "
             f"{trees['threads']} threads, and parsing {files['jobs']:,} job files "
             f"{files['read_s']:.2f} s.\n\n{measure.machine_line(facts)}")

@@ -27,6 +27,7 @@ python3 "$here/books.py" "$build" "$@"
 python3 "$here/attacks.py" "$build" "$@"
 python3 "$here/best_responses.py" "$build" "$@"
 python3 "$here/jobs.py" "$build" "$@"
+python3 "$here/sweeps.py" "$build" "$@"
 python3 "$here/content.py" "$build" "$@"
 python3 "$here/agents.py" "$build" "$@"
 if [ $# -eq 0 ]; then
