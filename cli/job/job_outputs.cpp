@@ -126,12 +126,12 @@ class OutputWriter {
     written_.listing = answer->result;
     if (auto is_free = check_is_free(written_.folder); !is_free) return is_free.error();
     if (auto there = keep_only(only, written_.listing); !there) return there.error();
+    const Answered entries = rows_in(written_.listing, "files");
+    if (entries.empty()) return std::move(written_);
     if (is_s3_ && is_unverified_listing(written_.listing)) {
       return make_error(ErrorCode::refused, "these outputs are unverified, so they do not go to S3",
                         "write them to a directory");
     }
-    const Answered entries = rows_in(written_.listing, "files");
-    if (entries.empty()) return std::move(written_);
     if (auto made = is_s3_ ? Result<void>() : base::make_folders(written_.folder); !made)
       return made.error();
     // Links come last, so that no file can be written through one.

@@ -83,11 +83,12 @@ std::vector<Contributor> ranked_contributors(const Cluster& cluster, const Calle
     sum.nodes += node.removed ? 0 : 1;
     if (const auto standing = cluster.coordinator().validator().standing(node.id))
       sum.valid += standing->valid;
-    sum.earned += earned_by(cluster, node);
+    const bool sees_all = sum.owner == viewer.user || viewer.is_admin;
+    sum.is_shown = sum.is_listed || sees_all;
+    if (node.agent->offer.is_listed || sees_all) sum.earned += earned_by(cluster, node);
   }
   std::vector<Contributor> ranked;
   for (auto& [owner, sum] : by_owner) {
-    sum.is_shown = sum.is_listed || owner == viewer.user || viewer.is_admin;
     if (!sum.is_shown) sum.earned = 0;
     ranked.push_back(std::move(sum));
   }

@@ -104,6 +104,14 @@ class Outputs(ApiTest):
 
         self.refused("exists with other content", "job", "result", 2, "-o", "s3://results/cli/1")
         self.assertIn("FileExistsError", self.python('client.export(2, "s3://results/cli/1")').stderr)
+        unseen = self.python("""
+from nexapod import s3
+import os
+store = s3._client(os.environ["AWS_ENDPOINT_URL"])
+head = store.head_object
+store.head_object = lambda Bucket, Key: head(Bucket=Bucket, Key="missing")
+client.export(2, "s3://results/cli/1")""")
+        self.assertIn("PreconditionFailed", unseen.stderr)
         self.refused("HTTP 403", "job", "result", 2, "-o", "s3://results/x",
                      AWS_SECRET_ACCESS_KEY="wrong")
         (failed,) = self.alice.submit({**JOB, "script": "echo part > out.txt; exit 1"})

@@ -13,13 +13,20 @@ def is_s3_url(text: str) -> bool:
     return text.startswith("s3:/")  # pathlib drops the second slash
 
 
+def _forbid_overwriting(params: dict[str, Any], **_: Any) -> None:
+    params["headers"]["If-None-Match"] = "*"
+
+
 @functools.lru_cache(maxsize=None)
 def _client(endpoint: str | None) -> Any:
     try:
         boto3 = importlib.import_module("boto3")
     except ImportError as error:
         raise ImportError("writing to S3 needs boto3: pip install boto3") from error
-    return boto3.client("s3", endpoint_url=endpoint)
+    client = boto3.client("s3", endpoint_url=endpoint)
+    for call in ("PutObject", "CompleteMultipartUpload"):
+        client.meta.events.register(f"before-call.s3.{call}", _forbid_overwriting)
+    return client
 
 
 class S3Prefix:

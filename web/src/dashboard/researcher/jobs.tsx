@@ -87,7 +87,9 @@ export function Jobs({ info, route }: PageProps): VNode {
             {groupsIn(page).length > 0 && (
               <>
                 <Groups groups={groupsIn(page)} info={info} />
-                <h2>Single jobs</h2>
+                <section>
+                  <h2>Single jobs</h2>
+                </section>
               </>
             )}
             <Table
