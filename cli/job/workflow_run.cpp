@@ -92,6 +92,12 @@ class WorkflowRun {
     const formats::StepJob job{reused ? static_cast<std::uint32_t>(*reused) : started.front(),
                                step.file.job.array.has_value()};
     jobs_[step.name] = job;
+    if (given_.waits) {
+      // Now, because another run of a workflow of this name may replace tasks.
+      const auto array = tasks_of(job, "_all");
+      if (!array) return report_call_error(array.error(), options_);
+      tasks_[step.name] = rows_in(*array, "tasks");
+    }
     started_.insert(started_.end(), started.begin(), started.end());
     rows_.push_back({{"step", step.name}, {"selector", job.selector()}, {"submitted", started}});
     const std::string count = base::counted(started.size(), job.is_array ? "task" : "job");
@@ -125,11 +131,13 @@ class WorkflowRun {
 
   /// Whether all steps were accepted.
   Result<bool> finish() {
-    std::vector<std::string> selectors;
-    for (const auto& [name, job] : jobs_) selectors.push_back(job.selector());
-    const auto all = selected_jobs(link_.client, selectors);
-    if (!all) return all.error();
-    const auto waited = wait_for_jobs(link_.client, *all, options_,
+    std::vector<std::uint32_t> all;
+    for (const auto& [name, tasks] : tasks_) {
+      for (const Answered& task : tasks) {
+        all.push_back(static_cast<std::uint32_t>(number_in(task, "job").value_or(0)));
+      }
+    }
+    const auto waited = wait_for_jobs(link_.client, all, options_,
                                       given_.outlasts_nexad ? given_.connect : nullptr);
     if (!waited) return waited.error();
     std::map<std::int64_t, Answered> ended;
@@ -147,13 +155,12 @@ class WorkflowRun {
   Result<void> finish_step(Answered& row, std::map<std::int64_t, Answered>& ended) {
     const std::string name = text_in(row, "step");
     const formats::StepJob& step = jobs_.at(name);
-    const auto array = tasks_of(step, "_all");
-    if (!array) return array.error();
     Answered jobs = Answered::array();
-    for (const Answered& task : rows_in(*array, "tasks")) {
+    for (const Answered& task : tasks_.at(name)) {
       const std::int64_t id = number_in(task, "job").value_or(0);
       Answered job = ended[id];
       job.update(task);
+      if (step.is_array) job["state"] = member(job, "outcome");
       const std::string index = std::to_string(number_in(task, "index").value_or(0));
       if (auto done = fetch(job, step.is_array ? fmt::format("{}/{}", name, index) : name); !done) {
         return done;
@@ -195,6 +202,7 @@ class WorkflowRun {
   const WorkflowOptions& given_;
   const GlobalOptions& options_;
   std::map<std::string, formats::StepJob> jobs_;
+  std::map<std::string, Answered> tasks_;
   std::vector<std::uint32_t> started_;
   Answered rows_ = Answered::array();
   bool has_outputs_ = false;

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
+#include <string_view>
 #include <utility>
 
 #include "daemon/api/array_calls.hpp"
@@ -67,6 +69,36 @@ void warn_of_partial_arrays(const Call& call, AskedJobs& asked) {
     add_warning(asked, "open_array", "/after",
                 text + " selects by the current states, and the array has not finished",
                 fmt::format("run 'nexa wait {}_all' first", selector->array));
+  }
+}
+
+/// Inputs have no modification times, so to make, a target among them looks up to date.
+void warn_of_stale_targets(AskedJobs& asked) {
+  const core::JobDescription& job = asked.common;
+  std::string text = job.script;
+  for (const std::string& word : job.command) text += ' ' + word;
+  std::replace_if(
+      text.begin(), text.end(),
+      [](char c) { return std::string_view("\n\t;&|()'\"").find(c) != std::string_view::npos; },
+      ' ');
+  text = ' ' + text + ' ';
+  const auto has = [&](const char* word) {
+    return text.find(fmt::format(" {} ", word)) != std::string::npos;
+  };
+  constexpr std::array forcing{"-B", "--always-make", "-F", "--forceall", "clean"};
+  if (!(has("make") || has("snakemake")) || std::any_of(forcing.begin(), forcing.end(), has))
+    return;
+  for (const core::JobInput& input : job.inputs) {
+    const auto is_it = [&](const core::JobOutput& output) {
+      return ('/' + input.name + '/').find('/' + output.path + '/') != std::string::npos;
+    };
+    if (!input.name.ends_with(".o") && std::none_of(job.outputs.begin(), job.outputs.end(), is_it))
+      continue;
+    return add_warning(asked, "stale_target", "/inputs",
+                       fmt::format("the input '{}' may not be rebuilt, because inputs do not keep "
+                                   "their modification times",
+                                   input.name),
+                       "run 'make -B' or 'snakemake -F', or leave it out of the inputs");
   }
 }
 
@@ -243,6 +275,7 @@ Result<AskedJobs> asked_jobs(const Call& call, core::JobDescription job, std::ui
     asked.indexes.push_back(static_cast<std::uint32_t>(index));
   }
   warn_of_partial_arrays(call, asked);
+  warn_of_stale_targets(asked);
   if (auto done = resolve_selectors(call, asked.common); !done) return done.error();
   for (const core::JobTask& task : asked.tasks) {
     if (auto done = check_task_inputs(call, asked.common, task); !done) return done.error();

@@ -11,7 +11,9 @@
 #include "base/yaml/document.hpp"
 #include "core/suggest.hpp"
 #include "formats/job/decode.hpp"
+#include "formats/job/output_patterns.hpp"
 #include "formats/job/rules.hpp"
+#include "formats/job/software_rules.hpp"
 
 namespace nexa::formats {
 namespace {
@@ -90,6 +92,20 @@ class WorkflowDecoder {
     placeholders_[entry.key] = {id, fields.array.has_value()};
   }
 
+  /// `path` starts with the step's name. True also for an unknown step.
+  [[nodiscard]] bool may_produce(const std::string& name, const std::string& path) const {
+    const auto step = std::find_if(written_.begin(), written_.end(),
+                                   [&](const WrittenStep& one) { return one.entry->key == name; });
+    if (step == written_.end() || path == name || path.ends_with('/')) return true;
+    const core::JobDescription job = step->read.fields.description();
+    return job.outputs.empty() ||
+           std::any_of(job.outputs.begin(), job.outputs.end(), [&](const core::JobOutput& output) {
+             const std::string made = name + '/' + output.path;
+             return job::is_glob(output.path) || output.path.starts_with('.') ||
+                    made.ends_with('/') || job::is_within(path, made) || job::is_within(made, path);
+           });
+  }
+
   void find_needs(WrittenStep& step) {
     const auto need = [&](const std::string& name, const std::string& pointer) {
       step.needs.insert(name);
@@ -108,6 +124,11 @@ class WorkflowDecoder {
       const std::string name = step_of(input);
       if (name.empty()) continue;
       need(name, fmt::format("/inputs/{}", i));
+      if (!may_produce(name, input.source.substr(step_scheme.size()))) {
+        at_.diagnostics().add(
+            base::place_at_pointer(at_.entry(*step.entry), fmt::format("/inputs/{}", i)),
+            base::in_quotes(input.source) + " is not among the outputs of that step");
+      }
       const bool is_array = placeholders_.contains(name) && placeholders_[name].is_array;
       if (is_array && input.name == job::last_part(input.source)) input.name = name;
     }

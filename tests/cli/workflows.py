@@ -5,7 +5,7 @@ import shutil
 
 import common
 from agent_lab import Agent, AgentTest
-from api_lab import ApiTest, nexapod
+from api_lab import ApiTest, nexapod, wait_until
 from daemon_lab import DaemonTest
 
 
@@ -73,12 +73,33 @@ class LocalNodes(DaemonTest):
         self.assertEqual([self.state_of(job) for job in range(2, 7)],
                          ["held", "cancelled", "failed", "held", "held"])
 
+    def test_a_run_fetches_its_own_tasks_when_another_replaces_them(self):
+        self.steps = {"a": {"script": "test $D != slow || sleep 4; echo $D > r", "outputs": ["r"],
+                            "array": {"values": {"D": ["mine", "slow"]}}}}
+        first = self.start("run", self.file(), "--socket", self.socket, "-o", "first")
+        wait_until(lambda: self.nexa("wait", 1).returncode == 0)
+        self.steps["a"]["array"]["values"]["D"][0] = "other"
+        self.succeeds("submit", self.file())
+        first.communicate(timeout=60)
+        self.assertEqual((first.returncode, (self.folder / "first/a/0/r").read_text()),
+                         (0, "mine\n"))
+
+    def test_a_target_of_make_among_the_inputs_is_warned_of(self):
+        self.write("project/out.txt", "stale")
+        for make, is_warned in (("make", True), ("make -B", False), ("./remake", False)):
+            self.steps = {"a": {"script": f"cp -r /input/project/. .;{make}", "inputs": ["project"],
+                                "outputs": ["out.txt"]}}
+            done = self.nexa("submit", self.file())
+            self.assertEqual("'project/out.txt' may not be rebuilt" in done.stderr, is_warned)
+
     def test_errors_name_their_place_and_submit_nothing(self):
         step = "    script: 'true'\n    outputs: []\n"
         for text, says in (
                 (f"  a:\n{step}    after: [bb]\n  b:\n{step}", [":6:13", "did you mean 'b'"]),
                 (f"  a:\n{step}    inputs: [step://a/x]\n", [":3:3", "cycle"]),
                 (f"  a:\n{step}  b:\n    outputs: []\n", ["neither 'command' nor 'script'"]),
+                (f"  a:\n    script: x\n    outputs: [d/x]\n  b:\n{step}"
+                 "    inputs: [step://a/d/y]\n", [":9:14", "not among the outputs"]),
                 ("  a:\n    script: x\n", ["outputs"]), (f"  ../a:\n{step}", ["invalid name"]),
                 ("  - a\n", ["a mapping of 1 to 200"]), (f"  a:\n{step}array: 1-2\n", [":6:1"])):
             self.fails(2, "submit", self.write("w.yaml", f"name: w\nsteps:\n{text}"), says=says)
