@@ -192,7 +192,8 @@ def page_section(facts, overhead, rates, trees, files):
     rate = {one["replicas"]: one["jobs_per_s"] for one in rates["nexad"] if one["state"] == "disk"}
     return (f"nexad completes {rate[1]:.0f} empty jobs per second with one replica, and "
             f"{rate[2]:.0f} with two; a loop of `bwrap true` starts {rates['bare']:.0f} "
-            f"sandboxes. With two, that is {2 * rate[2] / rates['bare']:.2f} replicas per sandbox.\n"
+            "sandboxes.\nWith two, the rate of replicas is "
+            f"{2 * rate[2] / rates['bare']:.2f} times that of the loop.\n"
             f"`nexa run` adds {overhead['median_s'] * 1e3:.0f} ms to a job with two replicas, "
             f"and takes {overhead['to_bare']:.0f} times as long as `bwrap true`.\n"
             f"Hashing {trees['gib']} GiB of cached outputs takes {trees['tree_s']:.2f} s with "

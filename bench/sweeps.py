@@ -38,8 +38,8 @@ def join(server: ApiServer, name: str) -> list[str]:
 
 
 def job_file(server: ApiServer, array: object) -> str:
-    server.nexa("credit", "grant", json.loads(server.nexa("credit", "balance", "--json"))["account"],
-                "1000000")
+    account = json.loads(server.nexa("credit", "balance", "--json"))["account"]
+    server.nexa("credit", "grant", account, "1000000")
     path = server.folder / "job.json"
     path.write_text(json.dumps({**JOB, "array": array}))
     return str(path)

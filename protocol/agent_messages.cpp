@@ -72,6 +72,7 @@ void heartbeat_fields(base::JsonRecord& json, Heartbeat& heartbeat) {
     ticks_field(item, replica.ticks);
     if (item.has("returned", !replica.returned.empty())) item.field("returned", replica.returned);
     printed_field(item, replica.printed);
+    if (item.has("run", replica.run != 0)) item.field("run", replica.run);
   });
 }
 

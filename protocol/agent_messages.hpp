@@ -45,6 +45,7 @@ struct HeldReplica {
   std::optional<Ticks> ticks;  ///< none before it has started
   std::string returned{};      ///< why the agent gives it back; empty: it does not
   PrintedLogs printed{};       ///< what nexad has asked for with `follow`
+  std::uint64_t run = 0;       ///< with `printed`; another one after the replica has started again
 };
 
 /// Why an agent takes no replicas.

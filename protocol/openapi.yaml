@@ -1585,6 +1585,7 @@ components:
         ended: {type: boolean}
         replica: {type: integer, description: Absent while none has started}
         attempt: {type: integer}
+        run: {type: integer, description: Changes when an agent starts the replica again}
         node: {type: string}
         abandoned: {type: string, description: Why the replica was stopped or lost}
     JobList:
@@ -2235,6 +2236,7 @@ components:
         replica: {type: string}
         ticks: {$ref: "#/components/schemas/Ticks"}
         returned: {type: string, description: Why the agent gives the replica back}
+        run: {type: integer, description: Changes when a followed replica starts again}
         printed:
           type: object
           description: By stream

@@ -15,6 +15,7 @@
 #include "base/os/portable.hpp"
 #include "base/os/read_file.hpp"
 #include "base/text/values.hpp"
+#include "base/text/words.hpp"
 #include "base/yaml/codec.hpp"
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/errors.hpp"
@@ -46,6 +47,9 @@ int change_agent(const std::string& state, const AgentChange& change,
   if (done) done = home.save(*config);
   if (!done) return report_error(done.error(), options);
   if (options.quiet && !options.json) return exit_done;
+  if (!options.json && home.lock()) {
+    base::print_note("note", "the agent is stopped; the cluster learns of this when it runs again");
+  }
   // A running agent reports its new state after its next heartbeat.
   for (int look = 0; look < 40 && !home.lock() && reported() == before; ++look)
     std::this_thread::sleep_for(std::chrono::milliseconds(50));

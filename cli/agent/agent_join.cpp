@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 #include "base/crypto/key_file.hpp"
@@ -142,6 +143,7 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   }
   if (!config->known_terms) config->known_terms = config->offer;
   if (done = home.save(*config); !done) return done.error();
+  std::remove(home.status_file().c_str());  // of an earlier membership
   return joined;
 }
 

@@ -212,7 +212,7 @@ int show_log(protocol::Client& client, const JobArguments& named, const GlobalOp
   }
   if (named.follows) {
     return follow_job_log(client, named.job, named.replica,
-                          named.standard_error ? "stderr" : "stdout", options);
+                          named.standard_error ? "stderr" : "stdout", named.daemon.socket, options);
   }
   JobArguments given = named;
   const auto text = read_log(client, given);

@@ -15,7 +15,9 @@
 #include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/ask.hpp"
+#include "cli/common/daemon_link.hpp"
 #include "cli/common/exit_code.hpp"
+#include "cli/job/job_wait.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -42,7 +44,14 @@ class LogFollower {
         source_ = source;
         attempt_ = attempt;
         replica_ = *replica;
+        run_ = 0;
         if (std::exchange(offset_, 0) != 0) return true;
+      }
+      const std::int64_t run = number_in(part, "run").value_or(run_);
+      if (const std::int64_t before = std::exchange(run_, run); before != 0 && before != run) {
+        note(source_ + " has started again");
+        offset_ = 0;
+        return true;
       }
     }
     const auto bytes =
@@ -51,6 +60,7 @@ class LogFollower {
     if (start > offset_) note(fmt::format("{} bytes are no longer kept", start - offset_));
     offset_ = start + std::ssize(bytes);
     base::print(std::string(bytes.begin(), bytes.end()));
+    if (!bytes.empty()) is_within_line_ = bytes.back() != '\n';
     std::fflush(stdout);
     if (!flag_in(part, "ended")) {
       if (bytes.empty()) std::this_thread::sleep_for(std::chrono::milliseconds(300));
@@ -64,7 +74,10 @@ class LogFollower {
   }
 
  private:
-  void note(const std::string& text) const {
+  /// What follows does not continue the last line.
+  void note(const std::string& text) {
+    if (std::exchange(is_within_line_, false)) base::print("\n");
+    std::fflush(stdout);
     if (!is_quiet_) base::print_note("note", text);
   }
 
@@ -72,19 +85,34 @@ class LogFollower {
   std::uint32_t named_;
   std::int64_t replica_;
   std::int64_t attempt_ = 0;
+  std::int64_t run_ = 0;
   std::int64_t offset_ = 0;
   std::string source_;
   const char* stream_;
   bool is_quiet_;
+  bool is_within_line_ = false;
 };
 
 }  // namespace
 
 int follow_job_log(protocol::Client& client, std::uint32_t job, std::uint32_t replica,
-                   const char* stream, const GlobalOptions& options) {
+                   const char* stream, const std::string& socket, const GlobalOptions& options) {
+  using Clock = std::chrono::steady_clock;
   LogFollower follower(job, replica, stream, options.quiet);
   core::Result<bool> goes_on = true;
-  while (goes_on && *goes_on) goes_on = follower.print_more(client);
+  for (auto heard = Clock::now(); goes_on && *goes_on; heard = Clock::now()) {
+    goes_on = follower.print_more(client);
+    for (bool is_first = true; !goes_on && goes_on.error().code == core::ErrorCode::unreachable &&
+                               Clock::now() - heard < longest_outage;
+         is_first = false) {
+      if (is_first && !options.quiet) base::print_note("note", "nexad is down; waiting for it");
+      std::this_thread::sleep_for(std::chrono::milliseconds(500));
+      auto again = connect_client(socket);
+      if (!again) continue;
+      client = *std::move(again);
+      goes_on = follower.print_more(client);
+    }
+  }
   return goes_on ? exit_done : report_call_error(goes_on.error(), options);
 }
 

@@ -18,8 +18,9 @@ core::Result<std::string> read_job_log(protocol::Client& client, std::uint32_t j
                                        std::uint32_t replica, const char* stream);
 
 /// Prints the log of a replica as it grows, until the replica ends. With replica 0, nexad chooses
-/// one, and another if that is lost. Returns the exit code.
+/// one, and another if that is lost. It connects to `socket` again after an outage. Returns the
+/// exit code.
 int follow_job_log(protocol::Client& client, std::uint32_t job, std::uint32_t replica,
-                   const char* stream, const GlobalOptions& options);
+                   const char* stream, const std::string& socket, const GlobalOptions& options);
 
 }  // namespace nexa::cli

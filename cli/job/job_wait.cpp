@@ -16,7 +16,6 @@ core::Result<Answered> wait_for_jobs(
     protocol::Client& client, const std::vector<std::uint32_t>& jobs, const GlobalOptions& options,
     const std::function<core::Result<protocol::Client>()>& reconnect) {
   using Clock = std::chrono::steady_clock;
-  constexpr std::chrono::minutes longest_outage{5};
   constexpr int most_dropped_calls = 3;
   JobProgress progress(options, jobs.size());
   int dropped_calls = 0;  // by a nexad that responds to others: waiting longer would not help

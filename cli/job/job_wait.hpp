@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <vector>
 
@@ -10,6 +11,9 @@
 #include "protocol/client.hpp"
 
 namespace nexa::cli {
+
+/// How long a command that waits for jobs waits for nexad.
+inline constexpr std::chrono::minutes longest_outage{5};
 
 /// Waits until all jobs are decided, shows meanwhile how far they have come, and returns the answer
 /// to `job.wait`. A signal ends it with `conflict`; the jobs go on. With `reconnect`, it outlasts

@@ -155,7 +155,7 @@ void call_agent_heartbeat(Call&& call) {
   bool is_followed = false;
   for (const protocol::HeldReplica& replica : heartbeat.replicas) {
     if (call.backends.agents().find(replica.key, node) == nullptr) continue;
-    call.backends.live_logs().add(replica.key, replica.printed);
+    call.backends.live_logs().add(replica.key, replica.printed, replica.run);
     is_followed = is_followed || call.backends.live_logs().wanted(replica.key, events.now());
   }
   const auto taken = call.backends.agents().take_heartbeat(

@@ -102,6 +102,8 @@ void call_job_tail(Call&& call) {
                  {"replica", chosen.replica.value},
                  {"attempt", chosen.attempt},
                  {"node", call.events.cluster().nodes()[chosen.node.value].node.name}});
+  if (const auto run = call.backends.live_logs().run_of({job->id, chosen.replica, chosen.attempt}))
+    result["run"] = run;
   if (was_abandoned(chosen)) result["abandoned"] = chosen.lost->message;
   answer_with(call, std::move(result));
 }

@@ -1,6 +1,7 @@
 #include "daemon/backend/live_logs.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace nexa::daemon {
 
@@ -33,10 +34,17 @@ std::optional<protocol::LogOffsets> LiveLogs::wanted(const core::ReplicaAttempt&
                               errors.offset + errors.bytes.size()};
 }
 
-void LiveLogs::add(const core::ReplicaAttempt& key, const protocol::PrintedLogs& printed) {
+void LiveLogs::add(const core::ReplicaAttempt& key, const protocol::PrintedLogs& printed,
+                   std::uint64_t run) {
   constexpr std::size_t most_kept_bytes = std::size_t{512} << 10;
   const auto found = followed_.find(key);
-  for (std::size_t i = 0; found != followed_.end() && i < printed.size(); ++i) {
+  if (found == followed_.end()) return;
+  const std::uint64_t before = run == 0 ? 0 : std::exchange(found->second.run, run);
+  if (before != 0 && before != run) {
+    found->second.kept = {};  // `printed` starts at the offsets of the earlier run
+    return;
+  }
+  for (std::size_t i = 0; i < printed.size(); ++i) {
     isolation::LogPart& kept = found->second.kept[i];
     const std::uint64_t end = kept.offset + kept.bytes.size();
     if (printed[i].bytes.empty() || printed[i].offset < end) continue;
@@ -46,6 +54,11 @@ void LiveLogs::add(const core::ReplicaAttempt& key, const protocol::PrintedLogs&
     kept.bytes.erase(0, excess);
     kept.offset += excess;
   }
+}
+
+std::uint64_t LiveLogs::run_of(const core::ReplicaAttempt& key) const {
+  const auto found = followed_.find(key);
+  return found == followed_.end() ? 0 : found->second.run;
 }
 
 isolation::LogPart LiveLogs::read(const core::ReplicaAttempt& key, std::size_t stream,

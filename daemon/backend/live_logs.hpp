@@ -22,8 +22,11 @@ class LiveLogs {
   /// Nothing if nobody follows the replica.
   [[nodiscard]] std::optional<protocol::LogOffsets> wanted(const core::ReplicaAttempt& key,
                                                            core::Time now) const;
-  /// The caller has checked that the sender runs the replica.
-  void add(const core::ReplicaAttempt& key, const protocol::PrintedLogs& printed);
+  /// The caller has checked that the sender runs the replica. Another `run` empties the log.
+  void add(const core::ReplicaAttempt& key, const protocol::PrintedLogs& printed,
+           std::uint64_t run = 0);
+  /// Zero if it is not known.
+  [[nodiscard]] std::uint64_t run_of(const core::ReplicaAttempt& key) const;
   /// As `isolation::read_log_part`, of a replica that is followed.
   [[nodiscard]] isolation::LogPart read(const core::ReplicaAttempt& key, std::size_t stream,
                                         std::uint64_t offset, std::size_t most_bytes) const;
@@ -33,6 +36,7 @@ class LiveLogs {
     std::string user;
     core::Time until{};
     protocol::PrintedLogs kept;
+    std::uint64_t run = 0;
   };
   std::map<core::ReplicaAttempt, Followed> followed_;
 };

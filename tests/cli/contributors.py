@@ -132,7 +132,8 @@ class OpenEnrolment(AgentTest):
 
     def connection(self):
         made = http.client.HTTPSConnection("127.0.0.1", self.port, timeout=60,
-                                           source_address=(self.source, 0), context=unverified_tls())
+                                           source_address=(self.source, 0),
+                                           context=unverified_tls())
         self.addCleanup(made.close)
         return made
 
@@ -182,8 +183,8 @@ class OpenEnrolment(AgentTest):
         self.refuses(409, "is taken", "POST", "/enrolments", None,
                      {**guests[0].registration, "key": AgentKey(CLUSTER, "x").public})
         self.assertEqual([word for word, _ in self.facts()[events:] if "agent" in word], [])
-        self.assertEqual(FakeAgent(self, "more", token=guests[0].joined.json["token"]).joined.status,
-                         403)
+        more = FakeAgent(self, "more", token=guests[0].joined.json["token"])
+        self.assertEqual(more.joined.status, 403)
         self.assertEqual(FakeAgent(self, "invited").joined.status, 201)
 
     def test_it_is_closed_by_default_and_needs_the_defences(self):

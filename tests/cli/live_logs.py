@@ -2,7 +2,10 @@
 
 import base64
 import json
+import os
+import signal
 
+import agent_lab
 import common
 from agent_lab import OFFSITE_JOB, Agent, AgentTest
 from api_lab import JOB, FakeAgent, wait_until
@@ -44,6 +47,13 @@ class LocalNodes(DaemonTest):
             self.wait_for([second])
         self.fails(2, "job", "log", second, "--follow", "--replica", 99, says="no replica 99")
 
+    def test_it_outlasts_a_restart_of_nexad(self):
+        output = self.follow(self.job("echo first; sleep 3; echo last"))
+        self.assertEqual(output.stdout.readline(), "first\n")
+        self.stop_daemon()
+        self.start_daemon()
+        self.assertEqual((output.communicate(timeout=60)[0], output.returncode), ("last\n", 0))
+
     def test_it_goes_on_beyond_the_limit_of_a_stored_log(self):
         job = self.job("seq 1000000; sleep 50")
         output = self.follow(job)
@@ -66,6 +76,9 @@ class Agents(AgentTest):
         (job,) = alice.submit({**OFFSITE_JOB, "outputs": [],
                                "script": "for i in 1 2 3; do echo $i; sleep 1; done; echo end"})
         self.assertEqual(b"".join(alice.follow(job)), b"1\n2\n3\nend\n")
+        (job,) = alice.submit({**OFFSITE_JOB, "outputs": [], "script": "seq 500000"})
+        alice.wait(job)
+        self.assertRegex(b"".join(alice.follow(job)), rb"\n\[nexa: \d+ bytes are no longer kept]\n")
 
     def test_no_replica_can_read_the_log_of_another(self):
         own, other = FakeAgent(self, "own", "alice"), FakeAgent(self, "other")
@@ -104,6 +117,28 @@ class Agents(AgentTest):
         self.succeeds("cancel", 1)
         self.assertRegex(output.communicate(timeout=60)[1],
                          r"replica 1 on one has not finished: .*revoked\n.*replica 2 on two")
+
+
+class RestartedAgent(AgentTest):
+    cluster = agent_lab.QUICK_MESH.replace("heartbeat: 1s", "heartbeat: 2s")
+
+    def test_its_log_starts_again_and_its_ticks_go_on(self):
+        one = Agent(self, "one").start()
+        Agent(self, "two").start()
+        alice = self.client("alice")
+        (job,) = alice.submit({**OFFSITE_JOB, "outputs": [], "provider": "one",
+                               "script": "for i in $(seq 8); do echo $i; sleep 1; done"})
+        pieces, text = alice.follow(job, replica=1), b""
+        while b"5" not in text:
+            text += next(pieces)
+        one.kill()
+        for executor in one.executors():
+            os.kill(executor, signal.SIGKILL)
+        one.start()
+        self.assertTrue(b"".join(pieces).endswith(b"started again]\n1\n2\n3\n4\n5\n6\n7\n8\n"))
+        alice.wait(job)
+        paid = alice.request("GET", f"/jobs/{job}/stream")["replicas"]
+        self.assertGreater(paid[0]["seconds"], 9)
 
 
 if __name__ == "__main__":

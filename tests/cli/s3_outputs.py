@@ -103,7 +103,8 @@ class Outputs(ApiTest):
             self.assertEqual(found[key.replace("cli/", "python/")], value)
 
         self.refused("exists with other content", "job", "result", 2, "-o", "s3://results/cli/1")
-        self.assertIn("FileExistsError", self.python('client.export(2, "s3://results/cli/1")').stderr)
+        self.assertIn("FileExistsError",
+                      self.python('client.export(2, "s3://results/cli/1")').stderr)
         unseen = self.python("""
 from nexapod import s3
 import os
@@ -117,12 +118,17 @@ client.export(2, "s3://results/cli/1")""")
         (failed,) = self.alice.submit({**JOB, "script": "echo part > out.txt; exit 1"})
         self.alice.wait(failed)
         self.refused("unverified", "job", "result", failed, "--replica", 1, "-o", "s3://results/x")
+        self.alice.submit({**JOB, "script": "sleep 50", "array": "1-1"})
+        self.assertIn("1 of the tasks",
+                      self.python('client.export("4_all", "s3://results/x")').stderr)
+        self.alice.cancel(4)
         self.assertEqual(self.objects(), found)
 
         large = self.write("large.yaml", json.dumps({
-            **JOB, "script": "head -c 70000000 /dev/zero > out.txt", "resources": {"disk": "80 MiB"}}))
+            **JOB, "script": "head -c 70000000 /dev/zero > out.txt",
+            "resources": {"disk": "80 MiB"}}))
         self.refused("$AWS_ACCESS_KEY_ID", "run", large, "-o", "s3://results", AWS_ACCESS_KEY_ID="")
-        self.assertEqual(list(self.alice.jobs())[-1]["job"], failed)
+        self.assertEqual(list(self.alice.jobs())[-1]["job"], 4)
         done = self.remote("run", large, "-o", "s3://results")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.objects()["out.txt"], [digest(bytes(70_000_000)), "true"])

@@ -165,7 +165,7 @@ class Agent {
     for (const auto& [key, replica] : replicas_) {
       held.push_back({key, replica->ticks(), replica->returned()});
       const auto from = followed.find(to_text(key));
-      if (from != followed.end()) held.back().printed = replica->printed(from->second, share);
+      if (from != followed.end()) replica->add_printed(held.back(), from->second, share);
     }
     return held;
   }

@@ -127,9 +127,17 @@ std::optional<protocol::Ticks> AgentReplica::ticks() const {
   if (!started_ || !words_) return std::nullopt;
   const core::Duration time = std::max(ended_.value_or(wall_clock()) - *started_, core::Duration{});
   const std::uint64_t tick =
-      std::min({static_cast<std::uint64_t>(time / core::seconds(1)), words_->ticks(),
-                known_tick_ + protocol::most_ticks_at_once});
+      std::min({earlier_ticks_ + static_cast<std::uint64_t>(time / core::seconds(1)),
+                words_->ticks(), known_tick_ + protocol::most_ticks_at_once});
   return protocol::Ticks{words_->anchor(), tick, words_->word(tick)};
+}
+
+void AgentReplica::add_printed(protocol::HeldReplica& held, const protocol::LogOffsets& from,
+                               std::size_t most_bytes) const {
+  const std::lock_guard lock(mutex_);
+  if (!started_) return;
+  held.run = static_cast<std::uint64_t>(started_->time_since_epoch().count());
+  held.printed = protocol::read_printed(run_, from, most_bytes);
 }
 
 AgentReplica::Json AgentReplica::about() const {
@@ -330,6 +338,12 @@ Result<void> AgentReplica::download_input(std::size_t index) {
 // --- the executor
 
 Result<base::Subprocess> AgentReplica::start_executor() {
+  {
+    const std::lock_guard lock(mutex_);
+    started_.reset();
+    // Pay is scaled by the proven share of the time since the assignment.
+    earlier_ticks_ = known_tick_;
+  }
   std::error_code ignored;
   std::filesystem::remove_all(run_, ignored);
   if (auto made = base::make_folder(run_); !made) return made.error();

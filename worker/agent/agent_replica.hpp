@@ -56,10 +56,9 @@ class AgentReplica {
   void stop() { is_stopping_ = true; }
   /// The owner uses the machine. With `vacates`, the replica is given back unless it has ended.
   void make_way(bool vacates);
-  [[nodiscard]] protocol::PrintedLogs printed(const protocol::LogOffsets& from,
-                                              std::size_t most_bytes) const {
-    return protocol::read_printed(run_, from, most_bytes);
-  }
+  /// Sets `printed` and `run`, once it has started.
+  void add_printed(protocol::HeldReplica& held, const protocol::LogOffsets& from,
+                   std::size_t most_bytes) const;
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   void acknowledge(std::uint64_t tick) { known_tick_ = tick; }
   [[nodiscard]] const std::string& nonce() const { return nonce_; }
@@ -111,6 +110,7 @@ class AgentReplica {
   mutable std::mutex mutex_;  ///< of the next three
   std::optional<ledger::PayWordChain> words_;
   std::optional<core::Time> started_;
+  std::uint64_t earlier_ticks_ = 0;  ///< of runs that were interrupted
   std::optional<core::Time> ended_;
   std::atomic<std::uint64_t> known_tick_;
   std::atomic<bool> is_stopping_ = false;

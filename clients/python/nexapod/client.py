@@ -214,20 +214,33 @@ class Client:
         return [one["job"] for one in submitted["jobs"]]
 
     def follow(self, job: int, stream: str = "stdout",
-               replica: int | None = None) -> Iterator[bytes]:
-        """The unverified log of one replica, in pieces, until that replica ends. Bytes that the
-        log's limit has dropped are left out."""
-        offset, attempt = 0, None
+               replica: int | None = None, patience: float = 300) -> Iterator[bytes]:
+        """The unverified log of one replica, in pieces, until that replica ends. A line that
+        starts with "[nexa: " marks a gap, a restart or the loss of the replica."""
+        offset, attempt, run, heard = 0, None, None, time.monotonic()
         while True:
-            part = self.request("GET", f"/jobs/{job:d}/tail", replica=replica, stream=stream,
-                                offset=offset)
-            replica, before, attempt = part.get("replica", replica), attempt, part.get("attempt")
-            if attempt != before and offset > 0:
-                offset = 0  # the replica has started again
+            try:
+                part = self.request("GET", f"/jobs/{job:d}/tail", replica=replica, stream=stream,
+                                    offset=offset)
+            except (ConnectionError, HTTPException, TimeoutError):
+                if time.monotonic() - heard > patience:
+                    raise
+                time.sleep(1)
                 continue
+            heard, replica = time.monotonic(), part.get("replica", replica)
+            is_new = part.get("attempt") != attempt or run not in (None, part.get("run", run))
+            attempt, run = part.get("attempt"), part.get("run", None if is_new else run)
+            if is_new and offset > 0:
+                yield b"\n[nexa: the replica has started again]\n"
+                offset = 0
+                continue
+            if part["offset"] > offset:
+                yield b"\n[nexa: %d bytes are no longer kept]\n" % (part["offset"] - offset)
             data = base64.b64decode(part["data"])
             offset = part["offset"] + len(data)
             if part["ended"]:
+                if "abandoned" in part:
+                    yield f"\n[nexa: the replica has not finished: {part['abandoned']}]\n".encode()
                 return
             if data:
                 yield data
@@ -236,10 +249,14 @@ class Client:
 
     def export(self, job: int | str, url: str, files: Sequence[str] = ()) -> list[str]:
         """Copies the regular files of an accepted result below s3://BUCKET/PREFIX, with boto3. For
-        a selector, it copies each accepted task to PREFIX/INDEX. Returns the objects' URLs."""
+        a selector, it copies each task to PREFIX/INDEX. Returns the objects' URLs."""
         if isinstance(job, str):
-            return [one for task in self.array(job)["tasks"] if task["state"] == "accepted"
-                    for one in self.export(task["job"], f"{url.rstrip('/')}/{task['index']}", files)]
+            tasks = self.array(job)["tasks"]
+            if missing := sum(task["state"] != "accepted" for task in tasks):
+                raise ValueError(f"{missing} of the tasks of {job} have no result; "
+                                 f"{job.partition('_')[0]}_accepted selects the others")
+            return [one for task in tasks for one in self.export(
+                task["job"], f"{url.rstrip('/')}/{task['index']}", files)]
         prefix = S3Prefix(url)
         result = self.request("GET", f"/jobs/{job:d}/result")
         if result["assurance"]["level"] == "unverified":

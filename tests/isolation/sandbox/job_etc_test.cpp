@@ -16,18 +16,18 @@ namespace fs = std::filesystem;
 class EtcCache : public ::testing::Test {
  protected:
   void put(const std::string& text, unsigned mode = 0644) {
-    fs::create_directories(scratch.file("etc/R"));
-    fs::permissions(scratch.file("etc/R"), fs::perms{0755});
-    fs::permissions(scratch.file("etc/R/Renviron", text), static_cast<fs::perms>(mode));
+    fs::create_directories(scratch_.file("etc/R"));
+    fs::permissions(scratch_.file("etc/R"), fs::perms{0755});
+    fs::permissions(scratch_.file("etc/R/Renviron", text), static_cast<fs::perms>(mode));
   }
   CachedEtc provide() {
-    return CachedEtc::provide(scratch.file("etc"), scratch.file("cache")).value();
+    return CachedEtc::provide(scratch_.file("etc"), scratch_.file("cache")).value();
   }
   static std::string text_in(const std::string& copy) {
     return base::read_file(copy + "/R/Renviron", 100).value_or("missing");
   }
 
-  base::testing::Scratch scratch;
+  base::testing::Scratch scratch_;
 };
 
 TEST_F(EtcCache, FollowsChangesWhileRunningJobsKeepTheirCopy) {
@@ -49,9 +49,9 @@ TEST_F(EtcCache, FollowsChangesWhileRunningJobsKeepTheirCopy) {
 TEST_F(EtcCache, IsMadeAgainAfterItsRemoval) {
   put("text");
   const CachedEtc removed = provide();
-  fs::remove_all(scratch.file("cache"));
+  fs::remove_all(scratch_.file("cache"));
   EXPECT_EQ(text_in(provide().path()), "text");
-  EXPECT_FALSE(CachedEtc::provide(scratch.file("etc"), scratch.file("file", "")));
+  EXPECT_FALSE(CachedEtc::provide(scratch_.file("etc"), scratch_.file("file", "")));
 }
 
 }  // namespace
