@@ -220,7 +220,7 @@ class BadAnswers(ClientTest):
                 (b'{"id":9,"result":{}}\n', 2, "request 9"),
                 (b'{"id":2,"result":{},"result":{}}\n', 2, "duplicate key"),
                 (b'{"id":2,"result":7}\n', 2, "no result, event or error"),
-                (b"x" * (5 << 20), 2, "bytes"),
+                (b"x" * (33 << 20), 2, "bytes"),
                 (b'{"id":2,"result":{}}\n', 2, "invalid response from nexad: missing 'jobs'"),
                 (b'{"id":2,"error":{}}\n', 70, "error")]:
             self.fake(raw(data))
