@@ -92,7 +92,8 @@ class Networks(Transfers):
         Agent(self, "spare").start()
         self.assertEqual(self.accepted(self.alice, job)["spare"], "valid")
         self.assertEqual(self.replicas(self.alice, job)["far"]["failure"]["how"], "offline")
-        self.assertEqual(self.alice.request("GET", "/nodes/far/statistics")["earnings"]["earned"],
+        owner = self.client("far", "read")
+        self.assertEqual(owner.request("GET", "/nodes/far/statistics")["earnings"]["earned"],
                          "0.000000")
 
     def test_a_liar_is_outvoted_and_loses_its_stake(self):
