@@ -139,7 +139,7 @@ void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& gi
       "  nexa agent join https://nexa.example.org:7443 --cores 4 --hours 22:00-06:00");
   join->add_option("url", given->url, "Address of nexad")->required()->type_name("URL");
   join->add_option("--token", server_options().token,
-                   "With the scope 'node' (default: $NEXA_TOKEN; none for open enrolment)")
+                   "Of scope 'node' (default: $NEXA_TOKEN); none for open enrolment")
       ->type_name("TOKEN");
   join->add_option("--fingerprint", server_options().fingerprint,
                    "Of nexad's certificate (default: the token's)")

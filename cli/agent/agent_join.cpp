@@ -105,6 +105,12 @@ Result<Answered> register_agent(const worker::AgentHome& home, const std::string
     if (!joined && anonymous && (*client)->status() == 404 && (*client)->error_pointer().empty()) {
       return protocol::ApiClient::create(server).error();  // a nexad up to 0.2.0 needs a token
     }
+    if (!joined && anonymous && (*client)->status() == 0 &&
+        joined.error().code == core::ErrorCode::refused) {
+      return core::make_error(core::ErrorCode::refused,
+                              "no token was given, and " + joined.error().message,
+                              "pass --token; for open enrolment, " + joined.error().hint);
+    }
     if (joined || !is_first || (*client)->error_pointer() != "/key") return joined;
     ::unlink(home.key_file().c_str());  // it was revoked
   }
