@@ -42,9 +42,11 @@ int change_agent(const std::string& state, const AgentChange& change,
   const worker::AgentHome home = agent_home(state);
   const auto reported = [&] { return base::read_file(home.status_file(), 1 << 20).value_or(""); };
   const std::string before = reported();
+  base::FileDescriptor turn = home.lock_settings();
   auto config = home.load();
   Result<void> done = config ? change(*config) : config.error();
   if (done) done = home.save(*config);
+  turn.reset(-1);
   if (!done) return report_error(done.error(), options);
   if (options.quiet && !options.json) return exit_done;
   if (!options.json && home.lock()) {

@@ -5,6 +5,7 @@ import json
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
 import agent_lab
@@ -95,6 +96,16 @@ class Owners(AgentTest):
                          [("cheap", "0.001000", "0.100800"), ("usual", "0.000000", "1.008000")])
         wait_until(lambda: "0.001000, listed at 0.100800" in cheap.succeeds("status"))
         self.assertIn("1.008000", self.succeeds("node", "list"))
+
+    def test_changes_at_the_same_time_are_all_kept(self):
+        agent = Agent(self, "one")
+        for turn in range(1, 6):
+            changes = (["--price", turn], ["--hours", f"{turn}:00-23:00"], ["--disk", f"{turn}G"])
+            with ThreadPoolExecutor() as pool:
+                list(pool.map(lambda words: agent.succeeds("set", "--quiet", *words), changes))
+            status = agent.status()
+            self.assertEqual((Decimal(status["price"]), status["hours"], status["disk_kib"]),
+                             (turn, f"{turn}:00-23:00", turn << 20))
 
     def test_mistakes_are_explained(self):
         agent = Agent(self, "one").start()

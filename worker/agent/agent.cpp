@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <chrono>
@@ -10,6 +11,7 @@
 #include <map>
 #include <system_error>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -120,8 +122,10 @@ class Agent {
 
   /// Whether the owner has changed something.
   bool reload() {
-    std::error_code ignored;
-    const auto written = std::filesystem::last_write_time(context_.home.config_file(), ignored);
+    struct stat status {};
+    ::stat(context_.home.config_file().c_str(), &status);
+    // Two versions can have the same time, but each replaces the file.
+    const std::tuple written(status.st_ino, status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
     if (std::exchange(config_written_, written) == written) return false;
     auto config = context_.home.load();
     if (!config) context_.log("keeping the current settings: " + config.error().message);
@@ -253,8 +257,9 @@ class Agent {
     protocol::AgentOffer terms;
     const auto fields = [&](base::JsonRecord& json) { protocol::offer_terms_fields(json, terms); };
     if (!reply.contains("terms") || !base::read_json(reply["terms"], "the terms", fields)) return;
-    reload();
     if (config_.known_terms == terms) return;
+    const base::FileDescriptor turn = context_.home.lock_settings();
+    reload();
     const protocol::AgentOffer known = config_.known_terms.value_or(terms);
     // A term that was also changed on this machine keeps that value.
     if (config_.offer.price == known.price) config_.offer.price = terms.price;
@@ -328,7 +333,7 @@ class Agent {
 
   AgentContext& context_;
   AgentConfig config_;
-  std::filesystem::file_time_type config_written_;
+  std::tuple<ino_t, time_t, long> config_written_;
   std::unique_ptr<protocol::ApiClient> client_;
   bool has_new_server_ = false;
   const std::atomic<bool>& stop_;

@@ -147,6 +147,13 @@ core::Result<base::FileDescriptor> AgentHome::lock() const {
                           "'nexa agent status' shows it");
 }
 
+base::FileDescriptor AgentHome::lock_settings() const {
+  base::FileDescriptor file(
+      ::open((path + "/settings.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+  if (file.is_open()) ::flock(file.get(), LOCK_EX);  // if not, saving reports the reason
+  return file;
+}
+
 core::Result<std::unique_ptr<protocol::ApiClient>> agent_client(const AgentConfig& config,
                                                                 const base::NoteSigner& key) {
   const auto sign = [&key, cluster = config.cluster, name = config.name](

@@ -52,6 +52,8 @@ struct AgentHome {
   void remove_old_images(std::size_t kept_images) const;
   /// Held by the running agent. Errors: `conflict`, `io`.
   [[nodiscard]] core::Result<base::FileDescriptor> lock() const;
+  /// Waits for the right to load, change and save the settings, which the agent does too.
+  [[nodiscard]] base::FileDescriptor lock_settings() const;
 };
 
 /// A client that signs its requests with the agent's key, which must outlive it.
