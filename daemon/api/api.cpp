@@ -18,7 +18,7 @@ namespace {
 /// many jobs gets that only for the first few.
 nlohmann::ordered_json wait_event(const Cluster& cluster, const JobRecord& job,
                                   const std::vector<core::JobId>& jobs) {
-  constexpr std::size_t most_in_detail = 1000;
+  constexpr std::size_t most_in_detail = 10'000;  // the largest array of release 0.2.0
   constexpr std::ptrdiff_t first_few = 10;
   if (jobs.size() <= most_in_detail ||
       std::find(jobs.begin(), jobs.begin() + first_few, job.id) != jobs.begin() + first_few) {

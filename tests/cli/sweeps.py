@@ -232,6 +232,17 @@ class PythonClient(ApiTest):
         self.assertEqual([paths[0].read_text()
                           for paths in client.download_array(files, "files").values()], ["1", "2"])
 
+    def test_a_wait_for_thousands_of_jobs_reports_the_replicas_of_each(self):
+        client = self.client("alice")
+        self.succeeds("credit", "grant", "alice", 100_000_000)
+        jobs = client.submit({**BASE, "script": "sleep 60", "array": "1-2000"})
+        body = json.dumps({"job": jobs[::-1]}).encode()
+        with client._transport.open("POST", "/wait", body=body) as response:
+            events = (json.loads(line[5:]) for line in response if line.startswith(b"data:"))
+            running = next(event for event in events if event.get("state") == "running")
+        client.cancel_array(jobs[0])
+        self.assertTrue(running["replicas"])
+
     def test_a_long_list_of_tasks_is_uploaded(self):
         client = self.client("alice")
         self.succeeds("credit", "grant", "alice", 100_000_000)
