@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -24,16 +23,6 @@ std::string xml_text(const std::string& xml, const std::string& element) {
   if (tag == std::string::npos) return {};
   const std::size_t begin = tag + element.size() + 2;
   return xml.substr(begin, xml.find('<', begin) - begin);
-}
-
-std::string query_value(const std::string& text) {
-  std::string escaped;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    const bool is_plain = std::isalnum(byte) != 0 || c == '-' || c == '.' || c == '_' || c == '~';
-    escaped += is_plain ? std::string(1, c) : fmt::format("%{:02X}", byte);
-  }
-  return escaped;
 }
 
 core::Error object_exists(const std::string& url) {
@@ -149,7 +138,7 @@ core::Result<void> S3Upload::put_in_parts(const Object& object,
   start.headers.emplace_back("Content-Length: 0");
   const auto begun = send(object.url, "?uploads=", std::move(start), empty);
   if (auto done = s3_outcome(object.url, begun); !done) return done;
-  const std::string upload = "uploadId=" + query_value(xml_text(begun->body, "UploadId"));
+  const std::string upload = "uploadId=" + url_escaped(xml_text(begun->body, "UploadId"));
   auto done = send_parts(object, upload);
   if (!done) {
     // Also after an interrupt, because the parts of an open upload are billed.

@@ -37,19 +37,9 @@ Error unreadable(std::string_view source, const std::string& why, std::string hi
                           std::move(hint));
 }
 
-/// A path with all but the characters that need no escape (RFC 3986, 2.3) and slashes escaped, as
-/// signatures of S3 count it.
+/// As signatures of S3 count it.
 std::string escaped_path(std::string_view path) {
-  std::string text;
-  for (const char c : path) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_letter_or_digit(c) || std::string_view("-._~/").find(c) != std::string_view::npos) {
-      text += c;
-    } else {
-      text += fmt::format("%{:02X}", byte);
-    }
-  }
-  return text;
+  return url_escaped(path, "/");
 }
 
 /// Whether a path is made of parts that no server takes for a way up.
@@ -132,6 +122,19 @@ std::string_view raw_authority_of(std::string_view url) {
 }
 
 }  // namespace
+
+std::string url_escaped(std::string_view plain, std::string_view kept) {
+  std::string text;
+  for (const char c : plain) {
+    if (is_letter_or_digit(c) || std::string_view("-._~").find(c) != std::string_view::npos ||
+        kept.find(c) != std::string_view::npos) {
+      text += c;
+    } else {
+      text += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    }
+  }
+  return text;
+}
 
 bool is_remote(const std::string& source) {
   return has_scheme(source, https_scheme) || has_scheme(source, s3_scheme) ||

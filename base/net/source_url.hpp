@@ -19,6 +19,9 @@ struct SourceUrl {
 /// http, other schemes and credentials in it; `unsupported` for ipfs without a gateway.
 core::Result<SourceUrl> url_of_source(const std::string& source, const FetchLimits& limits);
 
+/// Escapes all but the unreserved characters (RFC 3986, 2.3) and those in `kept`.
+std::string url_escaped(std::string_view plain, std::string_view kept = {});
+
 /// Whether a URL is one that may be asked for. Errors: `invalid_argument`, `refused`.
 core::Result<void> check_url(std::string_view url);
 
