@@ -10,6 +10,7 @@ import { Loaded, Section, State, Verbatim } from '../parts.tsx';
 interface Part {
   replica?: number;
   attempt?: number;
+  run?: number;
   offset: number;
   data: string;
 }
@@ -23,10 +24,13 @@ function useTail(job: number, stream: string): Loading<string> {
     const follow = async (): Promise<void> => {
       const decoder = new TextDecoder();
       let [text, offset, source] = ['', 0, ''];
+      let run: number | undefined;
       while (isCurrent) {
         const part = await get<Part>(withQuery(`/jobs/${job}/tail`, { stream, offset }));
         const bytes = Uint8Array.from(atob(part.data), (one) => one.charCodeAt(0));
-        const isOther = source !== `${part.replica} ${part.attempt}` && offset > 0;
+        const isRestarted = run !== undefined && (part.run ?? run) !== run;
+        const isOther = (source !== `${part.replica} ${part.attempt}` || isRestarted) && offset > 0;
+        run = part.run ?? (isOther ? undefined : run);
         source = `${part.replica} ${part.attempt}`;
         text = isOther
           ? ''
