@@ -1,3 +1,4 @@
+#include <malloc.h>
 #include <CLI/CLI.hpp>
 #include <cstdint>
 #include <cstdio>
@@ -226,6 +227,9 @@ int run(int argc, char** argv) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  // With many live jobs the heap is fragmented, and glibc would merge its fast bins again for each
+  // large response.
+  ::mallopt(M_MXFAST, 0);  // NOLINT(concurrency-mt-unsafe): there is one thread yet
   try {
     return run(argc, argv);
   } catch (const std::exception& error) {

@@ -24,12 +24,14 @@ void OrderedQueue::insert(JobSlot slot, const JobRecord& record, core::Time now,
   kinds_ |= std::uint64_t{1} << kind;
   entry_of_[slot] = entry;
   entries_.insert(entry);
+  jobs_before_.clear();
   if (!keys_depend_on_time_) return;
   if (slot >= view_of_.size()) view_of_.resize(std::size_t{slot} + 1);
   view_of_[slot] = view;
 }
 
 void OrderedQueue::erase(JobSlot slot) {
+  jobs_before_.clear();
   const std::uint32_t kind = entry_of_[slot].kind;
   if (--kind_counts_[kind] == 0) kinds_ &= ~(std::uint64_t{1} << kind);
   // Most jobs leave from the front, which needs no search.
@@ -47,6 +49,7 @@ void OrderedQueue::sort_anew(core::Time now) {
   });
   std::sort(scratch_.begin(), scratch_.end(), EarlierInQueue{});
   entries_.assign_sorted(scratch_);
+  jobs_before_.clear();
 }
 
 std::size_t OrderedQueue::position(JobSlot slot) const {
@@ -55,8 +58,10 @@ std::size_t OrderedQueue::position(JobSlot slot) const {
   const auto own = std::partition_point(chunks.begin(), chunks.end(), [&](const auto& chunk) {
     return EarlierInQueue{}(chunk->items().back(), entry);
   });
-  std::size_t before = 0;
-  for (auto chunk = chunks.begin(); chunk != own; ++chunk) before += (*chunk)->items().size();
+  const auto index = static_cast<std::size_t>(own - chunks.begin());
+  for (std::size_t at = jobs_before_.size(); at <= index; ++at)
+    jobs_before_.push_back(at == 0 ? 0 : jobs_before_.back() + chunks[at - 1]->items().size());
+  const std::size_t before = jobs_before_[index];
   if (own == chunks.end()) return before;
   const auto& items = (*own)->items();
   const auto found = std::lower_bound(items.begin(), items.end(), entry, EarlierInQueue{});

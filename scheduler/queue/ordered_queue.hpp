@@ -81,7 +81,7 @@ class OrderedQueue {
   [[nodiscard]] const KindCounts& kind_counts() const { return kind_counts_; }
   /// The entry of a waiting job.
   [[nodiscard]] const QueueEntry& entry(JobSlot slot) const { return entry_of_[slot]; }
-  /// The number of jobs before this one; costs a step per 64 jobs.
+  /// The number of jobs before this one. The first call after a change costs a step per 64 jobs.
   [[nodiscard]] std::size_t position(JobSlot slot) const;
 
  private:
@@ -96,6 +96,8 @@ class OrderedQueue {
   std::vector<QueueEntry> entry_of_;  ///< by job slot
   std::vector<JobView> view_of_;      ///< by job slot; only for keys that depend on time
   std::vector<QueueEntry> scratch_;   ///< of `sort_anew`, kept for its memory
+  /// By chunk, as far as `position` has counted since the last change.
+  mutable std::vector<std::size_t> jobs_before_;
 };
 
 }  // namespace nexa::scheduler
