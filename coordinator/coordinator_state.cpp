@@ -495,6 +495,10 @@ void Coordinator::State::on(const scheduler::CancelReplica& cancel, core::Time /
   commands.add(named);
 }
 
+void Coordinator::State::on(const scheduler::SuspendReplica& /*change*/, core::Time /*now*/) {
+  NEXA_ASSERT(false, "a site with validation preempts only by requeueing");
+}
+
 void Coordinator::State::on(const scheduler::RejectJob& reject, core::Time now) {
   if (restrictions.find(reject.job) != nullptr) return restricted_in_vain_.push_back(reject.job);
   const core::JobId job = jobs.job_of(reject.job);

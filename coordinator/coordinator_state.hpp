@@ -199,6 +199,7 @@ struct Coordinator::State {
   void on(const scheduler::StartReplica& start, core::Time now);
   void on(const scheduler::CancelReplica& cancel, core::Time now);
   void on(const scheduler::RejectJob& reject, core::Time now);
+  static void on(const scheduler::SuspendReplica& change, core::Time now);
 
   std::vector<Node> nodes_;                  ///< by node id
   std::vector<core::NodeId> leaving_;        ///< expelled nodes on which something runs

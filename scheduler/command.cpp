@@ -4,7 +4,7 @@ namespace nexa::scheduler {
 namespace {
 
 // Numbers of the alternatives in a hash; they are part of every golden value.
-enum : std::uint64_t { start_tag = 1, cancel_tag = 2, reject_tag = 3 };
+enum : std::uint64_t { start_tag = 1, cancel_tag = 2, reject_tag = 3, suspend_tag = 4 };
 
 std::string text_of(const StartReplica& start) {
   std::string text = "start job=" + std::to_string(start.job.value) +
@@ -23,6 +23,11 @@ std::string text_of(const CancelReplica& cancel) {
 std::string text_of(const RejectJob& reject) {
   return "reject job=" + std::to_string(reject.job.value) +
          " why=" + std::string(info(reject.why).name);
+}
+
+std::string text_of(const SuspendReplica& change) {
+  return (change.is_suspended ? "suspend job=" : "resume job=") + std::to_string(change.job.value) +
+         " replica=" + std::to_string(change.replica.value);
 }
 
 constexpr std::uint64_t pair(std::uint32_t high, std::uint32_t low) {
@@ -78,6 +83,9 @@ void add_to_hash(core::StreamHash& hash, const Command& command) {
   } else if (const auto* reject = std::get_if<RejectJob>(&command)) {
     hash.add(pair(reject->job.value, 0));
     hash.add(reject_tag | (std::uint64_t{static_cast<std::uint8_t>(reject->why)} << 8));
+  } else if (const auto* change = std::get_if<SuspendReplica>(&command)) {
+    hash.add(pair(change->job.value, change->replica.value));
+    hash.add(suspend_tag | (std::uint64_t{change->is_suspended} << 8));
   }
 }
 

@@ -45,8 +45,16 @@ struct RejectJob {
   RejectCode why = RejectCode::cluster_too_small;
 };
 
+/// Suspend a running replica, or let it resume. Its time limit stands still meanwhile. Only the
+/// policy `slurm` asks for this.
+struct SuspendReplica {
+  core::JobId job;
+  core::ReplicaId replica;
+  bool is_suspended = true;
+};
+
 /// What the engine asks of its host. Spans are valid until the engine is called again.
-using Command = std::variant<StartReplica, CancelReplica, RejectJob>;
+using Command = std::variant<StartReplica, CancelReplica, RejectJob, SuspendReplica>;
 
 /// One line of text: `start job=7 replica=1 nodes=0-3x1 until_us=3600000000 by=order`.
 std::string to_text(const Command& command);

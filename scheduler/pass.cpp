@@ -141,6 +141,12 @@ void Pass::follow_plan(bool compress) {
 void Pass::start(JobSlot slot, Pieces& pieces, core::SelectedBy selected_by) {
   JobRecord& record = state_.jobs[slot];
   const RequestClass& request_class = state_.cluster.request_class(record.request_class);
+  std::vector<NodeShare>& shares = state_.commands.next_shares();
+  state_.cluster.append_shares(pieces, shares);
+  if (state_.slurm && state_.slurm->overcommits()) {
+    pieces.clear();
+    record.cores = 0;
+  }
   state_.cluster.allocate(pieces, request_class);
   std::swap(record.pieces, pieces);
   if (state_.jobs_by_node) state_.jobs_by_node->add(slot, record.pieces);
@@ -159,8 +165,6 @@ void Pass::start(JobSlot slot, Pieces& pieces, core::SelectedBy selected_by) {
     ++state_.cluster.request_class(record.request_class).jobs;
   }
   state_.running.insert({record.planned_end, slot, record.cores});
-  std::vector<NodeShare>& shares = state_.commands.next_shares();
-  state_.cluster.append_shares(record.pieces, shares);
   state_.commands.add(
       StartReplica{record.job.id, record.replica, shares, record.planned_end, selected_by});
 }

@@ -31,7 +31,16 @@ struct PolicySet {
   /// Nodes with equal scores are drawn by `NodeLottery`, unless the backfill policy chooses nodes
   /// itself. It outlasts `PolicyReloaded` too.
   bool draws_nodes = false;
+  /// The host expects that all jobs have equal slots, see `have_equal_slots`. Reservations then
+  /// hold numbers of slots instead of nodes. It outlasts `PolicyReloaded` too.
+  bool plans_by_count = false;
 };
+
+/// Whether a slot of one request takes as much of a node as a slot of the other.
+inline bool have_equal_slots(const core::Request& a, const core::Request& b) {
+  return a.sharing == b.sharing &&
+         (a.sharing == core::Sharing::whole_nodes || a.per_slot == b.per_slot);
+}
 
 /// Reads `sjf+easy:order=saf,depth=100+fastest_first`: components joined by `+`, each the name of
 /// a policy with optional parameters. At most one order and one backfill policy; missing ones are

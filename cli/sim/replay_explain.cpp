@@ -66,6 +66,10 @@ std::string happened(const experiment::JobMoment& moment) {
       return "ends: " + moment.detail;
     case Kind::refused:
       return "start refused by the host";
+    case Kind::suspended:
+      return "suspended by preemption";
+    case Kind::resumed:
+      return "resumes";
     case Kind::rejected:
       return "rejected: " + reason_text(moment.reason);
   }
@@ -208,6 +212,10 @@ const char* name_of(Kind kind) {
       return "ended";
     case Kind::refused:
       return "refused";
+    case Kind::suspended:
+      return "suspended";
+    case Kind::resumed:
+      return "resumed";
     case Kind::rejected:
       return "rejected";
   }

@@ -22,7 +22,8 @@ struct FailureTrace {
   std::uint32_t nodes = 0;  ///< numbered from 0; some may never fail
   Duration length{};        ///< the end of the last outage
   std::vector<Outage> outages;
-  bool names_nodes = false;  ///< the numbers are node IDs of the platform
+  bool names_nodes = false;                  ///< the numbers are node IDs of the platform
+  std::vector<std::string> unknown_nodes{};  ///< one for each row that was left out
 };
 
 /// How the nodes of one group come and go. Times between failures and times to repair are Weibull;

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/request.hpp"
@@ -22,6 +24,8 @@ struct SitePartition {
   double billing_per_mib = 0;
   double billing_per_gpu = 0;
   double billing_per_node = 0;
+  std::vector<double> billing_by_gpu_type{};  ///< per GPU, by node group; may be empty
+  std::uint32_t max_cpus_per_node = UINT32_MAX;
 };
 
 /// An account, or a user in one. Entry 0 is the root, and parents come before their children.
@@ -31,6 +35,8 @@ struct SiteAssociation {
   std::uint32_t parent = 0;
   std::uint32_t shares = 1;
   bool uses_parent = false;  ///< `Fairshare=parent`
+  /// Of its own jobs that ended before the period: billing times seconds, decayed up to its start.
+  double earlier_usage = 0;
 };
 
 enum class LimitedResource : std::uint8_t { jobs, cpus, memory_mib, nodes, gpus };
@@ -49,6 +55,8 @@ struct SiteReservation {
   std::vector<std::uint32_t> nodes;
 };
 
+enum class PreemptMode : std::uint8_t { requeue, cancel, suspend };
+
 /// One of the partitions in which a class of jobs may run.
 struct BatchChoice {
   std::uint32_t partition = 0;
@@ -60,6 +68,8 @@ struct BatchChoice {
   double association_factor = 0;
   double tres_priority = 0;  ///< already weighted
   bool is_preemptable = false;
+  PreemptMode preempt_mode = PreemptMode::requeue;
+  std::uint32_t jobs_per_core = 1;  ///< OverSubscribe
 };
 
 /// What jobs of one `Request::batch_class` ask for beyond their `Request`.
@@ -82,6 +92,10 @@ struct BatchClass {
   double usage_factor = 1;
   std::int64_t nice = 0;
   bool is_array = false;
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> licenses;  ///< limit, and count
+  std::vector<std::uint32_t> recorded_nodes;  ///< of a job that started before the period
+  /// For jobs that were in the queue when the period started: from their submission. Otherwise -1.
+  std::int64_t eligible_after_s = -1;
 
   [[nodiscard]] Resources per_node() const { return {0, gpus_per_node, memory_kib_per_node}; }
   [[nodiscard]] bool allows(std::uint16_t group) const;
@@ -102,6 +116,8 @@ struct Site {
   bool defers = false;                  ///< the end of a job does not trigger a pass at once
   double dampening = 1;                 ///< FairShareDampeningFactor
   Preemption preemption = Preemption::none;
+  bool sorts_preemptors_first = false;  ///< false only in event logs up to release 0.2.0
+  std::int64_t period_start_s = 0;      ///< jobs that arrive earlier start at once
   // Where in their periods Slurm's timers are at time 0, from 0 to 1.
   double backfill_phase = 0;
   double main_phase = 0;
@@ -115,6 +131,10 @@ struct Site {
   /// Class 0 is that of jobs without one: they run on any node, as members of partition 0.
   std::vector<BatchClass> classes{1};
 
+  /// Per second of a job. `amounts` are by `LimitedResource`; `typed_gpus` is already weighted.
+  [[nodiscard]] double billing(const SitePartition& partition,
+                               const std::array<std::uint64_t, 5>& amounts,
+                               double typed_gpus) const;
   /// Whether all indices and numbers are in range.
   [[nodiscard]] bool is_consistent() const;
 };

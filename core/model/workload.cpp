@@ -1,6 +1,7 @@
 #include "core/model/workload.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 namespace nexa::core {
@@ -32,6 +33,9 @@ void Workload::keep_jobs(std::span<const std::uint32_t> positions) {
     for (std::uint32_t& job : throttle.jobs) job = moved_to[job];
     std::erase(throttle.jobs, dropped);
   }
+  for (Withdrawal& withdrawal : withdrawals) withdrawal.job = moved_to[withdrawal.job];
+  std::erase_if(withdrawals, [](const Withdrawal& one) { return one.job == dropped; });
+  keep_at(is_background, positions);
   keep_at(jobs, positions);
   keep_at(ids, positions);
   keep_at(recorded_wait_s, positions);
@@ -53,6 +57,8 @@ void Workload::keep_part(std::uint64_t skip, std::uint64_t first) {
   skip = std::min<std::uint64_t>(skip, jobs.size());
   const std::uint64_t count = std::min(first == 0 ? UINT64_MAX : first, jobs.size() - skip);
   if (count != jobs.size()) {
+    if (skip + count != jobs.size() && period.end != never)
+      period.end = std::min(period.end, jobs[skip + count].submit);
     std::vector<std::uint32_t> part(count);
     std::iota(part.begin(), part.end(), static_cast<std::uint32_t>(skip));
     keep_jobs(part);
@@ -61,6 +67,18 @@ void Workload::keep_part(std::uint64_t skip, std::uint64_t first) {
   const Duration offset = jobs.front().submit.time_since_epoch();
   origin_s += offset / seconds(1);
   for (WorkloadJob& job : jobs) job.submit -= offset;
+  period.start = std::max(period.start - offset, Time{});
+  if (period.end != never) period.end -= offset;
+}
+
+void Workload::scale_load(double factor) {
+  const auto scale = [&](Time& time) {
+    if (time <= period.start || time == never) return;
+    time = period.start +
+           Duration{std::llround(static_cast<double>((time - period.start).count()) / factor)};
+  };
+  for (WorkloadJob& job : jobs) scale(job.submit);
+  scale(period.end);
 }
 
 }  // namespace nexa::core

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -44,6 +45,23 @@ struct Throttle {
   std::uint32_t most = 1;
 };
 
+/// Its user cancels a job at that time after its submission, unless it has ended.
+struct Withdrawal {
+  std::uint32_t job = 0;
+  Duration after{};
+};
+
+/// The time on which a run reports.
+struct Period {
+  Time start{};
+  Time end = never;  ///< `never`: the end of the last job
+
+  /// How much of the time from `from` to `to` lies in it.
+  [[nodiscard]] Duration overlap(Time from, Time to) const {
+    return std::max(std::min(to, end) - std::max(from, start), Duration{});
+  }
+};
+
 /// A name for each job, such as that of its partition.
 struct JobLabels {
   std::vector<std::string> names;
@@ -65,6 +83,10 @@ struct Workload {
   // Jobs are referred to by their position. Lists by job are empty if the source has no such data.
   std::vector<Dependency> dependencies;
   std::vector<Throttle> throttles;
+  std::vector<Withdrawal> withdrawals;
+  /// By job; nonzero for one that only takes resources, and whose wait is not reported.
+  std::vector<std::uint8_t> is_background;
+  Period period;
   std::vector<std::string> ids;        ///< by job, where `WorkloadJob::number` is not all of it
   std::vector<float> recorded_wait_s;  ///< by job; negative: unknown. Only for reports.
   JobLabels partitions;
@@ -81,6 +103,12 @@ struct Workload {
   /// Leaves out `skip` jobs and keeps `first` of the others (0: all); the first is then at time 0.
   void keep_part(std::uint64_t skip, std::uint64_t first);
 
+  /// Lets the jobs of the period arrive `factor` times as fast.
+  void scale_load(double factor);
+
+  [[nodiscard]] bool is_reported(std::size_t job) const {
+    return is_background.empty() || is_background[job] == 0;
+  }
   [[nodiscard]] Request request_of(const WorkloadJob& job) const {
     Request request = request_classes[job.request_class];
     request.slots = job.slots;

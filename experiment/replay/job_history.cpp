@@ -122,6 +122,8 @@ class Historian final : public ReplayWatcher {
       moment.selected_by = start->selected_by;
     } else if (const auto* cancel = std::get_if<scheduler::CancelReplica>(&command)) {
       add(Kind::kill, std::string(scheduler::to_text(cancel->why)));
+    } else if (const auto* change = std::get_if<scheduler::SuspendReplica>(&command)) {
+      add(change->is_suspended ? Kind::suspended : Kind::resumed);
     } else {
       add(Kind::rejected).reason = std::get<scheduler::RejectJob>(command).why;
     }

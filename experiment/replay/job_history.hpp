@@ -24,6 +24,8 @@ struct JobMoment {
     ended,
     refused,  ///< the host refused the start
     rejected,
+    suspended,
+    resumed,
   };
   Kind kind = Kind::submitted;
   core::Time time{};

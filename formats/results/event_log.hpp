@@ -33,7 +33,7 @@ class EventLogWriter {
   /// Errors: as `AtomicFile::create` and `AtomicFile::write`.
   static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta,
                                              const std::string& site_json = {},
-                                             bool draws_nodes = false);
+                                             bool draws_nodes = false, bool plans_by_count = false);
 
   core::Result<void> add(const scheduler::Event& event);
   core::Result<void> add_step(core::Time now, std::span<const scheduler::Command> commands);

@@ -267,6 +267,7 @@ Result<void> EventLogReader::read_header() {
     if (header->contains("workload")) header_.workload = text_at(*header, "workload");
     header_.spreads_work = header->value("spread", ParsedJson()) == true;
     header_.draws_nodes = header->value("draws", ParsedJson()) == true;
+    header_.plans_by_count = header->value("plans_by_count", ParsedJson()) == true;
     if (header->contains("site")) {
       header_.site = site_of(member(*header, "site"));
       if (!header_.site) throw BadValue{"'site' is incomplete or has a value out of range", {}};

@@ -1,6 +1,7 @@
 #include "formats/results/site_json.hpp"
 
 #include <nlohmann/json.hpp>
+#include <type_traits>
 
 // The names of the members are those of the stored format.
 namespace nexa::core {
@@ -15,23 +16,44 @@ static void from_json(const nlohmann::json& json, SlurmSettings& settings) {
   }
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SitePartition, name, groups, tier, least_loaded, billing_per_cpu,
-                                   billing_per_mib, billing_per_gpu, billing_per_node)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SiteAssociation, account, user, parent, shares, uses_parent)
+#define NEXA_SITE_WRITE(member) json[#member] = value.member;
+#define NEXA_SITE_READ(member) json.at(#member).get_to(value.member);
+#define NEXA_SITE_READ_ADDED(member) value.member = json.value(#member, value.member);
+#define NEXA_SITE_LIST(...) __VA_ARGS__
+#define NEXA_SITE_EACH(...) NLOHMANN_JSON_PASTE(__VA_ARGS__)
+
+// Event logs up to release 0.2.0 lack the `added` members.
+#define NEXA_SITE_JSON(Type, released, added)                                            \
+  static void to_json(nlohmann::json& json, const Type& value) {                         \
+    NEXA_SITE_EACH(NEXA_SITE_WRITE, NEXA_SITE_LIST released, NEXA_SITE_LIST added)       \
+  }                                                                                      \
+  static void from_json(const nlohmann::json& json, std::type_identity_t<Type>& value) { \
+    NEXA_SITE_EACH(NEXA_SITE_READ, NEXA_SITE_LIST released)                              \
+    NEXA_SITE_EACH(NEXA_SITE_READ_ADDED, NEXA_SITE_LIST added)                           \
+  }
+
+NEXA_SITE_JSON(SitePartition,
+               (name, groups, tier, least_loaded, billing_per_cpu, billing_per_mib, billing_per_gpu,
+                billing_per_node),
+               (billing_by_gpu_type, max_cpus_per_node))
+NEXA_SITE_JSON(SiteAssociation, (account, user, parent, shares, uses_parent), (earlier_usage))
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SiteLimit, name, resource, most)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(SiteReservation, name, start_s, end_s, nodes)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BatchChoice, partition, association, groups, counted_limits,
-                                   enforced_limits, partition_factor, association_factor,
-                                   tres_priority, is_preemptable)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BatchClass, choices, min_nodes, max_nodes, max_slots_per_node,
-                                   gpus_per_node, memory_kib_per_node, requested_cpus,
-                                   requested_nodes, excluded_nodes, reservation, qos, preempted_qos,
-                                   qos_factor, usage_factor, nice, is_array)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Site, settings, has_backfill, is_multifactor, is_fair_tree,
-                                   favors_small, size_is_relative_to_time, bills_largest_resource,
-                                   defers, dampening, preemption, backfill_phase, main_phase,
-                                   priority_phase, weights, partitions, associations, limits,
-                                   reservations, classes)
+NEXA_SITE_JSON(BatchChoice,
+               (partition, association, groups, counted_limits, enforced_limits, partition_factor,
+                association_factor, tres_priority, is_preemptable),
+               (preempt_mode, jobs_per_core))
+NEXA_SITE_JSON(BatchClass,
+               (choices, min_nodes, max_nodes, max_slots_per_node, gpus_per_node,
+                memory_kib_per_node, requested_cpus, requested_nodes, excluded_nodes, reservation,
+                qos, preempted_qos, qos_factor, usage_factor, nice, is_array),
+               (licenses, recorded_nodes, eligible_after_s))
+NEXA_SITE_JSON(Site,
+               (settings, has_backfill, is_multifactor, is_fair_tree, favors_small,
+                size_is_relative_to_time, bills_largest_resource, defers, dampening, preemption,
+                backfill_phase, main_phase, priority_phase, weights, partitions, associations,
+                limits, reservations, classes),
+               (sorts_preemptors_first, period_start_s))
 
 }  // namespace nexa::core
 

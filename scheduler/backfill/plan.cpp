@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/assert.hpp"
+#include "scheduler/policy_set.hpp"
 
 namespace nexa::scheduler {
 
@@ -28,6 +29,25 @@ std::optional<core::Time> Plan::next_start(core::Time now) const {
   const auto mixed = mixed_starts_.upper_bound({now, UINT32_MAX});
   if (mixed != mixed_starts_.end()) next = std::min(next, mixed->first);
   return next == core::never ? std::nullopt : std::optional(next);
+}
+
+void Plan::note_arrival(JobSlot slot) {
+  arrived_.push_back(slot);
+  check_slots(slot);
+}
+
+void Plan::check_slots(JobSlot slot) {
+  if (!counts_slots_) return;
+  const JobRecord& record = jobs_[slot];
+  if (!common_slot_) {
+    common_slot_ = record.job.request;
+    valid_ = false;
+  }
+  if (have_equal_slots(*common_slot_, record.job.request) &&
+      !cluster_.request_class(record.request_class).keeps_apart())
+    return;
+  common_slot_.reset();
+  counts_slots_ = valid_ = false;
 }
 
 void Plan::note_end(JobSlot slot) {
@@ -107,6 +127,9 @@ void Plan::rebuild(core::Time now, const OrderedQueue& queue) {
   ended_.clear();
   freed_.clear();
   reservations_.clear();
+  for (JobSlot slot = 0; slot < jobs_.slot_limit(); ++slot) {
+    if (jobs_[slot].phase != Phase::gone) check_slots(slot);
+  }
   make_lanes();
   for (JobSlot slot = 0; slot < jobs_.slot_limit(); ++slot) {
     if (jobs_[slot].phase == Phase::running) hold_running(slot);
@@ -122,15 +145,19 @@ void Plan::make_lanes() {
   lanes_.clear();
   for (const NodeClass& node_class : cluster_.classes()) {
     Lane& lane = lanes_.emplace_back();
-    if (node_class.spec().capacity.cores == 1) {
+    const core::Resources& capacity = node_class.spec().capacity;
+    if (capacity.cores == 1 || common_slot_) {
+      const bool is_shared = common_slot_ && common_slot_->sharing == core::Sharing::shared;
+      const std::uint32_t slots =
+          is_shared ? core::slots_that_fit(capacity, common_slot_->per_slot) : 1;
       const std::int64_t nodes = std::int64_t{node_class.node_count()} - node_class.offline_count();
-      lane.count = std::make_unique<CountPlan>(nodes);
+      lane.count = std::make_unique<CountPlan>(nodes * slots);
       lane.count->forget_before(now_);
       continue;
     }
     for (std::uint32_t node = 0; node < node_class.size(); ++node) {
       const bool offline = node_class.level_of(node).offline;
-      lane.nodes.emplace_back(offline ? core::Resources{} : node_class.spec().capacity);
+      lane.nodes.emplace_back(offline ? core::Resources{} : capacity);
     }
   }
 }
@@ -223,15 +250,32 @@ void Plan::give_back_spare(std::uint32_t node_class, core::Time from, core::Time
   if (compresses_) count.note_freed(from, to);
 }
 
+bool Plan::has_room(std::uint32_t lane, const RequestClass& request_class,
+                    std::uint32_t slots) const {
+  if (cluster_.classes()[lane].is_taken_whole())
+    return cluster_.idle_nodes(lane, request_class) >= slots;
+  scratch_pieces_.clear();
+  return place_counted(lane, request_class, slots, scratch_pieces_) == slots;
+}
+
+/// Returns for how many slots it has found nodes.
+std::uint32_t Plan::place_counted(std::uint32_t lane, const RequestClass& request_class,
+                                  std::uint32_t slots, Pieces& out) const {
+  if (!cluster_.classes()[lane].is_taken_whole())
+    return cluster_.place_on({.node_class = lane, .stamp = UINT64_MAX}, request_class, slots, out);
+  cluster_.place_on_idle_nodes(lane, request_class, slots, out);
+  return slots;
+}
+
 bool Plan::is_free_now(JobSlot slot) const {
   const Reservation& held = reservations_[slot];
   const RequestClass& request_class = cluster_.request_class(jobs_[slot].request_class);
   if (held.kind == Reservation::Kind::counted) {
-    return cluster_.idle_nodes(held.lane, request_class) >= jobs_[slot].job.request.slots;
+    return has_room(held.lane, request_class, jobs_[slot].job.request.slots);
   }
   return std::all_of(held.shares.begin(), held.shares.end(), [&](const PlannedShare& share) {
     if (lanes_[share.node_class].count) {
-      return cluster_.idle_nodes(share.node_class, request_class) >= share.slots;
+      return has_room(share.node_class, request_class, share.slots);
     }
     const NodeClass& node_class = cluster_.classes()[share.node_class];
     const auto& level = node_class.level_of(share.node);
@@ -244,12 +288,12 @@ void Plan::place(JobSlot slot, Pieces& out) const {
   const Reservation& held = reservations_[slot];
   const RequestClass& request_class = cluster_.request_class(jobs_[slot].request_class);
   if (held.kind == Reservation::Kind::counted) {
-    const std::uint32_t nodes = jobs_[slot].job.request.slots;
-    return cluster_.place_on_idle_nodes(held.lane, request_class, nodes, out);
+    place_counted(held.lane, request_class, jobs_[slot].job.request.slots, out);
+    return;
   }
   for (const PlannedShare& share : held.shares) {
     if (lanes_[share.node_class].count) {
-      cluster_.place_on_idle_nodes(share.node_class, request_class, share.slots, out);
+      place_counted(share.node_class, request_class, share.slots, out);
     } else if (!out.empty() && out.back().node_class == share.node_class &&
                out.back().slots_per_node == share.slots &&
                out.back().nodes.last + 1 == share.node) {

@@ -20,7 +20,7 @@ namespace nexa::scheduler {
 struct PlannedShare {
   std::uint32_t node_class = 0;
   std::uint32_t node = 0;   ///< local number; not used where the class is planned by count
-  std::uint32_t slots = 0;  ///< on that node; planned by count: nodes
+  std::uint32_t slots = 0;  ///< on that node; planned by count: in the class
   /// Planned by count, until the start: nodes that are held beside, since as many of those that
   /// will be free may be ones that the job has to avoid.
   std::uint32_t spare = 0;
@@ -49,10 +49,13 @@ struct PlannedShare {
 /// costs a look at each node of the job's classes, per breakpoint.
 class Plan {
  public:
-  Plan(Cluster& cluster, const JobTable& jobs) : cluster_(cluster), jobs_(jobs) {}
+  /// With `counts_slots`, every class is planned by count until two jobs differ in their slots, or
+  /// one has to avoid nodes.
+  Plan(Cluster& cluster, const JobTable& jobs, bool counts_slots)
+      : cluster_(cluster), jobs_(jobs), counts_slots_(counts_slots) {}
 
   /// What happened since the last pass, in the order of facts.
-  void note_arrival(JobSlot slot) { arrived_.push_back(slot); }
+  void note_arrival(JobSlot slot);
   void note_end(JobSlot slot);
   /// A waiting job leaves the queue without a start.
   void withdraw(JobSlot slot);
@@ -117,6 +120,11 @@ class Plan {
   Reservation& reservation(JobSlot slot);
   void rebuild(core::Time now, const OrderedQueue& queue);
   void make_lanes();
+  void check_slots(JobSlot slot);
+  [[nodiscard]] bool has_room(std::uint32_t lane, const RequestClass& request_class,
+                              std::uint32_t slots) const;
+  std::uint32_t place_counted(std::uint32_t lane, const RequestClass& request_class,
+                              std::uint32_t slots, Pieces& out) const;
   void admit(const QueueEntry& entry, core::Time now);
   void reserve_mixed(JobSlot slot, core::Time start);
   void hold(const Reservation& reservation, const core::Request& request, bool take);
@@ -145,6 +153,8 @@ class Plan {
 
   Cluster& cluster_;
   const JobTable& jobs_;
+  bool counts_slots_;
+  std::optional<core::Request> common_slot_;  ///< while it does, once there was a job
   bool valid_ = false;
   bool compresses_ = true;                 ///< by the last pass: else nobody asks what became free
   core::Time now_{};                       ///< of the last pass: what was before is forgotten
@@ -155,6 +165,7 @@ class Plan {
   std::vector<Ended> ended_;
   std::vector<FreedRegion> freed_;  ///< since the mixed job now examined was examined last, or more
   mutable std::vector<core::Time> scratch_times_;
+  mutable Pieces scratch_pieces_;
 };
 
 }  // namespace nexa::scheduler

@@ -231,6 +231,7 @@ void Engine::on(const PolicyReloaded& fact, core::Time now) {
   policies->site = state_->policies.site;
   policies->spreads_work = state_->policies.spreads_work;
   policies->draws_nodes = state_->policies.draws_nodes;
+  policies->plans_by_count = state_->policies.plans_by_count;
   if (state_->can_reload(*policies)) {
     state_->reload(std::move(*policies), now);
   } else {
@@ -326,7 +327,8 @@ std::span<const Command> Engine::step(core::Time now) {
   rejections_.clear();
   pass_due_ = issue_cancellations(now);
   // A pass can only start waiting jobs. A plan is told of what has ended in any case.
-  const bool pass_is_pointless = state_->queue.empty() && !state_->plan;
+  const bool pass_is_pointless = state_->queue.empty() && !state_->plan &&
+                                 !(state_->slurm && state_->slurm->has_suspended_jobs());
   if (!pass_due_ && !pass_is_pointless) run_pass(now);
   return state_->commands.list();
 }
@@ -406,7 +408,8 @@ void Engine::check() const {
     if (record.phase != Phase::running) continue;
     ++running;
     held += record.cores;
-    NEXA_ASSERT(!record.pieces.empty(), "a running job has no nodes");
+    NEXA_ASSERT(!record.pieces.empty() || (state_->slurm && state_->slurm->overcommits()),
+                "a running job has no nodes");
   }
   NEXA_ASSERT(waiting == state_->queue.size(), "the queue miscounts the waiting jobs");
   NEXA_ASSERT(running == state_->running.size(), "the running jobs are miscounted");

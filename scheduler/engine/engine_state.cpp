@@ -29,7 +29,8 @@ EngineState::EngineState(PolicySet set)
       queue(*policies.order) {
   if (cluster.spreads()) jobs_by_node.emplace();
   if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);
-  if (policies.backfill->plans_reservations()) plan = std::make_unique<Plan>(cluster, jobs);
+  if (policies.backfill->plans_reservations())
+    plan = std::make_unique<Plan>(cluster, jobs, policies.plans_by_count);
   if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
 }
 
@@ -40,7 +41,8 @@ void EngineState::reload(PolicySet set, core::Time now) {
   backfill_queue.reset();
   if (policies.backfill_order) backfill_queue.emplace(*policies.backfill_order);
   plan.reset();
-  if (policies.backfill->plans_reservations()) plan = std::make_unique<Plan>(cluster, jobs);
+  if (policies.backfill->plans_reservations())
+    plan = std::make_unique<Plan>(cluster, jobs, policies.plans_by_count);
   slurm.reset();
   if (policies.backfill->slurm_settings()) slurm = std::make_unique<SlurmScheduler>(*this);
   reservation.reset();

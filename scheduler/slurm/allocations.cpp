@@ -15,8 +15,12 @@ constexpr std::size_t index_of(core::LimitedResource resource) {
 
 core::Resources amount_held_on(const JobShape& shape, const core::Resources& capacity,
                                std::uint32_t slots) {
-  if (shape.is_exclusive || capacity.cores == 1) return capacity;
-  return shape.per_slot * slots + shape.per_node;
+  core::Resources held = shape.per_slot * slots + shape.per_node;
+  if (shape.is_exclusive || capacity.cores == 1) {
+    held.cores = capacity.cores;
+    if (shape.jobs_per_core == 1) held.gpus = capacity.gpus;
+  }
+  return held;
 }
 
 }  // namespace
@@ -26,14 +30,17 @@ SlurmScheduler::Amounts SlurmScheduler::amounts_of(const JobGroup& group,
   std::uint64_t cpus = 0;
   std::uint64_t gpus = 0;
   std::uint64_t memory_kib = 0;
-  for (const auto& [node, slots] : selection) {
-    const core::Resources held = amount_held_on(group.shape, capacities_[node], slots);
-    cpus += held.cores;
-    gpus += held.gpus;
-    // An exclusive job is charged for the memory that it has asked for.
-    memory_kib += group.shape.per_slot.memory_kib * slots + group.shape.per_node.memory_kib;
+  std::uint64_t node_count = 0;
+  for (const auto& [nodes, slots] : selection) {
+    const core::Resources held =
+        amount_held_on(group.shape, nodes_.block_of(nodes.first).capacity, slots);
+    const std::uint64_t count = nodes.size();
+    cpus += held.cores * count;
+    gpus += held.gpus * count;
+    memory_kib += held.memory_kib * count;
+    node_count += count;
   }
-  return {1, cpus, memory_kib >> 10U, selection.size(), gpus};
+  return {1, cpus, memory_kib >> 10U, node_count, gpus};
 }
 
 const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group,
@@ -47,44 +54,43 @@ const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group,
 
 /// By the least that the job would hold.
 const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group) const {
+  for (const auto& [limit, count] : group.batch->licenses) {
+    if (used_[limit] + count > site_->limits[limit].most) return &site_->limits[limit];
+  }
   if (group.choice->enforced_limits.empty()) return nullptr;
   const JobShape& shape = group.shape;
   const core::Resources all = shape.per_slot * shape.slots + shape.per_node * shape.min_nodes;
-  return reached_limit(group, {1, all.cores, all.memory_kib >> 10U, shape.min_nodes, all.gpus});
+  return reached_limit(group,
+                       Amounts{1, all.cores, all.memory_kib >> 10U, shape.min_nodes, all.gpus});
 }
 
-void SlurmScheduler::apply_reservations(const JobGroup& group, core::Time now,
-                                        NodeMask& nodes) const {
-  for (std::size_t index = 0; index < reservation_nodes_.size(); ++index) {
-    const core::Time start = core::at_seconds(site_->reservations[index].start_s);
-    const core::Time end = core::at_seconds(site_->reservations[index].end_s);
-    const bool is_closed =
-        group.batch->reservation == index + 1
-            ? now < start
-            : now < end && now + group.time_limit > start && group.batch->reservation == 0;
-    if (is_closed) nodes.subtract(reservation_nodes_[index].words());
+const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group,
+                                                     const Selection& selection) const {
+  if (group.choice->enforced_limits.empty()) return nullptr;
+  return reached_limit(group, amounts_of(group, selection));
+}
+
+/// Of a job on `selection_`.
+double SlurmScheduler::billing_of(const JobGroup& group, const Amounts& amounts) const {
+  const core::SitePartition& partition = site_->partitions[group.choice->partition];
+  double typed_gpus = 0;
+  for (const auto& [nodes, slots] : selection_) {
+    const NodeBlock& block = nodes_.block_of(nodes.first);
+    if (block.group >= partition.billing_by_gpu_type.size()) continue;
+    typed_gpus += partition.billing_by_gpu_type[block.group] * nodes.size() *
+                  amount_held_on(group.shape, block.capacity, slots).gpus;
   }
-}
-
-bool SlurmScheduler::select_now(const JobGroup& group, NodeMask& nodes) {
-  nodes.intersect(with_free_cores_.words());
-  return selector_.select(group.shape, nodes, nodes_, free_, selection_);
-}
-
-void SlurmScheduler::set_free(std::uint32_t node, const core::Resources& free) {
-  free_[node] = free;
-  with_free_cores_.set(node, free.cores != 0);
+  return site_->billing(partition, amounts, typed_gpus) * group.batch->usage_factor;
 }
 
 /// Starts the job on `selection_`.
 void SlurmScheduler::start(Pass& pass, const JobGroup& group, JobSlot slot, core::SelectedBy by) {
-  std::sort(selection_.begin(), selection_.end(),
-            [](const SelectedNode& a, const SelectedNode& b) { return a.node < b.node; });
   Pieces& pieces = state_.scratch_pieces;
   pieces.clear();
-  for (const auto& [node, slots] : selection_) {
-    pieces.push_back(*state_.cluster.piece_of(core::NodeId{node}));
-    pieces.back().slots_per_node = slots;
+  for (const auto& [nodes, slots] : selection_) {
+    const NodeBlock& block = nodes_.block_of(nodes.first);
+    const std::uint32_t first = block.first_in_class + (nodes.first - block.nodes.first);
+    pieces.push_back({block.node_class, {first, first + nodes.size() - 1}, slots});
   }
   pass.start(slot, pieces, by);
   hold(slot, group, pass.now());
@@ -93,32 +99,28 @@ void SlurmScheduler::start(Pass& pass, const JobGroup& group, JobSlot slot, core
 
 void SlurmScheduler::hold(JobSlot slot, const JobGroup& group, core::Time now) {
   const core::Time end = state_.jobs[slot].planned_end;
-  auto place = std::upper_bound(holdings_.begin(), holdings_.end(), end,
-                                [](core::Time time, const Holding& one) { return time < one.end; });
-  place = holdings_.insert(place, selection_.size(), {});
-  for (const auto& [node, slots] : selection_) {
-    *place = {end, slot, node, amount_held_on(group.shape, capacities_[node], slots)};
-    set_free(node, free_[node] - place++->amount);
+  std::vector<Holding> held;
+  for (const auto& [nodes, slots] : selection_) {
+    const core::Resources amount =
+        amount_held_on(group.shape, nodes_.block_of(nodes.first).capacity, slots);
+    if (!held.empty() && held.back().nodes.last + 1 == nodes.first &&
+        held.back().amount == amount) {
+      held.back().nodes.last = nodes.last;
+    } else {
+      held.push_back({end, slot, group.shape.pool, nodes, amount, group.shape.is_shared});
+    }
   }
+  for (const Holding& holding : held) nodes_.take(holding);
+  const auto place =
+      std::upper_bound(holdings_.begin(), holdings_.end(), end,
+                       [](core::Time time, const Holding& one) { return time < one.end; });
+  holdings_.insert(place, held.begin(), held.end());
   const Amounts amounts = amounts_of(group, selection_);
   for (const std::uint32_t limit : group.choice->counted_limits) {
     used_[limit] += amounts[index_of(site_->limits[limit].resource)];
   }
-  const core::SitePartition& partition = site_->partitions[group.choice->partition];
-  double sum = 0;
-  double largest = 0;
-  using Resource = core::LimitedResource;
-  for (const auto& [resource, weight] : {std::pair(Resource::cpus, partition.billing_per_cpu),
-                                         {Resource::memory_mib, partition.billing_per_mib},
-                                         {Resource::gpus, partition.billing_per_gpu},
-                                         {Resource::nodes, partition.billing_per_node}}) {
-    const double billing = weight * static_cast<double>(amounts[index_of(resource)]);
-    sum += billing;
-    largest = std::max(largest, billing);
-  }
-  const double billing =
-      (site_->bills_largest_resource ? largest : sum) * group.batch->usage_factor;
-  running_[slot] = {group.batch, group.choice, amounts, billing, now};
+  for (const auto& [limit, count] : group.batch->licenses) used_[limit] += count;
+  running_[slot] = {group.batch, group.choice, amounts, billing_of(group, amounts), now};
 }
 
 void SlurmScheduler::note_running(JobSlot slot, core::Time now) {
@@ -131,19 +133,23 @@ void SlurmScheduler::note_running(JobSlot slot, core::Time now) {
   for (const Piece& piece : record.pieces) {
     for (std::uint32_t node = piece.nodes.first; node <= piece.nodes.last; ++node) {
       const core::NodeId id = state_.cluster.classes()[piece.node_class].id_of(node);
-      selection_.push_back({id.value, piece.slots_per_node});
+      selection_.push_back({{id.value, id.value}, piece.slots_per_node});
     }
   }
   hold(slot, group, now);
 }
 
 void SlurmScheduler::note_other_limit(JobSlot slot) {
+  move_holdings(slot, state_.jobs[slot].planned_end);
+  has_unseen_change_ = true;
+}
+
+void SlurmScheduler::move_holdings(JobSlot slot, core::Time end) {
   for (Holding& holding : holdings_) {
-    if (holding.slot == slot) holding.end = state_.jobs[slot].planned_end;
+    if (holding.slot == slot) holding.end = end;
   }
   std::stable_sort(holdings_.begin(), holdings_.end(),
                    [](const Holding& a, const Holding& b) { return a.end < b.end; });
-  has_unseen_change_ = true;
 }
 
 void SlurmScheduler::charge(RunningJob& job, core::Time until) {
@@ -160,8 +166,10 @@ void SlurmScheduler::note_end(JobSlot slot, core::Time now) {
   for (const std::uint32_t limit : job.choice->counted_limits) {
     used_[limit] -= job.amounts[index_of(site_->limits[limit].resource)];
   }
+  for (const auto& [limit, count] : job.batch->licenses) used_[limit] -= count;
+  std::erase_if(suspended_, [slot](const auto& entry) { return entry.first == slot; });
   std::erase_if(holdings_, [&](const Holding& holding) {
-    if (holding.slot == slot) set_free(holding.node, free_[holding.node] + holding.amount);
+    if (holding.slot == slot) nodes_.give_back(holding);
     return holding.slot == slot;
   });
   last_end_ = now;

@@ -24,25 +24,34 @@ bool SlurmScheduler::find_hopeful(core::Time now) {
   for (auto& [key, group] : groups_) {
     group.earliest_start = now;
     group.planned = 0;
-    if (!group.fits_when_idle || reached_limit(group) != nullptr) continue;
+    if (group.least_cores > nodes_.free_cores() || !group.fits_when_idle ||
+        reached_limit(group) != nullptr)
+      continue;
     allowed_ = group.eligible;
     apply_reservations(group, now, allowed_);
-    if (select_now(group, allowed_) &&
-        reached_limit(group, amounts_of(group, selection_)) == nullptr) {
+    if (select_now(group, allowed_) && reached_limit(group, selection_) == nullptr) {
       hopeful_.push_back(&group);
     }
   }
   return !hopeful_.empty();
 }
 
+/// Sets `allowed_` to those of `nodes` that the plan leaves to a job that starts at `from`. False
+/// if they are too few.
+bool SlurmScheduler::find_unpromised(const JobGroup& group, core::Time from, const NodeSet& nodes) {
+  if (group.batch->reservation == 0)
+    return plan_.find_free(from, from + group.time_limit, nodes, group.least_nodes, allowed_);
+  allowed_ = nodes;
+  return true;
+}
+
 bool SlurmScheduler::has_hopeful(core::Time now) {
   for (; !hopeful_.empty(); hopeful_.pop_back()) {
     const JobGroup& group = *hopeful_.back();
     if (group.earliest_start != now) continue;
-    allowed_ = group.eligible;
-    allowed_.intersect(with_free_cores_.words());
-    if (group.batch->reservation == 0) plan_.restrict(now, now + group.time_limit, up_, allowed_);
-    if (select_now(group, allowed_)) return true;
+    if (find_unpromised(group, now, with_room(group, group.eligible)) &&
+        select_now(group, allowed_))
+      return true;
   }
   return false;
 }
@@ -98,24 +107,25 @@ void SlurmScheduler::run_backfill(Pass& pass) {
 bool SlurmScheduler::backfill_job(Pass& pass, JobGroup& group, JobSlot slot) {
   const core::Time now = pass.now();
   const core::Time horizon = now + core::seconds(settings_.bf_window * 60);
-  const NodeMask& pool =
+  const NodeSet& pool =
       group.batch == &unrestricted_ ? up_ : partition_nodes_[group.choice->partition];
   const bool is_member = group.batch->reservation != 0;
+  const core::Time not_before = when_cores_suffice(group);
   for (core::Time from = group.earliest_start, later{}; from <= horizon; from = later) {
-    allowed_ = group.eligible;
-    later = is_member ? core::never : plan_.restrict(from, from + group.time_limit, pool, allowed_);
+    later = is_member ? core::never : plan_.next_release(from, from + group.time_limit, pool);
+    const core::Time latest = is_member ? now : std::min(later, horizon);
+    if (latest < not_before || !find_unpromised(group, from, group.eligible)) continue;
     if (from == now) apply_reservations(group, now, allowed_);
-    const core::Time start_at =
-        std::max(from, will_run(group.shape, now, is_member ? now : std::min(later, horizon)));
+    const core::Time start_at = std::max(from, will_run(group.shape, now, latest));
     if (start_at == core::never) continue;
-    if (reached_limit(group, amounts_of(group, selection_)) != nullptr) return false;
+    if (reached_limit(group, selection_) != nullptr) return false;
     group.earliest_start = from;
     if (start_at == now) {
       start(pass, group, slot, core::SelectedBy::backfill);
       return true;
     }
     scratch_.clear();
-    for (const SelectedNode& selected : selection_) scratch_.insert(selected.node);
+    for (const NodeShare& selected : selection_) scratch_.append(selected.nodes);
     const core::Time begin = rounded(start_at);
     const core::Time end = std::max(rounded(start_at + group.time_limit),
                                     begin + core::seconds(settings_.bf_resolution));
@@ -129,37 +139,35 @@ bool SlurmScheduler::backfill_job(Pass& pass, JobGroup& group, JobSlot slot) {
   return false;
 }
 
+/// A lower bound on the result of `will_run`.
+core::Time SlurmScheduler::when_cores_suffice(const JobGroup& group) const {
+  core::Time time{};
+  std::int64_t cores = nodes_.free_cores();
+  for (auto next = holdings_.begin(); cores < group.least_cores && next != holdings_.end();
+       ++next) {
+    cores += std::int64_t{next->amount.cores} * next->nodes.size();
+    time = next->end;
+  }
+  return time;
+}
+
 /// When the job fits on `allowed_` if running jobs use their whole limits; `selection_` says where.
 /// `core::never` if that is after `latest`. Like Slurm, it ends jobs in batches that double in
 /// length, so the time may be later than necessary.
 core::Time SlurmScheduler::will_run(const JobShape& shape, core::Time now, core::Time latest) {
   if (allowed_.size() < shape.min_nodes) return core::never;
-  // A running count of the slots on offer spares most selections.
-  std::uint64_t offered = 0;
-  const auto slots_on = [&](std::uint32_t node) {
-    return shape.slots_on(nodes_[node].capacity, future_[node]);
-  };
-  allowed_.for_each([&](std::uint32_t node) {
-    future_[node] = free_[node];
-    offered += slots_on(node);
-  });
-  const auto fits = [&] {
-    return offered >= shape.slots && selector_.select(shape, allowed_, nodes_, future_, selection_);
-  };
+  nodes_.begin_trial(shape, allowed_);
+  const auto fits = [&] { return fits_in_trial(shape, allowed_); };
   if (fits()) return now;
   core::Duration window = core::seconds(30);
   core::Time base = core::never;
   core::Time last = core::never;
   for (auto next = holdings_.begin(); next != holdings_.end();) {
     const Holding& first = *next;
-    if (first.end > latest && offered < shape.slots) return core::never;
+    if (first.end > latest && nodes_.slots_in_trial() < shape.slots) return core::never;
     bool frees_something = false;
     for (; next != holdings_.end() && next->slot == first.slot; ++next) {
-      if (!allowed_.contains(next->node)) continue;
-      offered -= slots_on(next->node);
-      future_[next->node] += next->amount;
-      offered += slots_on(next->node);
-      frees_something = true;
+      if (nodes_.remove_in_trial(*next)) frees_something = true;
     }
     if (!frees_something) continue;
     if (first.end > latest) return core::never;

@@ -50,7 +50,16 @@ void FairShare::decay(double seconds) {
 }
 
 void FairShare::charge(std::uint32_t association, double billing, double seconds) {
-  const double usage = billing * seconds * decay_over(seconds);
+  add_usage(association, billing * seconds * decay_over(seconds));
+}
+
+void FairShare::add_earlier_usage(double seconds) {
+  for (std::uint32_t index = 0; index < usage_.size(); ++index) {
+    add_usage(index, site_.associations[index].earlier_usage * decay_over(seconds));
+  }
+}
+
+void FairShare::add_usage(std::uint32_t association, double usage) {
   for (; association != 0; association = site_.associations[association].parent) {
     usage_[association] += usage;
   }

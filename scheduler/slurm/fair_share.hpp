@@ -18,6 +18,8 @@ class FairShare {
   void decay(double seconds);
   /// Adds the usage of a job that has held `billing` for `seconds`.
   void charge(std::uint32_t association, double billing, double seconds);
+  /// Adds `SiteAssociation::earlier_usage`, which is as of `seconds` ago.
+  void add_earlier_usage(double seconds);
   /// Computes the factors from the usage.
   void update();
 
@@ -25,6 +27,7 @@ class FairShare {
   [[nodiscard]] double usage(std::uint32_t association) const { return usage_[association]; }
 
  private:
+  void add_usage(std::uint32_t association, double usage);
   [[nodiscard]] double decay_over(double seconds);
   [[nodiscard]] double level_of(std::uint32_t association) const;
   void rank_by_tree();

@@ -10,6 +10,7 @@
 #include "core/model/site.hpp"
 #include "scheduler/queue/job_table.hpp"
 #include "scheduler/slurm/node_selection.hpp"
+#include "scheduler/slurm/node_set.hpp"
 
 namespace nexa::scheduler {
 
@@ -35,8 +36,11 @@ struct JobGroup {
   std::uint32_t user = 0;
   core::Duration time_limit{};
   JobShape shape;
-  NodeMask eligible;  ///< nodes that are up and could host a slot
+  NodeSet eligible;  ///< nodes that are up and could host a slot
   bool fits_when_idle = false;
+  // Lower bounds on the nodes and the free cores of the cluster that a job needs.
+  std::uint32_t least_nodes = 1;
+  std::int64_t least_cores = 0;
   std::uint32_t tier = 0;
   double fixed_priority = 0;  ///< all terms but age and fair share
   double base_priority = 0;   ///< with fair share
@@ -63,14 +67,22 @@ struct AgeTerm {
 };
 
 /// Walks through waiting jobs in Slurm's order: members of reservations, partition tier, priority,
-/// submission. The groups must not change meanwhile.
+/// submission. A job comes after all that its QOS may be preempted by. The groups must not change
+/// meanwhile.
 class PriorityOrder {
  public:
+  explicit PriorityOrder(bool sorts_by_preemption) : sorts_by_preemption_(sorts_by_preemption) {}
+
   void begin(JobGroups& groups, const AgeTerm& age) {
     age_ = age;
     heap_.clear();
-    for (auto& [key, group] : groups) heap_.push_back(cursor_at(group, 0));
-    std::make_heap(heap_.begin(), heap_.end());
+    deferred_.clear();
+    preemptors_.clear();
+    for (auto& [key, group] : groups) {
+      (sorts_by_preemption_ ? deferred_ : heap_).push_back(cursor_at(group, 0));
+      if (sorts_by_preemption_) count_preemptor(group, 1);
+    }
+    admit_deferred();
   }
 
   [[nodiscard]] bool empty() const { return heap_.empty(); }
@@ -91,7 +103,9 @@ class PriorityOrder {
   }
   void skip_group() {
     std::pop_heap(heap_.begin(), heap_.end());
+    const JobGroup& done = *heap_.back().group;
     heap_.pop_back();
+    if (!deferred_.empty() && (count_preemptor(done, -1) || heap_.empty())) admit_deferred();
   }
 
  private:
@@ -117,8 +131,30 @@ class PriorityOrder {
     return {rank, job.submit, job.arrival, &group, index};
   }
 
+  /// Returns whether some QOS has no preemptor left.
+  bool count_preemptor(const JobGroup& group, int change) {
+    bool is_last = false;
+    for (const std::uint32_t qos : group.batch->preempted_qos) {
+      if (qos != group.batch->qos && (preemptors_[qos] += change) == 0) is_last = true;
+    }
+    return is_last;
+  }
+
+  void admit_deferred() {
+    std::erase_if(deferred_, [this](const Cursor& cursor) {
+      if (preemptors_[cursor.group->batch->qos] != 0) return false;
+      heap_.push_back(cursor);
+      return true;
+    });
+    if (heap_.empty()) heap_.swap(deferred_);  // these QOS preempt each other
+    std::make_heap(heap_.begin(), heap_.end());
+  }
+
+  bool sorts_by_preemption_;
   AgeTerm age_;
   std::vector<Cursor> heap_;
+  std::vector<Cursor> deferred_;
+  std::map<std::uint32_t, int> preemptors_;  ///< groups that are yet to come, by preempted QOS
 };
 
 }  // namespace nexa::scheduler

@@ -23,6 +23,11 @@ std::shared_ptr<const core::Site> site_or_default(const PolicySet& policies) {
   return policies.site ? policies.site : std::make_shared<const core::Site>();
 }
 
+std::uint32_t pool_of(const core::BatchChoice& choice, const core::Site& site) {
+  const bool is_capped = site.partitions[choice.partition].max_cpus_per_node != UINT32_MAX;
+  return is_capped || choice.jobs_per_core > 1 ? choice.partition + 1 : 0;
+}
+
 }  // namespace
 
 core::Time SlurmScheduler::Timer::tick_from(core::Time time) const {
@@ -37,7 +42,18 @@ SlurmScheduler::SlurmScheduler(EngineState& state)
       settings_(settings_in_force(*state.policies.backfill->slurm_settings(), site_->settings)),
       used_(site_->limits.size()),
       fair_share_(*site_, settings_.decay_half_life * 60),
-      last_triggered_(-core::seconds(settings_.batch_sched_delay + 1)) {
+      usage_due_(core::at_seconds(site_->period_start_s)),
+      last_triggered_(-core::seconds(settings_.batch_sched_delay + 1)),
+      order_(site_->sorts_preemptors_first && site_->preemption == core::Preemption::by_qos) {
+  for (const core::SiteReservation& reservation : site_->reservations)
+    reservation_nodes_.emplace_back(reservation.nodes);
+  for (const core::BatchClass& batch : site_->classes) {
+    for (const core::BatchChoice& choice : batch.choices) {
+      has_pools_ = has_pools_ || pool_of(choice, *site_) != 0;
+      overcommits_ = overcommits_ || choice.jobs_per_core > 1 ||
+                     choice.preempt_mode == core::PreemptMode::suspend;
+    }
+  }
   unrestricted_.choices.emplace_back();
   age_.max_age = core::seconds(settings_.max_age * 60);
   age_.weight = site_->is_multifactor ? static_cast<double>(settings_.weight_age) : 0;
@@ -55,46 +71,9 @@ const core::BatchClass& SlurmScheduler::class_of(const core::Request& request) c
   return request.batch_class == 0 ? unrestricted_ : site_->classes[request.batch_class];
 }
 
-void SlurmScheduler::refresh_nodes() {
-  if (!std::exchange(nodes_are_stale_, false)) return;
-  const Cluster& cluster = state_.cluster;
-  const std::uint32_t count =
-      std::max(cluster.node_limit(), static_cast<std::uint32_t>(nodes_.size()));
-  nodes_.assign(count, {});
-  capacities_.assign(count, {});
-  free_.assign(count, {});
-  future_.resize(count);
-  up_ = with_free_cores_ = scratch_ = NodeMask(count);
-  partition_nodes_.assign(site_->partitions.size(), up_);
-  reservation_nodes_.assign(site_->reservations.size(), up_);
-  cluster_nodes_ = cluster_cpus_ = 0;
-  for (std::uint32_t node = 0; node < count; ++node) {
-    const auto piece = cluster.piece_of(core::NodeId{node});
-    if (!piece) continue;
-    const NodeClass& node_class = cluster.classes()[piece->node_class];
-    const core::NodeSpec& spec = node_class.spec();
-    const Level& level = node_class.level_of(piece->nodes.first);
-    const bool has_weight = spec.group < site_->weights.size();
-    nodes_[node] = {spec.capacity, has_weight ? site_->weights[spec.group] : 1, spec.group};
-    capacities_[node] = free_[node] = spec.capacity;
-    up_.set(node, !level.offline);
-    with_free_cores_.insert(node);
-    ++cluster_nodes_;
-    cluster_cpus_ += spec.capacity.cores;
-    for (std::size_t index = 0; index < partition_nodes_.size(); ++index) {
-      const core::GroupList& groups = site_->partitions[index].groups;
-      const bool is_member = std::binary_search(groups.begin(), groups.end(), spec.group);
-      partition_nodes_[index].set(node, is_member || spec.group == 0);
-    }
-  }
-  for (const Holding& holding : holdings_)
-    set_free(holding.node, free_[holding.node] - holding.amount);
-  for (std::size_t index = 0; index < reservation_nodes_.size(); ++index) {
-    for (const std::uint32_t node : site_->reservations[index].nodes) {
-      if (node < count) reservation_nodes_[index].insert(node);
-    }
-  }
-  for (auto& [key, group] : groups_) find_nodes(group);
+JobGroup::Key SlurmScheduler::key_of(const JobRecord& record, std::size_t choice) {
+  const core::Job& job = record.job;
+  return {record.request_class, job.request.slots, job.time_limit, job.user.value, choice};
 }
 
 void SlurmScheduler::describe(JobGroup& group, const RequestClass& request_class,
@@ -112,50 +91,12 @@ void SlurmScheduler::describe(JobGroup& group, const RequestClass& request_class
                  .min_nodes = std::min(batch.min_nodes, job.request.slots),
                  .max_nodes = batch.max_nodes,
                  .max_slots_per_node = batch.max_slots_per_node,
+                 .pool = pool_of(*group.choice, *site_),
+                 .jobs_per_core = group.choice->jobs_per_core,
+                 .max_pool_cores = partition.max_cpus_per_node,
+                 .is_shared = group.choice->jobs_per_core > 1,
                  .is_exclusive = request_class.whole_nodes(),
                  .prefers_least_loaded = partition.least_loaded};
-}
-
-NodeMask SlurmScheduler::suitable_nodes(const JobGroup& group,
-                                        const RequestClass& request_class) const {
-  const Cluster& cluster = state_.cluster;
-  const core::GroupList& groups = group.choice->groups;
-  const std::vector<RejectCode>& verdicts = cluster.terms_of(request_class).verdicts;
-  NodeMask suitable(nodes_.size());
-  for (std::uint32_t node = 0; node < nodes_.size(); ++node) {
-    const auto piece = cluster.piece_of(core::NodeId{node});
-    if (!piece || verdicts[piece->node_class] != RejectCode::none) continue;
-    const bool is_allowed = group.batch == &unrestricted_ ||
-                            std::binary_search(groups.begin(), groups.end(), nodes_[node].group);
-    suitable.set(node,
-                 is_allowed && !request_class.avoids(piece->node_class) &&
-                     !is_avoided(piece->nodes.first, request_class.avoided_in(piece->node_class)));
-  }
-  for (const std::uint32_t node : group.batch->excluded_nodes) {
-    if (node < nodes_.size()) suitable.erase(node);
-  }
-  if (group.batch->reservation != 0) {
-    suitable.intersect(reservation_nodes_[group.batch->reservation - 1].words());
-  }
-  return suitable;
-}
-
-void SlurmScheduler::find_nodes(JobGroup& group) {
-  group.eligible = suitable_nodes(group, state_.cluster.request_class(group.request_class));
-  group.eligible.intersect(up_.words());
-  group.fits_when_idle =
-      selector_.select(group.shape, group.eligible, nodes_, capacities_, selection_);
-}
-
-bool SlurmScheduler::can_ever_run(const RequestClass& request_class, const core::Job& job) {
-  refresh_nodes();
-  JobGroup group;
-  for (std::size_t choice = 0; choice < class_of(job.request).choices.size(); ++choice) {
-    describe(group, request_class, job, choice);
-    const NodeMask nodes = suitable_nodes(group, request_class);
-    if (selector_.select(group.shape, nodes, nodes_, capacities_, selection_)) return true;
-  }
-  return false;
 }
 
 double SlurmScheduler::size_factor(const JobGroup& group) const {
@@ -177,13 +118,17 @@ void SlurmScheduler::enter_groups(JobSlot slot, core::Time now) {
   const core::Job& job = record.job;
   const core::BatchClass& batch = class_of(job.request);
   // The tasks of an array are one record until they start, and have its age.
-  const bool ages_with_array = batch.is_array && record.replica == core::ReplicaId{0};
-  const QueuedJob queued{ages_with_array || age_.weight == 0 ? job.submit : now, job.submit,
-                         record.arrival, slot};
+  const bool is_first_run = record.replica == core::ReplicaId{0};
+  QueuedJob queued{now, job.submit, record.arrival, slot};
+  if ((batch.is_array && is_first_run) || age_.weight == 0) {
+    queued.accrues_from = job.submit;
+  } else if (batch.eligible_after_s >= 0 && is_first_run) {
+    queued.accrues_from = job.submit + core::seconds(batch.eligible_after_s);
+  }
+  if (now < core::at_seconds(site_->period_start_s)) recorded_starts_.push_back(slot);
   accrues_from_[slot] = queued.accrues_from;
   for (std::size_t choice = 0; choice < batch.choices.size(); ++choice) {
-    JobGroup& group =
-        groups_[{record.request_class, job.request.slots, job.time_limit, job.user.value, choice}];
+    JobGroup& group = groups_[key_of(record, choice)];
     if (group.jobs.empty()) {
       group.request_class = record.request_class;
       describe(group, state_.cluster.request_class(record.request_class), job, choice);
@@ -215,6 +160,7 @@ void SlurmScheduler::add(JobSlot slot, core::Time now) {
 }
 
 void SlurmScheduler::remove(JobSlot slot) {
+  std::erase(recorded_starts_, slot);
   const auto accrual = accrues_from_.extract(slot);
   if (!accrual) {
     std::erase_if(requeued_, [slot](const auto& entry) { return entry.second == slot; });
@@ -224,8 +170,7 @@ void SlurmScheduler::remove(JobSlot slot) {
   const core::Job& job = record.job;
   const QueuedJob queued{accrual.mapped(), job.submit, record.arrival, slot};
   for (std::size_t choice = 0; choice < class_of(job.request).choices.size(); ++choice) {
-    const auto group = groups_.find(
-        {record.request_class, job.request.slots, job.time_limit, job.user.value, choice});
+    const auto group = groups_.find(key_of(record, choice));
     std::deque<QueuedJob>& jobs = group->second.jobs;
     jobs.erase(std::lower_bound(jobs.begin(), jobs.end(), queued));
     if (jobs.empty()) groups_.erase(group);
@@ -235,7 +180,7 @@ void SlurmScheduler::remove(JobSlot slot) {
 }
 
 void SlurmScheduler::calculate_priorities(core::Time now) {
-  if (next_calculation_ > now) return;
+  if (next_calculation_ > now && usage_due_ > now) return;
   const core::Duration period = core::seconds(settings_.calc_period * 60);
   while (next_calculation_ <= now) {
     // Without running jobs, usage only decays.
@@ -245,6 +190,13 @@ void SlurmScheduler::calculate_priorities(core::Time now) {
     for (auto& [slot, job] : running_) charge(job, age_.calculated);
     next_calculation_ = age_.calculated + period;
   }
+  if (usage_due_ <= now) {
+    fair_share_.add_earlier_usage(core::to_seconds(now - std::exchange(usage_due_, core::never)));
+  }
+  if (site_->is_multifactor) update_priorities();
+}
+
+void SlurmScheduler::update_priorities() {
   fair_share_.update();
   for (auto& [key, group] : groups_) {
     group.base_priority = group.fixed_priority + static_cast<double>(settings_.weight_fairshare) *
@@ -287,6 +239,9 @@ void SlurmScheduler::run(Pass& pass) {
     for (const JobSlot slot : started_) state_.dequeue(slot);
     started_.clear();
   };
+  start_as_recorded(pass);
+  dequeue_started();
+  if (last_end_ == now) resume_jobs(now);
   const bool is_full = full_pass_.due() <= now;
   if (is_full || main_due_ <= now) {
     if (is_full || main_due_ != last_end_) last_triggered_ = now;

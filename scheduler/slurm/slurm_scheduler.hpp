@@ -13,6 +13,7 @@
 #include "scheduler/explanation.hpp"
 #include "scheduler/slurm/backfill_plan.hpp"
 #include "scheduler/slurm/fair_share.hpp"
+#include "scheduler/slurm/node_table.hpp"
 #include "scheduler/slurm/priority_queue.hpp"
 
 namespace nexa::scheduler {
@@ -21,7 +22,7 @@ struct EngineState;
 class Pass;
 
 /// The policy `slurm`: when slurmctld would start which job, and where. The engine keeps the jobs
-/// and nodes and reports each change. `docs/tuning/your-site.md` describes the rules.
+/// and nodes and reports each change. `docs/tuning/slurm-model.md` describes the rules.
 class SlurmScheduler {
  public:
   explicit SlurmScheduler(EngineState& state);
@@ -37,6 +38,11 @@ class SlurmScheduler {
   void note_end(JobSlot slot, core::Time now);
   void note_other_nodes() { nodes_are_stale_ = has_unseen_change_ = true; }
 
+  /// Whether a pass is needed although no job waits.
+  [[nodiscard]] bool has_suspended_jobs() const { return !suspended_.empty(); }
+  /// Whether jobs may hold more cores than their nodes have. The engine then keeps no allocations.
+  [[nodiscard]] bool overcommits() const { return overcommits_; }
+
   void run(Pass& pass);
   /// `core::never` while no pass could start a job.
   [[nodiscard]] core::Time next_wakeup(core::Time now) const;
@@ -46,20 +52,15 @@ class SlurmScheduler {
  private:
   using Amounts = std::array<std::uint64_t, 5>;  ///< by `LimitedResource`
 
-  /// What a running job holds on one node.
-  struct Holding {
-    core::Time end{};
-    JobSlot slot = 0;
-    std::uint32_t node = 0;
-    core::Resources amount;
-  };
+  /// When preemption gives a job its nodes.
+  enum class Room : std::uint8_t { none, now, next_pass };
   struct RunningJob {
     const core::BatchClass* batch = nullptr;
     const core::BatchChoice* choice = nullptr;
     Amounts amounts{};
     double billing = 0;
     core::Time charged_until{};
-    bool is_preempted = false;
+    bool is_preempted = false;  ///< it is about to end, or suspended
   };
   /// A periodic pass. It is left out while its outcome is known.
   struct Timer {
@@ -73,41 +74,60 @@ class SlurmScheduler {
 
   // slurm_scheduler.cpp
   [[nodiscard]] const core::BatchClass& class_of(const core::Request& request) const;
-  void refresh_nodes();
   void describe(JobGroup& group, const RequestClass& request_class, const core::Job& job,
                 std::size_t choice) const;
-  [[nodiscard]] NodeMask suitable_nodes(const JobGroup& group,
-                                        const RequestClass& request_class) const;
-  void find_nodes(JobGroup& group);
   [[nodiscard]] double size_factor(const JobGroup& group) const;
+  [[nodiscard]] static JobGroup::Key key_of(const JobRecord& record, std::size_t choice);
   void enter_groups(JobSlot slot, core::Time now);
   void calculate_priorities(core::Time now);
+  void update_priorities();
   void note_change(core::Time now, bool passes_at_once);
   void rest(Timer& timer, core::Time now, bool some_job_fits) const;
+
+  // eligible_nodes.cpp
+  void refresh_nodes();
+  [[nodiscard]] NodeSet suitable_nodes(const JobGroup& group,
+                                       const RequestClass& request_class) const;
+  void find_nodes(JobGroup& group);
+  void apply_reservations(const JobGroup& group, core::Time now, NodeSet& nodes) const;
+  const NodeSet& with_room(const JobGroup& group, const NodeSet& nodes);
+  [[nodiscard]] bool select_now(const JobGroup& group, const NodeSet& nodes);
+  bool fits_in_trial(const JobShape& shape, const NodeSet& nodes);
 
   // allocations.cpp
   [[nodiscard]] Amounts amounts_of(const JobGroup& group, const Selection& selection) const;
   [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
                                                      const Amounts& amounts) const;
   [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group) const;
-  void apply_reservations(const JobGroup& group, core::Time now, NodeMask& nodes) const;
-  [[nodiscard]] bool select_now(const JobGroup& group, NodeMask& nodes);
+  [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
+                                                     const Selection& selection) const;
+  [[nodiscard]] double billing_of(const JobGroup& group, const Amounts& amounts) const;
   void start(Pass& pass, const JobGroup& group, JobSlot slot, core::SelectedBy by);
   void hold(JobSlot slot, const JobGroup& group, core::Time now);
   void charge(RunningJob& job, core::Time until);
-  void set_free(std::uint32_t node, const core::Resources& free);
+  void move_holdings(JobSlot slot, core::Time end);
 
   // main_pass.cpp
   void run_main(Pass& pass, bool is_full);
-  bool preempt_for(const JobGroup& group, const NodeMask& nodes);
+  void start_as_recorded(Pass& pass);
+
+  // preemption.cpp
+  Room preempt_for(const JobGroup& group, const NodeSet& nodes, core::Time now);
+  std::vector<JobSlot> find_victims(const JobGroup& group, const NodeSet& nodes);
+  void suspend(JobSlot slot, core::Time now, core::Duration expected);
+  void set_planned_end(JobSlot slot, core::Time end);
+  bool may_resume(JobSlot slot);
+  void resume_jobs(core::Time now);
   [[nodiscard]] bool may_preempt(const JobGroup& group, const RunningJob& victim) const;
 
   // backfill_pass.cpp
   bool find_hopeful(core::Time now);
+  bool find_unpromised(const JobGroup& group, core::Time from, const NodeSet& nodes);
   bool has_hopeful(core::Time now);
   void begin_plan(core::Time now);
   void run_backfill(Pass& pass);
   bool backfill_job(Pass& pass, JobGroup& group, JobSlot slot);
+  [[nodiscard]] core::Time when_cores_suffice(const JobGroup& group) const;
   core::Time will_run(const JobShape& shape, core::Time now, core::Time latest);
   [[nodiscard]] core::Time rounded(core::Time time) const;
 
@@ -115,27 +135,30 @@ class SlurmScheduler {
   std::shared_ptr<const core::Site> site_;
   core::SlurmSettings settings_;
   core::BatchClass unrestricted_;  ///< stands for class 0
+  bool overcommits_ = false;
+  bool has_pools_ = false;
 
   bool nodes_are_stale_ = true;
-  bool has_unseen_change_ = false;     ///< one that was reported without its time
-  std::vector<SlurmNodeState> nodes_;  ///< by ID, as are the next two
-  std::vector<core::Resources> capacities_;
-  std::vector<core::Resources> free_;
+  bool has_unseen_change_ = false;  ///< one that was reported without its time
+  NodeTable nodes_;
+  std::uint32_t most_cores_ = 1;  ///< of a node
   std::uint64_t cluster_nodes_ = 0;
   std::uint64_t cluster_cpus_ = 0;
-  NodeMask up_;
-  NodeMask with_free_cores_;
-  std::vector<NodeMask> partition_nodes_;
-  std::vector<NodeMask> reservation_nodes_;
+  NodeSet up_;
+  std::vector<NodeSet> partition_nodes_;
+  std::vector<NodeSet> reservation_nodes_;
 
   JobGroups groups_;
   std::map<JobSlot, core::Time> accrues_from_;         ///< of the jobs in `groups_`
   std::set<std::pair<core::Time, JobSlot>> requeued_;  ///< not yet eligible again
   std::map<JobSlot, RunningJob> running_;
-  std::vector<Holding> holdings_;    ///< by end
-  std::vector<std::uint64_t> used_;  ///< by limit
+  std::vector<Holding> holdings_;                              ///< by end
+  std::vector<std::uint64_t> used_;                            ///< by limit
+  std::vector<std::pair<JobSlot, core::Duration>> suspended_;  ///< with the rest of the time limit
+  std::vector<JobSlot> recorded_starts_;  ///< have just arrived, before the period
 
   FairShare fair_share_;
+  core::Time usage_due_;  ///< when the usage from before the period is added
   AgeTerm age_;
   core::Time next_calculation_{};
   Timer backfill_;
@@ -146,12 +169,12 @@ class SlurmScheduler {
 
   // Of the current pass, and kept for their memory:
   PriorityOrder order_;
-  NodeSelector selector_;
   Selection selection_;
   BackfillPlan plan_;
-  NodeMask allowed_;
-  NodeMask scratch_;
-  std::vector<core::Resources> future_;
+  NodeSet allowed_;
+  NodeSet scratch_;
+  NodeSet with_room_;
+  NodeSet open_nodes_;
   std::vector<JobGroup*> hopeful_;  ///< groups that may still start a job in this cycle
   std::vector<JobSlot> started_;
 };

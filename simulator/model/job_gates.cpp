@@ -12,8 +12,11 @@ bool has_earlier_predecessor(const core::Dependency& a, const core::Dependency& 
 }  // namespace
 
 JobGates::JobGates(const core::Workload& workload) {
-  if (workload.dependencies.empty() && workload.throttles.empty()) return;
+  if (workload.dependencies.empty() && workload.throttles.empty() && workload.withdrawals.empty())
+    return;
   jobs_.resize(workload.jobs.size());
+  for (const auto& [job, after] : workload.withdrawals)
+    jobs_[job].withdrawn = workload.jobs[job].submit + after;
   for (const core::Dependency& dependency : workload.dependencies) {
     Job& job = jobs_[dependency.job];
     if (dependency.after == core::Dependency::submission) {
@@ -56,6 +59,7 @@ void JobGates::meet(std::uint32_t job, bool on_start, core::Time now) {
 void JobGates::note_end(std::uint32_t job, core::Time now) {
   meet(job, true, now);
   meet(job, false, now);
+  withdrawn_.erase({jobs_[job].withdrawn, job});
   if (jobs_[job].throttle == 0) return;
   Room& room = rooms_[jobs_[job].throttle - 1];
   ++room.free;
@@ -63,7 +67,7 @@ void JobGates::note_end(std::uint32_t job, core::Time now) {
 }
 
 std::optional<std::uint32_t> JobGates::take_eligible(core::Time now) {
-  while (next_time() <= now) {
+  while (first_of(due_) <= now) {
     const std::uint32_t number = due_.extract(due_.begin()).value().second;
     Job& job = jobs_[number];
     if (job.throttle != 0) {
@@ -75,9 +79,18 @@ std::optional<std::uint32_t> JobGates::take_eligible(core::Time now) {
       --room.free;
     }
     job.unmet = released;
+    if (job.withdrawn != core::never) {
+      job.withdrawn = std::max(job.withdrawn, now + core::Duration{1});
+      withdrawn_.emplace(job.withdrawn, number);
+    }
     return number;
   }
   return std::nullopt;
+}
+
+std::optional<std::uint32_t> JobGates::take_withdrawn(core::Time now) {
+  if (first_of(withdrawn_) > now) return std::nullopt;
+  return withdrawn_.extract(withdrawn_.begin()).value().second;
 }
 
 }  // namespace nexa::simulator

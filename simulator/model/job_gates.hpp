@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -24,17 +25,20 @@ class JobGates {
   /// However it has ended, also without a start.
   void note_end(std::uint32_t job, core::Time now);
 
-  /// When `take_eligible` may next return a job; `core::never` if that needs another job's end.
+  /// When one of the next two may return a job; `core::never` if that needs another job's end.
   [[nodiscard]] core::Time next_time() const {
-    return due_.empty() ? core::never : due_.begin()->first;
+    return std::min(first_of(due_), first_of(withdrawn_));
   }
   std::optional<std::uint32_t> take_eligible(core::Time now);
+  /// A job that was eligible before `now` and has not ended, and that its user cancels.
+  std::optional<std::uint32_t> take_withdrawn(core::Time now);
   [[nodiscard]] bool is_held(std::uint32_t job) const { return jobs_[job].unmet != released; }
 
  private:
   static constexpr std::uint32_t released = UINT32_MAX;
   struct Job {
     core::Time not_before{};
+    core::Time withdrawn = core::never;
     std::uint32_t unmet = 1;     ///< dependencies, and the submission
     std::uint32_t throttle = 0;  ///< from 1
     bool has_started = false;
@@ -44,13 +48,19 @@ class JobGates {
     std::set<std::uint32_t> waiting;
   };
 
+  using Agenda = std::set<std::pair<core::Time, std::uint32_t>>;
+
+  static core::Time first_of(const Agenda& agenda) {
+    return agenda.empty() ? core::never : agenda.begin()->first;
+  }
   void meet(std::uint32_t job, bool on_start, core::Time now);
   void count_down(std::uint32_t job, core::Time not_before);
 
   std::vector<Job> jobs_;
   std::vector<core::Dependency> dependencies_;  ///< on other jobs, by `after`
   std::vector<Room> rooms_;                     ///< by throttle
-  std::set<std::pair<core::Time, std::uint32_t>> due_;
+  Agenda due_;
+  Agenda withdrawn_;
 };
 
 }  // namespace nexa::simulator

@@ -40,10 +40,10 @@ class ResourceUse {
   }
 
   void summarise(JobStatistics& jobs) const {
-    if (jobs.makespan_s <= 0) return;
-    if (gpus_ > 0) jobs.gpu_utilization = gpu_s_ / (gpus_ * jobs.makespan_s);
+    if (jobs.period_s <= 0) return;
+    if (gpus_ > 0) jobs.gpu_utilization = gpu_s_ / (gpus_ * jobs.period_s);
     if (counts_memory_ && memory_kib_ > 0) {
-      jobs.memory_utilization = memory_kib_s_ / (memory_kib_ * jobs.makespan_s);
+      jobs.memory_utilization = memory_kib_s_ / (memory_kib_ * jobs.period_s);
     }
   }
 

@@ -102,6 +102,11 @@ void StatisticsCollector::add_finished(core::Duration wait, core::Duration run,
   last_end_ = std::max(last_end_, end);
 }
 
+void StatisticsCollector::add_background(core::Time end) {
+  ++counts_.finished;
+  last_end_ = std::max(last_end_, end);
+}
+
 void StatisticsCollector::add_core_time(std::uint64_t cores, core::Duration duration) {
   core_microseconds_ += Sum{cores} * static_cast<std::uint64_t>(duration.count());
 }
@@ -114,7 +119,8 @@ void StatisticsCollector::add(core::JobState state) {
   if (state == core::JobState::unfinished) ++counts_.unfinished;
 }
 
-JobStatistics StatisticsCollector::summarise(std::uint64_t platform_cores) {
+JobStatistics StatisticsCollector::summarise(std::uint64_t platform_cores,
+                                             const core::Period& period) {
   JobStatistics out = counts_;
   if (waits_.empty()) return out;
   const auto jobs = static_cast<double>(waits_.size());
@@ -124,8 +130,11 @@ JobStatistics StatisticsCollector::summarise(std::uint64_t platform_cores) {
       distribution(turnarounds_, static_cast<double>(turnaround_microseconds) / jobs / 1e6);
   out.bounded_slowdown = distribution(slowdowns_, slowdown_sum_ / jobs);
   out.makespan_s = core::to_seconds(last_end_);
+  out.period_s =
+      core::to_seconds((period.end == core::never ? last_end_ : period.end) - period.start);
+  if (out.period_s <= 0) return out;
   out.utilization = static_cast<double>(core_microseconds_) / 1e6 /
-                    (static_cast<double>(platform_cores) * out.makespan_s);
+                    (static_cast<double>(platform_cores) * out.period_s);
   return out;
 }
 

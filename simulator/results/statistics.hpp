@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/model/outcome.hpp"
+#include "core/model/workload.hpp"
 #include "core/time.hpp"
 
 namespace nexa::simulator {
@@ -31,7 +32,8 @@ struct JobStatistics {
   /// Source: Feitelson, Rudolph, Schwiegelshohn, Sevcik, Wong, JSSPP'97.
   Distribution bounded_slowdown;
   double makespan_s = 0;   ///< from the first submission to the last end
-  double utilization = 0;  ///< core seconds held, by all cores over the makespan
+  double period_s = 0;     ///< of `Workload::period`; by default the makespan
+  double utilization = 0;  ///< core seconds held, by all cores over the period
   /// Likewise; nothing where the platform has no GPUs, or no job asks for memory.
   std::optional<double> gpu_utilization;
   std::optional<double> memory_utilization;
@@ -43,10 +45,13 @@ class StatisticsCollector {
   void reserve(std::size_t jobs);
   void add_finished(core::Duration wait, core::Duration run, std::uint64_t cores_held,
                     core::Time end);
+  /// A job that counts as finished, but for no distribution.
+  void add_background(core::Time end);
   /// Core time that was held for something else than the run of a finished job.
   void add_core_time(std::uint64_t cores, core::Duration duration);
   void add(core::JobState state);
-  [[nodiscard]] JobStatistics summarise(std::uint64_t platform_cores);
+  [[nodiscard]] JobStatistics summarise(std::uint64_t platform_cores,
+                                        const core::Period& period = {});
 
  private:
   __extension__ using Sum = unsigned __int128;

@@ -49,11 +49,11 @@ SimulationResult Simulation::run() {
       for (const std::uint32_t run : std::exchange(preempted_, {})) {
         interrupt(run, now, scheduler::ReplicaEnd::preempted);
       }
-      for (const std::uint32_t run : std::exchange(killed_, {})) {
+      for (const auto& [run, state] : std::exchange(killed_, {})) {
         const Run& killed = runs_[run];
         tell(now, scheduler::ReplicaEnded{core::JobId{killed.workload_index}, killed.replica,
                                           scheduler::ReplicaEnd::killed});
-        finish(run, now, core::JobState::timed_out);
+        finish(run, now, state);
       }
       step(now);
     }
@@ -62,7 +62,7 @@ SimulationResult Simulation::run() {
   }
   report_unfinished(now);
   result_.jobs_submitted = next_job_;
-  result_.jobs = statistics_.summarise(platform_.core_count());
+  result_.jobs = statistics_.summarise(platform_.core_count(), workload_.period);
   resources_.summarise(result_.jobs);
   result_.command_hash = hash_.value();
   if (options_.record_load) result_.load = load_.series();
@@ -117,6 +117,7 @@ void Simulation::submit_jobs(core::Time now) {
     gates_.exist() ? gates_.submit(next_job_, now) : submit(next_job_, now);
   }
   if (!gates_.exist()) return;
+  while (const auto job = gates_.take_withdrawn(now)) withdraw(*job, now);
   while (const auto job = gates_.take_eligible(now)) submit(*job, now);
 }
 
@@ -127,6 +128,20 @@ inline void Simulation::submit(std::uint32_t number, core::Time now) {
                                      .submit = job.submit,
                                      .time_limit = job.time_limit,
                                      .request = workload_.request_of(job)}});
+}
+
+void Simulation::withdraw(std::uint32_t job, core::Time now) {
+  tell(now, scheduler::JobCancelled{core::JobId{job}});
+  const auto run = run_of(core::JobId{job});
+  if (!run) return leave_unstarted(job, now, core::JobState::cancelled);
+  runs_[*run].is_withdrawn = true;
+}
+
+std::optional<std::uint32_t> Simulation::run_of(core::JobId job) const {
+  for (std::uint32_t number = 0; number < runs_.size(); ++number) {
+    if (runs_[number].is_active && runs_[number].workload_index == job.value) return number;
+  }
+  return std::nullopt;
 }
 
 void Simulation::change_nodes(core::Time now) {
@@ -156,7 +171,6 @@ void Simulation::interrupt(std::uint32_t number, core::Time now, scheduler::Repl
                                     gives_up ? scheduler::ReplicaEnd::killed : how});
   if (gives_up) return finish(number, now, core::JobState::failed);
   ++result_.requeues;
-  statistics_.add_core_time(run.cores_held, now - run.start);
   release(number, now);
 }
 
@@ -186,7 +200,8 @@ void Simulation::carry_out(const scheduler::StartReplica& start, core::Time now)
   Run& run = runs_[number];
   run.workload_index = start.job.value;
   run.replica = start.replica;
-  run.start = now;
+  run.start = run.since = now;
+  run.is_withdrawn = false;
   run.selected_by = start.selected_by;
   run.cores_held = index_.cores_held(start.nodes, workload_.request_of(job));
   run.is_active = true;
@@ -202,41 +217,66 @@ void Simulation::carry_out(const scheduler::StartReplica& start, core::Time now)
     core::canonicalise(run.nodes);
   }
   if (options_.record_load) note_load(run, start);
-  const core::Duration run_time = index_.run_time_on(start.nodes, job.run_time);
-  if (run_time > job.time_limit) {
+  run.left = index_.run_time_on(start.nodes, job.run_time);
+  if (run.left > job.time_limit) {
     overlong_.emplace(start.job.value, number);
   } else {
-    ends_.push({now + run_time, start.job.value, number});
+    ends_.push({now + run.left, start.job.value, number});
   }
 }
 
 void Simulation::carry_out(const scheduler::CancelReplica& cancel, core::Time /*now*/) {
-  if (cancel.why == scheduler::CancelReason::preempted) {
-    const auto run = std::find_if(runs_.begin(), runs_.end(), [&](const Run& one) {
-      return one.is_active && one.workload_index == cancel.job.value;
-    });
-    preempted_.push_back(static_cast<std::uint32_t>(run - runs_.begin()));
+  if (cancel.why != scheduler::CancelReason::time_limit) {
+    const std::uint32_t number = run_of(cancel.job).value();
+    if (cancel.why == scheduler::CancelReason::preempted) return preempted_.push_back(number);
+    overlong_.erase(cancel.job.value);
+    ends_.erase_if([number](const PendingEnd& end) { return end.run == number; });
+    // Unless its user has cancelled it, preemption has.
+    killed_.emplace_back(
+        number, runs_[number].is_withdrawn ? core::JobState::cancelled : core::JobState::failed);
     return;
   }
   const auto run = overlong_.find(cancel.job.value);
   NEXA_ASSERT(run != overlong_.end(), "the engine cancelled a replica that keeps its limit");
-  killed_.push_back(run->second);
+  killed_.emplace_back(run->second, core::JobState::timed_out);
   overlong_.erase(run);
 }
 
 void Simulation::carry_out(const scheduler::RejectJob& reject, core::Time now) {
-  statistics_.add(core::JobState::rejected);
-  if (gates_.exist()) gates_.note_end(reject.job.value, now);
+  leave_unstarted(reject.job.value, now, core::JobState::rejected);
+}
+
+void Simulation::carry_out(const scheduler::SuspendReplica& change, core::Time now) {
+  const std::uint32_t number = run_of(change.job).value();
+  Run& run = runs_[number];
+  if (change.is_suspended) {
+    count_use(run, now);
+    run.left -= now - std::exchange(run.since, core::never);
+    ends_.erase_if([number](const PendingEnd& end) { return end.run == number; });
+    return;
+  }
+  run.since = now;
+  for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, cores);
+  if (!overlong_.contains(change.job.value)) ends_.push({now + run.left, change.job.value, number});
+}
+
+void Simulation::leave_unstarted(std::uint32_t job, core::Time now, core::JobState state) {
+  statistics_.add(state);
+  if (gates_.exist()) gates_.note_end(job, now);
   if (options_.results == nullptr) return;
   Run none;
-  none.workload_index = reject.job.value;
-  report(none, now, core::JobState::rejected);
+  none.workload_index = job;
+  report(none, now, state);
 }
 
 void Simulation::finish(std::uint32_t number, core::Time now, core::JobState state) {
   Run& run = runs_[number];
   const core::Time submit = workload_.jobs[run.workload_index].submit;
-  statistics_.add_finished(run.start - submit, now - run.start, run.cores_held, now);
+  if (workload_.is_reported(run.workload_index)) {
+    statistics_.add_finished(run.start - submit, now - run.start, 0, now);
+  } else if (state != core::JobState::cancelled) {
+    statistics_.add_background(now);
+  }
   statistics_.add(state);
   if (options_.record_waits) {
     result_.wait_s[run.workload_index] = static_cast<float>(core::to_seconds(run.start - submit));
@@ -246,13 +286,18 @@ void Simulation::finish(std::uint32_t number, core::Time now, core::JobState sta
   release(number, now);
 }
 
+/// When a run ends or is suspended.
+inline void Simulation::count_use(const Run& run, core::Time now) {
+  const core::Duration held = workload_.period.overlap(run.since, now);
+  statistics_.add_core_time(run.cores_held, held);
+  if (resources_.is_wanted())
+    resources_.add(workload_.request_of(workload_.jobs[run.workload_index]), run.node_count, held);
+  for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, -cores);
+}
+
 inline void Simulation::release(std::uint32_t number, core::Time now) {
   Run& run = runs_[number];
-  if (resources_.is_wanted()) {
-    resources_.add(workload_.request_of(workload_.jobs[run.workload_index]), run.node_count,
-                   now - run.start);
-  }
-  for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, -cores);
+  if (run.since != core::never) count_use(run, now);
   run.tiers.clear();
   run.is_active = false;
   spare_runs_.push_back(number);

@@ -104,10 +104,13 @@ class Simulation {
     std::uint32_t workload_index = 0;
     core::ReplicaId replica;
     core::Time start{};
+    core::Time since{};  ///< when it last started or resumed; `core::never` while it is suspended
+    core::Duration left{};  ///< of its run time, as of then
     core::SelectedBy selected_by{};
     std::uint64_t cores_held = 0;
     std::uint32_t node_count = 0;  ///< only if `resources_` is wanted
     bool is_active = false;
+    bool is_withdrawn = false;
     std::vector<core::Interval> nodes;                   ///< only for results and outages
     std::vector<std::pair<core::TierId, double>> tiers;  ///< cores by tier, if load is recorded
   };
@@ -120,6 +123,10 @@ class Simulation {
   void end_runs(core::Time now);
   void submit_jobs(core::Time now);
   void submit(std::uint32_t job, core::Time now);
+  void withdraw(std::uint32_t job, core::Time now);
+  void leave_unstarted(std::uint32_t job, core::Time now, core::JobState state);
+  [[nodiscard]] std::optional<std::uint32_t> run_of(core::JobId job) const;
+  void count_use(const Run& run, core::Time now);
   void change_nodes(core::Time now);
   void interrupt(std::uint32_t run, core::Time now, scheduler::ReplicaEnd how);
   void release(std::uint32_t run, core::Time now);
@@ -127,6 +134,7 @@ class Simulation {
   void carry_out(const scheduler::StartReplica& start, core::Time now);
   void carry_out(const scheduler::CancelReplica& cancel, core::Time now);
   void carry_out(const scheduler::RejectJob& reject, core::Time now);
+  void carry_out(const scheduler::SuspendReplica& change, core::Time now);
   void finish(std::uint32_t run, core::Time now, core::JobState state);
   void report(const Run& run, core::Time end, core::JobState state);
   void note_load(Run& run, const scheduler::StartReplica& start);
@@ -150,7 +158,7 @@ class Simulation {
   std::vector<std::uint32_t> spare_runs_;
   /// Runs that outlast their time limit: they end when the engine cancels them.
   std::map<std::uint32_t, std::uint32_t> overlong_;
-  std::vector<std::uint32_t> killed_;
+  std::vector<std::pair<std::uint32_t, core::JobState>> killed_;
   std::vector<std::uint32_t> preempted_;
 
   StatisticsCollector statistics_;

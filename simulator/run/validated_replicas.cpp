@@ -154,9 +154,9 @@ void ValidatedSimulation::leave(std::uint32_t number, core::Time now) {
   Given& given = given_of(run.job, run.replica);
   given.end = now;
   collector_.computed(given.node, held_s, is_trusted(run.nodes.front()));
-  statistics_.add_core_time(run.cores_held, now - run.start);
-  if (resources_.is_wanted())
-    resources_.add(request_of(run.job), run.nodes.size(), now - run.start);
+  const core::Duration in_period = workload_.period.overlap(run.start, now);
+  statistics_.add_core_time(run.cores_held, in_period);
+  if (resources_.is_wanted()) resources_.add(request_of(run.job), run.nodes.size(), in_period);
   for (const auto& [tier, cores] : run.tiers) load_.change_busy_cores(tier, -cores);
   run.tiers.clear();
   for (const core::NodeId node : run.nodes) {
@@ -364,7 +364,9 @@ void ValidatedSimulation::note_job(core::JobId id, core::JobState state, core::T
   statistics_.add(state);
   ++ended_jobs_;
   if (start != core::never && state != core::JobState::cancelled) {
-    statistics_.add_finished(start - job.submit, now - start, 0, now);
+    workload_.is_reported(id.value)
+        ? statistics_.add_finished(start - job.submit, now - start, 0, now)
+        : statistics_.add_background(now);
     if (options_.record_waits)
       result_.wait_s[id.value] = static_cast<float>(core::to_seconds(start - job.submit));
   }

@@ -121,7 +121,7 @@ SimulationResult ValidatedSimulation::run() {
   report_unfinished();
   if (options_.record_replicas) record_rest();
   result_.jobs_submitted = next_job_;
-  result_.jobs = statistics_.summarise(platform_.core_count());
+  result_.jobs = statistics_.summarise(platform_.core_count(), workload_.period);
   resources_.summarise(result_.jobs);
   result_.command_hash = coordinator_.command_hash();
   result_.events = coordinator_.engine_events();
@@ -237,6 +237,10 @@ void ValidatedSimulation::submit_jobs(core::Time now) {
     gates_.exist() ? gates_.submit(next_job_, now) : submit(core::JobId{next_job_}, now);
   }
   if (!gates_.exist()) return;
+  while (const auto job = gates_.take_withdrawn(now)) {
+    begin_event(now);
+    coordinator_.cancel(core::JobId{*job}, now);
+  }
   while (const auto job = gates_.take_eligible(now)) submit(core::JobId{*job}, now);
 }
 

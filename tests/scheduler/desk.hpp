@@ -90,6 +90,9 @@ class EngineDesk {
     return "cancel " + std::to_string(cancel.job.value) + "." +
            std::to_string(cancel.replica.value) + " " + std::string(to_text(cancel.why));
   }
+  static std::string short_text(const scheduler::SuspendReplica& change) {
+    return scheduler::to_text(change);
+  }
   static std::string short_text(const scheduler::RejectJob& reject) {
     return "reject " + std::to_string(reject.job.value) + " " +
            std::string(scheduler::info(reject.why).name);

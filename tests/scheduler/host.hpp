@@ -1,5 +1,6 @@
 #pragma once
 
+#include <gtest/gtest.h>
 #include <functional>
 #include <numeric>
 #include <set>
@@ -137,6 +138,10 @@ class Host {
   void carry_out(const scheduler::CancelReplica& cancel, core::Time /*now*/) {
     killed_.emplace_back(cancel.job, cancel.replica);
   }
+  static void carry_out(const scheduler::SuspendReplica& change, core::Time /*now*/) {
+    ADD_FAILURE() << scheduler::to_text(change);
+  }
+
   void carry_out(const scheduler::RejectJob& reject, core::Time /*now*/) {
     results_[reject.job.value].rejected = true;
   }

@@ -249,6 +249,7 @@ class HostFromHell {
     ASSERT_EQ(running_.count(cancelled.job), 1U);
     kill_wanted_.push_back(cancelled.job);
   }
+  static void carry_out(const SuspendReplica& change) { ADD_FAILURE() << to_text(change); }
   void carry_out(const RejectJob& rejected) { alive_.erase(rejected.job); }
 
   /// From here on the host behaves, so every job that is left must come to its end.
