@@ -44,6 +44,15 @@ void add_scenario_overrides(CLI::App& command, experiment::SimFlags& flags) {
   command.add_option("--qos", flags.qos, "Output of 'sacctmgr -P show qos'")->type_name("FILE");
   command.add_option("--reservations", flags.reservations, "Output of 'scontrol show reservation'")
       ->type_name("FILE");
+  command
+      .add_option("--usage", flags.usage, "Output of sacct from before the period, for fair share")
+      ->type_name("FILE");
+  command.add_option("--since", flags.since, "Start from the recorded state at this time")
+      ->type_name("TIME");
+  command.add_option("--until", flags.until, "Report on the jobs submitted up to this time")
+      ->type_name("TIME");
+  command.add_option("--load", flags.load, "Let the jobs arrive this many times as fast")
+      ->type_name("FACTOR");
   command.add_option("--set", flags.settings, "Add a line to slurm.conf; repeatable")
       ->allow_extra_args(false)
       ->type_name("LINE");

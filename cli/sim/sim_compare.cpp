@@ -42,6 +42,7 @@ core::Result<void> change_variant(std::string_view text, std::vector<SimVariant>
       {"associations", &SimFlags::associations},
       {"outages", &SimFlags::outages},
       {"reservations", &SimFlags::reservations},
+      {"load", &SimFlags::load},
       {"set", nullptr}};
   std::string_view value = text;
   const std::string name(base::take_until(value, ':'));
@@ -50,7 +51,8 @@ core::Result<void> change_variant(std::string_view text, std::vector<SimVariant>
     return core::make_error(
         core::ErrorCode::invalid_argument,
         fmt::format("--variant {} is not NAME:OPTION=VALUE", base::in_quotes(text)),
-        "OPTION is policy, platform, set, verify, qos, associations, reservations or outages, "
+        "OPTION is policy, platform, set, load, verify, qos, associations, reservations or "
+        "outages, "
         "as in --variant fifo:policy=fcfs");
   }
   auto variant = std::find_if(variants.begin() + 1, variants.end(),

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
@@ -18,8 +19,10 @@
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/subcommand.hpp"
+#include "cli/sim/export_period.hpp"
 #include "formats/slurm/anonymizer.hpp"
 #include "formats/slurm/conf_lines.hpp"
+#include "formats/slurm/slurm_values.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -35,13 +38,6 @@ struct SiteExportArguments {
 
 /// Names and contents.
 using SiteFiles = std::vector<std::pair<std::string, std::string>>;
-
-constexpr const char* exported_scenario = R"(name: site
-workload: {file: sacct.txt}
-platform: slurm.conf
-site: {associations: associations.txt, qos: qos.txt, reservations: reservations.txt}
-policy: slurm
-)";
 
 /// Times are in UTC, which has no daylight saving.
 Result<std::string> export_from_slurm(std::vector<std::string> words) {
@@ -78,6 +74,10 @@ Result<std::string> flat_slurm_conf(const std::string& config) {
     }
     if (!pairs.empty()) flat += fmt::format("{}\n", fmt::join(pairs, " "));
   }
+  // Its default depends on Slurm's version.
+  const std::string priority = base::slurm_setting(config, "PriorityType");
+  if (!priority.empty() && base::lower_case(flat).find("prioritytype=") == std::string::npos)
+    flat += "PriorityType=" + priority + '\n';
   return flat;
 }
 
@@ -96,18 +96,67 @@ std::string reservation_times(std::string_view lines) {
   return kept;
 }
 
-Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
-  const auto config = export_from_slurm({"scontrol", "show", "config"});
-  if (!config) return config.error();
+Result<std::string> export_jobs(const std::string& since, const std::string& until) {
   const auto known = export_from_slurm({"sacct", "--helpformat"});
   if (!known) return known.error();
   std::string columns =
       "JobID,User,Account,Partition,QOS,Submit,Eligible,Start,End,ElapsedRaw,Timelimit,State,"
-      "NNodes,NCPUS,ReqMem,ReqTRES,AllocTRES,Reservation";
+      "NNodes,NCPUS,ReqMem,ReqTRES,AllocTRES,Reservation,NodeList";
   // Columns of free text are kept apart by ones whose form shows where they end.
   if (known->find("Constraints") != std::string::npos) columns += ",Constraints";
   columns += ",JobIDRaw,JobName,ExitCode";
   if (known->find("SubmitLine") != std::string::npos) columns += ",SubmitLine";
+  return export_from_slurm({"sacct", "--allusers", "--allocations", "--duplicates", "--parsable2",
+                            "--noconvert", "--starttime=" + since, "--endtime=" + until,
+                            "--format=" + columns});
+}
+
+/// Adds the jobs from before and after the period, if there are any, and the scenario.
+Result<void> add_period(const SiteExportArguments& given, core::Time now, SiteFiles& files) {
+  const auto text_of = [&](std::string_view name) -> std::string& {
+    return std::ranges::find(files, name, &SiteFiles::value_type::first)->second;
+  };
+  const auto times = job_times(text_of("sacct.txt"));
+  std::string period;
+  std::string usage;
+  if (times) {
+    // From the first end on, the export is complete in any case.
+    const auto named = sacct_time(given.since, now);
+    const core::Time since = named.value_or(times->first_end);
+    const auto earlier =
+        export_jobs(formats::timestamp_text(since - usage_memory(text_of("slurm.conf"))),
+                    formats::timestamp_text(since));
+    if (!earlier) return earlier.error();
+    if (const auto earlier_times = job_times(*earlier);
+        earlier_times && earlier_times->first_end < since) {
+      files.emplace_back("usage.txt", *earlier);
+      usage = ", usage: usage.txt";
+    }
+    if (named && since <= times->last_end)
+      period = ", since: '" + formats::timestamp_text(since) + '\'';
+    const auto until = sacct_time(given.until, now);
+    if (until && *until < times->last_start) {
+      // Jobs of the period have competed with later ones.
+      auto longer = export_jobs(given.since, formats::timestamp_text(times->last_start));
+      if (!longer) return longer.error();
+      text_of("sacct.txt") = std::move(*longer);
+    }
+    if (until) period += ", until: '" + formats::timestamp_text(*until) + '\'';
+  }
+  files.emplace_back(
+      "scenario.yaml",
+      fmt::format("name: site\nworkload: {{file: sacct.txt{}}}\nplatform: slurm.conf\n"
+                  "site: {{associations: associations.txt, qos: qos.txt, reservations: "
+                  "reservations.txt{}}}\npolicy: slurm\n",
+                  period, usage));
+  return {};
+}
+
+Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
+  const core::Time now{std::chrono::floor<std::chrono::seconds>(
+      std::chrono::system_clock::now().time_since_epoch())};
+  const auto config = export_from_slurm({"scontrol", "show", "config"});
+  if (!config) return config.error();
   const std::string association_format =
       "format=Cluster,Account,User,ParentName,Partition,Share,Priority,GrpJobs,GrpTRES,GrpSubmit,"
       "GrpWall,GrpTRESMins,GrpTRESRunMins,MaxJobs,MaxTRES,MaxSubmit,MaxWall,MaxTRESMins,DefaultQOS";
@@ -117,23 +166,25 @@ Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
        export_from_slurm({"sacctmgr", "--parsable2", "show", "association",
                           "cluster=" + base::slurm_setting(*config, "ClusterName"),
                           association_format})},
-      {"sacct.txt", export_from_slurm({"sacct", "--allusers", "--allocations", "--duplicates",
-                                       "--parsable2", "--noconvert", "--starttime=" + given.since,
-                                       "--endtime=" + given.until, "--format=" + columns})},
+      {"sacct.txt", export_jobs(given.since, given.until)},
       {"qos.txt", export_from_slurm({"sacctmgr", "--parsable2", "show", "qos"})},
       {"reservations.txt", export_from_slurm({"scontrol", "--oneliner", "show", "reservation"})}};
   SiteFiles files;
-  formats::Anonymizer anonymizer;
-  for (const auto& [name, output] : parts) {
-    const std::string_view file = name;
-    Result<std::string> text = output;
-    if (text && file == "reservations.txt") text = reservation_times(*text);
-    if (text && given.anonymize && (file == "sacct.txt" || file == "associations.txt"))
-      text = anonymizer.anonymize(*text, name);
+  for (const auto& [name, text] : parts) {
     if (!text) return text.error();
-    files.emplace_back(name, std::move(*text));
+    files.emplace_back(name, *text);
   }
-  files.emplace_back("scenario.yaml", exported_scenario);
+  if (auto added = add_period(given, now, files); !added) return added.error();
+  formats::Anonymizer anonymizer;
+  for (auto& [name, text] : files) {
+    if (name == "reservations.txt") text = reservation_times(text);
+    if (!given.anonymize ||
+        (name != "sacct.txt" && name != "usage.txt" && name != "associations.txt"))
+      continue;
+    auto hidden = anonymizer.anonymize(text, name);
+    if (!hidden) return hidden.error();
+    text = std::move(*hidden);
+  }
   return files;
 }
 
@@ -173,7 +224,7 @@ void add_site_commands(CLI::App& root, CommandContext& context) {
                   "Examples:\n  nexa site export\n  nexa site export march --anonymize");
   site->require_subcommand(1);
   CLI::App* command =
-      add_command(*site, "export", "Save jobs, slurm.conf, associations, QOS and a scenario",
+      add_command(*site, "export", "Save jobs, usage, slurm.conf, associations, QOS and a scenario",
                   "It only reads from Slurm. Times are in UTC.\n\n"
                   "Examples:\n"
                   "  nexa site export\n"

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "base/os/atomic_file.hpp"
+#include "base/text/plain_text.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
 #include "cli/common/stop_signals.hpp"
@@ -28,6 +29,7 @@
 #include "experiment/study/study_page.hpp"
 #include "experiment/study/study_schedule.hpp"
 #include "experiment/study/study_session.hpp"
+#include "experiment/study/study_site.hpp"
 #include "experiment/study/tuned_policy.hpp"
 #include "formats/config/tier_file.hpp"
 #include "formats/config/unused_settings.hpp"
@@ -152,9 +154,18 @@ Result<void> write_page(const formats::Study& study, const experiment::StudyOutc
 }
 
 /// Searches with whoever makes the runs, and says what was found.
-int search(const formats::Study& study, experiment::StudyRuns& runs, const TuneFlags& flags,
+int search(const formats::Study& study, experiment::StudyRuns& runs,
+           const std::vector<experiment::InstanceCheck>& checks, const TuneFlags& flags,
            const GlobalOptions& options) {
-  const experiment::StudyOutcome outcome = experiment::conclude(study, runs);
+  for (const auto& [name, site] : checks) {
+    if (options.json || site.to_text().empty()) continue;
+    base::print(base::labelled_line("baseline",
+                                    base::plain_line(study.baselines().front() + " on " + name)) +
+                site.to_text() + '\n');
+  }
+  std::fflush(stdout);
+  experiment::StudyOutcome outcome = experiment::conclude(study, runs);
+  outcome.checks = checks;
   for (const std::string& problem : runs.problems()) {
     base::print_note("note", "a run failed: " + problem);
   }
@@ -202,6 +213,9 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
     if (is_first) base::print(check_text(study));
     return exit_done;
   }
+  const auto checks =
+      is_first ? experiment::check_instances(study) : std::vector<experiment::InstanceCheck>();
+  if (!checks) return fail(checks.error());
   StopSignals::install();
   StatusLine status(flags.progress, options);
   experiment::StudyRuns runs(study, known->journal, StopSignals::stop_wanted(),
@@ -218,11 +232,11 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
       return exit_done;
     }
     runs.use(**ranks);
-    return search(study, runs, flags, options);
+    return search(study, runs, *checks, flags, options);
   }
   base::WorkerProcesses workers(worker_count(flags), runs.handler());
   runs.use(workers);
-  return search(study, runs, flags, options);
+  return search(study, runs, *checks, flags, options);
 }
 
 /// Answers lines until there are no more.
@@ -261,6 +275,9 @@ int apply_point(const ApplyFlags& flags, const GlobalOptions& options) {
   const experiment::StudyOutcome outcome = experiment::conclude(known->study, runs);
   const auto policy = experiment::tuned_policy(known->study, outcome, flags.point);
   if (!policy) return report_error(policy.error(), options);
+  for (const auto& [kind, text] : policy->advice) {
+    if (!options.quiet || kind == "warning") base::print_note(kind, text);
+  }
   base::print(policy->slurm_conf);
   if (flags.out.empty()) {
     if (policy->slurm_conf.empty()) base::print(policy->file);

@@ -55,6 +55,7 @@ std::vector<formats::ReportTable> tables_of(const VariantResult& variant) {
       {"gpu_utilization", "GPU utilization"},
       {"memory_utilization", "memory utilization"},
       {"jobs_finished", "jobs finished"},
+      {"jobs_failed", "of them without a result"},
       {"replicas", "runs started"},
       {"validation.copies_per_job", "replicas per job"},
       {"validation.wrong_accepted", "wrong results accepted"},
@@ -90,8 +91,6 @@ std::vector<formats::ReportFact> facts_of(const VariantComparison& comparison) {
       {"baseline", fmt::format("{}, policy {}", comparison.baseline, comparison.policy)},
       {"seeds", std::to_string(comparison.seeds)},
       {"intervals", "mean waits: across periods of the workload; other rows: across seeds"}};
-  if (comparison.recorded_wait_s)
-    facts.push_back({"recorded", "mean wait " + rough_duration(*comparison.recorded_wait_s)});
   return facts;
 }
 
@@ -107,11 +106,11 @@ ComparisonJson json_of(const PairedDifference& row) {
 
 std::string to_text(const VariantComparison& comparison) {
   constexpr std::size_t most_rows = 10;
-  std::string text;
-  for (const formats::ReportFact& fact : facts_of(comparison))
-    text += base::labelled_line(fact.label, base::plain_line(fact.value));
+  std::string text = fact_lines(facts_of(comparison)) + comparison.site.to_text();
   for (const VariantResult& variant : comparison.variants) {
     text += fmt::format("\n== {}, policy {}\n", base::plain_line(variant.name), variant.policy);
+    for (const std::string& warning : variant.warnings)
+      text += base::labelled_line("warning", base::plain_line(warning));
     for (const formats::ReportTable& table : tables_of(variant))
       text += '\n' + formats::to_text(table, most_rows);
   }
@@ -126,8 +125,10 @@ std::string to_json(const VariantComparison& comparison) {
                           {"seeds", comparison.seeds}};
   document["recorded_mean_wait_s"] =
       comparison.recorded_wait_s ? ComparisonJson(*comparison.recorded_wait_s) : ComparisonJson();
+  comparison.site.add_to(document["site"]);
   for (const VariantResult& variant : comparison.variants) {
-    ComparisonJson entry{{"name", variant.name}, {"policy", variant.policy}};
+    ComparisonJson entry{
+        {"name", variant.name}, {"policy", variant.policy}, {"warnings", variant.warnings}};
     for (const PairedDifference& metric : variant.metrics)
       entry["metrics"][metric.name] = json_of(metric);
     for (const auto& [name, groups] : variant.waits) {
@@ -146,6 +147,7 @@ std::string to_json(const VariantComparison& comparison) {
 std::string to_page(const VariantComparison& comparison, const std::string& command_line) {
   using PageJson = decltype(formats::tables_json({}));
   PageJson document{{"schema", "nexa.comparison_page/1"}, {"title", comparison.workload}};
+  document["site"] = formats::site_page_json(comparison.site.for_page());
   std::vector<formats::ReportFact> facts = facts_of(comparison);
   for (const std::string& note : comparison.notes) facts.push_back({"note", note});
   facts.push_back({"command", command_line});
@@ -154,6 +156,7 @@ std::string to_page(const VariantComparison& comparison, const std::string& comm
   for (const VariantResult& variant : comparison.variants) {
     document["variants"].push_back({{"name", variant.name},
                                     {"policy", variant.policy},
+                                    {"warnings", variant.warnings},
                                     {"tables", formats::tables_json(tables_of(variant))}});
   }
   std::string page(formats::comparison_template);

@@ -9,11 +9,13 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/text/words.hpp"
 #include "core/rng.hpp"
 #include "experiment/run/job_groups.hpp"
 #include "experiment/run/run_pool.hpp"
 #include "experiment/run/simulate.hpp"
 #include "experiment/run/workload_cache.hpp"
+#include "experiment/site/model_gaps.hpp"
 #include "tuner/comparison.hpp"
 
 namespace nexa::experiment {
@@ -84,6 +86,7 @@ NamedMetrics metrics_of(const simulator::SimulationResult& result) {
           {"gpu_utilization", jobs.gpu_utilization},
           {"memory_utilization", jobs.memory_utilization},
           {"jobs_finished", static_cast<double>(jobs.finished)},
+          {"jobs_failed", static_cast<double>(jobs.failed)},
           {"replicas", static_cast<double>(result.replicas_started)},
           {"validation.copies_per_job", validation ? validation->copies_per_job : none},
           {"validation.wrong_accepted",
@@ -125,16 +128,20 @@ struct RunSample {
 /// What is collected of one variant over all seeds.
 class VariantSamples {
  public:
-  explicit VariantSamples(const std::vector<JobGrouping>& groupings)
-      : groupings_(groupings), all_(wait_batches) {
+  VariantSamples(const core::Workload& workload, const std::vector<JobGrouping>& groupings)
+      : workload_(workload), groupings_(groupings), all_(wait_batches) {
     for (const JobGrouping& grouping : groupings)
       groups_.emplace_back(grouping.labels.names.size(), all_);
   }
 
   void add(const RunSample& baseline, const RunSample& variant) {
+    is_equal_ =
+        is_equal_ && baseline.wait_s == variant.wait_s && baseline.metrics == variant.metrics;
     for (std::size_t job = 0; job < baseline.wait_s.size(); ++job) {
       const double before = double{baseline.wait_s[job]};
       const double after = double{variant.wait_s[job]};
+      if (!workload_.is_reported(job)) continue;
+      if (before >= 0 && after < 0) ++lost_;
       if (before < 0 || after < 0) continue;
       const std::size_t batch = job * wait_batches / baseline.wait_s.size();
       all_[batch].add(before, after);
@@ -154,8 +161,20 @@ class VariantSamples {
   }
 
   void summarise(std::uint64_t seeds, VariantResult& result) const {
+    if (is_equal_)
+      result.warnings.emplace(
+          result.warnings.begin(),
+          "every job starts exactly as in the baseline: these jobs never meet the change, or it "
+          "has no effect in the model");
+    if (lost_ != 0) {
+      result.warnings.push_back(
+          base::counted((lost_ + seeds - 1) / seeds, "job") +
+          " of the baseline cannot run, and the others may gain for that reason alone");
+    }
     result.metrics.push_back(difference_of("wait_s.mean", all_, seeds));
     for (const auto& [name, samples] : metrics_) {
+      const auto has_any = [](const PairedSample& one) { return one.baseline + one.variant != 0; };
+      if (name == "jobs_failed" && std::none_of(samples.begin(), samples.end(), has_any)) continue;
       if (!samples.empty()) result.metrics.push_back(difference_of(name, samples, seeds));
     }
     for (std::size_t index = 0; index < groupings_.size(); ++index) {
@@ -177,7 +196,10 @@ class VariantSamples {
   }
 
  private:
+  const core::Workload& workload_;
   const std::vector<JobGrouping>& groupings_;
+  bool is_equal_ = true;
+  std::uint64_t lost_ = 0;  ///< jobs that finish only in the baseline, over all seeds
   PairedSamples all_;
   std::vector<std::vector<PairedSamples>> groups_;  ///< by grouping and group
   std::vector<std::pair<std::string, PairedSamples>> metrics_;
@@ -193,9 +215,11 @@ void describe_baseline(const SimInputs& inputs, VariantComparison& comparison) {
   comparison.workload = inputs.workload_name + " on " + inputs.platform.name;
   comparison.jobs = inputs.workload.jobs.size();
   PairedSample recorded;
-  for (const float wait : inputs.workload.recorded_wait_s) {
-    if (wait >= 0) recorded.add(double{wait}, 0);
+  const std::vector<float>& waits = inputs.workload.recorded_wait_s;
+  for (std::size_t job = 0; job < waits.size(); ++job) {
+    if (waits[job] >= 0 && inputs.workload.is_reported(job)) recorded.add(double{waits[job]}, 0);
   }
+  comparison.site = SiteCheck(inputs);
   if (recorded.count != 0) comparison.recorded_wait_s = recorded.baseline / recorded.count;
 }
 
@@ -233,6 +257,10 @@ class VariantRuns {
   std::optional<SimInputs> inputs_of(std::size_t k, base::Diagnostics& diagnostics) {
     SimFlags flags = variants_[k % variants_.size()].flags;
     if (first_seed_) flags.seed = *first_seed_ + k / variants_.size();
+    if (auto spec = variants_[k % variants_.size()].spec) {
+      spec->seed = flags.seed.value_or(spec->seed);
+      return load_sim_inputs(std::move(*spec), std::ref(cache_), diagnostics);
+    }
     return load_sim_inputs(flags, std::ref(cache_), diagnostics);
   }
 
@@ -242,6 +270,7 @@ class VariantRuns {
     first_seed_ = baseline->spec.seed;
     is_synthetic_ = baseline->spec.workload.synthetic.has_value();
     describe_baseline(*baseline, comparison_);
+    workload_ = baseline->workload;
     groupings_ = groupings_of(baseline->workload, baseline->policies.site.get(), !is_synthetic_);
     add_notes(variants_.front().name, baseline->notes, {});
     for (std::size_t index = 1; index < variants_.size(); ++index) {
@@ -255,9 +284,22 @@ class VariantRuns {
             "variants must have the same workload; a platform cores:N drops larger jobs"));
         return false;
       }
+      if (auto known = check_changes(*baseline, *inputs, "the variant " + base::in_quotes(name));
+          !known) {
+        diagnostics_.add(known.error());
+        return false;
+      }
       add_notes(name, inputs->notes, baseline->notes);
       comparison_.variants.push_back({name, inputs->policies.text, {}, {}});
-      samples_.emplace_back(groupings_);
+      const std::vector<formats::ReportFact> known = comparison_.site.facts();
+      for (const formats::ReportFact& fact : SiteCheck(*inputs).facts()) {
+        if (fact.label == "period" ||
+            std::ranges::count(known, fact.value, &formats::ReportFact::value) != 0)
+          continue;
+        comparison_.variants.back().warnings.push_back(
+            fact.label == "caution" ? fact.value : fact.label + ": " + fact.value);
+      }
+      samples_.emplace_back(workload_, groupings_);
     }
     return true;
   }
@@ -290,6 +332,7 @@ class VariantRuns {
       return true;
     }
     baseline_ = RunSample::decode(*result);
+    comparison_.site.fidelity.add(workload_, baseline_.wait_s);
     if (k == 0 || !is_synthetic_) return true;
     // A synthetic workload has other users and sizes with each seed.
     const auto inputs = inputs_of(k, diagnostics_);
@@ -303,6 +346,7 @@ class VariantRuns {
   bool is_synthetic_ = false;
   WorkloadCache cache_;
   VariantComparison comparison_;
+  core::Workload workload_;  ///< of the baseline
   std::vector<JobGrouping> groupings_;
   std::vector<VariantSamples> samples_;
   RunSample baseline_;  ///< of the seed whose runs are being taken

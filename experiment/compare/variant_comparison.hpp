@@ -8,12 +8,14 @@
 #include <vector>
 
 #include "experiment/run/sim_inputs.hpp"
+#include "experiment/run/site_check.hpp"
 
 namespace nexa::experiment {
 
 struct SimVariant {
   std::string name;
   SimFlags flags;
+  std::optional<formats::ScenarioSpec> spec{};  ///< in place of what the flags name
 };
 
 /// A metric of a variant and of the baseline, as means over the seeds.
@@ -33,6 +35,7 @@ struct VariantResult {
   std::vector<PairedDifference> metrics;  ///< named as in `nexa.sim_run/1`
   std::vector<std::pair<std::string_view, std::vector<PairedDifference>>>
       waits;  ///< by `JobGrouping`
+  std::vector<std::string> warnings{};
 };
 
 struct VariantComparison {
@@ -42,6 +45,7 @@ struct VariantComparison {
   std::uint64_t jobs = 0;
   std::uint64_t seeds = 0;
   std::optional<double> recorded_wait_s;
+  SiteCheck site;  ///< of the baseline
   std::vector<std::string> notes;
   std::vector<VariantResult> variants;
 };

@@ -62,6 +62,10 @@ std::string config_yaml(const formats::ScenarioSpec& spec) {
   text += fmt::format("  strict: {}\n", workload.strict);
   if (workload.skip != 0) text += fmt::format("  skip: {}\n", workload.skip);
   if (workload.first) text += fmt::format("  first: {}\n", *workload.first);
+  if (!workload.since.empty()) text += fmt::format("  since: {}\n", quoted(workload.since));
+  if (!workload.until.empty()) text += fmt::format("  until: {}\n", quoted(workload.until));
+  if (workload.load_ppm != 1'000'000)
+    text += fmt::format("  load: {}\n", base::decimal_text(workload.load_ppm, 6));
   text +=
       fmt::format("  sharing: {}\n", workload.packs_whole_nodes                  ? "exclusive"
                                      : workload.sharing == core::Sharing::shared ? "shared"

@@ -97,6 +97,12 @@ class Loader {
             : std::any_of(groups.begin(), groups.end(), [](const core::NodeGroup& group) {
                 return group.owners > most_packed_owners;
               });
+    const std::vector<core::Request>& requests = inputs_.workload.request_classes;
+    inputs_.policies.plans_by_count =
+        !inputs_.spec.validation && inputs_.policies.backfill->plans_reservations() &&
+        std::all_of(requests.begin(), requests.end(), [&](const core::Request& request) {
+          return scheduler::have_equal_slots(request, requests.front());
+        });
     judge_misfits();
     if (!diagnostics_.ok()) return std::nullopt;
     return std::move(inputs_);
@@ -256,6 +262,12 @@ class Loader {
       }
       trace = std::move(*read);
       start_digest(source.trace.value);
+      if (!trace.unknown_nodes.empty()) {
+        inputs_.notes.push_back(
+            fmt::format("left out {} of nodes that are not in service in slurm.conf, such as {}",
+                        base::counted(trace.unknown_nodes.size(), "outage"),
+                        base::in_quotes(trace.unknown_nodes.front())));
+      }
       const auto is_late = [&](const core::Outage& outage) {
         return outage.start > inputs_.workload.jobs.back().submit + core::seconds(86'400);
       };
@@ -293,12 +305,11 @@ class Loader {
       return false;
     }
     source.use_memory = source.use_memory.value_or(log != nullptr);
-    if (auto bound = bind_workload(log.get(), inputs_); !bound) {
+    if (auto bound = bind_workload(log.get(), read_file_, inputs_); !bound) {
       diagnostics_.add(bound.error());
       return false;
     }
-    for (const auto* file : {&inputs_.spec.site.associations, &inputs_.spec.site.qos,
-                             &inputs_.spec.site.reservations}) {
+    for (const auto* file : inputs_.spec.site.files()) {
       if (!file->value.empty()) start_digest(file->value);
     }
     if (inputs_.workload.jobs.empty()) {
@@ -307,6 +318,8 @@ class Loader {
                                "skip fewer jobs"));
       return false;
     }
+    if (source.load_ppm != 1'000'000)
+      inputs_.workload.scale_load(static_cast<double>(source.load_ppm) / 1e6);
     note_repairs();
     return true;
   }

@@ -11,6 +11,7 @@
 #include "base/yaml/diagnostics.hpp"
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
+#include "experiment/site/log_period.hpp"
 #include "experiment/site/site_layout.hpp"
 #include "formats/config/scenario_file.hpp"
 #include "formats/results/run_meta.hpp"
@@ -34,6 +35,10 @@ struct SimFlags {
   std::string qos;
   std::string reservations;
   std::string outages;
+  std::string usage;
+  std::string since;
+  std::string until;
+  std::string load;
   std::string verify;                 ///< the share of jobs that are verified
   std::vector<std::string> settings;  ///< lines of slurm.conf
 
@@ -58,6 +63,8 @@ struct SimInputs {
   core::Workload workload;
   std::string workload_name;
   std::optional<SiteLayout> layout;          ///< for a slurm.conf, a job log, or the policy `slurm`
+  LogPeriod period;                          ///< of a job log
+  std::vector<std::string> assumptions;      ///< see `assumptions_of`
   std::vector<core::FailureTrace> failures;  ///< by `spec.availability`; empty without a trace
   std::vector<std::string> notes;            ///< what a person should know, for standard error
   std::deque<base::BackgroundDigest> files;  ///< digests of the files read, computed meanwhile

@@ -10,12 +10,30 @@
 namespace nexa::experiment {
 namespace {
 
+/// `0.05` or `5%`.
+auto millionths_in(const std::string& text) {
+  const bool is_percent = text.ends_with('%');
+  return base::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)),
+                             is_percent ? 4 : 6);
+}
+
+void set_load(const std::string& text, formats::ScenarioSpec& spec,
+              base::Diagnostics& diagnostics) {
+  const auto load_ppm = millionths_in(text);
+  if (!load_ppm || text.starts_with('+') || *load_ppm < 10'000 || *load_ppm > 100'000'000) {
+    return diagnostics.add(
+        core::make_error(core::ErrorCode::invalid_argument,
+                         fmt::format("the load is {}, which is not a factor from 0.01 to 100",
+                                     base::in_quotes(text)),
+                         "write 1.2 or 120% for a fifth more"));
+  }
+  spec.workload.load_ppm = *load_ppm;
+}
+
 /// Audits each node's first result and then that share, as on a cluster whose nodes are known.
 void verify_share(const std::string& text, formats::ScenarioSpec& spec,
                   base::Diagnostics& diagnostics) {
-  const bool is_percent = text.ends_with('%');
-  const auto share_ppm =
-      base::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)), is_percent ? 4 : 6);
+  const auto share_ppm = millionths_in(text);
   if (!share_ppm || *share_ppm < 0 || *share_ppm > 1'000'000) {
     return diagnostics.add(
         core::make_error(core::ErrorCode::invalid_argument,
@@ -58,6 +76,10 @@ void override_by_flags(const SimFlags& flags, formats::ScenarioSpec& spec,
   replace(spec.site.associations.value, flags.associations);
   replace(spec.site.qos.value, flags.qos);
   replace(spec.site.reservations.value, flags.reservations);
+  replace(spec.site.usage.value, flags.usage);
+  replace(spec.workload.since, flags.since);
+  replace(spec.workload.until, flags.until);
+  if (!flags.load.empty()) set_load(flags.load, spec, diagnostics);
   spec.site.settings.insert(spec.site.settings.end(), flags.settings.begin(), flags.settings.end());
   if (!flags.outages.empty()) {
     spec.availability.assign(1, {});

@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 #include <variant>
 
 #include "experiment/run/report_trust.hpp"
+#include "experiment/run/sim_inputs.hpp"
 #include "experiment/run/site_summary.hpp"
 
 namespace nexa::experiment {
@@ -46,22 +48,22 @@ std::vector<formats::ReportFact> provenance(const RunSummary& run) {
       {"workload", fmt::format("{}, {} jobs", meta.workload_name, run.workload.jobs.size())},
       {"platform", fmt::format("{}, {} nodes, {} cores", meta.platform_name,
                                run.platform.node_count(), run.platform.core_count())},
-      {"seed", std::to_string(meta.seed)},
-      {"command hash", core::to_hex(run.result.command_hash)}};
+      {"seed", std::to_string(meta.seed)}};
   for (formats::ReportFact& fact : site_facts(run)) facts.push_back(std::move(fact));
   for (const core::Repair& repair : run.workload.repairs) {
     facts.push_back({"trace repair", fmt::format("{} x {}", repair.count, repair.what)});
-  }
-  for (const formats::InputFile& input : meta.inputs) {
-    facts.push_back({input.path, input.sha256.empty()
-                                     ? "no digest: the input could be read only once"
-                                     : "sha256:" + input.sha256});
   }
   facts.push_back({"version", "nexapod " + meta.version});
   facts.push_back({"commit", meta.commit});
   facts.push_back({"compiler", meta.compiler});
   facts.push_back({"command", meta.command_line});
   facts.push_back({"configuration", meta.config_yaml});
+  for (const formats::InputFile& input : meta.inputs) {
+    facts.push_back({input.path, input.sha256.empty()
+                                     ? "no digest: the input could be read only once"
+                                     : "sha256:" + input.sha256});
+  }
+  facts.push_back({"command hash", core::to_hex(run.result.command_hash)});
   return facts;
 }
 
@@ -175,11 +177,41 @@ void ReportCollector::add(const core::JobOutcome& outcome) {
               shares->second);
     running_.erase(shares);
   }
-  if (outcome.state == core::JobState::unfinished) return;
+  if (!is_validated_ && !workload_.ids.empty()) {
+    std::uint32_t nodes = 0;
+    for (const core::Interval& some : outcome.nodes) nodes += some.size();
+    held_.push_back({outcome.workload_index, nodes, core::to_seconds(outcome.start),
+                     core::to_seconds(outcome.end)});
+  }
+  if (outcome.state == core::JobState::unfinished || !workload_.is_reported(outcome.workload_index))
+    return;
   const double run = core::to_seconds(outcome.end - outcome.start);
   waits_.push_back(wait);
   slowdowns_.push_back(
       {outcome.request.cores(), std::max(1.0, (wait + run) / std::max(run, slowdown_floor_s))});
+}
+
+std::vector<double> ReportCollector::gpu_share(const RunSummary& summary) const {
+  if (platform_.gpu_count() == 0 || held_.empty()) return {};
+  const core::LoadSeries& load = summary.result.load;
+  const double bucket_s = core::to_seconds(load.bucket_width);
+  const double offered_s = bucket_s * static_cast<double>(platform_.gpu_count());
+  std::vector<double> shares(load.queue_length.size());
+  for (const auto& [job, nodes, start_s, end_s] : held_) {
+    const core::Request request = workload_.request_of(workload_.jobs[job]);
+    const double per_node =
+        summary.inputs->policies.site->classes[request.batch_class].gpus_per_node;
+    const double gpus =
+        per_node * nodes + static_cast<double>(request.per_slot.gpus) * request.slots;
+    for (auto at = static_cast<std::size_t>(start_s / bucket_s); gpus > 0 && at < shares.size();
+         ++at) {
+      const double from_s = static_cast<double>(at) * bucket_s;
+      if (from_s >= end_s) break;
+      shares[at] +=
+          gpus * (std::min(end_s, from_s + bucket_s) - std::max(start_s, from_s)) / offered_s;
+    }
+  }
+  return shares;
 }
 
 formats::ReportData ReportCollector::data(const RunSummary& summary, std::string snippet) {
@@ -204,6 +236,12 @@ formats::ReportData ReportCollector::data(const RunSummary& summary, std::string
   data.wait_ecdf = formats::ecdf(std::move(waits_));
   data.slowdown_by_size = formats::slowdown_by_size(slowdowns_);
   data.wait_tables = wait_tables(summary);
+  if (summary.inputs != nullptr && summary.inputs->layout) {
+    data.site = site_check(summary).for_page();
+    data.site->origin_s = workload_.ids.empty() ? 0 : workload_.origin_s;
+    data.site->waits = wait_series(workload_, summary.result.wait_s);
+    data.site->gpu_share = gpu_share(summary);
+  }
   data.bars = bars_.bars();
   data.bar_stride = bars_.stride();
   const simulator::SimulationResult& result = summary.result;

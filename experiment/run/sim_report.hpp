@@ -39,6 +39,7 @@ class ReportCollector final : public simulator::ResultSink, public scheduler::Re
  private:
   using Shares = std::vector<formats::LaneShare>;
   [[nodiscard]] std::uint32_t number_of(std::uint32_t workload_index) const;
+  [[nodiscard]] std::vector<double> gpu_share(const RunSummary& summary) const;
   void note_start(const scheduler::StartReplica& start);
   void add_cores(Shares& shares, const scheduler::NodeShare& nodes, const core::Request& request);
 
@@ -48,6 +49,14 @@ class ReportCollector final : public simulator::ResultSink, public scheduler::Re
   std::vector<std::uint32_t> first_node_of_group_;
   std::unordered_map<std::uint32_t, Shares> running_;
   formats::GanttSampler bars_;
+  /// The last run of a job from a log, for the chart of GPUs.
+  struct Held {
+    std::uint32_t job;
+    std::uint32_t nodes;
+    double start_s;
+    double end_s;
+  };
+  std::vector<Held> held_;
   std::vector<double> waits_;
   std::vector<formats::SizedSlowdown> slowdowns_;
   core::Time latest_{};  ///< end of a replica

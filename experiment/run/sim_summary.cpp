@@ -94,13 +94,7 @@ std::string platform_rows(const RunSummary& summary) {
                                  base::counted(platform.node_count(), "node"),
                                  base::counted(platform.core_count(), "core"));
   if (platform.gpu_count() != 0) size += ", " + base::counted(platform.gpu_count(), "GPU");
-  std::string text = base::labelled_line("platform", size);
-  std::string last;
-  for (const formats::ReportFact& fact : site_facts(summary)) {
-    text += base::labelled_line(fact.label == last ? "" : fact.label, base::plain_line(fact.value));
-    last = fact.label;
-  }
-  return text;
+  return base::labelled_line("platform", size) + fact_lines(site_facts(summary));
 }
 
 std::string utilization_text(const simulator::JobStatistics& jobs) {
@@ -152,7 +146,8 @@ std::string to_text(const RunSummary& summary) {
       "workload", fmt::format("{}, {}", summary.meta.workload_name,
                               base::counted(summary.workload.jobs.size(), "job")));
   text += repair_rows(summary.workload.repairs);
-  text += platform_rows(summary);
+  const SiteCheck site = site_check(summary);
+  text += platform_rows(summary) + fact_lines(site.facts());
   text += base::labelled_line("policy", summary.meta.policy);
   text += base::labelled_line("jobs", job_counts(summary));
   text += base::labelled_line("makespan", rough_duration(jobs.makespan_s));
@@ -168,6 +163,7 @@ std::string to_text(const RunSummary& summary) {
     text += distribution_row("turnaround", jobs.turnaround_s, rough_duration);
     text += distribution_row("slowdown", jobs.bounded_slowdown, number);
   }
+  text += fidelity_text(site.fidelity);
   constexpr std::size_t most_rows = 12;
   for (const formats::ReportTable& table : wait_tables(summary))
     text += '\n' + formats::to_text(table, most_rows);
@@ -197,6 +193,7 @@ std::string to_json(const RunSummary& summary) {
   document["jobs_finished"] = jobs.finished;
   document["jobs_rejected"] = jobs.rejected;
   document["jobs_timed_out"] = jobs.timed_out;
+  document["jobs_cancelled"] = jobs.cancelled;
   document["jobs_unfinished"] = summary.unfinished();
   document["events"] = result.events;
   document["makespan_s"] = jobs.makespan_s;

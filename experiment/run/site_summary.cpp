@@ -32,7 +32,8 @@ GroupWaits waits_of_all(const RunSummary& summary) {
   GroupWaits all{"all", finished, jobs.wait_s.mean * finished};
   const std::vector<float>& recorded = summary.workload.recorded_wait_s;
   for (std::size_t job = 0; job < recorded.size(); ++job) {
-    if (recorded[job] < 0 || (!summary.result.wait_s.empty() && summary.result.wait_s[job] < 0))
+    if (recorded[job] < 0 || !summary.workload.is_reported(job) ||
+        (!summary.result.wait_s.empty() && summary.result.wait_s[job] < 0))
       continue;
     ++all.recorded_jobs;
     all.recorded_s += double{recorded[job]};
@@ -52,7 +53,7 @@ std::vector<std::pair<std::string_view, std::vector<GroupWaits>>> grouped_waits(
     std::vector<GroupWaits> groups;
     for (const std::string& label : labels.names) groups.push_back({label});
     for (std::size_t job = 0; job < waits.size(); ++job) {
-      if (waits[job] < 0) continue;
+      if (waits[job] < 0 || !summary.workload.is_reported(job)) continue;
       GroupWaits& group = groups[labels.of_job[job]];
       ++group.jobs;
       group.simulated_s += double{waits[job]};
@@ -70,24 +71,11 @@ std::vector<std::pair<std::string_view, std::vector<GroupWaits>>> grouped_waits(
   return all;
 }
 
-/// Of the jobs' simulated and recorded waits; nothing if either is constant or unknown.
-std::optional<double> wait_correlation(const RunSummary& summary) {
-  const std::vector<float>& recorded = summary.workload.recorded_wait_s;
-  double n = 0, x = 0, y = 0, xx = 0, yy = 0, xy = 0;
-  for (std::size_t job = 0; job < std::min(recorded.size(), summary.result.wait_s.size()); ++job) {
-    const double a = double{recorded[job]};
-    const double b = double{summary.result.wait_s[job]};
-    if (a < 0 || b < 0) continue;
-    n += 1, x += a, y += b, xx += a * a, yy += b * b, xy += a * b;
-  }
-  const double variances = (n * xx - x * x) * (n * yy - y * y);
-  return variances > 0 ? std::optional((n * xy - x * y) / std::sqrt(variances)) : std::nullopt;
-}
-
 formats::ReportTable table_of(std::string_view name, const std::vector<GroupWaits>& groups,
                               bool has_recorded) {
-  formats::ReportTable table{
-      fmt::format("Mean wait by {}", name), {std::string(name), "jobs", "mean wait"}, {}};
+  formats::ReportTable table{fmt::format("Mean wait since submission, by {}", name),
+                             {std::string(name), "jobs", "mean wait"},
+                             {}};
   if (has_recorded) table.head.insert(table.head.end(), {"recorded", "difference"});
   for (const GroupWaits& group : groups) {
     auto& row = table.rows.emplace_back(
@@ -112,17 +100,6 @@ std::optional<core::SlurmSettings> slurm_settings_of(const RunSummary& summary) 
   const core::SlurmSettings* const own = summary.inputs->policies.backfill->slurm_settings();
   if (own == nullptr) return std::nullopt;
   return core::settings_in_force(*own, layout_in(summary)->conf.rules.settings);
-}
-
-std::vector<std::string> not_modelled_in(const RunSummary& summary) {
-  const SiteLayout& layout = *layout_in(summary);
-  std::vector<std::string> settings = layout.conf.not_modelled;
-  if (!slurm_settings_of(summary) && layout.has_names && !layout.conf.is_node_table) {
-    settings.insert(settings.begin(),
-                    "priorities, node weights, limits on running jobs, reservations and "
-                    "preemption, which need the policy slurm");
-  }
-  return settings;
 }
 
 }  // namespace
@@ -164,8 +141,6 @@ std::vector<formats::ReportFact> site_facts(const RunSummary& summary) {
                                ? ""
                                : fmt::format(", {} per user", settings->bf_max_job_user))});
   }
-  for (const std::string& setting : not_modelled_in(summary))
-    facts.push_back({"not modelled", setting});
   return facts;
 }
 
@@ -174,23 +149,24 @@ std::vector<formats::ReportTable> wait_tables(const RunSummary& summary) {
   const bool has_recorded = all.recorded_jobs != 0;
   std::vector<formats::ReportTable> tables;
   if (all.jobs == 0) return tables;
-  if (has_recorded) {
-    formats::ReportTable& table = tables.emplace_back(table_of("", {all}, true));
-    table.title = "Simulated and recorded wait";
-    if (const auto correlation = wait_correlation(summary)) {
-      table.head.emplace_back("correlation");
-      table.rows.front().push_back(fmt::format("{:.2f}", *correlation));
-    }
-  }
+  if (has_recorded && summary.result.wait_s.empty())
+    tables.emplace_back(table_of("", {all}, true)).title = "Simulated and recorded wait";
   for (const auto& [name, groups] : grouped_waits(summary))
     tables.push_back(table_of(name, groups, has_recorded));
   return tables;
 }
 
+SiteCheck site_check(const RunSummary& summary) {
+  SiteCheck check = summary.inputs == nullptr ? SiteCheck() : SiteCheck(*summary.inputs);
+  check.fidelity.add(summary.workload, summary.result.wait_s);
+  return check;
+}
+
 void add_site_json(const RunSummary& summary, nlohmann::ordered_json& document) {
   using Document = nlohmann::ordered_json;
+  const SiteCheck check = site_check(summary);
   if (const GroupWaits all = waits_of_all(summary); all.recorded_jobs != 0) {
-    const auto correlation = wait_correlation(summary);
+    const auto correlation = check.fidelity.correlation();
     document["recorded"] = {{"jobs", std::llround(all.recorded_jobs)},
                             {"mean_wait_s", all.recorded_mean_s()},
                             {"correlation", correlation ? Document(*correlation) : Document()}};
@@ -222,7 +198,7 @@ void add_site_json(const RunSummary& summary, nlohmann::ordered_json& document) 
     for (const core::SlurmSetting& setting : core::slurm_settings)
       site["settings"][std::string(setting.name)] = *settings.*setting.member;
   }
-  site["not_modelled"] = not_modelled_in(summary);
+  check.add_to(site);
 }
 
 }  // namespace nexa::experiment

@@ -4,11 +4,12 @@
 #include <vector>
 
 #include "experiment/run/sim_summary.hpp"
+#include "experiment/run/site_check.hpp"
 #include "formats/results/report.hpp"
 
 namespace nexa::experiment {
 
-/// Partitions, priorities and backfill as they were simulated, and what is not modelled. Empty for
+/// Partitions, priorities and backfill as they were simulated. Empty for
 /// a run without a site.
 std::vector<formats::ReportFact> site_facts(const RunSummary& summary);
 
@@ -16,7 +17,10 @@ std::vector<formats::ReportFact> site_facts(const RunSummary& summary);
 /// any. Of a workload without names, only the mean of all jobs is compared.
 std::vector<formats::ReportTable> wait_tables(const RunSummary& summary);
 
-/// Adds both to a document of `nexa.sim_run/1`.
+/// With the fidelity of this run.
+SiteCheck site_check(const RunSummary& summary);
+
+/// Adds all of these to a document of `nexa.sim_run/1`.
 void add_site_json(const RunSummary& summary, nlohmann::ordered_json& document);
 
 }  // namespace nexa::experiment

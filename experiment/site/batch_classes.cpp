@@ -41,13 +41,18 @@ BatchClasses::BatchClasses(const SiteLayout& layout, const BindOptions& options)
   for (const formats::ConfPartition& partition : layout.conf.partitions) {
     const core::GroupList& groups = layout.partition_groups[site_.partitions.size()];
     const formats::TresWeights& billing = partition.billing;
-    double per_gpu = billing.gpu;
-    for (const std::uint16_t group : groups) {
+    std::vector<double> by_type(billing.typed_gpus.empty() ? 0 : layout.groups.size() + 1);
+    for (std::size_t group = 1; group < by_type.size(); ++group) {
       for (const formats::GpuCount& some : layout.groups[group - 1].gpus)
-        per_gpu = std::max(per_gpu, gpu_weight(billing, some.type));
+        by_type[group] = std::max(by_type[group], gpu_weight(billing, some.type) - billing.gpu);
     }
     site_.partitions.push_back({partition.name, groups, partition.tier, partition.least_loaded,
-                                billing.cpu, billing.mib, per_gpu, billing.node});
+                                billing.cpu, billing.mib, billing.gpu, billing.node,
+                                std::move(by_type), partition.max_cpus_per_node});
+  }
+  for (const auto& [name, count] : layout.conf.licenses) {
+    license_limits_[name] = static_cast<std::uint32_t>(site_.limits.size());
+    site_.limits.push_back({"Licenses=" + name + ':' + std::to_string(count), {}, count});
   }
   site_.reservations = layout.reservations;
 }
@@ -108,16 +113,33 @@ core::GroupList BatchClasses::groups_for(const formats::LoggedRequest& job,
   return groups;
 }
 
-void BatchClasses::restrict_nodes(const formats::LoggedRequest& job, BoundRequest& bound) const {
-  const auto ids_of = [this](const std::string& list) {
-    std::set<std::uint32_t> ids;
-    if (list.empty()) return ids;
-    for (const std::string& name : base::expand_names(list, 100'000).value_or({})) {
-      if (const auto id = layout_.node_ids.find(name); id != layout_.node_ids.end())
-        ids.insert(id->second);
+std::set<std::uint32_t> BatchClasses::ids_of(const std::string& hostlist) const {
+  std::set<std::uint32_t> ids;
+  if (hostlist.empty()) return ids;
+  for (const std::string& name : base::expand_names(hostlist, 100'000).value_or({})) {
+    if (const auto id = layout_.node_ids.find(name); id != layout_.node_ids.end())
+      ids.insert(id->second);
+  }
+  return ids;
+}
+
+void BatchClasses::bind_licenses(const formats::LoggedRequest& job, BoundRequest& bound) const {
+  const auto licenses = formats::parse_licenses(job.licenses);
+  if (!licenses) return bound.problems.push_back("licenses cannot be read: ignored");
+  for (const auto& [name, count] : *licenses) {
+    const auto limit = license_limits_.find(name);
+    if (limit == license_limits_.end()) {
+      bound.problems.emplace_back("license not in slurm.conf: ignored");
+      continue;
     }
-    return ids;
-  };
+    bound.batch.licenses.emplace_back(limit->second, count);
+    if (count <= site_.limits[limit->second].most) continue;
+    bound.max_times.assign(bound.max_times.size(), -core::seconds(1));
+    bound.refusal = "more licenses than the cluster has: rejected";
+  }
+}
+
+void BatchClasses::restrict_nodes(const formats::LoggedRequest& job, BoundRequest& bound) const {
   const std::set<std::uint32_t> excluded = ids_of(job.exclude);
   const std::set<std::uint32_t> required = ids_of(job.nodelist);
   const bool is_pinned = !required.empty() && required.size() >= bound.batch.min_nodes;
@@ -144,6 +166,8 @@ core::BatchChoice BatchClasses::choice_of(std::uint32_t partition,
   core::BatchChoice choice;
   choice.partition = partition;
   choice.groups = layout_.partition_groups[partition];
+  if (conf.partitions[partition].forces_sharing || job.oversubscribes)
+    choice.jobs_per_core = conf.partitions[partition].jobs_per_core;
   std::uint32_t highest = 1;
   for (const formats::ConfPartition& other : conf.partitions)
     highest = std::max(highest, other.job_factor);
@@ -189,7 +213,10 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
     const JobBounds bounds = accounts_.apply(job, choice, bound.batch, bound.problems);
     for (const std::uint16_t group : choice.groups) nodes.push_back(&layout_.groups[group - 1]);
     bound.batch.choices.push_back(std::move(choice));
-    bound.max_times.push_back(bounds.is_too_large ? -core::seconds(1) : bounds.max_time);
+    bound.max_times.push_back(bounds.is_too_large || bounds.is_denied ? -core::seconds(1)
+                                                                      : bounds.max_time);
+    if (bounds.is_denied)
+      bound.refusal = "its partition does not allow its QOS or account: rejected";
   }
   const formats::ConfPartition& first = conf.partitions[partitions.front()];
   const AllocationRules rules{.default_memory = first.memory,
@@ -203,6 +230,7 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
   bound.batch.nice = job.nice;
   bound.batch.is_array = job.is_array;
   restrict_nodes(job, bound);
+  bind_licenses(job, bound);
   return bound;
 }
 
@@ -218,15 +246,56 @@ core::BatchClass BatchClasses::for_user(const std::string& user) {
   return batch;
 }
 
+core::BatchClass BatchClasses::as_recorded(core::BatchClass batch, const std::string& partition,
+                                           const std::string& nodes) const {
+  std::stable_partition(batch.choices.begin(), batch.choices.end(), [&](const auto& choice) {
+    return site_.partitions[choice.partition].name == partition;
+  });
+  const std::set<std::uint32_t> ids = ids_of(nodes);
+  batch.recorded_nodes.assign(ids.begin(), ids.end());
+  return batch;
+}
+
+void BatchClasses::charge(formats::LoggedRequest job, const std::string& partition,
+                          double seconds) {
+  job.partitions = partition;
+  const BoundRequest bound = bind(job);
+  const core::BatchChoice& choice = bound.batch.choices.front();
+  const core::SitePartition& billed = site_.partitions[choice.partition];
+  // What depends on the nodes is the mean over those that the job could have had.
+  double nodes = 0;
+  double cpus = 0;
+  double per_gpu = 0;
+  for (const std::uint16_t group : choice.groups) {
+    const formats::ConfHardware& hardware = layout_.groups[group - 1];
+    const double count =
+        job.gpus != 0 && hardware.gpus.empty() ? 0 : layout_.group_sizes[group - 1];
+    nodes += count;
+    cpus += count * hardware.cpus;
+    if (!billed.billing_by_gpu_type.empty()) per_gpu += count * billed.billing_by_gpu_type[group];
+  }
+  const bool is_exclusive = bound.request.sharing == core::Sharing::whole_nodes && nodes > 0;
+  const auto held_cpus =
+      is_exclusive ? static_cast<std::uint64_t>(cpus / nodes * bound.request.slots) : job.cpus;
+  site_.associations[choice.association].earlier_usage +=
+      seconds * bound.batch.usage_factor *
+      site_.billing(billed, {1, held_cpus, job.memory_kib >> 10U, job.nodes, job.gpus},
+                    per_gpu / std::max(nodes, 1.0) * job.gpus);
+}
+
 std::uint32_t BatchClasses::add(core::BatchClass batch) {
+  for (core::BatchChoice& choice : batch.choices) {
+    if (options_.is_validated) choice.preempt_mode = core::PreemptMode::requeue;
+  }
   site_.classes.push_back(std::move(batch));
   return static_cast<std::uint32_t>(site_.classes.size() - 1);
 }
 
-core::Site BatchClasses::finish(std::int64_t origin_s) && {
+core::Site BatchClasses::finish(const core::Workload& workload) && {
+  site_.period_start_s = workload.period.start.time_since_epoch() / core::seconds(1);
   for (core::SiteReservation& reservation : site_.reservations) {
-    reservation.start_s -= origin_s;
-    reservation.end_s -= origin_s;
+    reservation.start_s -= workload.origin_s;
+    reservation.end_s -= workload.origin_s;
   }
   return std::move(site_);
 }

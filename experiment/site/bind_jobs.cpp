@@ -1,8 +1,12 @@
 #include "experiment/site/bind_jobs.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
+#include <numbers>
 #include <optional>
+#include <set>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
 
@@ -31,8 +35,9 @@ class LabelNumbers {
 
 class JobBinder {
  public:
-  JobBinder(const formats::LoggedJobs& log, const BindOptions& options, BatchClasses& classes)
-      : log_(log), options_(options), classes_(classes), repairs_(log.repairs) {}
+  JobBinder(const formats::LoggedJobs& log, const LogPeriod& period, const BindOptions& options,
+            BatchClasses& classes)
+      : log_(log), period_(period), options_(options), classes_(classes), repairs_(log.repairs) {}
 
   core::Workload bind() {
     LabelNumbers users(workload_.users);
@@ -53,6 +58,7 @@ class JobBinder {
     if (std::all_of(waits.begin(), waits.end(), [](float wait) { return wait < 0; }))
       workload_.recorded_wait_s.clear();
     add_dependencies(log_, workload_);
+    apply_period(log_, period_, workload_);
     const auto is_earlier = [](const auto& a, const auto& b) { return a.submit < b.submit; };
     if (!std::is_sorted(workload_.jobs.begin(), workload_.jobs.end(), is_earlier))
       workload_.sort_jobs();
@@ -67,26 +73,49 @@ class JobBinder {
     std::uint32_t user;
     std::uint32_t account;
     std::uint32_t queue;
-    /// Request classes, by the number of the choices whose time limit is too short.
-    std::map<std::ptrdiff_t, std::uint32_t> classes;
+    /// Request classes, by the number of the choices whose time limit is too short, by
+    /// `BatchClass::eligible_after_s`, and by whether the run was interrupted.
+    std::map<std::tuple<std::ptrdiff_t, std::int64_t, bool>, std::uint32_t> classes;
   };
 
-  std::uint32_t request_class(Kind& kind, core::Duration limit, std::uint32_t line) {
+  std::uint32_t request_class(Kind& kind, const formats::LoggedJob& job) {
+    const AtStart state = state_at_start(job, period_);
+    if (state == AtStart::had_ended) return 0;  // it is dropped
+    if (state == AtStart::was_running)
+      return add_class(
+          kind, job,
+          classes_.as_recorded(kind.bound.batch, log_.partitions[job.partition], job.nodes));
+    const core::Duration limit =
+        job.time_limit == formats::unlimited_time ? core::Duration{} : job.time_limit;
     const std::vector<core::Duration>& max_times = kind.bound.max_times;
     const auto closed = std::count_if(max_times.begin(), max_times.end(),
                                       [limit](core::Duration most) { return most < limit; });
-    if (closed == std::ssize(max_times))
-      repairs_.add("beyond the time or size limit of its partition or QOS: rejected", line);
-    const auto [known, is_new] = kind.classes.try_emplace(closed, workload_.request_classes.size());
+    if (closed == std::ssize(max_times)) repairs_.add(kind.bound.refusal, job.line);
+    const bool was_eligible =
+        job.submit + job.hold < period_.times.start && !kind.bound.batch.is_array;
+    const std::int64_t eligible_after_s = was_eligible ? job.hold / core::seconds(1) : -1;
+    const auto [known, is_new] = kind.classes.try_emplace(
+        {closed, eligible_after_s, job.state == formats::LoggedState::interrupted});
     if (!is_new) return known->second;
     core::BatchClass batch = kind.bound.batch;
+    batch.eligible_after_s = eligible_after_s;
     batch.choices.clear();
     for (std::size_t choice = 0; choice < max_times.size(); ++choice) {
       if (max_times[choice] >= limit) batch.choices.push_back(kind.bound.batch.choices[choice]);
     }
+    return known->second = add_class(kind, job, std::move(batch));
+  }
+
+  std::uint32_t add_class(const Kind& kind, const formats::LoggedJob& job, core::BatchClass batch) {
+    for (core::BatchChoice& choice : batch.choices) {
+      // If the job ran again, that run is a job of its own.
+      if (job.state == formats::LoggedState::interrupted &&
+          choice.preempt_mode == core::PreemptMode::requeue)
+        choice.preempt_mode = core::PreemptMode::cancel;
+    }
     workload_.request_classes.push_back(kind.bound.request);
     workload_.request_classes.back().batch_class = classes_.add(std::move(batch));
-    return known->second;
+    return static_cast<std::uint32_t>(workload_.request_classes.size() - 1);
   }
 
   core::Duration time_limit(const formats::LoggedJob& job, const Kind& kind) {
@@ -106,16 +135,15 @@ class JobBinder {
   void add(const formats::LoggedJob& job) {
     Kind& kind = kinds_[job.request];
     for (const std::string& problem : kind.bound.problems) repairs_.add(problem, job.line);
-    const core::Duration asked =
-        job.time_limit == formats::unlimited_time ? core::Duration{} : job.time_limit;
     workload_.jobs.push_back({.submit = job.submit,
                               .run_time = job.run_time,
                               .time_limit = time_limit(job, kind),
                               .slots = kind.bound.request.slots,
-                              .request_class = request_class(kind, asked, job.line),
+                              .request_class = request_class(kind, job),
                               .user = kind.user + 1,
                               .number = job.number});
-    workload_.ids.push_back(job.id);
+    workload_.ids.push_back(
+        job.interrupted_run == 0 ? job.id : job.id + '#' + std::to_string(job.interrupted_run));
     workload_.recorded_wait_s.push_back(job.recorded_wait_s);
     workload_.users.of_job.push_back(kind.user);
     workload_.accounts.of_job.push_back(kind.account);
@@ -124,6 +152,7 @@ class JobBinder {
   }
 
   const formats::LoggedJobs& log_;
+  const LogPeriod& period_;
   const BindOptions& options_;
   BatchClasses& classes_;
   formats::RepairCounts repairs_;
@@ -143,9 +172,36 @@ std::uint32_t usual_node_size(const core::Platform& platform, core::TierMask tie
 
 }  // namespace
 
-core::Workload bind_jobs(const formats::LoggedJobs& log, const BindOptions& options,
-                         BatchClasses& classes) {
-  return JobBinder(log, options, classes).bind();
+core::Workload bind_jobs(const formats::LoggedJobs& log, const LogPeriod& period,
+                         const BindOptions& options, BatchClasses& classes) {
+  return JobBinder(log, period, options, classes).bind();
+}
+
+void charge_earlier_jobs(const formats::LoggedJobs& log, const formats::LoggedJobs* earlier,
+                         const LogPeriod& period, core::Duration half_life, BatchClasses& classes) {
+  const double mean_life_s = core::to_seconds(half_life) / std::numbers::ln2;
+  const auto decayed_s = [&](const formats::LoggedJob& job) {
+    const double run_s = core::to_seconds(job.run_time);
+    if (mean_life_s == 0) return run_s;
+    return -mean_life_s * std::expm1(-run_s / mean_life_s) *
+           std::exp(core::to_seconds(job.end() - period.times.start) / mean_life_s);
+  };
+  std::set<std::pair<std::string_view, core::Time>> in_log;
+  for (const formats::LoggedJobs* const some : {&log, earlier}) {
+    if (some == nullptr) continue;
+    // By request and partition.
+    std::map<std::pair<std::uint32_t, std::uint32_t>, double> seconds;
+    for (const formats::LoggedJob& job : some->jobs) {
+      const AtStart state = state_at_start(job, period);
+      if (state == AtStart::not_submitted) continue;
+      if (some == earlier && in_log.contains({job.id, job.submit})) continue;
+      if (some != earlier && earlier != nullptr) in_log.emplace(job.id, job.submit);
+      if (state == AtStart::had_ended && job.has_started())
+        seconds[{job.request, job.partition}] += decayed_s(job);
+    }
+    for (const auto& [key, total_s] : seconds)
+      classes.charge(some->requests[key.first], some->partitions[key.second], total_s);
+  }
 }
 
 void bind_users(core::Workload& workload, BatchClasses& classes) {

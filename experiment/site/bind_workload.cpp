@@ -6,6 +6,7 @@
 #include "base/text/words.hpp"
 #include "experiment/run/sim_tiers.hpp"
 #include "experiment/site/bind_jobs.hpp"
+#include "experiment/site/model_gaps.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -30,20 +31,56 @@ void note_gaps(const SiteLayout& layout, bool is_for_slurm_policy, SimInputs& in
     inputs.notes.emplace_back("without --qos, no QOS has a priority or limits");
 }
 
+core::Result<void> bind_log(const formats::LoggedJobs& log, const WorkloadReader& read,
+                            const BindOptions& options, BatchClasses& classes, SimInputs& inputs) {
+  const formats::WorkloadSource& source = inputs.spec.workload;
+  const auto period = find_period(log, source);
+  if (!period) return period.error();
+  inputs.period = *period;
+  inputs.workload = bind_jobs(log, *period, options, classes);
+  inputs.workload.keep_part(source.skip, source.first.value_or(0));
+  apply_tier_rules(source.tiers, inputs.platform, inputs.spec.seed, inputs.workload);
+  formats::SlurmConf& conf = inputs.layout->conf;
+  for (const std::string& option : log.not_modelled) conf.note_not_modelled("jobs: " + option);
+  if (!options.is_for_slurm_policy) return {};
+  const std::string& file = inputs.spec.site.usage.value;
+  const auto earlier = file.empty() ? formats::WorkloadFile{} : read(file, {});
+  if (!earlier || (!file.empty() && !earlier->log)) {
+    core::Error error = earlier ? core::make_error(core::ErrorCode::corrupt,
+                                                   "'" + file + "' is not the output of sacct")
+                                : earlier.error();
+    error.hint = "the usage is computed from the jobs before the period; sshare shows only today's";
+    return error;
+  }
+  const core::SlurmSettings settings =
+      core::settings_in_force(*inputs.policies.backfill->slurm_settings(), conf.rules.settings);
+  charge_earlier_jobs(log, earlier->log.get(), *period,
+                      core::seconds(60 * settings.decay_half_life), classes);
+  return {};
+}
+
 }  // namespace
 
-core::Result<void> bind_workload(const formats::LoggedJobs* log, SimInputs& inputs) {
+core::Result<void> bind_workload(const formats::LoggedJobs* log, const WorkloadReader& read,
+                                 SimInputs& inputs) {
   const formats::ScenarioSpec& spec = inputs.spec;
   const formats::WorkloadSource& source = spec.workload;
   const BindOptions options{
       .is_for_slurm_policy = inputs.policies.backfill->slurm_settings() != nullptr,
       .uses_memory = source.use_memory.value_or(false),
       .takes_whole_nodes = source.sharing == core::Sharing::whole_nodes,
+      .is_validated = spec.validation.has_value(),
       .seed = spec.seed};
   const bool names_nodes = !spec.site.settings.empty() || !spec.site.reservations.value.empty();
   if (!inputs.layout && (names_nodes || (!spec.site.empty() && !options.is_for_slurm_policy))) {
     return core::make_error(core::ErrorCode::unsupported,
                             "the settings of a Slurm site require a slurm.conf as the platform");
+  }
+  if (log == nullptr && !(source.since + source.until + spec.site.usage.value).empty()) {
+    return core::make_error(
+        core::ErrorCode::unsupported,
+        "'since', 'until' and 'usage' need the output of sacct or a CSV file as the workload",
+        "choose a part of other workloads with 'skip' and 'first'");
   }
   if (log == nullptr) {
     apply_tier_rules(source.tiers, inputs.platform, spec.seed, inputs.workload);
@@ -52,20 +89,17 @@ core::Result<void> bind_workload(const formats::LoggedJobs* log, SimInputs& inpu
   }
   if (!inputs.layout) inputs.layout = layout_of(inputs.platform);
   SiteLayout& layout = *inputs.layout;
-  if (auto read = load_site_files(spec.site, layout); !read) return read;
+  if (auto loaded = load_site_files(spec.site, layout); !loaded) return loaded;
   note_gaps(layout, options.is_for_slurm_policy, inputs);
   BatchClasses classes(layout, options);
   if (log == nullptr) {
     bind_users(inputs.workload, classes);
-  } else {
-    inputs.workload = bind_jobs(*log, options, classes);
-    inputs.workload.keep_part(source.skip, source.first.value_or(0));
-    apply_tier_rules(source.tiers, inputs.platform, spec.seed, inputs.workload);
-    for (const std::string& option : log->not_modelled)
-      layout.conf.note_not_modelled("jobs: " + option);
+  } else if (auto bound = bind_log(*log, read, options, classes, inputs); !bound) {
+    return bound;
   }
   inputs.policies.site =
-      std::make_shared<const core::Site>(std::move(classes).finish(inputs.workload.origin_s));
+      std::make_shared<const core::Site>(std::move(classes).finish(inputs.workload));
+  inputs.assumptions = assumptions_of(log, inputs);
   return {};
 }
 

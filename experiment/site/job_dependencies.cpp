@@ -30,7 +30,7 @@ class DependencyFinder {
     std::map<std::string, std::vector<std::uint32_t>> singletons;
     std::unordered_map<std::uint32_t, core::Duration> array_holds;
     for (std::uint32_t job = 0; job < log_.jobs.size(); ++job) {
-      if (!is_array(job)) continue;
+      if (!is_array(job) || log_.jobs[job].previous_run) continue;
       core::Duration& hold =
           array_holds.try_emplace(log_.jobs[job].number, formats::unlimited_time).first->second;
       hold = std::min(hold, log_.jobs[job].hold);
@@ -39,6 +39,10 @@ class DependencyFinder {
       const formats::LoggedJob& logged = log_.jobs[job];
       if (const auto name = log_.singletons.find(logged.id); name != log_.singletons.end())
         singletons[name->second].push_back(job);
+      if (logged.previous_run) {
+        workload_.dependencies.push_back({job, *logged.previous_run, false, logged.hold});
+        continue;
+      }
       const auto text = log_.dependencies.find(logged.id.substr(0, logged.id.find('_')));
       if (text != log_.dependencies.end() && add_list(job, text->second)) continue;
       // The tasks of an array become eligible as earlier ones start, which is scheduling.

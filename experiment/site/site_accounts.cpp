@@ -93,6 +93,14 @@ std::uint32_t SiteAccounts::qos_number(const std::string& name) {
   return known->second;
 }
 
+/// Its own and those above it.
+std::vector<std::string> SiteAccounts::accounts_of(std::uint32_t association) const {
+  std::vector<std::string> accounts;
+  for (; association != 0; association = site_.associations[association].parent)
+    accounts.push_back(rows_[association].name);
+  return accounts;
+}
+
 JobBounds SiteAccounts::apply(const formats::LoggedRequest& job, core::BatchChoice& choice,
                               core::BatchClass& batch, std::vector<std::string>& problems) {
   const formats::SlurmConf& conf = layout_.conf;
@@ -120,15 +128,19 @@ JobBounds SiteAccounts::apply(const formats::LoggedRequest& job, core::BatchChoi
   batch.usage_factor = qos.usage_factor;
   choice.association_factor =
       factor(association.priority, highest_association_priority_, "no_normal_assoc");
-  choice.is_preemptable = conf.rules.preemption == core::Preemption::by_partition
-                              ? partition.is_preemptable
-                          : qos.preempt_mode.empty() ? conf.preempts_by_requeue
-                                                     : qos.preempt_mode == "requeue";
+  const auto mode = conf.rules.preemption == core::Preemption::by_qos
+                        ? conf.preempt_mode_of(qos.preempt_mode)
+                        : partition.preempt_mode;
+  choice.is_preemptable = mode && conf.rules.preemption != core::Preemption::none;
+  if (mode && choice.is_preemptable) choice.preempt_mode = *mode;
   const auto has_flag = [&](std::string_view flag) {
     return qos.flags.find(flag) != std::string::npos;
   };
   JobBounds bounds{has_flag("partitiontimelimit") ? formats::unlimited_time : partition.max_time,
                    job.nodes > partition.max_nodes && !has_flag("partitionmaxnodes")};
+  bounds.is_denied =
+      (!job.qos.empty() && !partition.qos_access.admits({&name, 1})) ||
+      (!job.account.empty() && !partition.account_access.admits(accounts_of(choice.association)));
   std::vector<const formats::AccountingRow*> in_order{&qos};
   if (of_partition != batch.qos) {
     in_order.insert(has_flag("overpartqos") ? in_order.end() : in_order.begin(),

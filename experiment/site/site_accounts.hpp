@@ -15,6 +15,7 @@ namespace nexa::experiment {
 struct JobBounds {
   core::Duration max_time = formats::unlimited_time;
   bool is_too_large = false;
+  bool is_denied = false;  ///< its QOS or account may not use the partition
 };
 
 /// Builds the associations and limits of a site, and finds those of each job.
@@ -36,6 +37,7 @@ class SiteAccounts {
   std::uint32_t association_of(const formats::LoggedRequest& job, const std::string& partition,
                                std::vector<std::string>& problems);
   std::uint32_t qos_number(const std::string& name);
+  [[nodiscard]] std::vector<std::string> accounts_of(std::uint32_t association) const;
   void apply_limits(const formats::LoggedRequest& job,
                     const std::vector<const formats::AccountingRow*>& qos,
                     core::BatchChoice& choice, JobBounds& bounds);

@@ -92,6 +92,8 @@ std::string page_json(const formats::Study& study, const StudyOutcome& outcome,
   data["holdout_blocks"] = Json::array();
   for (const formats::StudyBlock& block : study.holdout())
     data["holdout_blocks"].push_back(block.name);
+  for (const InstanceCheck& check : outcome.checks)
+    data["sites"][check.name] = formats::site_page_json(check.site.for_page());
   data["holdout"] = holdout_json(outcome);
   data["schedules"] = schedules_json(schedules);
   return formats::text_for_page(data);

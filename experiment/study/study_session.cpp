@@ -204,6 +204,8 @@ std::string to_json(const formats::Study& study, const StudyOutcome& outcome) {
   document["points"] = outcome.search.candidates.size();
   document["runs"] = outcome.search.runs;
   document["runs_saved"] = outcome.search.runs_saved;
+  for (const InstanceCheck& check : outcome.checks)
+    check.site.add_to(document["sites"][check.name]);
   document["best"] = Json::array();
   document["holdout_blocks"] = Json::array();
   for (const formats::StudyBlock& block : study.holdout()) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "experiment/run/site_check.hpp"
 #include "experiment/study/study_runs.hpp"
 #include "formats/config/study_file.hpp"
 #include "formats/results/study_journal.hpp"
@@ -34,12 +35,19 @@ struct HoldoutRow {
   std::vector<BestResponse> responses;  ///< by objective of the adversary
 };
 
+/// The default policy on one instance.
+struct InstanceCheck {
+  std::string name;
+  SiteCheck site;
+};
+
 /// What a study has found.
 struct StudyOutcome {
   tuner::SearchResult search;
   std::vector<std::string> instances;  ///< of the hold-out
   std::vector<HoldoutRow> holdout;     ///< baselines, the default first, and then the best points
   bool is_complete = false;            ///< all runs were made
+  std::vector<InstanceCheck> checks;   ///< see `check_instances`; `conclude` leaves them out
 };
 
 /// Searches as the study says, and tries the best points and all baselines on the hold-out. Where

@@ -7,10 +7,12 @@
 #include <filesystem>
 #include <vector>
 
+#include "base/text/loose_text.hpp"
 #include "base/text/words.hpp"
 #include "core/build_info.hpp"
 #include "core/policy_component.hpp"
 #include "experiment/run/sim_inputs.hpp"
+#include "experiment/study/study_site.hpp"
 #include "formats/config/platform_file.hpp"
 #include "formats/config/policy_sections.hpp"
 #include "formats/slurm/slurm_conf.hpp"
@@ -109,7 +111,7 @@ std::string scenario_yaml(formats::ScenarioSpec spec) {
   for (formats::AvailabilitySource& source : spec.availability) {
     if (!source.trace.value.empty()) make_absolute(source.trace.value);
   }
-  for (auto* file : {&spec.site.associations, &spec.site.qos, &spec.site.reservations}) {
+  for (auto* file : spec.site.files()) {
     if (!file->value.empty()) make_absolute(file->value);
   }
   return config_yaml(spec);
@@ -124,7 +126,24 @@ std::string slurm_conf_lines(const formats::ScenarioSpec& spec) {
   const auto conf = text && formats::is_site_description(text->head)
                         ? formats::read_slurm_conf(std::move(*text), spec.site.settings)
                         : formats::SlurmConf{};
-  return formats::conf_lines_of(*settings, conf.value_or({}));
+  // The result was found with the scenario's own changes, so it needs them too.
+  std::string lines;
+  bool has_parameters = false;
+  for (const std::string& line : spec.site.settings) {
+    const std::string key = base::lower_case(base::without_blanks(line.substr(0, line.find('='))));
+    const bool is_tuned =
+        std::ranges::any_of(core::slurm_settings, [&](const core::SlurmSetting& one) {
+          return base::same_letters(one.key, key) &&
+                 settings->*one.member != core::SlurmSettings::unset;
+        });
+    has_parameters = has_parameters || key == "schedulerparameters";
+    if (key == "schedulerparameters" || is_tuned) continue;
+    // Slurm refuses a second line for a node or partition.
+    lines +=
+        (key == "nodename" || key == "partitionname" ? "# Add, or merge into its line: " : "") +
+        line + '\n';
+  }
+  return lines + formats::conf_lines_of(*settings, conf.value_or({}), has_parameters);
 }
 
 }  // namespace
@@ -142,11 +161,14 @@ Result<TunedPolicy> tuned_policy(const formats::Study& study, const StudyOutcome
   }
   const auto spec = study.scenario(setting, study.shown_block(), diagnostics);
   if (!spec) return spec.error();
+  auto advice = advice_on(study, outcome, index);
+  if (!advice) return advice.error();
   return TunedPolicy{.file = fmt::format("name: {}-{}\n", study.options().name, index + 1) +
                              provenance_yaml(study, outcome, index) + policy_yaml(spec->policy) +
                              sections_yaml(study, setting),
                      .scenario = scenario_yaml(*spec),
-                     .slurm_conf = slurm_conf_lines(*spec)};
+                     .slurm_conf = slurm_conf_lines(*spec),
+                     .advice = std::move(*advice)};
 }
 
 }  // namespace nexa::experiment

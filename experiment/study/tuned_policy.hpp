@@ -15,6 +15,7 @@ struct TunedPolicy {
   /// The whole scenario of `formats::Study::shown_block`: `nexa sim run` says all about it.
   std::string scenario;
   std::string slurm_conf;  ///< for the policy `slurm`, the lines that set its parameters
+  std::vector<formats::ReportFact> advice;  ///< see `advice_on`
 };
 
 /// `point` counts from 1; 0 is the best one. Errors: `not_found` for a point that the study has not

@@ -40,6 +40,9 @@ enum class MemoryUse { ignore, requested };
 enum class NodeSharing { shared, whole_nodes, exclusive };
 
 struct WorkloadFields {
+  std::optional<std::string> since;
+  std::optional<std::string> until;
+  std::int64_t load_ppm = 1'000'000;
   std::optional<base::Located<std::string>> file;
   std::optional<SyntheticSource> synthetic;
   bool strict = false;
@@ -162,6 +165,13 @@ base::Table<WorkloadFields> workload_table() {
       .optional("first", &WorkloadFields::first,
                 base::as<std::uint64_t>(base::integer({1, largest_count})),
                 "maximum number of jobs to use after 'skip'; default: all")
+      .optional("since", &WorkloadFields::since, base::text("a date, or a date and time"),
+                "start of the period, at which the run takes over the recorded state; default: "
+                "inferred from the jobs")
+      .optional("until", &WorkloadFields::until, base::text("a date, or a date and time"),
+                "end of the period; later jobs take part, but are not reported")
+      .optional("load", &WorkloadFields::load_ppm, base::decimal(6, {10'000, 100'000'000}),
+                "factor on the rate at which the jobs arrive")
       .optional("sharing", &WorkloadFields::sharing,
                 base::choice<NodeSharing>({"shared", "whole_nodes", "exclusive"}),
                 "shared: a slot is a core on any node; whole_nodes: a slot is an idle node; "
@@ -288,6 +298,9 @@ ScenarioSpec to_spec(ScenarioFields fields, std::span<const std::string> tiers,
   spec.workload.strict = fields.workload.strict;
   spec.workload.skip = fields.workload.skip;
   spec.workload.first = fields.workload.first;
+  spec.workload.since = fields.workload.since.value_or("");
+  spec.workload.until = fields.workload.until.value_or("");
+  spec.workload.load_ppm = fields.workload.load_ppm;
   if (fields.workload.sharing != NodeSharing::shared)
     spec.workload.sharing = core::Sharing::whole_nodes;
   spec.workload.packs_whole_nodes = fields.workload.sharing == NodeSharing::exclusive;
@@ -392,7 +405,7 @@ core::Result<ScenarioSpec> load_scenario(const base::YamlDocument& document,
   if (!spec->workload.synthetic) resolve(spec->workload.file, file, diagnostics);
   if (!is_short_platform(spec->platform.value)) resolve(spec->platform, file, diagnostics);
   resolve_policy(spec->policy, file, diagnostics);
-  for (auto* input : {&spec->site.associations, &spec->site.qos, &spec->site.reservations}) {
+  for (auto* input : spec->site.files()) {
     if (!input->value.empty()) resolve(*input, file, diagnostics);
   }
   for (AvailabilitySource& entry : spec->availability) {

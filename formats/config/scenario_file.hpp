@@ -59,6 +59,9 @@ struct WorkloadSource {
   bool strict = false;     ///< an error in the file ends the run instead of being mended
   std::uint64_t skip = 0;  ///< so many jobs of a file from the start are left out
   std::optional<std::uint64_t> first;  ///< only so many jobs of the others
+  std::string since;                   ///< the period of a job log; may be empty, like the next
+  std::string until;
+  std::int64_t load_ppm = 1'000'000;
   core::Sharing sharing = core::Sharing::shared;
   bool packs_whole_nodes = false;  ///< `sharing: exclusive`: processors fill whole nodes
   /// Whether jobs need the memory that they asked for; nothing: all but those of SWF do.

@@ -15,6 +15,9 @@ base::Codec<SiteSource> site_codec() {
       .optional("reservations", &SiteSource::reservations, file(),
                 "output of 'scontrol show reservation'")
       .optional(
+          "usage", &SiteSource::usage, file(),
+          "output of sacct for the time before the period; its jobs count only as fair-share usage")
+      .optional(
           "settings", &SiteSource::settings,
           base::list_of(base::text("a line of slurm.conf"), "a list of lines", {0, most_settings}),
           "lines that are added to slurm.conf and override it");

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <string>
 #include <vector>
 
@@ -14,11 +15,15 @@ struct SiteSource {
   base::Located<std::string> associations;
   base::Located<std::string> qos;
   base::Located<std::string> reservations;
+  base::Located<std::string> usage;
   std::vector<std::string> settings;
 
+  [[nodiscard]] std::array<base::Located<std::string>*, 4> files() {
+    return {&associations, &qos, &reservations, &usage};
+  }
   [[nodiscard]] bool empty() const {
     return associations.value.empty() && qos.value.empty() && reservations.value.empty() &&
-           settings.empty();
+           usage.value.empty() && settings.empty();
   }
 };
 

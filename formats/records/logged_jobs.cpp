@@ -1,6 +1,7 @@
 #include "formats/records/logged_jobs.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace nexa::formats {
@@ -14,6 +15,16 @@ void RepairCounts::add(std::string_view what, std::uint64_t line) {
   } else {
     ++known->count;
   }
+}
+
+core::Time LoggedJob::start() const {
+  return submit + core::Duration{std::llround(double{std::max(recorded_wait_s, 0.0F)} * 1e6)};
+}
+
+core::Time LoggedJobs::last_time() const {
+  core::Time last = core::Time::min();
+  for (const LoggedJob& job : jobs) last = std::max(last, job.end());
+  return last;
 }
 
 void LoggedJobs::add(LoggedJob job, const LoggedRequest& request, std::string_view partition) {

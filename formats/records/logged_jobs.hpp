@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -34,6 +35,7 @@ struct LoggedRequest {
   bool knows_memory = false;  ///< the log has memory, so that an amount of zero means the default
   bool is_exclusive = false;
   bool is_array = false;
+  bool oversubscribes = false;
   std::int64_t nice = 0;
   std::string user;
   std::string account;
@@ -44,11 +46,21 @@ struct LoggedRequest {
   std::string reservation;
   std::string exclude;
   std::string nodelist;
+  std::string licenses;  ///< as for `--licenses`
 
   friend auto operator<=>(const LoggedRequest&, const LoggedRequest&) = default;
 };
 
 inline constexpr core::Duration unlimited_time = core::never.time_since_epoch();
+
+/// In the order in which later exports replace earlier ones.
+enum class LoggedState : std::uint8_t {
+  pending,
+  running,
+  interrupted,  ///< the job may have run again
+  ended,
+  withdrawn,  ///< cancelled while it was pending
+};
 
 struct LoggedJob {
   std::string id;
@@ -61,6 +73,21 @@ struct LoggedJob {
   std::uint32_t request = 0;    ///< in `LoggedJobs::requests`
   std::uint32_t partition = 0;  ///< where it ran, in `LoggedJobs::partitions`
   std::uint32_t line = 0;
+  LoggedState state = LoggedState::ended;
+  std::uint32_t interrupted_run = 0;            ///< its number from 1, if another run follows
+  std::optional<std::uint32_t> previous_run{};  ///< in `LoggedJobs::jobs`
+  core::Duration suspended{};
+  core::Duration withdrawn_after{};  ///< its submission, if it has not started
+  std::string nodes{};               ///< the hostlist on which it ran
+
+  [[nodiscard]] bool has_started() const {
+    return state != LoggedState::pending && state != LoggedState::withdrawn;
+  }
+  /// As recorded. An unknown wait counts as zero.
+  [[nodiscard]] core::Time start() const;
+  [[nodiscard]] core::Time end() const {
+    return has_started() ? start() + run_time + suspended : submit + withdrawn_after;
+  }
 };
 
 /// Counts what a reader has changed or left out, by kind.
@@ -92,6 +119,14 @@ class LoggedJobs {
   std::uint32_t processors = 0;                            ///< of the machine, if the log says so
   bool enforces_limits = false;  ///< a job that is longer than its limit is meant to be killed
   RepairCounts repairs;
+  // What the output of sacct shows:
+  bool is_from_slurm = false;
+  bool shows_eligibility = false;
+  bool shows_gpus = false;          ///< other than by a command line
+  std::uint64_t scripted_jobs = 0;  ///< that may have had `#SBATCH` lines
+
+  /// The last recorded submission or end.
+  [[nodiscard]] core::Time last_time() const;
 
   /// Adds the job with these as its `request` and `partition`.
   void add(LoggedJob job, const LoggedRequest& request, std::string_view partition);

@@ -111,7 +111,7 @@ Result<JobsCsvWriter> JobsCsvWriter::create(const std::string& path,
 void JobsCsvWriter::use_names_of(const core::Workload& workload) {
   if (workload.ids.empty()) return;
   named_ = &workload;
-  buffer_.insert(buffer_.size() - 1, ",user_name,partition,account,recorded_waiting_time");
+  buffer_.insert(buffer_.size() - 1, ",user_name,partition,account,recorded_waiting_time,reported");
 }
 
 Result<void> JobsCsvWriter::append(const JobOutcome& outcome) {
@@ -194,6 +194,7 @@ void JobsCsvWriter::put_extras(const JobOutcome& outcome) {
     buffer_ += ',';
     const float wait = named_->recorded_wait_s.empty() ? -1 : named_->recorded_wait_s[job];
     if (wait >= 0) put_seconds(buffer_, core::Duration{std::llround(double{wait} * 1e6)});
+    buffer_ += named_->is_reported(job) ? ",1" : ",0";
   }
   buffer_ += '\n';
 }

@@ -96,6 +96,25 @@ struct GanttBars {
   std::vector<BarFate> fate;           ///< likewise
 };
 
+/// Mean waits of one partition, by the mean time of submission of some jobs.
+struct WaitSeries {
+  std::string name;
+  double jobs = 0;
+  std::vector<double> time_s;
+  std::vector<double> simulated_s;
+  std::vector<double> recorded_s;
+};
+
+/// How a simulated site relates to the real one.
+struct ReportSite {
+  std::vector<ReportFact> facts;
+  std::vector<std::string> warnings;
+  std::vector<ReportTable> tables;
+  std::vector<WaitSeries> waits;
+  std::int64_t origin_s = 0;      ///< time 0 on the clock of the job log
+  std::vector<double> gpu_share;  ///< held, by the buckets of `ReportData::load`; may be empty
+};
+
 /// Everything that the page shows. Times are seconds since the origin of the run.
 struct ReportData {
   std::string title;    ///< the headline, such as "KTH-SP2 on tiered, EASY"
@@ -110,7 +129,8 @@ struct ReportData {
   std::vector<ReportTable> wait_tables;  ///< by partition and the like, beside recorded waits
   std::vector<GanttLane> lanes;
   GanttBars bars;
-  std::uint64_t bar_stride = 1;      ///< one job in how many is drawn; 1: all of them
+  std::uint64_t bar_stride = 1;  ///< one job in how many is drawn; 1: all of them
+  std::optional<ReportSite> site;
   std::optional<ReportTrust> trust;  ///< of runs that are validated
   std::optional<ReportMoney> money;  ///< of runs that keep books
 };

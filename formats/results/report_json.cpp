@@ -153,10 +153,27 @@ std::string report_json(const ReportData& data) {
     document["summary"]["gpu_utilization"] = *share;
   if (const auto& share = data.summary.memory_utilization)
     document["summary"]["memory_utilization"] = *share;
+  if (data.site) document["site"] = site_page_json(*data.site);
   if (data.trust) document["trust"] = trust_json(*data.trust);
   if (data.money) document["money"] = money_json(*data.money);
   // Names come from files of any encoding.
   return text_for_page(document);
+}
+
+Json site_page_json(const ReportSite& site) {
+  Json json{
+      {"facts", Json::array()}, {"warnings", site.warnings}, {"tables", tables_json(site.tables)},
+      {"waits", Json::array()}, {"origin_s", site.origin_s}, {"gpu_share", site.gpu_share}};
+  for (const ReportFact& fact : site.facts)
+    json["facts"].push_back({{"label", fact.label}, {"value", fact.value}});
+  for (const WaitSeries& series : site.waits) {
+    json["waits"].push_back({{"name", series.name},
+                             {"jobs", series.jobs},
+                             {"time_s", series.time_s},
+                             {"simulated_s", series.simulated_s},
+                             {"recorded_s", series.recorded_s}});
+  }
+  return json;
 }
 
 }  // namespace nexa::formats

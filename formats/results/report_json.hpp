@@ -21,4 +21,6 @@ std::string text_for_page(const nlohmann::ordered_json& document);
 
 nlohmann::ordered_json tables_json(const std::vector<ReportTable>& tables);
 
+nlohmann::ordered_json site_page_json(const ReportSite& site);
+
 }  // namespace nexa::formats

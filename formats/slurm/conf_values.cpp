@@ -8,7 +8,7 @@ namespace {
 
 /// Settings that change which job starts when, and that the simulator ignores.
 constexpr std::string_view unmodelled_cluster_keys =
-    "TopologyPlugin TopologyParam JobSubmitPlugins CliFilterPlugins Licenses OverTimeLimit "
+    "TopologyPlugin TopologyParam JobSubmitPlugins CliFilterPlugins OverTimeLimit "
     "CompleteWait PreemptExemptTime PreemptParameters PriorityUsageResetPeriod "
     "PrioritySiteFactorPlugin "
     "SuspendTime Prolog Epilog PrologSlurmctld EpilogSlurmctld MaxMemPerCPU MaxMemPerNode "
@@ -49,6 +49,8 @@ void read_scheduler_parameter(const ConfValues& values, const ConfPair& pair, st
     conf.rules.defers = true;
   } else if (!name.empty() && !is_about_overhead(name)) {
     conf.note_not_modelled(std::string(item));
+  } else {
+    conf.without_effect.emplace_back(item);
   }
 }
 
@@ -64,6 +66,9 @@ void read_priorities(const ConfValues& values, SlurmConf& conf) {
     }
   }
   rules.is_multifactor = values.word("PriorityType") != "priority/basic";
+  conf.names_priority_type = !values.word("PriorityType").empty();
+  values.list_other_words("PriorityType", "priority/basic priority/multifactor", "", conf);
+  values.list_other_words("PriorityFavorSmall", "yes no true false 0 1", "", conf);
   rules.favors_small = values.is_yes("PriorityFavorSmall");
   rules.dampening = std::max(values.number("FairShareDampeningFactor").value_or(1), 1U);
   conf.priority_weights = values.weights("PriorityWeightTRES", conf).value_or(TresWeights{});
@@ -72,12 +77,11 @@ void read_priorities(const ConfValues& values, SlurmConf& conf) {
       !conf.has_priority_flag("no_fair_tree") && !conf.has_priority_flag("depth_oblivious");
   rules.size_is_relative_to_time = conf.has_priority_flag("small_relative_to_time");
   rules.bills_largest_resource = conf.has_priority_flag("max_tres");
-  for (const std::string& flag : conf.priority_flags) {
-    const bool is_modelled = flag.starts_with("no_normal") || flag.ends_with("fair_tree") ||
-                             flag == "max_tres" || flag == "small_relative_to_time" ||
-                             flag == "calculate_running" || flag.empty();
-    if (!is_modelled) conf.note_not_modelled("PriorityFlags=" + flag);
-  }
+  values.list_other_words(
+      "PriorityFlags",
+      "no_normal_all no_normal_assoc no_normal_part no_normal_qos no_normal_tres fair_tree "
+      "no_fair_tree max_tres small_relative_to_time calculate_running",
+      "", conf);
 }
 
 void read_selection(const ConfValues& values, SlurmConf& conf) {
@@ -88,11 +92,23 @@ void read_selection(const ConfValues& values, SlurmConf& conf) {
   };
   conf.allocates_memory = words.empty() || has("memory");
   conf.allocates_cores = !has("cr_cpu");
-  for (const std::string& word : words) {
-    const bool is_modelled = word.starts_with("cr_core") || word.starts_with("cr_cpu") ||
-                             word == "cr_memory" || word == "cr_lln";
-    if (!is_modelled) conf.note_not_modelled("SelectTypeParameters=" + word);
-  }
+  values.list_other_words("SelectTypeParameters",
+                          "cr_core cr_core_memory cr_cpu cr_cpu_memory cr_memory cr_lln", "", conf);
+  values.list_other_words(
+      "SelectType", "select/cons_tres select/cons_res select/linear select/nexapod", "", conf);
+}
+
+void read_preemption(const ConfValues& values, SlurmConf& conf) {
+  const std::string type = values.word("PreemptType");
+  conf.rules.preemption = type == "preempt/partition_prio" ? core::Preemption::by_partition
+                          : type == "preempt/qos"          ? core::Preemption::by_qos
+                                                           : core::Preemption::none;
+  conf.rules.sorts_preemptors_first = true;
+  conf.requeues_jobs = values.word("JobRequeue") != "0";
+  conf.preempt_mode = conf.preempt_mode_of(values.word("PreemptMode"));
+  values.list_other_words("PreemptType", "preempt/none preempt/partition_prio preempt/qos", "",
+                          conf);
+  values.list_other_words("PreemptMode", "off requeue cancel suspend gang", "", conf);
 }
 
 }  // namespace
@@ -106,6 +122,14 @@ void ConfValues::list_not_modelled(std::string_view keys, const std::string& pre
                         value == "unlimited" || value == "infinite" || value.ends_with("none") ||
                         value.ends_with("/default") || value.ends_with("/flat");
     if (!is_off) conf.note_not_modelled(prefix + std::string(key) + '=' + find(key)->value);
+  }
+}
+
+void ConfValues::list_other_words(std::string_view key, std::string_view known,
+                                  const std::string& prefix, SlurmConf& conf) const {
+  for (const std::string& one : words(key)) {
+    if (!one.empty() && fmt::format(" {} ", known).find(' ' + one + ' ') == std::string::npos)
+      conf.note_not_modelled(fmt::format("{}{}={}", prefix, key, one));
   }
 }
 
@@ -129,7 +153,7 @@ std::optional<TresWeights> ConfValues::weights(std::string_view key, SlurmConf& 
     const std::size_t unit = text.empty() ? text.npos : std::string_view("kmgtp").find(text.back());
     const auto number =
         base::real_number_in(text.substr(0, text.size() - (unit == text.npos ? 0 : 1)));
-    if (!number || *number < 0 || *number > 1e12) {
+    if (!number || std::abs(*number) > 1e12 || (*number < 0 && key != "PriorityWeightTRES")) {
       fail(*find(key), fmt::format("{} is not a weight such as CPU=1.5", base::in_quotes(item)));
     } else if (name == "mem") {
       weights.mib =
@@ -164,16 +188,32 @@ void read_cluster_settings(const ConfValues& values, const ConfLine& pairs, Slur
   const std::vector<std::string> enforced = values.words("AccountingStorageEnforce");
   conf.enforces_limits =
       lists(enforced, "limits") || lists(enforced, "safe") || lists(enforced, "all");
-  const std::string type = values.word("PreemptType");
-  conf.rules.preemption = type == "preempt/partition_prio" ? core::Preemption::by_partition
-                          : type == "preempt/qos"          ? core::Preemption::by_qos
-                                                           : core::Preemption::none;
-  conf.preempts_by_requeue = values.word("PreemptMode") == "requeue";
-  if (!lists({"requeue", "off"}, values.word("PreemptMode")))
-    values.list_not_modelled("PreemptMode", "", conf);
-  if (conf.preempts_by_requeue && values.word("JobRequeue") == "0")
-    conf.note_not_modelled("JobRequeue=0");
+  values.list_other_words("AccountingStorageEnforce",
+                          "0 1 none all associations limits nojobs nosteps qos safe wckeys", "",
+                          conf);
+  read_preemption(values, conf);
+  conf.licenses =
+      values.value("Licenses", parse_licenses, "a list such as matlab:4").value_or(conf.licenses);
+  conf.accounted_tres = values.words("AccountingStorageTRES");
   values.list_not_modelled(unmodelled_cluster_keys, "", conf);
+}
+
+bool AccessList::admits(std::span<const std::string> names) const {
+  const auto has_one = [names](const std::vector<std::string>& list) {
+    return std::find_first_of(list.begin(), list.end(), names.begin(), names.end()) != list.end();
+  };
+  return allowed.empty() || lists(allowed, "all") ? !has_one(denied) : has_one(allowed);
+}
+
+std::optional<core::PreemptMode> SlurmConf::preempt_mode_of(std::string_view words) const {
+  while (!words.empty()) {
+    const std::string_view word = base::take_until(words, ',');
+    if (word == "off") return std::nullopt;
+    if (word == "suspend") return core::PreemptMode::suspend;
+    if (word == "requeue" && requeues_jobs) return core::PreemptMode::requeue;
+    if (word == "requeue" || word == "cancel") return core::PreemptMode::cancel;
+  }
+  return preempt_mode;
 }
 
 bool SlurmConf::has_priority_flag(std::string_view flag) const {
@@ -185,11 +225,19 @@ void SlurmConf::note_not_modelled(const std::string& setting) {
   if (not_modelled.size() < most && !lists(not_modelled, setting)) not_modelled.push_back(setting);
 }
 
-std::string conf_lines_of(const core::SlurmSettings& settings, const SlurmConf& conf) {
+std::string conf_lines_of(const core::SlurmSettings& settings, const SlurmConf& conf,
+                          bool with_parameters) {
   const core::SlurmSettings in_force = core::settings_in_force(settings, {});
   std::string lines;
-  std::vector<std::string> parameters = conf.scheduler_parameters;
-  bool has_parameter = false;
+  std::vector<std::string> parameters;
+  const auto set_parameter = [&](const std::string& item) {
+    std::erase_if(parameters, [&](std::string_view other) {
+      return base::same_letters(base::take_until(other, '='), item.substr(0, item.find('=')));
+    });
+    parameters.push_back(item);
+  };
+  for (const std::string& item : conf.scheduler_parameters) set_parameter(item);
+  bool has_parameter = with_parameters;
   for (const core::SlurmSetting& setting : core::slurm_settings) {
     if (settings.*setting.member == core::SlurmSettings::unset) continue;
     const std::int64_t value = in_force.*setting.member;
@@ -197,12 +245,11 @@ std::string conf_lines_of(const core::SlurmSettings& settings, const SlurmConf& 
       lines += fmt::format("{}={}\n", setting.key, value);
       continue;
     }
-    std::erase_if(parameters, [&](std::string_view item) {
-      return base::same_letters(base::take_until(item, '='), setting.name);
-    });
-    parameters.push_back(fmt::format("{}={}", setting.name, value));
+    set_parameter(fmt::format("{}={}", setting.name, value));
     has_parameter = true;
   }
+  if (!lines.empty() && !conf.names_priority_type)
+    lines.insert(0, "PriorityType=priority/multifactor\n");
   if (has_parameter) lines += fmt::format("SchedulerParameters={}\n", fmt::join(parameters, ","));
   return lines;
 }

@@ -76,6 +76,9 @@ class ConfValues {
   }
   /// Lists those of these keys, separated by blanks, that are set to anything but "off".
   void list_not_modelled(std::string_view keys, const std::string& prefix, SlurmConf& conf) const;
+  /// Lists each word of the value that is not among `known`, which are separated by blanks.
+  void list_other_words(std::string_view key, std::string_view known, const std::string& prefix,
+                        SlurmConf& conf) const;
   [[nodiscard]] MemoryDefault memory_default(const MemoryDefault& otherwise) const;
   [[nodiscard]] std::optional<TresWeights> weights(std::string_view key, SlurmConf& conf) const;
 

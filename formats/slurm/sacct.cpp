@@ -12,6 +12,7 @@
 #include "base/text/source.hpp"
 #include "formats/slurm/sacct_request.hpp"
 #include "formats/slurm/sacct_rows.hpp"
+#include "formats/slurm/sacct_runs.hpp"
 #include "formats/slurm/slurm_values.hpp"
 
 namespace nexa::formats {
@@ -50,6 +51,7 @@ struct SacctColumns {
   std::size_t gres = table.column({"ReqGRES", "AllocGRES"});
   std::size_t constraints = table.column({"Constraints"});
   std::size_t reservation = table.column({"Reservation"});
+  std::size_t node_list = table.column({"NodeList"});
   std::size_t submit_line = table.column({"SubmitLine"});
 
   /// Empty if none is.
@@ -85,8 +87,7 @@ class ClockChanges {
 
   void apply(LoggedJobs& log) const {
     for (LoggedJob& job : log.jobs) {
-      const core::Time start =
-          job.submit + core::Duration{std::llround(double{job.recorded_wait_s} * 1e6)};
+      const core::Time start = job.start();
       const core::Time submit = job.submit;
       for (const auto& [time, shift] : shifts_) {
         if (submit >= time) job.submit -= shift;
@@ -136,7 +137,12 @@ class SacctReader {
         repair(fmt::format("{} cannot be read: row left out", *column));
       }
     }
+    log_.is_from_slurm = true;
+    log_.shows_eligibility = columns_.eligible != TableReader::absent;
+    relate_runs(log_);
     clock_changes_.apply(log_);
+    complete_unstarted(log_);
+    infer_throttles(log_);
     return std::move(log_);
   }
 
@@ -162,28 +168,43 @@ class SacctReader {
     if (id.starts_with("JobID")) return std::nullopt;
     const auto number = base::whole_number_in(id.substr(0, id.find_first_of("_+")));
     if (!number || id.ends_with('+')) return "JobID";
-    const std::string_view state = table_[columns_.state];
-    if (id.find('[') != std::string_view::npos) {
-      note_throttle(*number, id);
-      return leave_out("array tasks that never started: left out");
-    }
-    if (state.starts_with("RUNNING") || state.starts_with("SUSPENDED") ||
-        (state.empty() && table_[columns_.end] == "Unknown" &&
-         table_[columns_.start] != "Unknown")) {
-      return leave_out("job still running: left out");
-    }
-    if (state.starts_with("PENDING")) return leave_out("job still pending: left out");
+    note_throttle(*number, id);
     LoggedJob job{.id = std::string(id),
                   .number = *number,
                   .line = static_cast<std::uint32_t>(table_.line())};
     if (const auto column = read_times(job)) return column;
-    if (job.run_time == core::Duration{}) {
-      const bool has_run = state.starts_with("COMPLETED") || state.starts_with("FAILED") ||
-                           state.starts_with("OUT_OF");
-      if (!has_run) return leave_out("job never started: left out");
-      job.run_time = shortest_run;
+    job.state = state_of(job);
+    if (job.has_started()) {
+      job.run_time = std::max(job.run_time, shortest_run);
+      job.nodes = table_[columns_.node_list];
+    } else if (!read_withdrawal(job)) {
+      return leave_out("job never started, and not seen in the queue: left out");
     }
     return read_request(std::move(job));
+  }
+
+  [[nodiscard]] LoggedState state_of(const LoggedJob& job) const {
+    const std::string_view state = table_[columns_.state];
+    const auto is = [state](auto... names) { return (state.starts_with(names) || ...); };
+    const bool is_open = state.empty() && table_[columns_.end] == "Unknown";
+    if (is("PENDING") || (is_open && table_[columns_.start] == "Unknown"))
+      return LoggedState::pending;
+    if (is("RUNNING", "SUSPENDED") || is_open) return LoggedState::running;
+    if (job.id.find('[') != std::string::npos ||
+        (job.run_time == core::Duration{} && !is("COMPLETED", "FAILED", "OUT_OF")))
+      return LoggedState::withdrawn;
+    return is("REQUEUED", "PREEMPTED", "NODE_FAIL", "RESIZING") ? LoggedState::interrupted
+                                                                : LoggedState::ended;
+  }
+
+  /// For a job that has not started. False if it was never eligible, or its end is unknown.
+  bool read_withdrawal(LoggedJob& job) const {
+    job.recorded_wait_s = -1;
+    if (columns_.eligible != TableReader::absent && !parse_timestamp(table_[columns_.eligible]))
+      return false;
+    if (job.state == LoggedState::pending) return true;
+    job.withdrawn_after = parse_timestamp(table_[columns_.end]).value_or(job.submit) - job.submit;
+    return job.withdrawn_after > job.hold;
   }
 
   std::optional<std::string_view> read_times(LoggedJob& job) {
@@ -192,6 +213,12 @@ class SacctReader {
       return table_[column].find('.') != std::string_view::npos &&
              table_[column].find(':') == std::string_view::npos;
     };
+    for (const std::size_t column : {columns_.eligible, columns_.start, columns_.end}) {
+      const std::string_view text = table_[column];
+      const bool is_time = !text.empty() && base::is_digit(text.front());
+      if (is_time && (has_point(column) || !parse_timestamp(text)))
+        return "a time (as YYYY-MM-DDTHH:MM:SS)";
+    }
     if (has_point(columns_.submit)) return "Submit";
     if (has_point(columns_.elapsed_s)) return "ElapsedRaw";
     const auto submit = parse_timestamp(table_[columns_.submit]);
@@ -211,6 +238,9 @@ class SacctReader {
       return "Elapsed";
     job.run_time = *elapsed;
     if (start && end) clock_changes_.note_run(*start, *end, *elapsed);
+    // Exactly an hour is a change of the clock.
+    if (start && end && *end - *start - *elapsed != std::chrono::hours{1})
+      job.suspended = std::max(*end - *start - *elapsed, {});
     if (start)
       job.recorded_wait_s = static_cast<float>(core::to_seconds(std::max(*start - *submit, {})));
     job.hold = std::max(parse_timestamp(table_[columns_.eligible]).value_or(*submit) - *submit, {});
@@ -255,6 +285,12 @@ class SacctReader {
     for (const std::string_view option : options.not_modelled)
       log_.not_modelled.insert("--" + std::string(option));
     if (is_component) log_.not_modelled.insert("the common start of heterogeneous jobs");
+    for (const std::string_view shown :
+         {amounts.requested_tres, amounts.allocated_tres, amounts.gres})
+      log_.shows_gpus = log_.shows_gpus || shown.find("gpu") != shown.npos;
+    const std::string_view line = row[columns_.submit_line];
+    if (line.empty() || (line.find("sbatch") != line.npos && line.find(" --wrap") == line.npos))
+      ++log_.scripted_jobs;
     note_throttle(job.number, options.array);
     note_dependency(job, options.dependency, request.user);
     add(std::move(job), request);
@@ -271,24 +307,27 @@ class SacctReader {
     job.hold = {};
   }
 
+  /// A row such as `7_[3-9,12%2]` stands for tasks that have not started. Slurm looks only at the
+  /// first of them, so a few are enough.
   void add(LoggedJob job, const LoggedRequest& request) {
-    const std::string_view state = table_[columns_.state];
-    const bool may_return = state.starts_with("REQUEUED") || state.starts_with("PREEMPTED") ||
-                            state.starts_with("NODE_FAIL") || state.starts_with("RESIZING");
-    const auto earlier = interrupted_.find(job.id);
-    if (earlier == interrupted_.end()) {
-      if (may_return) interrupted_.emplace(job.id, log_.jobs.size());
-      return log_.add(std::move(job), request, table_[columns_.partition]);
+    constexpr std::size_t most_waiting_tasks = 100;
+    const std::string_view partition = table_[columns_.partition];
+    const std::size_t open = job.id.find('[');
+    if (open == std::string::npos) return log_.add(std::move(job), request, partition);
+    const std::string list = job.id.substr(open + 1, job.id.find_first_of("%]", open) - open - 1);
+    const std::size_t limit = log_.jobs.size() + most_waiting_tasks;
+    for (std::string_view rest = list; !rest.empty();) {
+      std::string_view part = base::take_until(rest, ',');
+      const auto first = base::whole_number_in(base::take_until(part, '-'));
+      if (!first) return;  // sacct has cut the list short
+      const std::uint32_t last =
+          base::whole_number_in(base::take_until(part, ':')).value_or(*first);
+      const std::uint32_t step = std::max(base::whole_number_in(part).value_or(1), 1U);
+      for (std::uint64_t task = *first; task <= last && log_.jobs.size() < limit; task += step) {
+        job.id = fmt::format("{}_{}", job.number, task);
+        log_.add(job, request, partition);
+      }
     }
-    LoggedJob& first = log_.jobs[earlier->second];
-    first.run_time = job.run_time;
-    first.time_limit = job.time_limit;
-    if (job.recorded_wait_s >= 0) {
-      first.recorded_wait_s =
-          job.recorded_wait_s + static_cast<float>(core::to_seconds(job.submit - first.submit));
-    }
-    repair("job requeued: its first submission and last run are used");
-    if (!may_return) interrupted_.erase(earlier);
   }
 
   TableReader& table_;
@@ -298,7 +337,6 @@ class SacctReader {
   SubmitOptions no_options_;
   LoggedJobs log_;
   ClockChanges clock_changes_;
-  std::map<std::string, std::size_t> interrupted_;  ///< positions of jobs that may run again
 };
 
 }  // namespace

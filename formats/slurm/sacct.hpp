@@ -16,10 +16,10 @@ inline constexpr std::string_view sacct_advice =
     "export the jobs with 'nexa site export', or with 'sacct --allusers --parsable2 --starttime=… "
     "--format=JobID,User,Account,Partition,QOS,Submit,Start,Elapsed,Timelimit,State,ReqTRES'";
 
-/// Reads the jobs that have ended from the output of sacct. Rows that are left out are counted in
+/// Reads the jobs from the output of sacct. Rows that are left out are counted in
 /// `LoggedJobs::repairs`; if `strict`, one that cannot be read is an error.
 ///
-/// A requeued job counts once, with its first submission and its last run. sacct prints local
+/// Each run of a requeued job is a job. sacct prints local
 /// times without a zone; a change to or from daylight saving time is found by the jobs that ran
 /// across it. Errors: `corrupt`, with the line.
 core::Result<LoggedJobs> read_sacct(TableReader& table, bool strict);

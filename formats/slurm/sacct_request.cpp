@@ -114,6 +114,8 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
   Tres tres = columns.requested_tres.empty() ? *allocated : *requested;
   // The type of an allocated GPU was not necessarily asked for.
   if (columns.requested_tres.empty() && tres.gpus && !options.gres.empty()) tres.typed_gpus.clear();
+  request.licenses = options.licenses.empty() ? tres.licenses : std::string(options.licenses);
+  request.oversubscribes = !options.oversubscribe.empty();
   read_gpus(columns, options, tres, request);
   if (!read_memory(columns.requested_memory, options, tres, request)) return "ReqMem";
   return std::nullopt;

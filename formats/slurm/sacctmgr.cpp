@@ -67,13 +67,17 @@ class AccountingReader {
       if (auto whole = table_.check_width(); !whole) return whole.error();
       AccountingRow& row = rows.emplace_back();
       row.name = base::lower_case(text({name_column}));
+      holder_ = row.name;
       row.priority = value({"Priority"}, base::whole_number_in).value_or(0);
       row.max_wall = value({"MaxWall", "MaxWallDurationPerJob"}, parse_slurm_duration)
                          .value_or(unlimited_time);
       for (const LimitColumn& column : limit_columns) read_limits(column, row.limits);
       for (std::string_view rest = unmodelled_limit_columns; !rest.empty();) {
         const std::string_view column = base::take_until(rest, ' ');
-        if (!text({column}).empty() && text({column}) != "00:00:00") ignore(column);
+        if (!text({column}).empty() && text({column}) != "00:00:00") {
+          ignore(column);
+          note_value(column, text({column}));
+        }
       }
       read(row);
       if (error_) return *error_;
@@ -109,11 +113,21 @@ class AccountingReader {
   }
 
  private:
+  void note_value(std::string_view column, std::string_view value) {
+    conf_.without_effect.push_back(fmt::format("{} {}: {}={}", kind_, holder_, column, value));
+  }
+
   void read_limits(const LimitColumn& column, std::vector<AccountingLimit>& limits) {
     const auto add = [&](LimitedResource resource, std::optional<std::uint64_t> most,
                          const std::string& type = {}) {
       if (most) limits.push_back({std::string(column.name), column.scope, resource, type, *most});
     };
+    const std::string_view all = text({column.name, column.long_name});
+    for (std::string_view rest = all; !rest.empty();) {
+      const std::string_view item = base::take_until(rest, ',');
+      const auto one = parse_tres(base::lower_case(item));
+      if (one && (one->has_billing || !one->others.empty())) note_value(column.name, item);
+    }
     if (column.only == "jobs") {
       return add(LimitedResource::jobs,
                  value({column.name, column.long_name}, base::whole_number_in));
@@ -137,6 +151,7 @@ class AccountingReader {
   TableReader& table_;
   SlurmConf& conf_;
   std::string_view kind_;
+  std::string holder_;  ///< of the current row
   std::map<std::string_view, std::size_t> columns_;
   std::optional<core::Error> error_;
 };
@@ -179,9 +194,10 @@ Result<std::vector<AccountingRow>> read_qos(TableReader& table, SlurmConf& conf)
     for (std::string_view rest = reader.text({"Preempt"}); !rest.empty();)
       row.preempts.push_back(base::lower_case(base::take_until(rest, ',')));
     row.preempt_mode = base::lower_case(reader.text({"PreemptMode"}));
-    if (row.preempt_mode == "cluster") row.preempt_mode.clear();
-    if (!row.preempt_mode.empty() && row.preempt_mode != "requeue" && row.preempt_mode != "off") {
-      reader.ignore("PreemptMode=" + row.preempt_mode);
+    for (std::string_view rest = row.preempt_mode; !rest.empty();) {
+      const std::string word(base::take_until(rest, ','));
+      constexpr std::string_view known = " cluster off requeue cancel suspend gang ";
+      if (known.find(' ' + word + ' ') == known.npos) reader.ignore("PreemptMode=" + word);
     }
     row.flags = base::lower_case(reader.text({"Flags"}));
     for (const char* flag : {"NoReserve", "Relative", "UsageFactorSafe", "EnforceUsageThreshold"}) {

@@ -17,9 +17,65 @@ namespace {
 using core::Result;
 
 constexpr std::string_view unmodelled_partition_keys =
-    "MinNodes MaxCPUsPerNode MaxCPUsPerSocket MaxMemPerCPU MaxMemPerNode DefCpuPerGPU DefMemPerGPU "
+    "MinNodes MaxCPUsPerSocket MaxMemPerCPU MaxMemPerNode DefCpuPerGPU DefMemPerGPU "
     "ExclusiveUser ExclusiveTopo GraceTime OverTimeLimit SelectTypeParameters Alternate "
     "SuspendTime";
+
+/// Where the lines that are added to a file come from, in messages.
+constexpr const char* settings_file = "settings";
+
+/// Reads OverSubscribe, in lower case. False for an unknown value.
+bool read_sharing(std::string_view text, ConfPartition& partition) {
+  constexpr std::uint32_t slurm_default = 4;
+  const std::string_view kind = base::take_until(text, ':');
+  if (kind != "force" && kind != "yes") return kind == "exclusive";
+  const auto count = text.empty() ? slurm_default : base::whole_number_in(text);
+  partition.jobs_per_core = std::clamp(count.value_or(1), 1U, 1024U);
+  partition.forces_sharing = kind == "force";
+  return count.has_value();
+}
+
+/// Finds the pairs that the reader never looks at.
+class UnreadPairs {
+ public:
+  void watch(ConfLine& line) {
+    if (line.empty()) return;
+    const std::string kind = base::lower_case(line.front().key);
+    if (kind == "nodeset" || kind == "downnodes" || kind == "frontendname") return;
+    for (ConfPair& pair : line) {
+      // New nodes cannot do without these.
+      constexpr std::string_view needed =
+          " nodename partitionname nodeaddr nodehostname bcastaddr port tmpdisk reason grestypes ";
+      if (needed.find(' ' + base::lower_case(pair.key) + ' ') != needed.npos) continue;
+      const std::string scope =
+          kind == "partitionname" ? "partition " + line.front().value + ": " : "";
+      pair.was_read = &pairs_.emplace_back(Watched{pair, scope}).was_read;
+    }
+  }
+
+  /// A misspelt key in a what-if must not pass for a change without effect.
+  Result<void> list_in(SlurmConf& conf) const {
+    for (const auto& [pair, scope, was_read] : pairs_) {
+      if (was_read) continue;
+      if (pair.where.file == settings_file) {
+        return core::make_error(
+            core::ErrorCode::invalid_argument,
+            fmt::format("the setting {} has no effect on a simulation", base::in_quotes(pair.key)),
+            "check its spelling, or leave it out", pair.where);
+      }
+      conf.without_effect.push_back(scope + pair.key + '=' + pair.value);
+    }
+    return {};
+  }
+
+ private:
+  struct Watched {
+    ConfPair pair;
+    std::string scope;
+    bool was_read = false;
+  };
+  std::deque<Watched> pairs_;
+};
 
 ConfLine joined(ConfLine first, const ConfLine& second) {
   first.insert(first.end(), second.begin(), second.end());
@@ -199,7 +255,13 @@ class ConfReader {
       if (!adds) nodes.clear();
       nodes.merge(nodes_in(pair, std::string_view(pair.value).substr(adds ? 1 : 0)));
     }
-    partition.nodes.assign(nodes.begin(), nodes.end());
+    std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(partition.nodes),
+                 [this](std::uint32_t node) { return conf.nodes[node].is_in_service; });
+    if (line.back().where.file == settings_file && values.find("Nodes") == nullptr) {
+      values.fail(line.back(),
+                  fmt::format("slurm.conf has no partition {}", base::in_quotes(partition.name)),
+                  "check its spelling; a new partition needs Nodes=");
+    }
     partition.max_time = values.duration("MaxTime").value_or(unlimited_time);
     partition.max_nodes = values.number("MaxNodes").value_or(UINT32_MAX);
     const std::uint32_t priority = values.number("Priority").value_or(1);
@@ -214,14 +276,22 @@ class ConfReader {
     partition.least_loaded =
         values.is_yes("LLN") ||
         cluster.word("SelectTypeParameters").find("cr_lln") != std::string::npos;
-    const std::string mode = values.word("PreemptMode");
-    partition.is_preemptable = mode.empty() ? conf.preempts_by_requeue : mode == "requeue";
+    partition.preempt_mode = conf.preempt_mode_of(values.word("PreemptMode"));
+    partition.max_cpus_per_node = values.number("MaxCPUsPerNode").value_or(UINT32_MAX);
+    partition.qos_access = {values.words("AllowQos"), values.words("DenyQos")};
+    partition.account_access = {values.words("AllowAccounts"), values.words("DenyAccounts")};
     partition.memory = values.memory_default(cluster.memory_default({}));
     partition.billing = values.weights("TRESBillingWeights", conf).value_or(partition.billing);
     const std::string prefix = "partition " + partition.name + ": ";
     values.list_not_modelled(unmodelled_partition_keys, prefix, conf);
-    if (sharing != "exclusive") values.list_not_modelled("OverSubscribe Shared", prefix, conf);
-    if (mode != "requeue" && mode != "off") values.list_not_modelled("PreemptMode", prefix, conf);
+    if (!read_sharing(sharing, partition))
+      values.list_not_modelled("OverSubscribe Shared", prefix, conf);
+    if (partition.jobs_per_core > 1 &&
+        cluster.word("PreemptMode").find("gang") != std::string::npos)
+      conf.note_not_modelled(prefix + "the time slices of PreemptMode=GANG");
+    values.list_other_words("PreemptMode", "off requeue cancel suspend gang", prefix, conf);
+    values.list_other_words("LLN", "yes no true false 0 1", prefix, conf);
+    values.list_other_words("AllowGroups", "all", prefix, conf);
     if (values.word("State") != "up") values.list_not_modelled("State", prefix, conf);
     return partition;
   }
@@ -289,32 +359,22 @@ Result<SlurmConf> read_slurm_conf(base::TextSource text, std::span<const std::st
   const std::string file = text.bytes->name();
   ConfReader reader;
   reader.conf.is_node_table = is_node_table(text.head);
-  const auto lines = reader.conf.is_node_table
-                         ? lines_of_node_table(std::move(text))
-                         : read_conf_lines(std::move(text), reader.conf.files);
+  auto lines = reader.conf.is_node_table ? lines_of_node_table(std::move(text))
+                                         : read_conf_lines(std::move(text), reader.conf.files);
   if (!lines) return lines.error();
-  for (const ConfLine& line : *lines) reader.take(line);
-  // A misspelt key in a what-if must not pass for a change without effect.
-  std::deque<std::pair<ConfPair, bool>> changes;
   for (std::size_t index = 0; index < more.size(); ++index) {
-    auto line = parse_conf_line(more[index], {"settings", static_cast<int>(index) + 1, 0});
+    auto line = parse_conf_line(more[index], {settings_file, static_cast<int>(index) + 1, 0});
     if (!line) return line.error();
-    for (ConfPair& pair : *line) {
-      const std::string key = base::lower_case(pair.key);
-      if (key == "nodename" || key == "partitionname") continue;
-      if (key == "nodeset" || key == "downnodes") break;
-      pair.was_read = &changes.emplace_back(pair, false).second;
-    }
-    reader.take(*line);
+    lines->push_back(std::move(*line));
+  }
+  UnreadPairs unread;
+  for (ConfLine& line : *lines) {
+    unread.watch(line);
+    reader.take(line);
   }
   auto conf = reader.finish(file);
-  for (const auto& [pair, was_read] : changes) {
-    if (!conf || was_read) continue;
-    return core::make_error(
-        core::ErrorCode::invalid_argument,
-        fmt::format("the setting {} has no effect on a simulation", base::in_quotes(pair.key)),
-        "check its spelling, or leave it out", pair.where);
-  }
+  if (!conf) return conf;
+  if (auto listed = unread.list_in(*conf); !listed) return listed.error();
   return conf;
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -47,6 +48,16 @@ struct MemoryDefault {
   std::uint64_t per_node_kib = 0;
 };
 
+/// Such as AllowQos and DenyQos, in lower case. As in Slurm, `denied` counts only if all are
+/// allowed.
+struct AccessList {
+  std::vector<std::string> allowed;
+  std::vector<std::string> denied;
+
+  /// Whether one of these names, such as an account and its parents, has access.
+  [[nodiscard]] bool admits(std::span<const std::string> names) const;
+};
+
 struct ConfPartition {
   std::string name;
   std::vector<std::uint32_t> nodes;  ///< in `SlurmConf::nodes`, sorted
@@ -58,7 +69,12 @@ struct ConfPartition {
   bool is_default = false;
   bool is_exclusive = false;
   bool least_loaded = false;
-  bool is_preemptable = false;
+  std::optional<core::PreemptMode> preempt_mode;
+  std::uint32_t jobs_per_core = 1;
+  bool forces_sharing = false;  ///< and jobs need not ask for it
+  std::uint32_t max_cpus_per_node = UINT32_MAX;
+  AccessList qos_access;
+  AccessList account_access;
   MemoryDefault memory;
   TresWeights billing{.cpu = 1, .typed_gpus = {}};
 };
@@ -74,15 +90,22 @@ struct SlurmConf {
   bool allocates_memory = true;
   bool allocates_cores = true;  ///< and not single threads
   bool enforces_limits = false;
-  bool preempts_by_requeue = false;
+  bool names_priority_type = false;
+  bool requeues_jobs = true;  ///< JobRequeue
+  std::optional<core::PreemptMode> preempt_mode;
+  std::map<std::string, std::uint32_t> licenses;
+  std::vector<std::string> accounted_tres;  ///< in lower case
   TresWeights priority_weights;
   std::vector<std::string> priority_flags;        ///< in lower case
   std::vector<std::string> scheduler_parameters;  ///< as written
   std::vector<std::string> not_modelled;          ///< settings that affect scheduling
+  std::vector<std::string> without_effect;        ///< further ignored settings, with their values
   std::vector<std::string> files;                 ///< included ones
 
   [[nodiscard]] bool has_priority_flag(std::string_view flag) const;
   void note_not_modelled(const std::string& setting);
+  /// What a PreemptMode in lower case does to a job; that of the cluster if it names no action.
+  [[nodiscard]] std::optional<core::PreemptMode> preempt_mode_of(std::string_view words) const;
 };
 
 /// Whether a text that starts so is a slurm.conf, or a CSV of nodes as Alibaba's GPU trace has it.
@@ -93,7 +116,9 @@ bool is_site_description(std::string_view head);
 /// SchedulerParameters are merged. Errors: `corrupt` or `not_found`, with the place.
 core::Result<SlurmConf> read_slurm_conf(base::TextSource text, std::span<const std::string> more);
 
-/// The lines of slurm.conf that set those of `settings` that are not unset.
-std::string conf_lines_of(const core::SlurmSettings& settings, const SlurmConf& conf);
+/// The lines of slurm.conf that set those of `settings` that are not unset, and let them take
+/// effect. `with_parameters`: SchedulerParameters even if they set none.
+std::string conf_lines_of(const core::SlurmSettings& settings, const SlurmConf& conf,
+                          bool with_parameters = false);
 
 }  // namespace nexa::formats

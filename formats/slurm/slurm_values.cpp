@@ -1,5 +1,6 @@
 #include "formats/slurm/slurm_values.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -118,6 +119,33 @@ std::optional<core::Time> parse_timestamp(std::string_view text) {
          core::seconds(parts[3] * 3600 + parts[4] * 60 + parts[5] - *offset);
 }
 
+std::optional<core::Time> parse_date_or_time(std::string_view text) {
+  const bool is_date = text.size() == 10 && text[4] == '-';
+  return parse_timestamp(std::string(text) + (is_date ? "T00:00" : ""));
+}
+
+std::string timestamp_text(core::Time time) {
+  const auto day = std::chrono::floor<std::chrono::days>(time.time_since_epoch());
+  const std::chrono::year_month_day date{std::chrono::sys_days{day}};
+  const std::int64_t second = (time.time_since_epoch() - day) / core::seconds(1);
+  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}", static_cast<int>(date.year()),
+                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
+                     second / 3600, second / 60 % 60, second % 60);
+}
+
+std::optional<std::map<std::string, std::uint32_t>> parse_licenses(std::string_view text) {
+  std::map<std::string, std::uint32_t> licenses;
+  while (!text.empty()) {
+    const std::string_view item =
+        base::take_until(text, text.find(';') < text.find(',') ? ';' : ',');
+    const std::size_t mark = item.find_first_of(":*");
+    const auto count = mark == item.npos ? 1 : parse_slurm_count(item.substr(mark + 1));
+    if (!count) return std::nullopt;
+    licenses[base::lower_case(item.substr(0, mark))] = *count;
+  }
+  return licenses;
+}
+
 std::optional<std::uint64_t> parse_slurm_memory_kib(std::string_view text) {
   if (text.size() > 2 && base::lower_case(text.back()) == 'b') text.remove_suffix(1);
   const auto kib = with_binary_suffix(text, "kmgtp", 1);
@@ -184,6 +212,8 @@ std::optional<Tres> parse_tres(std::string_view text) {
       tres.has_billing = true;
     } else if (name != "energy") {
       tres.others.emplace_back(name);
+      if (name.starts_with("license/"))
+        tres.licenses += fmt::format("{}:{},", name.substr(name.find('/') + 1), value);
     }
     if (!count) return std::nullopt;
   }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,6 +23,14 @@ std::optional<core::Duration> parse_seconds(std::string_view text);
 /// `2025-03-03T08:00:00`, also with a blank, decimals, `Z` or an offset; or Unix seconds. A time
 /// without a zone is taken as UTC.
 std::optional<core::Time> parse_timestamp(std::string_view text);
+
+/// The same, or a date alone.
+std::optional<core::Time> parse_date_or_time(std::string_view text);
+/// `2025-03-03T08:00:00`
+std::string timestamp_text(core::Time time);
+
+/// `matlab:2,ansys`, by name in lower case.
+std::optional<std::map<std::string, std::uint32_t>> parse_licenses(std::string_view text);
 
 /// `62.50G`; without a unit, MiB.
 std::optional<std::uint64_t> parse_slurm_memory_kib(std::string_view text);
@@ -49,6 +58,7 @@ struct Tres {
   std::optional<std::uint64_t> memory_kib;
   std::vector<GpuCount> typed_gpus;
   std::vector<std::string> others;  ///< names but `billing` and `energy`
+  std::string licenses;             ///< for `parse_licenses`; they are among `others` too
   bool has_billing = false;
 };
 std::optional<Tres> parse_tres(std::string_view text);

@@ -28,6 +28,8 @@ struct SubmitOptions {
   std::string_view reservation;
   std::string_view nice;
   std::string_view exclusive;
+  std::string_view oversubscribe;
+  std::string_view licenses;
   std::vector<std::string_view> not_modelled;  ///< long names
 };
 

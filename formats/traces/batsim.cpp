@@ -56,9 +56,10 @@ class BatsimProfiles {
     const BatsimJson& profile = batsim_member(profiles_, name.c_str());
     const std::string type = batsim_name(batsim_member(profile, "type"));
     double seconds = 0;
-    if (type == "delay") {
+    if (type == "delay" || type == "DelayProfile") {
       seconds = batsim_number(profile, "delay", 0, LoggedJobs::most_seconds);
-    } else if (type == "composed" || type == "sequence" || type == "sequential_composition") {
+    } else if (type == "composed" || type == "sequence" || type == "sequential_composition" ||
+               type == "SequentialCompositionProfile") {
       for (const BatsimJson& part : batsim_member(profile, "seq"))
         seconds += seconds_of(batsim_name(part), depth + 1);
       if (profile.contains("repeat")) seconds *= batsim_number(profile, "repeat", 0, 1e9);

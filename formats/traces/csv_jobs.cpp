@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -54,7 +55,17 @@ class CsvJobReader {
     const auto has = [this](CsvMember member) { return column_of(member) != TableReader::absent; };
     const bool has_run =
         has(&CsvColumns::run_time) || (has(&CsvColumns::start) && has(&CsvColumns::end));
-    if (has(&CsvColumns::submit) && has_run) return {};
+    const bool has_size = wanted.cpus || has(&CsvColumns::cpus) || has(&CsvColumns::millicpus) ||
+                          has(&CsvColumns::nodes) || has(&CsvColumns::gpus);
+    may_have_waits_as_queue_ = !wanted.partition && has(&CsvColumns::partition) &&
+                               column_of(&CsvColumns::partition) == table_.column({"queue"});
+    if (has(&CsvColumns::submit) && has_run) {
+      if (has_size) return {};
+      return table_.error("this is a table with no known column for the size of a job",
+                          "name it, as in --columns cpus=NAME, or give each job one core with "
+                          "cpus=none; the file has " +
+                              base::comma_separated(table_.header()));
+    }
     return table_.error(
         fmt::format("this is a table with no known column for the {}",
                     has_run ? "submission time" : "run time"),
@@ -67,14 +78,43 @@ class CsvJobReader {
     for (auto more = table_.next(); !more || *more; more = table_.next()) {
       if (!more) return more.error();
       if (auto whole = table_.check_width(); !whole) return whole.error();
+      if (table_[column_of(&CsvColumns::submit)] == table_.header()[column_of(&CsvColumns::submit)])
+        continue;  // the header of a joined file
       ++rows_;
       read_row(base::real_number_in(table_[gpu_share]).value_or(1000) < 1000);
       if (error_) return *error_;
     }
+    if (has_serial_dates()) {
+      return table_.error(
+          fmt::format("{} seems to hold a spreadsheet's dates, which count days",
+                      base::in_quotes(table_.header()[column_of(&CsvColumns::submit)])),
+          "save the times as YYYY-MM-DD HH:MM:SS, or as seconds from the first submission");
+    }
+    // As in the Helios and Acme traces. Otherwise the numbers are names of queues.
+    if (may_have_waits_as_queue_ && 2 * waits_as_queue_ > log_.jobs.size()) drop_partitions();
     return std::move(log_);
   }
 
  private:
+  /// Whether all submissions, as days from 1900, lie in the years 1995 to 2050, and most have
+  /// decimals.
+  [[nodiscard]] bool has_serial_dates() const {
+    std::size_t with_decimals = 0;
+    for (const LoggedJob& job : log_.jobs) {
+      if (job.submit < core::at_seconds(34'700) || job.submit > core::at_seconds(54'800))
+        return false;
+      if (job.submit.time_since_epoch() % core::seconds(1) != core::Duration{}) ++with_decimals;
+    }
+    return 2 * with_decimals >= log_.jobs.size() && with_decimals != 0;
+  }
+
+  void drop_partitions() {
+    LoggedJobs read = std::exchange(log_, {});
+    log_.repairs = read.repairs;
+    for (LoggedRequest& request : read.requests) request.partitions.clear();
+    for (const LoggedJob& job : read.jobs) log_.add(job, read.requests[job.request], "");
+  }
+
   [[nodiscard]] std::size_t column_of(CsvMember member) const {
     return std::find_if(columns_.begin(), columns_.end(),
                         [member](const auto& one) { return one.first == member; })
@@ -134,7 +174,13 @@ class CsvJobReader {
     request.memory_kib = value_of(&CsvColumns::memory_mib, parse_slurm_memory_kib).value_or(0);
     if (shares_gpu && request.gpus != 0)
       log_.repairs.add("shared GPU: a whole one is used", table_.line());
+    const auto queue = parse_seconds(request.partitions);
+    if (queue && wait && std::chrono::abs(*queue - *wait) < core::seconds(1)) ++waits_as_queue_;
     const std::string_view id = text_of(&CsvColumns::id);
+    // Tasks of an array can share a name and all times, but not a job ID.
+    const bool has_own_id = !id.empty() && column_of(&CsvColumns::id) != name_column_;
+    if (has_own_id && !seen_.insert(fmt::to_string(fmt::join(table_.fields(), "\n"))).second)
+      return log_.repairs.add("repeated row: counted once", table_.line());
     log_.add({.id = id.empty() ? std::to_string(rows_) : std::string(id),
               .submit = *submit,
               .run_time = *run_time,
@@ -149,6 +195,10 @@ class CsvJobReader {
   TableReader& table_;
   std::vector<std::pair<CsvMember, std::size_t>> columns_;
   std::uint32_t rows_ = 0;
+  std::size_t name_column_ = table_.column({"name"});
+  std::unordered_set<std::string> seen_;
+  bool may_have_waits_as_queue_ = false;
+  std::size_t waits_as_queue_ = 0;
   LoggedJobs log_;
   std::optional<core::Error> error_;
 };

@@ -224,6 +224,7 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
   if (std::max({node_column, down_column, up_column}) == TableReader::absent) return unknown;
   std::vector<core::Outage> outages;
   std::uint32_t nodes = 0;
+  std::vector<std::string> unknown_nodes;
   bool names_nodes = false;
   for (auto more = table->next(); !more || *more; more = table->next()) {
     if (!more) return more.error();
@@ -236,6 +237,15 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
     const auto number = base::real_number_in(name);
     const bool is_number =
         number && *number >= 0 && *number < UINT32_MAX && *number == std::floor(*number);
+    if (!is_number && named == context.nodes.end() && !context.nodes.empty()) {
+      // sacctmgr keeps the events of nodes that have left the cluster.
+      if (table->column({"NodeName"}) != node_column)
+        return table->error(
+            fmt::format("slurm.conf has no node {} in service", base::in_quotes(name)));
+      unknown_nodes.emplace_back(name);
+      names_nodes = true;
+      continue;
+    }
     if (!table->check_width() || (!is_number && named == context.nodes.end())) {
       return table->error(fmt::format("the row of {} is not a node ID followed by two times",
                                       base::in_quotes(name)),
@@ -257,6 +267,7 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
   }
   core::FailureTrace trace = tidy(std::move(outages), names_nodes ? UINT32_MAX : nodes, false);
   trace.names_nodes = names_nodes;
+  trace.unknown_nodes = std::move(unknown_nodes);
   return trace;
 }
 
