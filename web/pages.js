@@ -9,9 +9,9 @@ export const pages = {
     schema: '<code>nexa.report/1</code>; columns\n  are base64 of little-endian numbers',
     sections: [
       { id: 'groups', link: 'Groups', title: 'Who waited', hidden: true },
-      { id: 'trust', link: 'Trust', title: 'Copies, wrong results and reputation', hidden: true },
-      { id: 'money', link: 'Money', title: 'Profit and payments', hidden: true },
-      { id: 'utilisation', link: 'Utilisation', title: 'Utilisation by tier' },
+      { id: 'trust', link: 'Validation', title: 'Wrong results and replicas', hidden: true },
+      { id: 'money', link: 'Credits', title: 'Profit and payments', hidden: true },
+      { id: 'utilisation', link: 'Utilization', title: 'Utilization by tier' },
       { id: 'queue', link: 'Queue', title: 'Jobs waiting and running' },
       { id: 'waiting', link: 'Waiting', title: 'How long jobs waited' },
       { id: 'slowdown', link: 'Slowdown', title: 'Bounded slowdown by job size' },

@@ -1,6 +1,7 @@
 // The page of `nexa sim compare`.
 
 import { caption, h } from './dom.js';
+import { siteCheck, warning, type SiteCheck } from './site.ts';
 import { start } from './start.js';
 import { provenance } from './summary.js';
 import { textTable, type TextTable } from './tables.ts';
@@ -8,11 +9,13 @@ import { textTable, type TextTable } from './tables.ts';
 interface Variant {
   name: string;
   policy: string;
+  warnings: string[];
   tables: TextTable[];
 }
 
 interface Comparison {
   title: string;
+  site: SiteCheck;
   provenance: { label: string; value: string }[];
   variants: Variant[];
 }
@@ -40,7 +43,13 @@ function show(text: string): void {
     rows: data.variants.map(({ name, tables }) => [name, ...tables[0].rows[0].slice(1)]),
     intervals: [],
   });
-  document.getElementById('summary-body')?.append(overview, provenance(data.provenance) ?? '');
+  const warnings = data.variants.flatMap((variant) =>
+    variant.warnings.map((text) => warning(`${variant.name}: ${text}`)),
+  );
+  document
+    .getElementById('summary-body')
+    ?.append(...siteCheck(data.site, 'The baseline and the record'), ...warnings, overview);
+  document.querySelector('main')?.append(h('section', {}, provenance(data.provenance)));
   document.getElementById('variants-body')?.append(...data.variants.map(variantPart));
 }
 

@@ -79,6 +79,7 @@ export function duration(seconds) {
 
 /** An instant of the run with its time of day: "28d 14:03:20". */
 export function instant(seconds) {
+  if (originOf() !== 0) return dateTime(seconds);
   const whole = Math.round(seconds);
   const two = (value) => String(value).padStart(2, '0');
   const days = Math.floor(whole / 86400);
@@ -94,4 +95,30 @@ export function seconds(value) {
     minimumFractionDigits: digits,
     maximumFractionDigits: digits,
   }).format(value);
+}
+
+// Dates for runs whose workload has them. They are in the time zone of the workload.
+
+const year1990 = 631152000;
+let origin = 0;
+
+/** `seconds` is time 0 on the workload's clock. A clock that starts near 1970 has no dates. */
+export function setOrigin(seconds) {
+  origin = seconds >= year1990 ? seconds : 0;
+}
+
+/** Zero without dates. */
+export const originOf = () => origin;
+
+/** `2026-03-01 08:00:00` */
+function dateTime(at) {
+  return new Date(Math.round(origin + at) * 1000).toISOString().slice(0, 19).replace('T', ' ');
+}
+
+/** As much of the date and time as an axis with this step needs. */
+export function dateLabel(at, step) {
+  const text = dateTime(at);
+  if (step < 60) return text.slice(11);
+  if (step >= 20 * 86400) return text.slice(2, 10);
+  return text.slice(5, step >= 86400 ? 10 : 16);
 }

@@ -62,7 +62,7 @@ export function showUtilisation(data, view) {
   );
   const share = (tier, begin, end) => meanOf(tier.busy.subarray(begin, end)) / tier.cores;
   body.append(
-    foldedTable('Utilisation as a table', () =>
+    foldedTable('Utilization as a table', () =>
       table({
         caption: 'Mean share of cores held',
         head: ['Simulated time', ...load.tiers.map((tier) => tier.name)],
@@ -82,7 +82,7 @@ function utilisationStrip(figure, load, i, view) {
   const mean = meanOf(shares) / 100;
   const frame = new ChartFrame({
     label:
-      `Utilisation of tier ${tier.name} over time: mean ${percent(mean)}, ` +
+      `Utilization of tier ${tier.name} over time: mean ${percent(mean)}, ` +
       `highest ${percent(highestOf(shares) / 100)}`,
     heading: h('span', {}, tierBadge(i), h('b', {}, tier.name), ` ${counted(tier.cores, 'core')}`),
   });

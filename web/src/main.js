@@ -1,9 +1,11 @@
 import { parseReport } from './data.js';
 import { showWaiting } from './ecdf_chart.js';
+import { setOrigin } from './format.js';
 import { endOfBars } from './gantt/model.js';
 import { showGantt } from './gantt/section.js';
 import { showQueue, showUtilisation } from './load_charts.js';
 import { showMoney } from './money/section.js';
+import { showSite } from './site_charts.ts';
 import { showSlowdown } from './slowdown.js';
 import { start } from './start.js';
 import { showSummary } from './summary.js';
@@ -20,6 +22,8 @@ function endOf(data) {
 function show(text) {
   const data = parseReport(text);
   const view = new TimeView(endOf(data));
+  setOrigin(data.site?.origin_s ?? 0);
+  showSite(data, view);
   showSummary(data);
   showWaitTables(data);
   showTrust(data, view);

@@ -1,7 +1,7 @@
 // The text and the figures at the top of the page.
 
 import { h, table } from './dom.js';
-import { count, counted, duration, percent, real } from './format.js';
+import { count, counted, credits, duration, percent, real, share } from './format.js';
 
 function started(summary) {
   return summary.completed + summary.timed_out;
@@ -79,7 +79,7 @@ function figures(summary) {
   return figureList(
     figure('Jobs', count(summary.jobs), `${count(summary.completed)} completed`),
     figure('Makespan', duration(summary.makespan_s), `${count(Math.round(summary.makespan_s))} s`),
-    figure('Utilisation', percent(summary.utilization), utilisationNote(summary)),
+    figure('Utilization', percent(summary.utilization), utilisationNote(summary)),
     figure('Mean wait', duration(wait.mean), `median ${duration(wait.p50)}`),
     figure('Mean bounded slowdown', real(slowdown.mean), `median ${real(slowdown.p50)}`),
     figure(
@@ -159,16 +159,28 @@ function snippet(text) {
   );
 }
 
+/** What a run with validation is about. */
+function meshFigures({ trust, money }) {
+  if (!trust || trust.jobs === 0) return null;
+  return figureList(
+    figure('Wrong results', count(trust.wrong), `${share(trust.wrong / trust.jobs)} of all jobs`),
+    figure('Replicas per job', trust.copies_per_job.toFixed(2), 'mean'),
+    money ? figure('Cost per valid result', credits(money.cost_per_valid_result), 'credits') : null,
+  );
+}
+
 export function showSummary(data) {
   document.title = `${data.title} – nexapod`;
   document.getElementById('title').textContent = data.title;
+  const body = document.getElementById('summary-body');
+  if (data.notice) body.prepend(h('p', { class: 'notice', role: 'note' }, data.notice));
   const parts = [
-    data.notice ? h('p', { class: 'notice', role: 'note' }, data.notice) : null,
+    meshFigures(data),
     h('p', { class: 'lead' }, leadText(data.summary)),
     figures(data.summary),
     h('div', { class: 'columns' }, spreads(data.summary), outcomes(data.summary)),
-    provenance(data.provenance),
-    snippet(data.snippet),
   ];
-  document.getElementById('summary-body').append(...parts.filter(Boolean));
+  body.append(...parts.filter(Boolean));
+  const ending = h('section', {}, snippet(data.snippet), provenance(data.provenance));
+  document.querySelector('main').append(ending);
 }

@@ -1,5 +1,7 @@
 // Ticks of an axis of simulated time.
 
+import { dateLabel, originOf } from './format.js';
+
 const minute = 60;
 const hour = 3600;
 const day = 86400;
@@ -45,14 +47,17 @@ export function timeTicks(min, max, wanted) {
   const least = (max - min) / Math.max(wanted, 1);
   const step = steps.find((candidate) => candidate >= least) ?? steps[steps.length - 1];
   const ticks = [];
-  for (let i = Math.ceil(min / step - 1e-9) + 0; i * step <= max * (1 + 1e-12); i++) {
-    ticks.push(i * step);
+  const shift = originOf() % step; // so that ticks fall on round times of the day
+  for (let i = Math.ceil((min + shift) / step - 1e-9) + 0; ; i++) {
+    if (!(i * step - shift <= max * (1 + 1e-12))) break;
+    ticks.push(i * step - shift);
   }
   return { step, ticks };
 }
 
 /** The label of a tick: days where a day begins, otherwise as much as the step needs. */
 export function timeLabel(at, step) {
+  if (originOf() !== 0) return dateLabel(at, step);
   if (at === 0) return '0';
   if (at % day === 0) return `${at / day}d`;
   const days = Math.floor(at / day);
@@ -69,6 +74,6 @@ export function timeLabel(at, step) {
 
 /** How many ticks fit side by side in a width in CSS pixels: labels of short spans are longer. */
 export function ticksThatFit(width, span) {
-  const label = span > 2 * day ? 64 : span > hour ? 84 : 104;
+  const label = originOf() !== 0 ? 104 : span > 2 * day ? 64 : span > hour ? 84 : 104;
   return Math.max(2, Math.floor(width / label));
 }

@@ -267,7 +267,7 @@ describe('the page in a browser', { skip: chromium ? false : 'needs Chromium' },
     assert.notEqual(await text('.range-text'), '0 – 2:47');
   });
 
-  test('a copy of a job says what became of it, and its bar is in the colour for that', async () => {
+  test('a replica of a job says what became of it, and its bar is in the colour for that', async () => {
     await browser.open(write('validated.html', validatedDocument()));
     const box = await clickable('.gantt');
     const at = (start) => box.left + (box.width - 10) * (start / 10000);

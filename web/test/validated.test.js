@@ -44,8 +44,8 @@ test('every fate has a name and a colour, but for the valid one', () => {
 test('the copies of a job belong together', () => {
   const model = new GanttModel(parseReport(JSON.stringify(validatedDocument())).gantt);
   assert.deepEqual(model.barsOfJob.get(3), [4, 5]);
-  assert.match(scopeText({ stride: 1, lanes: [], replica: [1] }, 5), /with all their copies\.$/);
-  assert.match(scopeText({ stride: 4, lanes: [], replica: [1] }, 5), /drawn with all its copies/);
+  assert.match(scopeText({ stride: 1, lanes: [], replica: [1] }, 5), /with all their replicas\.$/);
+  assert.match(scopeText({ stride: 4, lanes: [], replica: [1] }, 5), /drawn with all its replicas/);
 });
 
 test('ticks are round and reach the highest value', () => {
@@ -105,7 +105,7 @@ test('the text says what is wrong, and what was mended', () => {
   assert.equal(
     trustLead(trust),
     'Of 200 jobs with a verdict, 1 result that stands at the end is wrong (0.5 %), after 2 that ' +
-      'were revised. A job took 2.13 copies in the mean, and 2.06 in the second half of the run, ' +
+      'were revised. A job took 2.13 replicas in the mean, and 2.06 in the second half of the run, ' +
       'when nodes have histories.',
   );
   assert.match(
@@ -114,7 +114,7 @@ test('the text says what is wrong, and what was mended', () => {
   );
   assert.match(
     trustLead({ ...trust, copies_per_job_steady: 0 }),
-    /A job took 2\.13 copies in the mean\.$/,
+    /A job took 2\.13 replicas in the mean\.$/,
   );
   assert.equal(trustLead({ ...trust, jobs: 0 }), 'No job was decided.');
 });

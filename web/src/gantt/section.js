@@ -78,7 +78,7 @@ function help(gantt) {
   const size = 'as long as it ran, as high as the cores it held, so that empty space is idle; ';
   return (
     (gantt.replica
-      ? `A bar is a copy of a job: ${size}shades only tell neighbours apart, and a copy that came ` +
+      ? `A bar is a replica of a job: ${size}shades only tell neighbours apart, and a replica that came ` +
         'to nothing is drawn at least so wide that it can be seen. '
       : `A bar is a job: ${size}shades only tell neighbours apart, and a contrasting right end ` +
         'marks a job stopped at its time limit. ') +

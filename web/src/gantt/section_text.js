@@ -8,7 +8,7 @@ const ordinal = (n) => (n === 2 ? 'second' : `${count(n)}th`);
 /** Says what is drawn, and what is not. */
 export function scopeText(gantt, shownJobs) {
   const parts = [];
-  const copies = gantt.replica ? ' with all its copies' : '';
+  const copies = gantt.replica ? ' with all its replicas' : '';
   if (gantt.stride > 1) {
     parts.push(
       `To keep the file small, every ${ordinal(gantt.stride)} job that ran is drawn${copies} ` +
@@ -18,7 +18,7 @@ export function scopeText(gantt, shownJobs) {
     parts.push(`1 job ran and is drawn${copies}.`);
   } else {
     parts.push(
-      `All ${counted(shownJobs, 'job')} that ran are drawn${gantt.replica ? ' with all their copies' : ''}.`,
+      `All ${counted(shownJobs, 'job')} that ran are drawn${gantt.replica ? ' with all their replicas' : ''}.`,
     );
   }
   if (gantt.lanes.length > mostLanes) {

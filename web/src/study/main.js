@@ -1,3 +1,4 @@
+import { siteCheck } from '../site.ts';
 import { start } from '../start.js';
 import { showConvergence, showFront, showPoints, showSlices } from './charts.js';
 import { showHoldout } from './holdout.js';
@@ -10,6 +11,10 @@ function show(text) {
   data.points.forEach((point, i) => {
     point.name = `#${i + 1}`;
   });
+  for (const [name, site] of Object.entries(data.sites ?? {})) {
+    const parts = siteCheck(site, `The baseline and the record: ${name}`);
+    document.getElementById('summary-body').append(...parts);
+  }
   showSummary(data);
   showHoldout(data);
   if (data.points.length === 0) return;

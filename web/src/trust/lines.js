@@ -20,12 +20,12 @@ function series(line) {
 
 /**
  * @param {object} spec frame, times, lines (values, colour, steps, dashed, filled), range, splits,
- *   tick, height, labelled, describe(index or null)
+ *   tick, height, labelled, describe(index or null), end (default: that of the run)
  */
 export function mountLines(view, spec) {
   const { frame } = spec;
   // The last step lasts until the end of the run.
-  const times = [...spec.times, Math.max(view.end, spec.times[spec.times.length - 1])];
+  const times = [...spec.times, Math.max(spec.end ?? view.end, spec.times[spec.times.length - 1])];
   const data = [times, ...spec.lines.map(({ values }) => [...values, values[values.length - 1]])];
   const last = spec.times.length - 1;
   const say = (index) =>

@@ -20,7 +20,7 @@ function tiles(trust) {
   return figureList(
     figure('Wrong results', count(trust.wrong), `${share(trust.wrong / trust.jobs)} in the end`),
     figure('Wrong at first', count(trust.wrong_at_first), 'before revisions'),
-    figure('Copies per job', trust.copies_per_job.toFixed(3), laterCopies(trust) || 'in the mean'),
+    figure('Replicas per job', trust.copies_per_job.toFixed(3), laterCopies(trust) || 'in the mean'),
     figure('Without a result', count(trust.without_result), `of ${counted(trust.jobs, 'job')}`),
     figure(
       'Honest but convicted',
@@ -40,8 +40,8 @@ function copiesStrip(figureNode, trust, view) {
       .map((t) => 1 + t),
   ];
   const frame = new ChartFrame({
-    label: `Copies per job over time: mean ${real(trust.copies_per_job)}, highest ${real(high)}`,
-    heading: h('span', {}, h('b', {}, 'Copies per job')),
+    label: `Replicas per job over time: mean ${real(trust.copies_per_job)}, highest ${real(high)}`,
+    heading: h('span', {}, h('b', {}, 'Replicas per job')),
   });
   figureNode.append(frame.root);
   mountLines(view, {
@@ -160,8 +160,8 @@ function overTime(trust) {
     ]);
   }
   return table({
-    caption: 'Copies, wrong results and reputation over time',
-    head: ['Jobs from', 'copies', 'wrong at first', 'in the end', 'others', 'hostile'],
+    caption: 'Replicas, wrong results and reputation over time',
+    head: ['Jobs from', 'replicas', 'wrong at first', 'in the end', 'others', 'hostile'],
     rows,
   });
 }
@@ -182,8 +182,8 @@ function behaviours(trust) {
     h('h3', {}, 'Nodes by behaviour'),
     intentLegend(trust.behaviours.map((one) => one.intent)),
     table({
-      caption: 'Nodes, their names, and what their replicas came to',
-      head: ['Behaviour', 'nodes', 'names', 'convicted', 'valid', 'invalid', 'failed'],
+      caption: 'Nodes, their identities, and the outcomes of their replicas',
+      head: ['Behaviour', 'nodes', 'identities', 'convicted', 'valid', 'invalid', 'failed'],
       rows,
     }),
   );
@@ -204,15 +204,15 @@ export function showTrust(data, view) {
   strips.append(
     caption(
       'Each step is one hundredth of the jobs, at the time at which the first of them was ' +
-        'submitted. Copies count all replicas that were started; the axis begins at one. A result ' +
+        'submitted. All replicas that were started count; the axis begins at one. A result ' +
         'is wrong if no honest node could have given it, which only a simulation knows; a verdict ' +
         'that is revised is wrong at first alone. The reputation of a node is the lower 5 % ' +
-        'quantile of what is believed of its results. ',
+        'quantile of its estimated share of valid results. ',
       h('span', { class: 'screen-only' }, timeHelp),
     ),
   );
   body.append(
-    foldedTable('Copies, wrong results and reputation as a table', () => overTime(trust)),
+    foldedTable('Replicas, wrong results and reputation as a table', () => overTime(trust)),
     behaviours(trust),
   );
 }

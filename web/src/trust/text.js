@@ -24,7 +24,7 @@ export function trustLead(trust) {
       : '';
   return (
     `Of ${counted(trust.jobs, 'job')} with a verdict, ${wrong}${mended}. ` +
-    `A job took ${trust.copies_per_job.toFixed(2)} copies in the mean${later}.`
+    `A job took ${trust.copies_per_job.toFixed(2)} replicas in the mean${later}.`
   );
 }
 
