@@ -48,7 +48,7 @@ class InputTest(SiteTest):
 
 
 class Sacct(InputTest):
-    def test_steps_and_unfinished_jobs_are_left_out_and_counted(self):
+    def test_steps_are_left_out_and_unfinished_jobs_take_part(self):
         summary = self.read(f"""JobID|Submit|Start|Elapsed|Timelimit|NCPUS|ReqCPUS|State
 1|{stamp(0)}|{stamp(2)}|1-02:00:00|2-00:00:00|64|64|COMPLETED
 1.batch|{stamp(2)}|{stamp(2)}|1-02:00:00||32|32|COMPLETED
@@ -59,11 +59,13 @@ class Sacct(InputTest):
 6|{stamp(1800)}|{stamp(3600)}|10-00:00:00|UNLIMITED|2|1|OUT_OF_MEMORY
 8|{stamp(1900)}|{stamp(1905)}|03:12:44|7-00:00:00|32|32|RUNNING
 """)
+        for task in range(3, 10):
+            self.assertEqual(self.rows.pop(f"2_{task}")["reported"], "0")
         self.assertEqual(self.jobs(), {"1": (0, 93600, 172800, 64), "2_1": (600, 3617, 3617, 4),
-                                       "6": (1800, 864000, 864000, 2)})
-        self.assertEqual(self.column("recorded_waiting_time"), [2, 30, 1800])
-        self.assertAlmostEqual(summary["recorded"]["mean_wait_s"], 1832 / 3)
-        for text, count in (("job step", 2), ("array tasks", 1), ("job never started", 1),
+                                       "6": (1800, 864000, 864000, 2), "8": (1900, 11564, 604800, 32)})
+        self.assertEqual(self.column("recorded_waiting_time"), [2, 30, 1800, 5])
+        self.assertAlmostEqual(summary["recorded"]["mean_wait_s"], 1837 / 4)
+        for text, count in (("job step", 2), ("still pending", 7), ("job never started", 1),
                             ("still running", 1)):
             self.assert_repair(summary, text, count)
 
@@ -112,10 +114,10 @@ tool run | tee log
                                     on="slurm.conf")
                 self.assertAlmostEqual(summary["memory_utilization"], gib / 32)
 
-    def test_a_requeued_job_counts_once(self):
+    def test_each_run_of_a_requeued_job_takes_part(self):
         summary = self.read(sacct([job(0, 100, minutes=20, JobID=5, State="REQUEUED"),
                                    job(150, 900, minutes=20, JobID=5)]))
-        self.assertEqual(self.jobs(), {"5": (0, 900, 1200, 4)})
+        self.assertEqual(self.jobs(), {"5#1": (0, 100, 1200, 4), "5": (150, 900, 1200, 4)})
         self.assert_repair(summary, "requeued", 1)
 
     def test_components_of_a_heterogeneous_job(self):
@@ -156,7 +158,7 @@ tool run | tee log
         text = sacct([job(0, 60), job(0, 60, Timelimit="1:2:3:4")])
         self.refuses(text, ["jobs:3"], "--strict")
         self.assert_repair(self.read(text), "left out", 1)
-        self.refuses(sacct([job(0, 60, State="RUNNING")]), ["no usable job", "still running"])
+        self.refuses(sacct([job(0, 0, State="PENDING")]), ["no usable job", "still pending"])
 
 
 class SavedForms(InputTest):
@@ -249,6 +251,10 @@ class SlurmConf(InputTest):
         self.assertEqual({key: site["settings"][key] for key in expected}, expected)
         self.assertIn("campus, 9 nodes, 352 cores, 8 GPUs", self.succeeds(*self.RUN))
 
+    def test_future_nodes_are_in_no_partition_and_weights_may_be_negative(self):
+        site = self.site_of(CAMPUS + "NodeName=c07 State=FUTURE\nPriorityWeightTRES=GRES/gpu=-5\n")
+        self.assertEqual([row["nodes"] for row in site["partitions"]], [6, 1, 2])
+
     def test_letter_case_and_includes_change_nothing(self):
         expected = self.site_of(CAMPUS)
         self.assertEqual(self.site_of(CAMPUS.lower()), expected)
@@ -301,6 +307,31 @@ class OtherWorkloads(InputTest):
         self.assertEqual(self.column("finish_time"), [25, 20, 10])
         self.assertEqual((summary["wait_s"]["mean"], summary["jobs_timed_out"]), (5.5, 1))
 
+    def test_the_profile_types_of_batsim_5(self):
+        self.read(self.BATSIM.replace('"type": "delay"', '"type": "DelayProfile"'), on=None)
+        self.assertEqual(self.column("finish_time"), [25, 20, 10])
+
+    def test_a_csv_needs_a_size(self):
+        text = "submit,run_time,width\n0,60,4\n"
+        self.refuses(text, ["size", "submit, run_time, width"])
+        for column, cores in (("width", 4), ("none", 1)):
+            self.read(text, "--columns", f"cpus={column}")
+            self.assertEqual(self.column("cores"), [cores])
+
+    def test_joined_csv_files(self):
+        text = "job_id,submit,run_time,cpus\n1,0,60,4\n2,0,60,4\n"
+        self.assertEqual(self.read(text + text)["jobs"], 2)
+        self.assertEqual(self.read("submit,run_time,cpus\n0,60,4\n0,60,4\n")["jobs"], 2)
+
+    def test_dates_of_a_spreadsheet_are_refused(self):
+        for date, says in (("45663.3333", "spreadsheet"), ("1/6/2025 8:00", "YYYY-MM-DD")):
+            self.refuses(f"submit,run_time,cpus\n{date},60,4\n", says)
+
+    def test_a_column_queue_that_holds_the_wait_names_no_partitions(self):
+        for queue, partition in (("17", ""), ("3", "3")):
+            self.read(f"submit,start,run_time,cpus,queue\n0,17,60,4,{queue}\n")
+            self.assertEqual(self.column("partition", str), [partition])
+
     def test_batsim_errors(self):
         self.refuses(self.BATSIM.replace('"type": "delay"', '"type": "parallel"'), "parallel")
         self.refuses(self.BATSIM.replace('"res": 2,', ""), ["job 2", "'res'"])
@@ -314,7 +345,7 @@ class OtherWorkloads(InputTest):
         self.assertEqual(self.column("user_name", str), ["ana", "ben"])
         self.refuses(text, "no column 't1'", "--columns", "submit=t1,run_time=took")
         self.refuses(text, "colour", "--columns", "colour=who")
-        self.refuses(text, ["jobs:2", "ana"], "--columns", "submit=t0,run_time=who")
+        self.refuses(text, ["jobs:2", "ana"], "--columns", "submit=t0,run_time=who,cpus=n")
 
     def test_gpus_and_nodes_in_the_columns_of_lumos(self):
         self.write("gpus.yaml", platform(GPU_NODE.replace("count: 1,", "count: 2,")))
@@ -404,6 +435,16 @@ class Swf(InputTest):
         self.assertEqual(self.scenario(jobs, [CPU_NODE], "memory: requested")["jobs_rejected"], 1)
         self.assertRegex(self.nexa("sim", "run", "run.yaml").stderr, "64 ?TiB of memory.* 8 ?GiB")
 
+    def test_conservative_backfill_treats_equal_slots_as_cores(self):
+        jobs = swf([(7 * n, 20 + n * 37 % 200, 1 + n * 5 % 12, 300 + n % 4 * 90)
+                    for n in range(200)])
+        self.read(jobs, "--policy", "conservative", on="cores:12")
+        expected = self.column("starting_time")
+        self.write("lab.yaml", platform(CPU_NODE.replace("count: 1", "count: 3")))
+        summary = self.read(jobs, "--policy", "conservative", "--event-log", "log", on="lab.yaml")
+        self.assertEqual(self.column("starting_time"), expected)
+        self.assertIn(summary["command_hash"], json.dumps(self.document("replay", "log")))
+
     def test_processors_are_packed_into_exclusive_nodes(self):
         self.scenario(swf([(0, 3600, 64), (0, 3600, 4)]),
                       ["name: c, count: 4, tier: cpu, cores: 32, memory: 64 GiB"],
@@ -429,6 +470,13 @@ class Outages(InputTest):
     def test_a_job_on_a_failed_node_runs_again(self):
         summary = self.with_outages("node,down_s,up_s\n0,300,500\n", [(0, 600, 1)])
         self.assertEqual((summary["jobs_finished"], summary["makespan_s"]), (1, 1100))
+
+    def test_events_of_retired_nodes_are_left_out(self):
+        words = self.site(nodes(1), [job(0, 60)],
+                          outages=f"NodeName|TimeStart|TimeEnd\nold7|{stamp(0)}|{stamp(90)}\n")
+        self.assertRegex(self.nexa("sim", "run", *words).stderr, "left out 1 outage .*old7")
+        self.simulate(*words)
+        self.assert_starts(0)
 
     def test_events_of_sacctmgr(self):
         self.run_site(nodes(1), [job(0, 60), job(1000, 60)],
