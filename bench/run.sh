@@ -22,6 +22,7 @@ PYTHONDONTWRITEBYTECODE=1
 export PYTHONDONTWRITEBYTECODE
 python3 "$here/compare.py" "$build" "$@"
 python3 "$here/growth.py" "$build" "$@"
+python3 "$here/large_sites.py" "$build" "$@"
 python3 "$here/mesh.py" "$build" "$@"
 python3 "$here/books.py" "$build" "$@"
 python3 "$here/attacks.py" "$build" "$@"

@@ -2,6 +2,7 @@
 """Fidelity and speed of the policy `slurm` on an exported site.
 
 usage: slurm_site.py BUILD fidelity SITE [SECOND_RECORDING]
+       slurm_site.py BUILD windows SITE
        slurm_site.py BUILD speed SITE
        slurm_site.py BUILD reading SITE
 
@@ -38,8 +39,10 @@ def sacct_rows(site: Path) -> list[Row]:
 
 
 def jobs_in(site: Path) -> list[Row]:
-    jobs = [row for row in sacct_rows(site) if "." not in row["JobID"]]
-    return sorted(jobs, key=lambda row: tuple(map(int, row["JobID"].split("_"))))
+    """The last run of each job that has started."""
+    jobs = {row["JobID"]: row for row in sorted(sacct_rows(site), key=lambda row: row["Submit"])
+            if "." not in row["JobID"] and row["AllocTRES"]}
+    return sorted(jobs.values(), key=lambda row: tuple(map(int, row["JobID"].split("_"))))
 
 
 def recorded_wait(job: Row) -> float:
@@ -66,16 +69,24 @@ def errors(jobs: list[Row], waits: list[float]) -> list[float]:
     return [*figures, statistics.correlation(recorded, waits)]
 
 
+def simulated_waits(nexa: str, site: Path, *more: object, workload: Path | None = None,
+                    seeds: range = SEEDS) -> list[dict[str, float]]:
+    """For each seed, the waits of the reported jobs by their IDs."""
+    runs = []
+    for seed in seeds:
+        with tempfile.TemporaryDirectory() as folder:
+            simulate(nexa, site, "--seed", seed, "--csv", folder, *more, workload=workload)
+            with open(Path(folder) / "jobs.csv", encoding="utf-8") as file:
+                runs.append({row["job_id"]: float(row["waiting_time"])
+                             for row in csv.DictReader(file) if row["reported"] == "1"})
+    return runs
+
+
 def simulated_errors(nexa: str, site: Path) -> list[float]:
     """The medians of `errors` over the seeds."""
     jobs = jobs_in(site)
-    runs = []
-    for seed in SEEDS:
-        with tempfile.TemporaryDirectory() as folder:
-            simulate(nexa, site, "--seed", seed, "--csv", folder)
-            with open(Path(folder) / "jobs.csv", encoding="utf-8") as file:
-                waits = {row["job_id"]: float(row["waiting_time"]) for row in csv.DictReader(file)}
-        runs.append(errors(jobs, [waits[job["JobID"]] for job in jobs]))
+    runs = [errors(jobs, [waits[job["JobID"]] for job in jobs])
+            for waits in simulated_waits(nexa, site)]
     return [statistics.median(figure) for figure in zip(*runs)]
 
 
@@ -87,6 +98,56 @@ def fidelity(nexa: str, site: Path, second: Path | None) -> None:
         ["", "mean wait", "by partition", "by user", "correlation"],
         [[name, *(f"{100 * error:.1f} %" for error in row[:3]), f"{row[3]:.2f}"]
          for name, row in rows.items()]))
+
+
+def write_window(site: Path, since: str, until: str, path: Path) -> None:
+    """What `sacct --starttime --endtime` would list."""
+    rows = sacct_rows(site)
+    kept = [row.values() for row in rows if row["End"] >= since and row["Eligible"] <= until]
+    path.write_text("".join("|".join(row) + "\n" for row in [rows[0], *kept]), encoding="utf-8")
+
+
+def signed_error(jobs: list[Row], runs: list[dict[str, float]], end: str) -> float:
+    simulated = recorded = 0.0
+    for job in jobs:
+        longest = recorded_wait(job | {"Start": end})
+        simulated += statistics.fmean(min(waits[job["JobID"]], longest) for waits in runs)
+        recorded += min(recorded_wait(job), longest)
+    return simulated / recorded - 1
+
+
+def window_errors(nexa: str, site: Path, minutes: int = 15) -> dict[int, list[float]]:
+    """By the minute at which a window starts, signed errors of the mean wait of its jobs. In the
+    whole run and in what `nexa site export` would write; then, with the waits cut off at the
+    window's end, in the whole run and in the window's rows alone."""
+    seeds = range(1, 21)
+    jobs = jobs_in(site)
+    first = datetime.fromisoformat(min(job["Submit"] for job in jobs))
+    length = datetime.fromisoformat(max(job["Submit"] for job in jobs)) - first
+    whole = simulated_waits(nexa, site, seeds=seeds)
+    found = {}
+    for start in range(5, round(length.total_seconds() / 60) - minutes + 1, 5):
+        since, until = ((first + timedelta(minutes=at)).isoformat()
+                        for at in (start, start + minutes))
+        own = [job for job in jobs if job["Submit"] >= since and job["Eligible"] <= until]
+        with tempfile.TemporaryDirectory() as folder:
+            rows, usage = Path(folder, "sacct.txt"), Path(folder, "usage.txt")
+            write_window(site, since, until, rows)
+            alone = simulated_waits(nexa, site, workload=rows, seeds=seeds)
+            write_window(site, since, max(job["Start"] for job in own), rows)
+            write_window(site, "", since, usage)
+            export = simulated_waits(nexa, site, "--since", since, "--until", until, "--usage",
+                                     usage, workload=rows, seeds=seeds)
+        own = [job for job in own if job["JobID"] in alone[0]]
+        found[start] = [signed_error(own, runs, end) for runs, end in (
+            (whole, "9999-01-01"), (export, "9999-01-01"), (whole, until), (alone, until))]
+    return found
+
+
+def windows(nexa: str, site: Path) -> None:
+    print(measure.table(["window from", "whole run", "export", "whole, cut off", "rows alone"],
+                        [[f"minute {start}", *(f"{100 * error:+.0f} %" for error in row)]
+                         for start, row in window_errors(nexa, site).items()]))
 
 
 def speed(nexa: str, site: Path) -> None:
@@ -130,7 +191,7 @@ def reading(nexa: str, site: Path) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("build")
-    parser.add_argument("what", choices=["fidelity", "speed", "reading"])
+    parser.add_argument("what", choices=["fidelity", "windows", "speed", "reading"])
     parser.add_argument("site", type=Path)
     parser.add_argument("second", type=Path, nargs="?")
     given = parser.parse_args()
@@ -138,7 +199,7 @@ def main() -> None:
     if given.what == "fidelity":
         fidelity(nexa, given.site, given.second)
     else:
-        (speed if given.what == "speed" else reading)(nexa, given.site)
+        {"windows": windows, "speed": speed, "reading": reading}[given.what](nexa, given.site)
 
 
 if __name__ == "__main__":

@@ -203,6 +203,21 @@ class Export(SiteTest):
         self.simulate("site/scenario.yaml")
         self.assert_starts(0, 600, 1200)  # MaxJobs, then the dependency
 
+    def test_the_export_has_its_period_and_the_earlier_usage(self):
+        self.write("mock/jobs", sacct([job(0, 600), job(7200, 600, **BEN)]))
+        self.succeeds("site", "export", "--since", "2025-01-06T09:00", "--anonymize")
+        self.assertIn("--starttime=2024-12-02T09:00:00 --endtime=2025-01-06T09:00:00",
+                      (self.folder / "mock/calls").read_text(encoding="utf-8"))
+        self.assertRegex(self.text_in("site"), "(?s)since: '2025-01-06T09:00:00'.*usage: usage.txt")
+        self.assertNotRegex(self.text_in("site"), r"\b(ana|ben)\b")
+        self.assertEqual(self.simulate("site/scenario.yaml")["jobs"], 1)
+
+    def test_the_export_goes_on_until_the_jobs_of_the_period_have_started(self):
+        self.write("mock/jobs", sacct([job(0, 600, Start="2025-01-07T05:00:00")]))
+        self.succeeds("site", "export", "--since", "2025-01-06", "--until", "2025-01-07")
+        self.assertIn("--starttime=2025-01-06 --endtime=2025-01-07T05:00:00",
+                      (self.folder / "mock/calls").read_text(encoding="utf-8"))
+
     def test_an_anonymized_export_has_no_names_and_the_same_schedule(self):
         self.write("mock/reservations", "ReservationName=r StartTime=2025-02-01T00:00:00 "
                    "EndTime=2025-02-02T00:00:00 Nodes=n1 Flags=MAINT Users=ana\n")
