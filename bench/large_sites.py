@@ -49,7 +49,7 @@ def main() -> None:
                                 f"cores: {cores}, memory: 64 GiB}}]\n", encoding="ascii")
             runs = [[measure.run(measure.replay(nexa, jobs, platform, one) + part).wall
                      for one in (policy, "easy")] for _ in range(rounds)]
-            own, easy = map(statistics.median, zip(*runs))
+            own, easy = (statistics.median(times) for times in zip(*runs))
             rows.append([f"`{policy}`, {name.split('-2')[0]}", f"{nodes:,} × {cores}",
                          measure.seconds(own), measure.seconds(easy), f"**{own / easy:.1f}x**"])
     table = measure.table(["policy and trace", "nodes × cores", "time", "`easy`", "ratio"], rows)

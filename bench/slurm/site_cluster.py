@@ -1,5 +1,7 @@
 """Configures, starts and stops the loopback Slurm cluster that a shape describes."""
 
+# mypy: allow-untyped-calls
+
 import os
 import pwd
 import re
@@ -16,7 +18,7 @@ from site_shape import Shape
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "packaging/slurm"))
 
-import cluster  # type: ignore  # noqa: E402
+import cluster  # noqa: E402
 
 HOST = socket.gethostname().split(".")[0]
 # With these flags, the daemons bind to the address of the host name instead of all interfaces.

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../schemas/study.schema.json
 #
 # Which priority weights and backfill interval give the campus site the lowest slowdown, without a
-# much longer wait for any job? Tuned on the first 700 jobs and judged on the other 400.
+# much longer wait for any job? Tuned on the first 25 minutes and judged on the last 15.
 # `nexa tune apply configs/studies/campus-priorities.yaml` then prints the lines for slurm.conf.
 
 name: campus-priorities
@@ -26,12 +26,12 @@ baselines:
 # The seeds vary the phases of Slurm's timers.
 training:
   - name: first
-    workload: {file: ../sites/campus/sacct.txt.gz, first: 700}
+    workload: {file: ../sites/campus/sacct.txt.gz, until: '2026-12-25T18:45'}
     seeds: 8
 
 holdout:
   - name: last
-    workload: {file: ../sites/campus/sacct.txt.gz, skip: 700}
+    workload: {file: ../sites/campus/sacct.txt.gz, since: '2026-12-25T18:45'}
     seeds: 8
 
 objectives:

@@ -62,7 +62,8 @@ class Sacct(InputTest):
         for task in range(3, 10):
             self.assertEqual(self.rows.pop(f"2_{task}")["reported"], "0")
         self.assertEqual(self.jobs(), {"1": (0, 93600, 172800, 64), "2_1": (600, 3617, 3617, 4),
-                                       "6": (1800, 864000, 864000, 2), "8": (1900, 11564, 604800, 32)})
+                                       "6": (1800, 864000, 864000, 2),
+                                       "8": (1900, 11564, 604800, 32)})
         self.assertEqual(self.column("recorded_waiting_time"), [2, 30, 1800, 5])
         self.assertAlmostEqual(summary["recorded"]["mean_wait_s"], 1837 / 4)
         for text, count in (("job step", 2), ("still pending", 7), ("job never started", 1),
