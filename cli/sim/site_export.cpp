@@ -155,6 +155,10 @@ Result<void> add_period(const SiteExportArguments& given, core::Time now, SiteFi
 Result<SiteFiles> collect_site_files(const SiteExportArguments& given) {
   const core::Time now{std::chrono::floor<std::chrono::seconds>(
       std::chrono::system_clock::now().time_since_epoch())};
+  if (sacct_time(given.since, now) > now) {
+    return core::make_error(core::ErrorCode::invalid_argument, "--since lies in the future",
+                            "times are in UTC, where it is now " + formats::timestamp_text(now));
+  }
   const auto config = export_from_slurm({"scontrol", "show", "config"});
   if (!config) return config.error();
   const std::string association_format =

@@ -87,6 +87,7 @@ NamedMetrics metrics_of(const simulator::SimulationResult& result) {
           {"memory_utilization", jobs.memory_utilization},
           {"jobs_finished", static_cast<double>(jobs.finished)},
           {"jobs_failed", static_cast<double>(jobs.failed)},
+          {"requeues", static_cast<double>(result.requeues)},
           {"replicas", static_cast<double>(result.replicas_started)},
           {"validation.copies_per_job", validation ? validation->copies_per_job : none},
           {"validation.wrong_accepted",
@@ -174,8 +175,17 @@ class VariantSamples {
     result.metrics.push_back(difference_of("wait_s.mean", all_, seeds));
     for (const auto& [name, samples] : metrics_) {
       const auto has_any = [](const PairedSample& one) { return one.baseline + one.variant != 0; };
-      if (name == "jobs_failed" && std::none_of(samples.begin(), samples.end(), has_any)) continue;
+      if ((name == "jobs_failed" || name == "requeues") &&
+          std::none_of(samples.begin(), samples.end(), has_any))
+        continue;
       if (!samples.empty()) result.metrics.push_back(difference_of(name, samples, seeds));
+      const PairedDifference& last = result.metrics.back();
+      if (name == "jobs_failed" && last.variant >= last.baseline + 1) {
+        result.warnings.push_back(
+            fmt::format("{:.0f} more jobs end without a result, and the work that they leave "
+                        "undone shortens the waits",
+                        last.variant - last.baseline));
+      }
     }
     for (std::size_t index = 0; index < groupings_.size(); ++index) {
       std::vector<PairedDifference> groups;
@@ -208,6 +218,26 @@ class VariantSamples {
 bool have_same_jobs(const core::Workload& a, const core::Workload& b) {
   return std::equal(a.jobs.begin(), a.jobs.end(), b.jobs.begin(), b.jobs.end(),
                     [](const auto& x, const auto& y) { return x.number == y.number; });
+}
+
+/// What the variant has to assume, ignore or repair beyond the baseline.
+std::vector<std::string> new_doubts(const SimInputs& baseline, const SimInputs& variant) {
+  std::vector<std::string> doubts;
+  const std::vector<formats::ReportFact> known = SiteCheck(baseline).facts();
+  for (const auto& [label, value] : SiteCheck(variant).facts()) {
+    if (label == "period" || std::ranges::count(known, value, &formats::ReportFact::value) != 0)
+      continue;
+    doubts.push_back(label == "caution" ? value : fmt::format("{}: {}", label, value));
+  }
+  const std::vector<core::Repair>& repairs = baseline.workload.repairs;
+  for (const core::Repair& repair : variant.workload.repairs) {
+    const auto before = std::ranges::find(repairs, repair.what, &core::Repair::what);
+    const std::uint64_t count = before == repairs.end() ? 0 : before->count;
+    if (repair.count > count)
+      doubts.push_back(
+          fmt::format("for {}, {}", base::counted(repair.count - count, "more job"), repair.what));
+  }
+  return doubts;
 }
 
 void describe_baseline(const SimInputs& inputs, VariantComparison& comparison) {
@@ -290,15 +320,8 @@ class VariantRuns {
         return false;
       }
       add_notes(name, inputs->notes, baseline->notes);
-      comparison_.variants.push_back({name, inputs->policies.text, {}, {}});
-      const std::vector<formats::ReportFact> known = comparison_.site.facts();
-      for (const formats::ReportFact& fact : SiteCheck(*inputs).facts()) {
-        if (fact.label == "period" ||
-            std::ranges::count(known, fact.value, &formats::ReportFact::value) != 0)
-          continue;
-        comparison_.variants.back().warnings.push_back(
-            fact.label == "caution" ? fact.value : fact.label + ": " + fact.value);
-      }
+      comparison_.variants.push_back(
+          {name, inputs->policies.text, {}, {}, new_doubts(*baseline, *inputs)});
       samples_.emplace_back(workload_, groupings_);
     }
     return true;

@@ -16,6 +16,7 @@ std::vector<JobGrouping> groupings_of(const core::Workload& workload, const core
   };
   add("partition", workload.partitions);
   add("account", workload.accounts);
+  if (!workload.ids.empty() && workload.queues.names.size() > 1) add("qos", workload.queues);
   core::JobLabels users = workload.users;
   std::map<std::uint32_t, std::uint32_t> numbers;
   for (std::size_t job = 0;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 
 #include "base/text/values.hpp"
@@ -19,13 +20,19 @@ auto millionths_in(const std::string& text) {
 
 void set_load(const std::string& text, formats::ScenarioSpec& spec,
               base::Diagnostics& diagnostics) {
-  const auto load_ppm = millionths_in(text);
-  if (!load_ppm || text.starts_with('+') || *load_ppm < 10'000 || *load_ppm > 100'000'000) {
+  // A plain `20%` could mean a fifth, or a fifth more.
+  const bool is_change = text.starts_with('+') || text.starts_with('-');
+  auto load_ppm = millionths_in(text.substr(is_change ? 1 : 0));
+  if (load_ppm && is_change)
+    *load_ppm = 1'000'000 +
+                (text.front() == '-' ? -1 : 1) * std::clamp<std::int64_t>(*load_ppm, 0, INT32_MAX);
+  if (!load_ppm || is_change != text.ends_with('%') || *load_ppm < 10'000 ||
+      *load_ppm > 100'000'000) {
     return diagnostics.add(
         core::make_error(core::ErrorCode::invalid_argument,
                          fmt::format("the load is {}, which is not a factor from 0.01 to 100",
                                      base::in_quotes(text)),
-                         "write 1.2 or 120% for a fifth more"));
+                         "write 1.2 or +20% for a fifth more"));
   }
   spec.workload.load_ppm = *load_ppm;
 }

@@ -80,15 +80,18 @@ void add_start_gaps(const SimInputs& inputs, bool uses_fair_share, std::vector<s
   }
 }
 
-void add_end_gap(const core::Workload& workload, std::vector<std::string>& gaps) {
+void add_end_gap(const SimInputs& inputs, std::vector<std::string>& gaps) {
+  const core::Workload& workload = inputs.workload;
+  if (workload.jobs.empty() || workload.jobs.back().submit > workload.period.end) return;
+  const core::Time end =
+      inputs.spec.workload.until.empty() ? workload.jobs.back().submit : workload.period.end;
   double all_s = 0;
   double late_s = 0;
   for (std::size_t job = 0; job < workload.recorded_wait_s.size(); ++job) {
     if (!workload.is_reported(job)) continue;
     const double wait_s = std::max(double{workload.recorded_wait_s[job]}, 0.0);
     all_s += wait_s;
-    late_s += std::max(
-        wait_s - core::to_seconds(workload.jobs.back().submit - workload.jobs[job].submit), 0.0);
+    late_s += std::max(wait_s - core::to_seconds(end - workload.jobs[job].submit), 0.0);
   }
   if (late_s <= all_s / 10) return;
   gaps.push_back(
@@ -146,9 +149,19 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   if (log != nullptr)
     add_start_gaps(inputs, is_slurm && conf.rules.is_multifactor && settings.weight_fairshare != 0,
                    gaps);
-  if (inputs.period.is_window) add_end_gap(inputs.workload, gaps);
+  if (inputs.period.is_window) add_end_gap(inputs, gaps);
   if (!inputs.layout->has_names || conf.is_node_table) return gaps;
   if (log != nullptr && log->is_from_slurm) add_accounting_gaps(*log, conf, gaps);
+  const auto lacks_memory = [&](const formats::ConfNode& node) {
+    return conf.hardware[node.hardware].memory_kib == 0;
+  };
+  const auto bare = std::ranges::find_if(
+      conf.nodes, [&](const auto& node) { return node.is_in_service && lacks_memory(node); });
+  if (conf.allocates_memory && bare != conf.nodes.end() &&
+      !std::ranges::all_of(conf.nodes, lacks_memory))
+    gaps.push_back(fmt::format(
+        "nodes without RealMemory, such as {}, have 1 MB, so jobs that need memory avoid them",
+        bare->name));
   if (!is_slurm) return gaps;
   const bool has_weights = std::any_of(
       core::slurm_settings.begin(), core::slurm_settings.end(), [&](const core::SlurmSetting& one) {

@@ -95,7 +95,7 @@ std::uint32_t SiteAccounts::qos_number(const std::string& name) {
 
 /// Its own and those above it.
 std::vector<std::string> SiteAccounts::accounts_of(std::uint32_t association) const {
-  std::vector<std::string> accounts;
+  std::vector<std::string> accounts{"root"};
   for (; association != 0; association = site_.associations[association].parent)
     accounts.push_back(rows_[association].name);
   return accounts;
@@ -115,6 +115,8 @@ JobBounds SiteAccounts::apply(const formats::LoggedRequest& job, core::BatchChoi
     problems.emplace_back("QOS not in the list: it has no priority or limits");
   }
   const std::uint32_t of_partition = partition.qos.empty() ? batch.qos : qos_number(partition.qos);
+  if (!partition.qos.empty() && of_partition >= layout_.qos.size() && !layout_.qos.empty())
+    problems.emplace_back("the partition's QOS is not in the list: it has no limits");
   batch.preempted_qos.clear();
   for (const std::string& lower : std::vector(qos_[batch.qos].preempts))
     batch.preempted_qos.push_back(qos_number(lower));

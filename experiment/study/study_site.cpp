@@ -28,7 +28,11 @@ std::string holdout_warning(const formats::Study& study, const StudyOutcome& out
       fmt::format("{} changes by {} on the hold-out (95 % interval {} to {})",
                   objective.figure.value, difference_text(change.difference),
                   difference_text(change.low), difference_text(change.high));
-  if (!change.is_distinguishable()) return "the gain is within the noise: " + figures;
+  if (!change.is_distinguishable()) {
+    return fmt::format(
+        "the gain is within the noise: {}, and the paired test gives p = {:.2f} on {} blocks",
+        figures, change.p_value, row->figures.size());
+  }
   return (change.difference < 0) == objective.maximize
              ? "this point is worse than the default: " + figures
              : "";

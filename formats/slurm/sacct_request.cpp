@@ -59,6 +59,21 @@ void read_gpus(const SacctAmounts& columns, const SubmitOptions& options, const 
   }
 }
 
+/// With `--gpus`, the nodes of a job can have unequal numbers of GPUs. Each GPU then becomes a
+/// task, with its share of the CPUs.
+void spread_gpus(const Tres& allocated, std::uint32_t held_nodes, LoggedRequest& request) {
+  const bool is_total =
+      allocated.gpus.value_or(held_nodes == request.nodes ? request.gpus : 0) == request.gpus;
+  if (request.gpus < held_nodes || held_nodes < 2 || !is_total || request.is_exclusive) return;
+  if (request.gpus % held_nodes == 0 && held_nodes <= request.nodes) return;
+  if (request.requested_cpus == 0) request.requested_cpus = request.cpus;
+  request.cpus_per_task = std::max(request.cpus / request.gpus, 1U);
+  request.cpus = request.cpus_per_task * request.gpus;
+  request.layout = TaskLayout::free;
+  request.has_gpus_per_node = false;
+  if (request.max_nodes < held_nodes) request.max_nodes = 0;
+}
+
 /// Up to Slurm 20.11, ReqMem ends with `c` (per CPU) or `n` (per node). Since, it is the total.
 bool read_memory(std::string_view text, const SubmitOptions& options, const Tres& tres,
                  LoggedRequest& request) {
@@ -118,6 +133,7 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
   request.oversubscribes = !options.oversubscribe.empty();
   read_gpus(columns, options, tres, request);
   if (!read_memory(columns.requested_memory, options, tres, request)) return "ReqMem";
+  if (options.gpus_per_task.empty()) spread_gpus(*allocated, held_nodes, request);
   return std::nullopt;
 }
 

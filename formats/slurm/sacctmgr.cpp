@@ -112,11 +112,11 @@ class AccountingReader {
     conf_.note_not_modelled(fmt::format("{}: {}", kind_, what));
   }
 
- private:
   void note_value(std::string_view column, std::string_view value) {
     conf_.without_effect.push_back(fmt::format("{} {}: {}={}", kind_, holder_, column, value));
   }
 
+ private:
   void read_limits(const LimitColumn& column, std::vector<AccountingLimit>& limits) {
     const auto add = [&](LimitedResource resource, std::optional<std::uint64_t> most,
                          const std::string& type = {}) {
@@ -164,6 +164,8 @@ Result<std::vector<AccountingRow>> read_associations(TableReader& table, SlurmCo
   auto rows = reader.read_rows("Account", [&](AccountingRow& row) {
     clusters.push_back(base::lower_case(reader.text({"Cluster"})));
     row.user = reader.text({"User"});
+    if (!row.user.empty() && !reader.text({"QOS"}).empty())
+      reader.note_value("QOS", reader.text({"QOS"}));
     row.parent = base::lower_case(reader.text({"ParentName", "Par Name", "Parent"}));
     row.partition = reader.text({"Partition"});
     row.default_qos = base::lower_case(reader.text({"Def QOS", "DefaultQOS"}));

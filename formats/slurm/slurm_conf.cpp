@@ -61,7 +61,10 @@ class UnreadPairs {
         return core::make_error(
             core::ErrorCode::invalid_argument,
             fmt::format("the setting {} has no effect on a simulation", base::in_quotes(pair.key)),
-            "check its spelling, or leave it out", pair.where);
+            base::same_letters(scope, "partition default: ")
+                ? "DEFAULT applies only to later lines; name the partition"
+                : "check its spelling, or leave it out",
+            pair.where);
       }
       conf.without_effect.push_back(scope + pair.key + '=' + pair.value);
     }
@@ -291,7 +294,10 @@ class ConfReader {
       conf.note_not_modelled(prefix + "the time slices of PreemptMode=GANG");
     values.list_other_words("PreemptMode", "off requeue cancel suspend gang", prefix, conf);
     values.list_other_words("LLN", "yes no true false 0 1", prefix, conf);
-    values.list_other_words("AllowGroups", "all", prefix, conf);
+    if (const std::string groups = values.word("AllowGroups"); !groups.empty() && groups != "all") {
+      conf.note_not_modelled("AllowGroups");
+      conf.without_effect.push_back(prefix + "AllowGroups=" + groups);
+    }
     if (values.word("State") != "up") values.list_not_modelled("State", prefix, conf);
     return partition;
   }

@@ -132,12 +132,16 @@ class CsvJobReader {
   auto value_of(CsvMember member, Parse parse) -> decltype(parse("")) {
     const std::string_view text = text_of(member);
     if (text.empty()) return std::nullopt;
-    const auto value = parse(text);
+    // Where semicolons separate the fields, `1.500` is likely to be 1500.
+    const bool is_ambiguous = table_.separator() == ';' && text.size() >= 5 && text.size() <= 7 &&
+                              text.front() != '0' && text.find('.') == text.size() - 4;
+    const auto value = is_ambiguous ? std::nullopt : parse(text);
     if (!value && !error_) {
       error_ = table_.error(
           fmt::format("{} is {}, which is not a valid value",
                       base::in_quotes(table_.header()[column_of(member)]), base::in_quotes(text)),
-          "times are seconds, HH:MM:SS or YYYY-MM-DD HH:MM:SS, and amounts are numbers");
+          "times are seconds, HH:MM:SS or YYYY-MM-DD HH:MM:SS, and amounts are numbers without "
+          "thousands separators");
     }
     return value;
   }
@@ -170,6 +174,8 @@ class CsvJobReader {
     request.nodes = request.max_nodes = count_of(&CsvColumns::nodes);
     request.gpus = count_of(&CsvColumns::gpus);
     request.cpus = std::max(count_of(&CsvColumns::cpus), count_of(&CsvColumns::millicpus, 1000));
+    if (request.cpus + request.gpus + request.nodes == 0)
+      log_.repairs.add("no size: one core is used", table_.line());
     request.cpus = std::max({request.cpus == 0 ? request.gpus : request.cpus, request.nodes, 1U});
     request.memory_kib = value_of(&CsvColumns::memory_mib, parse_slurm_memory_kib).value_or(0);
     if (shares_gpu && request.gpus != 0)

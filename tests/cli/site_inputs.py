@@ -319,6 +319,10 @@ class OtherWorkloads(InputTest):
             self.read(text, "--columns", f"cpus={column}")
             self.assertEqual(self.column("cores"), [cores])
 
+    def test_empty_sizes_and_thousands_separators_are_not_passed_over(self):
+        self.assert_repair(self.read("submit,run_time,cpus\n0,60,\n"), "no size", 1)
+        self.refuses("submit;run_time;cpus\n0;1.500;4\n", ["jobs:2", "thousands"])
+
     def test_joined_csv_files(self):
         text = "job_id,submit,run_time,cpus\n1,0,60,4\n2,0,60,4\n"
         self.assertEqual(self.read(text + text)["jobs"], 2)

@@ -115,6 +115,16 @@ class Rows(SiteTest):
                                      for task, start in enumerate(starts)])
             self.assert_starts(*expected)
 
+    def test_gpus_are_divided_unevenly_among_nodes(self):
+        def gpus(count, asked, held):
+            return job(0, 600, ReqTRES=f"cpu={asked},mem=1G,node={asked},gres/gpu={count}",
+                       AllocTRES=f"cpu={held},mem=1G,node={held},gres/gpu={count}")
+
+        for asked in (1, 3):
+            self.run_site(nodes(3) + "NodeName=n[1-3] Gres=gpu:2\n",
+                          [gpus(5, asked, 3), gpus(1, 1, 1), gpus(1, 1, 1)])
+            self.assert_starts(0, 0, 600)
+
     def test_what_accounting_lacks_is_named(self):
         conf = nodes(2) + "NodeName=n1 Gres=gpu:t4:1\nNodeName=n2 Gres=gpu:a100:1\nLicenses=x:1\n"
         found = cautions(self.run_site(conf, [job(0, 60)]))
@@ -190,18 +200,22 @@ class Variants(SiteTest):
                 ("set=SchedulerType=sched/builtin", "policy=slurm:bf_window=9", "backfill is off"),
                 ("policy=easy", "set=PriorityWeightAge=5", "needs the policy slurm"),
                 ("platform=other.conf", "PriorityWieghtAge"), ("qos=other.txt", "MaxSubmitPU=1"),
-                ("load=+20%", "not a factor")):
+                ("load=20%", "not a factor")):
             with self.subTest(changes):
                 self.fails(2, *self.compare(*changes), says=says)
 
     def test_no_effect_and_lost_jobs_are_warned_of(self):
         for change, says in (("set=PartitionName=new Nodes=n1", "exactly as in the baseline"),
-                             ("set=PartitionName=batch AllowQos=high", "1 job of the baseline")):
-            self.assertIn(says, self.document(*self.compare(change))["variants"][0]["warnings"][0])
+                             ("set=PartitionName=batch AllowQos=high", "1 job of the baseline"),
+                             ("set=PartitionName=batch QOS=nosuch", "QOS is not in the list"),
+                             ("set=NodeName=n2 RealMemory=1", "without RealMemory, such as n2")):
+            warnings = self.document(*self.compare(change))["variants"][0]["warnings"]
+            self.assertIn(says, " ".join(warnings))
 
     def test_the_load_is_scaled(self):
-        wait = self.document(*self.compare("load=2"))["variants"][0]["metrics"]["wait_s.mean"]
-        self.assertAlmostEqual(wait["difference"], 150, delta=3)
+        for change in ("load=2", "load=+100%"):
+            variant = self.document(*self.compare(change))["variants"][0]
+            self.assertAlmostEqual(variant["wait_by"]["qos"]["high"]["difference"], 300, delta=4)
 
 
 if __name__ == "__main__":
