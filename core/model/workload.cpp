@@ -2,7 +2,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <map>
 #include <numeric>
+
+#include "core/model/reruns.hpp"
 
 namespace nexa::core {
 namespace {
@@ -55,7 +58,12 @@ void Workload::sort_jobs() {
 
 void Workload::keep_part(std::uint64_t skip, std::uint64_t first) {
   skip = std::min<std::uint64_t>(skip, jobs.size());
-  const std::uint64_t count = std::min(first == 0 ? UINT64_MAX : first, jobs.size() - skip);
+  std::uint64_t count = std::min(first == 0 ? UINT64_MAX : first, jobs.size() - skip);
+  // A window needs the whole state at its start, and a job to report on.
+  for (std::size_t job = skip; job < jobs.size() && period.start > jobs[skip].submit; ++job) {
+    count = std::max<std::uint64_t>(count, job + 1 - skip);
+    if (jobs[job].submit > period.start && is_reported(job)) break;
+  }
   if (count != jobs.size()) {
     if (skip + count != jobs.size() && period.end != never)
       period.end = std::min(period.end, jobs[skip + count].submit);
@@ -77,8 +85,17 @@ void Workload::scale_load(double factor) {
     time = period.start +
            Duration{std::llround(static_cast<double>((time - period.start).count()) / factor)};
   };
+  // A job is requeued as long after its previous submission as before.
+  std::map<std::uint32_t, std::pair<std::uint32_t, Duration>> reruns;
+  for (const Dependency& one : dependencies) {
+    if (is_rerun(*this, one))
+      reruns[one.job] = {one.after, jobs[one.job].submit - jobs[one.after].submit};
+  }
   for (WorkloadJob& job : jobs) scale(job.submit);
   scale(period.end);
+  for (const auto& [job, previous] : reruns)
+    jobs[job].submit = jobs[previous.first].submit + previous.second;
+  if (!reruns.empty()) sort_jobs();
 }
 
 }  // namespace nexa::core

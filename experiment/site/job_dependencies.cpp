@@ -59,7 +59,7 @@ class DependencyFinder {
     return log_.requests[log_.jobs[job].request].is_array;
   }
 
-  /// `afterok:1:2_3,after:4+10`. False if a job of it is unknown.
+  /// `afterok:1:2_3,after:4+10`. False if a job of it is unknown or has never started.
   bool add_list(std::uint32_t job, std::string_view list) {
     if (list.find('?') != std::string_view::npos) return false;
     bool is_whole = true;
@@ -86,16 +86,22 @@ class DependencyFinder {
     }
     const bool is_task = id.find('_') != std::string::npos && !id.ends_with('*');
     bool is_found = false;
+    bool have_started = true;
     for (const std::uint32_t other : others->second) {
       // Only earlier jobs, so that there is no cycle.
       if (*number >= log_.jobs[job].number || (is_task && log_.jobs[other].id != id)) continue;
+      if (type == "after" && log_.jobs[other].previous_run) continue;
+      if (!log_.jobs[other].has_started()) {
+        have_started = false;
+        continue;
+      }
       const std::int64_t delay_min =
           std::min(base::whole_number_in(minutes).value_or(0), 1'000'000U);
       workload_.dependencies.push_back(
           {job, other, type == "after", core::seconds(60 * delay_min)});
       is_found = true;
     }
-    return is_found;
+    return is_found && have_started;
   }
 
   const formats::LoggedJobs& log_;

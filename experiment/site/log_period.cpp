@@ -121,6 +121,19 @@ void apply_period(const formats::LoggedJobs& log, const LogPeriod& period,
   };
   std::erase_if(workload.dependencies,
                 [&](const core::Dependency& one) { return was_running(one.job); });
+  for (core::Dependency& one : workload.dependencies) {
+    if (one.after == core::Dependency::submission) continue;
+    const formats::LoggedJob& other = log.jobs[one.after];
+    if (state_at_start(other, period) != AtStart::had_ended) continue;
+    // The other job is dropped, but the delay may reach into the period.
+    const core::Time met = (one.on_start ? other.start() : other.end()) + one.delay;
+    one = {.job = one.job, .delay = std::max(met - log.jobs[one.job].submit, core::Duration{})};
+  }
+  for (core::Throttle& throttle : workload.throttles) {
+    // scontrol may have raised it.
+    const auto running = std::count_if(throttle.jobs.begin(), throttle.jobs.end(), was_running);
+    throttle.most = std::max(throttle.most, static_cast<std::uint32_t>(running));
+  }
   std::vector<std::uint32_t> kept;
   for (std::uint32_t index = 0; index < log.jobs.size(); ++index) {
     const formats::LoggedJob& job = log.jobs[index];

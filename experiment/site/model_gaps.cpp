@@ -70,6 +70,11 @@ void add_start_gaps(const SimInputs& inputs, bool uses_fair_share, std::vector<s
     gaps.emplace_back(
         "after 'skip' the run starts on an idle cluster; 'since' starts from the recorded state");
   }
+  if (inputs.period.is_window && inputs.spec.validation) {
+    gaps.emplace_back(
+        "jobs that were running at the start of the period are verified too, which overstates the "
+        "first waits");
+  }
   const auto& associations = inputs.policies.site->associations;
   const bool has_usage = std::any_of(associations.begin(), associations.end(),
                                      [](const auto& one) { return one.earlier_usage > 0; });

@@ -190,11 +190,13 @@ class SacctReader {
     if (is("PENDING") || (is_open && table_[columns_.start] == "Unknown"))
       return LoggedState::pending;
     if (is("RUNNING", "SUSPENDED") || is_open) return LoggedState::running;
+    const bool is_interrupted = is("REQUEUED", "PREEMPTED", "NODE_FAIL", "RESIZING");
+    const bool failed_to_launch = is_interrupted && job.recorded_wait_s >= 0;
     if (job.id.find('[') != std::string::npos ||
-        (job.run_time == core::Duration{} && !is("COMPLETED", "FAILED", "OUT_OF")))
+        (job.run_time == core::Duration{} && !failed_to_launch &&
+         !is("COMPLETED", "FAILED", "OUT_OF")))
       return LoggedState::withdrawn;
-    return is("REQUEUED", "PREEMPTED", "NODE_FAIL", "RESIZING") ? LoggedState::interrupted
-                                                                : LoggedState::ended;
+    return is_interrupted ? LoggedState::interrupted : LoggedState::ended;
   }
 
   /// For a job that has not started. False if it was never eligible, or its end is unknown.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/model/reruns.hpp"
+
 namespace nexa::simulator {
 namespace {
 
@@ -25,6 +27,7 @@ JobGates::JobGates(const core::Workload& workload) {
     } else {
       ++job.unmet;
       dependencies_.push_back(dependency);
+      if (core::is_rerun(workload, dependency)) jobs_[dependency.after].has_rerun = true;
     }
   }
   std::stable_sort(dependencies_.begin(), dependencies_.end(), has_earlier_predecessor);

@@ -33,6 +33,8 @@ class JobGates {
   /// A job that was eligible before `now` and has not ended, and that its user cancels.
   std::optional<std::uint32_t> take_withdrawn(core::Time now);
   [[nodiscard]] bool is_held(std::uint32_t job) const { return jobs_[job].unmet != released; }
+  /// Whether the workload has the next run of the job, which must then not be requeued.
+  [[nodiscard]] bool has_rerun(std::uint32_t job) const { return jobs_[job].has_rerun; }
 
  private:
   static constexpr std::uint32_t released = UINT32_MAX;
@@ -42,6 +44,7 @@ class JobGates {
     std::uint32_t unmet = 1;     ///< dependencies, and the submission
     std::uint32_t throttle = 0;  ///< from 1
     bool has_started = false;
+    bool has_rerun = false;
   };
   struct Room {
     std::uint32_t free = 0;

@@ -102,7 +102,11 @@ void StatisticsCollector::add_finished(core::Duration wait, core::Duration run,
   last_end_ = std::max(last_end_, end);
 }
 
-void StatisticsCollector::add_background(core::Time end) {
+void StatisticsCollector::add_background(core::Time end, core::JobState state) {
+  if (state == core::JobState::cancelled) {
+    last_cancelled_ = end;
+    return;
+  }
   ++counts_.finished;
   last_end_ = std::max(last_end_, end);
 }
@@ -130,8 +134,9 @@ JobStatistics StatisticsCollector::summarise(std::uint64_t platform_cores,
       distribution(turnarounds_, static_cast<double>(turnaround_microseconds) / jobs / 1e6);
   out.bounded_slowdown = distribution(slowdowns_, slowdown_sum_ / jobs);
   out.makespan_s = core::to_seconds(last_end_);
+  const core::Time last_use = std::max(last_end_, last_cancelled_);
   out.period_s =
-      core::to_seconds((period.end == core::never ? last_end_ : period.end) - period.start);
+      core::to_seconds((period.end == core::never ? last_use : period.end) - period.start);
   if (out.period_s <= 0) return out;
   out.utilization = static_cast<double>(core_microseconds_) / 1e6 /
                     (static_cast<double>(platform_cores) * out.period_s);

@@ -45,8 +45,8 @@ class StatisticsCollector {
   void reserve(std::size_t jobs);
   void add_finished(core::Duration wait, core::Duration run, std::uint64_t cores_held,
                     core::Time end);
-  /// A job that counts as finished, but for no distribution.
-  void add_background(core::Time end);
+  /// A job that has run, but counts for no distribution. It is finished unless it was cancelled.
+  void add_background(core::Time end, core::JobState state);
   /// Core time that was held for something else than the run of a finished job.
   void add_core_time(std::uint64_t cores, core::Duration duration);
   void add(core::JobState state);
@@ -64,6 +64,7 @@ class StatisticsCollector {
   Sum core_microseconds_ = 0;
   double slowdown_sum_ = 0;
   core::Time last_end_{};
+  core::Time last_cancelled_{};
   JobStatistics counts_;
 };
 

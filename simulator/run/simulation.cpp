@@ -166,7 +166,8 @@ void Simulation::interrupt(std::uint32_t number, core::Time now, scheduler::Repl
   const Run& run = runs_[number];
   overlong_.erase(run.workload_index);
   ends_.erase_if([number](const PendingEnd& end) { return end.run == number; });
-  const bool gives_up = run.replica.value >= most_starts;
+  const bool gives_up =
+      run.replica.value >= most_starts || (gates_.exist() && gates_.has_rerun(run.workload_index));
   tell(now, scheduler::ReplicaEnded{core::JobId{run.workload_index}, run.replica,
                                     gives_up ? scheduler::ReplicaEnd::killed : how});
   if (gives_up) return finish(number, now, core::JobState::failed);
@@ -274,8 +275,8 @@ void Simulation::finish(std::uint32_t number, core::Time now, core::JobState sta
   const core::Time submit = workload_.jobs[run.workload_index].submit;
   if (workload_.is_reported(run.workload_index)) {
     statistics_.add_finished(run.start - submit, now - run.start, 0, now);
-  } else if (state != core::JobState::cancelled) {
-    statistics_.add_background(now);
+  } else {
+    statistics_.add_background(now, state);
   }
   statistics_.add(state);
   if (options_.record_waits) {

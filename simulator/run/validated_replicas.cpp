@@ -363,10 +363,10 @@ void ValidatedSimulation::note_job(core::JobId id, core::JobState state, core::T
   const core::Time start = jobs_.at(id.value).first_start;
   statistics_.add(state);
   ++ended_jobs_;
+  const bool is_reported = workload_.is_reported(id.value);
+  if (start != core::never && !is_reported) statistics_.add_background(now, state);
   if (start != core::never && state != core::JobState::cancelled) {
-    workload_.is_reported(id.value)
-        ? statistics_.add_finished(start - job.submit, now - start, 0, now)
-        : statistics_.add_background(now);
+    if (is_reported) statistics_.add_finished(start - job.submit, now - start, 0, now);
     if (options_.record_waits)
       result_.wait_s[id.value] = static_cast<float>(core::to_seconds(start - job.submit));
   }

@@ -73,6 +73,25 @@ class Window(SiteTest):
                                 stamp(10400))
         self.assertEqual((self.column("reported"), summary["recorded"]["jobs"]), ([0, 1, 0], 1))
 
+    def test_the_first_jobs_include_the_state_at_the_start(self):
+        self.run_site(nodes(1), [*self.JOBS, ran(27, 10900, 12200, 60)], "--since", stamp(10000),
+                      "--first", "1")
+        self.assert_starts(9000, 11000, 11600)
+
+    def test_a_delay_outlasts_a_job_that_ended_before_the_period(self):
+        self.run_site(nodes(2), [ran(1, 0, 0, 100), ran(2, 0, 3600, 50, options="-d after:1+60"),
+                                 ran(3, 300, 300, 50)], "--since", stamp(200))
+        self.assert_starts(3600, 300)
+
+    def test_a_throttle_holds_back_no_task_that_was_running(self):
+        tasks = [ran(f"1_{n}", 0, 0, 5000, 1, options="--array=0-1%1") for n in (0, 1)]
+        self.run_site(nodes(2), [*tasks, ran(3, 300, 300, 50)], "--since", stamp(200))
+        self.assert_starts(0, 0, 300)
+
+    def test_verification_of_earlier_jobs_is_named(self):
+        summary = self.run_site(nodes(3), self.JOBS, "--since", stamp(10000), "--verify", "5%")
+        self.assertIn("verified too", cautions(summary))
+
     def test_periods_that_cannot_be_right(self):
         for since, says in (("March", "not a time"), ("2031-01-01", "no job starts")):
             self.fails(2, "sim", "run", *self.site(nodes(1), self.JOBS), "--since", since,
@@ -97,6 +116,30 @@ class Rows(SiteTest):
             summary = self.run_site(nodes(6), jobs, *more)
             self.assertEqual(float(self.rows["2"]["finish_time"]), 900)
             self.assertEqual((summary["jobs_finished"], summary["jobs_cancelled"]), (2, 1))
+
+    def test_a_cancelled_job_counts_for_the_period_of_the_utilization(self):
+        jobs = [ran(1, 0, 0, 1000),
+                ran(2, 10, 1900, 0, minutes=60, Start="None", State="CANCELLED")]
+        self.assertAlmostEqual(self.run_site(nodes(1), jobs)["utilization"], 1, delta=0.01)
+
+    def test_a_dependency_on_a_cancelled_job_ends_as_recorded(self):
+        for options, end in (("-d afterany:1", 100), ("", 5000)):
+            self.run_site(nodes(3), [
+                ran(1, 0, 0, 1000),
+                ran(2, 10, end, 0, minutes=60, Start="None", State="CANCELLED", options=options),
+                ran(3, 20, end, 50, eligible=end, options="-d afterany:2")])
+            self.assertAlmostEqual(float(self.rows["3"]["starting_time"]), end, delta=8)
+
+    def test_each_recorded_run_of_a_requeued_job_runs_once(self):
+        self.write("down.csv", "node,down_s,up_s\nn1,2900,4000\n")
+        jobs = [ran(1, 0, 0, 3000, State="NODE_FAIL"), ran(1, 3000, 3000, 500),
+                ran(2, 0, 0, 60, options="-d after:1")]
+        for words in (["--outages", "down.csv"], ["--load", "2"]):
+            summary = self.run_site(nodes(2), jobs, *words)
+            self.assertAlmostEqual(summary["makespan_s"], 3500, delta=8)
+            self.assertLess(summary["wait_s"]["max"], 8)
+        self.run_site(nodes(1), [ran(1, 0, 50, 0, minutes=9, State="REQUEUED"), jobs[1]])
+        self.assertEqual(set(self.rows), {"1#1", "1"})
 
     def test_joined_exports_count_each_run_once(self):
         done = [ran(1, 0, 0, 600), ran("2_1", 10, 600, 60), ran("2_2", 10, 660, 60)]
