@@ -162,11 +162,12 @@ class VariantSamples {
   }
 
   void summarise(std::uint64_t seeds, VariantResult& result) const {
-    if (is_equal_)
+    if (is_equal_) {
       result.warnings.emplace(
           result.warnings.begin(),
           "every job starts exactly as in the baseline: these jobs never meet the change, or it "
           "has no effect in the model");
+    }
     if (lost_ != 0) {
       result.warnings.push_back(
           base::counted((lost_ + seeds - 1) / seeds, "job") +
@@ -233,9 +234,10 @@ std::vector<std::string> new_doubts(const SimInputs& baseline, const SimInputs& 
   for (const core::Repair& repair : variant.workload.repairs) {
     const auto before = std::ranges::find(repairs, repair.what, &core::Repair::what);
     const std::uint64_t count = before == repairs.end() ? 0 : before->count;
-    if (repair.count > count)
+    if (repair.count > count) {
       doubts.push_back(
           fmt::format("for {}, {}", base::counted(repair.count - count, "more job"), repair.what));
+    }
   }
   return doubts;
 }

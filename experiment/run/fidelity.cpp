@@ -53,9 +53,10 @@ std::vector<double> waits_since_eligible(const core::Workload& workload,
   }
   std::vector<double> waits(wait_s.size(), -1);
   for (std::size_t job = 0; job < waits.size(); ++job) {
-    if (wait_s[job] >= 0 && workload.is_reported(job))
+    if (wait_s[job] >= 0 && workload.is_reported(job)) {
       waits[job] = std::max(
           std::min(start[job], core::to_seconds(workload.period.end)) - eligible[job], 0.0);
+    }
   }
   return waits;
 }

@@ -23,9 +23,10 @@ void set_load(const std::string& text, formats::ScenarioSpec& spec,
   // A plain `20%` could mean a fifth, or a fifth more.
   const bool is_change = text.starts_with('+') || text.starts_with('-');
   auto load_ppm = millionths_in(text.substr(is_change ? 1 : 0));
-  if (load_ppm && is_change)
+  if (load_ppm && is_change) {
     *load_ppm = 1'000'000 +
                 (text.front() == '-' ? -1 : 1) * std::clamp<std::int64_t>(*load_ppm, 0, INT32_MAX);
+  }
   if (!load_ppm || is_change != text.ends_with('%') || *load_ppm < 10'000 ||
       *load_ppm > 100'000'000) {
     return diagnostics.add(

@@ -125,7 +125,10 @@ std::set<std::uint32_t> BatchClasses::ids_of(const std::string& hostlist) const 
 
 void BatchClasses::bind_licenses(const formats::LoggedRequest& job, BoundRequest& bound) const {
   const auto licenses = formats::parse_licenses(job.licenses);
-  if (!licenses) return bound.problems.push_back("licenses cannot be read: ignored");
+  if (!licenses) {
+    bound.problems.emplace_back("licenses cannot be read: ignored");
+    return;
+  }
   for (const auto& [name, count] : *licenses) {
     const auto limit = license_limits_.find(name);
     if (limit == license_limits_.end()) {

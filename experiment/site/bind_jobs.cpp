@@ -81,10 +81,11 @@ class JobBinder {
   std::uint32_t request_class(Kind& kind, const formats::LoggedJob& job) {
     const AtStart state = state_at_start(job, period_);
     if (state == AtStart::had_ended) return 0;  // it is dropped
-    if (state == AtStart::was_running)
+    if (state == AtStart::was_running) {
       return add_class(
           kind, job,
           classes_.as_recorded(kind.bound.batch, log_.partitions[job.partition], job.nodes));
+    }
     const core::Duration limit =
         job.time_limit == formats::unlimited_time ? core::Duration{} : job.time_limit;
     const std::vector<core::Duration>& max_times = kind.bound.max_times;

@@ -151,9 +151,10 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   const formats::SlurmConf& conf = inputs.layout->conf;
   const core::SlurmSettings settings = settings_of(inputs);
   const bool is_slurm = inputs.policies.backfill->slurm_settings() != nullptr;
-  if (log != nullptr)
+  if (log != nullptr) {
     add_start_gaps(inputs, is_slurm && conf.rules.is_multifactor && settings.weight_fairshare != 0,
                    gaps);
+  }
   if (inputs.period.is_window) add_end_gap(inputs, gaps);
   if (!inputs.layout->has_names || conf.is_node_table) return gaps;
   if (log != nullptr && log->is_from_slurm) add_accounting_gaps(*log, conf, gaps);
@@ -163,10 +164,11 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   const auto bare = std::ranges::find_if(
       conf.nodes, [&](const auto& node) { return node.is_in_service && lacks_memory(node); });
   if (conf.allocates_memory && bare != conf.nodes.end() &&
-      !std::ranges::all_of(conf.nodes, lacks_memory))
+      !std::ranges::all_of(conf.nodes, lacks_memory)) {
     gaps.push_back(fmt::format(
         "nodes without RealMemory, such as {}, have 1 MB, so jobs that need memory avoid them",
         bare->name));
+  }
   if (!is_slurm) return gaps;
   const bool has_weights = std::any_of(
       core::slurm_settings.begin(), core::slurm_settings.end(), [&](const core::SlurmSetting& one) {

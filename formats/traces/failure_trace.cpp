@@ -239,9 +239,10 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
         number && *number >= 0 && *number < UINT32_MAX && *number == std::floor(*number);
     if (!is_number && named == context.nodes.end() && !context.nodes.empty()) {
       // sacctmgr keeps the events of nodes that have left the cluster.
-      if (table->column({"NodeName"}) != node_column)
+      if (table->column({"NodeName"}) != node_column) {
         return table->error(
             fmt::format("slurm.conf has no node {} in service", base::in_quotes(name)));
+      }
       unknown_nodes.emplace_back(name);
       names_nodes = true;
       continue;
