@@ -49,8 +49,10 @@ void mention_global_options(CLI::App& app) {
   for (CLI::App* sub : app.get_subcommands([](const CLI::App*) { return true; })) {
     const bool is_group = !sub->get_subcommands([](const CLI::App*) { return true; }).empty();
     if (!is_group) {
+      if (CLI::Option* help = sub->get_help_ptr()) help->group("");
       sub->footer(
-          "Global options: --json --quiet --verbose --color WHEN --parsable --no-header\n\n" +
+          "Global options: --help --json --quiet --verbose --color WHEN --parsable "
+          "--no-header\n\n" +
           sub->get_footer());
     }
     mention_global_options(*sub);
