@@ -105,8 +105,9 @@ Json comparisons_json(const JobRecord& job) {
 Json verdict_replica_json(const Cluster& cluster, const ReplicaRecord& replica) {
   const validator::ReplicaVerdict& verdict = replica.verdict;
   Json json = where_json(cluster, replica);
-  if (std::string name = node_of_replica(cluster, replica).host_class(); !name.empty())
-    json["host_class"] = std::move(name);
+  std::string name =
+      node_of_replica(cluster, replica).host_class_at(replica.left.value_or(core::never));
+  if (!name.empty()) json["host_class"] = std::move(name);
   json["purpose"] = validator::to_text(replica.purpose);
   json["state"] = validator::to_text(verdict.state);
   json["ground"] = validator::to_text(verdict.ground);

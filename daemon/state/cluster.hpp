@@ -245,7 +245,7 @@ class Cluster {
   /// The rates or the rule set have changed.
   void follow_prices(core::Time now);
   void tell_availability(const NodeRecord& node, core::Time now);
-  void follow_host_class(NodeRecord& node, core::Time now);
+  void follow_host_class(NodeRecord& node, const std::string& former, core::Time now);
   void note_reputation(core::NodeId node);
   /// Whether a node's availability has changed.
   bool watch_stakes(core::Time now);

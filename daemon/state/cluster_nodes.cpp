@@ -66,14 +66,20 @@ Result<void> Cluster::join(const core::VirtualNode& node, core::Time now,
   nodes_.push_back(std::move(record));
   // A site's new Slurm nodes are not to blame for its old ones.
   coordinator_->add_node(id, *spec, now, /*inherits=*/agent || !setup_.slurm);
-  follow_host_class(nodes_.back(), now);
+  follow_host_class(nodes_.back(), {}, now);
   const bool trusted = !setup_.trusted_tier.empty() && node.tier == setup_.trusted_tier;
   paymaster_->add_node(id, trusted);
   return put_up_stake(nodes_.back(), now);
 }
 
-void Cluster::follow_host_class(NodeRecord& node, core::Time now) {
+void Cluster::follow_host_class(NodeRecord& node, const std::string& former, core::Time now) {
+  constexpr std::size_t most_kept = 32;
   const std::string name = node.host_class();
+  if (!former.empty() && former != name) {
+    keep_latest(node.former_classes, {now, former}, most_kept);
+    // The first entry then stands for all that were dropped.
+    if (node.former_classes.size() == most_kept) node.former_classes.front().second.clear();
+  }
   node.spec.host_class = name.empty() ? core::HostClassId{} : intern(host_classes_, name);
   coordinator_->set_host_class(node.id, node.spec.host_class, name, now);
 }
@@ -85,12 +91,13 @@ Result<void> Cluster::on(const HostClassReported& fact, core::Time now) {
   const std::set<std::string_view> names(fact.nodes.begin(), fact.nodes.end());
   for (NodeRecord& node : nodes_) {
     if (!names.contains(node.node.name)) continue;
+    const std::string former = node.host_class();
     const std::string before = std::exchange(node.reported_class, fact.host_class);
     if (node.agent && !host_classes_.contains(node.host_class()) &&
         (++node.classes_introduced > most_introduced || host_classes_.size() >= most_classes)) {
       node.reported_class = before;
     }
-    follow_host_class(node, now);
+    follow_host_class(node, former, now);
   }
   return {};
 }
@@ -166,8 +173,9 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
     if (!known.removed) {
       // What a node is cannot change under its number; how it misbehaves is no part of that.
       known.node.misbehaviour = still->misbehaviour;
+      const std::string former = known.host_class();
       known.node.host_class = still->host_class;
-      follow_host_class(known, now);
+      follow_host_class(known, former, now);
       if (known.node.gpu_memory_mib != still->gpu_memory_mib) {
         known.spec.gpu_memory_mib = known.node.gpu_memory_mib = still->gpu_memory_mib;
         coordinator_->set_gpu_memory(known.id, still->gpu_memory_mib, now);

@@ -66,6 +66,8 @@ struct NodeRecord {
   std::string reported_class{};
   std::uint32_t classes_introduced = 0;  ///< that no node had reported before
   std::vector<core::JobId> wrong_in{};   ///< the latest jobs in which its result was invalid
+  /// Each with the time at which the node changed to another; oldest first.
+  std::vector<std::pair<core::Time, std::string>> former_classes{};
 
   /// As the cluster file sets it, or else as reported, with the GPU model in its second part.
   [[nodiscard]] std::string host_class() const {
@@ -76,6 +78,14 @@ struct NodeRecord {
       name.insert(std::min(name.find('/', second + 1), name.size()), '_' + node.gpu_type);
     }
     return name;
+  }
+
+  /// Empty if it is unknown.
+  [[nodiscard]] std::string host_class_at(core::Time time) const {
+    for (const auto& [until, name] : former_classes) {
+      if (time <= until) return name;
+    }
+    return host_class();
   }
 };
 

@@ -77,7 +77,7 @@ NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, chec
 NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
             running, last_result, screening, enrolled_key, agent, rating_stars, ratings, reputation,
-            reported_class, classes_introduced, wrong_in);
+            reported_class, classes_introduced, wrong_in, former_classes);
 NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
 NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
             is_session, parent);

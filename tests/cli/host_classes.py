@@ -56,12 +56,16 @@ welcome: 100000
     def test_classes_are_detected_and_survive_a_restart(self):
         detected = self.host_class("new-1")
         self.assertRegex(detected, r"^[\w.-]+/[\w.-]+/glibc-2\.\d+$")
+        job, _ = self.until_old_takes_part()
         self.old.kill()
         self.restart_daemon()
         self.assertEqual(self.host_class("old"), OLD)
         self.old.succeeds("set", "--host-class", "auto")
         self.old.start()
         wait_until(lambda: self.host_class("old") == detected)
+        self.restart_daemon()
+        replicas = self.document("job", "verdict", job)["replicas"]
+        self.assertEqual([one["host_class"] for one in replicas if one["node"] == "old"], [OLD])
 
     def test_a_lone_class_is_paid_and_the_family_is_then_paired(self):
         job, verdict = self.until_old_takes_part()
