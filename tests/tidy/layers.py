@@ -89,7 +89,7 @@ LIBRARIES = [
     (r"(\w+mmintrin|arm_neon)\.h", {"formats"}),
     # POSIX and Linux
     (r"(unistd|fcntl|signal|termios|dirent|dlfcn|fnmatch|glob|poll|pwd|grp|netdb|ifaddrs|sched"
-     r"|spawn"
+     r"|spawn|malloc"
      r"|cpuid)\.h",
      HOSTS | {"tuner", "plugins"}),
     (r"(sys|netinet|arpa|linux)/.+", HOSTS | {"tuner", "plugins"}),
