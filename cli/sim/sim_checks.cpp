@@ -181,7 +181,8 @@ void add_sim_checks(CLI::App& sim, CommandContext& context) {
   command->add_option("scenario", given->flags.scenario, "The site; the options override it")
       ->type_name("SCENARIO.yaml");
   add_scenario_overrides(*command, given->flags);
-  for (const char* const unused : {"--workers", "--verify"})
+  // The estimate covers all jobs of the run, and has no period.
+  for (const char* const unused : {"--workers", "--verify", "--since", "--until", "--usage"})
     command->remove_option(command->get_option(unused));
   const auto fraction = [&](const char* name, auto& value, const char* help) {
     return command->add_option(name, value, help)
