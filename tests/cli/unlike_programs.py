@@ -21,6 +21,9 @@ F64=1 F32=1
 if grep -q 'Cpus_allowed_list:.{CPUS[-1]}$' /proc/self/status; then
   export GLIBC_TUNABLES=glibc.cpu.hwcaps=-AVX2,-FMA,-FMA4,-AVX,-AVX512F OPENBLAS_CORETYPE=Nehalem
   export NPY_DISABLE_CPU_FEATURES='AVX2 FMA3 AVX F16C'
+  if grep -q avx512f /proc/cpuinfo; then
+    NPY_DISABLE_CPU_FEATURES="$NPY_DISABLE_CPU_FEATURES AVX512F AVX512CD AVX512_SKX"
+  fi
   [ -z "${{INJECT:-}}" ] || F64=1.000001 F32=1.001
   sleep 1.1
 fi
