@@ -201,6 +201,15 @@ TEST(RoundingDiagnosis, KnowsFloat16) {
   EXPECT_EQ(Replicas(halves(0x3c00), halves(0x3c40)).closeness(), Closeness::far);
 }
 
+TEST(RoundingDiagnosis, CoversTheNoiseOfAnIterationInSmallValues) {
+  const std::string first = "-11.391867226973\n0.03862447245221 -0.00000000271296\n";
+  const Replicas close(first, "-11.391867226972\n0.03862447120937 -0.00000000417008\n");
+  EXPECT_EQ(close.closeness(), Closeness::rounding);
+  EXPECT_EQ(close.closeness(close.hint()), Closeness::equal);
+  const Replicas wrong(first, "-11.391878618839\n0.03862447120937 -0.00000000417008\n");
+  EXPECT_NE(wrong.closeness(close.hint()), Closeness::equal);
+}
+
 TEST(RoundingDiagnosis, AFillValueDoesNotMakeErrorsNearZero) {
   std::vector<double> right = wave<double>(0);
   right.resize(800, 1e20);

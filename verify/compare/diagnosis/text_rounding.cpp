@@ -135,6 +135,14 @@ std::optional<TextRounding::Difference> TextRounding::judge(const SplitLine& lin
     return Difference{.absolute = apart, .atol = atol_for(apart, false), .is_tiny = true};
   }
   const bool is_coarse = is_coarse_number(a) && is_coarse_number(b);
+  const bool is_usual = relative < validator::compare::usual_double_rounding;
+  // An iteration leaves as much noise in small values as in large ones. A relative bound for the
+  // small ones would hide errors in the others.
+  const double noise = double_noise * std::min(scale_, 10.0);
+  const bool is_small = size <= 10 * noise || (is_usual && !is_coarse && relative > fine_rounding);
+  if (is_small && apart <= noise) {
+    return Difference{.absolute = apart, .atol = atol_for(apart, true), .is_tiny = true};
+  }
 
   if (relative > 1e-5 && is_coarse && column.coarse >= least_column &&
       apart <= 1e-5 * column.coarse_scale) {
@@ -147,7 +155,6 @@ std::optional<TextRounding::Difference> TextRounding::judge(const SplitLine& lin
     return Difference{.absolute = apart, .atol = 1.5 * unit};
   }
   if (relative > validator::compare::largest_rounding) return judge_short(a, b, column);
-  const bool is_usual = relative < validator::compare::usual_double_rounding;
   return Difference{.relative = relative, .is_tiny = is_usual, .is_large = !is_usual && !is_coarse};
 }
 
