@@ -60,7 +60,8 @@ void Workload::keep_part(std::uint64_t skip, std::uint64_t first) {
   skip = std::min<std::uint64_t>(skip, jobs.size());
   std::uint64_t count = std::min(first == 0 ? UINT64_MAX : first, jobs.size() - skip);
   // A window needs the whole state at its start, and a job to report on.
-  for (std::size_t job = skip; job < jobs.size() && period.start > jobs[skip].submit; ++job) {
+  const bool is_window = !is_background.empty() && count != 0 && period.start > jobs[skip].submit;
+  for (std::size_t job = skip; is_window && job < jobs.size(); ++job) {
     count = std::max<std::uint64_t>(count, job + 1 - skip);
     if (jobs[job].submit > period.start && is_reported(job)) break;
   }
