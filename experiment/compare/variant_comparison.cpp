@@ -216,7 +216,20 @@ class VariantSamples {
   std::vector<std::pair<std::string, PairedSamples>> metrics_;
 };
 
+/// Positions in the order of the IDs. Another load moves the reruns of jobs among the others.
+std::vector<std::size_t> positions_by_id(const core::Workload& workload) {
+  std::vector<std::size_t> order(workload.ids.size());
+  for (std::size_t job = 0; job < order.size(); ++job) order[job] = job;
+  std::stable_sort(order.begin(), order.end(),
+                   [&](std::size_t a, std::size_t b) { return workload.ids[a] < workload.ids[b]; });
+  return order;
+}
+
 bool have_same_jobs(const core::Workload& a, const core::Workload& b) {
+  if (a.ids != b.ids) {
+    return std::ranges::equal(positions_by_id(a), positions_by_id(b),
+                              [&](std::size_t x, std::size_t y) { return a.ids[x] == b.ids[y]; });
+  }
   return std::equal(a.jobs.begin(), a.jobs.end(), b.jobs.begin(), b.jobs.end(),
                     [](const auto& x, const auto& y) { return x.number == y.number; });
 }
@@ -346,6 +359,12 @@ class VariantRuns {
     simulator::SimulationOptions options;
     options.record_waits = true;
     simulator::SimulationResult result = simulate(*inputs, options);
+    if (inputs->workload.ids != workload_.ids) {
+      const std::vector<std::size_t> from = positions_by_id(inputs->workload);
+      const std::vector<std::size_t> to = positions_by_id(workload_);
+      const std::vector<float> own = result.wait_s;
+      for (std::size_t at = 0; at < to.size(); ++at) result.wait_s[to[at]] = own[from[at]];
+    }
     return RunSample{metrics_of(result), std::move(result.wait_s)}.encode();
   }
 

@@ -141,6 +141,13 @@ class Rows(SiteTest):
         self.run_site(nodes(1), [ran(1, 0, 50, 0, minutes=9, State="REQUEUED"), jobs[1]])
         self.assertEqual(set(self.rows), {"1#1", "1"})
 
+    def test_a_load_variant_pairs_jobs_that_overtake_a_rerun(self):
+        jobs = [ran(1, 0, 0, 3000, State="REQUEUED"), ran(1, 3000, 3000, 500),
+                ran(2, 4000, 4000, 60, **BEN)]
+        text = self.succeeds("sim", "compare", *self.site(nodes(1), jobs), "--policy", "fcfs",
+                             "--variant", "busy:load=2")
+        self.assertRegex(text, r"(?m)^ *ben .*16m ?40s")
+
     def test_joined_exports_count_each_run_once(self):
         done = [ran(1, 0, 0, 600), ran("2_1", 10, 600, 60), ran("2_2", 10, 660, 60)]
         earlier = [ran(1, 0, 0, 100, minutes=10, End="Unknown", State="RUNNING"),
