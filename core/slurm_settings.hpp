@@ -33,6 +33,8 @@ struct SlurmSettings {
   std::int64_t calc_period = unset;
 };
 
+inline constexpr std::int64_t largest_slurm_setting = UINT32_MAX;
+
 struct SlurmSetting {
   std::string_view name;  ///< as a parameter of the policy
   std::string_view key;   ///< in slurm.conf; empty: `name` in SchedulerParameters
@@ -41,27 +43,26 @@ struct SlurmSetting {
   std::int64_t least;
   std::string_view unit;
   std::string_view doc;
+  std::int64_t most = largest_slurm_setting;  ///< that Slurm accepts
 };
-
-inline constexpr std::int64_t largest_slurm_setting = UINT32_MAX;
 
 inline constexpr std::array<SlurmSetting, 20> slurm_settings{{
     {"bf_interval", "", &SlurmSettings::bf_interval, 30, 1, "seconds",
-     "time between backfill cycles"},
-    {"bf_window", "", &SlurmSettings::bf_window, 1440, 1, "minutes",
-     "how far ahead backfill plans"},
+     "time between backfill cycles", 10'800},
+    {"bf_window", "", &SlurmSettings::bf_window, 1440, 1, "minutes", "how far ahead backfill plans",
+     43'200},
     {"bf_resolution", "", &SlurmSettings::bf_resolution, 60, 1, "seconds",
-     "granularity of the backfill plan"},
+     "granularity of the backfill plan", 3600},
     {"bf_max_job_test", "", &SlurmSettings::bf_max_job_test, 500, 1, "jobs",
-     "jobs that a backfill cycle tests"},
+     "jobs that a backfill cycle tests", 1'000'000},
     {"bf_max_job_user", "", &SlurmSettings::bf_max_job_user, 0, 0, "jobs",
      "the same per user; 0: no limit"},
     {"bf_max_job_part", "", &SlurmSettings::bf_max_job_part, 0, 0, "jobs",
      "the same per partition; 0: no limit"},
     {"bf_max_job_start", "", &SlurmSettings::bf_max_job_start, 0, 0, "jobs",
-     "jobs that a backfill cycle starts; 0: no limit"},
+     "jobs that a backfill cycle starts; 0: no limit", 10'000},
     {"bf_max_job_array_resv", "", &SlurmSettings::bf_max_job_array_resv, 20, 0, "jobs",
-     "tasks of one array that backfill plans"},
+     "tasks of one array that backfill plans", 1000},
     {"default_queue_depth", "", &SlurmSettings::default_queue_depth, 100, 0, "jobs",
      "jobs that the main scheduler tests after an event"},
     {"sched_interval", "", &SlurmSettings::sched_interval, 60, 1, "seconds",

@@ -136,6 +136,8 @@ int run_sim_checks(const SimChecksArguments& given, const GlobalOptions& options
     return report_error(known.error(), options);
   for (const std::string& note : options.quiet ? std::vector<std::string>() : inputs->notes)
     base::print_note("note", note);
+  if (!options.quiet && (inputs->period.is_window || inputs->workload.period.end != core::never))
+    base::print_note("note", "the estimate covers all simulated jobs, also outside the period");
   simulator::SiteSchedule schedule;
   simulator::SimulationOptions recording;
   recording.results = &schedule;

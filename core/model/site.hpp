@@ -92,6 +92,8 @@ struct BatchClass {
   double usage_factor = 1;
   std::int64_t nice = 0;
   bool is_array = false;
+  /// `--mem=0`: no other job fits on its nodes, but only its own CPUs and GPUs are accounted.
+  bool takes_all_memory = false;
   std::vector<std::pair<std::uint32_t, std::uint32_t>> licenses;  ///< limit, and count
   std::vector<std::uint32_t> recorded_nodes;  ///< of a job that started before the period
   /// For jobs that were in the queue when the period started: from their submission. Otherwise -1.
@@ -117,6 +119,7 @@ struct Site {
   double dampening = 1;                 ///< FairShareDampeningFactor
   Preemption preemption = Preemption::none;
   bool sorts_preemptors_first = false;  ///< false only in event logs up to release 0.2.0
+  bool counts_nodes_once = false;       ///< for limits; likewise
   std::int64_t period_start_s = 0;      ///< jobs that arrive earlier start at once
   // Where in their periods Slurm's timers are at time 0, from 0 to 1.
   double backfill_phase = 0;

@@ -301,6 +301,7 @@ class VariantRuns {
  private:
   std::optional<SimInputs> inputs_of(std::size_t k, base::Diagnostics& diagnostics) {
     SimFlags flags = variants_[k % variants_.size()].flags;
+    flags.recorded_platform = baseline_platform_;
     if (first_seed_) flags.seed = *first_seed_ + k / variants_.size();
     if (auto spec = variants_[k % variants_.size()].spec) {
       spec->seed = flags.seed.value_or(spec->seed);
@@ -313,6 +314,7 @@ class VariantRuns {
     const auto baseline = inputs_of(0, diagnostics_);
     if (!baseline) return false;
     first_seed_ = baseline->spec.seed;
+    baseline_platform_ = baseline->spec.platform.value;
     is_synthetic_ = baseline->spec.workload.synthetic.has_value();
     describe_baseline(*baseline, comparison_);
     workload_ = baseline->workload;
@@ -387,6 +389,7 @@ class VariantRuns {
   std::span<const SimVariant> variants_;
   base::Diagnostics& diagnostics_;
   std::optional<std::uint64_t> first_seed_;
+  std::string baseline_platform_;
   bool is_synthetic_ = false;
   WorkloadCache cache_;
   VariantComparison comparison_;

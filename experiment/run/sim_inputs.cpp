@@ -151,6 +151,10 @@ class Loader {
         load_site_layout(spec.platform.value, spec.site.settings, tiers_, inputs_.platform);
     if (!layout) return diagnostics_.add(layout.error());
     inputs_.layout = std::move(*layout);
+    const std::string& recorded =
+        flags_.recorded_platform.empty() ? spec.platform.value : flags_.recorded_platform;
+    if (!spec.site.settings.empty() || recorded != spec.platform.value)
+      inputs_.layout->recorded = load_recorded_conf(recorded);
     start_digest(spec.platform.value);
     for (const std::string& file : inputs_.layout->conf.files) start_digest(file);
     if (!spec.keys.contains("policy") && !inputs_.layout->conf.is_node_table) {

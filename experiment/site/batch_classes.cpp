@@ -7,6 +7,7 @@
 #include "base/text/loose_text.hpp"
 #include "base/text/name_list.hpp"
 #include "core/rng.hpp"
+#include "experiment/site/former_defaults.hpp"
 #include "experiment/site/job_shape.hpp"
 
 namespace nexa::experiment {
@@ -37,6 +38,7 @@ BatchClasses::BatchClasses(const SiteLayout& layout, const BindOptions& options)
     *phase = core::random_unit({options.seed, core::RandomStream::slurm_timers, 0, draw++});
   }
   for (const formats::ConfHardware& group : layout.groups) site_.weights.push_back(group.weight);
+  site_.counts_nodes_once = true;
   site_.partitions.clear();
   for (const formats::ConfPartition& partition : layout.conf.partitions) {
     const core::GroupList& groups = layout.partition_groups[site_.partitions.size()];
@@ -208,6 +210,9 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
   const core::GroupList suitable = groups_for(job, bound.problems);
   std::vector<const formats::ConfHardware*> nodes;
   const std::vector<std::uint32_t> partitions = partitions_of(job, bound.problems);
+  const formats::ConfPartition& first = conf.partitions[partitions.front()];
+  drop_former_defaults(layout_, first, job, bound.problems);
+  if (!job.names_time_limit) bound.former_default_time = former_default_time(layout_, first);
   for (const std::uint32_t partition : partitions) {
     core::BatchChoice choice = choice_of(partition, job);
     std::erase_if(choice.groups, [&](std::uint16_t group) {
@@ -221,7 +226,6 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
     if (bounds.is_denied)
       bound.refusal = "its partition does not allow its QOS or account: rejected";
   }
-  const formats::ConfPartition& first = conf.partitions[partitions.front()];
   const AllocationRules rules{.default_memory = first.memory,
                               .allocates_memory = conf.allocates_memory && options_.uses_memory,
                               .defaults_to_all_memory = layout_.has_names && job.knows_memory,
@@ -277,7 +281,8 @@ void BatchClasses::charge(formats::LoggedRequest job, const std::string& partiti
     cpus += count * hardware.cpus;
     if (!billed.billing_by_gpu_type.empty()) per_gpu += count * billed.billing_by_gpu_type[group];
   }
-  const bool is_exclusive = bound.request.sharing == core::Sharing::whole_nodes && nodes > 0;
+  const bool is_exclusive = bound.request.sharing == core::Sharing::whole_nodes && nodes > 0 &&
+                            !bound.batch.takes_all_memory;
   const auto held_cpus =
       is_exclusive ? static_cast<std::uint64_t>(cpus / nodes * bound.request.slots) : job.cpus;
   site_.associations[choice.association].earlier_usage +=

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -24,7 +25,8 @@ struct BindOptions {
 struct BoundRequest {
   core::Request request;
   core::BatchClass batch;
-  std::vector<core::Duration> max_times;  ///< by `batch.choices`
+  std::vector<core::Duration> max_times;              ///< by `batch.choices`
+  std::optional<core::Duration> former_default_time;  ///< if the job may have relied on it
   /// The repair of a job for which all of them are too short.
   const char* refusal = "beyond the time or size limit of its partition or QOS: rejected";
   std::vector<std::string> problems;  ///< what was changed to make it fit the site

@@ -78,6 +78,14 @@ class JobBinder {
     std::map<std::tuple<std::ptrdiff_t, std::int64_t, bool>, std::uint32_t> classes;
   };
 
+  [[nodiscard]] bool follows_max_time(const formats::LoggedJob& job, const Kind& kind) const {
+    const std::optional<core::Duration>& former = kind.bound.former_default_time;
+    return former && (job.time_limit == *former || job.time_limit == formats::unlimited_time) &&
+           kind.bound.max_times.front() > core::Duration{} &&
+           state_at_start(job, period_) != AtStart::was_running &&
+           state_at_start(job, period_) != AtStart::had_ended;
+  }
+
   std::uint32_t request_class(Kind& kind, const formats::LoggedJob& job) {
     const AtStart state = state_at_start(job, period_);
     if (state == AtStart::had_ended) return 0;  // it is dropped
@@ -87,7 +95,8 @@ class JobBinder {
           classes_.as_recorded(kind.bound.batch, log_.partitions[job.partition], job.nodes));
     }
     const core::Duration limit =
-        job.time_limit == formats::unlimited_time ? core::Duration{} : job.time_limit;
+        job.time_limit == formats::unlimited_time || follows_max_time(job, kind) ? core::Duration{}
+                                                                                 : job.time_limit;
     const std::vector<core::Duration>& max_times = kind.bound.max_times;
     const auto closed = std::count_if(max_times.begin(), max_times.end(),
                                       [limit](core::Duration most) { return most < limit; });
@@ -120,6 +129,13 @@ class JobBinder {
   }
 
   core::Duration time_limit(const formats::LoggedJob& job, const Kind& kind) {
+    if (follows_max_time(job, kind)) {
+      const core::Duration most = std::min(kind.bound.max_times.front(), assumed_longest_run);
+      repairs_.add(most < job.run_time ? "time limit was the former MaxTime: killed at the new one"
+                                       : "time limit was the former MaxTime: the new one is used",
+                   job.line);
+      return most;
+    }
     if (job.time_limit == formats::unlimited_time && options_.is_for_slurm_policy) {
       return std::max(job.run_time, std::min(kind.bound.max_times.front(), assumed_longest_run));
     }

@@ -42,8 +42,12 @@ core::Result<void> bind_log(const formats::LoggedJobs& log, const WorkloadReader
   apply_tier_rules(source.tiers, inputs.platform, inputs.spec.seed, inputs.workload);
   formats::SlurmConf& conf = inputs.layout->conf;
   for (const std::string& option : log.not_modelled) conf.note_not_modelled("jobs: " + option);
-  if (!options.is_for_slurm_policy) return {};
   const std::string& file = inputs.spec.site.usage.value;
+  if (!options.is_for_slurm_policy) {
+    if (!file.empty())
+      inputs.notes.emplace_back("the earlier usage counts only under the policy slurm");
+    return {};
+  }
   const auto earlier = file.empty() ? formats::WorkloadFile{} : read(file, {});
   if (!earlier || (!file.empty() && !earlier->log)) {
     core::Error error = earlier ? core::make_error(core::ErrorCode::corrupt,

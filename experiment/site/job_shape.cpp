@@ -36,11 +36,13 @@ class Shaper {
       job_.memory_kib = least * least_nodes_;
       job_.has_memory_per_node = true;
     }
-    job_.is_exclusive =
-        job_.is_exclusive || rules.is_exclusive || (has_memory && job_.takes_all_memory);
+    const bool takes_all_cpus = job_.is_exclusive || rules.is_exclusive;
+    job_.takes_all_memory = job_.takes_all_memory && has_memory && !takes_all_cpus;
+    job_.is_exclusive = takes_all_cpus || job_.takes_all_memory;
   }
 
   core::Request shape(core::BatchClass& batch) {
+    batch.takes_all_memory = job_.takes_all_memory;
     const std::uint32_t task_cpus = std::max(job_.cpus_per_task, 1U);
     const std::uint32_t tasks = job_.cpus / task_cpus;
     const bool is_fixed = (job_.layout == formats::TaskLayout::even &&

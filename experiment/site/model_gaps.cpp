@@ -7,6 +7,7 @@
 
 #include "base/text/loose_text.hpp"
 #include "base/text/words.hpp"
+#include "experiment/site/former_defaults.hpp"
 
 namespace nexa::experiment {
 namespace {
@@ -156,8 +157,16 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
                    gaps);
   }
   if (inputs.period.is_window) add_end_gap(inputs, gaps);
+  for (const core::SlurmSetting& setting : core::slurm_settings) {
+    if (settings.*setting.member <= setting.most) continue;
+    gaps.push_back(fmt::format("the policy uses {}={}, but Slurm accepts at most {}", setting.name,
+                               settings.*setting.member, setting.most));
+  }
   if (!inputs.layout->has_names || conf.is_node_table) return gaps;
   if (log != nullptr && log->is_from_slurm) add_accounting_gaps(*log, conf, gaps);
+  std::ranges::copy(conf.cautions, std::back_inserter(gaps));
+  if (log != nullptr)
+    std::ranges::move(partition_cautions(*inputs.layout, *log), std::back_inserter(gaps));
   const auto lacks_memory = [&](const formats::ConfNode& node) {
     return conf.hardware[node.hardware].memory_kib == 0;
   };

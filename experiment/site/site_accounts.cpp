@@ -135,6 +135,9 @@ JobBounds SiteAccounts::apply(const formats::LoggedRequest& job, core::BatchChoi
                         : partition.preempt_mode;
   choice.is_preemptable = mode && conf.rules.preemption != core::Preemption::none;
   if (mode && choice.is_preemptable) choice.preempt_mode = *mode;
+  if (choice.is_preemptable && mode == core::PreemptMode::requeue &&
+      !job.may_requeue.value_or(conf.requeues_jobs))
+    choice.preempt_mode = core::PreemptMode::cancel;
   const auto has_flag = [&](std::string_view flag) {
     return qos.flags.find(flag) != std::string::npos;
   };

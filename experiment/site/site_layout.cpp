@@ -138,6 +138,14 @@ Result<SiteLayout> load_site_layout(const std::string& path, std::span<const std
   return layout;
 }
 
+std::shared_ptr<const formats::SlurmConf> load_recorded_conf(const std::string& path) {
+  if (!is_site_file(path)) return nullptr;
+  auto text = base::open_text(path);
+  if (!text) return nullptr;
+  auto conf = formats::read_slurm_conf(std::move(*text), {});
+  return conf ? std::make_shared<const formats::SlurmConf>(std::move(*conf)) : nullptr;
+}
+
 SiteLayout layout_of(core::Platform& platform) {
   SiteLayout layout;
   layout.conf.name = platform.name;

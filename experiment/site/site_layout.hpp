@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -18,6 +19,8 @@ namespace nexa::experiment {
 /// A platform as the names in a job log see it.
 struct SiteLayout {
   formats::SlurmConf conf;
+  /// The configuration under which the jobs ran, if a what-if changes it.
+  std::shared_ptr<const formats::SlurmConf> recorded;
   /// False for a platform file, which has one partition and neither features nor node names.
   bool has_names = false;
   std::vector<formats::ConfHardware> groups;      ///< by `NodeSpec::group` - 1
@@ -37,6 +40,9 @@ core::Result<SiteLayout> load_site_layout(const std::string& path,
                                           std::span<const std::string> settings,
                                           std::span<const std::string> tiers,
                                           core::Platform& platform);
+
+/// For `SiteLayout::recorded`. Null if the file alone does not describe a site.
+std::shared_ptr<const formats::SlurmConf> load_recorded_conf(const std::string& path);
 
 /// The layout of another platform, whose groups it numbers.
 SiteLayout layout_of(core::Platform& platform);

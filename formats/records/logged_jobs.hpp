@@ -33,6 +33,9 @@ struct LoggedRequest {
   bool has_gpus_per_node = false;    ///< and not per job
   bool takes_all_memory = false;
   bool knows_memory = false;  ///< the log has memory, so that an amount of zero means the default
+  bool names_memory = false;  ///< on its command line
+  bool names_time_limit = false;  ///< likewise
+  std::optional<bool> may_requeue;
   bool is_exclusive = false;
   bool is_array = false;
   bool oversubscribes = false;

@@ -47,13 +47,13 @@ NEXA_SITE_JSON(BatchClass,
                (choices, min_nodes, max_nodes, max_slots_per_node, gpus_per_node,
                 memory_kib_per_node, requested_cpus, requested_nodes, excluded_nodes, reservation,
                 qos, preempted_qos, qos_factor, usage_factor, nice, is_array),
-               (licenses, recorded_nodes, eligible_after_s))
+               (licenses, recorded_nodes, eligible_after_s, takes_all_memory))
 NEXA_SITE_JSON(Site,
                (settings, has_backfill, is_multifactor, is_fair_tree, favors_small,
                 size_is_relative_to_time, bills_largest_resource, defers, dampening, preemption,
                 backfill_phase, main_phase, priority_phase, weights, partitions, associations,
                 limits, reservations, classes),
-               (sorts_preemptors_first, period_start_s))
+               (sorts_preemptors_first, period_start_s, counts_nodes_once))
 
 }  // namespace nexa::core
 

@@ -44,7 +44,13 @@ void read_scheduler_parameter(const ConfValues& values, const ConfPair& pair, st
       values.fail(pair,
                   fmt::format("{} is {}, but must be a whole number", name, base::in_quotes(text)));
     }
-    conf.rules.settings.*setting->member = number.value_or(0);
+    std::int64_t value = number.value_or(0);
+    if (value > setting->most || (value < setting->least && name.starts_with("bf_"))) {
+      value = setting->slurm_default;
+      conf.cautions.push_back(fmt::format("{} is outside Slurm's range of {} to {}, so {} is used",
+                                          item, setting->least, setting->most, value));
+    }
+    conf.rules.settings.*setting->member = value;
   } else if (name == "defer" || name == "defer_batch") {
     conf.rules.defers = true;
   } else if (!name.empty() && !is_about_overhead(name)) {
@@ -106,6 +112,8 @@ void read_preemption(const ConfValues& values, SlurmConf& conf) {
   conf.rules.sorts_preemptors_first = true;
   conf.requeues_jobs = values.word("JobRequeue") != "0";
   conf.preempt_mode = conf.preempt_mode_of(values.word("PreemptMode"));
+  if (values.word("PreemptMode") == "suspend")
+    conf.cautions.emplace_back("Slurm needs PreemptMode=SUSPEND,GANG to resume suspended jobs");
   values.list_other_words("PreemptType", "preempt/none preempt/partition_prio preempt/qos", "",
                           conf);
   values.list_other_words("PreemptMode", "off requeue cancel suspend gang", "", conf);
@@ -139,7 +147,10 @@ MemoryDefault ConfValues::memory_default(const MemoryDefault& otherwise) const {
                ? 0
                : value(key, parse_slurm_memory_kib, "a number of MiB").value_or(0);
   };
-  const MemoryDefault own{kib_of("DefMemPerCPU"), kib_of("DefMemPerNode")};
+  MemoryDefault own{kib_of("DefMemPerCPU"), kib_of("DefMemPerNode")};
+  // The two exclude each other, so a what-if that sets one replaces the other.
+  if (own.per_node_kib != 0 && find("DefMemPerNode")->where.file == settings_file)
+    own.per_cpu_kib = 0;
   return own.per_cpu_kib + own.per_node_kib != 0 ? own : otherwise;
 }
 
@@ -210,8 +221,8 @@ std::optional<core::PreemptMode> SlurmConf::preempt_mode_of(std::string_view wor
     const std::string_view word = base::take_until(words, ',');
     if (word == "off") return std::nullopt;
     if (word == "suspend") return core::PreemptMode::suspend;
-    if (word == "requeue" && requeues_jobs) return core::PreemptMode::requeue;
-    if (word == "requeue" || word == "cancel") return core::PreemptMode::cancel;
+    if (word == "requeue") return core::PreemptMode::requeue;
+    if (word == "cancel") return core::PreemptMode::cancel;
   }
   return preempt_mode;
 }

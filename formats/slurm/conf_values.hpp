@@ -15,6 +15,9 @@
 /// For the parts of the reader of slurm.conf.
 namespace nexa::formats {
 
+/// Where the lines that are added to a file come from, in messages.
+inline constexpr const char* settings_file = "settings";
+
 /// The pairs of one node, one partition or the whole cluster; of equal keys the last counts. The
 /// first value that cannot be read is kept in `error`.
 class ConfValues {

@@ -255,15 +255,33 @@ class SacctReader {
     return std::nullopt;
   }
 
+  /// Without the item in which sacct has cut the list short.
+  [[nodiscard]] std::string_view uncut_tres(std::size_t column) const {
+    const std::string_view tres = table_[column];
+    return tres.ends_with('+') ? tres.substr(0, tres.rfind(',') + 1) : tres;
+  }
+
   std::optional<std::string_view> read_request(LoggedJob job) {
     const TableReader& row = table_;
     const SubmitOptions options = parse_submit_line(row[columns_.submit_line]);
     const bool is_component = job.id.find('+') != std::string::npos;
     LoggedRequest request;
-    const SacctAmounts amounts{row[columns_.requested_tres],  row[columns_.allocated_tres],
-                               row[columns_.requested_cpus],  row[columns_.allocated_cpus],
-                               row[columns_.requested_nodes], row[columns_.allocated_nodes],
-                               row[columns_.memory],          row[columns_.gres]};
+    const SacctAmounts amounts{uncut_tres(columns_.requested_tres),
+                               uncut_tres(columns_.allocated_tres),
+                               row[columns_.requested_cpus],
+                               row[columns_.allocated_cpus],
+                               row[columns_.requested_nodes],
+                               row[columns_.allocated_nodes],
+                               row[columns_.memory],
+                               row[columns_.gres]};
+    if (row[columns_.requested_tres].ends_with('+') ||
+        row[columns_.allocated_tres].ends_with('+')) {
+      const auto has_cpus = [](std::string_view tres) { return tres.find("cpu=") != tres.npos; };
+      if (amounts.requested_cpus.empty() && amounts.allocated_cpus.empty() &&
+          !has_cpus(amounts.requested_tres) && !has_cpus(amounts.allocated_tres))
+        return "a TRES that sacct has cut short";
+      repair("TRES cut short without --parsable2: GPUs and memory may be missing");
+    }
     // The command line of a heterogeneous job has the options of all components.
     const SubmitOptions& own = is_component ? no_options_ : options;
     if (const auto column = read_amounts(amounts, own, request)) return column;

@@ -93,6 +93,7 @@ bool read_memory(std::string_view text, const SubmitOptions& options, const Tres
     request.memory_kib = *per_cpu * request.cpus;
   }
   request.has_memory_per_node = per == 'n' || per_node;
+  request.names_memory = per_node || per_cpu;
   request.knows_memory = !text.empty() || tres.cpus;
   request.takes_all_memory = request.has_memory_per_node && request.memory_kib == 0;
   return true;
@@ -131,6 +132,9 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
   if (columns.requested_tres.empty() && tres.gpus && !options.gres.empty()) tres.typed_gpus.clear();
   request.licenses = options.licenses.empty() ? tres.licenses : std::string(options.licenses);
   request.oversubscribes = !options.oversubscribe.empty();
+  request.names_time_limit = !options.time.empty();
+  if (!options.requeue.empty() || !options.no_requeue.empty())
+    request.may_requeue = options.no_requeue.empty();
   read_gpus(columns, options, tres, request);
   if (!read_memory(columns.requested_memory, options, tres, request)) return "ReqMem";
   if (options.gpus_per_task.empty()) spread_gpus(*allocated, held_nodes, request);

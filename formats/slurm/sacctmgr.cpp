@@ -41,11 +41,12 @@ constexpr std::array<LimitColumn, 15> limit_columns{{
     {"GrpMem", "GrpMemory", LimitScope::group, "mem"},
 }};
 
-constexpr std::string_view unmodelled_limit_columns =
-    "GrpTRESMins GrpTRESRunMins GrpWall GrpSubmit GrpJobsAccrue MaxTRESMins MaxTRESPerNode "
-    "MaxSubmit "
-    "MaxSubmitPU MaxSubmitPA MaxJobsAccrue MaxJobsAccruePU MaxJobsAccruePA MaxTRESRunMinsPU "
-    "MaxTRESRunMinsPA MinPrioThres UsageThres GraceTime PreemptExemptTime LimitFactor";
+bool is_limit_column(std::string_view header) {
+  const std::string name = base::lower_case(base::without_blanks(header));
+  return name.starts_with("grp") || name.starts_with("max") || name.starts_with("min") ||
+         name.starts_with("usagethres") || name == "gracetime" || name == "preemptexempttime" ||
+         name == "limitfactor";
+}
 
 class AccountingReader {
  public:
@@ -72,13 +73,7 @@ class AccountingReader {
       row.max_wall = value({"MaxWall", "MaxWallDurationPerJob"}, parse_slurm_duration)
                          .value_or(unlimited_time);
       for (const LimitColumn& column : limit_columns) read_limits(column, row.limits);
-      for (std::string_view rest = unmodelled_limit_columns; !rest.empty();) {
-        const std::string_view column = base::take_until(rest, ' ');
-        if (!text({column}).empty() && text({column}) != "00:00:00") {
-          ignore(column);
-          note_value(column, text({column}));
-        }
-      }
+      note_unread_limits();
       read(row);
       if (error_) return *error_;
     }
@@ -117,6 +112,19 @@ class AccountingReader {
   }
 
  private:
+  void note_unread_limits() {
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const std::string& name = table_.header()[column];
+      const std::string_view field = table_[column];
+      const auto is_it = [column](const auto& known) { return known.second == column; };
+      if (field.empty() || field == "00:00:00" || !is_limit_column(name) ||
+          std::ranges::any_of(columns_, is_it))
+        continue;
+      ignore(name);
+      note_value(name, field);
+    }
+  }
+
   void read_limits(const LimitColumn& column, std::vector<AccountingLimit>& limits) {
     const auto add = [&](LimitedResource resource, std::optional<std::uint64_t> most,
                          const std::string& type = {}) {

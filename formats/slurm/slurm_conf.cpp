@@ -21,9 +21,6 @@ constexpr std::string_view unmodelled_partition_keys =
     "ExclusiveUser ExclusiveTopo GraceTime OverTimeLimit SelectTypeParameters Alternate "
     "SuspendTime";
 
-/// Where the lines that are added to a file come from, in messages.
-constexpr const char* settings_file = "settings";
-
 /// Reads OverSubscribe, in lower case. False for an unknown value.
 bool read_sharing(std::string_view text, ConfPartition& partition) {
   constexpr std::uint32_t slurm_default = 4;
@@ -112,8 +109,8 @@ class ConfReader {
       conf.hardware.push_back(hardware_of(ConfValues(line, error_)));
     for (ConfNode& node : conf.nodes) {
       const std::string state = ConfValues(node_lines_[node.hardware], error_).word("State");
-      node.is_in_service =
-          state.empty() || state == "unknown" || state == "idle" || state == "cloud";
+      node.is_in_service = state != "down" && state != "future" && !state.starts_with("drain") &&
+                           !state.starts_with("fail");
     }
     for (const ConfPair& pair : down_) {
       for (const std::uint32_t node : nodes_in(pair, pair.value))
@@ -213,6 +210,8 @@ class ConfReader {
         conf.note_not_modelled("Gres=" + item.substr(0, item.find(':')));
     }
     values.list_not_modelled("CpuSpecList", "", conf);
+    values.list_other_words(
+        "State", "unknown idle up cloud down future drain drained draining fail failing", "", conf);
     if (values.word("State") == "cloud") conf.note_not_modelled("the boot time of State=CLOUD");
     return hardware;
   }
@@ -266,6 +265,10 @@ class ConfReader {
                   "check its spelling; a new partition needs Nodes=");
     }
     partition.max_time = values.duration("MaxTime").value_or(unlimited_time);
+    // Not through `values`, since a change of it has no effect and must be refused.
+    partition.has_default_time = std::ranges::any_of(line, [](const ConfPair& pair) {
+      return base::same_letters(pair.key, "DefaultTime") && !base::same_letters(pair.value, "none");
+    });
     partition.max_nodes = values.number("MaxNodes").value_or(UINT32_MAX);
     const std::uint32_t priority = values.number("Priority").value_or(1);
     partition.tier = values.number("PriorityTier").value_or(priority);

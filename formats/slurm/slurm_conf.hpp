@@ -46,6 +46,8 @@ struct TresWeights {
 struct MemoryDefault {
   std::uint64_t per_cpu_kib = 0;
   std::uint64_t per_node_kib = 0;
+
+  friend bool operator==(const MemoryDefault&, const MemoryDefault&) = default;
 };
 
 /// Such as AllowQos and DenyQos, in lower case. As in Slurm, `denied` counts only if all are
@@ -66,6 +68,7 @@ struct ConfPartition {
   std::uint32_t tier = 1;
   std::uint32_t job_factor = 1;
   std::string qos;
+  bool has_default_time = false;
   bool is_default = false;
   bool is_exclusive = false;
   bool least_loaded = false;
@@ -100,6 +103,7 @@ struct SlurmConf {
   std::vector<std::string> scheduler_parameters;  ///< as written
   std::vector<std::string> not_modelled;          ///< settings that affect scheduling
   std::vector<std::string> without_effect;        ///< further ignored settings, with their values
+  std::vector<std::string> cautions;              ///< about values that Slurm rejects
   std::vector<std::string> files;                 ///< included ones
 
   [[nodiscard]] bool has_priority_flag(std::string_view flag) const;

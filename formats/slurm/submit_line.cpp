@@ -15,7 +15,7 @@ struct SubmitOption {
   std::string_view SubmitOptions::*member = nullptr;  ///< null: not modelled
 };
 
-constexpr std::array<SubmitOption, 31> submit_options{{
+constexpr std::array<SubmitOption, 34> submit_options{{
     {"nodes", 'N', &SubmitOptions::nodes},
     {"ntasks", 'n', &SubmitOptions::tasks},
     {"ntasks-per-node", 0, &SubmitOptions::tasks_per_node},
@@ -38,6 +38,9 @@ constexpr std::array<SubmitOption, 31> submit_options{{
     {"nice", 0, &SubmitOptions::nice},
     {"exclusive", 0, &SubmitOptions::exclusive},
     {"licenses", 'L', &SubmitOptions::licenses},
+    {"time", 't', &SubmitOptions::time},
+    {"requeue", 0, &SubmitOptions::requeue},
+    {"no-requeue", 0, &SubmitOptions::no_requeue},
     {"contiguous"},
     {"switches"},
     {"time-min"},

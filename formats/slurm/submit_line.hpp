@@ -30,6 +30,9 @@ struct SubmitOptions {
   std::string_view exclusive;
   std::string_view oversubscribe;
   std::string_view licenses;
+  std::string_view time;
+  std::string_view requeue;
+  std::string_view no_requeue;
   std::vector<std::string_view> not_modelled;  ///< long names
 };
 

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
-#include <unordered_set>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -78,12 +78,16 @@ class CsvJobReader {
     for (auto more = table_.next(); !more || *more; more = table_.next()) {
       if (!more) return more.error();
       if (auto whole = table_.check_width(); !whole) return whole.error();
-      if (table_[column_of(&CsvColumns::submit)] == table_.header()[column_of(&CsvColumns::submit)])
+      if (table_[column_of(&CsvColumns::submit)] ==
+          table_.header()[column_of(&CsvColumns::submit)]) {
+        last_id_.clear();
         continue;  // the header of a joined file
+      }
       ++rows_;
       read_row(base::real_number_in(table_[gpu_share]).value_or(1000) < 1000);
       if (error_) return *error_;
     }
+    drop_repeated_rows();
     if (has_serial_dates()) {
       return table_.error(
           fmt::format("{} seems to hold a spreadsheet's dates, which count days",
@@ -106,6 +110,29 @@ class CsvJobReader {
       if (job.submit.time_since_epoch() % core::seconds(1) != core::Duration{}) ++with_decimals;
     }
     return 2 * with_decimals >= log_.jobs.size() && with_decimals != 0;
+  }
+
+  /// Equal rows with one job ID are repeats. But where the tasks of an array share their ID, equal
+  /// rows among neighbours with that ID are tasks.
+  void note_row(std::string_view id) {
+    const bool continues = std::exchange(last_id_, id) == id;
+    if (!continues) first_row_of_id_ = rows_;
+    const auto [first, is_new] =
+        first_rows_.try_emplace(fmt::to_string(fmt::join(table_.fields(), "\n")), rows_);
+    shares_ids_ = shares_ids_ || (continues && is_new);
+    if (!is_new) equal_rows_.emplace(table_.line(), first->second >= first_row_of_id_);
+  }
+
+  void drop_repeated_rows() {
+    std::erase_if(log_.jobs, [this](const LoggedJob& job) {
+      const auto equal = equal_rows_.find(job.line);
+      if (equal == equal_rows_.end()) return false;
+      const bool is_task = shares_ids_ && equal->second;
+      log_.repairs.add(is_task ? "equal rows with a shared job ID: counted as array tasks"
+                               : "repeated row: counted once",
+                       job.line);
+      return !is_task;
+    });
   }
 
   void drop_partitions() {
@@ -154,6 +181,8 @@ class CsvJobReader {
   }
 
   void read_row(bool shares_gpu) {
+    if (name_column_ != 0 && base::same_letters(table_[0], "total"))
+      return log_.repairs.add("row of totals: left out", table_.line());
     const auto submit = value_of(&CsvColumns::submit, parse_timestamp);
     const auto start = value_of(&CsvColumns::start, parse_timestamp);
     const auto end = value_of(&CsvColumns::end, parse_timestamp);
@@ -183,10 +212,8 @@ class CsvJobReader {
     const auto queue = parse_seconds(request.partitions);
     if (queue && wait && std::chrono::abs(*queue - *wait) < core::seconds(1)) ++waits_as_queue_;
     const std::string_view id = text_of(&CsvColumns::id);
-    // Tasks of an array can share a name and all times, but not a job ID.
-    const bool has_own_id = !id.empty() && column_of(&CsvColumns::id) != name_column_;
-    if (has_own_id && !seen_.insert(fmt::to_string(fmt::join(table_.fields(), "\n"))).second)
-      return log_.repairs.add("repeated row: counted once", table_.line());
+    // Different jobs can share a name and all times.
+    if (!id.empty() && column_of(&CsvColumns::id) != name_column_) note_row(id);
     log_.add({.id = id.empty() ? std::to_string(rows_) : std::string(id),
               .submit = *submit,
               .run_time = *run_time,
@@ -202,7 +229,11 @@ class CsvJobReader {
   std::vector<std::pair<CsvMember, std::size_t>> columns_;
   std::uint32_t rows_ = 0;
   std::size_t name_column_ = table_.column({"name"});
-  std::unordered_set<std::string> seen_;
+  std::unordered_map<std::string, std::uint32_t> first_rows_;  ///< by their text
+  std::map<std::uint64_t, bool> equal_rows_;  ///< by line: whether the first one is a neighbour
+  std::string last_id_;
+  std::uint32_t first_row_of_id_ = 0;
+  bool shares_ids_ = false;
   bool may_have_waits_as_queue_ = false;
   std::size_t waits_as_queue_ = 0;
   LoggedJobs log_;

@@ -23,6 +23,22 @@ core::Resources amount_held_on(const JobShape& shape, const core::Resources& cap
   return held;
 }
 
+core::Resources amount_accounted_on(const JobGroup& group, const core::Resources& capacity,
+                                    std::uint32_t slots) {
+  if (!group.batch->takes_all_memory) return amount_held_on(group.shape, capacity, slots);
+  core::Resources own = group.shape.per_slot * slots + group.shape.per_node;
+  own.memory_kib = capacity.memory_kib;
+  return own;
+}
+
+/// Without a selection: the fewest that a job of `count` nodes could lead to.
+std::uint64_t nodes_together(const NodeSet& held, std::uint64_t count, const Selection* selection) {
+  if (selection == nullptr) return std::max<std::uint64_t>(held.size(), count);
+  NodeSet selected;
+  for (const NodeShare& share : *selection) selected.append(share.nodes);
+  return held.size() + count - held.common_with(selected);
+}
+
 }  // namespace
 
 SlurmScheduler::Amounts SlurmScheduler::amounts_of(const JobGroup& group,
@@ -33,7 +49,7 @@ SlurmScheduler::Amounts SlurmScheduler::amounts_of(const JobGroup& group,
   std::uint64_t node_count = 0;
   for (const auto& [nodes, slots] : selection) {
     const core::Resources held =
-        amount_held_on(group.shape, nodes_.block_of(nodes.first).capacity, slots);
+        amount_accounted_on(group, nodes_.block_of(nodes.first).capacity, slots);
     const std::uint64_t count = nodes.size();
     cpus += held.cores * count;
     gpus += held.gpus * count;
@@ -43,11 +59,30 @@ SlurmScheduler::Amounts SlurmScheduler::amounts_of(const JobGroup& group,
   return {1, cpus, memory_kib >> 10U, node_count, gpus};
 }
 
-const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group,
-                                                     const Amounts& amounts) const {
+bool SlurmScheduler::shares_nodes(std::uint32_t limit) const {
+  return site_->counts_nodes_once && site_->limits[limit].resource == core::LimitedResource::nodes;
+}
+
+/// Slurm prefers the nodes that a limit of the job counts already.
+bool SlurmScheduler::select_within_node_limit(const JobGroup& group, const NodeSet& nodes) {
+  for (const std::uint32_t limit : group.choice->enforced_limits) {
+    if (!shares_nodes(limit)) continue;
+    NodeSet counted;
+    counted.assign_common(nodes, shared_nodes_[limit].all());
+    if (nodes_.select(group.shape, counted, NodeTable::Load::current, selection_)) return true;
+  }
+  return false;
+}
+
+const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group, const Amounts& amounts,
+                                                     const Selection* selection) const {
   for (const std::uint32_t index : group.choice->enforced_limits) {
     const core::SiteLimit& limit = site_->limits[index];
-    if (used_[index] + amounts[index_of(limit.resource)] > limit.most) return &limit;
+    const std::uint64_t own = amounts[index_of(limit.resource)];
+    const std::uint64_t total = shares_nodes(index)
+                                    ? nodes_together(shared_nodes_[index].all(), own, selection)
+                                    : used_[index] + own;
+    if (total > limit.most) return &limit;
   }
   return nullptr;
 }
@@ -60,14 +95,14 @@ const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group) cons
   if (group.choice->enforced_limits.empty()) return nullptr;
   const JobShape& shape = group.shape;
   const core::Resources all = shape.per_slot * shape.slots + shape.per_node * shape.min_nodes;
-  return reached_limit(group,
-                       Amounts{1, all.cores, all.memory_kib >> 10U, shape.min_nodes, all.gpus});
+  return reached_limit(
+      group, Amounts{1, all.cores, all.memory_kib >> 10U, shape.min_nodes, all.gpus}, nullptr);
 }
 
 const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group,
                                                      const Selection& selection) const {
   if (group.choice->enforced_limits.empty()) return nullptr;
-  return reached_limit(group, amounts_of(group, selection));
+  return reached_limit(group, amounts_of(group, selection), &selection);
 }
 
 /// Of a job on `selection_`.
@@ -78,7 +113,7 @@ double SlurmScheduler::billing_of(const JobGroup& group, const Amounts& amounts)
     const NodeBlock& block = nodes_.block_of(nodes.first);
     if (block.group >= partition.billing_by_gpu_type.size()) continue;
     typed_gpus += partition.billing_by_gpu_type[block.group] * nodes.size() *
-                  amount_held_on(group.shape, block.capacity, slots).gpus;
+                  amount_accounted_on(group, block.capacity, slots).gpus;
   }
   return site_->billing(partition, amounts, typed_gpus) * group.batch->usage_factor;
 }
@@ -118,6 +153,8 @@ void SlurmScheduler::hold(JobSlot slot, const JobGroup& group, core::Time now) {
   const Amounts amounts = amounts_of(group, selection_);
   for (const std::uint32_t limit : group.choice->counted_limits) {
     used_[limit] += amounts[index_of(site_->limits[limit].resource)];
+    if (!shares_nodes(limit)) continue;
+    for (const Holding& holding : held) shared_nodes_[limit].add(holding.nodes);
   }
   for (const auto& [limit, count] : group.batch->licenses) used_[limit] += count;
   running_[slot] = {group.batch, group.choice, amounts, billing_of(group, amounts), now};
@@ -169,8 +206,12 @@ void SlurmScheduler::note_end(JobSlot slot, core::Time now) {
   for (const auto& [limit, count] : job.batch->licenses) used_[limit] -= count;
   std::erase_if(suspended_, [slot](const auto& entry) { return entry.first == slot; });
   std::erase_if(holdings_, [&](const Holding& holding) {
-    if (holding.slot == slot) nodes_.give_back(holding);
-    return holding.slot == slot;
+    if (holding.slot != slot) return false;
+    nodes_.give_back(holding);
+    for (const std::uint32_t limit : job.choice->counted_limits) {
+      if (shares_nodes(limit)) shared_nodes_[limit].remove(holding.nodes);
+    }
+    return true;
   });
   last_end_ = now;
   note_change(now, !site_->defers || job.is_preempted);

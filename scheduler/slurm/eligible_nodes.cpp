@@ -125,8 +125,10 @@ const NodeSet& SlurmScheduler::with_room(const JobGroup& group, const NodeSet& n
 }
 
 bool SlurmScheduler::select_now(const JobGroup& group, const NodeSet& nodes) {
-  return group.least_cores <= nodes_.free_cores() &&
-         nodes_.select(group.shape, with_room(group, nodes), NodeTable::Load::current, selection_);
+  if (group.least_cores > nodes_.free_cores()) return false;
+  const NodeSet& free = with_room(group, nodes);
+  return select_within_node_limit(group, free) ||
+         nodes_.select(group.shape, free, NodeTable::Load::current, selection_);
 }
 
 bool SlurmScheduler::fits_in_trial(const JobShape& shape, const NodeSet& nodes) {

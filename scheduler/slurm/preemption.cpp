@@ -64,7 +64,7 @@ std::vector<JobSlot> SlurmScheduler::find_victims(const JobGroup& group, const N
     set_aside(needed.emplace_back(victims[count]));
   }
   fits_in_trial(group.shape, nodes);
-  return needed;
+  return reached_limit(group, selection_) == nullptr ? needed : std::vector<JobSlot>();
 }
 
 SlurmScheduler::Room SlurmScheduler::preempt_for(const JobGroup& group, const NodeSet& nodes,

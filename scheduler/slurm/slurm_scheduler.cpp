@@ -41,6 +41,7 @@ SlurmScheduler::SlurmScheduler(EngineState& state)
       site_(site_or_default(state.policies)),
       settings_(settings_in_force(*state.policies.backfill->slurm_settings(), site_->settings)),
       used_(site_->limits.size()),
+      shared_nodes_(site_->limits.size()),
       fair_share_(*site_, settings_.decay_half_life * 60),
       usage_due_(core::at_seconds(site_->period_start_s)),
       last_triggered_(-core::seconds(settings_.batch_sched_delay + 1)),
@@ -287,7 +288,10 @@ void SlurmScheduler::explain(JobSlot slot, core::Time now, Explanation& out) {
       first != first_in_partition.end()) {
     out.blocked_by = state_.jobs[first->second].job.id;
   }
-  if (const core::SiteLimit* const limit = reached_limit(group)) {
+  const core::SiteLimit* limit = reached_limit(group);
+  if (limit == nullptr && select_now(group, group.eligible))
+    limit = reached_limit(group, selection_);
+  if (limit != nullptr) {
     out.decisive = RejectCode::limit_reached;
     out.limit = limit->name;
     return;

@@ -15,6 +15,7 @@
 #include "scheduler/slurm/fair_share.hpp"
 #include "scheduler/slurm/node_table.hpp"
 #include "scheduler/slurm/priority_queue.hpp"
+#include "scheduler/slurm/shared_nodes.hpp"
 
 namespace nexa::scheduler {
 
@@ -96,11 +97,13 @@ class SlurmScheduler {
 
   // allocations.cpp
   [[nodiscard]] Amounts amounts_of(const JobGroup& group, const Selection& selection) const;
-  [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
-                                                     const Amounts& amounts) const;
+  [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group, const Amounts& amounts,
+                                                     const Selection* selection) const;
   [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group) const;
   [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
                                                      const Selection& selection) const;
+  [[nodiscard]] bool shares_nodes(std::uint32_t limit) const;
+  [[nodiscard]] bool select_within_node_limit(const JobGroup& group, const NodeSet& nodes);
   [[nodiscard]] double billing_of(const JobGroup& group, const Amounts& amounts) const;
   void start(Pass& pass, const JobGroup& group, JobSlot slot, core::SelectedBy by);
   void hold(JobSlot slot, const JobGroup& group, core::Time now);
@@ -152,8 +155,9 @@ class SlurmScheduler {
   std::map<JobSlot, core::Time> accrues_from_;         ///< of the jobs in `groups_`
   std::set<std::pair<core::Time, JobSlot>> requeued_;  ///< not yet eligible again
   std::map<JobSlot, RunningJob> running_;
-  std::vector<Holding> holdings_;                              ///< by end
-  std::vector<std::uint64_t> used_;                            ///< by limit
+  std::vector<Holding> holdings_;          ///< by end
+  std::vector<std::uint64_t> used_;        ///< by limit
+  std::vector<SharedNodes> shared_nodes_;  ///< by limit, where it `shares_nodes`
   std::vector<std::pair<JobSlot, core::Duration>> suspended_;  ///< with the rest of the time limit
   std::vector<JobSlot> recorded_starts_;  ///< have just arrived, before the period
 

@@ -87,6 +87,14 @@ JobID         Partition              Submit    Elapsed  Timelimit  AllocCPUS    
 """)
         self.assertEqual(self.jobs(), {"901": (0, 3600, 7200, 8), "902": (300, 1800, 86400, 16)})
 
+    def test_tres_that_are_cut_short(self):
+        head = "JobID Submit              Elapsed  ReqTRES\n----- " + "-" * 19 + " -------- "
+        row = f"\n1     {stamp(0)} 00:10:00 "
+        self.assert_repair(self.read(head + "-" * 22 + row + "billing=8,cpu=8,mem=1+\n"),
+                           "cut short", 1)
+        self.assertEqual(self.jobs(), {"1": (0, 600, 600, 8)})
+        self.refuses(head + "-" * 10 + row + "billing=8+\n", "cut short")
+
     def test_bars_and_line_breaks_in_free_text(self):
         self.read(f"""JobID|JobName|Submit|Elapsed|NCPUS|State|SubmitLine
 1|sort|uniq|{stamp(0)}|00:10:00|24|COMPLETED|sbatch -J sort|uniq count.sh
@@ -202,6 +210,13 @@ class SavedForms(InputTest):
         for name, form in forms.items():
             with self.subTest(name):
                 self.assertEqual(self.hash(form), expected)
+
+    def test_array_tasks_with_one_id_in_joined_csv_files(self):
+        header = "job_id,submit,run_time,cpus\n"
+        rows = "7,0,60,1\n7,0,60,1\n7,0,90,1\n8,5,60,1\n"
+        for more in ("", rows, header + rows, "Total,5,270,4\n"):
+            self.assertEqual(self.read(header + rows + more)["jobs"], 4, more)
+        self.assertEqual(self.read(header + "7,0,60,1\n" * 2 + "8,5,60,1\n")["jobs"], 2)
 
     def test_other_formats_are_named(self):
         for data, name in ((b"PK\3\4\0\0", "ZIP"), (b"BZh91AY&SY", "bzip2"), (b"PAR1\0", "Parquet"),

@@ -77,6 +77,12 @@ class Probes(SiteTest):
     def test_max_cpus_per_node(self):
         self.check("max-cpus-per-node", "PartitionName=capped MaxCPUsPerNode=UNLIMITED")
 
+    def test_a_shared_node_counts_once_for_a_limit(self):
+        self.check("node-limit", "AccountingStorageEnforce=none")
+
+    def test_a_job_with_all_memory_counts_with_its_own_cpus(self):
+        self.check("all-memory", "PartitionName=main OverSubscribe=EXCLUSIVE")
+
     def test_licenses(self):
         self.check("licenses", "Licenses=tracked:9,untracked:9")
 
