@@ -56,6 +56,7 @@ std::vector<formats::ReportTable> tables_of(const VariantResult& variant) {
       {"memory_utilization", "memory utilization"},
       {"jobs_finished", "jobs finished"},
       {"jobs_failed", "of them without a result"},
+      {"jobs_timed_out", "of them timed out"},
       {"requeues", "requeues"},
       {"replicas", "runs started"},
       {"validation.copies_per_job", "replicas per job"},

@@ -87,6 +87,7 @@ NamedMetrics metrics_of(const simulator::SimulationResult& result) {
           {"memory_utilization", jobs.memory_utilization},
           {"jobs_finished", static_cast<double>(jobs.finished)},
           {"jobs_failed", static_cast<double>(jobs.failed)},
+          {"jobs_timed_out", static_cast<double>(jobs.timed_out)},
           {"requeues", static_cast<double>(result.requeues)},
           {"replicas", static_cast<double>(result.replicas_started)},
           {"validation.copies_per_job", validation ? validation->copies_per_job : none},
@@ -176,7 +177,7 @@ class VariantSamples {
     result.metrics.push_back(difference_of("wait_s.mean", all_, seeds));
     for (const auto& [name, samples] : metrics_) {
       const auto has_any = [](const PairedSample& one) { return one.baseline + one.variant != 0; };
-      if ((name == "jobs_failed" || name == "requeues") &&
+      if ((name == "jobs_failed" || name == "jobs_timed_out" || name == "requeues") &&
           std::none_of(samples.begin(), samples.end(), has_any))
         continue;
       if (!samples.empty()) result.metrics.push_back(difference_of(name, samples, seeds));

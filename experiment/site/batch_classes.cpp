@@ -234,6 +234,8 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
                               .may_split_tasks = !layout_.has_names,
                               .has_node_amounts = options_.is_for_slurm_policy};
   bound.request = shape_job(job, rules, nodes, bound.batch);
+  if (layout_.has_names && job.max_nodes != 0 && bound.batch.max_nodes > job.max_nodes)
+    bound.problems.emplace_back("does not fit on its recorded number of nodes: it may use more");
   bound.batch.nice = job.nice;
   bound.batch.is_array = job.is_array;
   restrict_nodes(job, bound);

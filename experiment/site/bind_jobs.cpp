@@ -80,7 +80,9 @@ class JobBinder {
 
   [[nodiscard]] bool follows_max_time(const formats::LoggedJob& job, const Kind& kind) const {
     const std::optional<core::Duration>& former = kind.bound.former_default_time;
-    return former && (job.time_limit == *former || job.time_limit == formats::unlimited_time) &&
+    const bool had_none = job.time_limit == former || job.time_limit == formats::unlimited_time ||
+                          job.time_limit == assumed_longest_run;
+    return former && had_none && kind.bound.max_times.size() == 1 &&
            kind.bound.max_times.front() > core::Duration{} &&
            state_at_start(job, period_) != AtStart::was_running &&
            state_at_start(job, period_) != AtStart::had_ended;

@@ -23,6 +23,7 @@ bool has_default_memory(const formats::LoggedRequest& job, const formats::SlurmC
     return times != 0 && std::max(each, kib) - std::min(each, kib) <= kib / 200;
   };
   const auto& [per_cpu_kib, per_node_kib] = partition.memory;
+  if (job.memory_kib == 0) return job.takes_all_memory && per_cpu_kib + per_node_kib == 0;
   if (per_cpu_kib != 0) return is(per_cpu_kib, job.cpus) || is(per_cpu_kib, job.requested_cpus);
   if (per_node_kib != 0) return is(per_node_kib, job.nodes);
   return std::ranges::any_of(partition.nodes, [&](std::uint32_t node) {
@@ -37,8 +38,9 @@ void drop_former_defaults(const SiteLayout& layout, const formats::ConfPartition
   const formats::ConfPartition* const former = former_partition(layout, partition.name);
   if (former == nullptr) return;
   if (former->memory != partition.memory && job.knows_memory && !job.names_memory &&
-      job.memory_kib != 0 && has_default_memory(job, *layout.recorded, *former)) {
+      has_default_memory(job, *layout.recorded, *former)) {
     job.memory_kib = 0;
+    job.takes_all_memory = false;
     problems.emplace_back("memory equal to the former default: the new default is used");
   }
   if (former->is_exclusive && !partition.is_exclusive && job.requested_cpus != 0) {

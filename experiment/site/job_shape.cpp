@@ -49,8 +49,8 @@ class Shaper {
                            (tasks % least_nodes_ == 0 || job_.gpus != 0)) ||
                           tasks == 1 || job_.max_nodes == 1;
     if (is_fixed && fits(per_node(least_nodes_))) return by_node(least_nodes_, batch);
-    const bool must_stay =
-        job_.layout == formats::TaskLayout::free && job_.max_nodes != 0 && !rules_.may_split_tasks;
+    const bool must_stay = (job_.layout == formats::TaskLayout::free || job_.names_nodes) &&
+                           job_.max_nodes != 0 && !rules_.may_split_tasks;
     if (job_.is_exclusive ||
         (job_.gpus != 0 && !job_.has_gpus_per_node && job_.layout == formats::TaskLayout::even)) {
       const std::uint32_t most = must_stay ? job_.max_nodes : std::min(job_.cpus, 100'000U);

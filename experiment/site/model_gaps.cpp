@@ -106,6 +106,20 @@ void add_end_gap(const SimInputs& inputs, std::vector<std::string>& gaps) {
                   100 * late_s / all_s));
 }
 
+void add_limit_gaps(const formats::LoggedJobs* log, const SiteLayout& layout, bool uses_fair_share,
+                    std::vector<std::string>& gaps) {
+  const auto is_limited = [](const formats::AccountingRow& row) {
+    return !row.limits.empty() || row.max_wall != formats::unlimited_time;
+  };
+  const bool has_limits = std::ranges::any_of(layout.qos, is_limited) ||
+                          std::ranges::any_of(layout.associations, is_limited);
+  if (has_limits && !layout.conf.enforces_limits)
+    gaps.emplace_back("no QOS or association limit applies: AccountingStorageEnforce lacks limits");
+  if (log != nullptr && (has_limits || uses_fair_share) &&
+      std::ranges::all_of(log->requests, [](const auto& job) { return job.user.empty(); }))
+    gaps.emplace_back("the jobs have no users, so limits and fair share treat them as one user's");
+}
+
 /// Why a number of slurm.conf has no effect in this run; empty if it has one.
 std::string_view why_unused(const core::SlurmSetting& setting, const SimInputs& inputs) {
   const core::Site& rules = inputs.layout->conf.rules;
@@ -152,10 +166,10 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   const formats::SlurmConf& conf = inputs.layout->conf;
   const core::SlurmSettings settings = settings_of(inputs);
   const bool is_slurm = inputs.policies.backfill->slurm_settings() != nullptr;
-  if (log != nullptr) {
-    add_start_gaps(inputs, is_slurm && conf.rules.is_multifactor && settings.weight_fairshare != 0,
-                   gaps);
-  }
+  const bool uses_fair_share =
+      is_slurm && conf.rules.is_multifactor && settings.weight_fairshare != 0;
+  if (log != nullptr) add_start_gaps(inputs, uses_fair_share, gaps);
+  if (is_slurm) add_limit_gaps(log, *inputs.layout, uses_fair_share, gaps);
   if (inputs.period.is_window) add_end_gap(inputs, gaps);
   for (const core::SlurmSetting& setting : core::slurm_settings) {
     if (settings.*setting.member <= setting.most) continue;

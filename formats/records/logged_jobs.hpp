@@ -35,6 +35,7 @@ struct LoggedRequest {
   bool knows_memory = false;  ///< the log has memory, so that an amount of zero means the default
   bool names_memory = false;  ///< on its command line
   bool names_time_limit = false;  ///< likewise
+  bool names_nodes = false;       ///< likewise
   std::optional<bool> may_requeue;
   bool is_exclusive = false;
   bool is_array = false;

@@ -149,7 +149,9 @@ MemoryDefault ConfValues::memory_default(const MemoryDefault& otherwise) const {
   };
   MemoryDefault own{kib_of("DefMemPerCPU"), kib_of("DefMemPerNode")};
   // The two exclude each other, so a what-if that sets one replaces the other.
-  if (own.per_node_kib != 0 && find("DefMemPerNode")->where.file == settings_file)
+  const ConfPair* const per_node = find("DefMemPerNode");
+  if (own.per_cpu_kib != 0 && own.per_node_kib != 0 && per_node->where.file == settings_file &&
+      per_node > find("DefMemPerCPU"))
     own.per_cpu_kib = 0;
   return own.per_cpu_kib + own.per_node_kib != 0 ? own : otherwise;
 }

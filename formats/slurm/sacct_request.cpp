@@ -132,6 +132,7 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
   if (columns.requested_tres.empty() && tres.gpus && !options.gres.empty()) tres.typed_gpus.clear();
   request.licenses = options.licenses.empty() ? tres.licenses : std::string(options.licenses);
   request.oversubscribes = !options.oversubscribe.empty();
+  request.names_nodes = !options.nodes.empty();
   request.names_time_limit = !options.time.empty();
   if (!options.requeue.empty() || !options.no_requeue.empty())
     request.may_requeue = options.no_requeue.empty();

@@ -109,8 +109,8 @@ class ConfReader {
       conf.hardware.push_back(hardware_of(ConfValues(line, error_)));
     for (ConfNode& node : conf.nodes) {
       const std::string state = ConfValues(node_lines_[node.hardware], error_).word("State");
-      node.is_in_service = state != "down" && state != "future" && !state.starts_with("drain") &&
-                           !state.starts_with("fail");
+      node.is_in_service = state.empty() || state == "unknown" || state == "idle" ||
+                           state == "up" || state == "cloud";
     }
     for (const ConfPair& pair : down_) {
       for (const std::uint32_t node : nodes_in(pair, pair.value))

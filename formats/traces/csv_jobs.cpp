@@ -181,7 +181,9 @@ class CsvJobReader {
   }
 
   void read_row(bool shares_gpu) {
-    if (name_column_ != 0 && base::same_letters(table_[0], "total"))
+    // Different jobs can share a name and all times.
+    const bool has_ids = column_of(&CsvColumns::id) != name_column_;
+    if (has_ids && base::same_letters(text_of(&CsvColumns::id), "total"))
       return log_.repairs.add("row of totals: left out", table_.line());
     const auto submit = value_of(&CsvColumns::submit, parse_timestamp);
     const auto start = value_of(&CsvColumns::start, parse_timestamp);
@@ -191,7 +193,9 @@ class CsvJobReader {
     if (!run_time && start && end) run_time = *end - *start;
     if (!wait && start && submit) wait = *start - *submit;
     if (!submit) return log_.repairs.add("no submission time: row left out", table_.line());
-    if (!run_time || *run_time <= core::Duration{} ||
+    // As in the tables of slurmdbd.
+    const bool never_started = start == core::Time{} && *submit > core::Time{};
+    if (never_started || !run_time || *run_time <= core::Duration{} ||
         core::to_seconds(*run_time) > LoggedJobs::most_seconds) {
       return log_.repairs.add("job did not run: left out", table_.line());
     }
@@ -212,8 +216,7 @@ class CsvJobReader {
     const auto queue = parse_seconds(request.partitions);
     if (queue && wait && std::chrono::abs(*queue - *wait) < core::seconds(1)) ++waits_as_queue_;
     const std::string_view id = text_of(&CsvColumns::id);
-    // Different jobs can share a name and all times.
-    if (!id.empty() && column_of(&CsvColumns::id) != name_column_) note_row(id);
+    if (has_ids && !id.empty()) note_row(id);
     log_.add({.id = id.empty() ? std::to_string(rows_) : std::string(id),
               .submit = *submit,
               .run_time = *run_time,

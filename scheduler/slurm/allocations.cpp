@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "scheduler/pass.hpp"
 #include "scheduler/slurm/slurm_scheduler.hpp"
@@ -31,12 +32,30 @@ core::Resources amount_accounted_on(const JobGroup& group, const core::Resources
   return own;
 }
 
+NodeSet selected_nodes(const Selection& selection) {
+  NodeSet nodes;
+  for (const NodeShare& share : selection) nodes.append(share.nodes);
+  return nodes;
+}
+
 /// Without a selection: the fewest that a job of `count` nodes could lead to.
 std::uint64_t nodes_together(const NodeSet& held, std::uint64_t count, const Selection* selection) {
   if (selection == nullptr) return std::max<std::uint64_t>(held.size(), count);
-  NodeSet selected;
-  for (const NodeShare& share : *selection) selected.append(share.nodes);
-  return held.size() + count - held.common_with(selected);
+  return held.size() + count - held.common_with(selected_nodes(*selection));
+}
+
+/// `nodes`, and the first `count` others of the selection.
+NodeSet with_more_nodes(const NodeSet& nodes, const Selection& selection, std::uint64_t count) {
+  NodeSet others = selected_nodes(selection);
+  others.subtract(nodes);
+  std::vector<std::uint32_t> ids;
+  for (const NodeSet* const set : {&nodes, &std::as_const(others)}) {
+    for (const core::Interval& some : *set) {
+      for (auto id = some.first; id <= some.last && ids.size() < nodes.size() + count; ++id)
+        ids.push_back(id);
+    }
+  }
+  return NodeSet(ids);
 }
 
 }  // namespace
@@ -63,15 +82,26 @@ bool SlurmScheduler::shares_nodes(std::uint32_t limit) const {
   return site_->counts_nodes_once && site_->limits[limit].resource == core::LimitedResource::nodes;
 }
 
-/// Slurm prefers the nodes that a limit of the job counts already.
-bool SlurmScheduler::select_within_node_limit(const JobGroup& group, const NodeSet& nodes) {
+/// Like Slurm, moves `selection_` to those of `nodes` that a limit of the job counts already: all
+/// of it, or else as much as the limit requires.
+void SlurmScheduler::prefer_counted_nodes(const JobGroup& group, const NodeSet& nodes) {
+  Selection other;
+  const auto move_to = [&](const NodeSet& some) {
+    const bool fits = nodes_.select(group.shape, some, NodeTable::Load::current, other) &&
+                      reached_limit(group, other) == nullptr;
+    if (fits) selection_ = other;
+    return fits;
+  };
   for (const std::uint32_t limit : group.choice->enforced_limits) {
     if (!shares_nodes(limit)) continue;
-    NodeSet counted;
-    counted.assign_common(nodes, shared_nodes_[limit].all());
-    if (nodes_.select(group.shape, counted, NodeTable::Load::current, selection_)) return true;
+    const NodeSet& counted = shared_nodes_[limit].all();
+    NodeSet preferred;
+    preferred.assign_common(nodes, counted);
+    if (move_to(preferred)) return;
+    const std::uint64_t most = site_->limits[limit].most;
+    if (counted.size() >= most || reached_limit(group, selection_) == nullptr) continue;
+    if (move_to(with_more_nodes(preferred, selection_, most - counted.size()))) return;
   }
-  return false;
 }
 
 const core::SiteLimit* SlurmScheduler::reached_limit(const JobGroup& group, const Amounts& amounts,

@@ -118,8 +118,7 @@ bool SlurmScheduler::backfill_job(Pass& pass, JobGroup& group, JobSlot slot) {
     if (from == now) apply_reservations(group, now, allowed_);
     const core::Time start_at = std::max(from, will_run(group.shape, now, latest));
     if (start_at == core::never) continue;
-    if (start_at == now && !group.choice->enforced_limits.empty() && !select_now(group, allowed_))
-      return false;
+    if (start_at == now) prefer_counted_nodes(group, allowed_);
     if (reached_limit(group, selection_) != nullptr) return false;
     group.earliest_start = from;
     if (start_at == now) {

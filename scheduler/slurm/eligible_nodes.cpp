@@ -127,8 +127,9 @@ const NodeSet& SlurmScheduler::with_room(const JobGroup& group, const NodeSet& n
 bool SlurmScheduler::select_now(const JobGroup& group, const NodeSet& nodes) {
   if (group.least_cores > nodes_.free_cores()) return false;
   const NodeSet& free = with_room(group, nodes);
-  return select_within_node_limit(group, free) ||
-         nodes_.select(group.shape, free, NodeTable::Load::current, selection_);
+  if (!nodes_.select(group.shape, free, NodeTable::Load::current, selection_)) return false;
+  prefer_counted_nodes(group, free);
+  return true;
 }
 
 bool SlurmScheduler::fits_in_trial(const JobShape& shape, const NodeSet& nodes) {

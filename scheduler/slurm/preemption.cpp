@@ -64,7 +64,9 @@ std::vector<JobSlot> SlurmScheduler::find_victims(const JobGroup& group, const N
     set_aside(needed.emplace_back(victims[count]));
   }
   fits_in_trial(group.shape, nodes);
-  return reached_limit(group, selection_) == nullptr ? needed : std::vector<JobSlot>();
+  // With fewer victims the job may get other nodes, which its limits may not count yet.
+  if (site_->counts_nodes_once && reached_limit(group, selection_) != nullptr) return {};
+  return needed;
 }
 
 SlurmScheduler::Room SlurmScheduler::preempt_for(const JobGroup& group, const NodeSet& nodes,

@@ -103,7 +103,7 @@ class SlurmScheduler {
   [[nodiscard]] const core::SiteLimit* reached_limit(const JobGroup& group,
                                                      const Selection& selection) const;
   [[nodiscard]] bool shares_nodes(std::uint32_t limit) const;
-  [[nodiscard]] bool select_within_node_limit(const JobGroup& group, const NodeSet& nodes);
+  void prefer_counted_nodes(const JobGroup& group, const NodeSet& nodes);
   [[nodiscard]] double billing_of(const JobGroup& group, const Amounts& amounts) const;
   void start(Pass& pass, const JobGroup& group, JobSlot slot, core::SelectedBy by);
   void hold(JobSlot slot, const JobGroup& group, core::Time now);

@@ -21,6 +21,11 @@ class Defaults(SiteTest):
                 self.run_site(conf, jobs, "--set", after)
                 self.assert_starts(0, 0, 600)
 
+    def test_the_last_default_counts_also_for_old_exports(self):
+        self.run_site(nodes(1), [job(0, 600, ReqTRES="", NCPUS=1, ReqMem="0n")] * 3,
+                      "--set", "DefMemPerNode=16000", "--set", "DefMemPerCPU=8000")
+        self.assert_starts(0, 0, 600)
+
     def test_requested_memory_stays(self):
         for row in (with_memory(10000, options="--mem=10000"), with_memory(9000)):
             self.run_site(nodes(1) + "DefMemPerCPU=10000\n", [row] * 2, "--set", "DefMemPerCPU=1")
@@ -42,6 +47,24 @@ class Defaults(SiteTest):
             self.assertEqual((summary["jobs_timed_out"], summary["jobs_rejected"]),
                              (timed_out, rejected))
             self.assertEqual(float(self.rows["3"]["execution_time"]), 1200)
+
+    def test_a_first_max_time(self):
+        summary = self.run_site(nodes(2) + "PartitionName=long Nodes=ALL\n",
+                                [job(0, 3000, Timelimit="365-00:00:00", options=options)
+                                 for options in ("", "-p batch,long")],
+                                "--set", "PartitionName=batch MaxTime=20")
+        self.assertEqual(self.column("execution_time"), [1200, 3000], summary["repairs"])
+
+    def test_smaller_nodes(self):
+        summary = self.run_site(nodes(4), [job(0, 60, options="-N1"), job(0, 60)],
+                                "--set", "NodeName=n[1-4] CoreSpecCount=1")
+        self.assertEqual((summary["jobs_rejected"], summary["jobs_finished"]), (1, 1))
+        self.assertIn("it may use more", str(summary["repairs"]))
+
+    def test_a_job_uses_the_node_that_its_limit_counts_and_one_more(self):
+        self.run_site(nodes(3), [job(0, 3000, 1, options="-w n3"), job(100, 60, 2, 2)],
+                      qos="Name|MaxTRESPU\nnormal|node=2\n")
+        self.assert_starts(0, 100)
 
     def test_an_exclusive_partition_becomes_shared(self):
         self.run_site(nodes(1) + "PartitionName=batch OverSubscribe=EXCLUSIVE\n",
@@ -87,8 +110,19 @@ class Cautions(SiteTest):
             self.fails(2, "sim", "compare", *self.words(qos="Name|Priority\nnormal|0\n"),
                        "--variant", "a:qos=new.txt", says=column)
 
+    def test_limits_without_users_or_enforcement(self):
+        words = self.site(nodes(1), [job(0, 60, User="")], qos="Name|MaxJobsPU\nnormal|1\n")
+        self.assertIn("the jobs have no users", self.succeeds("sim", "run", *words))
+        self.assertIn("no QOS or association limit applies", self.succeeds(
+            "sim", "run", *words, "--set", "AccountingStorageEnforce=associations"))
+
+    def test_a_comparison_counts_killed_jobs(self):
+        words = self.site(nodes(1), [job(0, 3000, Timelimit="UNLIMITED")])
+        self.assertRegex(self.succeeds("sim", "compare", *words, "--variant",
+                                       "a:set=PartitionName=batch MaxTime=20"), "timed out +0 +1 ")
+
     def test_states_of_nodes(self):
-        for state, second_start in (("UP", 0), ("DRAIN", 600)):
+        for state, second_start in (("UP", 0), ("DRAIN", 600), ("IDLE+DRAIN", 600)):
             self.simulate(*self.words(), "--set", f"NodeName=n1 State={state}")
             self.assert_starts(0, second_start)
         self.fails(2, "sim", "compare", *self.words(), "--variant", "a:set=NodeName=n1 State=DRIAN",

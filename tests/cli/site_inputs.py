@@ -218,6 +218,11 @@ class SavedForms(InputTest):
             self.assertEqual(self.read(header + rows + more)["jobs"], 4, more)
         self.assertEqual(self.read(header + "7,0,60,1\n" * 2 + "8,5,60,1\n")["jobs"], 2)
 
+    def test_a_start_of_zero_means_never(self):
+        summary = self.read("user,submit,start,end,cpus\ntotal,1600000000,1600000000,1600000060,1\n"
+                            "ana,1600000000,0,1600000090,1\n")
+        self.assertEqual((summary["jobs"], summary["makespan_s"]), (1, 60))
+
     def test_other_formats_are_named(self):
         for data, name in ((b"PK\3\4\0\0", "ZIP"), (b"BZh91AY&SY", "bzip2"), (b"PAR1\0", "Parquet"),
                            ("<?xml version='1.0'?>\n<jobs/>\n", "XML"), (nodes(2), "--platform"),
