@@ -54,9 +54,9 @@ test-vm: package ## test the packages on virtual machines with cgroup v2 and NFS
 	tests/vm/run.sh out/packages
 
 bench: setup-test ## build and run the benchmarks; nothing else should run meanwhile
-	cmake --preset release
-	cmake --build --preset release --parallel $(JOBS) --target benchmarks nexa nexad
-	bench/run.sh build/release
+	cmake --preset package
+	CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) packaging/profiled-build.sh build/package all benchmarks
+	bench/run.sh build/package
 
 fuzz: setup-test ## fuzz each reader for a minute
 	tests/fuzz/run.sh 60
@@ -69,14 +69,15 @@ install: build ## install below PREFIX (/usr/local)
 
 package: setup setup-slurm ## build .deb and .rpm files and a relocatable tarball in out/packages
 	@packaging/setup.sh package
-	$(MAKE) build
+	cmake --preset package
+	CMAKE_BUILD_PARALLEL_LEVEL=$(JOBS) packaging/profiled-build.sh build/package
 	rm -rf out/packages
 ifeq ($(shell command -v micromamba),)
 	@echo "micromamba is not installed, so the tarball will need this machine's glibc"
-	packaging/package.sh build/release out/packages
+	packaging/package.sh build/package out/packages
 else
 	packaging/portable-build.sh build/portable
-	packaging/package.sh build/release out/packages build/portable
+	packaging/package.sh build/package out/packages build/portable
 endif
 
 setup: # what a build needs

@@ -133,6 +133,14 @@ if(NOT NEXA_DEVELOPER_MODE)
   set(NEXA_FAST_CODE_OPTIONS $<$<CONFIG:Release>:-O2>)
 endif()
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NEXA_PROFILE STREQUAL "generate")
+  set(NEXA_PROFILE_OPTIONS -fprofile-generate)
+  target_link_options(nexa_compiler INTERFACE -fprofile-generate)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NEXA_PROFILE STREQUAL "use")
+  # Code that the training does not reach, such as the comparators, is optimized as usual.
+  set(NEXA_PROFILE_OPTIONS -fprofile-use -fprofile-partial-training -Wno-missing-profile)
+endif()
+
 if(NEXA_LINK_TIME_OPTIMIZATION)
   include(CheckIPOSupported)
   check_ipo_supported(RESULT NEXA_IPO_SUPPORTED LANGUAGES CXX)

@@ -33,6 +33,12 @@ function(nexa_module name)
   elseif(name MATCHES "^(core|validator|scheduler|simulator)$")
     set(options ${NEXA_TESTED_CODE_OPTIONS})
   endif()
+  if(NEXA_PROFILE_OPTIONS
+      AND name MATCHES "^(core|ledger|validator|scheduler|coordinator|simulator)$")
+    list(APPEND options ${NEXA_PROFILE_OPTIONS})
+    # Without ccache, since the objects depend on the counts in this build directory.
+    set_target_properties(${target} PROPERTIES CXX_COMPILER_LAUNCHER "")
+  endif()
   if(arg_ALONE)
     set_source_files_properties(${arg_ALONE} PROPERTIES COMPILE_OPTIONS "${options}")
   endif()

@@ -36,4 +36,4 @@ cmake -S "$sources" -B "$build" -G Ninja --log-level=WARNING -D NEXA_SLURM=OFF \
   -D CMAKE_C_COMPILER=x86_64-conda-linux-gnu-gcc -D CMAKE_CXX_COMPILER=x86_64-conda-linux-gnu-g++ \
   -D CMAKE_CXX_FLAGS="-Wno-cpp -isystem $tools/include" \
   -D CMAKE_EXE_LINKER_FLAGS="-L$tools/lib -Wl,-rpath,$tools/lib"
-cmake --build "$build" --target nexa nexad
+"$sources/packaging/profiled-build.sh" "$build" nexa nexad
