@@ -7,6 +7,7 @@
 #include "core/containers/chunks.hpp"
 #include "core/containers/interval_set.hpp"
 #include "core/containers/packed_table.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/containers/short_list.hpp"
 #include "core/model/fault_domain.hpp"
 #include "core/request.hpp"
@@ -89,6 +90,9 @@ class Contracts {
   [[nodiscard]] std::size_t replicas_held_back() const { return held_back_; }
 
   void check() const;
+  [[nodiscard]] const Contract* prefetch(core::JobId job, core::Prefetch what) const {
+    return contracts_.prefetch(job.value, what);
+  }
 
  private:
   template <class>

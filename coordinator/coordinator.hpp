@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/bytes/sha256_port.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/request.hpp"
 #include "core/storage/stored.hpp"
 #include "scheduler/command.hpp"
@@ -193,6 +194,8 @@ class Coordinator {
   void rebuild_engine();
 
   void check() const;
+  void prefetch(core::JobId job, core::Prefetch what) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

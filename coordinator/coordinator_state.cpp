@@ -466,6 +466,7 @@ bool Coordinator::State::place(core::Time now) {
 }
 
 void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now) {
+  prefetch(core::NodeId{start.nodes.front().nodes.first}, core::Prefetch::record);
   const core::JobId job = jobs.job_of(start.job);
   const core::ReplicaId replica = jobs.replica_of(start.job);
   Contract& contract = *jobs.find(job);

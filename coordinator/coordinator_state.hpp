@@ -14,6 +14,7 @@
 #include "coordinator/meetings.hpp"
 #include "coordinator/restrictions.hpp"
 #include "core/bytes/digest.hpp"
+#include "core/containers/prefetch.hpp"
 #include "scheduler/engine/engine.hpp"
 
 namespace nexa::coordinator {
@@ -120,6 +121,7 @@ struct Coordinator::State {
   std::uint64_t events = 0;
   std::uint64_t steps = 0;
   [[nodiscard]] bool is_idle(core::NodeId node) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/model/fault_domain.hpp"
 #include "core/storage/stored.hpp"
 
@@ -19,6 +20,7 @@ class Meetings {
   void note(core::OwnerId one, core::OwnerId other);
   /// Appends the owners that are paired with this one.
   void list_paired(core::OwnerId owner, std::vector<core::FaultDomain>& domains) const;
+  void prefetch(core::OwnerId owner) const { core::prefetch_element(owners_, owner.value); }
 
  private:
   template <class>

@@ -229,6 +229,7 @@ ledger::Verdict Paymaster::assigned_part(core::JobId job, ledger::Verdict verdic
 
 ledger::Verdict Paymaster::verdict_of(const Pay& pay) const {
   ledger::Verdict verdict;
+  verdict.reports.reserve(pay.copies.size());
   for (const Copy& copy : pay.copies) {
     if (!copy.is_paid_by_job() || !copy.booked) continue;
     verdict.reports.push_back(report_on(pay, copy, *pay.decision));
@@ -277,6 +278,7 @@ void Paymaster::settle(const validator::Verdict& verdict, const validator::Valid
           booked.arbitrations.push_back({money_.price_of(job, report), arbiter});
         }
         arbiters.clear();  // in case that this is tried again
+        if (unassigned_.empty()) return money_.settle(job, booked, when);
         return money_.settle(job, assigned_part(job, booked), when);
       },
       now);

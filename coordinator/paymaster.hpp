@@ -13,6 +13,7 @@
 #include "coordinator/paid_job.hpp"
 #include "coordinator/replica_use.hpp"
 #include "coordinator/work_meter.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/storage/stored.hpp"
 #include "ledger/contracts/credit_rules.hpp"
 #include "ledger/escrow/job_money.hpp"
@@ -125,6 +126,8 @@ class Paymaster {
   [[nodiscard]] std::span<const core::Error> failures() const { return failures_; }
   /// Bookings that wait for the bank.
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
+  void prefetch(core::JobId job, core::Prefetch what) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

@@ -1,6 +1,7 @@
 #include "coordinator/price_terms.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <map>
 #include <utility>
 
@@ -21,8 +22,9 @@ ledger::JobTerms price_terms(const PricedJob& job, const ledger::CreditRules& ru
   terms.about.job = job.id;
   const ledger::Usage usage = usage_of(job.request, job.cores_held, job.time_limit);
   const std::int64_t most_work = time_of_cores(job.time_limit, job.request.cores()).count();
-  for (std::uint8_t tier = 0; tier < core::max_tiers; ++tier) {
-    if ((job.tiers >> tier & 1) == 0) continue;
+  terms.limits.reserve(static_cast<std::size_t>(std::popcount(job.tiers)));
+  for (core::TierMask rest = job.tiers; rest != 0; rest &= rest - 1) {
+    const auto tier = static_cast<std::uint8_t>(std::countr_zero(rest));
     terms.limits.push_back({.tier = core::TierId{tier}, .work = most_work, .usage = usage});
   }
   terms.max_replicas = job.max_replicas;

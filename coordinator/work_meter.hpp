@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/ids.hpp"
 #include "core/storage/stored.hpp"
 #include "core/time.hpp"
@@ -47,6 +48,7 @@ class WorkMeter {
   [[nodiscard]] bool is_unusual(std::uint64_t family, const Timing& replica) const;
   /// In millionths of the reference speed; nothing until it has been measured.
   [[nodiscard]] std::optional<std::int64_t> speed_ppm(core::NodeId node) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

@@ -141,6 +141,7 @@ void Pass::follow_plan(bool compress) {
 void Pass::start(JobSlot slot, Pieces& pieces, core::SelectedBy selected_by) {
   JobRecord& record = state_.jobs[slot];
   const RequestClass& request_class = state_.cluster.request_class(record.request_class);
+  if (state_.jobs_by_node) state_.jobs_by_node->prefetch(pieces.front());
   std::vector<NodeShare>& shares = state_.commands.next_shares();
   state_.cluster.append_shares(pieces, shares);
   if (state_.slurm && state_.slurm->overcommits()) {

@@ -38,4 +38,9 @@ void JobBook::remove(JobSlot slot) {
   spare_.push_back(slot);
 }
 
+void JobBook::prefetch(core::JobId job, core::Prefetch what) const {
+  const JobRecord* const record = records_.prefetch(find(job), what);
+  if (record != nullptr && record->replicas.size() > 1) core::prefetch_elements(record->replicas);
+}
+
 }  // namespace nexa::validator

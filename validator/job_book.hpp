@@ -9,6 +9,7 @@
 
 #include "core/containers/id_table.hpp"
 #include "core/containers/packed_table.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/containers/short_list.hpp"
 #include "core/storage/stored.hpp"
 #include "validator/decision.hpp"
@@ -200,6 +201,7 @@ class JobBook {
   [[nodiscard]] const JobHold& hold(JobSlot slot) const { return holds_[slot]; }
   [[nodiscard]] std::size_t size() const { return records_.size() - spare_.size(); }
   [[nodiscard]] std::size_t slot_limit() const { return records_.size(); }
+  void prefetch(core::JobId job, core::Prefetch what) const;
 
  private:
   template <class>

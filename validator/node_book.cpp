@@ -468,4 +468,15 @@ void NodeBook::check() const {
   }
 }
 
+void NodeBook::prefetch(core::NodeId node, core::Prefetch what) const {
+  if (what == core::Prefetch::record) {
+    // A guess without look-ups: most nodes join in order, each with a machine of its own.
+    core::prefetch_element(nodes_, node.value);
+    core::prefetch_element(machines_, node.value);
+  } else if (const NodeSlot slot = find(node); slot != no_slot) {
+    core::prefetch_elements(machine_of(slot).active);
+    core::prefetch_elements(machine_of(slot).earned);
+  }
+}
+
 }  // namespace nexa::validator

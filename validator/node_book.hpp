@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/storage/stored.hpp"
 #include "validator/config.hpp"
 #include "validator/crowd_blame.hpp"
@@ -181,6 +182,7 @@ class NodeBook {
 
   [[nodiscard]] NodeStanding standing(NodeSlot slot) const;
   void check() const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

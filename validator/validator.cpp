@@ -188,4 +188,12 @@ void Validator::check() const {
   }
 }
 
+void Validator::prefetch(core::JobId job, core::Prefetch what) const {
+  state_->jobs.prefetch(job, what);
+}
+
+void Validator::prefetch(core::NodeId node, core::Prefetch what) const {
+  state_->nodes.prefetch(node, what);
+}
+
 }  // namespace nexa::validator

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "core/bytes/sha256_port.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"
 #include "validator/config.hpp"
@@ -83,6 +84,8 @@ class Validator {
 
   /// Checks every invariant by a recount. For tests and chaos runs.
   void check() const;
+  void prefetch(core::JobId job, core::Prefetch what) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

@@ -8,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/os/huge_pages.hpp"
 #include "base/text/plain_text.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/errors.hpp"
@@ -34,14 +35,14 @@ int report_interruption(const experiment::RunSummary& summary) {
 /// Returns the exit code.
 core::Result<int> run_and_show(experiment::SimInputs inputs, const experiment::SimFlags& flags,
                                const GlobalOptions& options, const ShowSummary& show,
-                               Clock::time_point begin) {
+                               Clock::time_point begin, experiment::Cleanup cleanup) {
   const core::Time last_submission = inputs.workload.jobs.back().submit;
   experiment::SimRun run(std::move(inputs), flags, begin);
   StopSignals::install();
   if (auto opened = run.open_outputs(StopSignals::stop_wanted()); !opened) return opened.error();
   ProgressMeter progress(flags.progress, options, last_submission);
   const simulator::SimulationResult result =
-      run.simulate([&progress](const simulator::Progress& now) { progress.update(now); });
+      run.simulate([&progress](const simulator::Progress& now) { progress.update(now); }, cleanup);
   progress.next_phase("writing results");
   const auto summary = run.write_results(result);
   if (!summary) return summary.error();
@@ -79,11 +80,13 @@ std::string check_text(const experiment::SimInputs& inputs, bool as_json) {
 int run_simulation(const experiment::SimFlags& flags, const GlobalOptions& options,
                    const ShowSummary& show) {
   const Clock::time_point begin = Clock::now();
+  base::use_huge_pages_for_heap();
   base::Diagnostics diagnostics;
   std::optional<experiment::SimInputs> inputs = experiment::load_sim_inputs(flags, diagnostics);
   if (!inputs) return report_errors(diagnostics, options);
   print_notes(*inputs, options);
-  const auto code = run_and_show(std::move(*inputs), flags, options, show, begin);
+  const auto code =
+      run_and_show(std::move(*inputs), flags, options, show, begin, experiment::Cleanup::at_exit);
   return code ? *code : report_error(code.error(), options);
 }
 
@@ -99,7 +102,8 @@ core::Result<int> run_one_of_several(experiment::SimFlags flags, bool is_first_s
   } else {
     inputs->spec.outputs = {};
   }
-  return run_and_show(std::move(*inputs), flags, options, show, begin);
+  return run_and_show(std::move(*inputs), flags, options, show, begin,
+                      experiment::Cleanup::at_once);
 }
 
 }  // namespace nexa::cli

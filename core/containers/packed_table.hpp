@@ -10,6 +10,7 @@
 #include "core/containers/byte_arena.hpp"
 #include "core/containers/chunks.hpp"
 #include "core/containers/id_table.hpp"
+#include "core/containers/prefetch.hpp"
 
 namespace nexa::core {
 
@@ -103,6 +104,16 @@ class PackedTable {
       open_ = {};
       free_.clear();
     }
+  }
+  /// For `Prefetch::parts`, returns the record unless it is packed: the caller knows its parts.
+  [[nodiscard]] const Record* prefetch(std::uint32_t id, Prefetch what) const {
+    const std::uint32_t place = places_.find(id);
+    if (place == no_slot) return nullptr;
+    if (what == Prefetch::parts)
+      return is_open(place) ? &open_[place - first_open].record : nullptr;
+    is_open(place) ? prefetch_object(open_[place - first_open].record)
+                   : prefetch_bytes(bytes_[place], 1);
+    return nullptr;
   }
 
  private:

@@ -57,7 +57,7 @@ core::Result<void> SimRun::open_outputs(std::atomic<bool>& stop) {
 }
 
 simulator::SimulationResult SimRun::simulate(
-    std::function<void(const simulator::Progress&)> progress) {
+    std::function<void(const simulator::Progress&)> progress, Cleanup cleanup) {
   const Clock::time_point begin = Clock::now();
   simulator::SimulationOptions options;
   options.results = outputs_->wants_jobs() ? outputs_.get() : nullptr;
@@ -67,7 +67,8 @@ simulator::SimulationResult SimRun::simulate(
   options.record_replicas = outputs_->wants_replicas();
   options.stop = stop_;
   options.progress = std::move(progress);
-  simulator::SimulationResult result = experiment::simulate(inputs_, std::move(options));
+  if (outputs_->wants_jobs()) cleanup = Cleanup::at_once;  // writing them needs the memory
+  simulator::SimulationResult result = experiment::simulate(inputs_, std::move(options), cleanup);
   simulate_s_ = seconds_since(begin);
   return result;
 }

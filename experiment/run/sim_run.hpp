@@ -7,6 +7,7 @@
 
 #include "experiment/run/sim_outputs.hpp"
 #include "experiment/run/sim_summary.hpp"
+#include "experiment/run/simulate.hpp"
 #include "simulator/run/simulation.hpp"
 
 namespace nexa::experiment {
@@ -21,7 +22,8 @@ class SimRun {
 
   /// Once `stop` is set, the run ends early and writes partial results. It must outlive this.
   core::Result<void> open_outputs(std::atomic<bool>& stop);
-  simulator::SimulationResult simulate(std::function<void(const simulator::Progress&)> progress);
+  simulator::SimulationResult simulate(std::function<void(const simulator::Progress&)> progress,
+                                       Cleanup cleanup);
   /// The summary refers to `result` and to this object.
   core::Result<RunSummary> write_results(const simulator::SimulationResult& result);
   [[nodiscard]] double write_s() const { return write_s_; }

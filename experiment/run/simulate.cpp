@@ -1,5 +1,6 @@
 #include "experiment/run/simulate.hpp"
 
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -8,14 +9,18 @@
 
 namespace nexa::experiment {
 
-simulator::SimulationResult simulate(const SimInputs& inputs,
-                                     simulator::SimulationOptions options) {
+simulator::SimulationResult simulate(const SimInputs& inputs, simulator::SimulationOptions options,
+                                     Cleanup cleanup) {
   options.record_waits = options.record_waits || !inputs.workload.partitions.of_job.empty();
   if (inputs.spec.validation) {
-    return simulator::ValidatedSimulation(inputs.platform, inputs.workload, inputs.policies,
-                                          validation_setup(inputs), inputs.spec.seed,
-                                          std::move(options))
-        .run();
+    auto simulation = std::make_unique<simulator::ValidatedSimulation>(
+        inputs.platform, inputs.workload, inputs.policies, validation_setup(inputs),
+        inputs.spec.seed, std::move(options));
+    simulator::SimulationResult result = simulation->run();
+    // Reachable, so that leak checkers accept it.
+    [[maybe_unused]] static const void* volatile kept = nullptr;
+    if (cleanup == Cleanup::at_exit) kept = simulation.release();
+    return result;
   }
   std::optional<simulator::AvailabilityTimeline> outages;
   if (!inputs.spec.availability.empty())

@@ -67,8 +67,10 @@ void Books::reserve(std::size_t more) {
 
 void Books::prefetch(const Transfer& transfer) const {
   places_.prefetch(hash_of(transfer.id.value, key_));
+  if (transfer.pending != TransferId{}) places_.prefetch(hash_of(transfer.pending.value, key_));
+  if (transfer.group.value != 0) pendings_.prefetch(transfer.group);
   for (const AccountId id : {transfer.debit, transfer.credit}) {
-    if (names_.contains(id)) __builtin_prefetch(&accounts_[names_.place_of(id)], 1);
+    if (names_.contains(id)) core::prefetch_object(account(id));
   }
 }
 

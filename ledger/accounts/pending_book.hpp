@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/containers/chunks.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/time.hpp"
 #include "ledger/containers/slot_table.hpp"
 #include "ledger/transfer.hpp"
@@ -94,6 +95,7 @@ class PendingBook {
 
   /// How many open pendings stand in the queue.
   [[nodiscard]] std::size_t queued() const { return queue_.size() - resolved_in_queue_; }
+  void prefetch(GroupId group) const { group_places_.prefetch(hash_of(group.value, key_)); }
 
  private:
   struct Due {

@@ -4,6 +4,7 @@
 
 #include "core/assert.hpp"
 #include "core/containers/chunks.hpp"
+#include "core/containers/prefetch.hpp"
 #include "ledger/containers/slot_table.hpp"
 
 namespace nexa::ledger {
@@ -39,6 +40,12 @@ class IdTable {
                    [this](std::uint32_t place) { return hash_of(records_[place].id().value); });
     slots_.add(hash);
     return records_.push_back(std::move(record));
+  }
+  /// The first step loads the slot that locates the record.
+  void prefetch(auto id, core::Prefetch what) const {
+    if (what == core::Prefetch::record) return slots_.prefetch(hash_of(id.value));
+    const std::uint32_t place = slots_.find(hash_of(id.value), [](std::uint32_t) { return true; });
+    if (place != SlotTable::none) core::prefetch_object(records_[place]);
   }
 
  private:

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "core/assert.hpp"
+#include "core/containers/prefetch.hpp"
 
 namespace nexa::ledger {
 
@@ -31,7 +32,7 @@ class SlotTable {
 
   /// Asks for the memory in which `find` will begin to look.
   void prefetch(std::uint64_t hash) const {
-    if (!slots_.empty()) __builtin_prefetch(&slots_[hash & mask()]);
+    if (!slots_.empty()) core::prefetch_bytes(&slots_[hash & mask()], 1);
   }
 
   /// Makes room for `keys` keys in all; `hash_of(place)` is the hash of one that is there already.

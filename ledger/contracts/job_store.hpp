@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "core/containers/packed_table.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/storage/stored.hpp"
 #include "ledger/contracts/contracts.hpp"
 #include "ledger/contracts/job_record.hpp"
@@ -33,6 +34,7 @@ class JobStore {
   [[nodiscard]] std::size_t size() const { return records_.size(); }
   /// How many records are not packed.
   [[nodiscard]] std::size_t unpacked() const { return records_.unpacked(); }
+  void prefetch(core::JobId job, core::Prefetch what) const;
 
  private:
   template <class>

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/containers/packed_table.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/ids.hpp"
 #include "core/storage/stored.hpp"
 #include "core/time.hpp"
@@ -98,6 +99,7 @@ class Vesting {
 
   /// Gives back the memory of rewards that are gone. Returns the new handles, by the old ones.
   [[nodiscard]] std::vector<RewardHandle> compact();
+  void prefetch(core::NodeId node, core::Prefetch what) const { nodes_.prefetch(node, what); }
 
  private:
   template <class>

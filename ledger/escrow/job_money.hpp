@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/storage/stored.hpp"
 #include "ledger/accounts/bank.hpp"
 #include "ledger/containers/id_table.hpp"
@@ -184,6 +185,11 @@ class JobMoney {
   /// See `Vesting::latest`.
   [[nodiscard]] core::Time vested_by(core::NodeId node) const { return vesting_.latest(node); }
   [[nodiscard]] Amount locked_stake(core::NodeId node) const;
+  void prefetch(core::JobId job, core::Prefetch what) const { jobs_.prefetch(job, what); }
+  void prefetch(core::NodeId node, core::Prefetch what) const {
+    nodes_.prefetch(node, what);
+    vesting_.prefetch(node, what);
+  }
 
  private:
   template <class>

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/assert.hpp"
+#include "core/containers/prefetch.hpp"
 #include "scheduler/containers/chunk_items.hpp"
 #include "scheduler/containers/sorted_search.hpp"
 
@@ -157,7 +158,11 @@ class SortedChunks {
 
   /// The last chunk whose bound is not after `item`, or the first chunk.
   std::size_t chunk_for(const T& item) const {
-    return last_where(bounds_.size(), [&](std::size_t at) { return !Less{}(item, bounds_[at]); });
+    constexpr std::size_t most_cached_chunks = 16;
+    const std::size_t found =
+        last_where(bounds_.size(), [&](std::size_t at) { return !Less{}(item, bounds_[at]); });
+    if (chunks_.size() > most_cached_chunks) core::prefetch_object(*chunks_[found]);
+    return found;
   }
 
   static const T* first_after(const Chunk& chunk, const T& item) {

@@ -277,8 +277,9 @@ void Engine::reject_if_hopeless(std::span<const JobSlot> slots) {
 
 void Engine::stop_running(JobSlot slot, core::Time now) {
   JobRecord& record = state_->jobs[slot];
-  state_->cluster.release(record.pieces, state_->cluster.request_class(record.request_class));
+  core::prefetch_elements(record.pieces);
   state_->running.erase({record.planned_end, slot, record.cores});
+  state_->cluster.release(record.pieces, state_->cluster.request_class(record.request_class));
   if (state_->jobs_by_node) state_->jobs_by_node->remove(slot, record.pieces);
   record.pieces.clear();
   record.limit_enforced = false;
@@ -362,6 +363,16 @@ std::vector<core::JobId> Engine::waiting() const {
     return true;
   });
   return ids;
+}
+
+void Engine::prefetch(core::JobId job) const {
+  if (const auto slot = state_->jobs.find(job)) core::prefetch_object(state_->jobs[*slot]);
+}
+
+void Engine::prefetch(core::NodeId node, core::Prefetch what) const {
+  if (what == core::Prefetch::record) return state_->cluster.prefetch(node);
+  const auto piece = state_->cluster.piece_of(node);
+  if (piece && state_->jobs_by_node) state_->jobs_by_node->prefetch(*piece);
 }
 
 std::size_t Engine::queue_length() const {

@@ -5,6 +5,7 @@
 #include <span>
 #include <utility>
 
+#include "core/containers/prefetch.hpp"
 #include "core/result.hpp"
 #include "core/storage/stored.hpp"
 #include "scheduler/command.hpp"
@@ -85,6 +86,8 @@ class Engine {
 
   /// Checks every invariant by a recount. For tests and chaos runs: costs a step per node and job.
   void check() const;
+  void prefetch(core::JobId job) const;
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   template <class>

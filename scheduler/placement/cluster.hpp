@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/model/site.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
@@ -228,6 +229,7 @@ class Cluster {
   [[nodiscard]] bool any_offline() const { return offline_nodes_ != 0; }
 
   void check() const;
+  void prefetch(core::NodeId id) const { core::prefetch_element(locations_, id.value); }
 
  private:
   struct Location {

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/containers/short_list.hpp"
 #include "core/ids.hpp"
 
@@ -115,6 +116,9 @@ class NodeLottery {
 
   /// About the square root of the number of owners.
   [[nodiscard]] std::uint64_t few() const;
+  [[nodiscard]] const Owner& owner_at(std::uint64_t number) const {
+    return owners_[((number >> 32U) * owners_.size()) >> 32U];
+  }
   [[nodiscard]] bool was_served(core::OwnerId owner) const {
     return std::find(served_.begin(), served_.end(), owner) != served_.end();
   }
@@ -124,7 +128,8 @@ class NodeLottery {
     const std::uint64_t most_misses = 4 * few();
     for (std::uint64_t probe = 0; probe < most_misses + served_.size(); ++probe) {
       const std::uint64_t number = number_of(ticket, probe);
-      const Owner& owner = owners_[((number >> 32U) * owners_.size()) >> 32U];
+      const Owner& owner = owner_at(number);
+      core::prefetch_object(owner_at(number_of(ticket, probe + 1)));
       if (was_served(owner.id)) continue;
       const std::size_t count = owner.nodes.size();
       const std::optional<std::size_t> first = first_eligible(owner, number, is_eligible);

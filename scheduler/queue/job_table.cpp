@@ -1,5 +1,6 @@
 #include "scheduler/queue/job_table.hpp"
 
+#include <memory>
 #include "core/assert.hpp"
 
 namespace nexa::scheduler {
@@ -31,7 +32,8 @@ void JobTable::remove(JobSlot slot) {
   // The pieces' memory is kept for the next job.
   Pieces pieces = std::move(record.pieces);
   pieces.clear();
-  record = JobRecord{};
+  std::destroy_at(&record);
+  ::new (&record) JobRecord;  // an assignment would clear a temporary, and copy it
   record.pieces = std::move(pieces);
   spare_.push_back(slot);
 }

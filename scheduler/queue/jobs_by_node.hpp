@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/containers/short_list.hpp"
 #include "scheduler/placement/cluster.hpp"
 #include "scheduler/queue/job_table.hpp"
@@ -30,6 +31,10 @@ class JobsByNode {
   std::span<const JobSlot> on(std::uint32_t node_class, std::uint32_t node) {
     const List& list = list_of(node_class, node);
     return {list.begin(), list.end()};
+  }
+  void prefetch(const Piece& piece) const {
+    if (piece.node_class < lists_.size())
+      core::prefetch_element(lists_[piece.node_class], piece.nodes.first);
   }
 
  private:

@@ -17,7 +17,8 @@ struct RunningEntry {
 
 struct EndsEarlier {
   bool operator()(const RunningEntry& a, const RunningEntry& b) const {
-    return a.planned_end != b.planned_end ? a.planned_end < b.planned_end : a.job < b.job;
+    // Without a branch, for the binary searches.
+    return a.planned_end < b.planned_end + core::Duration{a.job < b.job ? 1 : 0};
   }
 };
 

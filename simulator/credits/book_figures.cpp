@@ -244,7 +244,11 @@ CreditFigures Books::summarise(const Population& population,
   // Whatever was not booked is missing from the figures, so none are better than wrong ones.
   NEXA_ASSERT(paymaster_.failures().empty(), "something could not be booked");
   const ledger::JobMoney& money = paymaster_.money();
-  for (const core::JobId job : money.known_jobs()) sum_job(*money.peek(job), population, groups);
+  for (const core::JobId job : money.known_jobs()) {
+    money.prefetch(core::JobId{job.value + 8}, core::Prefetch::record);
+    money.prefetch(core::JobId{job.value + 4}, core::Prefetch::parts);
+    sum_job(*money.peek(job), population, groups);
+  }
   sum_arbitrations(population, groups);
   sum_behaviours(population, end);
   figures_.minted = credits_of(ledger::totals(ledger_).minted.magnitude);

@@ -10,6 +10,7 @@
 #include "coordinator/paymaster.hpp"
 #include "coordinator/replica_use.hpp"
 #include "coordinator/verdict_notes.hpp"
+#include "core/containers/prefetch.hpp"
 #include "core/model/coordinator.hpp"
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
@@ -96,8 +97,8 @@ class Books {
 
   /// Vesting, expiry, and what waited for the bank.
   void advance(core::Time now);
-  /// See `SimulationOptions::packing_threshold`. Must precede the first job.
-  void set_packing_threshold(std::size_t jobs);
+  /// See `SimulationOptions::sweep_threshold`. Must precede the first job.
+  void set_thresholds(std::size_t sweep, std::size_t packing);
   /// In a large run, adds final jobs and settled transfers to the figures, and forgets them.
   void save_memory(const Population& population, std::span<const core::RequesterGroup> groups,
                    core::Time now);
@@ -128,6 +129,7 @@ class Books {
 
   [[nodiscard]] const ledger::Ledger& ledger() const { return ledger_; }
   [[nodiscard]] const coordinator::Paymaster& paymaster() const { return paymaster_; }
+  void prefetch(core::NodeId node, core::Prefetch what) const;
 
  private:
   struct Machine {
@@ -220,7 +222,7 @@ class Books {
   std::uint32_t stakings_ = 0;
   CreditFigures figures_;
 
-  std::size_t packing_threshold_ = core::default_packing_threshold;
+  std::size_t sweep_threshold_ = SIZE_MAX;
   std::size_t sweep_at_ = 0;    ///< jobs with a record
   std::size_t compact_at_ = 0;  ///< records of the ledger
   std::vector<ledger::AccountId> finished_escrows_;

@@ -6,11 +6,11 @@
 
 namespace nexa::simulator {
 
-void Books::set_packing_threshold(std::size_t jobs) {
-  packing_threshold_ = jobs;
-  paymaster_.set_packing_threshold(jobs);
+void Books::set_thresholds(std::size_t sweep, std::size_t packing) {
+  sweep_threshold_ = sweep;
+  paymaster_.set_packing_threshold(packing);
   // Only a journal shows the names of accounts.
-  bank_.share_escrow(journals_.empty() && workload_.jobs.size() > jobs);
+  bank_.share_escrow(journals_.empty() && workload_.jobs.size() > sweep);
 }
 
 void Books::drop_final_jobs(const Population& population,
@@ -31,11 +31,11 @@ void Books::drop_final_jobs(const Population& population,
 void Books::save_memory(const Population& population, std::span<const core::RequesterGroup> groups,
                         core::Time now) {
   constexpr std::size_t transfers_per_job = 8;
-  if (workload_.jobs.size() <= packing_threshold_) return;
+  if (workload_.jobs.size() <= sweep_threshold_) return;
   const ledger::JobMoney& money = paymaster_.money();
   if (money.job_count() > sweep_at_) {
     drop_final_jobs(population, groups, now);
-    sweep_at_ = money.job_count() + std::max(packing_threshold_, money.job_count() / 8);
+    sweep_at_ = money.job_count() + std::max(sweep_threshold_, money.job_count() / 8);
   }
   const ledger::Books& books = ledger_.books();
   if (books.size() <= compact_at_) return;
@@ -45,8 +45,15 @@ void Books::save_memory(const Population& population, std::span<const core::Requ
   ledger_.compact(finished_escrows_);
   finished_escrows_.clear();
   figures_.transfers -= books.size();
-  compact_at_ = books.size() + std::max<std::size_t>(transfers_per_job * packing_threshold_,
+  compact_at_ = books.size() + std::max<std::size_t>(transfers_per_job * sweep_threshold_,
                                                      (books.size() + books.names().count()) / 6);
+}
+
+void Books::prefetch(core::NodeId node, core::Prefetch what) const {
+  paymaster_.prefetch(node, what);
+  if (what == core::Prefetch::record) return core::prefetch_element(nodes_, node.value);
+  if (node.value < nodes_.size())
+    core::prefetch_element(machines_, nodes_[node.value].machine.value);
 }
 
 }  // namespace nexa::simulator

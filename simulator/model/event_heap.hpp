@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
+
 namespace nexa::simulator {
 
 /// Future events, earliest first: a heap with four children per node, which is flatter than a
@@ -16,6 +18,10 @@ class EventHeap {
   [[nodiscard]] bool empty() const { return heap_.empty(); }
   [[nodiscard]] std::size_t size() const { return heap_.size(); }
   [[nodiscard]] const Event& front() const { return heap_.front(); }
+  /// There must be two events.
+  [[nodiscard]] const Event& second() const {
+    return *std::min_element(heap_.data() + 1, heap_.data() + std::min(arity + 1, heap_.size()));
+  }
 
   void push(const Event& event) {
     std::size_t hole = heap_.size();
@@ -36,6 +42,8 @@ class EventHeap {
       const std::size_t first = hole * arity + 1;
       if (first >= heap_.size()) break;
       const std::size_t past = std::min(first + arity, heap_.size());
+      if (past * arity < heap_.size())
+        core::prefetch_bytes(&heap_[first * arity + 1], arity * arity * sizeof(Event));
       std::size_t least = first;
       for (std::size_t child = first + 1; child < past; ++child) {
         if (heap_[child] < heap_[least]) least = child;

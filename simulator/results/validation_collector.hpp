@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/ids.hpp"
 #include "simulator/results/validation_statistics.hpp"
 #include "validator/decision.hpp"
@@ -56,6 +57,7 @@ class ValidationCollector {
   [[nodiscard]] ValidationFigures summarise();
   [[nodiscard]] const TrustSeries& series() const { return series_; }
   void sample_reputation(core::Time now, double honest, double hostile);
+  void prefetch(core::NodeId node) const { core::prefetch_element(identities_, node.value); }
 
  private:
   struct Identity {

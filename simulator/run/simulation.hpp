@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "core/bytes/digest.hpp"
-#include "core/containers/packed_table.hpp"
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
 #include "ledger/accounts/journal.hpp"
@@ -51,8 +50,10 @@ struct SimulationOptions {
   ValidationObserver* observer = nullptr;   ///< of runs that are validated; may be null
   bool check_invariants = false;            ///< Engine::check after every step; slow
   bool record_waits = false;                ///< keep `SimulationResult::wait_s`
-  /// A validated run with more jobs packs and drops records. That changes none of its figures.
-  std::size_t packing_threshold = core::default_packing_threshold;
+  // A validated run with more live jobs drops final records, and packs idle ones. That changes none
+  // of its figures.
+  std::size_t sweep_threshold = 32'768;
+  std::size_t packing_threshold = 262'144;
 };
 
 struct SimulationResult {

@@ -126,8 +126,10 @@ void ValidatedSimulation::end_with_result(std::uint32_t number, core::Time now) 
   const core::JobId job = run.job;
   const core::ReplicaId replica = run.replica;
   run.ended = coordinator::ReplicaEnding::result;
+  prefetch_partners(run, core::Prefetch::record);
   const std::optional<std::uint32_t> times = hand_in(run, now);
   leave(number, now);
+  prefetch_partners(run, core::Prefetch::parts);
   if (!times) return;
   // A node is free once it has committed to its result, which is opened afterwards.
   const bool others_end_now = !pending_.empty() && pending_.front().time == now &&

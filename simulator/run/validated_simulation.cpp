@@ -39,7 +39,7 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
                     .trusted_tiers = setup_.trusted_tiers,
                     .sha256 = setup_.sha256}),
       next_owner_(static_cast<std::uint32_t>(platform.owners.size())),
-      sweep_at_(options_.packing_threshold),
+      sweep_at_(options_.sweep_threshold),
       next_control_(static_cast<std::uint32_t>(workload.jobs.size())),
       collector_(workload.jobs.size()),
       load_(platform.tiers.size()) {
@@ -48,7 +48,7 @@ ValidatedSimulation::ValidatedSimulation(const core::Platform& platform,
     books_ = std::make_unique<Books>(setup_, platform, workload, requesters_, seed,
                                      options_.record_replicas ? options_.results : nullptr,
                                      options_.journal, insider_ ? insider_->journal() : nullptr);
-    books_->set_packing_threshold(options_.packing_threshold);
+    books_->set_thresholds(options_.sweep_threshold, options_.packing_threshold);
   }
   coordinator_.set_packing_threshold(options_.packing_threshold);
   jobs_.set_packing_threshold(options_.packing_threshold);
@@ -179,7 +179,12 @@ core::Time ValidatedSimulation::next_instant() const {
 }
 
 std::uint64_t ValidatedSimulation::foresee(core::Time time, Happening what, std::uint32_t subject) {
-  pending_.push({time, what, ++foreseen_, subject});
+  Pending event{time, what, subject, ++foreseen_};
+  if (what == Happening::replica_ends) {
+    event.job = runs_[subject].job;
+    event.node = runs_[subject].nodes.front();
+  }
+  pending_.push(event);
   return foreseen_;
 }
 
@@ -187,6 +192,7 @@ void ValidatedSimulation::happen(core::Time now) {
   while (!pending_.empty() && pending_.front().time <= now) {
     const Pending pending = pending_.front();
     pending_.pop();
+    prefetch_next_events();
     switch (pending.what) {
       case Happening::replica_ends:
         // A run that was killed in between has made room for another.
@@ -299,6 +305,10 @@ bool ValidatedSimulation::take_commands(core::Time now) {
   if (options_.observer != nullptr) {
     options_.observer->on_commands(commands, coordinator_.validator(), now);
   }
+  for (const coordinator::CoordinatorCommand& command : commands) {
+    if (const auto* start = std::get_if<scheduler::StartReplica>(&command))
+      prefetch(core::NodeId{start->nodes.front().nodes.first}, core::Prefetch::record);
+  }
   std::span<const coordinator::RefusedStart> refused;
   if (books_) refused = books_->take(commands, coordinator_.validator(), now);
   for (const coordinator::CoordinatorCommand& command : commands) {
@@ -329,7 +339,7 @@ void ValidatedSimulation::save_memory(core::Time now) {
     if (options_.record_replicas && !is_control(id)) record_replicas(id);
     jobs_.erase(number);
   }
-  sweep_at_ = std::max(options_.packing_threshold, jobs_.size() + jobs_.size() / 4);
+  sweep_at_ = std::max(options_.sweep_threshold, jobs_.size() + jobs_.size() / 4);
 }
 
 core::Credits ValidatedSimulation::value_of(const core::WorkloadJob& job) const {

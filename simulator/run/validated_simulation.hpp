@@ -63,8 +63,11 @@ class ValidatedSimulation {
   struct Pending {
     core::Time time{};
     Happening what = Happening::replica_ends;
-    std::uint64_t number = 0;  ///< in the order of being foreseen
     std::uint32_t subject = 0;
+    std::uint64_t number = 0;  ///< in the order of being foreseen
+    // Of a replica that ends, for prefetching:
+    core::JobId job{};
+    core::NodeId node{};
 
     friend constexpr bool operator<(const Pending& a, const Pending& b) {
       if (a.time != b.time) return a.time < b.time;
@@ -214,6 +217,13 @@ class ValidatedSimulation {
   [[nodiscard]] std::uint32_t variant_of(const Run& run) const;
   /// See `validator::ReplicaFailed::symptom`.
   [[nodiscard]] std::uint32_t symptom_of(const Run& run) const;
+
+  // See validated_prefetch.cpp.
+  void prefetch(core::NodeId node, core::Prefetch what) const;
+  void prefetch(const Pending& event, core::Prefetch what) const;
+  void prefetch_next_events() const;
+  /// The nodes whose results a verdict may compare with that of this run.
+  void prefetch_partners(const Run& run, core::Prefetch what) const;
 
   // Money, where there are books; see validated_money.cpp.
   void stop_unpaid(std::span<const coordinator::RefusedStart> refused);

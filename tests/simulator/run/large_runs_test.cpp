@@ -45,7 +45,7 @@ Ending simulate(const ValidationSetup& setup, std::size_t threshold, Rows* rows)
   auto policies = scheduler::parse_policy_set("fcfs+easy").value();
   policies.spreads_work = true;
   SimulationOptions options;
-  options.packing_threshold = threshold;
+  options.sweep_threshold = options.packing_threshold = threshold;
   options.results = rows;
   options.record_replicas = rows != nullptr;
   ValidatedSimulation simulation(platform, workload, std::move(policies), setup, 5, options);
