@@ -85,9 +85,9 @@ def release_table(mesh: Mesh, release: str, jobs: int) -> str:
         return float(1e6 * cost.cpu / json.loads(cost.output)["replicas"])
 
     rows = []
-    for nodes in (300, 3000, 10_000):
+    for nodes in SIZES:
         scenario = mesh.scenario(nodes, jobs, 0.3)
-        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(3)]
+        rounds = [[per_replica(nexa, scenario) for nexa in (release, mesh.nexa)] for _ in range(5)]
         base, time = (min(times[side] for times in rounds) for side in (0, 1))
         rows.append([f"{nodes:,}", f"{base:.1f} µs", f"{time:.1f} µs", f"{time / base:.2f}x"])
     return str(measure.table(["nodes", "release", "measured", "ratio"], rows))
@@ -101,7 +101,8 @@ def main() -> None:
     facts = measure.machine(mesh.nexa)
     jobs = 5_000 if arguments.quick else 100_000
     if arguments.release:
-        print(f"{release_table(mesh, arguments.release, jobs)}\n\n{measure.machine_line(facts)}")
+        text = f"{release_table(mesh, arguments.release, jobs)}\n\n{measure.machine_line(facts)}"
+        measure.publish("mesh-release", text, arguments.quick)
         return
     rows = [[f"`{policy}`", *replica_times(mesh, jobs, [(nodes, 0.3, policy) for nodes in SIZES])]
             for policy in ("easy", "easy+trusted_first", "easy+cheapest_first")]

@@ -3,6 +3,7 @@
 #include <span>
 #include <string_view>
 
+#include "core/containers/prefetch.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "ledger/transfer.hpp"
@@ -27,6 +28,9 @@ class Bank {
 
   /// What can be spent of an account, holds deducted.
   [[nodiscard]] virtual Amount available(AccountId account) const = 0;
+
+  /// A booking will soon use this ID. Its parts are the record that it already has.
+  virtual void prefetch(TransferId /*id*/, core::Prefetch /*what*/) const {}
 };
 
 }  // namespace nexa::ledger

@@ -73,6 +73,9 @@ class Books {
   void reserve(std::size_t more);
   /// Asks for the memory that booking a transfer will need.
   void prefetch(const Transfer& transfer) const;
+  void prefetch(TransferId id, core::Prefetch what) const {
+    places_.prefetch(hash_of(id.value, key_), what, records_);
+  }
 
   /// Moves an amount at once, or reserves it until `due`.
   void add_transfer(const Transfer& transfer, core::Time time);

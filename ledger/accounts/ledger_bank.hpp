@@ -16,6 +16,9 @@ class LedgerBank final : public Bank {
   }
   core::Result<void> book(std::span<const Transfer> chain, core::Time now) override;
   [[nodiscard]] Amount available(AccountId account) const override;
+  void prefetch(TransferId id, core::Prefetch what) const override {
+    ledger_.books().prefetch(id, what);
+  }
 
  private:
   Ledger& ledger_;

@@ -41,11 +41,8 @@ class IdTable {
     slots_.add(hash);
     return records_.push_back(std::move(record));
   }
-  /// The first step loads the slot that locates the record.
   void prefetch(auto id, core::Prefetch what) const {
-    if (what == core::Prefetch::record) return slots_.prefetch(hash_of(id.value));
-    const std::uint32_t place = slots_.find(hash_of(id.value), [](std::uint32_t) { return true; });
-    if (place != SlotTable::none) core::prefetch_object(records_[place]);
+    slots_.prefetch(hash_of(id.value), what, records_);
   }
 
  private:

@@ -35,6 +35,13 @@ class SlotTable {
     if (!slots_.empty()) core::prefetch_bytes(&slots_[hash & mask()], 1);
   }
 
+  /// The same as a first step. The second loads the element of `records` that the slot names.
+  void prefetch(std::uint64_t hash, core::Prefetch what, const auto& records) const {
+    if (what == core::Prefetch::record) return prefetch(hash);
+    const std::uint32_t place = find(hash, [](std::uint32_t /*place*/) { return true; });
+    if (place != none) core::prefetch_object(records[place]);
+  }
+
   /// Makes room for `keys` keys in all; `hash_of(place)` is the hash of one that is there already.
   /// Amortised constant time per key, and a pause of the whole table when it doubles.
   template <class HashOf>

@@ -50,12 +50,4 @@ void JobStore::tidy() {
   records_.trim();
 }
 
-void JobStore::prefetch(core::JobId job, core::Prefetch what) const {
-  const JobRecord* const record = records_.prefetch(job.value, what);
-  if (record == nullptr) return;
-  core::prefetch_elements(record->replicas);
-  core::prefetch_elements(record->purses.shares());
-  core::prefetch_elements(record->limits);
-}
-
 }  // namespace nexa::ledger

@@ -34,7 +34,9 @@ class JobStore {
   [[nodiscard]] std::size_t size() const { return records_.size(); }
   /// How many records are not packed.
   [[nodiscard]] std::size_t unpacked() const { return records_.unpacked(); }
-  void prefetch(core::JobId job, core::Prefetch what) const;
+  [[nodiscard]] const JobRecord* prefetch(core::JobId job, core::Prefetch what) const {
+    return records_.prefetch(job.value, what);
+  }
 
  private:
   template <class>

@@ -154,6 +154,21 @@ const JobRecord* JobMoney::find(core::JobId job) const {
   return jobs_.find(job);
 }
 
+void JobMoney::prefetch(core::JobId job, core::Prefetch what) const {
+  bank_.prefetch(money_id(MoneyKind::hold, job, 0, 0), what);
+  const JobRecord* const record = jobs_.prefetch(job, what);
+  if (record == nullptr) return;
+  core::prefetch_elements(record->replicas);
+  core::prefetch_elements(record->purses.shares());
+  if (record->state != JobRecord::State::running) return;
+  core::prefetch_elements(record->limits);
+  // The transfers of the usual verdict.
+  for (const TransferId id : {record->key(MoneyKind::collect), record->key(MoneyKind::fee)})
+    bank_.prefetch(id, core::Prefetch::record);
+  for (std::uint32_t replica = 1; replica <= record->replicas.size(); ++replica)
+    bank_.prefetch(record->key(MoneyKind::reward, replica), core::Prefetch::record);
+}
+
 JobTotals totals_of(const JobRecord& job) {
   JobTotals totals;
   totals.held = job.purses.held();

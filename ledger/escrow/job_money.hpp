@@ -185,7 +185,7 @@ class JobMoney {
   /// See `Vesting::latest`.
   [[nodiscard]] core::Time vested_by(core::NodeId node) const { return vesting_.latest(node); }
   [[nodiscard]] Amount locked_stake(core::NodeId node) const;
-  void prefetch(core::JobId job, core::Prefetch what) const { jobs_.prefetch(job, what); }
+  void prefetch(core::JobId job, core::Prefetch what) const;
   void prefetch(core::NodeId node, core::Prefetch what) const {
     nodes_.prefetch(node, what);
     vesting_.prefetch(node, what);

@@ -67,7 +67,12 @@ std::span<const SmallDomains::Member> SmallDomains::members(core::FaultDomain do
   const auto kind = static_cast<std::size_t>(domain.kind);
   if (kind >= members_.size()) return {};
   const std::vector<Member>& all = members_[kind];
-  const auto first = std::lower_bound(all.begin(), all.end(), Member{domain.id, {}});
+  // Where each owner has one node, its ID gives its position.
+  const std::uint32_t guess = all.empty() ? 0 : domain.id - all.front().domain;
+  const bool is_there = guess != 0 && guess < all.size() && all[guess].domain == domain.id &&
+                        all[guess - 1].domain != domain.id;
+  const auto first = is_there ? all.begin() + guess
+                              : std::lower_bound(all.begin(), all.end(), Member{domain.id, {}});
   const auto last = std::find_if(first, all.end(),
                                  [&](const Member& member) { return member.domain != domain.id; });
   return {first, last};

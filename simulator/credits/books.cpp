@@ -79,6 +79,7 @@ void Books::move(ledger::AccountId from, ledger::AccountId to, Amount amount, le
                  core::Time now) {
   // Ids of jobs and nodes begin with 4d and 4e, see `ledger/contracts/money_id.hpp`.
   const ledger::TransferId id{(Amount{0x53} << 120) | ++moves_};
+  bank_.prefetch(ledger::TransferId{id.value + 1}, core::Prefetch::record);
   ledger::Transfer transfer;
   transfer.id = id;
   transfer.debit = from;
@@ -116,6 +117,7 @@ ledger::JobTerms Books::terms_of(core::JobId id, std::uint32_t most_replicas, co
 Books::Admission Books::submit(core::JobId job, validator::ProgramId program,
                                std::uint32_t most_replicas, core::TierMask tiers, core::Time now) {
   if (!bank_.is_up()) return Admission::no_bank;
+  paymaster_.money().prefetch(job, core::Prefetch::record);
   const std::uint32_t user = workload_.jobs[job.value].user;
   const ledger::AccountId account = user_account(user, now);
   ledger::JobTerms terms = terms_of(job, most_replicas, tiers, account);

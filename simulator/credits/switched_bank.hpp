@@ -26,6 +26,9 @@ class SwitchedBank final : public ledger::Bank {
   [[nodiscard]] ledger::Amount available(ledger::AccountId account) const override {
     return bank_.available(account);
   }
+  void prefetch(ledger::TransferId id, core::Prefetch what) const override {
+    bank_.prefetch(id, what);
+  }
 
  private:
   static core::Error away() {
