@@ -277,8 +277,8 @@ class SacctReader {
     if (row[columns_.requested_tres].ends_with('+') ||
         row[columns_.allocated_tres].ends_with('+')) {
       const auto has_cpus = [](std::string_view tres) { return tres.find("cpu=") != tres.npos; };
-      if (amounts.requested_cpus.empty() && amounts.allocated_cpus.empty() &&
-          !has_cpus(amounts.requested_tres) && !has_cpus(amounts.allocated_tres))
+      if (strict_ || (amounts.requested_cpus.empty() && amounts.allocated_cpus.empty() &&
+                      !has_cpus(amounts.requested_tres) && !has_cpus(amounts.allocated_tres)))
         return "a TRES that sacct has cut short";
       repair("TRES cut short without --parsable2: GPUs and memory may be missing");
     }

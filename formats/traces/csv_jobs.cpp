@@ -88,6 +88,7 @@ class CsvJobReader {
       if (error_) return *error_;
     }
     drop_repeated_rows();
+    if (has_limits_in_minutes()) read_limits_as_minutes();
     if (has_serial_dates()) {
       return table_.error(
           fmt::format("{} seems to hold a spreadsheet's dates, which count days",
@@ -110,6 +111,34 @@ class CsvJobReader {
       if (job.submit.time_since_epoch() % core::seconds(1) != core::Duration{}) ++with_decimals;
     }
     return 2 * with_decimals >= log_.jobs.size() && with_decimals != 0;
+  }
+
+  /// As in Slurm's tables. Taken as seconds, many limits are far below the run times. Taken as
+  /// minutes, they hold, and some job uses most of its own.
+  [[nodiscard]] bool has_limits_in_minutes() const {
+    constexpr core::Duration grace = core::seconds(300);
+    std::size_t limited = 0;
+    std::size_t over_seconds = 0;
+    std::size_t over_minutes = 0;
+    bool is_approached = false;
+    for (const LoggedJob& job : log_.jobs) {
+      if (job.time_limit == core::Duration{}) continue;
+      ++limited;
+      if (job.run_time / 2 > job.time_limit) ++over_seconds;
+      if ((job.run_time - grace) / 60 > job.time_limit) ++over_minutes;
+      is_approached = is_approached || job.run_time / 30 > job.time_limit;
+    }
+    return !has_clock_limits_ && is_approached && over_seconds >= 3 &&
+           10 * over_seconds > limited && 100 * over_minutes <= limited;
+  }
+
+  void read_limits_as_minutes() {
+    for (LoggedJob& job : log_.jobs) {
+      if (job.time_limit == core::Duration{}) continue;
+      const bool is_unlimited = 60 * core::to_seconds(job.time_limit) > LoggedJobs::most_seconds;
+      job.time_limit = is_unlimited ? unlimited_time : 60 * job.time_limit;
+      log_.repairs.add("time limits fit the run times only as minutes: read as minutes", job.line);
+    }
   }
 
   /// Equal rows with one job ID are repeats. But where the tasks of an array share their ID, equal
@@ -215,6 +244,8 @@ class CsvJobReader {
       log_.repairs.add("shared GPU: a whole one is used", table_.line());
     const auto queue = parse_seconds(request.partitions);
     if (queue && wait && std::chrono::abs(*queue - *wait) < core::seconds(1)) ++waits_as_queue_;
+    if (text_of(&CsvColumns::time_limit).find(':') != std::string_view::npos)
+      has_clock_limits_ = true;
     const std::string_view id = text_of(&CsvColumns::id);
     if (has_ids && !id.empty()) note_row(id);
     log_.add({.id = id.empty() ? std::to_string(rows_) : std::string(id),
@@ -237,6 +268,7 @@ class CsvJobReader {
   std::string last_id_;
   std::uint32_t first_row_of_id_ = 0;
   bool shares_ids_ = false;
+  bool has_clock_limits_ = false;  ///< as HH:MM:SS
   bool may_have_waits_as_queue_ = false;
   std::size_t waits_as_queue_ = 0;
   LoggedJobs log_;

@@ -94,6 +94,7 @@ JobID         Partition              Submit    Elapsed  Timelimit  AllocCPUS    
                            "cut short", 1)
         self.assertEqual(self.jobs(), {"1": (0, 600, 600, 8)})
         self.refuses(head + "-" * 10 + row + "billing=8+\n", "cut short")
+        self.refuses(head + "-" * 22 + row + "billing=8,cpu=8,mem=1+\n", "cut short", "--strict")
 
     def test_bars_and_line_breaks_in_free_text(self):
         self.read(f"""JobID|JobName|Submit|Elapsed|NCPUS|State|SubmitLine
@@ -210,6 +211,17 @@ class SavedForms(InputTest):
         for name, form in forms.items():
             with self.subTest(name):
                 self.assertEqual(self.hash(form), expected)
+
+    def test_csv_time_limits_in_minutes(self):
+        for limit, runs, seconds in ((60, (10, 900, 2000, 3620), 3600),
+                                     (3600, (10, 8000, 9000, 9500), 3600),
+                                     (60, (900, 2000, 3000, 90000), 60),
+                                     ("00:01:00", (10, 900, 2000, 3620), 60)):
+            with self.subTest(limit=limit, runs=runs):
+                summary = self.read("submit,run_time,time_limit,cpus\n" + "".join(
+                    f"0,{run},{limit},1\n" for run in (1, *runs)))
+                self.assertEqual(self.jobs()["1"], (0, 1, seconds, 1))
+                self.assertEqual("as minutes" in str(summary["repairs"]), seconds == 60 * limit)
 
     def test_array_tasks_with_one_id_in_joined_csv_files(self):
         header = "job_id,submit,run_time,cpus\n"
