@@ -172,6 +172,13 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   if (is_slurm) add_limit_gaps(log, *inputs.layout, uses_fair_share, gaps);
   if (inputs.period.is_window) add_end_gap(inputs, gaps);
   for (const core::SlurmSetting& setting : core::slurm_settings) {
+    const std::int64_t given = is_slurm
+                                   ? inputs.policies.backfill->slurm_settings()->*setting.member
+                                   : core::SlurmSettings::unset;
+    if (given != core::SlurmSettings::unset && given < setting.least) {
+      gaps.push_back(fmt::format("{}={} is too small, so the policy uses {}", setting.name, given,
+                                 setting.least));
+    }
     if (settings.*setting.member <= setting.most) continue;
     gaps.push_back(fmt::format("the policy uses {}={}, but Slurm accepts at most {}", setting.name,
                                settings.*setting.member, setting.most));

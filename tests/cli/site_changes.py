@@ -92,6 +92,7 @@ class Cautions(SiteTest):
                 ("set=PartitionName=long Default=YES", "the new default partition 'long'"),
                 ("set=SchedulerParameters=bf_window=50000", "1 to 43200, so 1440 is used"),
                 ("set=PreemptMode=SUSPEND", "SUSPEND,GANG"),
+                ("policy=slurm:bf_interval=0", "bf_interval=0 is too small, so the policy uses 1"),
                 ("policy=slurm:bf_resolution=7200", "Slurm accepts at most 3600")):
             with self.subTest(change):
                 (variant,) = self.document("sim", "compare", *self.words(), "--seeds", 1,
