@@ -1,6 +1,7 @@
 #include "scheduler/queue/job_table.hpp"
 
 #include <memory>
+
 #include "core/assert.hpp"
 
 namespace nexa::scheduler {

@@ -143,6 +143,7 @@ bool NodeTable::select_as(const JobShape& shape, const NodeSet& nodes, Load load
   selector_.clear();
   for_each_part(nodes, [&](std::uint32_t at, core::Interval part) {
     const Range& range = ranges_[at];
+    if (load == Load::trial && range.trial_slots == 0) return;
     NodeOffer offer = offer_of(shape, range,
                                load == Load::trial     ? range.trial_use
                                : load == Load::current ? use_of(at, shape.pool)
