@@ -20,8 +20,6 @@
 namespace nexa::cli {
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
 /// The process of a check, and the pipe into which it writes what it has found.
 struct Looking {
   std::optional<base::Subprocess> process;
@@ -64,16 +62,18 @@ Looking start(const Check& check) {
 }
 
 /// Whether the pipe has something to read, or has ended, in time.
-bool is_ready(int pipe, Clock::time_point until) {
+bool is_ready(int pipe, std::chrono::steady_clock::time_point until) {
   while (true) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - Clock::now()).count();
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now())
+            .count();
     pollfd polled{pipe, POLLIN, 0};
     const int ready = ::poll(&polled, 1, static_cast<int>(std::max<long long>(left, 0)));
     if (ready >= 0 || errno != EINTR) return ready > 0;
   }
 }
 
-Finding result_of(const Looking& looking, Clock::time_point until) {
+Finding result_of(const Looking& looking, std::chrono::steady_clock::time_point until) {
   if (!looking.process) return {Health::problem, "cannot start a process for the check", ""};
   std::string text;
   std::array<char, 4096> buffer{};
@@ -104,7 +104,7 @@ Finding problem_of(const core::Error& error) {
 }
 
 std::vector<Finding> run_checks(const std::vector<Check>& checks, core::Duration longest) {
-  const auto until = Clock::now() + longest;
+  const auto until = std::chrono::steady_clock::now() + longest;
   std::vector<Looking> started;
   for (const Check& check : checks) started.push_back(start(check));
   std::vector<Finding> findings;
