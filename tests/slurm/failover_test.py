@@ -115,7 +115,7 @@ class WithUnsavedJobs(FailoverTest):
         saved = self.lab.folder / "state/job_state"
         before = saved.read_bytes()
         # If its nodes lose it, there are two others left that can run it.
-        forgotten, _ = self.submit_running(job(25, redundancy={"min_quorum": 2}))
+        forgotten, _ = self.submit_running(job(25, redundancy=THREE | {"min_quorum": 2}))
         self.lab.end(["slurmctld"], signal.SIGKILL)
         saved.write_bytes(before)
         self.check_three_results(self.submit(job(0)))
