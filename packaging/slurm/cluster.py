@@ -241,6 +241,9 @@ class Cluster:
             running = {name: pid for name, pid in running.items()
                        if pid in left or self.daemon(name)}
         for pid in running.values():
+            if shutil.which("gdb"):  # shows whether it hangs in Slurm or in a plugin
+                subprocess.run(["timeout", "30", "gdb", "--batch", f"--pid={pid}",
+                                "-ex", "thread apply all backtrace 12"], stdout=2, check=False)
             send(pid, signal.SIGKILL)
         self.children = [child for child in self.children if child.poll() is None]
         return list(running)
