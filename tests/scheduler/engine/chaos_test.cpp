@@ -198,7 +198,7 @@ class HostFromHell {
   void step() {
     kill_wanted_.clear();
     for (const Command& command : engine_.step(now_)) {
-      std::visit([this](const auto& alternative) { carry_out(alternative); }, command);
+      std::visit([this](const auto& alternative) { this->carry_out(alternative); }, command);
       if (testing::Test::HasFatalFailure()) return;
     }
     engine_.check();
