@@ -3,6 +3,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "experiment/run/sim_validation.hpp"
 #include "simulator/run/validated_simulation.hpp"
@@ -17,9 +18,9 @@ simulator::SimulationResult simulate(const SimInputs& inputs, simulator::Simulat
         inputs.platform, inputs.workload, inputs.policies, validation_setup(inputs),
         inputs.spec.seed, std::move(options));
     simulator::SimulationResult result = simulation->run();
-    // Reachable, so that leak checkers accept it.
-    [[maybe_unused]] static const void* volatile kept = nullptr;
-    if (cleanup == Cleanup::at_exit) kept = simulation.release();
+    // Never destroyed, but reachable, so that leak checkers accept it.
+    static auto* const kept = new std::vector<std::unique_ptr<simulator::ValidatedSimulation>>();
+    if (cleanup == Cleanup::at_exit) kept->push_back(std::move(simulation));
     return result;
   }
   std::optional<simulator::AvailabilityTimeline> outages;
