@@ -8,7 +8,6 @@
 #include "base/crypto/sha256.hpp"
 #include "simulator/run/validated_simulation.hpp"
 #include "simulator/workloads/synthetic_workload.hpp"
-#include "tests/scheduler/test_size.hpp"
 
 namespace nexa::simulator::node_history_test {
 namespace {
@@ -40,7 +39,7 @@ core::Platform platform_of(core::BehaviourShare share) {
 
 core::Workload workload_for(const core::Platform& platform) {
   core::WorkloadModel model;
-  model.jobs = static_cast<std::uint32_t>(nexa::test::fewer_if_slow(2000));
+  model.jobs = 2000;  // enough for nodes to earn trust
   model.load_permille = 300;
   model.tiers = 1;
   return draw_workload(model, platform, seed);

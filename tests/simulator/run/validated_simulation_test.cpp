@@ -18,7 +18,7 @@ TEST(ValidatedSimulation, HonestNodesAreBelievedAndNoneIsConvicted) {
   for (const auto policy :
        {validator::RedundancyPolicy::fixed, validator::RedundancyPolicy::adaptive,
         validator::RedundancyPolicy::arbitrated, validator::RedundancyPolicy::boinc_adaptive}) {
-    const SimulationResult result = run(platform, setup_of(policy));
+    const SimulationResult result = run(platform, setup_of(policy), testing::Size::full);
     const ValidationFigures& figures = *result.validation;
     EXPECT_EQ(figures.jobs_accepted, result.jobs_submitted);
     EXPECT_EQ(figures.wrong_at_first, 0U);
