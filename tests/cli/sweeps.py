@@ -95,14 +95,16 @@ class Selectors(SweepTest):
         self.assertEqual(self.nexa("job", "result", "1_all", "-o", "some").returncode, 1)
 
     def test_one_can_wait_for_the_largest_array(self):
+        tasks = 10_000 if os.environ.get("WITH_ASAN") == "1" else 100_000
+        last = tasks - 1
         self.succeeds("credit", "grant", getpass.getuser(), 100_000_000)
-        self.write("work/t.csv", "n,text\n" + "".join(f"{n},row {n}\n" for n in range(100000)))
+        self.write("work/t.csv", "n,text\n" + "".join(f"{n},row {n}\n" for n in range(tasks)))
         self.sweep("sleep 60", array={"csv": "t.csv"})
-        self.assertEqual(self.document("job", "show", "1_99999")["description"]["environment"],
-                         {"n": "99999", "text": "row 99999"})
+        self.assertEqual(self.document("job", "show", f"1_{last}")["description"]["environment"],
+                         {"n": str(last), "text": f"row {last}"})
         waiting = self.start("wait", "1_all", "--socket", self.socket)
         self.succeeds("cancel", "1_all")
-        self.assertIn("100000 tasks: 100000 cancelled", waiting.communicate(timeout=100)[0])
+        self.assertIn(f"{tasks} tasks: {tasks} cancelled", waiting.communicate(timeout=100)[0])
 
     def test_wrong_selectors(self):
         self.sweep(INDEX, array="1-2")
