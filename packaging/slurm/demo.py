@@ -42,9 +42,10 @@ int main(int argc, char** argv) {
   return MPI_Finalize();
 }
 """
+# On some networks, the TCP transport of Open MPI 5 prints warnings that differ between runs.
 SCRIPT = """#!/bin/bash
 #SBATCH --ntasks=3 --account=physics --exclude=n4 --output=job.out
-mpirun --bind-to none ./primes > primes.txt
+mpirun --bind-to none --mca btl ^tcp ./primes > primes.txt
 """
 
 
