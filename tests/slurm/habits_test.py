@@ -97,6 +97,14 @@ class HabitsTest(ScriptTest):
         failed = self.slurm("squeue", "-h", "--states=failed", "-o%j")
         self.assertNotRegex(failed, rf"job\.sh-{job}[._]")
 
+    def assert_healthy_nodes(self):
+        errors = [f"{path.stem}: {line}" for path in self.lab.folder.glob("log/*.log")
+                  for line in path.read_text(errors="replace").splitlines()
+                  if re.search("error|drain", line, re.IGNORECASE)]
+        self.assertNotRegex(self.slurm("sinfo") + self.lab.succeeds("node", "list"),
+                            "drain|suspect|quarantined|faulty",
+                            "\n".join([self.slurm("sinfo", "--format=%N %E"), *errors]))
+
     def test_each_habit_gives_the_plain_result_or_changes_nothing(self):
         names = os.environ.get("NEXA_HABITS", "").split() or HABITS
         runs = {name: (self.plain(name),
@@ -104,8 +112,7 @@ class HabitsTest(ScriptTest):
         for name, (plain, verified) in runs.items():
             with self.subTest(name):
                 self.check(HABITS[name], plain, verified)
-        self.assertNotRegex(self.slurm("sinfo") + self.lab.succeeds("node", "list"),
-                            "drain|suspect|quarantined|faulty")
+        self.assert_healthy_nodes()
 
     def test_each_checked_habit_equals_the_plain_run_and_most_are_confirmed(self):
         names = os.environ.get("NEXA_HABITS", "").split() or HABITS
