@@ -18,6 +18,8 @@ TEST(ValidatedSimulation, HonestNodesAreBelievedAndNoneIsConvicted) {
   for (const auto policy :
        {validator::RedundancyPolicy::fixed, validator::RedundancyPolicy::adaptive,
         validator::RedundancyPolicy::arbitrated, validator::RedundancyPolicy::boinc_adaptive}) {
+    // Sanitized builds check the invariants only at the usual size.
+    EXPECT_EQ(run(platform, setup_of(policy)).validation->honest_convicted, 0U);
     const SimulationResult result = run(platform, setup_of(policy), testing::Size::full);
     const ValidationFigures& figures = *result.validation;
     EXPECT_EQ(figures.jobs_accepted, result.jobs_submitted);
