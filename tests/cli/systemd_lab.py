@@ -121,5 +121,13 @@ class Systemd:
         self.systemctl("stop", unit)
         self.test.assertEqual(self.systemctl("show", "-P", "Result", unit), "success", self.log())
 
+    def skip_if_root_is_the_only_user(self, unit):
+        """The user manager of systemd 257 puts a sandboxed unit into a user namespace, even for
+        root. A system manager does that only for PrivateUsers=."""
+        self.test.assertEqual(self.systemctl("show", "-P", "PrivateUsers", unit), "no")
+        pid = self.systemctl("show", "-P", "MainPID", unit)
+        if self.call("cat", f"/proc/{pid}/uid_map").stdout.split() == ["0", "0", "1"]:
+            self.test.skipTest("under this systemd's user manager, a unit cannot change its user")
+
     def log(self):
         return (self.run / "log").read_text(errors="replace")[-4000:]

@@ -48,6 +48,7 @@ class Units(NexapodTest):
             systemd.start("nexad-delivery", f"{cluster}BindPaths={self.lab.spools}", host=node)
             wait_until(lambda: not result.exists())
             systemd.stop("nexad-delivery")
+        systemd.skip_if_root_is_the_only_user("nexad")  # the script runs as `nobody`
         self.assertEqual(self.wait_for([job]), {job: "accepted"}, systemd.log())
         replicas = self.document("job", "verdict", job)["replicas"]
         self.assertEqual({one["replica"]: one["state"] for one in replicas},
