@@ -9,6 +9,7 @@ and bob-lab; n3 and n4 `consumer_gpu`, of carol-lab and dave-lab; n5 and n6 `hpc
 """
 
 import argparse
+import contextlib
 import glob
 import os
 import re
@@ -75,6 +76,14 @@ class Process:
         words = (folder / "environ").read_bytes().split(b"\0")
         self.environment = dict(os.fsdecode(word).split("=", 1) for word in words if b"=" in word)
 
+    def has_open_file_in(self, folder: Path) -> bool:
+        with contextlib.suppress(OSError):  # it has ended meanwhile
+            for link in Path(f"/proc/{self.pid}/fd").iterdir():
+                with contextlib.suppress(OSError):
+                    if link.readlink().is_relative_to(folder):
+                        return True
+        return False
+
     @staticmethod
     def all():
         found = []
@@ -109,6 +118,9 @@ class Cluster:
             own |= children
 
     def is_own(self, process):
+        # Its process title overwrites the environment that /proc shows.
+        if process.name == "slurmstepd" and process.has_open_file_in(self.folder / "log"):
+            return True
         # Slurm leaves SLURM_CONF to each of its steps, and says to tasks on which node they are.
         # A shell of the user has the first alone.
         environment = process.environment

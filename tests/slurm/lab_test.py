@@ -51,6 +51,14 @@ class Lab(unittest.TestCase):
         lab.cluster("down")
         self.assertEqual(processes_of(lab), [])
 
+    def test_a_job_without_an_environment_ends_with_its_cluster(self):
+        lab = self.lab()
+        lab.submit(f"exec env -i /bin/bash -c 'exec -a {lab.folder}/job sleep 100'")
+        name = os.fsencode(lab.folder / "job")
+        slurm_lab.wait_until(lambda: any(text.startswith(name) for text in processes_of(lab)))
+        lab.cluster("down")
+        self.assertEqual(processes_of(lab), [])
+
     def test_installed_plugins_leave_ordinary_jobs_alone(self):
         lab = SlurmLab()
         self.addCleanup(lab.down)
