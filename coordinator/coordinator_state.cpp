@@ -51,6 +51,7 @@ Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
       numbers_per_tier(config.policies.numbers_per_tier),
       draws_nodes(config.validation.rule_set == validator::RuleSet::lottery),
+      spreads_work(config.policies.spreads_work),
       engine(with_draws(std::move(config.policies), draws_nodes)),
       validator(validation_of(config), config.sha256),
       trusted_tiers(config.trusted_tiers) {}
@@ -354,8 +355,8 @@ void Coordinator::State::list_domains_to_avoid(const validator::SendReplica& sen
   if (send.other_than != core::HostClassId{}) {
     insert_sorted(avoid, core::FaultDomain::of(send.other_than));
   }
-  // Earlier rule sets list all other nodes, and their event logs must replay.
-  if (send.only_node && draws_nodes) {
+  // Under earlier rule sets nexad lists all other nodes, and its event logs must replay.
+  if (send.only_node && (draws_nodes || spreads_work)) {
     avoid.push_back(core::FaultDomain::all_but(*send.only_node));
   } else if (send.only_node) {
     for (std::uint32_t node = 0; node < nodes_.size(); ++node) {

@@ -110,6 +110,7 @@ struct Coordinator::State {
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
   std::uint32_t numbers_per_tier;           ///< see `PolicySet`
   bool draws_nodes;                         ///< the rule set is `lottery`
+  bool spreads_work;                        ///< see `PolicySet`
   scheduler::Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;

@@ -77,11 +77,12 @@ NEXA_STORED(coordinator::Coordinator::State::Node, spec, availability, quarantin
             wanted_while_expelled);
 
 NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
-  NEXA_STORE_ALL_BUT(
-      (delegated, trusted_tiers, numbers_per_tier, draws_nodes, commands, recorder, scratch_nodes_,
-       scratch_domains_, scratch_wanted_, scratch_unrestricted_, restricted_in_vain_),
-      engine, validator, jobs, hash, events, steps, nodes_, leaving_, next_to_submit_, unplaceable_,
-      engine_was_told_, assigned_, restrictions, meetings_);
+  NEXA_STORE_ALL_BUT((delegated, trusted_tiers, numbers_per_tier, draws_nodes, spreads_work,
+                      commands, recorder, scratch_nodes_, scratch_domains_, scratch_wanted_,
+                      scratch_unrestricted_, restricted_in_vain_),
+                     engine, validator, jobs, hash, events, steps, nodes_, leaving_,
+                     next_to_submit_, unplaceable_, engine_was_told_, assigned_, restrictions,
+                     meetings_);
   if (stored.delegated) serializer.field("delegated", *stored.delegated);
 }
 

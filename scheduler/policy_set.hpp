@@ -25,7 +25,7 @@ struct PolicySet {
   /// What `Request::batch_class` and `NodeSpec::group` refer to; may be null. It outlasts
   /// `PolicyReloaded` too.
   std::shared_ptr<const core::Site> site;
-  /// Equal nodes get work in turn. Only for replaying the simulator's event logs of release 0.2.0.
+  /// Equal nodes get work in turn. Only for simulations under the rule sets before `lottery`.
   /// It outlasts `PolicyReloaded` too.
   bool spreads_work = false;
   /// Nodes with equal scores are drawn by `NodeLottery`, unless the backfill policy chooses nodes

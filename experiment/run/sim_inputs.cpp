@@ -87,16 +87,7 @@ class Loader {
                       std::back_inserter(inputs_.notes));
     apply_requesters();
     enlist_attacker(inputs_.spec, inputs_.platform, diagnostics_);
-    // Plain runs pack, so that their results stay those of other simulators. With this many
-    // owners, only shared node classes are fast enough.
-    constexpr std::size_t most_packed_owners = 10'000;
-    const auto& groups = inputs_.platform.groups;
-    inputs_.policies.draws_nodes =
-        inputs_.spec.validation
-            ? inputs_.spec.validation->rule_set == validator::RuleSet::lottery
-            : std::any_of(groups.begin(), groups.end(), [](const core::NodeGroup& group) {
-                return group.owners > most_packed_owners;
-              });
+    choose_placement();
     const std::vector<core::Request>& requests = inputs_.workload.request_classes;
     inputs_.policies.plans_by_count =
         !inputs_.spec.validation && inputs_.policies.backfill->plans_reservations() &&
@@ -109,6 +100,28 @@ class Loader {
   }
 
  private:
+  /// Plain runs pack, as other simulators do, and so does nexad under the rule sets before
+  /// `lottery`. Packing needs a node class for each owner, which is too slow for many owners.
+  void choose_placement() {
+    constexpr std::size_t most_packed_owners = 10'000;
+    constexpr std::size_t most_validated_packed_owners = 1'000;
+    if (!inputs_.spec.validation) {
+      inputs_.policies.draws_nodes = std::ranges::any_of(
+          inputs_.platform.groups,
+          [](const core::NodeGroup& group) { return group.owners > most_packed_owners; });
+    } else if (inputs_.spec.validation->rule_set == validator::RuleSet::lottery) {
+      inputs_.policies.draws_nodes = true;
+    } else if (inputs_.platform.owners.size() > most_validated_packed_owners &&
+               !inputs_.policies.backfill->plans_reservations() &&
+               !inputs_.policies.backfill->slurm_settings()) {
+      inputs_.policies.spreads_work = true;
+      inputs_.notes.push_back(fmt::format(
+          "with more than {} owners, equal nodes get work in turn, unlike in nexad under this rule "
+          "set; use 'rules: lottery' for results that predict nexad's",
+          most_validated_packed_owners));
+    }
+  }
+
   bool read_catalog() {
     if (flags_.catalog.empty()) {
       tiers_ = formats::tier_names(tier::default_catalog());

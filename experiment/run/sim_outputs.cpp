@@ -90,7 +90,9 @@ Result<void> SimOutputs::open_event_log(const std::string& path) {
   if (auto status = base::make_folder_of(path); !status) return status;
   auto opened = formats::EventLogWriter::create(
       path, meta_, inputs_.policies.site ? formats::site_json(*inputs_.policies.site) : "",
-      inputs_.policies.draws_nodes, inputs_.policies.plans_by_count);
+      {.spreads_work = inputs_.policies.spreads_work,
+       .draws_nodes = inputs_.policies.draws_nodes,
+       .plans_by_count = inputs_.policies.plans_by_count});
   if (!opened) return opened.error();
   event_log_.emplace(std::move(*opened));
   files_.push_back(path);

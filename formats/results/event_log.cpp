@@ -117,8 +117,7 @@ void put_time(std::string& out, core::Time time) {
   EventFields(out).add("t", time.time_since_epoch().count());
 }
 
-std::string header_line(const RunMeta& meta, const std::string& site_json, bool draws_nodes,
-                        bool plans_by_count) {
+std::string header_line(const RunMeta& meta, const std::string& site_json, PlacementModes modes) {
   nlohmann::ordered_json header{{"schema", event_log_schema},
                                 {"policy", meta.policy},
                                 {"seed", meta.seed},
@@ -135,8 +134,9 @@ std::string header_line(const RunMeta& meta, const std::string& site_json, bool 
         {{"path", input.path}, {"sha256", input.sha256}, {"bytes", input.bytes}});
   }
   if (!site_json.empty()) header["site"] = nlohmann::ordered_json::parse(site_json);
-  if (draws_nodes) header["draws"] = true;
-  if (plans_by_count) header["plans_by_count"] = true;
+  if (modes.spreads_work) header["spread"] = true;
+  if (modes.draws_nodes) header["draws"] = true;
+  if (modes.plans_by_count) header["plans_by_count"] = true;
   return header.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace) + '\n';
 }
 
@@ -156,14 +156,12 @@ EventLogWriter::EventLogWriter(base::AtomicFile file) : file_(std::move(file)) {
 }
 
 Result<EventLogWriter> EventLogWriter::create(const std::string& path, const RunMeta& meta,
-                                              const std::string& site_json, bool draws_nodes,
-                                              bool plans_by_count) {
+                                              const std::string& site_json, PlacementModes modes) {
   Result<base::AtomicFile> file = base::AtomicFile::create(path);
   if (!file) return std::move(file).error();
   EventLogWriter writer(std::move(*file));
   // The header is on disk at once, so that even a log of a run that died says what it is of.
-  if (auto status = writer.file_.write(header_line(meta, site_json, draws_nodes, plans_by_count));
-      !status)
+  if (auto status = writer.file_.write(header_line(meta, site_json, modes)); !status)
     return status.error();
   return writer;
 }

@@ -13,6 +13,13 @@
 
 namespace nexa::formats {
 
+/// The switches of `scheduler::PolicySet` that a replay needs.
+struct PlacementModes {
+  bool spreads_work = false;
+  bool draws_nodes = false;
+  bool plans_by_count = false;
+};
+
 /// Writes all that passed between a host and its engine, as JSON Lines of schema
 /// `nexa.event_log/1`:
 ///
@@ -33,7 +40,7 @@ class EventLogWriter {
   /// Errors: as `AtomicFile::create` and `AtomicFile::write`.
   static core::Result<EventLogWriter> create(const std::string& path, const RunMeta& meta,
                                              const std::string& site_json = {},
-                                             bool draws_nodes = false, bool plans_by_count = false);
+                                             PlacementModes modes = {});
 
   core::Result<void> add(const scheduler::Event& event);
   core::Result<void> add_step(core::Time now, std::span<const scheduler::Command> commands);

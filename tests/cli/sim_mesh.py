@@ -47,6 +47,21 @@ class Mesh(MeshTest):
         summary = self.document("sim", "run", self.mesh(30_000, "jobs: 5000, load: 0.3"))
         self.assertEqual(summary["jobs_finished"], 5000)
 
+    def test_older_rule_sets_spread_work_only_over_many_owners_and_warn(self):
+        for rules, nodes in (("attribution", 30_000), ("strikes", 1100), ("attribution", 900)):
+            with self.subTest(rules=rules, nodes=nodes):
+                path = self.folder / self.mesh(nodes)
+                path.write_text(path.read_text().replace("policy:", f"rules: {rules}, policy:"))
+                log = self.folder / f"{nodes}.jsonl"
+                done = self.nexa("sim", "run", path.name, "--json", "--event-log", log.name)
+                summary = json.loads(done.stdout)
+                self.assertEqual(summary["jobs_finished"], 2000)
+                self.assertEqual("unlike in nexad" in done.stderr, nodes > 1000)
+                self.assertEqual("spread" in json.loads(log.read_text().partition("\n")[0]),
+                                 nodes > 1000)
+                self.assertIn(summary["command_hash"],
+                              json.dumps(self.document("replay", log.name)))
+
     def test_every_equal_volunteer_gets_work_at_a_low_load(self):
         summary = self.document("sim", "run", self.mesh(synthetic="jobs: 2000, load: 0.02"))
         honest = next(kind for kind in summary["validation"]["behaviours"]
