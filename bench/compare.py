@@ -51,7 +51,7 @@ class Bench:
         first = [measure.run(command, self.longest) for command in commands]
         check(*[json.loads(cost.output) for cost in first])
         spent = sum(cost.wall for cost in first)
-        wanted = 3 if self.quick else 15 if spent < 0.5 else 7 if spent < 5 else 5
+        wanted = 3 if self.quick else 21 if spent < 2.5 else 7 if spent < 5 else 5
         costs = [measure.Costs() for _ in commands]
         while len(costs[0].runs) < wanted and (not costs[0].runs or spent < BUDGET):
             outputs = []
