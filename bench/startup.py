@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Start-up time and memory of nexad after 1,000 and after 100,000 finished jobs.
+"""Start-up time and memory of nexad after 10,000 and after 100,000 finished jobs.
 
 usage: startup.py BUILD_DIRECTORY [--jobs N] [--interval SECONDS] [--cluster FILE]
 
@@ -18,6 +18,7 @@ from pathlib import Path
 
 SOURCES = Path(__file__).resolve().parent.parent
 STARTS = 5
+FEW_JOBS = 10_000  # enough to fill the vesting windows of the default cluster
 
 
 def start(nexad: Path, cluster: Path, state: Path) -> tuple[float, float]:
@@ -49,7 +50,7 @@ def main() -> int:
     given = parser.parse_args()
 
     with tempfile.TemporaryDirectory(prefix="nexa-startup-") as work:
-        states = {jobs: Path(work) / str(jobs) for jobs in (1000, given.jobs)}
+        states = {jobs: Path(work) / str(jobs) for jobs in (FEW_JOBS, given.jobs)}
         live = {jobs: subprocess.check_output(
             [given.build / "bench/state_history", given.cluster, state, str(jobs),
              str(given.interval)], text=True).split() for jobs, state in states.items()}
@@ -64,7 +65,7 @@ def main() -> int:
             snapshot = (state / "snapshot").stat().st_size / 2**20
             print(f"{jobs:13}  {live[jobs][0]:>9}  {live[jobs][1]:>7}  {best[jobs][0]:10.3f}"
                   f"  {best[jobs][1]:8.1f}  {snapshot:12.1f}")
-    ratios = [late / early for early, late in zip(best[1000], best[given.jobs])]
+    ratios = [late / early for early, late in zip(best[FEW_JOBS], best[given.jobs])]
     print(f"ratios: start-up time {ratios[0]:.2f}, memory {ratios[1]:.2f}")
     return int(max(ratios) > 2)
 
