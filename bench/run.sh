@@ -29,7 +29,7 @@ python3 "$here/attacks.py" "$build" "$@"
 python3 "$here/best_responses.py" "$build" "$@"
 python3 "$here/jobs.py" "$build" "$@"
 python3 "$here/sweeps.py" "$build" "$@"
-python3 "$here/content.py" "$build" "$@"
+/usr/bin/python3 "$here/content.py" "$build" "$@"  # with the system's NumPy
 python3 "$here/agents.py" "$build" "$@"
 if [ $# -eq 0 ]; then
   python3 "$here/startup.py" "$build"

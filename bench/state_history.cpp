@@ -82,9 +82,11 @@ int main(int argc, char** argv) {
   must(store->apply(daemon::CreditGranted{"alice", core::Credits::whole(1'000'000'000), "root"},
                     now));
 
+  // nexad's hourly snapshots would take most of the time where many jobs stay live.
+  constexpr long jobs_per_snapshot = 10'000;
   for (long job = 1; job <= jobs; ++job, now += interval) {
     run_job(*store, now);
-    if (job == jobs || store->is_snapshot_due(now))
+    if (job == jobs || job % jobs_per_snapshot == 0)
       must(store->save(must(store->take_snapshot(now))));
   }
   std::printf("%zu %zu\n", cluster.jobs().size(), cluster.vesting_jobs());
