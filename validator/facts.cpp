@@ -19,6 +19,8 @@ void ValidatorState::on(const NodeJoined& fact) {
     classes.add(fact.host_class, static_cast<NodeSlot>(nodes.nodes().size()));
   }
   nodes.join(fact, now);
+  const std::uint32_t machine = nodes.node(nodes.find(fact.node)).machine;
+  losers.change_owner(machine, nodes.machine(machine).owner);
   if (!has_lottery_rules() || !fact.inherits || fact.trusted) return;
   if (nodes.machines().size() == machines) return;
   nodes.inherit_strikes(nodes.find(fact.node), now);

@@ -91,13 +91,13 @@ void ValidatorState::label_if_earned(core::UserId submitter, ProgramId program, 
   family.nondeterministic_until = later(now, config.nondeterministic_for);
   if (!is_new) return;
   building.emplace_back(FamilyLabelled{job, submitter, family.nondeterministic_until});
-  for (auto loser = losers.begin(); loser != losers.end();) {
-    MachineRecord& machine = nodes.machine(*loser);
+  for (const std::uint32_t loser : losers.all()) {
+    MachineRecord& machine = nodes.machine(loser);
     const auto dropped = std::erase_if(machine.suspicion.losses, [&](const Loss& loss) {
       return loss.submitter == submitter && loss.program == program;
     });
     if (dropped > 0) review(machine);
-    loser = machine.suspicion.losses.empty() ? losers.erase(loser) : std::next(loser);
+    if (machine.suspicion.losses.empty()) losers.erase(loser);
   }
 }
 

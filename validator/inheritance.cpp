@@ -11,9 +11,9 @@ void NodeBook::inherit_strikes(NodeSlot node, core::Time now) {
   MachineRecord& heir = machine_of(node);
   const MachineRecord* worst = nullptr;
   std::uint32_t most = 0;
-  for (const std::uint32_t number : struck_) {
+  for (const std::uint32_t number : struck_.of(heir.owner)) {
     const MachineRecord& other = machines_[number];
-    if (other.owner != heir.owner || other.trusted) continue;
+    if (other.trusted) continue;
     const std::uint32_t count = strikes_that_count(other);
     if (other.strikes.empty() || count == 0 || count < most) continue;
     worst = &other;
@@ -27,7 +27,7 @@ void NodeBook::inherit_strikes(NodeSlot node, core::Time now) {
                       worst->strikes.end());
   for (Strike& strike : heir.strikes) strike.at_result = 0;
   heir.inherited -= std::min(heir.inherited, static_cast<std::uint32_t>(count));
-  if (count > 0) struck_.insert(number_of(heir));
+  if (count > 0) struck_.insert(number_of(heir), heir.owner);
   heir.wrong.level = worst->wrong.level;
   if (worst->quarantined_for == QuarantineReason::wrong && worst->quarantined_until > now) {
     quarantine(heir, *worst->quarantined_until, QuarantineReason::wrong);
@@ -50,10 +50,10 @@ void NodeBook::inherit_strikes(NodeSlot node, core::Time now) {
 void ValidatorState::inherit_suspicion(NodeSlot node) {
   MachineRecord& heir = nodes.machine_of(node);
   const Suspicion* worst = nullptr;
-  for (const std::uint32_t number : losers) {
+  for (const std::uint32_t number : losers.of(heir.owner)) {
     const MachineRecord& other = nodes.machines()[number];
     const Suspicion& open = other.suspicion;
-    if (other.owner != heir.owner || other.trusted) continue;
+    if (other.trusted) continue;
     if (!open.needs_replication() && open.kept_off.empty()) continue;
     if (worst == nullptr || open.losses.size() > worst->losses.size()) worst = &open;
   }
@@ -66,7 +66,7 @@ void ValidatorState::inherit_suspicion(NodeSlot node) {
       suspicion.losses.push_back(loss);
     }
   }
-  losers.insert(nodes.node(node).machine);
+  losers.insert(nodes.node(node).machine, heir.owner);
   suspicion.probation = worst->probation;
   if (worst->suspect) nodes.owe_controls(heir, std::max(worst->controls_owed, 1U));
   review(heir);

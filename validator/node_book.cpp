@@ -54,6 +54,7 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
   machine.nodes.push_back(slot);
   if (machine.owner != fact.owner) {  // what the last owner earned is not for sale
     machine.owner = fact.owner;
+    struck_.change_owner(index, fact.owner);
     machine.earned.clear();
     machine.earned_total = 0;
   }
@@ -332,7 +333,7 @@ bool NodeBook::strike(MachineRecord& machine, NodeSlot node, Strike strike, core
       return machine.judged - old.at_result >= memory;
     });
     machine.strikes.push_back(strike);
-    struck_.insert(number_of(machine));
+    struck_.insert(number_of(machine), machine.owner);
     if (machine.expelled) ++setbacks_;
   }
   const std::uint32_t count_now = strikes_that_count(machine);

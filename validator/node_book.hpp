@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "validator/crowd_blame.hpp"
 #include "validator/job_book.hpp"
 #include "validator/lean.hpp"
+#include "validator/machine_set.hpp"
 #include "validator/reputation.hpp"
 #include "validator/standing.hpp"
 #include "validator/suspicion.hpp"
@@ -227,7 +227,7 @@ class NodeBook {
   /// By tier: the breaker is closed while `setbacks_` is below this.
   mutable std::map<std::uint32_t, std::uint64_t> breaker_closed_until_;
   std::uint32_t paused_ = 0;
-  std::set<std::uint32_t> struck_;  ///< all machines that have strikes, and some that had
+  MachineSet struck_;  ///< all machines that have strikes, and some that had
 };
 
 }  // namespace nexa::validator

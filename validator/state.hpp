@@ -1,7 +1,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "validator/family_book.hpp"
 #include "validator/job_book.hpp"
 #include "validator/lottery.hpp"
+#include "validator/machine_set.hpp"
 #include "validator/node_book.hpp"
 #include "validator/pairing.hpp"
 #include "validator/policies/policy.hpp"
@@ -304,7 +304,7 @@ struct ValidatorState {
   ClassPairing pairing{*this};
   RoundingRules rounding{*this};
   FamilyBook families;
-  std::set<std::uint32_t> losers;  ///< all machines that have losses, and some that had
+  MachineSet losers;  ///< all machines that have losses, and some that had
   JobBook jobs;
   std::vector<core::JobId> forgotten;  ///< in the last `decide`; no fact makes a job forgotten
   std::vector<JobSlot> dirty;

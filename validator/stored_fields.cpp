@@ -133,7 +133,8 @@ NEXA_STORED_BY_HAND(validator::NodeBook) {
   if (!serializer.is_reading()) return;
   stored.breaker_closed_until_.clear();
   for (std::uint32_t number = 0; number < stored.machines_.size(); ++number) {
-    if (!stored.machines_[number].strikes.empty()) stored.struck_.insert(number);
+    const validator::MachineRecord& machine = stored.machines_[number];
+    if (!machine.strikes.empty()) stored.struck_.insert(number, machine.owner);
   }
   for (validator::NodeSlot slot = 0; slot < stored.nodes_.size(); ++slot) {
     stored.by_id_.put(stored.nodes_[slot].id.value, slot);
@@ -163,7 +164,8 @@ NEXA_STORED_BY_HAND(validator::ValidatorState) {
     stored.classes.add(stored.nodes.node(slot).host_class, slot);
   }
   for (std::uint32_t number = 0; number < stored.nodes.machines().size(); ++number) {
-    if (!stored.nodes.machine(number).suspicion.losses.empty()) stored.losers.insert(number);
+    const validator::MachineRecord& machine = stored.nodes.machine(number);
+    if (!machine.suspicion.losses.empty()) stored.losers.insert(number, machine.owner);
   }
 }
 

@@ -108,7 +108,7 @@ void ValidatorState::suspect(MachineRecord& machine, NodeSlot node, const Loss& 
   Suspicion& suspicion = machine.suspicion;
   if (suspicion.losses.size() == most_losses) suspicion.losses.erase(suspicion.losses.begin());
   suspicion.losses.push_back(loss);
-  losers.insert(nodes.node(node).machine);
+  losers.insert(nodes.node(node).machine, machine.owner);
   if (std::exchange(suspicion.suspect, true)) return;
   assess(node, NodeStatus::suspect, loss);
 }

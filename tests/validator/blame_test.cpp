@@ -90,6 +90,26 @@ TEST(Blame, AnOwnersNewNodeInheritsAStrike) {
   EXPECT_TRUE(site.desk.quarantined.contains(20));
 }
 
+TEST(Blame, AMachineTakesItsRecordToItsNextOwner) {
+  for (const bool is_confirmed : {false, true}) {
+    Site site(8);
+    site.runs_controls = is_confirmed;
+    site.defects[1] = [] { return 9; };
+    site.run(1, 1, test::reproducible);
+    NodeJoined sold = site.desk.node(19);
+    sold.machine = site.desk.node(1).machine;
+    site.desk.tell(sold);
+    add_node(site, 20, 19);
+    add_node(site, 21, 1);
+    const auto has_record = [&](std::uint32_t id) {
+      return is_confirmed ? !site.standing(id).strikes.empty()
+                          : site.standing(id).attribution.suspect;
+    };
+    EXPECT_TRUE(has_record(20)) << is_confirmed;
+    EXPECT_FALSE(has_record(21)) << is_confirmed;
+  }
+}
+
 TEST(Blame, ALiarWithEverNewNamesWaitsLongerAndOpensNoCircuitBreaker) {
   Site site(8);
   const auto strike = [&site](std::uint32_t id) {
