@@ -62,6 +62,15 @@ class Mesh(MeshTest):
                 self.assertIn(summary["command_hash"],
                               json.dumps(self.document("replay", log.name)))
 
+    def test_a_control_job_under_an_older_rule_set_does_not_list_all_other_nodes(self):
+        nodes = 3000
+        path = self.folder / self.mesh(nodes)
+        path.write_text(path.read_text().replace("policy:", "rules: attribution, policy:"))
+        summary = self.document("sim", "run", path.name, "--event-log", "log.jsonl")
+        self.assertGreater(summary["validation"]["attribution"]["control_jobs"], 0)
+        events = (self.folder / "log.jsonl").read_text().splitlines()[1:]
+        self.assertLess(max(len(line) for line in events if '"avoid"' in line), nodes)
+
     def test_every_equal_volunteer_gets_work_at_a_low_load(self):
         summary = self.document("sim", "run", self.mesh(synthetic="jobs: 2000, load: 0.02"))
         honest = next(kind for kind in summary["validation"]["behaviours"]
