@@ -129,7 +129,7 @@ class Bench:
         self.slurm("scontrol", "update", "PartitionName=main", "State=DOWN")
         submitter = self.folder / "submit_jobs"
         subprocess.run(["c++", "-std=c++20", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
-                        "-o", submitter], check=True)
+                        "-I", SOURCES, "-o", submitter], check=True)
         subprocess.run([submitter], input="0 - exit 0\n" * jobs, text=True, check=True,
                        stdout=subprocess.DEVNULL, env={"SLURM_CONF": str(self.lab.settings)})
         self.lab.succeeds("node", "screen", "n1")

@@ -119,7 +119,7 @@ class Plugins:
             (100, 200, 100, 5, 200) if quick else (1000, 5000, 2000, 150, 5000))
         self.submitter = self.folder / "submit_jobs"
         subprocess.run(["c++", "-std=c++20", SOURCES / "tests/slurm/submit_jobs.cpp", "-lslurm",
-                        "-o", self.submitter], check=True)
+                        "-I", SOURCES, "-o", self.submitter], check=True)
 
     @contextmanager
     def cluster(self, plugins=None, paper_nodes=None, settings=()):

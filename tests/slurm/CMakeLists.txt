@@ -32,6 +32,7 @@ nexa_slurm_test(slurm.long.failover "${CMAKE_CURRENT_SOURCE_DIR}/failover_test.p
   NEXA_LONG=1)
 nexa_slurm_test(slurm.long.upstream "${CMAKE_CURRENT_SOURCE_DIR}/upstream.py" long)
 nexa_slurm_test(slurm.long.workflows "${CMAKE_CURRENT_SOURCE_DIR}/workflows.py" long)
+nexa_slurm_test(slurm.long.benchmarks "${CMAKE_CURRENT_SOURCE_DIR}/benchmarks.py" long)
 # Their daemons have time limits of their own, and other long tests keep all cores busy.
 set_tests_properties(slurm.long.replica_faults slurm.long.failover slurm.long.upstream
   PROPERTIES RUN_SERIAL ON)
