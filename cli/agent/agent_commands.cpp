@@ -131,6 +131,18 @@ void add_limit_options(CLI::App& command, AgentArguments& given) {
       ->option_text(" ");
 }
 
+/// The agent takes from nexad each term that equals its `known_terms`, which can be out of date. So
+/// a given term is made to differ from them, or a return to the known value would be lost.
+void mark_given_terms(const AgentArguments& given, worker::AgentConfig& config) {
+  if (!config.known_terms) return;
+  const auto other_than = [](core::Credits amount) {
+    return core::Credits::whole(amount.micro() == 0 ? 1 : 0);
+  };
+  if (!given.price.empty()) config.known_terms->price = other_than(config.offer.price);
+  if (!given.stake.empty()) config.known_terms->stake = other_than(config.offer.stake);
+  if (given.is_listed) config.known_terms->is_listed = !config.offer.is_listed;
+}
+
 void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& given,
                       CommandContext& context) {
   CLI::App* join = add_command(
@@ -165,8 +177,10 @@ void add_join_and_set(CLI::App& agent, const std::shared_ptr<AgentArguments>& gi
     context.exit_code = change_agent(
         given->state,
         [&](worker::AgentConfig& config) {
-          const auto moved = apply_server(config);
-          return moved ? apply_agent_limits(*given, config) : moved;
+          Result<void> applied = apply_server(config);
+          if (applied) applied = apply_agent_limits(*given, config);
+          if (applied) mark_given_terms(*given, config);
+          return applied;
         },
         context.options);
   });

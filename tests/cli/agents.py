@@ -134,6 +134,20 @@ class Owners(AgentTest):
             for terms in (self.node("one")["agent"], agent.status()):
                 self.assertEqual((terms["price"], terms["listed"]), (price, False))
 
+    def test_a_term_can_be_set_back_before_the_agent_has_heard_of_its_change(self):
+        first = ("--price", "0.5", "--stake", "20", "--listed")
+        agent = Agent(self, "one", *first)
+        owner = nexapod.Client(self.url, agent.token)
+        owner.request("PUT", "/nodes/one/offer", {"price": "0.7", "stake": "30", "listed": False})
+        agent.succeeds("set", *first, "--memory", "256M")
+        agent.start()
+        wait_until(lambda: self.node("one")["memory_kib"] == 256 << 10)
+        node = self.node("one")
+        self.assertEqual((node["agent"]["price"], node["stake"], node["agent"]["listed"]),
+                         ("0.500000", "20.000000", True))
+        owner.request("PUT", "/nodes/one/offer", {"price": "0.7"})
+        wait_until(lambda: agent.status()["price"] == "0.700000")
+
     def test_a_claimed_tier_is_granted_only_after_a_timed_control_job(self):
         for name, rate, tier in (("quick", 0.05, "consumer_gpu"), ("slow", 20, "cpu")):
             seconds = "60s" if tier != "cpu" else "1s"

@@ -20,7 +20,8 @@ struct AgentConfig {
   std::string cluster;
   std::string name;
   protocol::AgentOffer offer;
-  std::optional<protocol::AgentOffer> known_terms;  ///< the terms that nexad last had
+  /// The terms that nexad last had. One that was set here since then differs from `offer`.
+  std::optional<protocol::AgentOffer> known_terms;
   std::string hours = "always";
   bool paused = false;
   std::string host_class;      ///< empty: detected
