@@ -142,9 +142,11 @@ class Owners(AgentTest):
         agent.succeeds("set", *first, "--memory", "256M")
         agent.start()
         wait_until(lambda: self.node("one")["memory_kib"] == 256 << 10)
-        node = self.node("one")
-        self.assertEqual((node["agent"]["price"], node["stake"], node["agent"]["listed"]),
-                         ("0.500000", "20.000000", True))
+        terms = self.node("one")["agent"]
+        self.assertEqual((terms["price"], terms["listed"]), ("0.500000", True))
+        # The node's balance stays at 30 until it leaves.
+        offer = json.loads((agent.state / "agent.json").read_text())["offer"]
+        self.assertEqual(offer["stake"], "20.000000")
         owner.request("PUT", "/nodes/one/offer", {"price": "0.7"})
         wait_until(lambda: agent.status()["price"] == "0.700000")
 
