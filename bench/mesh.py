@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures validated simulations with credits on meshes in which each volunteer has one node.
+"""Measures validated simulations with credits on meshes whose volunteers have one or two nodes.
 
     mesh.py BUILD_DIR [--quick] [--release NEXA]
 """
