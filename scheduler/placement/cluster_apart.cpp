@@ -177,7 +177,7 @@ void Cluster::avoid_nodes(RequestClass& apart) const {
   };
   for (const core::FaultDomain& domain : apart.domains) {
     if (domain.kind == core::DomainKind::node) avoid(core::NodeId{domain.id});
-    for (const SmallDomains::Member& member : small_domains_.members(domain)) avoid(member.node);
+    for (const core::NodeId member : small_domains_.members(domain)) avoid(member);
   }
   std::sort(runs.begin(), runs.end());
   runs.erase(std::unique(runs.begin(), runs.end()), runs.end());

@@ -16,10 +16,18 @@ core::NodeSpec with_domains(core::NodeSpec spec, const NodeDomains& domains) {
   return spec;
 }
 
+void SmallDomains::Table::add(std::uint32_t domain, core::NodeId node) {
+  if (slots.find(domain) == core::no_slot) {
+    slots.put(domain, static_cast<std::uint32_t>(members.size()));
+    members.emplace_back();
+  }
+  members[slots.find(domain)].push_back(node);
+}
+
 void SmallDomains::pool(std::span<NodeArrival> arrivals, std::size_t nodes) {
   std::size_t root = 1;
   while (root * root < nodes) ++root;
-  for (std::size_t kind = 0; kind < members_.size(); ++kind) pool_kind(kind, arrivals, root);
+  for (std::size_t kind = 0; kind < tables_.size(); ++kind) pool_kind(kind, arrivals, root);
 }
 
 void SmallDomains::pool_kind(std::size_t kind, std::span<NodeArrival> arrivals,
@@ -30,7 +38,6 @@ void SmallDomains::pool_kind(std::size_t kind, std::span<NodeArrival> arrivals,
     by_domain.emplace_back(domains_in(arrivals[index].spec)[kind], index);
   }
   std::sort(by_domain.begin(), by_domain.end());
-  std::vector<Member> added;
   for (auto first = by_domain.begin(); first != by_domain.end();) {
     const std::uint32_t domain = first->first;
     const auto last = std::find_if(first, by_domain.end(),
@@ -39,43 +46,29 @@ void SmallDomains::pool_kind(std::size_t kind, std::span<NodeArrival> arrivals,
     const bool is_small = known + static_cast<std::size_t>(last - first) <= most_members;
     for (; is_small && first != last; ++first) {
       NodeArrival& arrival = arrivals[first->second];
-      added.push_back({domain, arrival.id});
+      tables_[kind].add(domain, arrival.id);
       NodeDomains domains = domains_in(arrival.spec);
       domains[kind] = pooled;
       arrival.spec = with_domains(arrival.spec, domains);
     }
     first = last;
   }
-  if (added.empty()) return;
-  std::sort(added.begin(), added.end());
-  std::vector<Member>& all = members_[kind];
-  const auto unaffected = std::lower_bound(all.begin(), all.end(), added.front()) - all.begin();
-  const auto middle = all.insert(all.end(), added.begin(), added.end());
-  std::inplace_merge(all.begin() + unaffected, middle, all.end());
 }
 
 void SmallDomains::remove(core::NodeId node, const NodeDomains& domains) {
-  for (std::size_t kind = 0; kind < members_.size(); ++kind) {
-    std::vector<Member>& all = members_[kind];
-    const Member member{domains[kind], node};
-    const auto found = std::lower_bound(all.begin(), all.end(), member);
-    if (found != all.end() && *found == member) all.erase(found);
+  for (std::size_t kind = 0; kind < tables_.size(); ++kind) {
+    const std::uint32_t slot = tables_[kind].slots.find(domains[kind]);
+    if (slot == core::no_slot) continue;
+    tables_[kind].members[slot].erase_if([node](core::NodeId member) { return member == node; });
   }
 }
 
-std::span<const SmallDomains::Member> SmallDomains::members(core::FaultDomain domain) const {
+std::span<const core::NodeId> SmallDomains::members(core::FaultDomain domain) const {
   const auto kind = static_cast<std::size_t>(domain.kind);
-  if (kind >= members_.size()) return {};
-  const std::vector<Member>& all = members_[kind];
-  // Where each owner has one node, its ID gives its position.
-  const std::uint32_t guess = all.empty() ? 0 : domain.id - all.front().domain;
-  const bool is_there = guess != 0 && guess < all.size() && all[guess].domain == domain.id &&
-                        all[guess - 1].domain != domain.id;
-  const auto first = is_there ? all.begin() + guess
-                              : std::lower_bound(all.begin(), all.end(), Member{domain.id, {}});
-  const auto last = std::find_if(first, all.end(),
-                                 [&](const Member& member) { return member.domain != domain.id; });
-  return {first, last};
+  if (kind >= tables_.size()) return {};
+  const std::uint32_t slot = tables_[kind].slots.find(domain.id);
+  if (slot == core::no_slot) return {};
+  return tables_[kind].members[slot];
 }
 
 }  // namespace nexa::scheduler

@@ -6,6 +6,8 @@
 #include <span>
 #include <vector>
 
+#include "core/containers/id_table.hpp"
+#include "core/containers/short_list.hpp"
 #include "core/model/fault_domain.hpp"
 #include "core/node.hpp"
 
@@ -34,24 +36,25 @@ class SmallDomains {
   /// Stands for any small domain in the spec of a class.
   static constexpr std::uint32_t pooled = UINT32_MAX;
 
-  struct Member {
-    std::uint32_t domain = 0;
-    core::NodeId node;
-
-    friend constexpr auto operator<=>(const Member&, const Member&) = default;
-  };
-
   /// Lists the arrivals whose domains are small in a cluster of `nodes` nodes, and replaces those
   /// domains by `pooled` in their specs.
   void pool(std::span<NodeArrival> arrivals, std::size_t nodes);
   void remove(core::NodeId node, const NodeDomains& domains);
-  /// Empty for a large domain, and for other kinds.
-  [[nodiscard]] std::span<const Member> members(core::FaultDomain domain) const;
+  /// In no particular order. Empty for a large domain, and for other kinds.
+  [[nodiscard]] std::span<const core::NodeId> members(core::FaultDomain domain) const;
 
  private:
+  /// The small domains of one kind.
+  struct Table {
+    core::IdTable slots;                                    ///< by domain
+    std::vector<core::ShortList<core::NodeId, 2>> members;  ///< by slot
+
+    void add(std::uint32_t domain, core::NodeId node);
+  };
+
   void pool_kind(std::size_t kind, std::span<NodeArrival> arrivals, std::size_t most_members);
 
-  std::array<std::vector<Member>, std::tuple_size_v<NodeDomains>> members_;  ///< sorted
+  std::array<Table, std::tuple_size_v<NodeDomains>> tables_;
 };
 
 }  // namespace nexa::scheduler
