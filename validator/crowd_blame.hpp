@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/storage/stored.hpp"
 
 namespace nexa::validator {
@@ -43,6 +44,7 @@ class CrowdBlame {
   [[nodiscard]] std::uint32_t suspicion_ppm(std::uint32_t machine) const;
   /// Wrong crowds that are remembered and had the machine in them.
   [[nodiscard]] std::uint32_t wrong_crowds(std::uint32_t machine) const;
+  void prefetch(std::uint32_t machine) const { core::prefetch_element(members_, machine); }
 
  private:
   template <class>

@@ -477,6 +477,7 @@ void NodeBook::prefetch(core::NodeId node, core::Prefetch what) const {
   } else if (const NodeSlot slot = find(node); slot != no_slot) {
     core::prefetch_elements(machine_of(slot).active);
     core::prefetch_elements(machine_of(slot).earned);
+    crowds_.prefetch(nodes_[slot].machine);
   }
 }
 

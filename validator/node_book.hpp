@@ -115,12 +115,22 @@ class NodeBook {
   /// The parameters have changed: looks anew at what each machine has earned.
   void follow_config();
 
-  [[nodiscard]] NodeSlot find(core::NodeId id) const { return by_id_.find(id.value); }
+  [[nodiscard]] NodeSlot find(core::NodeId id) const {
+    // Most nodes join in the order of their IDs, and the caller reads the record anyway.
+    const bool is_in_order = id.value < nodes_.size() && nodes_[id.value].id == id;
+    return is_in_order ? id.value : by_id_.find(id.value);
+  }
   [[nodiscard]] const NodeRecord& node(NodeSlot slot) const { return nodes_[slot]; }
   [[nodiscard]] MachineRecord& machine_of(NodeSlot slot) { return machines_[nodes_[slot].machine]; }
   [[nodiscard]] const MachineRecord& machine_of(NodeSlot slot) const {
     return machines_[nodes_[slot].machine];
   }
+  /// All nodes of the same machine, oldest first. May refer to `slot`, which saves a cache miss.
+  [[nodiscard]] std::span<const NodeSlot> twins_of(const NodeSlot& slot) const {
+    const std::vector<NodeSlot>& all = machine_of(slot).nodes;
+    return {all.size() == 1 ? &slot : all.data(), all.size()};
+  }
+  void twins_of(const NodeSlot&& slot) const = delete;
   [[nodiscard]] MachineRecord& machine(std::uint32_t number) { return machines_[number]; }
   [[nodiscard]] const NodeCounts& counts() const { return counts_; }
   /// Whether enough nodes have earned trust to give newcomers a small share of the work only. So it

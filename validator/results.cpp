@@ -43,8 +43,9 @@ void ValidatorState::list_domains(const Redundancy& rules, const ReplicaRecord& 
   }
   // The same machine never vouches for itself; its first node stands for it.
   add([&](const NodeRecord& node) {
-    const NodeSlot first = nodes.machines()[node.machine].nodes.front();
-    domains.push_back(core::FaultDomain::of(nodes.node(first).id));
+    const std::vector<NodeSlot>& twins = nodes.machines()[node.machine].nodes;
+    const NodeRecord& first = twins.size() == 1 ? node : nodes.node(twins.front());
+    domains.push_back(core::FaultDomain::of(first.id));
   });
   core::canonicalise(domains);
 }

@@ -38,7 +38,7 @@ std::span<const core::FaultDomain> ValidatorState::domains_to_avoid(const JobRec
   std::vector<core::FaultDomain>& avoid = domain_scratch;
   avoid.clear();
   const auto add = [this, &avoid, &job](NodeSlot slot, bool whole) {
-    for (const NodeSlot twin : nodes.machine_of(slot).nodes) {
+    for (const NodeSlot twin : nodes.twins_of(slot)) {
       avoid.push_back(core::FaultDomain::of(nodes.node(twin).id));
     }
     if (!whole) return;

@@ -46,6 +46,7 @@ class ShortList {
   [[nodiscard]] const T* data() const { return many_.empty() ? few_.data() : many_.data(); }
   T& operator[](std::size_t index) { return data()[index]; }
   const T& operator[](std::size_t index) const { return data()[index]; }
+  [[nodiscard]] const T& front() const { return *data(); }
   [[nodiscard]] T* begin() { return data(); }
   [[nodiscard]] T* end() { return data() + size_; }
   [[nodiscard]] const T* begin() const { return data(); }

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -109,7 +110,7 @@ class Interner {
 
  private:
   std::vector<std::string>& names_;
-  std::map<std::string, std::size_t> ids_;
+  std::unordered_map<std::string, std::size_t> ids_;
 };
 
 void check_group_names(const std::vector<GroupFields>& groups, base::Diagnostics& diagnostics) {

@@ -107,7 +107,7 @@ std::uint64_t count_domains(const Groups& groups, validator::Distinct kind) {
     const core::NodeSpec& spec = group->spec;
     if (kind == validator::distinct_owner) {
       for (std::uint32_t i = 0; i < std::min(group->owners, group->count); ++i) {
-        known.insert(spec.owner.value + i);
+        known.insert(known.end(), spec.owner.value + i);
       }
     } else if (kind == validator::distinct_site) {
       known.insert(spec.site.value);

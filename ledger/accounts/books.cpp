@@ -70,7 +70,9 @@ void Books::prefetch(const Transfer& transfer) const {
   if (transfer.pending != TransferId{}) places_.prefetch(hash_of(transfer.pending.value, key_));
   if (transfer.group.value != 0) pendings_.prefetch(transfer.group);
   for (const AccountId id : {transfer.debit, transfer.credit}) {
-    if (names_.contains(id)) core::prefetch_object(account(id));
+    if (!names_.contains(id)) continue;
+    core::prefetch_object(account(id));
+    core::prefetch_object(flags(id));
   }
 }
 

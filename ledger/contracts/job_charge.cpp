@@ -61,14 +61,16 @@ Amount price_of(const JobRecord& job, const ReplicaReport& report, const Factors
 
 core::Result<void> check_reports(const JobRecord& job, std::span<const ReplicaReport> reports,
                                  std::optional<core::ReplicaId> canonical) {
-  FlatMap<core::ReplicaId, bool> seen;
   bool canonical_is_valid = !canonical.has_value();
   for (const ReplicaReport& report : reports) {
     if (!job.replicas.contains(report.replica)) {
       return bad_report(job, report, "refers to an unassigned replica",
                         "assign it before it starts");
     }
-    if (reports.size() > 1 && std::exchange(seen[report.replica], true)) {
+    const auto is_same = [&](const ReplicaReport& other) {
+      return other.replica == report.replica;
+    };
+    if (std::any_of(reports.data(), &report, is_same)) {
       return bad_report(job, report, "is a duplicate", "report each replica once");
     }
     if (is_negative(report.usage)) {

@@ -175,6 +175,10 @@ class JobMoney {
   [[nodiscard]] const JobRecord* find(core::JobId job) const;
   /// Like `find`, but unpacks nothing for good. Valid until the next call of any member.
   [[nodiscard]] const JobRecord* peek(core::JobId job) const { return jobs_.peek(job); }
+  /// Null also for a job that is packed.
+  [[nodiscard]] const JobRecord* find_unpacked(core::JobId job) const {
+    return jobs_.prefetch(job, core::Prefetch::parts);
+  }
   /// Ascending.
   [[nodiscard]] std::vector<core::JobId> known_jobs() const { return jobs_.ids(); }
   [[nodiscard]] std::size_t job_count() const { return jobs_.size(); }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/containers/interval_set.hpp"
+#include "core/containers/prefetch.hpp"
 
 namespace nexa::scheduler {
 
@@ -86,6 +87,7 @@ class NodeRuns {
   void replace(const Run& run, std::uint32_t value);
   /// Gives all of `nodes` a value; costs a `replace` per run that they have been in.
   void assign(core::Interval nodes, std::uint32_t value);
+  void prefetch(std::uint32_t node) const { core::prefetch_element(values_, node); }
 
  private:
   MarkedNumbers starts_;               ///< the first node of each run

@@ -173,8 +173,8 @@ class SortedChunks {
 
   /// Keeps chunks from thinning out: two neighbours that fill half a chunk become one.
   void merge_with_next(std::size_t at) {
-    if (at + 1 == chunks_.size()) return;
     Chunk& chunk = *chunks_[at];
+    if (at + 1 == chunks_.size() || chunk.items_.size() >= chunk_capacity / 2) return;
     const Chunk& next = *chunks_[at + 1];
     if (chunk.items_.size() + next.items_.size() > chunk_capacity / 2) return;
     chunk.items_.append(next.items_.begin(), next.items_.end());

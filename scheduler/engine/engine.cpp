@@ -372,7 +372,9 @@ void Engine::prefetch(core::JobId job) const {
 void Engine::prefetch(core::NodeId node, core::Prefetch what) const {
   if (what == core::Prefetch::record) return state_->cluster.prefetch(node);
   const auto piece = state_->cluster.piece_of(node);
-  if (piece && state_->jobs_by_node) state_->jobs_by_node->prefetch(*piece);
+  if (!piece) return;
+  state_->cluster.classes()[piece->node_class].prefetch(piece->nodes.first);
+  if (state_->jobs_by_node) state_->jobs_by_node->prefetch(*piece);
 }
 
 std::size_t Engine::queue_length() const {

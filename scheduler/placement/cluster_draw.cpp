@@ -90,6 +90,7 @@ bool Cluster::draw(const RequestClass& request_class, std::uint32_t slots, Ticke
       const auto is_eligible = [&](core::NodeId id) {
         const Location& place = *find_location(id);
         const NodeClass& node_class = classes_[place.node_class];
+        node_class.prefetch(place.node);
         return terms.candidate_of[place.node_class] - first < rank.size() &&
                (!only_idle || &node_class.level_of(place.node) == node_class.idle_level()) &&
                is_usable(place);

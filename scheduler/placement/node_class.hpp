@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
 #include "scheduler/containers/node_bitmap.hpp"
@@ -67,6 +68,10 @@ class NodeClass {
     return std::find(gone_.begin(), gone_.end(), node) == gone_.end();
   }
   [[nodiscard]] core::NodeId id_of(std::uint32_t node) const { return ids_[node]; }
+  void prefetch(std::uint32_t node) const {
+    core::prefetch_element(ids_, node);
+    runs_.prefetch(node);
+  }
   /// True if the ids of nodes n and n + 1 differ by one throughout, as platform files give them.
   [[nodiscard]] bool ids_are_consecutive() const { return ids_are_consecutive_; }
   /// Of the nodes that are there.

@@ -247,6 +247,7 @@ CreditFigures Books::summarise(const Population& population,
   for (const core::JobId job : money.known_jobs()) {
     money.prefetch(core::JobId{job.value + 8}, core::Prefetch::record);
     money.prefetch(core::JobId{job.value + 4}, core::Prefetch::parts);
+    prefetch_payees(core::JobId{job.value + 2});
     sum_job(*money.peek(job), population, groups);
   }
   sum_arbitrations(population, groups);

@@ -174,6 +174,7 @@ class Books {
   /// The name of whoever has paid for a job, as it stands in `MoneyFlow`.
   [[nodiscard]] std::string_view payer_of(core::JobId job,
                                           std::span<const core::RequesterGroup> groups) const;
+  void prefetch_payees(core::JobId job) const;
   void sum_job(const ledger::JobRecord& job, const Population& population,
                std::span<const core::RequesterGroup> groups);
   void drop_final_jobs(const Population& population, std::span<const core::RequesterGroup> groups,

@@ -56,4 +56,13 @@ void Books::prefetch(core::NodeId node, core::Prefetch what) const {
     core::prefetch_element(machines_, nodes_[node.value].machine.value);
 }
 
+void Books::prefetch_payees(core::JobId job) const {
+  const ledger::JobRecord* const record = paymaster_.money().find_unpacked(job);
+  if (record == nullptr) return;
+  for (const auto& [replica, money] : record->replicas) {
+    core::prefetch_element(nodes_, money.node.value);
+    core::prefetch_element(machines_, money.node.value);  // most keep their first identity
+  }
+}
+
 }  // namespace nexa::simulator

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/containers/prefetch.hpp"
 #include "core/model/platform.hpp"
 #include "simulator/behaviour.hpp"
 
@@ -41,6 +42,7 @@ class Population {
   void renew_identity(core::NodeId node);
   /// Tells an opportunist what its reckoning says; nothing to all others.
   void set_cheating_pays(core::NodeId node, bool pays);
+  void prefetch(core::NodeId node) const { core::prefetch_element(index_of_node_, node.value); }
 
  private:
   struct Node {

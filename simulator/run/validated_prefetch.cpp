@@ -16,6 +16,9 @@ void ValidatedSimulation::prefetch(core::NodeId node, core::Prefetch what) const
   if (what == core::Prefetch::record) {
     core::prefetch_element(identities_, node.value);
     collector_.prefetch(node);
+    // Most machines keep their first identity.
+    population_.prefetch(node);
+    core::prefetch_element(name_of_machine_, node.value);
   } else {
     core::prefetch_elements(population_.behaviours_of(identities_[node.value].machine));
   }
@@ -25,8 +28,7 @@ void ValidatedSimulation::prefetch(core::NodeId node, core::Prefetch what) const
 
 void ValidatedSimulation::prefetch(const Pending& event, core::Prefetch what) const {
   if (event.what != Happening::replica_ends) return;
-  const Run& run = runs_[event.subject];
-  what == core::Prefetch::record ? core::prefetch_object(run) : core::prefetch_elements(run.nodes);
+  if (what == core::Prefetch::record) core::prefetch_object(runs_[event.subject]);
   if (const Job* const job = jobs_.prefetch(event.job.value, what))
     core::prefetch_elements(job->given);
   coordinator_.prefetch(event.job, what);

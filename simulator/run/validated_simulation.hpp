@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "coordinator/coordinator.hpp"
+#include "core/containers/short_list.hpp"
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
 #include "simulator/audit/insider.hpp"
@@ -82,10 +83,10 @@ class ValidatedSimulation {
     core::Time start{};
     core::Duration run_time{};  ///< on these nodes
     Ending ending = Ending::result;
-    coordinator::ReplicaEnding ended{};  ///< for who pays; known when it leaves
-    bool computed = true;                ///< the work was really done
-    core::Duration inflation{};          ///< what its node claims beyond the time that it took
-    std::vector<core::NodeId> nodes;     ///< identities
+    coordinator::ReplicaEnding ended{};      ///< for who pays; known when it leaves
+    bool computed = true;                    ///< the work was really done
+    core::Duration inflation{};              ///< what its node claims beyond the time that it took
+    core::ShortList<core::NodeId, 2> nodes;  ///< identities
     std::vector<std::pair<core::TierId, double>> tiers;  ///< cores by tier, if load is recorded
     std::uint64_t cores_held = 0;
     std::uint64_t end_number = 0;  ///< of the event that ends it; another run may take its place

@@ -69,7 +69,7 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
   scratch_shares_.clear();
   for (const scheduler::NodeShare& share : start.nodes) {
     for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
-      run.nodes.emplace_back(node);
+      run.nodes.push_back(core::NodeId{node});
       if (node < runs_on_node_.size()) runs_on_node_[node].push_back(number);
       const std::uint32_t machine = identities_[node].machine.value;
       scratch_shares_.push_back({{machine, machine}, share.slots_per_node});
