@@ -189,6 +189,14 @@ Result<void> begin(const formats::Study& study, formats::StudyJournal& journal,
   return journal.begin(header);
 }
 
+core::Result<void> read_workloads(experiment::StudyRuns& runs, bool quiet) {
+  const auto notes = runs.read_workloads();
+  if (!notes) return notes.error();
+  if (quiet) return {};
+  for (const std::string& note : *notes) base::print_note("note", note);
+  return {};
+}
+
 int run_study(const TuneFlags& flags, const GlobalOptions& options) {
   const std::optional<int> rank = experiment::rank_of_environment();
   const bool is_first = rank.value_or(0) == 0;
@@ -223,7 +231,8 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
   if (is_first) {
     if (auto begun = begin(study, known->journal, runs, flags); !begun) return fail(begun.error());
   }
-  if (auto read = runs.read_workloads(); !read) return fail(read.error());
+  if (auto read = read_workloads(runs, options.quiet || !is_first); !read)
+    return fail(read.error());
   if (rank) {
     const auto ranks = experiment::RankWorkers::join(runs.handler());
     if (!ranks) return fail(ranks.error());
@@ -252,7 +261,8 @@ int evaluate(const TuneFlags& flags, const GlobalOptions& options) {
   if (auto begun = known->journal.begin(header_of(known->study)); !begun) {
     return report_error(begun.error(), options);
   }
-  if (auto read = runs.read_workloads(); !read) return report_error(read.error(), options);
+  if (auto read = read_workloads(runs, options.quiet); !read)
+    return report_error(read.error(), options);
   base::WorkerProcesses workers(worker_count(flags), runs.handler());
   runs.use(workers);
   experiment::StudyEvaluator evaluator(known->study, runs);

@@ -355,7 +355,7 @@ class Loader {
     }
     if (total == 0) return;
     inputs_.notes.push_back("the trace needed " + base::counted(total, "repair") +
-                            "; the summary lists them");
+                            "; the summary of 'nexa sim run' lists them");
   }
 
   /// After the rules of tiers, which draw for some workloads by a job's position.

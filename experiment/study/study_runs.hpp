@@ -40,7 +40,7 @@ class StudyRuns final : public tuner::RunHost {
   /// What a worker does with a request.
   [[nodiscard]] const base::WorkerProcesses::Handler& handler() const { return handler_; }
   /// Reads all files, for workers that are forked from now on.
-  core::Result<void> read_workloads() { return simulator_.read_workloads(); }
+  core::Result<std::vector<std::string>> read_workloads() { return simulator_.read_workloads(); }
   /// Who makes the runs from now on, with `handler`.
   void use(base::Workforce& workers) { workers_ = &workers; }
 

@@ -14,6 +14,7 @@
 #include "core/suggest.hpp"
 #include "experiment/run/sim_summary.hpp"
 #include "experiment/run/simulate.hpp"
+#include "formats/config/unused_settings.hpp"
 
 namespace nexa::experiment {
 
@@ -68,20 +69,26 @@ core::Error no_such_figure(const base::Located<std::string>& figure, const Json&
 
 }  // namespace
 
-Result<void> StudySimulator::read_workloads() {
+Result<std::vector<std::string>> StudySimulator::read_workloads() {
+  std::vector<std::string> notes;
+  std::set<std::string> known_notes;
   std::set<std::size_t> seen;
   for (const auto* blocks : {&study_.training(), &study_.holdout()}) {
     for (const formats::StudyBlock& block : *blocks) {
       if (!seen.insert(block.instance).second) continue;
-      base::Diagnostics diagnostics;
-      auto spec = study_.scenario({.baseline = 0, .places = {}}, block, diagnostics);
-      if (!spec) return spec.error();
-      if (!load_sim_inputs(std::move(*spec), std::ref(workloads_), diagnostics)) {
-        return diagnostics.first_error();
+      const auto inputs = inputs_of({{.baseline = 0, .places = {}}, &block});
+      if (!inputs) return inputs.error();
+      // A tuned point may use a setting that the default ignores; see `unused_settings(Study)`.
+      for (const auto& setting : formats::unused_settings(inputs->spec, inputs->platform)) {
+        known_notes.insert(formats::warning_line(setting));
+      }
+      for (const std::string& note : inputs->notes) {
+        if (!known_notes.insert(note).second) continue;
+        notes.push_back(study_.instances()[block.instance] + ": " + note);
       }
     }
   }
-  return {};
+  return notes;
 }
 
 Result<SimInputs> StudySimulator::inputs_of(const StudyRun& run) {

@@ -28,8 +28,8 @@ class StudySimulator {
   explicit StudySimulator(const formats::Study& study) : study_(study) {}
 
   /// Reads what the blocks of each instance need, so that processes that are forked from now on
-  /// share it.
-  core::Result<void> read_workloads();
+  /// share it. Returns the notes on the default's inputs, each once.
+  core::Result<std::vector<std::string>> read_workloads();
   /// What the run simulates. Errors: those of a scenario.
   core::Result<SimInputs> inputs_of(const StudyRun& run);
   /// The figures that the study names, and some that everybody wants to see. Errors:

@@ -62,6 +62,21 @@ class Mesh(MeshTest):
                 self.assertIn(summary["command_hash"],
                               json.dumps(self.document("replay", log.name)))
 
+    def test_a_study_warns_once_that_it_spreads_work_unlike_nexad(self):
+        self.mesh(1100)
+        self.write("study.yaml",
+                   "name: audits\nscenario:\n  platform: platform.yaml\n"
+                   "  workload: {synthetic: {jobs: 100, load: 0.2}}\n"
+                   "  validation: {rules: strikes, policy: arbitrated, trusted_tier: hpc}\n"
+                   "  policy: {order: {tune: [fcfs, saf]}, backfill: easy}\n"
+                   "baselines: {today: {policy: easy}}\n"
+                   "training: [{name: first, seeds: 2}]\nholdout: [{name: second, seeds: 2}]\n"
+                   "objectives: [{minimize: turnaround_s.mean}]\nsearch: {runs: 10}\n")
+        for flags, notes in (((), 1), (("--resume", "--quiet"), 0)):
+            done = self.nexa("tune", "study.yaml", *flags)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(done.stderr.count("unlike in nexad"), notes)
+
     def test_a_control_job_under_an_older_rule_set_does_not_list_all_other_nodes(self):
         nodes = 3000
         path = self.folder / self.mesh(nodes)
