@@ -232,6 +232,12 @@ class Scheduling(unittest.TestCase):
         job = self.lab.submit("exit 0")
         self.assertEqual(self.order_of_starts([job]), [job])
 
+    def wait_for_database_index(self, job):
+        """Before Slurm 24.11, a job can never be updated if slurmctld stops during its request for
+        that index. sacct shows that the request was sent, and an update waits for the response."""
+        wait_until(lambda: self.lab.succeeds("sacct", "--noheader", f"--jobs={job}"))
+        self.lab.succeeds("scontrol", "update", f"jobid={job}", "comment=indexed")
+
     def test_while_and_after_the_engine_hangs_slurm_goes_on(self):
         """As with a policy file on a server that does not answer any more."""
         policy = self.lab.folder / "unanswered.yaml"
@@ -243,6 +249,7 @@ class Scheduling(unittest.TestCase):
             self.lab), seconds=90)
         self.lab.wait_for_state(job, "COMPLETED")
         waiting = self.lab.submit("exit 0", "--hold")
+        self.wait_for_database_index(waiting)
         policy.unlink()
         policy.write_text("order: fcfs\n")
         restart_controller(self.lab)
