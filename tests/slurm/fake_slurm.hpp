@@ -58,6 +58,7 @@ class FakeSlurm : public Controller {
 
   Answer cancel_surplus(std::uint32_t id, const ReplicaAttempt& key) override {
     if (!answers) return NoAnswer{"down", false};
+    if (locked.contains(id)) return refuse_locked();
     const auto found = jobs.find(id);
     if (found != jobs.end() && found->second.key == key) jobs.erase(found);
     return Accepted{id};
@@ -65,6 +66,7 @@ class FakeSlurm : public Controller {
 
   Answer release(std::uint32_t id, const std::string& user) override {
     if (!answers) return NoAnswer{"down", false};
+    if (locked.contains(id)) return refuse_locked();
     if (user != "alice") return Refused{"Access/permission denied"};
     batch_jobs.at(id) = BatchState::waiting;
     return Accepted{id};
@@ -72,6 +74,7 @@ class FakeSlurm : public Controller {
 
   Answer prefer(std::uint32_t id, const ReplicaAttempt& key, std::uint32_t site_factor) override {
     if (!answers) return NoAnswer{"down", false};
+    if (locked.contains(id)) return refuse_locked();
     if (refuses_changes) return Refused{"not now", true};
     EXPECT_EQ(jobs.at(id).key, key);
     jobs.at(id).site_factor = site_factor;
@@ -80,6 +83,7 @@ class FakeSlurm : public Controller {
 
   Answer advance(std::uint32_t id, const ReplicaAttempt& key, std::uint32_t points) override {
     if (!answers) return NoAnswer{"down", false};
+    if (locked.contains(id)) return refuse_locked();
     EXPECT_EQ(jobs.at(id).key, key);
     jobs.at(id).priority += points;
     return Accepted{id};
@@ -97,6 +101,11 @@ class FakeSlurm : public Controller {
     for (const auto& [id, state] : batch_jobs) look.batch_jobs.push_back({id, state});
     for (const auto& [id, job] : jobs) look.jobs.push_back(job);
     return look;
+  }
+
+  Refused refuse_locked() {
+    ++locked_answers;
+    return {.message = "DB index", .may_pass = true, .is_locked = true};
   }
 
   static ReplicaJob make(const ReplicaAttempt& key, std::uint32_t id) {
@@ -128,6 +137,8 @@ class FakeSlurm : public Controller {
   milliseconds cost_of_look{0};
   int looks = 0;
   std::vector<ReplicaJob> recorded;  ///< by jobcomp/nexapod
+  std::set<std::uint32_t> locked;
+  int locked_answers = 0;
   bool answers = true;
   bool loses_answers = false;
   bool loses_requests = false;
@@ -139,7 +150,12 @@ class GatewayTest : public testing::Test {
   /// Lets time pass, and returns what the gateway has said meanwhile, one text for each line.
   std::vector<std::string> pass(milliseconds time) {
     const Instant end = now_ + time;
-    while (now_ < end) now_ = std::clamp(gateway_.step(now_), now_ + milliseconds(1), end);
+    while (now_ < end) {
+      const int before = slurm_.locked_answers;
+      const Instant next = std::clamp(gateway_.step(now_), now_ + milliseconds(1), end);
+      // slurmctld waits five seconds for a lock before it responds.
+      now_ = std::max(next, now_ + seconds(5) * (slurm_.locked_answers - before));
+    }
     std::vector<std::string> lines;
     std::istringstream output(gateway_.take_output());
     for (std::string line; std::getline(output, line);) lines.push_back(line);

@@ -18,7 +18,7 @@ from datetime import datetime
 from pathlib import Path
 
 import slurm_lab
-from slurm_lab import NOBODY, SlurmLab
+from slurm_lab import NOBODY, SlurmLab, wait_until
 
 PROGRAM = Path(os.environ.get("NEXA_SLURM", slurm_lab.PLUGINS / "nexa-slurm"))
 
@@ -271,6 +271,40 @@ class GatewayTest(unittest.TestCase):
         names = Counter(name for _, name, _ in jobs)
         self.assertEqual([name for name, count in names.items() if count != 1], [])
         self.assertLessEqual(names.keys(), set(keys))
+
+
+@unittest.skipUnless(PROGRAM.exists(), "this build has no gateway: 'make slurm' says why")
+class LockedJob(unittest.TestCase):
+    def test_other_jobs_are_submitted_and_released(self):
+        if slurm_lab.slurm_version() >= "24.11":
+            self.skipTest("this Slurm does not lock a job while it waits for slurmdbd")
+        lab = SlurmLab()
+        self.addCleanup(lab.down)
+        lab.up("--accounting")
+        # slurmctld needs slurmdbd until it has registered its nodes there.
+        wait_until(lambda: "cpu=" in lab.succeeds("sacctmgr", "-P", "show", "cluster",
+                                                  "format=tres"))
+        slurmdbd = int((lab.place / "run/slurmdbd.pid").read_text())
+        os.kill(slurmdbd, signal.SIGSTOP)
+        self.addCleanup(os.kill, slurmdbd, signal.SIGCONT)
+        locked = lab.submit("exit 0", "--begin=now+1day")
+        wait_until(lambda: "DB index" in subprocess.run(
+            ["scontrol", "update", f"jobid={locked}", "comment=probe"], env=lab.environment,
+            capture_output=True, text=True, timeout=60, check=False).stderr)
+        other = lab.submit("exit 0", "--begin=now+1day")
+        tomorrow = {job: lab.job(job)["EligibleTime"] for job in (locked, other)}
+
+        gateway = Gateway(lab, "1a2b3c4d")
+        self.addCleanup(gateway.end)
+        for job in (locked, other):
+            gateway.say(json.dumps({"release": {"job": job, "user": "root"}}))
+        wait_until(lambda: any("DB index" in note for note in gateway.notes))
+        gateway.submit("1.1.0")
+        gateway.wait_for("1.1.0", ["submitted"], 60)
+        wait_until(lambda: lab.job(other)["EligibleTime"] != tomorrow[other], 120)
+        self.assertEqual(lab.job(locked)["EligibleTime"], tomorrow[locked])
+        os.kill(slurmdbd, signal.SIGCONT)
+        wait_until(lambda: lab.job(locked)["EligibleTime"] != tomorrow[locked], 120)
 
 
 if __name__ == "__main__":

@@ -178,10 +178,13 @@ class SlurmLab:
         return text
 
 
+def slurm_version():
+    return subprocess.check_output(["slurmctld", "-V"], text=True).split()[1]
+
+
 def refused_suspend():
     """["suspend"] if Slurm refuses that to a job's owner. 26.05 allows it, and asks no plugin."""
-    version = subprocess.check_output(["slurmctld", "-V"], text=True).split()[1]
-    return ["suspend"] if version < "26.05" else []
+    return ["suspend"] if slurm_version() < "26.05" else []
 
 
 def wait_until(condition, seconds=60):

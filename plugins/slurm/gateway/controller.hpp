@@ -22,6 +22,10 @@ struct Accepted {
 struct Refused {
   std::string message;
   bool may_pass = false;  ///< the same request may succeed later
+  /// slurmctld updates no job while it requests the job's index from slurmdbd. If it stops
+  /// meanwhile, it restores the job in that state, and the lock stays. Slurm 24.11 has no such
+  /// lock.
+  bool is_locked = false;
 };
 
 /// Slurm's controller has not answered.

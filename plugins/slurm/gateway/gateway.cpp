@@ -105,15 +105,15 @@ Instant Gateway::step(Instant now) {
   } else if (!is_silent_ && !unwanted_.empty()) {
     end_unwanted(now);
   } else if (!is_silent_ && !to_release_.empty()) {
-    release_batch_jobs();
+    release_batch_jobs(now);
   } else if (!is_silent_) {
     send_submissions(now);
-    if (!is_silent_ && !can_submit()) line_up_latecomers();
-    if (!is_silent_ && !can_submit()) send_preferences();
+    if (!is_silent_ && !can_submit()) line_up_latecomers(now);
+    if (!is_silent_ && !can_submit()) send_preferences(now);
   }
   const bool is_busy =
       !is_silent_ && (!to_recall_.empty() || !unwanted_.empty() || !to_release_.empty() ||
-                      !to_line_up_.empty() || !preferences_.empty() || can_submit());
+                      !to_line_up_.empty() || can_prefer(now) || can_submit());
   return is_busy ? now : next_look_;
 }
 
@@ -127,6 +127,10 @@ void Gateway::note_time(Instant now) {
 bool Gateway::can_submit() const {
   return std::any_of(submissions_.begin(), submissions_.end(),
                      [](const Submission& one) { return !one.is_doubtful; });
+}
+
+bool Gateway::can_prefer(Instant now) const {
+  return !preferences_.empty() && now >= backoff_.paused_until();
 }
 
 void Gateway::look(Instant now) {
@@ -146,6 +150,8 @@ void Gateway::look(Instant now) {
   const auto* seen = std::get_if<Look>(&answer);
   const Instant took = seen == nullptr ? Instant{0} : std::chrono::ceil<Instant>(seen->cost);
   if (needs_all) next_complete_look_ = now + std::max(complete_every, complete_share * took);
+  // That look lists the updates that were skipped during the pause.
+  if (now < backoff_.paused_until()) next_complete_look_ = backoff_.paused_until();
   const bool has_moved = seen != nullptr && tell(*seen, now);
   pause_ = has_moved ? quick : std::min(2 * pause_, slow);
   // A single slow look has waited for a controller that was starting, or busy with something else.
@@ -204,14 +210,33 @@ bool Gateway::settle(Submission& submission, Instant now) {
   return false;
 }
 
-void Gateway::release_batch_jobs() {
+std::optional<Answer> Gateway::update(std::uint32_t id, Instant now,
+                                      const std::function<Answer()>& request) {
+  if (!backoff_.allows(id, now)) return std::nullopt;
+  Answer answer = request();
+  if (std::holds_alternative<Accepted>(answer)) backoff_.forget(id);
+  const auto* refused = std::get_if<Refused>(&answer);
+  if (refused == nullptr || !refused->is_locked) return answer;
+  if (backoff_.note_locked(id, now)) {
+    note("cannot update job " + std::to_string(id) + ": " + refused->message +
+         "; the update is retried, and other jobs continue");
+  }
+  return std::nullopt;
+}
+
+void Gateway::release_batch_jobs(Instant now) {
   for (int request = 0; request < requests_in_a_step && !to_release_.empty(); ++request) {
     const BatchJobs::Name name = to_release_.front();
-    const Answer answer = controller_.release(name.id, name.user);
-    if (const auto* none = std::get_if<NoAnswer>(&answer)) return note_silence(none->message);
+    const auto answer =
+        update(name.id, now, [&] { return controller_.release(name.id, name.user); });
+    if (!answer) {
+      to_release_.pop_front();  // the next look lists it again
+      continue;
+    }
+    if (const auto* none = std::get_if<NoAnswer>(&*answer)) return note_silence(none->message);
     to_release_.pop_front();
     batch_jobs_.forget(name);
-    if (const auto* refused = std::get_if<Refused>(&answer)) {
+    if (const auto* refused = std::get_if<Refused>(&*answer)) {
       note("cannot release job " + std::to_string(name.id) + ": " + refused->message);
     }
   }
@@ -220,11 +245,18 @@ void Gateway::release_batch_jobs() {
 void Gateway::end_unwanted(Instant now) {
   for (int request = 0; request < requests_in_a_step && !unwanted_.empty(); ++request) {
     const UnwantedJob job = unwanted_.front();
-    const Answer answer = job.is_surplus ? controller_.cancel_surplus(job.id, job.key)
-                                         : controller_.cancel(job.id, job.key);
-    if (const auto* none = std::get_if<NoAnswer>(&answer)) return note_silence(none->message);
+    // Only a duplicate is updated: it gets a comment before it is cancelled.
+    const std::optional<Answer> answer =
+        job.is_surplus
+            ? update(job.id, now, [&] { return controller_.cancel_surplus(job.id, job.key); })
+            : controller_.cancel(job.id, job.key);
+    if (!answer) {
+      unwanted_.pop_front();  // a later look lists it again
+      continue;
+    }
+    if (const auto* none = std::get_if<NoAnswer>(&*answer)) return note_silence(none->message);
     unwanted_.pop_front();
-    if (const auto* refused = std::get_if<Refused>(&answer)) {
+    if (const auto* refused = std::get_if<Refused>(&*answer)) {
       note("cannot cancel job " + std::to_string(job.id) + " of replica " + to_text(job.key) +
            ": " + refused->message);
     } else if (job.is_surplus) {
@@ -282,7 +314,7 @@ bool Gateway::send(Submission& submission) {
 
 /// To Slurm a further replica is a new job, behind all others. It gets the place that the first of
 /// its job had: of two jobs with one priority, the older one goes first.
-void Gateway::line_up_latecomers() {
+void Gateway::line_up_latecomers(Instant now) {
   for (int request = 0; request < requests_in_a_step && !to_line_up_.empty(); ++request) {
     const ReplicaAttempt key = to_line_up_.front();
     const ReplicaJob* job = table_.find(key);
@@ -291,10 +323,14 @@ void Gateway::line_up_latecomers() {
     if (job != nullptr && job->state == JobState::pending && job->priority != 0 &&
         job->priority < place) {
       // Slurm shows 1 also where the sum of its factors is 0.
-      const std::uint32_t now = job->priority == 1 ? 0 : job->priority;
-      const Answer answer = controller_.advance(job->id, key, place - now);
-      if (const auto* none = std::get_if<NoAnswer>(&answer)) return note_silence(none->message);
-      if (const auto* refused = std::get_if<Refused>(&answer)) {
+      const std::uint32_t current = job->priority == 1 ? 0 : job->priority;
+      const auto answer =
+          update(job->id, now, [&] { return controller_.advance(job->id, key, place - current); });
+      if (!answer) {
+        latecomers_.push_back(key);
+      } else if (const auto* none = std::get_if<NoAnswer>(&*answer)) {
+        return note_silence(none->message);
+      } else if (const auto* refused = std::get_if<Refused>(&*answer)) {
         note("replica " + to_text(key) + " stays at the end of the queue: " + refused->message);
       }
     }
@@ -302,17 +338,19 @@ void Gateway::line_up_latecomers() {
   }
 }
 
-/// What Slurm refuses is not kept: nexad sees from the job that it has not changed. A refusal
-/// may have taken seconds, where accounting is slow to number a job, so submissions go first then.
-void Gateway::send_preferences() {
-  for (int request = 0; request < requests_in_a_step && !preferences_.empty(); ++request) {
-    const auto [key, site_factor] = *preferences_.begin();
+/// What Slurm refuses is not kept: nexad sees from the job that it has not changed.
+void Gateway::send_preferences(Instant now) {
+  for (int request = 0; request < requests_in_a_step && can_prefer(now); ++request) {
+    const ReplicaAttempt key = preferences_.begin()->first;
+    const std::uint32_t site_factor = preferences_.begin()->second;
     preferences_.erase(preferences_.begin());
     const ReplicaJob* known = table_.find(key);
     if (known == nullptr || known->state != JobState::pending) continue;
-    const Answer answer = controller_.prefer(known->id, key, site_factor);
-    if (const auto* none = std::get_if<NoAnswer>(&answer)) return note_silence(none->message);
-    if (std::holds_alternative<Refused>(answer)) return;
+    const auto answer =
+        update(known->id, now, [&] { return controller_.prefer(known->id, key, site_factor); });
+    if (!answer) continue;
+    if (const auto* none = std::get_if<NoAnswer>(&*answer)) return note_silence(none->message);
+    if (std::holds_alternative<Refused>(*answer)) return;
     ReplicaJob job = *known;
     job.site_factor = site_factor;
     table_.add(job);

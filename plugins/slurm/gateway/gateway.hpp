@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -15,6 +16,7 @@
 #include "plugins/slurm/gateway/batch_jobs.hpp"
 #include "plugins/slurm/gateway/controller.hpp"
 #include "plugins/slurm/gateway/replica_table.hpp"
+#include "plugins/slurm/gateway/update_backoff.hpp"
 
 namespace nexa::slurm {
 
@@ -81,13 +83,17 @@ class Gateway {
   void settle_doubtful(Instant now);
   bool settle(Submission& submission, Instant now);
 
-  void release_batch_jobs();
+  /// Sends `request`, which updates the job `id`. Returns nothing if that has to wait for a lock.
+  std::optional<Answer> update(std::uint32_t id, Instant now,
+                               const std::function<Answer()>& request);
+  void release_batch_jobs(Instant now);
   void end_unwanted(Instant now);
   void send_submissions(Instant now);
   bool send(Submission& submission);
   [[nodiscard]] bool can_submit() const;
-  void send_preferences();
-  void line_up_latecomers();
+  [[nodiscard]] bool can_prefer(Instant now) const;
+  void send_preferences(Instant now);
+  void line_up_latecomers(Instant now);
 
   void note(const std::string& text) { notes_ += text + '\n'; }
   void note_silence(const std::string& message);
@@ -105,6 +111,7 @@ class Gateway {
   std::vector<ReplicaAttempt> latecomers_;
   std::deque<ReplicaAttempt> to_line_up_;  ///< latecomers that a look has shown since
   BatchJobs batch_jobs_;
+  UpdateBackoff backoff_;
   std::vector<DrainCommand> drains_;
   std::optional<Instant> failed_look_;  ///< when it began, until `note_time`
   std::deque<BatchJobs::Name> to_release_;

@@ -124,7 +124,9 @@ Answer failure_answer(int code) {
     return NoAnswer{message, false};
   }
   // Slurm is entering the job into the accounting database. Not every release has a code for that.
-  if (message.find("DB index") != std::string::npos) return NoAnswer{message, false};
+  if (message.find("DB index") != std::string::npos) {
+    return Refused{.message = message, .may_pass = true, .is_locked = true};
+  }
   // A job_submit plugin may say so when there is already a job with the same mark.
   if (code == ESLURM_DUPLICATE_JOB_ID) return NoAnswer{message, true};
   if (!is_from_slurmctld && !is_from_accounting && code != SLURM_ERROR) {
