@@ -214,10 +214,10 @@ int run_study(const TuneFlags& flags, const GlobalOptions& options) {
   auto known = read_study(flags.study, diagnostics);
   if (!known) return fail(diagnostics);
   const formats::Study& study = known->study;
-  for (const formats::UnusedSetting& setting : formats::unused_settings(study)) {
-    if (is_first && !options.quiet) base::print_note("note", formats::warning_line(setting));
-  }
   if (flags.check) {
+    for (const formats::UnusedSetting& setting : formats::unused_settings(study)) {
+      if (is_first && !options.quiet) base::print_note("note", formats::warning_line(setting));
+    }
     if (is_first) base::print(check_text(study));
     return exit_done;
   }

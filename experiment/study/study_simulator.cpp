@@ -72,12 +72,14 @@ core::Error no_such_figure(const base::Located<std::string>& figure, const Json&
 Result<std::vector<std::string>> StudySimulator::read_workloads() {
   std::vector<std::string> notes;
   std::set<std::string> known_notes;
+  formats::NodeLabels labels;
   std::set<std::size_t> seen;
   for (const auto* blocks : {&study_.training(), &study_.holdout()}) {
     for (const formats::StudyBlock& block : *blocks) {
       if (!seen.insert(block.instance).second) continue;
       const auto inputs = inputs_of({{.baseline = 0, .places = {}}, &block});
       if (!inputs) return inputs.error();
+      labels.add(inputs->platform);
       // A tuned point may use a setting that the default ignores; see `unused_settings(Study)`.
       for (const auto& setting : formats::unused_settings(inputs->spec, inputs->platform)) {
         known_notes.insert(formats::warning_line(setting));
@@ -87,6 +89,9 @@ Result<std::vector<std::string>> StudySimulator::read_workloads() {
         notes.push_back(study_.instances()[block.instance] + ": " + note);
       }
     }
+  }
+  for (const auto& setting : formats::unused_settings(study_, labels)) {
+    notes.push_back(formats::warning_line(setting));
   }
   return notes;
 }

@@ -28,7 +28,7 @@ class StudySimulator {
   explicit StudySimulator(const formats::Study& study) : study_(study) {}
 
   /// Reads what the blocks of each instance need, so that processes that are forked from now on
-  /// share it. Returns the notes on the default's inputs, each once.
+  /// share it. Returns the notes on the default's inputs, each once, and on unused settings.
   core::Result<std::vector<std::string>> read_workloads();
   /// What the run simulates. Errors: those of a scenario.
   core::Result<SimInputs> inputs_of(const StudyRun& run);

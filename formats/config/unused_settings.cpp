@@ -62,12 +62,6 @@ void find_replaced_by_policy(const PolicyText& policy, UnusedKeys& keys) {
   }
 }
 
-/// Whether any node has such a label.
-struct NodeLabels {
-  bool host_class = false;
-  bool rack = false;
-};
-
 NodeLabels node_labels_of(const ClusterFile& cluster) {
   NodeLabels labels{.host_class = cluster.validation.rule_set == validator::RuleSet::lottery};
   for (const core::VirtualNode& node : cluster.nodes) {
@@ -272,17 +266,21 @@ std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
   return keys.take();
 }
 
+void NodeLabels::add(const core::Platform& platform) {
+  for (const core::NodeGroup& group : platform.groups) {
+    host_class = host_class || group.spec.host_class != core::HostClassId{};
+    rack = rack || group.spec.rack != core::RackId{};
+  }
+}
+
 std::vector<UnusedSetting> unused_settings(const ScenarioSpec& scenario,
                                            const core::Platform& platform) {
   NodeLabels labels;
-  for (const core::NodeGroup& group : platform.groups) {
-    labels.host_class = labels.host_class || group.spec.host_class != core::HostClassId{};
-    labels.rack = labels.rack || group.spec.rack != core::RackId{};
-  }
+  labels.add(platform);
   return unused_in_scenario(scenario, labels);
 }
 
-std::vector<UnusedSetting> unused_settings(const Study& study) {
+std::vector<UnusedSetting> unused_settings(const Study& study, NodeLabels labels) {
   constexpr int samples = 12;  // enough to meet each policy of a choice
   std::vector<UnusedSetting> always;
   for (int i = 0; i < samples; ++i) {
@@ -291,8 +289,7 @@ std::vector<UnusedSetting> unused_settings(const Study& study) {
     base::Diagnostics diagnostics;
     const auto scenario = study.scenario(setting, study.training().front(), diagnostics);
     if (!scenario) continue;
-    // The instances have platforms of their own, any of which may have the labels.
-    const auto here = unused_in_scenario(*scenario, {.host_class = true, .rack = true});
+    const auto here = unused_in_scenario(*scenario, labels);
     if (i == 0) always = here;
     std::erase_if(always, [&here](const UnusedSetting& known) {
       return std::none_of(here.begin(), here.end(), [&known](const UnusedSetting& other) {

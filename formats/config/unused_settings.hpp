@@ -19,6 +19,14 @@ struct UnusedSetting {
   std::string hint;
 };
 
+/// Whether any node has such a label.
+struct NodeLabels {
+  bool host_class = false;
+  bool rack = false;
+
+  void add(const core::Platform& platform);
+};
+
 /// `FILE:LINE:COLUMN: MESSAGE; HINT`, without the parts of the place that are unknown.
 std::string warning_line(const UnusedSetting& setting);
 
@@ -26,8 +34,10 @@ std::string warning_line(const UnusedSetting& setting);
 std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster);
 std::vector<UnusedSetting> unused_settings(const ScenarioSpec& scenario,
                                            const core::Platform& platform);
-/// Those of the study's scenario that stay unused over the ranges of its open values.
-std::vector<UnusedSetting> unused_settings(const Study& study);
+/// Those of the study's scenario that stay unused over the ranges of its open values. The default
+/// `labels` are for callers that have not read the platforms.
+std::vector<UnusedSetting> unused_settings(const Study& study,
+                                           NodeLabels labels = {.host_class = true, .rack = true});
 /// `rules` are the cluster's with the job's `redundancy` applied.
 std::vector<UnusedSetting> unused_settings(const core::JobDescription& description,
                                            const validator::Redundancy& rules,

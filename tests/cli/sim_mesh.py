@@ -77,6 +77,21 @@ class Mesh(MeshTest):
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(done.stderr.count("unlike in nexad"), notes)
 
+    def test_a_study_warns_of_a_setting_that_its_platform_cannot_use(self):
+        self.mesh(20)
+        self.write("study.yaml",
+                   "name: racks\nscenario:\n  platform: platform.yaml\n"
+                   "  workload: {synthetic: {jobs: 100, load: 0.2}}\n"
+                   "  validation: {policy: fixed, distinct: [rack], theta: 0.9}\n"
+                   "  policy: {order: {tune: [fcfs, saf]}, backfill: easy}\n"
+                   "baselines: {today: {policy: easy}}\n"
+                   "training: [{name: first, seeds: 2}]\nholdout: [{name: second, seeds: 2}]\n"
+                   "objectives: [{minimize: turnaround_s.mean}]\nsearch: {runs: 10}\n")
+        done = self.nexa("tune", "study.yaml")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        for words in ("no node has a 'rack'", "only policy credibility uses it"):
+            self.assertEqual(done.stderr.count(words), 1, done.stderr)
+
     def test_a_control_job_under_an_older_rule_set_does_not_list_all_other_nodes(self):
         nodes = 3000
         path = self.folder / self.mesh(nodes)
