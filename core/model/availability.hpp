@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -13,6 +14,16 @@ struct Outage {
   std::uint32_t node = 0;  ///< numbered by the trace
   Time start{};            ///< since the beginning of the trace
   Time end{};
+  bool is_drain = false;  ///< running jobs finish
+
+  /// Joins a later outage of the same node if they overlap, or touch and are of one kind.
+  constexpr bool join(const Outage& next) {
+    if (next.node != node || next.start > end || (next.start == end && next.is_drain != is_drain))
+      return false;
+    end = std::max(end, next.end);
+    is_drain = is_drain && next.is_drain;
+    return true;
+  }
   friend constexpr auto operator<=>(const Outage&, const Outage&) = default;
 };
 

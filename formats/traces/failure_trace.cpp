@@ -95,12 +95,8 @@ core::FailureTrace tidy(std::vector<core::Outage> outages, std::uint32_t nodes, 
     outage.start -= first.time_since_epoch();
     outage.end -= first.time_since_epoch();
     last = std::max(last, outage.end);
-    if (!trace.outages.empty() && trace.outages.back().node == outage.node &&
-        outage.start <= trace.outages.back().end) {
-      trace.outages.back().end = std::max(trace.outages.back().end, outage.end);
-    } else {
+    if (trace.outages.empty() || !trace.outages.back().join(outage))
       trace.outages.push_back(outage);
-    }
   }
   trace.length = last.time_since_epoch();
   return trace;
@@ -210,6 +206,12 @@ std::optional<core::Time> outage_time(std::string_view text, const OutageContext
   return std::max(*time - core::seconds(context.origin_s), core::Time{});
 }
 
+/// Whether a node in this state of `sacctmgr show event` keeps its running jobs.
+bool lets_jobs_finish(std::string_view state) {
+  const std::string name = base::lower_case(state);
+  return name.starts_with("drain") || name.starts_with("drng") || name.starts_with("maint");
+}
+
 core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> source,
                                               const OutageContext& context) {
   const core::Error unknown = core::make_error(
@@ -221,6 +223,7 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
   const std::size_t node_column = table->column({"node", "NodeName"});
   const std::size_t down_column = table->column({"down_s", "down", "TimeStart", "start"});
   const std::size_t up_column = table->column({"up_s", "up", "TimeEnd", "end"});
+  const std::size_t state_column = table->column({"State"});
   if (std::max({node_column, down_column, up_column}) == TableReader::absent) return unknown;
   std::vector<core::Outage> outages;
   std::uint32_t nodes = 0;
@@ -263,7 +266,7 @@ core::Result<core::FailureTrace> read_outages(std::unique_ptr<base::ByteSource> 
     names_nodes = names_nodes || named != context.nodes.end();
     outages.push_back(
         {named != context.nodes.end() ? named->second : static_cast<std::uint32_t>(*number), *down,
-         *up});
+         *up, lets_jobs_finish((*table)[state_column])});
     nodes = std::max(nodes, outages.back().node + 1);
   }
   core::FailureTrace trace = tidy(std::move(outages), names_nodes ? UINT32_MAX : nodes, false);

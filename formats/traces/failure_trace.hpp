@@ -21,14 +21,14 @@ struct OutageContext {
 ///
 /// - A table with the columns `node`, `down_s` and `up_s`, in seconds since the first submission.
 ///   Nodes may have names, and times may be dates, as in `sacctmgr show event` (`NodeName`,
-///   `TimeStart`, `TimeEnd`).
+///   `TimeStart`, `TimeEnd`, `State`).
 /// - LANL's public release LA-UR-05-7318, whose second line begins `System,machine type,nodes`:
 ///   outages of 22 systems from 1996 to 2005 with local times of the minute. One system is read;
 ///   zero means the one that the file names first. The nodes that failed are numbered from 0 in
 ///   the order of their numbers, and those of column `nodes` that never failed come last.
 ///   Times count from the first outage.
 ///
-/// Outages of one node that overlap or touch are joined. Errors name file and line: `not_found` and
+/// Outages of one node are joined by `Outage::join`. Errors name file and line: `not_found` and
 /// `io` of the file, `corrupt` for what is not of the form or ends before it starts, `not_found`
 /// for a system that the file does not have.
 core::Result<core::FailureTrace> read_failures(const std::string& path, std::uint32_t system,

@@ -41,12 +41,12 @@ std::vector<core::Outage> rotated(const core::FailureTrace& trace, std::uint32_t
                              [](const core::Outage& o, std::uint32_t n) { return o.node < n; });
   const core::Time end{trace.length};
   for (; at != trace.outages.end() && at->node == node; ++at) {
-    core::Outage piece{node, at->start + by, at->end + by};
+    core::Outage piece{node, at->start + by, at->end + by, at->is_drain};
     if (piece.start >= end) {
       piece.start -= trace.length;
       piece.end -= trace.length;
     } else if (piece.end > end) {
-      pieces.push_back({node, core::Time{}, piece.end - trace.length});
+      pieces.push_back({node, core::Time{}, piece.end - trace.length, piece.is_drain});
       piece.end = end;
     }
     if (piece.start < piece.end) pieces.push_back(piece);
@@ -59,11 +59,7 @@ std::vector<core::Outage> rotated(const core::FailureTrace& trace, std::uint32_t
 void join_touching(std::vector<core::Outage>& outages) {
   std::size_t kept = 0;
   for (std::size_t i = 1; i < outages.size(); ++i) {
-    if (outages[i].start <= outages[kept].end) {
-      outages[kept].end = std::max(outages[kept].end, outages[i].end);
-    } else {
-      outages[++kept] = outages[i];
-    }
+    if (!outages[kept].join(outages[i])) outages[++kept] = outages[i];
   }
   if (!outages.empty()) outages.resize(kept + 1);
 }
@@ -122,12 +118,15 @@ void AvailabilityTimeline::schedule(std::uint32_t source, const NodeChange& afte
     const core::NodeAvailabilityModel& m = node.model;
     next.time += goes_down ? draw_time(key, m.mean_up, m.up_shape_permille)
                            : draw_time(key, m.mean_down, m.down_shape_permille);
-  } else if (goes_down) {
-    if (node.outages.empty()) return;
-    next.time = node.outages.back().start;
   } else {
-    next.time = node.outages.back().end;
-    node.outages.pop_back();
+    if (goes_down && node.outages.empty()) return;
+    next.time = goes_down ? node.outages.back().start : node.outages.back().end;
+    if (!goes_down) node.outages.pop_back();
+    // A drain and a failure may follow each other without a gap.
+    if (!node.outages.empty() && node.outages.back().start == next.time) {
+      next.availability = node.outages.back().is_drain ? core::NodeAvailability::draining
+                                                       : core::NodeAvailability::down;
+    }
   }
   if (next.time < core::never) heap_.push({next, source});
 }
