@@ -39,6 +39,7 @@ void Workload::keep_jobs(std::span<const std::uint32_t> positions) {
   for (Withdrawal& withdrawal : withdrawals) withdrawal.job = moved_to[withdrawal.job];
   std::erase_if(withdrawals, [](const Withdrawal& one) { return one.job == dropped; });
   keep_at(is_background, positions);
+  keep_at(may_requeue, positions);
   keep_at(jobs, positions);
   keep_at(ids, positions);
   keep_at(recorded_wait_s, positions);

@@ -86,6 +86,7 @@ struct Workload {
   std::vector<Withdrawal> withdrawals;
   /// By job; nonzero for one that only takes resources, and whose wait is not reported.
   std::vector<std::uint8_t> is_background;
+  std::vector<std::uint8_t> may_requeue;  ///< by job; zero for one that ends when it loses a node
   Period period;
   std::vector<std::string> ids;        ///< by job, where `WorkloadJob::number` is not all of it
   std::vector<float> recorded_wait_s;  ///< by job; negative: unknown. Only for reports.

@@ -211,6 +211,7 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
   std::vector<const formats::ConfHardware*> nodes;
   const std::vector<std::uint32_t> partitions = partitions_of(job, bound.problems);
   const formats::ConfPartition& first = conf.partitions[partitions.front()];
+  infer_exclusive(layout_, first, job, bound.problems);
   drop_former_defaults(layout_, first, job, bound.problems);
   if (!job.names_time_limit) bound.former_default_time = former_default_time(layout_, first);
   for (const std::uint32_t partition : partitions) {
@@ -226,6 +227,12 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
     if (bounds.is_denied)
       bound.refusal = "its partition does not allow its QOS or account: rejected";
   }
+  // Slurm gives MaxWall to a job without a time limit.
+  bound.follows_max_wall = !job.names_time_limit && !bound.former_default_time &&
+                           bound.max_times.front() < first.max_time;
+  if (bound.follows_max_wall)
+    bound.former_default_time = first.has_default_time ? formats::unlimited_time : first.max_time;
+  bound.may_requeue = job.may_requeue.value_or(conf.requeues_jobs);
   const AllocationRules rules{.default_memory = first.memory,
                               .allocates_memory = conf.allocates_memory && options_.uses_memory,
                               .defaults_to_all_memory = layout_.has_names && job.knows_memory,

@@ -27,6 +27,8 @@ struct BoundRequest {
   core::BatchClass batch;
   std::vector<core::Duration> max_times;              ///< by `batch.choices`
   std::optional<core::Duration> former_default_time;  ///< if the job may have relied on it
+  bool follows_max_wall = false;  ///< MaxWall replaces that time, and not another MaxTime
+  bool may_requeue = true;
   /// The repair of a job for which all of them are too short.
   const char* refusal = "beyond the time or size limit of its partition or QOS: rejected";
   std::vector<std::string> problems;  ///< what was changed to make it fit the site

@@ -57,7 +57,7 @@ class JobBinder {
     const auto& waits = workload_.recorded_wait_s;
     if (std::all_of(waits.begin(), waits.end(), [](float wait) { return wait < 0; }))
       workload_.recorded_wait_s.clear();
-    add_dependencies(log_, workload_);
+    add_dependencies(log_, workload_, repairs_);
     apply_period(log_, period_, workload_);
     const auto is_earlier = [](const auto& a, const auto& b) { return a.submit < b.submit; };
     if (!std::is_sorted(workload_.jobs.begin(), workload_.jobs.end(), is_earlier))
@@ -133,9 +133,18 @@ class JobBinder {
   core::Duration time_limit(const formats::LoggedJob& job, const Kind& kind) {
     if (follows_max_time(job, kind)) {
       const core::Duration most = std::min(kind.bound.max_times.front(), assumed_longest_run);
+      if (kind.bound.follows_max_wall) {
+        repairs_.add(most < job.run_time ? "default time limit above MaxWall: killed at MaxWall"
+                                         : "default time limit above MaxWall: MaxWall is used",
+                     job.line);
+        return most;
+      }
       repairs_.add(most < job.run_time ? "time limit was the former MaxTime: killed at the new one"
                                        : "time limit was the former MaxTime: the new one is used",
                    job.line);
+      if (job.time_limit <= job.run_time && job.run_time < most && job.has_started())
+        repairs_.add("job reached its former time limit: it would run longer than simulated",
+                     job.line);
       return most;
     }
     if (job.time_limit == formats::unlimited_time && options_.is_for_slurm_policy) {
@@ -164,6 +173,7 @@ class JobBinder {
     workload_.ids.push_back(
         job.interrupted_run == 0 ? job.id : job.id + '#' + std::to_string(job.interrupted_run));
     workload_.recorded_wait_s.push_back(job.recorded_wait_s);
+    workload_.may_requeue.push_back(kind.bound.may_requeue ? 1 : 0);
     workload_.users.of_job.push_back(kind.user);
     workload_.accounts.of_job.push_back(kind.account);
     workload_.queues.of_job.push_back(kind.queue);

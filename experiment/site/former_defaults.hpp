@@ -10,6 +10,11 @@
 /// let jobs follow the defaults that a what-if changes.
 namespace nexa::experiment {
 
+/// Marks a job as exclusive if it was given whole nodes that it had not asked for, as after
+/// `#SBATCH --exclusive`, and adds that to `problems`.
+void infer_exclusive(const SiteLayout& layout, const formats::ConfPartition& partition,
+                     formats::LoggedRequest& job, std::vector<std::string>& problems);
+
 /// Takes the former default memory and the CPUs of formerly exclusive nodes out of the request, if
 /// `partition` differs in them. Each change is added to `problems`.
 void drop_former_defaults(const SiteLayout& layout, const formats::ConfPartition& partition,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -14,12 +15,15 @@ namespace {
 
 /// Shorter holds are the time that slurmctld takes to look at a job.
 constexpr core::Duration shortest_hold = core::seconds(10);
+/// An epilog and the next scheduling pass can delay eligibility after a dependency.
+constexpr core::Duration longest_dependency_lag = core::seconds(300);
 constexpr std::size_t most_pairs_of_two_arrays = 1'000'000;
 
 class DependencyFinder {
  public:
-  DependencyFinder(const formats::LoggedJobs& log, core::Workload& workload)
-      : log_(log), workload_(workload) {
+  DependencyFinder(const formats::LoggedJobs& log, core::Workload& workload,
+                   formats::RepairCounts& repairs)
+      : log_(log), workload_(workload), repairs_(repairs) {
     for (std::uint32_t job = 0; job < log.jobs.size(); ++job) {
       if (is_array(job) || !log.dependencies.empty())
         by_number_[log.jobs[job].number].push_back(job);
@@ -44,19 +48,69 @@ class DependencyFinder {
         continue;
       }
       const auto text = log_.dependencies.find(logged.id.substr(0, logged.id.find('_')));
-      if (text != log_.dependencies.end() && add_list(job, text->second)) continue;
       // The tasks of an array become eligible as earlier ones start, which is scheduling.
       const core::Duration hold = is_array(job) ? array_holds[logged.number] : logged.hold;
+      if (text != log_.dependencies.end()) {
+        const std::size_t first = workload_.dependencies.size();
+        const bool is_whole = add_list(job, text->second);
+        const bool was_changed = drop_unmet(first, logged);
+        if (is_whole && !was_changed && !is_held_beyond(first, logged, hold)) continue;
+      }
       if (hold >= shortest_hold) workload_.dependencies.push_back({.job = job, .delay = hold});
     }
     for (auto& [name, jobs] : singletons) workload_.throttles.push_back({std::move(jobs), 1});
-    for (const auto& [number, most] : log_.array_throttles)
-      workload_.throttles.push_back({by_number_[number], most});
+    for (const auto& [number, most] : log_.array_throttles) add_throttle(number, most);
   }
 
  private:
   [[nodiscard]] bool is_array(std::uint32_t job) const {
     return log_.requests[log_.jobs[job].request].is_array;
+  }
+
+  void add_throttle(std::uint32_t number, std::uint32_t most) {
+    const auto raised = log_.raised_throttles.find(number);
+    if (raised == log_.raised_throttles.end())
+      return workload_.throttles.push_back({by_number_[number], most});
+    core::Throttle before{{}, most};
+    core::Throttle after{{}, raised->second.most};
+    for (const std::uint32_t job : by_number_[number]) {
+      const formats::LoggedJob& task = log_.jobs[job];
+      const bool is_earlier = task.has_started() && task.start() < raised->second.at;
+      (is_earlier ? before : after).jobs.push_back(job);
+      if (!is_earlier && raised->second.at > task.submit)
+        workload_.dependencies.push_back({.job = job, .delay = raised->second.at - task.submit});
+    }
+    workload_.throttles.push_back(std::move(before));
+    if (after.most != 0) workload_.throttles.push_back(std::move(after));
+  }
+
+  /// When the dependency was met in the record.
+  [[nodiscard]] core::Time met_at(const core::Dependency& one) const {
+    const formats::LoggedJob& other = log_.jobs[one.after];
+    return (one.on_start ? other.start() : other.end()) + one.delay;
+  }
+
+  /// Of the dependencies from `first` on, drops those that the job did not wait for.
+  bool drop_unmet(std::size_t first, const formats::LoggedJob& job) {
+    if (job.recorded_wait_s < 0) return false;
+    std::vector<core::Dependency>& all = workload_.dependencies;
+    const auto unmet =
+        std::remove_if(all.begin() + static_cast<std::ptrdiff_t>(first), all.end(),
+                       [&](const auto& one) { return job.start() + shortest_hold < met_at(one); });
+    if (unmet == all.end()) return false;
+    all.erase(unmet, all.end());
+    repairs_.add("job started before its dependency was met: dependency left out", job.line);
+    return true;
+  }
+
+  /// Whether `--begin` or a hold outlasted the dependencies from `first` on.
+  [[nodiscard]] bool is_held_beyond(std::size_t first, const formats::LoggedJob& job,
+                                    core::Duration hold) const {
+    const auto is_earlier = [&](const core::Dependency& one) {
+      return log_.jobs[one.after].recorded_wait_s >= 0 &&
+             met_at(one) + longest_dependency_lag < job.submit + hold;
+    };
+    return std::ranges::all_of(std::span(workload_.dependencies).subspan(first), is_earlier);
   }
 
   /// `afterok:1:2_3,after:4+10`. False if a job of it is unknown or has never started.
@@ -106,13 +160,15 @@ class DependencyFinder {
 
   const formats::LoggedJobs& log_;
   core::Workload& workload_;
+  formats::RepairCounts& repairs_;
   std::unordered_map<std::uint32_t, std::vector<std::uint32_t>> by_number_;
 };
 
 }  // namespace
 
-void add_dependencies(const formats::LoggedJobs& log, core::Workload& workload) {
-  DependencyFinder(log, workload).add_all();
+void add_dependencies(const formats::LoggedJobs& log, core::Workload& workload,
+                      formats::RepairCounts& repairs) {
+  DependencyFinder(log, workload, repairs).add_all();
 }
 
 }  // namespace nexa::experiment

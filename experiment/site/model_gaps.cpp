@@ -168,6 +168,7 @@ std::vector<std::string> assumptions_of(const formats::LoggedJobs* log, const Si
   const bool is_slurm = inputs.policies.backfill->slurm_settings() != nullptr;
   const bool uses_fair_share =
       is_slurm && conf.rules.is_multifactor && settings.weight_fairshare != 0;
+  if (log != nullptr) gaps = log->cautions;
   if (log != nullptr) add_start_gaps(inputs, uses_fair_share, gaps);
   if (is_slurm) add_limit_gaps(log, *inputs.layout, uses_fair_share, gaps);
   if (inputs.period.is_window) add_end_gap(inputs, gaps);

@@ -24,13 +24,16 @@ struct LoggedRequest {
   std::uint64_t memory_kib = 0;
   std::uint32_t cpus = 1;
   std::uint32_t requested_cpus = 0;  ///< where Slurm has allocated more
+  std::uint32_t held_nodes = 0;      ///< of such a job
+  std::uint32_t held_gpus = 0;       ///< likewise
   std::uint32_t cpus_per_task = 0;
   std::uint32_t gpus = 0;
   std::uint32_t nodes = 0;
   std::uint32_t max_nodes = 0;  ///< 0: any number
   TaskLayout layout = TaskLayout::even;
-  bool has_memory_per_node = false;  ///< and not per CPU
-  bool has_gpus_per_node = false;    ///< and not per job
+  bool has_memory_per_node = false;        ///< and not per CPU
+  bool has_gpus_per_node = false;          ///< and not per job
+  bool has_memory_for_extra_cpus = false;  ///< those beyond `requested_cpus`
   bool takes_all_memory = false;
   bool knows_memory = false;  ///< the log has memory, so that an amount of zero means the default
   bool names_memory = false;  ///< on its command line
@@ -94,6 +97,12 @@ struct LoggedJob {
   }
 };
 
+/// An array throttle that was raised or removed after the submission.
+struct RaisedThrottle {
+  core::Time at{};
+  std::uint32_t most = 0;  ///< from then on; 0: no limit
+};
+
 /// Counts what a reader has changed or left out, by kind.
 class RepairCounts {
  public:
@@ -117,12 +126,14 @@ class LoggedJobs {
   std::vector<std::string> partitions;
   /// Slurm's `--dependency`, by job ID without an array task.
   std::map<std::string, std::string> dependencies;
-  std::map<std::uint32_t, std::uint32_t> array_throttles;  ///< by job number
-  std::map<std::string, std::string> singletons;           ///< user and job name, by job ID
-  std::set<std::string> not_modelled;                      ///< options of jobs
-  std::uint32_t processors = 0;                            ///< of the machine, if the log says so
+  std::map<std::uint32_t, std::uint32_t> array_throttles;    ///< by job number
+  std::map<std::uint32_t, RaisedThrottle> raised_throttles;  ///< likewise
+  std::map<std::string, std::string> singletons;             ///< user and job name, by job ID
+  std::set<std::string> not_modelled;                        ///< options of jobs
+  std::uint32_t processors = 0;                              ///< of the machine, if the log says so
   bool enforces_limits = false;  ///< a job that is longer than its limit is meant to be killed
   RepairCounts repairs;
+  std::vector<std::string> cautions;
   // What the output of sacct shows:
   bool is_from_slurm = false;
   bool shows_eligibility = false;

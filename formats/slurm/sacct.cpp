@@ -6,6 +6,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/text/loose_text.hpp"
@@ -29,6 +30,7 @@ struct SacctColumns {
   const TableReader& table;
   std::size_t id = table.column({"JobID", "JobIDRaw"});
   std::size_t name = table.column({"JobName"});
+  std::size_t cluster = table.column({"Cluster"});
   std::size_t user = table.column({"User", "UID"});
   std::size_t account = table.column({"Account"});
   std::size_t partition = table.column({"Partition"});
@@ -105,6 +107,18 @@ class ClockChanges {
   std::map<core::Time, core::Duration> shifts_;
 };
 
+/// sacct has only the partition in which a job ran. The submitted list holds unless the job was
+/// moved.
+std::string_view partitions_of_job(std::string_view recorded, std::string_view submitted) {
+  for (std::string_view rest = submitted; !rest.empty();) {
+    const std::string_view name = base::take_until(rest, ',');
+    const bool is_cut =
+        recorded.ends_with('+') && name.starts_with(recorded.substr(0, recorded.size() - 1));
+    if (recorded.empty() || name == recorded || is_cut) return submitted;
+  }
+  return recorded;
+}
+
 class SacctReader {
  public:
   SacctReader(TableReader& table, bool strict)
@@ -143,6 +157,13 @@ class SacctReader {
     clock_changes_.apply(log_);
     complete_unstarted(log_);
     infer_throttles(log_);
+    if (clusters_.size() > 1) {
+      log_.cautions.push_back(
+          fmt::format("the jobs of {} clusters, such as {} and {}, all run on this platform; "
+                      "export one with 'sacct --clusters=NAME'",
+                      clusters_.size(), base::in_quotes(*clusters_.begin()),
+                      base::in_quotes(*clusters_.rbegin())));
+    }
     return std::move(log_);
   }
 
@@ -169,6 +190,7 @@ class SacctReader {
     const auto number = base::whole_number_in(id.substr(0, id.find_first_of("_+")));
     if (!number || id.ends_with('+')) return "JobID";
     note_throttle(*number, id);
+    if (!table_[columns_.cluster].empty()) clusters_.emplace(table_[columns_.cluster]);
     LoggedJob job{.id = std::string(id),
                   .number = *number,
                   .line = static_cast<std::uint32_t>(table_.line())};
@@ -289,10 +311,7 @@ class SacctReader {
     request.user = row[columns_.user];
     request.account = row[columns_.account];
     request.qos = row[columns_.qos];
-    // sacct has only the partition in which the job ran.
-    const bool has_several = own.partition.find(',') != std::string_view::npos;
-    request.partitions =
-        has_several ? own.partition : either(row[columns_.partition], own.partition);
+    request.partitions = partitions_of_job(row[columns_.partition], own.partition);
     request.constraint = either(row[columns_.constraints], own.constraint);
     request.reservation = either(row[columns_.reservation], own.reservation);
     request.exclude = own.exclude;
@@ -304,6 +323,8 @@ class SacctReader {
     request.is_array = job.id.find('_') != std::string::npos;
     for (const std::string_view option : options.not_modelled)
       log_.not_modelled.insert("--" + std::string(option));
+    if (!options.exclusive.empty() && options.exclusive != "yes")
+      log_.not_modelled.insert("--exclusive=user, mcs or topo");
     if (is_component) log_.not_modelled.insert("the common start of heterogeneous jobs");
     for (const std::string_view shown :
          {amounts.requested_tres, amounts.allocated_tres, amounts.gres})
@@ -357,6 +378,7 @@ class SacctReader {
   SubmitOptions no_options_;
   LoggedJobs log_;
   ClockChanges clock_changes_;
+  std::set<std::string> clusters_;
 };
 
 }  // namespace

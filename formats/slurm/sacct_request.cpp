@@ -1,6 +1,7 @@
 #include "formats/slurm/sacct_request.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "base/text/loose_text.hpp"
 #include "formats/slurm/slurm_values.hpp"
@@ -99,6 +100,34 @@ bool read_memory(std::string_view text, const SubmitOptions& options, const Tres
   return true;
 }
 
+/// The request can differ from AllocTRES: scontrol, a job_submit plugin or MaxMemPerCPU may have
+/// changed it, and ReqTRES counts only the requested CPUs and nodes.
+void follow_allocated_memory(const Tres& requested, const Tres& allocated, LoggedRequest& request) {
+  const std::uint64_t held_kib = allocated.memory_kib.value_or(0);
+  const std::uint32_t held_nodes = allocated.nodes.value_or(0);
+  if (held_kib == 0 || held_nodes == 0 || request.memory_kib == 0) return;
+  const auto is_held = [held_kib](std::uint64_t kib, double factor) {
+    return std::abs(static_cast<double>(kib) * factor / static_cast<double>(held_kib) - 1) < 0.01;
+  };
+  const double node_factor = static_cast<double>(held_nodes) / request.nodes;
+  if (request.has_memory_per_node) {
+    if (!is_held(request.memory_kib, node_factor))
+      request.memory_kib = held_kib / held_nodes * std::min(request.nodes, held_nodes);
+    return;
+  }
+  if (request.is_exclusive) return;
+  request.has_memory_for_extra_cpus =
+      request.requested_cpus != 0 &&
+      is_held(requested.memory_kib.value_or(0),
+              static_cast<double>(request.cpus) / request.requested_cpus);
+  if (is_held(request.memory_kib, 1)) return;
+  if (request.names_memory || request.has_memory_for_extra_cpus) {
+    request.memory_kib = held_kib;
+  } else if (is_held(request.memory_kib, node_factor)) {
+    request.has_memory_per_node = true;
+  }
+}
+
 }  // namespace
 
 std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
@@ -125,6 +154,10 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
   const bool was_given_more = held_cpus > asked_cpus && (asked_cpus == 0 || !request.is_exclusive);
   request.cpus = std::max(was_given_more ? held_cpus : asked_cpus, 1U);
   request.requested_cpus = was_given_more ? asked_cpus : 0;
+  if (request.requested_cpus != 0) {
+    request.held_nodes = held_nodes;
+    request.held_gpus = allocated->gpus.value_or(0);
+  }
   request.nodes = std::clamp(asked_nodes != 0 ? asked_nodes : held_nodes, 1U, request.cpus);
   read_layout(options, held_nodes, request);
   Tres tres = columns.requested_tres.empty() ? *allocated : *requested;
@@ -138,6 +171,7 @@ std::optional<std::string_view> read_amounts(const SacctAmounts& columns,
     request.may_requeue = options.no_requeue.empty();
   read_gpus(columns, options, tres, request);
   if (!read_memory(columns.requested_memory, options, tres, request)) return "ReqMem";
+  follow_allocated_memory(*requested, *allocated, request);
   if (options.gpus_per_task.empty()) spread_gpus(*allocated, held_nodes, request);
   return std::nullopt;
 }

@@ -27,19 +27,19 @@ bool is_same_run(const LoggedJob& older, const LoggedJob& newer) {
          (older.state == LoggedState::pending || older.recorded_wait_s == newer.recorded_wait_s);
 }
 
+constexpr core::Duration start_slack = core::seconds(2);
+
 /// Without a throttle, a task is eligible by the time that the one before it starts. With one, it
 /// becomes eligible only when one of the running tasks ends. Zero if no task shows that.
-std::uint32_t throttle_shown_by(std::vector<const LoggedJob*>& tasks) {
-  constexpr core::Duration slack = core::seconds(2);
-  std::stable_sort(tasks.begin(), tasks.end(),
-                   [](auto* a, auto* b) { return a->start() < b->start(); });
+std::uint32_t throttle_shown_by(const std::vector<const LoggedJob*>& tasks) {
   std::multiset<core::Time> ends;  // of those that ran at the last start
   core::Time last_start{};
   std::size_t most_running = 0;
   std::size_t held_at = 0;
   for (const LoggedJob* const task : tasks) {
     const core::Time eligible = task->submit + task->hold;
-    if (!ends.empty() && eligible > last_start + slack && eligible + slack >= *ends.begin())
+    if (!ends.empty() && eligible > last_start + start_slack &&
+        eligible + start_slack >= *ends.begin())
       held_at = std::max(held_at, ends.size());
     last_start = task->start();
     ends.erase(ends.begin(), ends.upper_bound(last_start));
@@ -47,6 +47,17 @@ std::uint32_t throttle_shown_by(std::vector<const LoggedJob*>& tasks) {
     most_running = std::max(most_running, ends.size());
   }
   return held_at == most_running ? static_cast<std::uint32_t>(held_at) : 0;
+}
+
+/// The first task that started while `most` others ran; null if there is none.
+const LoggedJob* first_beyond(std::uint32_t most, const std::vector<const LoggedJob*>& tasks) {
+  std::multiset<core::Time> ends;
+  for (const LoggedJob* const task : tasks) {
+    ends.erase(ends.begin(), ends.upper_bound(task->start() + start_slack));
+    if (ends.size() >= most) return task;
+    ends.insert(task->end());
+  }
+  return nullptr;
 }
 
 }  // namespace
@@ -102,11 +113,22 @@ void complete_unstarted(LoggedJobs& log) {
 void infer_throttles(LoggedJobs& log) {
   std::map<std::uint32_t, std::vector<const LoggedJob*>> arrays;
   for (const LoggedJob& job : log.jobs) {
-    if (log.requests[job.request].is_array && job.recorded_wait_s >= 0 && !job.previous_run &&
-        !log.array_throttles.contains(job.number))
+    if (log.requests[job.request].is_array && job.recorded_wait_s >= 0 && !job.previous_run)
       arrays[job.number].push_back(&job);
   }
   for (auto& [number, tasks] : arrays) {
+    std::stable_sort(tasks.begin(), tasks.end(),
+                     [](auto* a, auto* b) { return a->start() < b->start(); });
+    if (const auto given = log.array_throttles.find(number); given != log.array_throttles.end()) {
+      const LoggedJob* const task = first_beyond(given->second, tasks);
+      if (task == nullptr) continue;
+      log.raised_throttles[number] = {
+          log.shows_eligibility ? task->submit + task->hold : task->start(),
+          throttle_shown_by(tasks)};
+      log.repairs.add("more tasks ran than the array throttle allows: raised at that time",
+                      task->line);
+      continue;
+    }
     // Each task of such an array has its own predecessor.
     const auto dependency = log.dependencies.find(std::to_string(number));
     if (dependency != log.dependencies.end() &&

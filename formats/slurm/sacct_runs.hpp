@@ -11,7 +11,7 @@ void relate_runs(LoggedJobs& log);
 /// Gives the jobs that never started a run time, and those that were still pending an end.
 void complete_unstarted(LoggedJobs& log);
 
-/// Adds the throttles of arrays whose `Eligible` times show one.
+/// Adds the throttles of arrays whose `Eligible` times show one, and notes those that were raised.
 void infer_throttles(LoggedJobs& log);
 
 }  // namespace nexa::formats

@@ -80,7 +80,9 @@ bool is_submit_line(std::string_view line) {
 
 SubmitOptions parse_submit_line(std::string_view line) {
   SubmitOptions options;
-  take_argument(line);
+  // Slurm requeues only batch jobs.
+  const std::string_view program = take_argument(line);
+  if (program.ends_with("srun") || program.ends_with("salloc")) options.no_requeue = "yes";
   for (std::string_view value = take_argument(line); value.size() >= 2 && value[0] == '-';
        value = take_argument(line)) {
     const bool is_long = value[1] == '-';

@@ -32,6 +32,14 @@ std::optional<double> csv_amount(std::string_view text) {
   return amount && *amount <= LoggedJobs::most_cpus ? amount : std::nullopt;
 }
 
+std::string column_list(std::vector<std::string> names) {
+  constexpr std::size_t most_names = 60;
+  const bool is_cut = names.size() > most_names;
+  if (is_cut) names.resize(most_names);
+  for (std::string& name : names) name = base::in_quotes(name);
+  return base::comma_separated(names) + (is_cut ? " and others" : "");
+}
+
 class CsvJobReader {
  public:
   explicit CsvJobReader(TableReader& table) : table_(table) {}
@@ -50,6 +58,10 @@ class CsvJobReader {
            !name && !usual.empty() && column == TableReader::absent;) {
         column = table_.column({base::take_until(usual, ' ')});
       }
+      // `wall_time` is the limit in some files, and the run time in others.
+      if (!name && meaning.member == &CsvColumns::time_limit &&
+          column == column_of(&CsvColumns::run_time))
+        column = TableReader::absent;
       columns_.emplace_back(meaning.member, column);
     }
     const auto has = [this](CsvMember member) { return column_of(member) != TableReader::absent; };
@@ -70,7 +82,7 @@ class CsvJobReader {
         fmt::format("this is a table with no known column for the {}",
                     has_run ? "submission time" : "run time"),
         "name the columns, as in --columns submit=NAME,run_time=NAME,cpus=NAME; the file has " +
-            base::in_quotes(base::comma_separated(table_.header())));
+            column_list(table_.header()));
   }
 
   Result<LoggedJobs> read() {
@@ -97,10 +109,24 @@ class CsvJobReader {
     }
     // As in the Helios and Acme traces. Otherwise the numbers are names of queues.
     if (may_have_waits_as_queue_ && 2 * waits_as_queue_ > log_.jobs.size()) drop_partitions();
+    note_unused_columns(gpu_share);
     return std::move(log_);
   }
 
  private:
+  void note_unused_columns(std::size_t gpu_share) {
+    std::vector<std::string> unused;
+    for (std::size_t column = 0; column < table_.header().size(); ++column) {
+      const bool is_used =
+          column == gpu_share ||
+          std::ranges::any_of(columns_, [column](const auto& one) { return one.second == column; });
+      if (!is_used && !table_.header()[column].empty()) unused.push_back(table_.header()[column]);
+    }
+    if (unused.empty()) return;
+    log_.cautions.push_back("these columns are ignored unless --columns maps them: " +
+                            column_list(std::move(unused)));
+  }
+
   /// Whether all submissions, as days from 1900, lie in the years 1995 to 2050, and most have
   /// decimals.
   [[nodiscard]] bool has_serial_dates() const {

@@ -166,8 +166,10 @@ void Simulation::interrupt(std::uint32_t number, core::Time now, scheduler::Repl
   const Run& run = runs_[number];
   overlong_.erase(run.workload_index);
   ends_.erase_if([number](const PendingEnd& end) { return end.run == number; });
-  const bool gives_up =
-      run.replica.value >= most_starts || (gates_.exist() && gates_.has_rerun(run.workload_index));
+  const bool may_requeue =
+      workload_.may_requeue.empty() || workload_.may_requeue[run.workload_index] != 0;
+  const bool gives_up = !may_requeue || run.replica.value >= most_starts ||
+                        (gates_.exist() && gates_.has_rerun(run.workload_index));
   tell(now, scheduler::ReplicaEnded{core::JobId{run.workload_index}, run.replica,
                                     gives_up ? scheduler::ReplicaEnd::killed : how});
   if (gives_up) return finish(number, now, core::JobState::failed);
