@@ -72,7 +72,7 @@ TEST_F(LockedJobs, OtherReplicasGetTheirPriorities) {
   EXPECT_EQ(slurm_.jobs.at(2).priority, 1001U);
 }
 
-TEST_F(LockedJobs, ManyDelaySubmissionsNoMoreThanOne) {
+TEST_F(LockedJobs, ManyDelayNewJobsNoMoreThanOne) {
   for (std::uint32_t id = 100; id < 150; ++id) {
     slurm_.locked.insert(id);
     release(id);
@@ -80,6 +80,9 @@ TEST_F(LockedJobs, ManyDelaySubmissionsNoMoreThanOne) {
   pass(seconds(1));
   gateway_.take(submit_text("1.1.0"));
   EXPECT_EQ(pass(seconds(6)), Lines{submitted_1});
+  release(500);
+  pass(seconds(15));
+  EXPECT_EQ(slurm_.batch_jobs.at(500), BatchState::waiting);
   pass(seconds(3600));
   const int before = slurm_.locked_answers;
   pass(seconds(3600));

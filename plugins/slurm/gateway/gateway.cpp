@@ -167,6 +167,9 @@ bool Gateway::tell(const Look& look, Instant now) {
   TableChanges changes = table_.compare(look, now);
   explain_vanished(changes.jobs);
   unwanted_.assign(changes.unwanted.begin(), changes.unwanted.end());
+  std::erase_if(unwanted_, [&](const UnwantedJob& job) {
+    return job.is_surplus && !backoff_.allows(job.id, now);
+  });
   if (!std::exchange(has_looked_, true)) {
     output_ += known_line(changes.jobs, open_batch_jobs(look));
     for (const std::string& line : std::exchange(early_, {})) take(line);
@@ -179,6 +182,8 @@ bool Gateway::tell(const Look& look, Instant now) {
   const BatchJobs::Changes batch = batch_jobs_.compare(look, now);
   for (const auto& [id, user] : batch.ended) output_ += ended_line(id, user);
   to_release_.assign(batch.to_release.begin(), batch.to_release.end());
+  // Jobs that came after a locked array must not wait until each of its tasks has been tried.
+  if (backoff_.has_locked_jobs()) std::ranges::reverse(to_release_);
   return !changes.jobs.empty();
 }
 

@@ -13,6 +13,7 @@ namespace nexa::slurm {
 /// to update one blocks for five seconds, and a whole array may be locked.
 class UpdateBackoff {
  public:
+  [[nodiscard]] bool has_locked_jobs() const { return !locked_.empty(); }
   [[nodiscard]] bool allows(std::uint32_t job, Instant now) const;
   /// No job is updated before this time, so that submissions get a turn.
   [[nodiscard]] Instant paused_until() const { return paused_until_; }
