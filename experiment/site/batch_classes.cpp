@@ -211,7 +211,6 @@ BoundRequest BatchClasses::bind(formats::LoggedRequest job) {
   std::vector<const formats::ConfHardware*> nodes;
   const std::vector<std::uint32_t> partitions = partitions_of(job, bound.problems);
   const formats::ConfPartition& first = conf.partitions[partitions.front()];
-  infer_exclusive(layout_, first, job, bound.problems);
   drop_former_defaults(layout_, first, job, bound.problems);
   if (!job.names_time_limit) bound.former_default_time = former_default_time(layout_, first);
   for (const std::uint32_t partition : partitions) {

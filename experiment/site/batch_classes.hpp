@@ -40,6 +40,7 @@ class BatchClasses {
   /// `layout` must outlive this.
   BatchClasses(const SiteLayout& layout, const BindOptions& options);
 
+  [[nodiscard]] const SiteLayout& layout() const { return layout_; }
   [[nodiscard]] BoundRequest bind(formats::LoggedRequest job);
   /// For a job of a source without partitions: it may run in each.
   [[nodiscard]] core::BatchClass for_user(const std::string& user);

@@ -10,6 +10,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "experiment/site/exclusive_jobs.hpp"
 #include "experiment/site/job_dependencies.hpp"
 
 namespace nexa::experiment {
@@ -160,8 +161,20 @@ class JobBinder {
     return job.run_time;
   }
 
+  Kind& kind_of(const formats::LoggedJob& job) {
+    const formats::LoggedRequest& request = log_.requests[job.request];
+    Kind& plain = kinds_[job.request];
+    if (!exclusive_.includes(request, log_.partitions[job.partition], job.nodes)) return plain;
+    repairs_.add("--exclusive inferred from the allocation", job.line);
+    const auto [known, is_new] = exclusive_kinds_.try_emplace(job.request);
+    if (is_new)
+      known->second = {
+          classes_.bind(as_exclusive(request)), plain.user, plain.account, plain.queue, {}};
+    return known->second;
+  }
+
   void add(const formats::LoggedJob& job) {
-    Kind& kind = kinds_[job.request];
+    Kind& kind = kind_of(job);
     for (const std::string& problem : kind.bound.problems) repairs_.add(problem, job.line);
     workload_.jobs.push_back({.submit = job.submit,
                               .run_time = job.run_time,
@@ -185,7 +198,9 @@ class JobBinder {
   const BindOptions& options_;
   BatchClasses& classes_;
   formats::RepairCounts repairs_;
-  std::vector<Kind> kinds_;  ///< by `LoggedJobs::requests`
+  std::vector<Kind> kinds_;                        ///< by `LoggedJobs::requests`
+  std::map<std::uint32_t, Kind> exclusive_kinds_;  ///< likewise
+  ExclusiveJobs exclusive_{classes_.layout()};
   core::Workload workload_;
 };
 

@@ -31,41 +31,13 @@ bool has_default_memory(const formats::LoggedRequest& job, const formats::SlurmC
   });
 }
 
+}  // namespace
+
 void drop_extra_cpus(formats::LoggedRequest& job) {
   const std::uint32_t cpus = std::max(std::exchange(job.requested_cpus, 0), job.nodes);
   if (job.has_memory_for_extra_cpus) job.memory_kib = job.memory_kib / job.cpus * cpus;
   job.cpus = cpus;
   if (job.cpus_per_task != 0 && job.cpus % job.cpus_per_task != 0) job.cpus_per_task = 0;
-}
-
-/// Whether the job held all of such nodes, and more than a core for each requested CPU.
-bool fills_nodes(const formats::LoggedRequest& job, const formats::ConfHardware& node) {
-  std::uint64_t gpus = 0;
-  for (const formats::GpuCount& some : node.gpus) gpus += some.count;
-  return job.cpus == std::uint64_t{node.cpus} * job.held_nodes &&
-         job.cpus > std::uint64_t{job.requested_cpus} * node.cpus_per_core &&
-         (job.held_gpus == 0 || job.held_gpus == gpus * job.held_nodes);
-}
-
-}  // namespace
-
-void infer_exclusive(const SiteLayout& layout, const formats::ConfPartition& partition,
-                     formats::LoggedRequest& job, std::vector<std::string>& problems) {
-  if (!layout.has_names || job.requested_cpus == 0) return;
-  const formats::SlurmConf& conf = layout.recorded ? *layout.recorded : layout.conf;
-  const formats::ConfPartition* const former =
-      layout.recorded ? former_partition(layout, partition.name) : &partition;
-  if (former == nullptr || former->is_exclusive) return;
-  const auto is_filled = [&](const formats::ConfHardware& node) { return fills_nodes(job, node); };
-  if (std::ranges::none_of(conf.hardware, is_filled) ||
-      std::ranges::none_of(former->nodes, [&](std::uint32_t node) {
-        return is_filled(conf.hardware[conf.nodes[node].hardware]);
-      }))
-    return;
-  // With `--ntasks-per-node`, ReqTRES can show one node. Only the CPUs then give the job its size.
-  if (job.held_nodes <= job.nodes) drop_extra_cpus(job);
-  job.is_exclusive = true;
-  problems.emplace_back("--exclusive inferred from the allocation");
 }
 
 void drop_former_defaults(const SiteLayout& layout, const formats::ConfPartition& partition,

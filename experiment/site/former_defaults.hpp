@@ -10,10 +10,8 @@
 /// let jobs follow the defaults that a what-if changes.
 namespace nexa::experiment {
 
-/// Marks a job as exclusive if it was given whole nodes that it had not asked for, as after
-/// `#SBATCH --exclusive`, and adds that to `problems`.
-void infer_exclusive(const SiteLayout& layout, const formats::ConfPartition& partition,
-                     formats::LoggedRequest& job, std::vector<std::string>& problems);
+/// Reduces a job to the CPUs that it requested, and to their memory.
+void drop_extra_cpus(formats::LoggedRequest& job);
 
 /// Takes the former default memory and the CPUs of formerly exclusive nodes out of the request, if
 /// `partition` differs in them. Each change is added to `problems`.

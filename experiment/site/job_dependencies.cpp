@@ -75,10 +75,13 @@ class DependencyFinder {
     core::Throttle after{{}, raised->second.most};
     for (const std::uint32_t job : by_number_[number]) {
       const formats::LoggedJob& task = log_.jobs[job];
-      const bool is_earlier = task.has_started() && task.start() < raised->second.at;
-      (is_earlier ? before : after).jobs.push_back(job);
-      if (!is_earlier && raised->second.at > task.submit)
-        workload_.dependencies.push_back({.job = job, .delay = raised->second.at - task.submit});
+      const core::Time at = raised->second.at;
+      const bool had_ended = task.has_started() && task.end() <= at;
+      (had_ended ? before : after).jobs.push_back(job);
+      // A job has one throttle, so tasks that ran under both are held until their recorded start.
+      const core::Time held_until = task.has_started() ? std::min(task.start(), at) : at;
+      if (!had_ended && held_until > task.submit)
+        workload_.dependencies.push_back({.job = job, .delay = held_until - task.submit});
     }
     workload_.throttles.push_back(std::move(before));
     if (after.most != 0) workload_.throttles.push_back(std::move(after));

@@ -111,8 +111,10 @@ void follow_allocated_memory(const Tres& requested, const Tres& allocated, Logge
   };
   const double node_factor = static_cast<double>(held_nodes) / request.nodes;
   if (request.has_memory_per_node) {
-    if (!is_held(request.memory_kib, node_factor))
-      request.memory_kib = held_kib / held_nodes * std::min(request.nodes, held_nodes);
+    const std::uint64_t kib = held_kib / held_nodes * std::min(request.nodes, held_nodes);
+    // A larger amount on several nodes may be all memory of unlike nodes.
+    if (!is_held(request.memory_kib, node_factor) && (held_nodes == 1 || kib < request.memory_kib))
+      request.memory_kib = kib;
     return;
   }
   if (request.is_exclusive) return;

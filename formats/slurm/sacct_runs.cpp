@@ -31,7 +31,9 @@ constexpr core::Duration start_slack = core::seconds(2);
 
 /// Without a throttle, a task is eligible by the time that the one before it starts. With one, it
 /// becomes eligible only when one of the running tasks ends. Zero if no task shows that.
-std::uint32_t throttle_shown_by(const std::vector<const LoggedJob*>& tasks) {
+/// With `is_assumed`, the most tasks that ran at once.
+std::uint32_t throttle_shown_by(const std::vector<const LoggedJob*>& tasks,
+                                bool is_assumed = false) {
   std::multiset<core::Time> ends;  // of those that ran at the last start
   core::Time last_start{};
   std::size_t most_running = 0;
@@ -46,7 +48,7 @@ std::uint32_t throttle_shown_by(const std::vector<const LoggedJob*>& tasks) {
     ends.insert(task->end());
     most_running = std::max(most_running, ends.size());
   }
-  return held_at == most_running ? static_cast<std::uint32_t>(held_at) : 0;
+  return is_assumed || held_at == most_running ? static_cast<std::uint32_t>(most_running) : 0;
 }
 
 /// The first task that started while `most` others ran; null if there is none.
@@ -124,8 +126,8 @@ void infer_throttles(LoggedJobs& log) {
       if (task == nullptr) continue;
       log.raised_throttles[number] = {
           log.shows_eligibility ? task->submit + task->hold : task->start(),
-          throttle_shown_by(tasks)};
-      log.repairs.add("more tasks ran than the array throttle allows: raised at that time",
+          throttle_shown_by(tasks, !log.shows_eligibility)};
+      log.repairs.add("more tasks ran than the array throttle allows: the record is followed",
                       task->line);
       continue;
     }

@@ -209,6 +209,7 @@ std::optional<core::Time> outage_time(std::string_view text, const OutageContext
 /// Whether a node in this state of `sacctmgr show event` keeps its running jobs.
 bool lets_jobs_finish(std::string_view state) {
   const std::string name = base::lower_case(state);
+  if (name.ends_with('*')) return false;  // not responding
   return name.starts_with("drain") || name.starts_with("drng") || name.starts_with("maint");
 }
 

@@ -67,6 +67,18 @@ class Allocations(SiteTest):
                       qos="Name|MaxTRESPU\nnormal|gres/gpu=4\n")
         self.assert_starts(0, 600)
 
+    def test_the_recorded_node_decides_whether_a_job_was_exclusive(self):
+        conf = "NodeName=n1\nNodeName=n2 CPUs=16\nPartitionName=batch Nodes=ALL\n"
+        one = held("cpu=1,mem=100M,node=1", "cpu=4,mem=100M,node=1")
+        for node, third_start in (("n1", 600), ("n2", 0), ("", 0)):
+            self.run_site(conf, [one | {"NodeList": node}] * 3)
+            self.assert_starts(0, 0, third_start)
+
+    def test_an_exclusive_script_keeps_its_memory(self):
+        one = held("cpu=1,mem=4000M,node=1", "cpu=4,mem=16000M,node=1")
+        self.run_site(nodes(2), [one, one], qos="Name|MaxTRESPU\nnormal|mem=17000M\n")
+        self.assert_starts(0, 600)
+
     def test_whole_cores_and_cpus_per_gpu_are_not_exclusive(self):
         for node, request in (("Sockets=1 CoresPerSocket=2 ThreadsPerCore=2", "cpu=2"),
                               ("Gres=gpu:2", "gres/gpu=1,cpu=1")):
@@ -77,7 +89,7 @@ class Allocations(SiteTest):
 
 class Updates(SiteTest):
     def test_a_throttle_is_raised_at_the_recorded_time(self):
-        for starts in ((0, 3600, 4000, 4000), (0, 3600, 7200, 10800)):
+        for starts in ((0, 3600, 4000, 4000), (0, 1000, 3600, 4600), (0, 3600, 7200, 10800)):
             tasks = [ran(start, start, "--array=0-3%1", JobID=f"1_{task}")
                      for task, start in enumerate(starts)]
             self.run_site(nodes(4), tasks)
@@ -109,15 +121,15 @@ class Interruptions(SiteTest):
             self.assert_starts(0, 900)
 
     def test_a_drain_and_a_failure_can_follow_each_other(self):
-        outages = events((100, 300, "DRAIN"), (300, 500, "DOWN*"), (500, 900, "DRAIN"))
+        outages = events((100, 300, "DRAIN"), (300, 500, "DRAIN*"), (500, 900, "DRAIN"))
         self.run_site(nodes(1), [job(0, 200, cpus=2), job(0, 600, cpus=2)], outages=outages)
         self.assert_starts(0, 900)
 
     def test_a_job_that_cannot_be_requeued_ends_with_its_node(self):
         for conf, line, end in (("", "srun --pty bash", 100), ("", "salloc", 100),
-                                  ("", "sbatch --no-requeue a", 100),
-                                  ("JobRequeue=0\n", "sbatch a", 100),
-                                  ("JobRequeue=0\n", "sbatch --requeue a", 1500)):
+                                ("", "sbatch --no-requeue a", 100),
+                                ("JobRequeue=0\n", "sbatch a", 100),
+                                ("JobRequeue=0\n", "sbatch --requeue a", 1500)):
             with self.subTest(line):
                 self.run_site(conf + nodes(1), [job(0, 600) | {"SubmitLine": line}],
                               outages=events((100, 900, "DOWN")))
