@@ -143,9 +143,10 @@ class JobBinder {
       repairs_.add(most < job.run_time ? "time limit was the former MaxTime: killed at the new one"
                                        : "time limit was the former MaxTime: the new one is used",
                    job.line);
-      if (job.time_limit <= job.run_time && job.run_time < most && job.has_started())
+      if (job.time_limit <= job.run_time && job.run_time < most && job.has_started()) {
         repairs_.add("job reached its former time limit: it would run longer than simulated",
                      job.line);
+      }
       return most;
     }
     if (job.time_limit == formats::unlimited_time && options_.is_for_slurm_policy) {
@@ -167,9 +168,10 @@ class JobBinder {
     if (!exclusive_.includes(request, log_.partitions[job.partition], job.nodes)) return plain;
     repairs_.add("--exclusive inferred from the allocation", job.line);
     const auto [known, is_new] = exclusive_kinds_.try_emplace(job.request);
-    if (is_new)
+    if (is_new) {
       known->second = {
           classes_.bind(as_exclusive(request)), plain.user, plain.account, plain.queue, {}};
+    }
     return known->second;
   }
 
