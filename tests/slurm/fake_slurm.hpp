@@ -69,6 +69,7 @@ class FakeSlurm : public Controller {
     if (locked.contains(id)) return refuse_locked();
     if (user != "alice") return Refused{"Access/permission denied"};
     batch_jobs.at(id) = BatchState::waiting;
+    released.push_back(id);
     return Accepted{id};
   }
 
@@ -137,6 +138,7 @@ class FakeSlurm : public Controller {
   milliseconds cost_of_look{0};
   int looks = 0;
   std::vector<ReplicaJob> recorded;  ///< by jobcomp/nexapod
+  std::vector<std::uint32_t> released;
   std::set<std::uint32_t> locked;
   int locked_answers = 0;
   bool answers = true;

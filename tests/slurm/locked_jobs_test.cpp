@@ -72,6 +72,18 @@ TEST_F(LockedJobs, OtherReplicasGetTheirPriorities) {
   EXPECT_EQ(slurm_.jobs.at(2).priority, 1001U);
 }
 
+TEST_F(LockedJobs, OlderJobsGoFirstAgainAfterALockedJobHasEnded) {
+  slurm_.locked = {7};
+  release(7);
+  pass(seconds(60));
+  slurm_.batch_jobs[7] = BatchState::ended;
+  pass(seconds(7200));
+  release(8);
+  release(9);
+  pass(seconds(5));
+  EXPECT_EQ(slurm_.released, (std::vector<std::uint32_t>{8, 9}));
+}
+
 TEST_F(LockedJobs, ManyDelayNewJobsNoMoreThanOne) {
   for (std::uint32_t id = 100; id < 150; ++id) {
     slurm_.locked.insert(id);

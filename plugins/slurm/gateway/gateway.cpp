@@ -166,6 +166,7 @@ void Gateway::look(Instant now) {
 bool Gateway::tell(const Look& look, Instant now) {
   TableChanges changes = table_.compare(look, now);
   explain_vanished(changes.jobs);
+  backoff_.expire(now);
   unwanted_.assign(changes.unwanted.begin(), changes.unwanted.end());
   std::erase_if(unwanted_, [&](const UnwantedJob& job) {
     return job.is_surplus && !backoff_.allows(job.id, now);

@@ -10,13 +10,16 @@ bool UpdateBackoff::allows(std::uint32_t job, Instant now) const {
   return now >= paused_until_ && (lock == locked_.end() || now >= lock->second.retry);
 }
 
+void UpdateBackoff::expire(Instant now) {
+  // A job that is not retried for so long has started or ended.
+  constexpr Instant abandoned = std::chrono::hours(1);
+  std::erase_if(locked_, [&](const auto& entry) { return now - entry.second.retry > abandoned; });
+}
+
 bool UpdateBackoff::note_locked(std::uint32_t job, Instant now) {
   constexpr Instant pause = std::chrono::seconds(10);
   constexpr Instant shortest_gap = 2 * pause;  // so that other jobs go first after the pause
   constexpr Instant longest_gap = std::chrono::minutes(1);
-  // A job that is not retried for so long has started or ended.
-  constexpr Instant abandoned = std::chrono::hours(1);
-  std::erase_if(locked_, [&](const auto& entry) { return now - entry.second.retry > abandoned; });
   // Retries take turns, so their rate does not grow with the number of locked jobs.
   Instant last_retry = now;
   for (const auto& entry : locked_) last_retry = std::max(last_retry, entry.second.retry);

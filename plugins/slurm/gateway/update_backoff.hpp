@@ -21,6 +21,7 @@ class UpdateBackoff {
   /// Records that an update sent at `now` found the job locked. Returns true the first time.
   bool note_locked(std::uint32_t job, Instant now);
   void forget(std::uint32_t job) { locked_.erase(job); }
+  void expire(Instant now);
 
  private:
   struct Lock {
