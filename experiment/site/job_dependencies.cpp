@@ -87,19 +87,13 @@ class DependencyFinder {
     if (after.most != 0) workload_.throttles.push_back(std::move(after));
   }
 
-  /// When the dependency was met in the record.
-  [[nodiscard]] core::Time met_at(const core::Dependency& one) const {
-    const formats::LoggedJob& other = log_.jobs[one.after];
-    return (one.on_start ? other.start() : other.end()) + one.delay;
-  }
-
   /// Of the dependencies from `first` on, drops those that the job did not wait for.
   bool drop_unmet(std::size_t first, const formats::LoggedJob& job) {
     if (job.recorded_wait_s < 0) return false;
     std::vector<core::Dependency>& all = workload_.dependencies;
-    const auto unmet =
-        std::remove_if(all.begin() + static_cast<std::ptrdiff_t>(first), all.end(),
-                       [&](const auto& one) { return job.start() + shortest_hold < met_at(one); });
+    const auto unmet = std::remove_if(
+        all.begin() + static_cast<std::ptrdiff_t>(first), all.end(),
+        [&](const auto& one) { return job.start() + shortest_hold < met_at(log_, one); });
     if (unmet == all.end()) return false;
     all.erase(unmet, all.end());
     repairs_.add("job started before its dependency was met: dependency left out", job.line);
@@ -111,7 +105,7 @@ class DependencyFinder {
                                     core::Duration hold) const {
     const auto is_earlier = [&](const core::Dependency& one) {
       return log_.jobs[one.after].recorded_wait_s >= 0 &&
-             met_at(one) + longest_dependency_lag < job.submit + hold;
+             met_at(log_, one) + longest_dependency_lag < job.submit + hold;
     };
     return std::ranges::all_of(std::span(workload_.dependencies).subspan(first), is_earlier);
   }
@@ -168,6 +162,11 @@ class DependencyFinder {
 };
 
 }  // namespace
+
+core::Time met_at(const formats::LoggedJobs& log, const core::Dependency& dependency) {
+  const formats::LoggedJob& other = log.jobs[dependency.after];
+  return (dependency.on_start ? other.start() : other.end()) + dependency.delay;
+}
 
 void add_dependencies(const formats::LoggedJobs& log, core::Workload& workload,
                       formats::RepairCounts& repairs) {

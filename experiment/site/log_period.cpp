@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/text/source.hpp"
+#include "experiment/site/job_dependencies.hpp"
 #include "formats/slurm/slurm_values.hpp"
 
 namespace nexa::experiment {
@@ -126,7 +127,7 @@ void apply_period(const formats::LoggedJobs& log, const LogPeriod& period,
     const formats::LoggedJob& other = log.jobs[one.after];
     if (state_at_start(other, period) != AtStart::had_ended) continue;
     // The other job is dropped, but the delay may reach into the period.
-    const core::Time met = (one.on_start ? other.start() : other.end()) + one.delay;
+    const core::Time met = met_at(log, one);
     one = {.job = one.job, .delay = std::max(met - log.jobs[one.job].submit, core::Duration{})};
   }
   for (core::Throttle& throttle : workload.throttles) {
