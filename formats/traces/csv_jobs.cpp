@@ -123,7 +123,7 @@ class CsvJobReader {
       if (!is_used && !table_.header()[column].empty()) unused.push_back(table_.header()[column]);
     }
     if (unused.empty()) return;
-    log_.cautions.push_back("these columns are ignored unless --columns maps them: " +
+    log_.cautions.push_back("these columns are ignored (see --columns): " +
                             column_list(std::move(unused)));
   }
 
