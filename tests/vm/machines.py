@@ -20,7 +20,7 @@ class Machine:
             "-kernel", image / "kernel", "-initrd", image / "initrd",
             # With random addresses, qemu translates each program again whenever it starts.
             "-append", "root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off norandmaps "
-                       f"systemd.hostname={name}",
+                       f"tsc=reliable systemd.hostname={name}",
             "-drive", f"file={image / 'disk'},format=raw,if=virtio,snapshot=on",
             "-device", "virtio-rng", "-device", "virtio-serial",
             "-chardev", f"socket,id=agent,path={self.agent_path},server=on,wait=off",
