@@ -321,6 +321,20 @@ TEST_F(GatewayTest, LooksNoMoreOftenThanSlurmBearsHoweverMuchThereIsToSee) {
   EXPECT_LE(slurm_.looks, 6);
 }
 
+// A node waits two minutes for its replica's task.
+TEST_F(GatewayTest, ReportsAStartWithinAMinuteIfEveryLookIsSlow) {
+  pass(seconds(1));
+  gateway_.take(submit_text("1.1.0"));
+  pass(milliseconds(2));
+  slurm_.cost_of_look = seconds(9);
+  const int looks = slurm_.looks;
+  while (slurm_.looks < looks + 2) pass(milliseconds(1));
+  slurm_.run(1);
+  gateway_.look_soon();
+  EXPECT_EQ(pass(seconds(27)), Lines{});
+  EXPECT_EQ(pass(seconds(33)), Lines{running_1});
+}
+
 TEST_F(GatewayTest, LooksAgainSoonAfterASingleSlowLook) {
   pass(seconds(1));
   gateway_.take(submit_text("1.1.0"));

@@ -156,8 +156,9 @@ void Gateway::look(Instant now) {
   pause_ = has_moved ? quick : std::min(2 * pause_, slow);
   // A single slow look has waited for a controller that was starting, or busy with something else.
   const auto cost = seen == nullptr ? std::chrono::microseconds{0} : seen->cost;
-  const auto usual_cost = std::min(cost, std::exchange(last_cost_, cost));
-  next_bearable_look_ = now + share * std::max(std::chrono::ceil<Instant>(usual_cost), Instant{1});
+  const Instant usual_cost = std::max(
+      std::chrono::ceil<Instant>(std::min(cost, std::exchange(last_cost_, cost))), Instant{1});
+  next_bearable_look_ = now + std::min(share * usual_cost, 3 * usual_cost + longest_pause);
   const bool is_idle = users.empty() && batch_jobs_.empty() && !has_doubts && !has_moved;
   next_look_ = is_idle ? next_complete_look_ : std::max(now + pause_, next_bearable_look_);
 }

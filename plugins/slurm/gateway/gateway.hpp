@@ -30,6 +30,9 @@ class Gateway {
   /// A look that takes long comes less often, whoever asks for it: it may take one part in so many
   /// of the time.
   static constexpr int share = 50;
+  /// The pause is at most this plus twice the look's duration, since a replica cannot begin before
+  /// a look has shown where it runs.
+  static constexpr Instant longest_pause = std::chrono::seconds(15);
   /// Everything is looked at, changed or not, this often, but for at most one part in
   /// `complete_share` of the time.
   static constexpr Instant complete_every = std::chrono::seconds(60);
