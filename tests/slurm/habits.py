@@ -209,8 +209,9 @@ HABITS = {
     "changes_its_limit": Habit("scontrol update job=$SLURM_JOB_ID timelimit=20; echo 1 > r",
                                refused="'scontrol update'"),
     # Printed output
-    "prints_date_and_host": Habit("date; echo on $SLURM_JOB_NODELIST; echo took 0.$RANDOM s; "
-                                  "sha256sum in.dat", log_varies=True),
+    "prints_date_and_host": Habit("start=$(date +%s%6N); date; echo on $SLURM_JOB_NODELIST\n"
+                                  "echo took $(($(date +%s%6N) - start)) us; sha256sum in.dat",
+                                  log_varies=True),
     "prints_its_pid": Habit("echo run $$; mktemp -u; echo 1 > r", log_varies=True),
     "appends_to_its_log": Habit("seq 3; echo 1 > r", options="--open-mode=append"),
 }
