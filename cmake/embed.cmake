@@ -1,6 +1,6 @@
 # nexa_embed(TARGET FILE SYMBOL)
 #
-# A file becomes part of a library at build time: FILE (from the root) is the constant
+# A file becomes part of a library at build time: FILE (a path from the root, or a target) is
 # `const std::string_view SYMBOL` in the namespace of TARGET's module. Needs no interpreter and no
 # network. This file is at once the module and the script that the build runs.
 
@@ -39,6 +39,9 @@ set(NEXA_EMBED_SCRIPT "${CMAKE_CURRENT_LIST_FILE}")
 
 function(nexa_embed target file symbol)
   set(input "${PROJECT_SOURCE_DIR}/${file}")
+  if(TARGET ${file})
+    set(input "$<TARGET_FILE:${file}>")
+  endif()
   set(output "${CMAKE_CURRENT_BINARY_DIR}/${symbol}.cpp")
   string(REPLACE "nexa_" "nexa::" namespace ${target})
   add_custom_command(

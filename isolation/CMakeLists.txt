@@ -1,2 +1,16 @@
-nexa_module(isolation DEPENDS core base formats
+include(embed)
+
+nexa_module(isolation DEPENDS core base formats EXCEPT readings/preload
   LIBRARIES nlohmann_json::nlohmann_json fmt::fmt nexa::re2 nexa::seccomp Threads::Threads)
+
+# Users' programs load this library, so it gets no sanitizer and no runtime. nexad embeds it.
+file(GLOB sources CONFIGURE_DEPENDS "readings/preload/*.cpp")
+add_library(nexa-readings MODULE ${sources})
+target_include_directories(nexa-readings PRIVATE "${PROJECT_SOURCE_DIR}")
+target_compile_options(nexa-readings PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics
+  -fvisibility=hidden -ftls-model=initial-exec -U_FORTIFY_SOURCE -Wp,-U_GLIBCXX_ASSERTIONS
+  -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wold-style-cast)
+target_link_options(nexa-readings PRIVATE -nostdlib -s LINKER:-z,now LINKER:--no-as-needed)
+# Before glibc 2.34, dlsym and threads are not in the C library.
+target_link_libraries(nexa-readings PRIVATE -l:libdl.so.2 -l:libpthread.so.0 gcc)
+nexa_embed(nexa_isolation nexa-readings readings_library)
