@@ -36,6 +36,7 @@ struct ObservedJob {
   validator::checks::Obstacle obstacle = validator::checks::Obstacle::none;
   std::string reason;  ///< of the obstacle
   std::string trace;   ///< digest of its `JobTrace`
+  std::uint32_t exit_status = 0;
 
   [[nodiscard]] bool is_drawn() const { return share_ppm == 0; }
   /// As squeue shows it: `12` or `12_3`.
@@ -54,6 +55,7 @@ struct CheckReport {
   core::Duration ran{};
   /// Hashes of versions of files that it has reproduced, and that only one job can have written.
   std::vector<std::string> claims{};
+  std::string notes{};  ///< digest of its `RunNotes`; empty from a node of release 0.3
 };
 inline constexpr std::size_t most_claims = 16;
 inline constexpr std::size_t claim_digits = 15;
@@ -66,6 +68,10 @@ struct CheckTask {
   std::string first_result;  ///< that of the first replica; empty for that one
   std::string notice;        ///< for `notice_replica`
   core::Duration time_limit{};
+  bool has_experiments = false;  ///< not with a nexad of release 0.3, which sends none of these
+  bool is_on_own_nodes = false;
+  std::vector<std::string> notes{};  ///< of the earlier replicas that have any
+  std::string lessons{};             ///< digest of those of the job's family; empty: it has none
 };
 
 }  // namespace nexa::protocol

@@ -50,6 +50,7 @@ inline void check_fields(base::JsonRecord& json, ObservedJob& job) {
   short_text(json, "mail_user", job.mail_user);
   short_text(json, "reason", job.reason);
   short_text(json, "trace", job.trace);
+  if (json.has("exit_status", job.exit_status != 0)) json.field("exit_status", job.exit_status);
 }
 
 inline void check_fields(base::JsonRecord& json, CheckReport& report) {
@@ -62,10 +63,15 @@ inline void check_fields(base::JsonRecord& json, CheckReport& report) {
   json.field("shares_files", finding.shares_files);
   if (json.has("unknown_order", finding.has_unknown_order))
     json.field("unknown_order", finding.has_unknown_order);
+  if (json.has("experiment", finding.experiment != validator::checks::Experiment::none)) {
+    json.choice("experiment", finding.experiment, validator::checks::experiment_names);
+    json.field("may_be_chance", finding.may_be_chance);
+  }
   json.field("may_retry", report.may_retry);
   json.field("ran_us", report.ran);
   short_text(json, "reason", report.reason);
   short_text(json, "result", report.result);
+  short_text(json, "notes", report.notes);
   if (json.has("claims", !report.claims.empty())) json.field("claims", report.claims);
   json.require(report.claims.size() <= most_claims, "claims", "at most 16 hashes");
   for (const std::string& claim : report.claims)
@@ -77,6 +83,11 @@ inline void check_fields(base::JsonRecord& json, CheckTask& task) {
   json.field("first_result", task.first_result);
   json.field("notice", task.notice);
   json.field("time_limit_us", task.time_limit);
+  if (!json.has("experiments", task.has_experiments)) return;
+  json.field("experiments", task.has_experiments);
+  json.field("own_nodes", task.is_on_own_nodes);
+  json.field("notes", task.notes);
+  json.field("lessons", task.lessons);
 }
 
 }  // namespace nexa::protocol

@@ -85,7 +85,8 @@ NEXA_STORED_BY_HAND(validator::Suspicion) {
 // --- checks
 
 NEXA_STORED(validator::checks::Finding, has_run, matches_job, matches_first, obstacle,
-            may_be_harmless, shares_files, is_on_like_node, has_unknown_order);
+            may_be_harmless, shares_files, is_on_like_node, has_unknown_order, experiment,
+            may_be_chance, is_on_first_nodes);
 NEXA_STORED(validator::checks::FamilyRecord, confirmed_run, has_varied, fruitless_run, last_loser,
             last_seen, clean_run);
 NEXA_STORED(validator::checks::NodeRecord, recent, watched, wrong_in, wrong_family);

@@ -83,6 +83,8 @@ nlohmann::ordered_json check_row(const Call& call, const CheckRecord& check) {
     reason = check.wanted ? call.backends.slurm()->checks().pending_reason(check)
                           : "it waits for the sample to be drawn";
   }
+  if (job.exit_status != 0)
+    reason.insert(0, "the job failed with exit status " + std::to_string(job.exit_status) + "; ");
   nlohmann::ordered_json row{{"job", job.slurm_name()},
                              {"outcome", name_of(check.outcome)},
                              {"reason", reason},
@@ -94,13 +96,14 @@ nlohmann::ordered_json check_row(const Call& call, const CheckRecord& check) {
                              {"sampled_by_site", job.is_drawn()},
                              {"ended_us", job.ended.count()},
                              {"replicas", nlohmann::ordered_json::array()}};
+  if (job.exit_status != 0) row["exit_status"] = job.exit_status;
   if (check.outcome == Outcome::unchecked) row["obstacle"] = name_of(check.obstacle);
   if (check.outcome != Outcome::pending && check.wanted) row["notice_pending"] = true;
   for (const CheckReplica& replica : check.replicas) {
     if (!replica.report.finding.has_run) continue;
     row["replicas"].push_back({{"replica", replica.number},
                                {"nodes", names_of(replica.nodes, cluster.nodes())},
-                               {"matches_job", replica.report.finding.matches_job}});
+                               {"matches_job", check.matches_job(replica)}});
   }
   return row;
 }

@@ -35,13 +35,16 @@ core::Result<void> send_check_task(const CheckSession& session, const std::strin
   if (!key) return core::make_error(core::ErrorCode::invalid_argument, "invalid replica ID");
   auto task = session.main.ask([&] { return session.desk.start_on(*key, session.node); });
   if (!task || !*task) return task ? task->error() : shutting_down();
+  (*task)->lessons = session.desk.files().provide_lessons((*task)->job);
   auto message = nlohmann::ordered_json::object();
   base::JsonRecord json(message);
   check_fields(json, **task);
   if (auto sent = protocol::send_message(session.stream, message); !sent) return sent;
-  std::vector<std::string> blobs = protocol::blobs_in(session.desk.files().blobs((*task)->job, 0));
-  for (std::string& blob : protocol::blobs_in(session.desk.files().blobs((*task)->job, 1)))
-    blobs.push_back(std::move(blob));
+  std::vector<std::string> blobs;
+  for (std::uint32_t part = 0; part < key->replica.value; ++part) {
+    for (std::string& blob : protocol::blobs_in(session.desk.files().blobs((*task)->job, part)))
+      blobs.push_back(std::move(blob));
+  }
   return protocol::send_blobs(session.stream, blobs);
 }
 
@@ -67,8 +70,9 @@ core::Result<CheckUpload> parse_upload(const nlohmann::ordered_json& header) {
 core::Result<bool> store_upload(const CheckSession& session, const nlohmann::ordered_json& header,
                                 const protocol::ObservedJob& job, std::uint32_t part) {
   const CheckFiles files = session.desk.files();
-  for (const std::string& file : {files.blobs(job, part), files.pool(job),
-                                  files.statement(job, part), session.receiving + "/blob"}) {
+  for (const std::string& file :
+       {files.blobs(job, part), files.pool(job), files.statement(job, part), files.lessons(job),
+        session.receiving + "/blob"}) {
     if (auto made = base::make_folder_of(file); !made) return made.error();
   }
   auto fits = protocol::receive_blobs(session.stream, {.directory = session.receiving,
@@ -80,7 +84,8 @@ core::Result<bool> store_upload(const CheckSession& session, const nlohmann::ord
   if (!fits || !*fits) return fits;
   const std::vector<std::string> blobs = protocol::blobs_in(session.receiving);
   for (const auto& [name, path] : {std::pair("statement", files.statement(job, part)),
-                                   {"details", files.details(job, part)}}) {
+                                   {"details", files.details(job, part)},
+                                   {"lessons", files.lessons(job)}}) {
     const auto blob = std::find(blobs.begin(), blobs.end(),
                                 session.receiving + '/' + base::text_in(header, name));
     [[maybe_unused]] const bool is_moved =

@@ -28,14 +28,16 @@ std::string without_names(std::string_view request, std::initializer_list<std::s
   return kept;
 }
 
-/// The nodes that may run a replica beside those of the job and its earlier replicas.
+/// The nodes that may run a replica beside those of the job, and of its earlier replicas unless it
+/// `reuses` them.
 std::vector<const NodeRecord*> other_nodes(const Cluster& cluster, const SlurmNodes& slurm,
-                                           const CheckRecord& check) {
+                                           const CheckRecord& check, bool reuses) {
   const protocol::ObservedJob& job = check.job;
   const NodeRecord& own = cluster.nodes()[check.nodes.front().value];
   std::set<core::NodeId> used(check.nodes.begin(), check.nodes.end());
-  for (const CheckReplica& replica : check.replicas)
-    used.insert(replica.nodes.begin(), replica.nodes.end());
+  for (const CheckReplica& replica : check.replicas) {
+    if (!reuses) used.insert(replica.nodes.begin(), replica.nodes.end());
+  }
   const std::set<std::string> excluded = names_in(job.wishes.exclude);
   const bool is_notice = check.wanted->number == protocol::notice_replica;
   std::vector<const NodeRecord*> nodes;
@@ -141,8 +143,12 @@ core::Result<SlurmSubmission> submission_of(const Cluster& cluster, const SlurmN
     return submission;
   }
   std::set<std::string_view> takes;
-  for (const NodeRecord* const node : other_nodes(cluster, nodes, check))
-    takes.insert(node->node.name);
+  // Of the experiments only the first is a vote, which needs nodes of its own.
+  auto others = other_nodes(cluster, nodes, check, check.replicas.size() > 1);
+  if (others.size() < check.job.nodes.size() && !check.replicas.empty() &&
+      !check.replicas.front().report.notes.empty())
+    others = other_nodes(cluster, nodes, check, true);
+  for (const NodeRecord* const node : others) takes.insert(node->node.name);
   if (takes.size() < (is_notice ? 1 : check.job.nodes.size())) {
     return core::make_error(core::ErrorCode::unsatisfiable,
                             "partition " + check.job.wishes.partition +

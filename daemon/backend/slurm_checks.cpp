@@ -265,12 +265,19 @@ core::Result<protocol::CheckTask> SlurmChecks::start_on(const core::ReplicaAttem
   placed.nodes.insert(placed.nodes.end(), others.begin(), others.end());
   if (auto told = check->wanted->nodes.empty() ? events_.tell(placed) : core::Result<void>(); !told)
     return told.error();
+  std::vector<std::string> notes;
+  for (const CheckReplica& replica : check->replicas) {
+    if (!replica.report.notes.empty()) notes.push_back(replica.report.notes);
+  }
   return protocol::CheckTask{
       .job = check->job,
       .first_result = check->replicas.empty() ? "" : check->replicas.front().report.result,
       .notice = fmt::format("the check of job {0} says '{1}': {2}; see 'nexa check {0}'",
                             check->job.slurm_name(), name_of(check->outcome), check->reason),
-      .time_limit = core::seconds(60) * replica_minutes(check->job)};
+      .time_limit = core::seconds(60) * replica_minutes(check->job),
+      .has_experiments = true,
+      .is_on_own_nodes = check->wanted->is_on_own_nodes,
+      .notes = std::move(notes)};
 }
 
 std::optional<protocol::ObservedJob> SlurmChecks::job_of(const CheckUpload& upload,

@@ -61,6 +61,20 @@ struct CheckRecord {
   [[nodiscard]] bool is_open() const {
     return wanted || is_reserve || outcome == validator::checks::Outcome::pending;
   }
+  /// The replica that reports for the experiments; null if there is none.
+  [[nodiscard]] const CheckReplica* last_experiment() const {
+    for (const CheckReplica& replica : replicas) {
+      if (replica.report.finding.experiment == validator::checks::Experiment::last) return &replica;
+    }
+    return nullptr;
+  }
+  /// Whether it has reproduced the job, apart from what later experiments have excused.
+  [[nodiscard]] bool matches_job(const CheckReplica& replica) const {
+    const CheckReplica* const last = last_experiment();
+    if (last == nullptr || replica.number > last->number) return replica.report.finding.matches_job;
+    return last->report.finding.matches_job &&
+           (replica.number != 1 || last->report.finding.matches_first);
+  }
   /// Of `wanted`.
   [[nodiscard]] core::ReplicaAttempt key() const {
     return {id, core::ReplicaId{wanted->number}, wanted->attempt};

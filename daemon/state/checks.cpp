@@ -60,28 +60,33 @@ std::string reason_for(const CheckRecord& check, const validator::checks::Ruling
     return found == check.replicas.rend() ? check.replicas.back() : *found;
   };
   const CheckReplica& first = check.replicas.front();
+  const CheckReplica* const experiment = check.last_experiment();
+  const std::string& difference = (experiment == nullptr ? first : *experiment).report.reason;
   if (ruling.outcome == Outcome::unchecked) {
     const CheckReplica& failed = last_where(
         [&](const CheckReplica& one) { return one.report.finding.obstacle == ruling.obstacle; });
-    if (&failed == &first) return first.report.reason;
-    return "a replica on " + names_of(first.nodes, nodes) + " differs in " + first.report.reason +
-           ", and no second one could decide: " + failed.report.reason;
+    if (&failed == &first || &failed == experiment) return failed.report.reason;
+    return "a replica on " + names_of(first.nodes, nodes) + " differs in " + difference +
+           ", and no second one could decide: " +
+           (experiment == nullptr ? failed.report.reason : "the partition has too few other nodes");
   }
   const CheckReplica& last =
       last_where([](const CheckReplica& one) { return one.report.finding.has_run; });
   const std::string own = names_of(check.nodes, nodes);
   if (ruling.outcome == Outcome::confirmed) {
-    return names_of(last.nodes, nodes) + " reproduced " + last.report.reason +
+    const CheckReplica& agreeing =
+        experiment == nullptr ? last : check.replicas.at(ruling.first_replica ? 1 : 0);
+    return names_of(agreeing.nodes, nodes) + " reproduced " + last.report.reason +
            (ruling.first_replica ? "; a replica on " + names_of(first.nodes, nodes) +
                                        " differed in " + first.report.reason
                                  : "");
   }
   if (ruling.outcome == Outcome::varies)
     return "two replicas differ from each other in " + last.report.reason;
-  const CheckReplica& second =
-      check.replicas.at(check.replicas.at(1).report.finding.matches_first ? 1 : 2);
+  const validator::checks::Finding& next = check.replicas.at(1).report.finding;
+  const CheckReplica& second = next.has_run && !next.is_on_first_nodes ? check.replicas[1] : last;
   return "replicas on " + names_of(first.nodes, nodes) + " and " + names_of(second.nodes, nodes) +
-         " agree against the job on " + own + " in " + first.report.reason;
+         " agree against the job on " + own + " in " + difference;
 }
 
 void add_to(CheckTally& tally, const CheckRecord& check) {
@@ -195,7 +200,8 @@ void CheckState::follow(const validator::checks::ArraySample::Draw& draw,
 
 void CheckState::want(CheckRecord& check, CheckReplica replica, const Surroundings& around) {
   replica.since = around.now;
-  const bool is_brief = replica.is_on_own_nodes && check.replicas.at(1).report.finding.has_run;
+  const bool is_brief = replica.is_on_own_nodes && check.replicas.at(1).report.finding.has_run &&
+                        !check.replicas[1].report.finding.is_on_first_nodes;
   set_deadline(check, around.now + (is_brief ? std::min(validator::checks::longest_for_own_nodes,
                                                         around.settings.wait)
                                              : around.settings.wait));
@@ -245,6 +251,10 @@ void CheckState::end_replica(CheckRecord& check, protocol::CheckReport report,
   }
   finding.is_on_like_node = finding.has_run && are_alike(around.nodes[replica.nodes.front().value],
                                                          around.nodes[check.nodes.front().value]);
+  finding.is_on_first_nodes =
+      finding.experiment != validator::checks::Experiment::none && !check.replicas.empty() &&
+      std::ranges::find_first_of(replica.nodes, check.replicas.front().nodes) !=
+          replica.nodes.end();
   take_claims(check, report);
   replica.report = std::move(report);
   check.replicas.push_back(std::move(replica));

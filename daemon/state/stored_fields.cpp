@@ -88,8 +88,8 @@ NEXA_STORED(JobSlurmWishes, account, qos, reservation, licenses, partition, cons
             nodelist, request);
 NEXA_STORED(protocol::ObservedJob, token, slurm_job, array_job, array_task, array_size, restart,
             uid, user, name, program, family, share_ppm, nodes, wishes, mail_user, ended, ran,
-            has_steps, asks_slurm, obstacle, reason, trace);
-NEXA_STORED(protocol::CheckReport, finding, may_retry, reason, result, ran, claims);
+            has_steps, asks_slurm, obstacle, reason, trace, exit_status);
+NEXA_STORED(protocol::CheckReport, finding, may_retry, reason, result, ran, claims, notes);
 NEXA_STORED(daemon::CheckReplica, number, attempt, is_on_own_nodes, since, nodes, report);
 NEXA_STORED(daemon::CheckRecord, id, job, nodes, observed, decided, outcome, obstacle, reason,
             replicas, wanted, is_reserve, deadline);

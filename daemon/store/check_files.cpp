@@ -5,7 +5,9 @@
 #include <system_error>
 #include <vector>
 
+#include "base/os/read_file.hpp"
 #include "base/text/values.hpp"
+#include "isolation/observe/blob_directory.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -33,6 +35,19 @@ std::string CheckFiles::pool(const protocol::ObservedJob& job) const {
   return directory_ + "/pool/" + std::to_string(job.uid) + '-';
 }
 
+std::string CheckFiles::lessons(const protocol::ObservedJob& job) const {
+  return directory_ + "/families/" + std::to_string(job.uid) + '-' + std::to_string(job.family);
+}
+
+std::string CheckFiles::provide_lessons(const protocol::ObservedJob& job) const {
+  constexpr std::size_t largest = std::size_t{4} << 20;
+  const auto text = base::read_file(lessons(job), largest);
+  return text ? isolation::observe::BlobDirectory(blobs(job, 0))
+                    .add_text(*text)
+                    .value_or(std::string())
+              : "";
+}
+
 std::string CheckFiles::of_day(const protocol::ObservedJob& job, std::uint32_t part) const {
   return directory_ + '/' + std::to_string(day_of(job.ended)) + '/' + job.token + '.' +
          std::to_string(part);
@@ -40,7 +55,7 @@ std::string CheckFiles::of_day(const protocol::ObservedJob& job, std::uint32_t p
 
 void CheckFiles::remove_blobs(const protocol::ObservedJob& job) const {
   std::error_code ignored;
-  for (const std::uint32_t part : {0U, 1U, 2U, 3U, protocol::notice_replica}) {
+  for (std::uint32_t part = 0; part <= protocol::notice_replica; ++part) {
     const std::vector<std::filesystem::path> files = entries_in(blobs(job, part));
     std::filesystem::remove_all(blobs(job, part), ignored);
     for (const std::filesystem::path& file : files) {
@@ -63,6 +78,12 @@ void CheckFiles::sweep(const std::function<bool(const std::string& token)>& is_o
   }
   for (const fs::path& file : entries_in(directory_ + "/pool")) {
     if (fs::hard_link_count(file, ignored) == 1) fs::remove(file, ignored);
+  }
+  // The programs that a script calls may change.
+  for (const fs::path& file : entries_in(directory_ + "/families")) {
+    if (fs::file_time_type::clock::now() - fs::last_write_time(file, ignored) >
+        std::chrono::days(7))
+      fs::remove(file, ignored);
   }
   for (const fs::path& directory : entries_in(directory_)) {
     const auto day = base::parse_integer(directory.filename().string());

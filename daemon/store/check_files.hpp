@@ -16,6 +16,7 @@ namespace nexa::daemon {
 ///   pool/UID-DIGEST           a second link to each, so that a user's jobs share them
 ///   DAY/TOKEN.PART.statement  the node's signed statement
 ///   DAY/TOKEN.PART.json       what a replica has compared, and the diagnosis
+///   families/UID-FAMILY       what experiments have shown about a family; it may be lost
 class CheckFiles {
  public:
   explicit CheckFiles(std::string directory) : directory_(std::move(directory)) {}
@@ -27,11 +28,14 @@ class CheckFiles {
   [[nodiscard]] std::string details(const protocol::ObservedJob& job, std::uint32_t part) const {
     return of_day(job, part) + ".json";
   }
+  [[nodiscard]] std::string lessons(const protocol::ObservedJob& job) const;
+  /// Adds that file to the job's blobs, and returns its digest; empty if there is none.
+  [[nodiscard]] std::string provide_lessons(const protocol::ObservedJob& job) const;
   /// A digest follows.
   [[nodiscard]] std::string pool(const protocol::ObservedJob& job) const;
 
   void remove_blobs(const protocol::ObservedJob& job) const;
-  /// Removes the blobs that no open check has, and the days before `oldest`.
+  /// Removes the blobs that no open check has, the days before `oldest`, and lessons after a week.
   void sweep(const std::function<bool(const std::string& token)>& is_open, core::Time oldest) const;
 
  private:

@@ -72,9 +72,13 @@ core::Result<std::string> attestation_of(const CheckRecord& check, const Cluster
   add({evidence.job, 0, 0}, check.nodes.front(), is_confirmed);
   for (const CheckReplica& replica : check.replicas) {
     const validator::checks::Finding& finding = replica.report.finding;
-    if (finding.has_run) {
+    // Only the first experiment is a vote, and only where the first replica differs from the job.
+    const bool is_experiment = finding.experiment != validator::checks::Experiment::none;
+    if (finding.has_run &&
+        (!is_experiment || (replica.number == 2 && !check.matches_job(check.replicas.front())))) {
       add({evidence.job, replica.number, replica.attempt}, replica.nodes.front(),
-          is_confirmed ? finding.matches_job : replica.number == 1 || finding.matches_first);
+          is_confirmed ? check.matches_job(replica)
+                       : replica.number == 1 || is_experiment || finding.matches_first);
     }
   }
   const nlohmann::ordered_json details = details_of(check, files);

@@ -165,8 +165,11 @@ class ViewBuilder {
       if (work->status.st_uid != user_.uid) return not_own(stage.work(view_.replica));
       areas_.push_back({stage, std::move(*real), std::move(*work), mounts_of(stage)});
     }
-    auto input = open_handle(view_.main_stage().input(view_.replica));
+    // The programs of a check record their clock readings there.
+    const std::string inputs = view_.main_stage().input(view_.replica);
+    auto input = view_.is_check() ? keep_writable(inputs) : open_handle(inputs);
     if (!input) return input.error();
+    if (view_.is_check() && input->status.st_uid != user_.uid) return not_own(inputs);
     input_ = std::move(*input);
     return {};
   }

@@ -1,7 +1,6 @@
 #include "isolation/observe/trace.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "core/storage/stored_fields.hpp"
 #include "isolation/observe/access.hpp"
@@ -13,15 +12,18 @@ NEXA_STORED(isolation::native::JobUser, uid, gid, groups);
 NEXA_STORED(JobOutput, path, comparator, optional, compare, unpack, ignore_lines, print);
 NEXA_STORED(isolation::observe::PathState, entry, digest, link);
 NEXA_STORED(isolation::observe::RunResult, exit_status, files, log, hosts, begin_s, end_s);
+NEXA_STORED(isolation::observe::RunNotes, mode, ids, readings, result, next, obstacle, doubt);
 NEXA_STORED(isolation::observe::Launch, user, directory, script, arguments, variables, input,
             output, errors, rules, writable, network);
 NEXA_STORED_BY_HAND(isolation::observe::JobTrace) {
-  NEXA_STORE_ALL_BUT((unobserved, survey), launch, script, inputs, started_ns, ended_ns, listed,
-                     before, after, overwritten, created, written_directories, read_first,
+  NEXA_STORE_ALL_BUT((unobserved, notes, survey), launch, script, inputs, started_ns, ended_ns,
+                     listed, before, after, overwritten, created, written_directories, read_first,
                      contended, result, log_offset, shares_log, is_parallel, programs, doubt);
   // A node of release 0.3 refuses a trace with this field, which it would take for complete.
   if (serializer.is_reading() || !stored.unobserved.empty())
     serializer.field("unobserved", stored.unobserved);
+  if (serializer.is_reading() || !stored.notes.readings.empty())
+    serializer.field("notes", stored.notes);
 }
 
 }  // namespace nexa::core
@@ -56,7 +58,7 @@ bool JobTrace::may_have_written(const std::string& path, const PathState& state)
 }
 
 bool JobTrace::ran_container() const {
-  constexpr std::array runtimes{"apptainer", "singularity", "bwrap", "ch-run", "enroot", "podman"};
+  const auto& runtimes = readings::container_runtimes;
   return std::any_of(runtimes.begin(), runtimes.end(),
                      [this](const char* name) { return programs.contains(name); });
 }
@@ -78,6 +80,14 @@ std::string to_bytes(const JobTrace& trace) {
 
 std::string to_bytes(const RunResult& result) {
   return core::Serializer::write(result);
+}
+
+std::string to_bytes(const RunNotes& notes) {
+  return core::Serializer::write(notes);
+}
+
+core::Result<RunNotes> parse_run_notes(std::string_view bytes) {
+  return parse_record<RunNotes>(bytes);
 }
 
 core::Result<JobTrace> parse_trace(std::string_view bytes) {

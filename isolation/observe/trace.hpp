@@ -11,6 +11,7 @@
 #include "core/result.hpp"
 #include "isolation/native/file_list.hpp"
 #include "isolation/native/view.hpp"
+#include "isolation/readings/record_format.hpp"
 
 // The record of an observed job. It holds paths, variables and output, so only its user and the
 // administrators may see it.
@@ -34,6 +35,19 @@ struct RunResult {
   std::vector<std::string> hosts{};  ///< the names of its nodes
   std::int64_t begin_s = 0;          ///< Unix time; zero: not known
   std::int64_t end_s = 0;
+};
+
+/// What a run has read from clocks and random sources, and what a replica passes on to the next.
+/// It is apart from `RunResult`, which nodes of release 0.3 read too.
+struct RunNotes {
+  isolation::readings::Mode mode = isolation::readings::Mode::record;
+  std::set<std::int64_t> ids{};  ///< of its processes and its Slurm job
+  std::string readings{};        ///< digest of `Record::streams`; empty: there is none
+  std::string result{};          ///< digest of its `RunResult`
+  isolation::readings::Mode next = isolation::readings::Mode::shift;
+  /// Why a difference that experiments leave would prove nothing: an `Obstacle` and its reason.
+  std::uint8_t obstacle = 0;
+  std::string doubt{};
 };
 
 /// How a job was started.
@@ -90,7 +104,8 @@ struct JobTrace {
   std::string doubt;               ///< why a replica may differ from it; empty: no known reason
   /// Mount points without events. What the job read and wrote below them is not known.
   std::set<std::string> unobserved;
-  Survey survey;  ///< see `read_survey`
+  RunNotes notes;  ///< under `--nexa-check=replay`
+  Survey survey;   ///< see `read_survey`
 
   [[nodiscard]] bool is_observed(const std::string& path) const;
   /// For an entry of `after`: whether it is a file that the job may have written unobserved.
@@ -103,9 +118,11 @@ struct JobTrace {
 
 std::string to_bytes(const JobTrace& trace);
 std::string to_bytes(const RunResult& result);
+std::string to_bytes(const RunNotes& notes);
 /// Errors: those of `core::Serializer::read`.
 core::Result<JobTrace> parse_trace(std::string_view bytes);
 core::Result<RunResult> parse_run_result(std::string_view bytes);
+core::Result<RunNotes> parse_run_notes(std::string_view bytes);
 
 /// Whether both look like one version of a file, link or directory. The times of directories do not
 /// count.

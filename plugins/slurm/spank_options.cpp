@@ -141,10 +141,11 @@ Result<void> check_share(std::string_view value) {
   const std::string_view number = value.substr(0, value.size() - (value.ends_with('%') ? 1 : 0));
   const double percent =
       check_price(number) ? std::strtod(std::string(number).c_str(), nullptr) : 0;
-  if (value == "yes" || value == "no" || (value.ends_with('%') && percent > 0 && percent <= 100))
+  if (value == "yes" || value == "no" || value == "replay" ||
+      (value.ends_with('%') && percent > 0 && percent <= 100))
     return {};
   return bad_value(quoted(value) + " is not a share of an array's tasks",
-                   "specify one such as 5%, or no, or no value");
+                   "specify one such as 5%, or replay, or no, or no value");
 }
 
 Result<void> check_hosts(std::string_view value) {
@@ -156,7 +157,8 @@ Result<void> check_hosts(std::string_view value) {
 
 constexpr std::array<SubmitOption, 17> option_table{{
     {"nexa-check", "SHARE",
-     "run the job as usual, then repeat it on other nodes and compare; 5% samples an array",
+     "run the job as usual, then repeat it on other nodes and compare; 5% samples an array, "
+     "and replay also repeats its clocks and random bytes",
      check_share, "yes"},
     {"nexa-allow-network", "HOST[:PORT]", "addresses that the replica of a check may reach, or all",
      check_hosts},

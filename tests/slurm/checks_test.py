@@ -75,7 +75,8 @@ class ChecksTest(CheckTest):
 
     def test_a_result_that_looks_like_a_time_is_not_masked(self):
         lookalike = self.checked(WRONG_ON.format("n2") + "echo Half-life: $e s > r", "-w", "n2")
-        self.assert_outcome(lookalike, "differs", "r (line 1)")
+        self.assert_outcome(lookalike, "wrong", "r (line 1)")
+        self.lab.succeeds("node", "pardon", "n2", "--reason", "test")
         self.own("tmp/staged", "1\n")
         jobs = [self.checked(f"{script}; echo 1 > r{number}", *options)
                 for number, (script, *options) in enumerate([

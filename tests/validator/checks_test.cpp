@@ -55,6 +55,23 @@ TEST(CheckVerdict, EndsAfterThreeReplicasAndConfirmsOnlyWhatAnotherNodeReproduce
   }
 }
 
+TEST(CheckVerdict, CountsAllExperimentsAsOneVote) {
+  const FamilyRecord known{.confirmed_run = 1, .last_loser = {}};
+  Finding open{.has_run = true, .experiment = Experiment::undecided};
+  Finding last{.has_run = true, .matches_first = true, .experiment = Experiment::last};
+  EXPECT_EQ(outcome_of({disagrees, open, open}, known), Outcome::pending);
+  EXPECT_EQ(outcome_of({disagrees, open, open, open, open}, known), Outcome::unchecked);
+  EXPECT_EQ(outcome_of({disagrees, open, no_node}, known), Outcome::unchecked);
+  EXPECT_EQ(outcome_of({harmless, open, last}, known), Outcome::wrong);
+  last.may_be_chance = true;
+  EXPECT_EQ(outcome_of({disagrees, open, last, follows_first}, known), Outcome::differs);
+  EXPECT_EQ(outcome_of({disagrees, open, last, agrees}, known), Outcome::wrong);
+  open.is_on_first_nodes = true;
+  EXPECT_EQ(outcome_of({disagrees, open, last, agrees}, known), Outcome::unchecked);
+  last.matches_job = true;
+  EXPECT_EQ(outcome_of({disagrees, open, last}, known), Outcome::confirmed);
+}
+
 void add(CheckHistory& history, std::uint64_t family, std::uint32_t node, Outcome outcome) {
   const std::array own{core::NodeId{node}};
   const std::array other{core::NodeId{node + 1}};

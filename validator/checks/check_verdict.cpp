@@ -1,5 +1,8 @@
 #include "validator/checks/check_verdict.hpp"
 
+#include <algorithm>
+#include <vector>
+
 namespace nexa::validator::checks {
 namespace {
 
@@ -14,7 +17,8 @@ bool is_steady(const FamilyRecord& family) {
 /// Whether earlier checks show that the view does not change this family's results.
 bool trusts_view(const FamilyRecord& family, const Finding& finding) {
   const std::uint32_t needed = finding.shares_files ? confirmations_with_shared_files : 1;
-  return !finding.has_unknown_order && is_steady(family) && family.confirmed_run >= needed;
+  return !finding.has_unknown_order && !finding.may_be_chance && is_steady(family) &&
+         family.confirmed_run >= needed;
 }
 
 Ruling unchecked(Obstacle obstacle) {
@@ -47,9 +51,7 @@ Ruling rule_without_third_node(std::span<const Finding> findings, const FamilyRe
   return wrong_if(trusts_view(family, findings[0]));
 }
 
-}  // namespace
-
-Ruling rule_on(std::span<const Finding> findings, const FamilyRecord& family) {
+Ruling rule_on_votes(std::span<const Finding> findings, const FamilyRecord& family) {
   if (findings.empty()) return {};
   const Finding& first = findings[0];
   if (first.matches_job) return {.outcome = Outcome::confirmed};
@@ -67,6 +69,31 @@ Ruling rule_on(std::span<const Finding> findings, const FamilyRecord& family) {
   if (second.obstacle != Obstacle::none) return unchecked(second.obstacle);
   if (!second.matches_first) return {.outcome = Outcome::varies};
   return rule_against_job(findings, family);
+}
+
+}  // namespace
+
+Ruling rule_on(std::span<const Finding> findings, const FamilyRecord& family) {
+  if (findings.size() < 2 || findings[1].experiment == Experiment::none)
+    return rule_on_votes(findings, family);
+  const auto last = std::find_if(findings.begin() + 1, findings.end(), [](const Finding& one) {
+    return one.experiment != Experiment::undecided;
+  });
+  if (last == findings.end())
+    return findings.size() > most_experiments ? unchecked(Obstacle::replica_failed) : Ruling();
+  if (!last->has_run) return unchecked(last->obstacle);
+  // A node of release 0.3 knows nothing of the experiments before it.
+  if (last->experiment == Experiment::none) return unchecked(Obstacle::unsupported);
+  std::vector<Finding> votes{findings[0]};
+  votes.insert(votes.end(), last, findings.end());
+  // Only the experiments know which differences are left.
+  votes[0].may_be_harmless = last->may_be_harmless;
+  votes[0].may_be_chance = last->may_be_chance;
+  votes[1].is_on_like_node = findings[1].is_on_like_node;
+  if (findings[1].is_on_first_nodes && last->matches_first && !last->matches_job &&
+      last->obstacle == Obstacle::none)
+    votes[1] = {.obstacle = Obstacle::no_node};
+  return rule_on_votes(votes, family);
 }
 
 }  // namespace nexa::validator::checks

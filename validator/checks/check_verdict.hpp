@@ -57,6 +57,12 @@ constexpr std::string_view name_of(Obstacle obstacle) {
   return obstacle_names[static_cast<std::size_t>(obstacle)];
 }
 
+/// After a difference, replicas with other clocks and random bytes test what causes it. Together
+/// they count as the second replica, and the last one reports for all.
+enum class Experiment : std::uint8_t { none, undecided, last };
+inline constexpr std::array<std::string_view, 3> experiment_names{"none", "undecided", "last"};
+inline constexpr std::size_t most_experiments = 4;
+
 /// How one replica compares with the job, and with the first replica.
 struct Finding {
   bool has_run = false;
@@ -71,6 +77,9 @@ struct Finding {
   /// It listed a directory whose order in the job is unknown, so earlier checks do not vouch for
   /// its view.
   bool has_unknown_order = false;
+  Experiment experiment = Experiment::none;
+  bool may_be_chance = false;      ///< the differing values are short enough to agree by chance
+  bool is_on_first_nodes = false;  ///< for want of others, it shares a node with the first replica
   friend bool operator==(const Finding&, const Finding&) = default;
 };
 

@@ -8,7 +8,6 @@
 #include <sstream>
 #include <utility>
 
-#include <cmath>
 #include "verify/compare/diagnosis/line_fields.hpp"
 #include "verify/compare/diagnosis/timing_lines.hpp"
 
@@ -28,53 +27,19 @@ std::string host_list_pattern(const std::vector<std::string>& hosts) {
   return R"(\b(?:)" + one + ")(?:,(?:" + one + "))*";
 }
 
-/// Any other date or time is a result.
-bool may_be_time_of_run(const LineField& field, const PrintedMasks& masks) {
-  static const RE2 year(R"((?:^|\D)((?:19|20)\d\d)(?:\D|$|[01]\d[0-3]\d))", RE2::Latin1);
-  constexpr double year_s = 365.2425 * 86'400;
-  if (masks.longest_s && !masks.runs.may_show(field.text, *masks.longest_s)) return false;
-  int named = 0;
-  if (!masks.longest_s || !RE2::PartialMatch(std::string(field.text), year, &named)) return true;
-  return std::abs(named + 0.5 - 1970 - static_cast<double>(masks.now) / year_s) < 0.6;
-}
-
-/// Whether the run can have measured the number that `rest` follows.
-bool may_be_measured(const LineField& field, const std::string& rest, double longest_s) {
-  static const RE2 resource(R"( ?((?i:[kmgt]i?b|bytes|[mgt]?flop)|%|it/s|s/it|)"
-                            R"((ns|tau|steps)/day|(time)?steps/s|samples/s))",
-                            RE2::Latin1);
-  static const RE2 fraction(R"( ?(ms|milli|us|usec|micro|ns|nano)(ec|s|econds?|seconds?)?\b)",
-                            RE2::Latin1);
-  std::string unit;
-  re2::StringPiece text(rest);
-  if (RE2::Consume(&text, resource)) return true;
-  RE2::Consume(&text, fraction, &unit);
-  const double scale = unit.empty()                      ? 1
-                       : unit == "ms" || unit == "milli" ? 1e3
-                       : unit.starts_with('n')           ? 1e9
-                                                         : 1e6;
-  return field.value >= 0 && field.value <= longest_s * scale;
-}
-
 std::string without_times(const std::string& line, const TimingLines& timings,
-                          const PrintedMasks& masks, std::vector<std::string>* found) {
+                          const PrintedMasks& masks) {
   const SplitLine split = split_line(line, masks.now);
   // As in "mean waiting time: 0.48", which a simulation has computed.
   static const RE2 statistic(R"((?i)\b(mean|median|average|expected)\b)", RE2::Latin1);
-  const bool may_be_timing = !masks.keeps_timings && !RE2::PartialMatch(line, statistic);
+  const bool may_be_timing = !RE2::PartialMatch(line, statistic);
   std::string masked;
   for (std::size_t i = 0; i < split.fields.size(); ++i) {
     const LineField& field = split.fields[i];
     // A word that is alone on its line may as well be a result.
     const bool is_host = field.cause == Cause::hostname && !field.before.empty();
-    const std::string_view rest =
-        i + 1 < split.fields.size() ? split.fields[i + 1].before : split.tail;
-    const bool is_timing =
-        !field.cause && may_be_timing && timings.is_timing(split, i) &&
-        (!masks.longest_s || may_be_measured(field, std::string(rest), *masks.longest_s));
-    if (is_timing && found != nullptr) found->emplace_back(field.text);
-    const bool varies = (field.cause == Cause::timestamp && may_be_time_of_run(field, masks)) ||
-                        is_host || is_timing;
+    const bool is_timing = !field.cause && may_be_timing && timings.is_timing(split, i);
+    const bool varies = field.cause == Cause::timestamp || is_host || is_timing;
     masked += field.before;
     if (varies) masked.erase(masked.find_last_not_of(' ') + 1);  // columns are padded
     masked += varies ? base::masked_field : field.text;
@@ -128,8 +93,7 @@ std::vector<LineVersions> corresponding_lines(const std::vector<PrintedLines>& l
 
 }  // namespace
 
-PrintedLines masked_lines(const std::string& text, const PrintedMasks& masks,
-                          std::vector<std::string>* found) {
+PrintedLines masked_lines(const std::string& text, const PrintedMasks& masks) {
   const RE2 hosts(host_list_pattern(masks.hosts), RE2::Latin1);
   static const RE2 rate(R"( *[\d.,]+ ?(?:[kKMGT]i?)?B/s)", RE2::Latin1);  // whose unit varies too
   static const RE2 minutes(R"(\b(R|RUNNING|remaining|left)\W+\d+:\d\d( |$))", RE2::Latin1);
@@ -144,7 +108,7 @@ PrintedLines masked_lines(const std::string& text, const PrintedMasks& masks,
     RE2::GlobalReplace(&line, hosts, "somewhere");
     RE2::GlobalReplace(&line, rate, " <rate>");
     RE2::GlobalReplace(&line, minutes, R"(\1 <minutes>\2)");  // as squeue prints them
-    lines.push_back(without_times(line, timings, masks, found));
+    lines.push_back(without_times(line, timings, masks));
   }
   return lines;
 }

@@ -4,9 +4,7 @@
 #include <string>
 #include <vector>
 
-#include <optional>
 #include "base/text/line_filter.hpp"
-#include "verify/compare/run_periods.hpp"
 
 // Comparing what the replicas of an ordinary script have printed.
 
@@ -19,16 +17,10 @@ struct PrintedMasks {
   base::LineFilter filter;         ///< the job's own patterns
   std::vector<std::string> hosts;  ///< the nodes of all replicas
   std::time_t now = 0;
-  /// If it is known, only durations up to it are masked, and only dates of about `now`.
-  std::optional<double> longest_s{};
-  RunPeriods runs{};           ///< with `longest_s`: other timestamps are not masked
-  bool keeps_timings = false;  ///< masks no duration or speed
 };
 
-/// The lines of a log, with times, durations, host names and ignored text replaced. `timings` gets
-/// the durations and speeds.
-PrintedLines masked_lines(const std::string& text, const PrintedMasks& masks,
-                          std::vector<std::string>* timings = nullptr);
+/// The lines of a log, with times, durations, host names and ignored text replaced.
+PrintedLines masked_lines(const std::string& text, const PrintedMasks& masks);
 
 /// Logs of `most_bytes` have lost their middle, each at other lines. If one has, this keeps of all
 /// logs the same number of whole lines from each end.

@@ -85,11 +85,15 @@ ComparedRun replica_run(const isolation::native::View& view, observe::PathStates
 }
 
 ComparedRun job_run(const observe::JobTrace& trace, const observe::BlobDirectory& blobs,
-                    const ComparedRun& replica, const RuleOf& rule_of) {
+                    std::span<const ComparedRun> replicas, const RuleOf& rule_of) {
+  const ComparedRun& replica = replicas.front();
   observe::RunResult result = trace.result;
   const observe::FilePast past(trace);
-  for (const auto& [path, state] : replica.result.files)
-    result.files[path] = state_after_job(trace, past, path);
+  for (const ComparedRun& one : replicas) {
+    for (const auto& [path, state] : one.result.files) {
+      if (!is_distorted(one.notes.mode)) result.files[path] = state_after_job(trace, past, path);
+    }
+  }
   // An unobserved file may differ from one of the replica's only by a date or host in its name.
   ComparedRun possible{result, {}, {}};
   for (const auto& [path, state] : trace.after) {
@@ -98,6 +102,7 @@ ComparedRun job_run(const observe::JobTrace& trace, const observe::BlobDirectory
   for (const auto& [path, own] : paired_names(possible, replica))
     result.files.emplace(path, possible.result.files.at(path));
   ComparedRun run = stored_run(std::move(result), blobs);
+  run.notes = trace.notes;
   for (auto& [path, state] : run.result.files) {
     if (state.entry.kind != FileKind::file || run.contents.contains(path) ||
         rule_of(path) == nullptr)

@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 
 #include <vector>
@@ -23,6 +24,7 @@ struct ComparedRun {
   std::string log;
   /// Of a job: what it or another process has changed without an event, and the replica has not.
   std::vector<std::string> unrepeated{};
+  observe::RunNotes notes{};
 };
 
 /// The rule for a path; null if it is not compared.
@@ -35,9 +37,9 @@ ComparedRun stored_run(observe::RunResult result, const observe::BlobDirectory& 
 ComparedRun replica_run(const isolation::native::View& view, observe::PathStates changes,
                         const RuleOf& rule_of, const observe::BlobDirectory& kept);
 
-/// The job's version of all that it or the replica has changed. What the observer has not hashed is
+/// The job's version of all that it or a replica has changed. What the observer has not hashed is
 /// read from the real file, if that has not changed since; otherwise it has no digest.
 ComparedRun job_run(const observe::JobTrace& trace, const observe::BlobDirectory& blobs,
-                    const ComparedRun& replica, const RuleOf& rule_of);
+                    std::span<const ComparedRun> replicas, const RuleOf& rule_of);
 
 }  // namespace nexa::verify::runs

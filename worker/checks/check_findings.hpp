@@ -21,14 +21,22 @@ struct CheckInputs {
   const isolation::observe::BlobDirectory& blobs;  ///< from nexad
   const std::vector<std::string>& caches;
   core::Duration ran{};  ///< the replica
+
+  /// The content of a blob; empty if there is none.
+  [[nodiscard]] std::string read(const std::string& digest) const;
 };
 
-/// Compares a replica that has ended with the job and with the first replica. `own` has its exit
-/// status and hosts, and `kept` gets what nexad stores. Returns the members `report` and `details`
-/// of the upload. Errors: `io`.
+struct EndedReplica {
+  isolation::observe::RunResult result;  ///< without its files and log
+  isolation::observe::RunNotes notes{};
+  std::string readings{};
+};
+
+/// Compares a replica with the job and with the earlier replicas. `kept` gets what nexad stores.
+/// Returns the members `report`, `details` and `lessons` of the upload. Errors: `io`.
 core::Result<nlohmann::ordered_json> judge_replica(const CheckInputs& inputs,
                                                    const isolation::native::View& view,
-                                                   isolation::observe::RunResult own,
+                                                   const EndedReplica& own,
                                                    const isolation::observe::BlobDirectory& kept);
 
 /// Appends the notice to the job's log. Of a job that the site has drawn, it also stores the first

@@ -21,6 +21,7 @@
 #include "base/text/name_list.hpp"
 #include "base/text/plain_text.hpp"
 #include "base/text/strict_json.hpp"
+#include "base/text/values.hpp"
 #include "isolation/native/acting_as.hpp"
 #include "isolation/native/landlock.hpp"
 #include "isolation/native/monitor/viewed_path.hpp"
@@ -35,6 +36,7 @@
 #include "protocol/observed_job_json.hpp"
 #include "worker/cancellation.hpp"
 #include "worker/checks/check_delivery.hpp"
+#include "worker/checks/check_experiment.hpp"
 #include "worker/checks/check_findings.hpp"
 #include "worker/checks/check_stage.hpp"
 #include "worker/checks/check_store.hpp"
@@ -142,6 +144,12 @@ class CheckReplica {
     return {task_, trace_, blobs_, node_.link.caches, ran_};
   }
 
+  [[nodiscard]] std::vector<std::string> node_names() const {
+    const auto nodes = job_.variables.find("SLURM_JOB_NODELIST");
+    return base::expand_names(nodes == job_.variables.end() ? node_.name : nodes->second, 100'000)
+        .value_or(std::vector<std::string>());
+  }
+
   /// Mounts what the job's record names.
   void pin_mounts() {
     const native::ActingAs acting(job_.user);
@@ -178,7 +186,9 @@ class CheckReplica {
       view_.directories.clear();
       const auto text = ask_as(job_.user, [&]() -> core::Result<std::string> {
         const auto view = prepare_check(view_, trace_, blobs_, job_.scratch, needs);
-        return view ? core::Result<std::string>(to_text(*view)) : view.error();
+        const auto ready =
+            view ? prepare_experiment(check_inputs(), *view, node_names()) : view.error();
+        return ready ? core::Result<std::string>(to_text(*view)) : ready.error();
       });
       if (!text) return text.error();
       const auto view = native::parse_view(*text);
@@ -199,7 +209,7 @@ class CheckReplica {
       const auto unmet =
           ask_as(job_.user, [&] { return unmet_needs(run, needs, number < most_check_runs); });
       if (!unmet) return unmet.error();
-      if (unmet->empty()) return judge(status);
+      if (unmet->empty()) return judge(status, outcome->started);
       add_needs(*unmet, needs);
     }
   }
@@ -240,16 +250,16 @@ class CheckReplica {
     return records;
   }
 
-  [[nodiscard]] core::Result<nlohmann::ordered_json> judge(int exit_status) const {
-    observe::RunResult own{.exit_status = exit_status, .files = {}, .hosts = names_of_host()};
-    own.end_s = std::time(nullptr);
-    own.begin_s = own.end_s - std::chrono::ceil<std::chrono::seconds>(ran_).count();
-    const auto nodes = job_.variables.find("SLURM_JOB_NODELIST");
-    for (const std::string& name :
-         base::expand_names(nodes == job_.variables.end() ? node_.name : nodes->second, 100'000)
-             .value_or(std::vector<std::string>()))
-      own.hosts.push_back(name);
+  [[nodiscard]] core::Result<nlohmann::ordered_json> judge(int exit_status,
+                                                           core::Time started) const {
+    EndedReplica own{.result = {.exit_status = exit_status, .files = {}, .hosts = names_of_host()}};
+    own.result.begin_s = started.time_since_epoch() / core::seconds(1);
+    own.result.end_s = std::time(nullptr);
+    for (const std::string& name : node_names()) own.result.hosts.push_back(name);
     const auto text = ask_as(job_.user, [&]() -> core::Result<std::string> {
+      own.notes = finish_experiment(check_inputs(), view_, node_names(), own.readings);
+      own.notes.ids.insert(
+          base::parse_integer(native::owner_of_scratch(job_.scratch).job).value_or(-1));
       const auto header = judge_replica(check_inputs(), view_, own,
                                         observe::BlobDirectory(native::descriptor_path(outputs_)));
       if (!header) return header.error();

@@ -26,6 +26,7 @@
 #include "isolation/observe/past_view.hpp"
 #include "isolation/observe/scratch_results.hpp"
 #include "isolation/observe/survey.hpp"
+#include "isolation/readings/recording.hpp"
 #include "worker/native_queries.hpp"
 
 namespace nexa::worker::checks {
@@ -59,6 +60,8 @@ std::string environment_records(const isolation::observe::Launch& launch) {
   std::erase_if(variables, [](const auto& one) { return one.first.starts_with("SLURM_NEXA_"); });
   variables[isolation::native::directory_variable] = launch.directory;
   if (!launch.input.empty()) variables[isolation::native::stdin_variable] = launch.input;
+  variables["LD_PRELOAD"] = isolation::readings::with_library(
+      variables["LD_PRELOAD"], isolation::readings::directory_beside(script_in_view()));
   std::string records;
   for (const auto& [name, value] : variables)
     records.append(name).append("=").append(value).push_back('\0');

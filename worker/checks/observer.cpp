@@ -27,6 +27,7 @@
 #include "protocol/observed_job_json.hpp"
 #include "worker/checks/check_delivery.hpp"
 #include "worker/checks/job_facts.hpp"
+#include "worker/checks/job_recording.hpp"
 #include "worker/checks/step_reports.hpp"
 
 namespace nexa::worker::checks {
@@ -99,6 +100,7 @@ class JobObserver {
   /// Records the state in which the script starts, after TaskProlog. The task waits meanwhile.
   core::Result<void> start(PluginMessage& task, std::optional<PluginMessage>& exit) {
     if (auto ready = prepare(); !ready) return ready;
+    if (asks_for_replay(task)) recording_.emplace(trace_.launch, node_.name);
     const std::string address = std::to_string(job_.slurm_job) + ' ' + steps_->address();
     const seconds budget(trace_.launch.writable.empty() ? 2 : 30);
     const bool has_prolog = !task.text("task_prolog").empty();
@@ -258,6 +260,7 @@ class JobObserver {
               "its script was killed by signal " + std::to_string(WTERMSIG(status)));
     }
     trace_.result.exit_status = WEXITSTATUS(status);
+    job_.exit_status = static_cast<std::uint32_t>(trace_.result.exit_status);
     if (watcher_) store(watcher_->finish());
     if (steps_) store(steps_->finish());
     std::optional<observe::EndState> end;
@@ -270,6 +273,8 @@ class JobObserver {
       end.emplace(trace_, accesses(), blobs, node_.link.caches);
       end->record_result(surveyor_, steady_clock::now() + std::max(hold, seconds(2)));
     }
+    if (recording_ && end) recording_->store(trace_, blobs);
+    recording_.reset();
     // Otherwise the job waits for the record and one attempt to upload it, within `hold`.
     if (!observe::ends_with_job()) exit.answer();
     watcher_.reset();  // this takes the kernel some milliseconds
@@ -359,6 +364,7 @@ class JobObserver {
   std::optional<observe::KeptFiles> kept_;
   std::optional<observe::FileWatcher> watcher_;
   std::optional<StepReports> steps_;
+  std::optional<JobRecording> recording_;
   base::FileDescriptor accesses_;
   std::size_t access_bytes_ = 0;
 };

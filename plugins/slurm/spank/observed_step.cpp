@@ -28,6 +28,7 @@
 #include "base/os/portable.hpp"
 #include "isolation/native/mount_table.hpp"
 #include "isolation/observe/observer_process.hpp"
+#include "isolation/readings/recording.hpp"
 #include "plugins/slurm/gateway/job_request_text.hpp"
 #include "validator/checks/sampling.hpp"
 
@@ -156,6 +157,15 @@ bool send_message(int control, observe::Message kind, const std::string& records
                                 std::span(files).first(reply < 0 ? 1 : 2));
 }
 
+/// Under `--nexa-check=replay`, the observer puts the library beside the script.
+void preload_recorder(spank_t spank, const std::string& script) {
+  namespace readings = isolation::readings;
+  const std::string directory = readings::directory_beside(script);
+  if (::access((directory + '/' + readings::library_name).c_str(), X_OK) != 0) return;
+  const std::string list = readings::with_library(job_variable(spank, "LD_PRELOAD"), directory);
+  spank_setenv(spank, "LD_PRELOAD", list.c_str(), 1);
+}
+
 }  // namespace
 
 bool is_to_observe(spank_t spank, const std::string& config) {
@@ -275,8 +285,9 @@ void ObservedStep::announce_task(spank_t spank) const {
   for (int i = 0; i < count; ++i) records += record_of("argument", words[i]);
   for (; *environment != nullptr; ++environment) records += record_of("variable", *environment);
   const auto address = ask(observe::Message::task, records);
-  if (is_script_ && address && !address->empty())
-    spank_setenv(spank, observe::observer_variable, address->c_str(), 1);
+  if (!is_script_ || !address || address->empty()) return;
+  spank_setenv(spank, observe::observer_variable, address->c_str(), 1);
+  if (count > 0) preload_recorder(spank, words[0]);
 }
 
 void ObservedStep::announce_exit(spank_t spank) {

@@ -17,7 +17,8 @@
 namespace nexa::verify::runs::run_comparison_test {
 namespace {
 
-const std::string year = std::to_string(1970 + std::time(nullptr) / 31'556'952);
+using judge::reference;
+using judge::subject;
 
 class Runs : public ::testing::Test {
  protected:
@@ -39,56 +40,49 @@ class Runs : public ::testing::Test {
     return stored_run(result, blobs);
   }
 
-  RunComparer comparer() {
-    return {trace_,
-            [this](const std::string& path) { return observe::rule_for(trace_.launch, path, {}); },
-            scratch_.path(),
-            {"/w/table"},
-            10};
+  CheckJudgement compare(const ComparedRun& job, const ComparedRun& replica) {
+    return judge_check(
+        std::array{job, replica},
+        {trace_,
+         [this](const std::string& path) { return observe::rule_for(trace_.launch, path, {}); },
+         scratch_.path(),
+         {"/w/table"}});
   }
 
   std::string difference(const std::map<std::string, std::string>& job,
                          const std::map<std::string, std::string>& replica) {
-    const RunComparison found = comparer().compare(run("node17", job), run("node23", replica));
-    return found.differing.empty() ? "" : found.summary();
+    return difference_text(compare(run("node17", job), run("node23", replica)).differing(subject),
+                           subject);
   }
 
   base::testing::Scratch scratch_;
   observe::JobTrace trace_;
 };
 
-TEST_F(Runs, MaskTimesAndHostsButNoResultBesideThem) {
-  EXPECT_EQ(difference({{"a", year + "-01-02 10:11:12 on node17 energy 5.25\n"}},
-                       {{"a", year + "-01-02 11:00:03 on node23 energy 5.25\n"}}),
-            "");
-  EXPECT_EQ(difference({{"a", year + "-01-02 10:11:12 on node17 energy 5.25\n"}},
-                       {{"a", year + "-01-02 11:00:03 on node23 energy 7.25\n"}}),
+TEST_F(Runs, ExcuseEachRunsOwnHostButNoResultBesideIt) {
+  EXPECT_EQ(difference({{"a", "on node17 energy 5.25\n"}}, {{"a", "on node23 energy 5.25\n"}}), "");
+  EXPECT_EQ(difference({{"a", "on node17 energy 5.25\n"}}, {{"a", "on node23 energy 7.25\n"}}),
             "a (line 1)");
+  EXPECT_EQ(difference({{"a", "root node23\n"}}, {{"a", "root node17\n"}}), "a (line 1)");
   EXPECT_EQ(difference({{"a", "time energy\n0.1 5.25\n"}}, {{"a", "time energy\n0.1 7.25\n"}}),
             "a (line 2)");
 }
 
-TEST_F(Runs, PairNamesWithAHostOrADateButNotWithAResult) {
-  EXPECT_EQ(difference({{"node17.out", "1"}, {"r-" + year + "0102-1011", "2"}},
-                       {{"node23.out", "1"}, {"r-" + year + "0102-1159", "2"}}),
-            "");
+TEST_F(Runs, PairNamesWithAHostButNotWithAResult) {
+  EXPECT_EQ(difference({{"node17.out", "1"}}, {{"node23.out", "1"}}), "");
   EXPECT_NE(difference({{"node17.out", "1"}}, {{"node23.out", "2"}}), "");
   EXPECT_NE(difference({{"best-epoch-7", "1"}}, {{"best-epoch-9", "1"}}), "");
   EXPECT_EQ(difference({{"a", "1"}, {"b", "1"}}, {{"a", "1"}}), "b (a file and missing)");
-}
-
-TEST_F(Runs, PairTheRandomNamesOfTemporaryDirectories) {
-  EXPECT_EQ(difference({{"tmp.a8Kq02LxZp/r", "1"}}, {{"tmp.Pq71mmB0cd/r", "1"}}), "");
-  EXPECT_NE(difference({{"tmp.a8Kq02LxZp/r", "1"}}, {{"tmp.Pq71mmB0cd/r", "2"}}), "");
 }
 
 TEST_F(Runs, MaskWhatSlurmAndLsSayOfTheRunButNoResultBesideIt) {
   const auto record = [](const std::string& priority, const std::string& energy) {
     return "JobId=12 JobName=a\n   Priority=" + priority + " Nice=0\n   \n\n   E=" + energy + '\n';
   };
-  const RunComparison found = comparer().compare(run("n1", {{"a", record("7", "5")}}),
-                                                 run("n2", {{"a", record("1", "5")}}));
-  EXPECT_TRUE(found.masked.at("a").starts_with("what Slurm")) << found.masked.at("a");
+  const CheckJudgement found =
+      compare(run("n1", {{"a", record("7", "5")}}), run("n2", {{"a", record("1", "5")}}));
+  EXPECT_EQ(found.parts.at(0).excuses.at(0).cause, judge::Cause::site);
+  EXPECT_TRUE(found.agree(subject, reference));
   EXPECT_NE(difference({{"a", record("7", "5")}}, {{"a", record("7", "6")}}), "");
   const std::string listing = "total 12\n-rw-r--r-- 1 al users 21 Dec 30 07:22 r\n";
   EXPECT_EQ(
@@ -108,9 +102,9 @@ TEST_F(Runs, CountNoDeletionAsAFileAndListOneThatTheReplicaLacks) {
   ComparedRun replica = run("n2", {});
   replica.result.files["/w/both"] = {};
   const ComparedRun job = job_run(
-      trace_, observe::BlobDirectory(scratch_.path()), replica,
+      trace_, observe::BlobDirectory(scratch_.path()), {&replica, 1},
       [this](const std::string& path) { return observe::rule_for(trace_.launch, path, {}); });
-  const RunComparison found = comparer().compare(job, replica);
+  const CheckJudgement found = compare(job, replica);
   EXPECT_EQ(found.summary(), "1 move or deletion and the exit status; not compared: 1");
   EXPECT_TRUE(found.not_compared.contains("one"));
 }
@@ -122,52 +116,47 @@ TEST_F(Runs, ExcuseOnlyTheLinesThatOthersHaveAppended) {
 }
 
 TEST_F(Runs, ConfirmNoLoneJobByAFileWithLinesOfUnknownOrigin) {
-  const auto compare = [this](const std::string& job, const std::string& replica) {
-    return comparer().compare(run("n1", {{"table", job}}, "done"),
-                              run("n2", {{"table", replica}}, "done"));
+  const auto tables = [this](const std::string& job, const std::string& replica) {
+    return compare(run("n1", {{"table", job}}, "done"), run("n2", {{"table", replica}}, "done"));
   };
-  const RunComparison lone = compare("hit\nfalse hit\n", "hit\n");
+  const CheckJudgement lone = tables("hit\nfalse hit\n", "hit\n");
   EXPECT_FALSE(lone.has_compared());
   EXPECT_TRUE(lone.not_compared.at("table").ends_with("'false hit'"));
-  EXPECT_FALSE(compare("a\nb\n", "b\na\n").differing.empty());
+  EXPECT_FALSE(tables("a\nb\n", "b\na\n").agree(subject, reference));
   trace_.overwritten = {"/w/table"};
-  EXPECT_TRUE(compare("earlier\nhit\n", "hit\n").has_compared());
+  EXPECT_TRUE(tables("earlier\nhit\n", "hit\n").has_compared());
   trace_.launch.variables["SLURM_ARRAY_TASK_ID"] = "1";
-  EXPECT_EQ(compare("hit\nfalse hit\n", "hit\n").summary(),
+  EXPECT_EQ(tables("hit\nfalse hit\n", "hit\n").summary(),
             "1 file, the printed output and the exit status; not compared: 1");
 }
 
 TEST_F(Runs, MaskOnlyTheTimesAtWhichARunTookPlace) {
-  const std::time_t now = std::time(nullptr);
+  const std::time_t now = 1'800'025'000;
   const auto differs = [&](const char* format, std::time_t shift) {
     std::vector<ComparedRun> runs;
     for (const std::time_t end : {now - 4000, now}) {
       const std::time_t shown = end + shift;
       std::tm parts{};
       std::array<char, 100> text{};
-      EXPECT_NE(std::strftime(text.data(), text.size(), format, ::localtime_r(&shown, &parts)), 0U);
+      EXPECT_NE(std::strftime(text.data(), text.size(), format, ::gmtime_r(&shown, &parts)), 0U);
       runs.push_back(run("n1", {{"a", "at " + std::string(text.data()) + '\n'}}));
       runs.back().result.begin_s = end - 10;
       runs.back().result.end_s = end;
     }
-    return !comparer().compare(runs[0], runs[1]).differing.empty();
+    return !compare(runs[0], runs[1]).agree(subject, reference);
   };
-  for (const char* const format : {"%T", "%F %T", "%F %R", "%c", "%s", "%Y%m%d_%H%M%S"}) {
+  for (const char* const format : {"%T", "%F %T", "%c", "%s"}) {
     EXPECT_FALSE(differs(format, -5)) << format;
     EXPECT_TRUE(differs(format, -20'000)) << format;
   }
-  EXPECT_TRUE(differs("%F %T", std::time_t{-5} * 86'400));
+  EXPECT_TRUE(differs("%s", std::time_t{-5} * 86'400));
 }
 
 TEST_F(Runs, CompareTheOrderOfASerialLog) {
   const auto with = [this](const std::string& log) { return run("n", {{"r", "1"}}, log); };
-  RunComparison found = comparer().compare(with("a\nb\nc\n"), with("b\na\nc\n"));
-  comparer().excuse(found, with("a\nb\nc\n"), with("b\na\nc\n"), with("b\na\nc\n"));
-  EXPECT_FALSE(found.differing.empty());
-  comparer().excuse(found, with("a\nb\nc\n"), with("b\na\nc\n"), with("c\na\nb\n"));
-  EXPECT_TRUE(found.differing.empty());
+  EXPECT_FALSE(compare(with("a\nb\nc\n"), with("b\na\nc\n")).agree(subject, reference));
   trace_.is_parallel = true;
-  EXPECT_TRUE(comparer().compare(with("a\nb\n"), with("b\na\n")).differing.empty());
+  EXPECT_TRUE(compare(with("a\nb\n"), with("b\na\n")).agree(subject, reference));
 }
 
 TEST_F(Runs, CompareTheMiddleOfALongLogOrSayThatItIsNot) {
@@ -199,36 +188,22 @@ TEST_F(Runs, CompareTheNameOfAnEmptyDirectory) {
   ComparedRun replica = run("n2", {});
   for (const char* const path : {"/w/best_k5", "/w/tmp.a8Kq02LxZp"})
     replica.result.files[path] = {{.kind = isolation::native::FileKind::directory}};
-  EXPECT_EQ(comparer().compare(run("n1", {}), replica).summary(),
+  EXPECT_EQ(difference_text(compare(run("n1", {}), replica).differing(subject), subject),
             "best_k5 (missing and a directory)");
 }
 
-TEST_F(Runs, MaskNoNumberThatTheRunCannotHaveMeasured) {
+TEST_F(Runs, ExcuseNoNumberWithoutAnExperiment) {
   const auto differs = [this](const std::string& job, const std::string& replica) {
     return !difference({{"a", job + '\n'}}, {{"a", replica + '\n'}}).empty();
   };
-  EXPECT_FALSE(differs("Elapsed time: 3.71 s", "Elapsed time: 4.02 s"));
-  EXPECT_FALSE(differs("took 3710 ms", "took 4020 ms"));
+  EXPECT_TRUE(differs("Elapsed time: 3.71 s", "Elapsed time: 4.02 s"));
+  EXPECT_TRUE(differs("took 3710 ms", "took 4020 ms"));
   EXPECT_TRUE(differs("Half-life: 43.7 s", "Half-life: 42.7 s"));
   EXPECT_TRUE(differs("total time steps: 43", "total time steps: 42"));
   EXPECT_TRUE(differs("flux 43.1 photons/s", "flux 42.1 photons/s"));
   EXPECT_TRUE(differs("peak on 2019-03-23 14:00:00", "peak on 2019-03-22 14:00:00"));
   EXPECT_TRUE(differs("id,time\n1,1.25\n2,2.25\n3,3.25\n4,4.25",
                       "id,time\n1,1.25\n2,2.25\n3,3.25\n4,4.75"));
-}
-
-TEST_F(Runs, LetAThirdLogExcuseOnlyWordsThatDifferInAll) {
-  const auto agree = [this](const std::string& job, const std::string& replica,
-                            const std::string& third) {
-    const auto with = [this](const std::string& log) { return run("n", {{"r", "1"}}, log + '\n'); };
-    RunComparison found = comparer().compare(with(job), with(replica));
-    EXPECT_TRUE(found.is_doubtful());
-    comparer().excuse(found, with(job), with(replica), with(third));
-    return found.differing.empty();
-  };
-  EXPECT_TRUE(agree("seed 11 sum 5", "seed 22 sum 5", "seed 33 sum 5"));
-  EXPECT_FALSE(agree("seed 11 sum 6", "seed 22 sum 5", "seed 33 sum 5"));
-  EXPECT_FALSE(agree("loss nan", "loss 0.25", "loss 0.37"));
 }
 
 }  // namespace

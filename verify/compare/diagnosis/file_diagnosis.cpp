@@ -98,25 +98,12 @@ class FileDiagnosis {
     return agree_under(with_remedy(rules_, remedy), a, b);
   }
 
-  /// Nothing for a comparator that does not read text with decimal points.
-  [[nodiscard]] std::optional<validator::compare::Tolerance> text_tolerance() const {
-    namespace kinds = validator::compare;
-    if (const auto* absrel = std::get_if<kinds::AbsRelParameters>(&comparator_)) {
-      if (absrel->format == kinds::FileFormat::text) return absrel->tolerance();
-    } else if (const auto* ulp = std::get_if<kinds::UlpParameters>(&comparator_)) {
-      if (ulp->format == kinds::FileFormat::text) return ulp->tolerance();
-    } else if (const auto* content = std::get_if<kinds::ContentParameters>(&comparator_)) {
-      return content->at('/' + std::string(text_part)).tolerance(kinds::NumberType::f64);
-    }
-    return std::nullopt;
-  }
-
   Result<FileFindings> diagnose(const std::string& a, const std::string& b, int depth) {
     const auto format = format_of(a);
     if (!format) return format.error();
     const auto other = format_of(b);
     if (!other) return other.error();
-    const auto tolerance = text_tolerance();
+    const auto tolerance = text_tolerance(comparator_);
     const bool reads_text = tolerance || is<validator::compare::ExactParameters>();
     if (*format == *other && *format == ContentFormat::archive && depth < deepest_archive) {
       return diagnose_archive(a, b, depth);
@@ -310,6 +297,19 @@ Result<FileFindings> diagnose_printed(const std::string& a, const std::string& b
 }
 
 }  // namespace
+
+std::optional<validator::compare::Tolerance> text_tolerance(
+    const validator::compare::Comparator& comparator) {
+  namespace kinds = validator::compare;
+  if (const auto* absrel = std::get_if<kinds::AbsRelParameters>(&comparator)) {
+    if (absrel->format == kinds::FileFormat::text) return absrel->tolerance();
+  } else if (const auto* ulp = std::get_if<kinds::UlpParameters>(&comparator)) {
+    if (ulp->format == kinds::FileFormat::text) return ulp->tolerance();
+  } else if (const auto* content = std::get_if<kinds::ContentParameters>(&comparator)) {
+    return content->at('/' + std::string(text_part)).tolerance(kinds::NumberType::f64);
+  }
+  return std::nullopt;
+}
 
 Result<FileFindings> diagnose_file(const std::string& a, const std::string& b,
                                    const core::JobOutput& rules, const std::string& reason,

@@ -1,4 +1,4 @@
-#include "verify/runs/pdf_dates.hpp"
+#include "verify/judge/pdf_dates.hpp"
 
 #include <re2/re2.h>
 
@@ -6,7 +6,7 @@
 
 #include "base/os/read_file.hpp"
 
-namespace nexa::verify::runs {
+namespace nexa::verify::judge {
 namespace {
 
 /// Empty for any other file.
@@ -29,4 +29,4 @@ bool are_equal_pdfs(const std::string& first, const std::string& second) {
   return !bytes.empty() && bytes == undated_pdf(second);
 }
 
-}  // namespace nexa::verify::runs
+}  // namespace nexa::verify::judge

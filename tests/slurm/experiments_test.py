@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""The experiments of checks, and --nexa-check=replay. tests/verify/judge/ has the single rules."""
+
+import slurm_lab
+from check_lab import WRONG_ON, CheckTest
+
+TIMED = "start=$(date +%s%N); echo energy $e after $(($(date +%s%N) - start)) ns\n"
+UNSEEDED = "/usr/bin/python3 -c 'import random, time; print(random.random(), time.time())'"
+
+
+class ExperimentsTest(CheckTest):
+    @classmethod
+    def setUpClass(cls):
+        cls.bring_up_for_checks()
+
+    def pardon(self, node):
+        self.assertEqual(self.statuses(), {node: "suspect"})
+        self.lab.succeeds("node", "pardon", node, "--reason", "test")
+
+    def test_a_family_needs_experiments_once_and_for_every_vote(self):
+        script = WRONG_ON.format("n3") + "((e *= 3))\n" + TIMED
+        for replicas in (3, 1):
+            job = self.checked(script, "-w", "n1", "-x", "n3")
+            row = self.assert_outcome(job, "confirmed")
+            self.assertEqual([one["matches_job"] for one in row["replicas"]], [True] * replicas)
+            self.assertRegex(self.lab.succeeds("check", job),
+                             r"follows the clock.*\n +line 1: energy 1015050 after \[\d+\] ns")
+            self.lab.succeeds("check", job, "--attestation", self.folder / f"{job}.jsonl")
+        row = self.assert_outcome(self.checked(script, "-w", "n3"), "wrong", "printed output")
+        self.assertEqual(len(row["replicas"]), 3)
+        self.pardon("n3")
+
+    def test_one_other_node_can_confirm_a_job_but_not_outvote_it(self):
+        others = set(self.slurm("sinfo", "-hNo%N").split()) - {"n1", "n2"}
+        options = ("-w", "n1", "-x", ",".join(others))
+        self.assert_outcome(self.checked("e=$((6 * 7001))\n" + TIMED, *options), "confirmed")
+        self.assert_outcome(self.checked(WRONG_ON.format("n1") + TIMED, *options), "unchecked",
+                            "too few other nodes")
+
+    def test_the_timings_of_tasks_on_several_nodes_are_excused(self):
+        job = self.checked(f"srun bash -c 'e=$((7001 + SLURM_PROCID)); {TIMED}'", "-N2")
+        self.assert_outcome(job, "confirmed")
+
+    def test_replay_confirms_a_job_without_a_seed(self):
+        script = f"{UNSEEDED} > r$SLURM_JOB_ID; srun {UNSEEDED}\n"
+        row = self.assert_outcome(self.checked(script), "varies", "random bytes")
+        self.assertEqual(row["details"]["variation"], "random_bytes")
+        job = self.checked(script, "--nexa-check=replay")
+        row = self.assert_outcome(job, "confirmed")
+        self.assertEqual((len(row["replicas"]), row["details"]["excused"]), (1, []))
+        self.assertRegex(self.output_of(job), r"^[-.e\d]+ [.\d]+\n$")
+        job = self.checked(WRONG_ON.format("n2") + f"{UNSEEDED}; echo $e", "--nexa-check=replay",
+                           "-w", "n2")
+        self.assert_outcome(job, "wrong")
+        self.pardon("n2")
+
+    def test_a_job_that_a_recorded_one_submits_is_not_disturbed(self):
+        job = self.checked("sbatch -Q --mem=100M -o next --wrap='echo \"[$LD_PRELOAD]\"'",
+                           "--nexa-check=replay")
+        self.assertEqual(self.finish(job), "COMPLETED")
+        log = self.home / "next"
+        self.until(lambda: log.exists() and "]" in log.read_text())
+        self.assertEqual(log.read_text(), "[]\n")
+
+    def test_a_job_that_failed_says_so(self):
+        row = self.assert_outcome(self.checked("sort words; exit 3"), "confirmed",
+                                  "the job failed with exit status 3")
+        self.assertEqual(row["exit_status"], 3)
+
+
+if __name__ == "__main__":
+    slurm_lab.main()

@@ -1,0 +1,146 @@
+#include "verify/judge/experiments.hpp"
+
+#include <gtest/gtest.h>
+
+#include "tests/verify/judge/local_check.hpp"
+
+namespace nexa::verify::judge::testing::experiments_test {
+namespace {
+
+/// `pick RIGHT WRONG` prints the wrong value in the job.
+const std::string pick = "pick() { [ $SLURMD_NODENAME = node0 ] && echo $2 || echo $1; }\n";
+const std::string timer = "start=$(date +%s%N); elapsed() { echo $(($(date +%s%N) - start)); }\n";
+
+std::string python(const std::string& code) {
+  return "/usr/bin/python3 -S - <<'END'\nimport os, time\n" + code + "\nEND\n";
+}
+
+class Experiments : public ::testing::Test {
+ protected:
+  void expect(const std::string& outcome, const std::string& script) {
+    EXPECT_EQ(lab_.check(pick + timer + script), outcome) << script << '\n' << lab_.report();
+  }
+  LocalCheck lab_;
+};
+
+TEST_F(Experiments, ExcuseATimingOnceAndRememberIt) {
+  const std::string script = "echo energy $((6 * 7001)) after $(elapsed)";
+  expect("confirmed", script);
+  EXPECT_EQ(lab_.replicas(), 3U);
+  expect("confirmed", script);
+  EXPECT_EQ(lab_.replicas(), 1U);
+  const Excuse& excuse = lab_.judgement.parts.at(0).excuses.at(0);
+  EXPECT_EQ(excuse.cause, Cause::clock);
+  EXPECT_TRUE(excuse.is_remembered);
+  EXPECT_TRUE(excuse.text.starts_with("energy 42006 after [")) << excuse.text;
+  expect("outvoted", "echo energy $(pick 42006 42007) after $(elapsed)");
+  EXPECT_EQ(lab_.replicas(), 3U);
+}
+
+TEST_F(Experiments, ExcuseNothingForTheWordsAroundIt) {
+  for (const std::string line :
+       {"relaxation time: $(pick 0.6956 0.9956)", "Model performance: $(pick 93.12 63.12)%",
+        "predicted host: $(pick Escherichia Salmonella)", "Elapsed time: $(pick 0.01 0.02) s",
+        "host $(pick node2 node1)", "speed $(pick 12.5 13.5) it/s"}) {
+    expect("outvoted", "echo " + line + "; echo done in $(elapsed)");
+    expect("outvoted", "echo " + line + " > r; date >> r; tar czf r.tgz r; rm r");
+  }
+}
+
+TEST_F(Experiments, ExcuseTheDatesOfAnotherYear) {
+  for (const std::string format : {"%F", "%c", "%D %r", "%d.%m.%Y", "%Y%m%d_%H%M%S", "%H-%M-%S",
+                                   "%A, %B %e", "%s", "%F %T,%3N", "%R"}) {
+    lab_.rules.remembered.clear();
+    expect("confirmed", "seq 3 > r; date -d $(pick now -50000000sec) '+" + format + "'");
+    EXPECT_EQ(lab_.replicas(), 2U) << format;
+  }
+}
+
+TEST_F(Experiments, PairNamesWithADateAProcessOrATemporaryPart) {
+  const std::string names =
+      " | tee r.$$ $(date +%F_%T.%N) $SLURMD_NODENAME.out $(mktemp -dp .)/r > /dev/null";
+  expect("confirmed", "seq 3" + names);
+  expect("outvoted", "pick 1 2" + names);
+  expect("outvoted", "seq 3 > best-epoch-$(pick 7 9)");
+}
+
+TEST_F(Experiments, NameWhyAJobVaries) {
+  expect("random_bytes", "od -An -N16 -tu8 /dev/urandom");
+  expect("random_bytes", python("import random; print(random.random())") + "elapsed");
+  for (const std::string seed : {"int(time.time())", "time.time_ns() % 1000000",
+                                 "time.monotonic_ns()", "time.process_time_ns()"}) {
+    expect("clock_seed", python("import random; random.seed(" + seed +
+                                " + (os.environ['SLURMD_NODENAME'] == 'node0') * 999)\n"
+                                "print(random.random(), random.random())"));
+  }
+  expect("race", "cat /proc/sys/kernel/random/uuid");
+}
+
+TEST_F(Experiments, AllowOnlyTheRoundingThatReplicasShow) {
+  expect("confirmed", "echo -$((3000 + 896)).10389610389${SLURMD_NODENAME#node}5");
+  expect("outvoted", "echo -$(pick 3896 3974).10389610389${SLURMD_NODENAME#node}5");
+  expect("differs", "echo -3896.10389$(pick 6 7)10389${SLURMD_NODENAME#node}5");
+}
+
+TEST_F(Experiments, ConfirmNoJobThatOnlyMeasures) {
+  expect("constants", "echo started; date; echo took $(elapsed)");
+}
+
+TEST_F(Experiments, LearnNoResultThatADeadlineChanges) {
+  // Only the third replica, whose clock is fast, ends early.
+  const std::string deadline = "elapsed; [ $SLURMD_NODENAME = node3 ] && echo sum 17 || echo sum ";
+  expect("confirmed", deadline + "$((6 * 7))");
+  lab_.runs.resize(2);
+  lab_.runs[subject].log = "5\nsum 43\n";
+  EXPECT_FALSE(judge(lab_.runs, lab_.rules).agree(subject, reference));
+}
+
+TEST_F(Experiments, LearnNothingAboutAFileFromOneWithASimilarName) {
+  const std::string timings = "(elapsed; elapsed; elapsed) > column1; ";
+  expect("confirmed", timings + "seq 3 > column2");
+  expect("outvoted", timings + "(seq 2; pick 3 4) > column2");
+}
+
+TEST_F(Experiments, SeeThroughAChangeToSummerTime) {
+  expect("outvoted",
+         "export TZ=CET-1; [[ $SLURMD_NODENAME = node[01] ]] || TZ=CEST-2\n"
+         "date; date -R; date -Is; pick 42006 42007");
+}
+
+TEST_F(Experiments, TakeNoOtherOrderOfTasksForATiming) {
+  lab_.rules.is_parallel = true;
+  const std::string order = " | case $SLURMD_NODENAME in node[03]) tac ;; *) cat ;; esac";
+  expect("confirmed", "(echo $(elapsed) sum $((99 * 99)); echo $(elapsed) sum 1234)" + order);
+  expect("outvoted", "(echo $(elapsed) sum $(pick 9801 9802); echo $(elapsed) sum 1234)" + order);
+}
+
+TEST_F(Experiments, FollowAProgramThatReadsItsClockVeryOftenAndWaits) {
+  expect("confirmed",
+         python("import threading\nstart = time.monotonic()\n"
+                "inner = sum(-time.monotonic() + time.monotonic() for _ in range(50000))\n"
+                "time.sleep(0.01); threading.Event().wait(0.01)\n"
+                "print(7 ** 9, f'{inner:.5f}', time.monotonic() - start)"));
+}
+
+TEST_F(Experiments, ReplayAJobWithoutASeed) {
+  const std::string script = "date +%N; shuf -i 1-99; head -c 9 < /dev/urandom | od\n" +
+                             python(
+                                 "import random\nif os.fork(): os.wait()\nprint(random.random(), "
+                                 "time.time(), os.times())");
+  EXPECT_EQ(lab_.check(script, true), "confirmed") << lab_.report();
+  EXPECT_EQ(lab_.replicas(), 1U);
+  EXPECT_EQ(lab_.runs[subject].log, lab_.runs[reference].log);
+  EXPECT_EQ(lab_.check(pick + script + "pick 1 2", true), "outvoted") << lab_.report();
+}
+
+TEST(Lessons, OfVersion1AreReadAndDamagedOnesAreDropped) {
+  const std::string stored = "nexapod lessons 1\n5 5 0\n18446744073709551615 7 -13\n";
+  const Lessons lessons{{5, {Cause::clock}}, {UINT64_MAX, {Cause::rounding, -13}}};
+  EXPECT_EQ(parse_lessons(stored), lessons);
+  EXPECT_EQ(to_bytes(lessons), stored);
+  EXPECT_TRUE(parse_lessons(stored.substr(0, stored.size() - 2)).empty());
+  EXPECT_TRUE(parse_lessons(stored + "6 99 0\n").empty());
+}
+
+}  // namespace
+}  // namespace nexa::verify::judge::testing::experiments_test

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <span>
+#include <string_view>
+#include <utility>
+
+#include "verify/judge/dates.hpp"
+#include "verify/judge/excuse.hpp"
+#include "verify/judge/fields.hpp"
+
+namespace nexa::verify::judge {
+
+/// What all files of one judgement share. Its arguments must outlive it.
+struct Context {
+  Context(std::span<const Run> all, std::set<std::int64_t> offsets, const Lessons& lessons,
+          std::string_view script)
+      : runs(all), splitter(all), dates(all[reference], std::move(offsets)), remembered(lessons) {
+    for (const Field& field : splitter.split(script)) constants.insert(field.text);
+  }
+
+  std::span<const Run> runs;
+  FieldSplitter splitter;
+  Dates dates;
+  const Lessons& remembered;
+  std::set<std::string_view> constants;  ///< the fields of the job's script
+};
+
+}  // namespace nexa::verify::judge

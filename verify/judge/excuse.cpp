@@ -1,0 +1,62 @@
+#include "verify/judge/excuse.hpp"
+
+#include <array>
+#include <sstream>
+#include <utility>
+
+namespace nexa::verify::judge {
+namespace {
+
+constexpr std::string_view lessons_header = "nexapod lessons 1\n";
+
+/// In the order of `Cause`.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 12> excuse_texts{{
+    {"none", ""},
+    {"host", "each run's own host"},
+    {"process_id", "each run's own process or job ID"},
+    {"temporary_name", "each run's own temporary name"},
+    {"date", "the time of each run"},
+    {"clock", "follows the clock or the use of memory"},
+    {"line_count", "the clock decides how often it is written"},
+    {"rounding", "equal within the rounding that replicas show"},
+    {"line_order", "the order of lines"},
+    {"metadata", "the dates or the layout of its format"},
+    {"rule", "what the options for comparing allow"},
+    {"site", "what Slurm or ls -l say of the run"},
+}};
+static_assert(excuse_texts.size() == static_cast<std::size_t>(Cause::site) + 1);
+
+}  // namespace
+
+std::string_view name_of(Cause cause) {
+  return excuse_texts.at(static_cast<std::size_t>(cause)).first;
+}
+
+std::string_view explanation_of(Cause cause) {
+  return excuse_texts.at(static_cast<std::size_t>(cause)).second;
+}
+
+std::string to_bytes(const Lessons& lessons) {
+  std::string text(lessons_header);
+  for (const auto& [key, lesson] : lessons) {
+    text += std::to_string(key) + ' ' + std::to_string(static_cast<int>(lesson.cause)) + ' ' +
+            std::to_string(lesson.exponent) + '\n';
+  }
+  return text;
+}
+
+Lessons parse_lessons(std::string_view bytes) {
+  if (!bytes.starts_with(lessons_header) || !bytes.ends_with('\n')) return {};
+  std::istringstream text(std::string(bytes.substr(lessons_header.size())));
+  Lessons lessons;
+  int cause = 0;
+  int exponent = 0;
+  for (std::uint64_t key = 0; text >> key >> cause >> exponent;) {
+    if (cause < 0 || cause > static_cast<int>(Cause::rounding) || exponent > 0 || exponent < -99)
+      return {};
+    lessons[key] = {static_cast<Cause>(cause), static_cast<std::int8_t>(exponent)};
+  }
+  return text.eof() ? lessons : Lessons();
+}
+
+}  // namespace nexa::verify::judge
