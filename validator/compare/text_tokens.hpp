@@ -46,6 +46,16 @@ class TokenScanner {
   /// The line of the last token, from 1.
   [[nodiscard]] std::uint64_t line() const { return line_; }
 
+  /// What is left of the piece, if the last token was a line feed. Empty otherwise.
+  [[nodiscard]] std::string_view next_lines() const {
+    return count_line_ ? rest_ : std::string_view();
+  }
+  /// Passes over the first of those lines, which has `size` bytes with its line feed.
+  void skip_line(std::size_t size) {
+    rest_.remove_prefix(size);
+    ++line_;
+  }
+
  private:
   std::optional<Token> word();
   Token token(TokenKind kind, std::string_view text);

@@ -42,6 +42,12 @@ class ValueScanner {
   /// The line of the last value, from 1.
   [[nodiscard]] std::uint64_t line() const { return tokens_.line(); }
 
+  /// As those of `TokenScanner`, for a text with decimal points.
+  [[nodiscard]] std::string_view next_lines() const {
+    return mark_ == DecimalMark::point && !ahead_ ? tokens_.next_lines() : std::string_view();
+  }
+  void skip_line(std::size_t size) { tokens_.skip_line(size); }
+
  private:
   /// How much of `integer,digits` the last tokens were. `listed` is a list with more commas.
   enum class CommaState : std::uint8_t { none, whole, comma, fraction, second_comma, listed };

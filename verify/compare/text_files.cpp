@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "validator/compare/text_values.hpp"
+#include "verify/compare/number_row.hpp"
 #include "verify/compare/plain_files.hpp"
 #include "verify/compare/read_ahead.hpp"
 
@@ -41,6 +42,7 @@ class FileValues {
     }
   }
   [[nodiscard]] std::uint64_t line() const { return scanner_.line(); }
+  ValueScanner& scanner() { return scanner_; }
 
  private:
   ReadAhead source_;
@@ -143,6 +145,7 @@ class TextComparison {
 
   Result<Comparison> run() {
     while (true) {
+      if (previous_kind_ == TokenKind::line_end && columns_.empty()) compare_rows();
       const Result<TextValue> a = a_.next();
       if (!a) return a.error();
       const Result<TextValue> b = b_.next();
@@ -173,6 +176,17 @@ class TextComparison {
   }
 
  private:
+  void compare_rows() {
+    const bool allows_tabs = a_has_tabs_ && b_has_tabs_;
+    while (row_a_.read(a_.scanner().next_lines(), allows_tabs) &&
+           row_b_.read(b_.scanner().next_lines(), allows_tabs) && row_a_.layout == row_b_.layout) {
+      a_.scanner().skip_line(row_a_.size);
+      b_.scanner().skip_line(row_b_.size);
+      for (std::size_t i = 0; i < row_a_.numbers.size(); ++i)
+        batches_.add(row_a_.numbers[i], row_b_.numbers[i], a_.line());
+    }
+  }
+
   /// False for a word that is not compared.
   bool enter_column(const Token& token) {
     counter_.advance(token);
@@ -282,6 +296,7 @@ class TextComparison {
   ColumnTolerances columns_;
   validator::compare::ColumnCounter counter_;
   FileValues a_, b_;
+  NumberRow row_a_, row_b_;
   NumberBatches batches_;
   Comparison words_;  ///< what differs besides numbers
   std::uint64_t first_line_ = 0;

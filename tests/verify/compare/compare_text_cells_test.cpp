@@ -44,6 +44,38 @@ class TextCells : public ::testing::Test {
   base::testing::Scratch scratch_;
 };
 
+// A form feed is a blank that keeps a line from the fast reader of rows.
+TEST_F(TextCells, RowsOfNumbersCompareAsAnyOtherLine) {
+  const std::vector<std::string> rows{"1.5 2",
+                                      "1.5000000001  2",
+                                      "1.5,2",
+                                      "1.5\t2",
+                                      "1.5\t\t2",
+                                      "01.5 2",
+                                      "1.5 2.0",
+                                      "1.5 3",
+                                      "0,5",
+                                      "-0,5",
+                                      "1.5-200",
+                                      "1.5 -200",
+                                      "1.5 2i",
+                                      "1.5e 2",
+                                      "1.5.2",
+                                      "1.e999 2",
+                                      "1.5 99999999999999999999",
+                                      "1.5 2\r",
+                                      "1.5,2.0,",
+                                      ""};
+  for (const std::string& a : rows) {
+    for (const std::string& b : rows) {
+      const auto reason = [&](const std::string& start) {
+        return compared("absrel:rtol=1e-6", start + a + "\n1.0\n", start + b + "\n2.0\n").reason();
+      };
+      EXPECT_EQ(reason("x\ty\n"), reason("x\ty\n\f")) << a << " | " << b;
+    }
+  }
+}
+
 TEST_F(TextCells, DifferentNumbersWithDecimalCommasDiffer) {
   for (const char* spec :
        {"absrel", "ulp", "absrel:rtol=1e-3,atol=1e-6", "ulp:format=text_comma"}) {
