@@ -64,6 +64,7 @@ Distance distance_between(const Examination& examination, const std::string& own
 
 verify::compare::Workplace workplace_of(const Examination& examination) {
   verify::compare::Workplace workplace(examination.folder);
+  workplace.hosts = examination.hosts;
   for (const isolation::SoftwareDirectory& software : examination.software) {
     const auto opened = isolation::open_software(software, {examination.folder});
     if (opened && (::geteuid() != 0 || can_anybody_enter(opened->real_path))) {

@@ -16,6 +16,7 @@ struct Workplace {
 
   std::string scratch;                ///< a directory for temporary files
   std::vector<std::string> software;  ///< the job's directories, for the commands of `print`
+  std::vector<std::string> hosts;     ///< of its runs, for hints
 };
 
 /// Runs the `print` command of an output in the sandbox, and keeps its standard output. The command

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 #include <filesystem>
+#include <fstream>
 #include <nlohmann/json.hpp>
 #include <system_error>
 #include <utility>
@@ -104,12 +105,15 @@ class RunJudge {
     add(std::move(part));
   }
 
-  void add(Part part) {
+  /// False if there is nothing to say about it.
+  bool add(Part part) {
     const auto differs = [](const Version& version) { return version.like != reference; };
     if (part.differs(subject)) ++differences_;
-    if (std::any_of(part.versions.begin(), part.versions.end(), differs) || !part.excuses.empty() ||
-        part.foreign_lines != 0)
-      result_.parts.push_back(std::move(part));
+    if (std::ranges::none_of(part.versions, differs) && part.excuses.empty() &&
+        part.foreign_lines == 0)
+      return false;
+    result_.parts.push_back(std::move(part));
+    return true;
   }
 
   void add_file(const std::string& name) {
@@ -160,7 +164,7 @@ class RunJudge {
       ++result_.files;
       result_.has_computed = result_.has_computed || part.has_computed;
     }
-    add(std::move(part));
+    if (!add(std::move(part))) result_.equal.push_back(name);
   }
 
   Part judge_content(const std::string& name, std::vector<std::string> paths,
@@ -244,9 +248,18 @@ nlohmann::ordered_json diagnosis_of(const Judgement& judgement, std::size_t run,
       fs::create_directories((side / part->name).parent_path(), ignored);
     }
   }
+  // A hint must leave something to compare, and its patterns must not cover other files.
+  constexpr std::size_t most_agreeing = 1000;
+  for (std::size_t i = 0; i < std::min(judgement.equal.size(), most_agreeing); ++i) {
+    for (const fs::path& side : {own, first}) {
+      if (base::make_folder_of(side / judgement.equal[i]))
+        std::ofstream(side / judgement.equal[i]).close();
+    }
+  }
   auto found = compare::diagnose(outputs, {{replicas.first, own}}, {replicas.second, first},
                                  workplace, std::time(nullptr));
   if (!found || found->differing.empty()) return nullptr;
+  found->agreeing = judgement.equal;
   if (!has_all) found->changes.clear();  // they would not suffice
   return compare::to_json(*found, outputs);
 }

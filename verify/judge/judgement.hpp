@@ -41,6 +41,7 @@ struct Part {
 /// What the runs of a job have in common.
 struct Judgement {
   std::vector<Part> parts;
+  std::vector<std::string> equal;                   ///< the files that are no `parts`
   std::map<std::string, std::string> not_compared;  ///< with the reason
   std::uint64_t files = 0;                          ///< that were compared
   std::uint64_t moves = 0;    ///< files that the runs have only moved or deleted

@@ -63,6 +63,12 @@ struct Diagnosed {
   core::JobOutput hint;
 };
 
+TEST(Diagnosis, ExcludesADumpOfTheEnvironmentButNoResultBesideIt) {
+  EXPECT_FALSE(Diagnosed("PATH=/bin\nA=left\n", "PATH=/bin\nA=right\n").hint.compare);
+  EXPECT_FALSE(Diagnosed("PATH=/bin\nA=left\nsum 5\n", "PATH=/bin\nA=right\nsum 5\n").has_hint);
+  EXPECT_FALSE(Diagnosed("A=left\n", "A=right\n").has_hint);
+}
+
 TEST(Diagnosis, RecognizesLinesThatVaryAndStillComparesTheOthers) {
   struct Case {
     const char *cause, *a, *b, *later;

@@ -1,12 +1,16 @@
 #include "verify/compare/diagnosis/diagnosis.hpp"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <utility>
 
+#include "base/os/read_file.hpp"
 #include "formats/job/output_patterns.hpp"
 #include "formats/job/rules.hpp"
 #include "verify/compare/content/file_format.hpp"
@@ -30,6 +34,22 @@ bool is_by_product(std::string_view name) {
       name.ends_with(".cpt") || name.ends_with(".chk") || name.ends_with("restart");
   return is_checkpoint || name == "log" || name.starts_with("log.") ||
          std::any_of(endings.begin(), endings.end(), has_ending);
+}
+
+/// Whether a file is a dump of the environment or a list of hosts. This only suggests a hint.
+bool only_describes_run(const std::string& path, const Workplace& workplace) {
+  constexpr std::size_t largest = std::size_t{1} << 20;
+  static const RE2 variable(R"((declare -x |export )?[A-Za-z_][\w%]*(=.*)?|[ }].*)", RE2::Latin1);
+  const std::string text = base::read_file(path, largest).value_or(std::string());
+  bool is_environment = text.find("PATH=") != std::string::npos;
+  bool is_host_list = !text.empty();
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    is_environment = is_environment && RE2::FullMatch(line, variable);
+    is_host_list = is_host_list &&
+                   std::ranges::count(workplace.hosts, line.substr(0, line.find(" slots="))) != 0;
+  }
+  return is_environment || is_host_list;
 }
 
 /// Collects the remedies of files as changes to the job file.
@@ -99,7 +119,13 @@ class ResultDiagnosis {
       if (path.outcome.equal) continue;
       auto found = findings_of(path, a.directory, b.directory);
       if (!found) return found.error();
-      if (!found->has_remedy() && path.is_file && is_by_product(path.name)) {
+      const bool is_record = !found->has_remedy() && path.is_file &&
+                             only_describes_run(a.directory + '/' + path.name, context_.workplace);
+      if (is_record) {
+        found->remedy = {};
+        found->remedy.exclude = true;
+        found->findings.back().detail = "the file seems only to describe its run";
+      } else if (!found->has_remedy() && path.is_file && is_by_product(path.name)) {
         found->remedy.exclude = true;
         if (path.name.ends_with(".svg")) {
           found->findings.back().detail =
@@ -110,7 +136,8 @@ class ResultDiagnosis {
       }
       const bool hides_results = found->remedy.hides_results && !is_by_product(path.name);
       if (!hides_results && (found->has_remedy() || found->remedy.exclude)) {
-        changes_.add(path.name, path.output, found->remedy);
+        changes_.add(is_record ? for_any_job(path.name, *paths) : path.name, path.output,
+                     found->remedy);
         if (found->remedy.exclude) {
           excluded_.insert(path.name);
         } else {
@@ -141,6 +168,16 @@ class ResultDiagnosis {
   }
 
  private:
+  /// `env.*` for `env.1234`, since the next job has another ID, unless that matches other files.
+  static std::string for_any_job(const std::string& name, const std::vector<ComparedPath>& paths) {
+    std::string pattern = name;
+    RE2::GlobalReplace(&pattern, "[0-9]+", "*");
+    const auto matches = [&](const ComparedPath& path) {
+      return formats::job::glob_matches(pattern, path.name);
+    };
+    return std::ranges::count_if(paths, matches) == 1 ? pattern : name;
+  }
+
   void add_to_shared(const Remedy& remedy) {
     const bool is_text = remedy.comparator == "absrel" && !remedy.unpack;
     shared_.merge(remedy, is_text ? std::string(text_part) : "");
@@ -186,7 +223,15 @@ Result<Diagnosis> diagnose(const std::vector<core::JobOutput>& outputs,
     const auto added = diagnosis.add_pair(is_first ? other : last, is_first ? last : other);
     if (!added) return added.error();
   }
-  return diagnosis.finish();
+  Diagnosis found = diagnosis.finish();
+  // Each remedy has been tried by itself, on one pair.
+  OutputComparer changed(with_changes(outputs, found.changes), workplace);
+  for (std::size_t i = 0; i < others.size() && !found.changes.empty(); ++i) {
+    const auto paths = changed.compare(others[i].directory, last.directory,
+                                       OutputComparer::Until::first_difference);
+    if (!paths || (!paths->empty() && !paths->back().outcome.equal)) found.changes.clear();
+  }
+  return found;
 }
 
 Closeness closeness_of(const std::vector<core::JobOutput>& outputs, const std::string& a,
