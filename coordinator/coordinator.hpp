@@ -42,6 +42,7 @@ struct PlaceReplica {
   core::ReplicaId replica;
   core::Request request;
   std::span<const core::FaultDomain> avoid;
+  validator::Purpose purpose = validator::Purpose::work;
 };
 
 /// A replica that waits for the host's scheduler is not needed any more. The host may have dropped

@@ -12,7 +12,7 @@ bool Coordinator::State::replica_placed(core::JobId job, core::ReplicaId replica
   const Task* task = contract == nullptr ? nullptr : contract->find(replica);
   if (!delegated || task == nullptr || task->running) return false;
   const core::Request& request = delegated->request_of(task->id);
-  list_domains_of_placed(*contract, is_for_judge(request), scratch_domains_);
+  list_domains_of_placed(*contract, request, task->purpose, scratch_domains_);
   const bool is_apart = node.value < nodes_.size() &&
                         !scheduler::lies_in(node, nodes_[node.value].spec, scratch_domains_);
   if (!is_apart || !delegated->may_run_on(task->id, node)) {
@@ -58,10 +58,12 @@ void Coordinator::State::ask_anew(const Contract& contract, const Task& task) {
 
 void Coordinator::State::tell_what_waits() {
   for (const core::JobId task : delegated->asked()) {
-    commands.add(PlaceReplica{.job = jobs.job_of(task),
-                              .replica = jobs.replica_of(task),
-                              .request = delegated->request_of(task),
-                              .avoid = delegated->domains_to_avoid(task)});
+    commands.add(PlaceReplica{
+        .job = jobs.job_of(task),
+        .replica = jobs.replica_of(task),
+        .request = delegated->request_of(task),
+        .avoid = delegated->domains_to_avoid(task),
+        .purpose = jobs.find(jobs.job_of(task))->find(jobs.replica_of(task))->purpose});
   }
   for (const core::JobId task : delegated->withdrawn()) {
     commands.add(WithdrawReplica{jobs.job_of(task), jobs.replica_of(task)});

@@ -205,7 +205,7 @@ std::vector<core::NodeId> Coordinator::State::draw_delegated(const HostDraw& dra
   const auto own = delegated->domains_to_avoid(task->id);
   std::vector<core::FaultDomain> avoid(own.begin(), own.end());
   std::vector<core::FaultDomain> taken;
-  list_domains_of_placed(*contract, is_for_judge(request), taken);
+  list_domains_of_placed(*contract, request, task->purpose, taken);
   avoid.insert(avoid.end(), taken.begin(), taken.end());
   auto ranks = delegated->ranked_nodes(request, avoid);
   if (avoid_paired(*contract, avoid)) {
@@ -272,7 +272,8 @@ std::optional<scheduler::RejectCode> Coordinator::State::why_not(core::JobId job
   std::vector<core::FaultDomain> avoid;
   if (delegated) {
     request = delegated->request_of(task);
-    list_domains_of_placed(*contract, is_for_judge(request), avoid);
+    list_domains_of_placed(*contract, request, contract->find(jobs.replica_of(task))->purpose,
+                           avoid);
     const auto own = delegated->domains_to_avoid(task);
     avoid.insert(avoid.end(), own.begin(), own.end());
   } else {

@@ -274,17 +274,20 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
 void Coordinator::State::avoid_domains_of_placed(const Contract& contract, WantedReplica& wanted) {
   std::vector<core::FaultDomain>& avoid = wanted.avoid;
   std::vector<core::FaultDomain>& own = scratch_domains_;
-  const bool judges = is_for_judge(wanted.request);
-  list_domains_of_placed(contract, judges, own);
+  list_domains_of_placed(contract, wanted.request, wanted.purpose, own);
   // Most often the validator has named all of them.
   if (std::includes(avoid.begin(), avoid.end(), own.begin(), own.end())) return;
   avoid.insert(avoid.end(), own.begin(), own.end());
   core::canonicalise(avoid);
 }
 
-void Coordinator::State::list_domains_of_placed(const Contract& contract, bool for_judge,
+void Coordinator::State::list_domains_of_placed(const Contract& contract,
+                                                const core::Request& request,
+                                                validator::Purpose purpose,
                                                 std::vector<core::FaultDomain>& domains) const {
   domains.clear();
+  if (purpose == validator::Purpose::experiment) return;
+  const bool for_judge = is_for_judge(request);
   // Trusted nodes are one tier of few owners: among them only the machine has to be another one.
   const auto may_share = [&](validator::Distinct kind, const core::NodeSpec& spec) {
     return for_judge && kind != validator::distinct_machine && is_trusted(spec);

@@ -164,7 +164,8 @@ struct Coordinator::State {
                                          const validator::SendReplica& send) const;
   void list_domains_to_avoid(const validator::SendReplica& send,
                              std::vector<core::FaultDomain>& avoid) const;
-  void list_domains_of_placed(const Contract& contract, bool for_judge,
+  void list_domains_of_placed(const Contract& contract, const core::Request& request,
+                              validator::Purpose purpose,
                               std::vector<core::FaultDomain>& domains) const;
 
   // coordinator_partners.cpp

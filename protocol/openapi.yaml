@@ -1910,6 +1910,7 @@ components:
           required: [files, file_count]
           properties:
             {files: {type: array, items: {type: string}}, file_count: {type: integer},
+             excused: {type: array, items: {type: object}}, excused_count: {type: integer},
              stdout: {$ref: "#/components/schemas/StdoutDifference"}}
         unverified:
           type: array

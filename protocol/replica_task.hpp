@@ -71,6 +71,7 @@ struct TaskLimits {
 struct NativeTask {
   isolation::native::View view;
   isolation::native::ComparedChanges compared;  ///< only with a snapshot
+  bool distorts_clock = false;                  ///< nodes of release 0.3 ignore it
   friend bool operator==(const NativeTask&, const NativeTask&) = default;
 };
 

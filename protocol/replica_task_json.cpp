@@ -73,6 +73,8 @@ void fields(JsonRecord& json, NativeTask& native) {
     if (part.is_reading() && parsed) native.view = *parsed;
     part.list("outputs", native.compared.outputs, output_fields);
     part.field("sorts_printed", native.compared.sorts_printed);
+    if (part.has("distorts_clock", native.distorts_clock))
+      part.field("distorts_clock", native.distorts_clock);
     if (part.has("caches", !native.compared.caches.empty())) {
       part.field("caches", native.compared.caches);
     }

@@ -34,7 +34,8 @@ struct Vote {
   std::uint32_t weight = 1;  ///< of a domain counts the heaviest vote
   std::uint32_t checks = 0;  ///< checked results of the node, for credibility
   bool newcomer = false;
-  std::uint32_t entry = 0;  ///< index in the job's list of replicas
+  bool is_tie_break = false;  ///< it has a vote only beside an equal result, which is preferred
+  std::uint32_t entry = 0;    ///< index in the job's list of replicas
 };
 
 /// Which results agree with which, and how far apart they are.

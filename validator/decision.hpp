@@ -35,7 +35,14 @@ enum class Purpose : std::uint8_t {
   cross_class,    ///< does another host class get the same?
   rerun,          ///< the same node again: does it agree with itself?
   control,        ///< a job with a known answer tests the node
+  tie_break,      ///< a distorted clock shows which differences between results count
+  experiment,     ///< the same without a vote, on any node, if no unused one is left
 };
+
+/// The result of such a replica is never canonical, and its node is never outvoted.
+constexpr bool has_distorted_clock(Purpose purpose) {
+  return purpose == Purpose::tie_break || purpose == Purpose::experiment;
+}
 
 /// Run one more replica. Replicas of a job count from 1.
 struct SendReplica {

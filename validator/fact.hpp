@@ -129,6 +129,7 @@ struct ResultReported {
   core::Digest digest;
   std::span<const Comparison> comparisons = {};
   bool is_known_answer = false;  ///< of a control job: the result is the expected one
+  bool wants_tie_break = false;  ///< results differ, and a distorted clock may explain that
 };
 
 enum class FailureKind : std::uint8_t {

@@ -179,6 +179,8 @@ void ValidatorState::on(const ReplicaUnplaceable& fact) {
     case Purpose::cross_class:
     case Purpose::rerun:
     case Purpose::control:
+    case Purpose::tie_break:
+    case Purpose::experiment:
       break;
   }
   mark_dirty(slot);
@@ -201,13 +203,14 @@ void ValidatorState::end_of(ReplicaRecord& replica) {
 namespace {
 
 /// Whether a recorded comparison has changed.
-bool correct_pairs(JobRecord& job, const ResultReported& fact) {
+bool correct_pairs(JobRecord& job, const ResultReported& fact, bool knows_rounding) {
   bool has_changed = false;
   for (const Comparison& comparison : fact.comparisons) {
     for (PairRecord& pair : job.pairs) {
       if (replica_id(pair.a) != comparison.other || replica_id(pair.b) != fact.replica) continue;
       has_changed = has_changed || pair.equal != comparison.equal;
       pair.equal = comparison.equal;
+      pair.is_rounding = pair.is_rounding || (knows_rounding && comparison.is_rounding);
     }
   }
   return has_changed;
@@ -222,7 +225,7 @@ void ValidatorState::on(const ResultReported& fact) {
   if (replica->ended) {
     // Until the verdict, a host can correct a comparison by reporting the same result again.
     if (replica->has_result && replica->digest == fact.digest && jobs[slot].undecided() &&
-        correct_pairs(jobs[slot], fact)) {
+        correct_pairs(jobs[slot], fact, has_class_rules(jobs[slot]))) {
       mark_dirty(slot);
     }
     if (replica->state != ReplicaState::no_reply) return;
@@ -239,6 +242,7 @@ void ValidatorState::on(const ResultReported& fact) {
   }
   replica->has_result = true;
   job.has_known_answer = fact.is_known_answer;
+  job.wants_tie_break = fact.wants_tie_break;
   replica->digest = fact.digest;
   replica->order = ++job.results;
   if (replica->state != ReplicaState::not_needed) replica->state = ReplicaState::revealed;
@@ -279,8 +283,11 @@ void ValidatorState::on(const ReplicaFailed& fact) {
   replica->may_repeat = fact.may_repeat && has_lottery_rules();
   mark_dirty(slot);
   if (replica->state == ReplicaState::not_needed) return;
-  for_each_machine(*replica,
-                   [&](MachineRecord& machine, NodeSlot) { note_error(job, machine, fact.how); });
+  // A distorted clock may break a program on a healthy node.
+  if (fact.how != FailureKind::error || !has_distorted_clock(replica->purpose)) {
+    for_each_machine(*replica,
+                     [&](MachineRecord& machine, NodeSlot) { note_error(job, machine, fact.how); });
+  }
   // Its owner, site and rack are open to another replica now.
   if (attributes(job) && replica->votes) job.unplaceable = false;
   if (replica->judges) ++job.arbiter_failures;

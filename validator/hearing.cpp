@@ -161,6 +161,7 @@ void ValidatorState::consider(JobSlot slot) {
   }
   strike_bad_proofs(slot);
   look_at_placement(job);
+  if (job.wants_tie_break && awaits_tie_break(slot)) return;
   if (has_class_rules(job)) {
     pairing.take_pairing(job);
     rounding.set_aside_unlike_results(job);

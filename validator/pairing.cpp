@@ -144,13 +144,15 @@ std::optional<core::HostClassId> ClassPairing::confine_to_quorums(const JobRecor
 std::optional<core::HostClassId> ClassPairing::confine(JobRecord& job, SendReplica& wish,
                                                        bool is_vote) {
   if (wish.only_node) return std::nullopt;
-  if (wish.purpose == Purpose::cross_class || (job.cross_mismatch && !is_vote)) {
+  if (wish.purpose == Purpose::cross_class ||
+      (job.cross_mismatch && !is_vote && !has_distorted_clock(wish.purpose))) {
     wish.other_than = job.host_class;
     avoid_classes(
         wish, [&](auto one) { return state_.classes.are_alike(one, job.host_class, job.pairing); });
     return wish.purpose == Purpose::cross_class ? std::optional(job.host_class) : std::nullopt;
   }
-  const bool is_check = !is_vote || wish.purpose == Purpose::audit;
+  const bool is_check =
+      is_vote ? wish.purpose == Purpose::audit : !has_distorted_clock(wish.purpose);
   const ReplicaRecord* const anchor = is_check && !diverges(job) ? nullptr : anchor_of(job);
   if (anchor != nullptr) {
     const core::HostClassId own = job.host_class = state_.class_of(*anchor);

@@ -103,7 +103,7 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
     wish.only_node = nodes.node(job.replicas[*about].node).id;
   } else if (purpose == Purpose::control) {
     wish.only_node = nodes.node(*job.control_of).id;
-  } else {
+  } else if (purpose != Purpose::experiment) {
     wish.avoid = domains_to_avoid(job, purpose);
   }
   const bool kept_off = is_for_vote(purpose) && avoid_kept_off(job, wish);
@@ -131,6 +131,24 @@ void ValidatorState::send(JobSlot slot, Purpose purpose, std::optional<std::size
   replica.confined_to = confined_to;
   if (confined_to) pairing.watch_confined(job, job.replicas.size() - 1);
   building.emplace_back(wish);
+}
+
+bool ValidatorState::awaits_tie_break(JobSlot slot) {
+  constexpr int most_attempts = 4;
+  const JobRecord& job = jobs[slot];
+  if (job.reopened) return false;
+  int attempts = 0;
+  Purpose next = Purpose::tie_break;
+  for (const ReplicaRecord& replica : job.replicas) {
+    // A result that is about to be opened may make it unnecessary.
+    if (!replica.ended && replica.state == ReplicaState::committed) return true;
+    if (!has_distorted_clock(replica.purpose)) continue;
+    if (!replica.ended) return true;
+    if (replica.state != ReplicaState::not_needed || ++attempts == most_attempts) return false;
+    if (!replica.placed) next = Purpose::experiment;
+  }
+  send(slot, next);
+  return true;
 }
 
 void ValidatorState::cancel_outstanding(JobRecord& job) {

@@ -29,6 +29,11 @@ ReplicaVerdict verdict_of(const JobRecord& job, std::size_t index) {
 Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, const Case& results,
                                    const Settlement& how) const {
   const Vote& canonical = results.votes[how.canonical];
+  if (has_distorted_clock(job.replicas[index].purpose)) {
+    return equal(job, index, canonical.entry)
+               ? Finding{ReplicaState::valid, Ground::agrees, canonical.replica}
+               : Finding{ReplicaState::inconclusive, Ground::undecided, canonical.replica};
+  }
   for (std::size_t i = 0; i < results.votes.size(); ++i) {
     if (results.votes[i].entry != index) continue;
     if ((how.members >> i & 1) != 0) {
@@ -319,7 +324,8 @@ void ValidatorState::judge_late_results(JobSlot slot) {
     const std::size_t canonical = job.canonical.value - 1;
     const bool right = equal(job, i, canonical);
     const bool proves =
-        right || (replica.purpose != Purpose::cross_class && !is_excused(job, replica));
+        right || (replica.purpose != Purpose::cross_class &&
+                  !has_distorted_clock(replica.purpose) && !is_excused(job, replica));
     replica.state =
         right ? ReplicaState::valid : (proves ? ReplicaState::invalid : ReplicaState::inconclusive);
     replica.ground = right ? Ground::agrees : (proves ? Ground::disagrees : Ground::undecided);

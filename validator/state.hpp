@@ -93,6 +93,7 @@ struct ValidatorState {
   [[nodiscard]] bool has_arbiter(const JobRecord& job) const;
   void mark_dirty(JobSlot slot);
   void consider(JobSlot slot);
+  bool awaits_tie_break(JobSlot slot);
   void strike_bad_proofs(JobSlot slot);
   /// Why the job must end before its results are looked at; `none`: it goes on.
   [[nodiscard]] FailedBecause reason_to_stop(const JobRecord& job) const;

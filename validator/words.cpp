@@ -37,6 +37,10 @@ std::string_view to_text(Purpose purpose) {
       return "rerun";
     case Purpose::control:
       return "control";
+    case Purpose::tie_break:
+      return "tie_break";
+    case Purpose::experiment:
+      return "experiment";
   }
   return "unknown";
 }

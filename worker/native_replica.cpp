@@ -30,6 +30,7 @@
 #include "worker/native_script.hpp"
 #include "worker/native_user.hpp"
 #include "worker/replica_failure.hpp"
+#include "worker/replica_recording.hpp"
 #include "worker/task_prolog.hpp"
 
 namespace nexa::worker {
@@ -247,6 +248,11 @@ class NativeReplica {
         if (auto done = write_records(); !done) return done;
       }
       if (auto done = copy_inputs(native::descriptor_path(inputs)); !done) return done;
+      if (task_.native->distorts_clock) {
+        const auto recording = recording_of(view_, job_.node_names(task_.node_name));
+        if (auto done = recording.prepare(isolation::readings::Mode::distort, {}); !done)
+          return done;
+      }
       return view_.has_snapshot ? provide_wrappers() : Result<void>();
     });
   }

@@ -27,6 +27,7 @@
 #include "isolation/native/monitor/viewed_path.hpp"
 #include "isolation/native/mount_pins.hpp"
 #include "isolation/native/records.hpp"
+#include "isolation/readings/recording.hpp"
 #include "worker/native_companion.hpp"
 #include "worker/task_prolog.hpp"
 
@@ -159,6 +160,11 @@ class NativeScript {
     for (const std::string& directory : job_scratch_) {
       if (native::is_within(temporary, directory) && ::access(temporary.c_str(), W_OK) == 0)
         variables["TMPDIR"] = temporary;
+    }
+    if (run_.task.native && run_.task.native->distorts_clock) {
+      variables["LD_PRELOAD"] = isolation::readings::with_library(
+          variables["LD_PRELOAD"],
+          isolation::readings::directory_beside(std::string(native::input_path) + '/'));
     }
     return variables;
   }

@@ -20,6 +20,7 @@
 
 #include "base/os/posix_file.hpp"
 #include "base/os/subprocess.hpp"
+#include "base/text/name_list.hpp"
 #include "core/model/gpu_variables.hpp"
 #include "isolation/native/records.hpp"
 
@@ -224,6 +225,12 @@ void apply_limits(const Variables& environment) {
     limit.rlim_cur = std::min<rlim_t>(std::strtoull(digits, nullptr, 10), limit.rlim_max);
     ::setrlimit(resource, &limit);
   }
+}
+
+std::vector<std::string> ReplicaJob::node_names(const std::string& own) const {
+  const auto nodes = variables.find("SLURM_JOB_NODELIST");
+  return base::expand_names(nodes == variables.end() ? own : nodes->second, 100'000)
+      .value_or(std::vector<std::string>());
 }
 
 }  // namespace nexa::worker

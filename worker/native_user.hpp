@@ -3,6 +3,7 @@
 #include <functional>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "core/result.hpp"
 #include "isolation/native/view.hpp"
@@ -22,6 +23,9 @@ struct ReplicaJob {
   std::string scratch;
   std::string task_prolog;  ///< empty if the site has none
   Variables variables;
+
+  /// Of its allocation; `own` is that of this node.
+  [[nodiscard]] std::vector<std::string> node_names(const std::string& own) const;
 };
 
 /// Errors: `unsupported` outside of such a job, or if the node does not know its user.

@@ -10,6 +10,7 @@
 
 #include "base/text/words.hpp"
 #include "cli/job/assurance_report.hpp"
+#include "cli/job/excuse_report.hpp"
 #include "formats/job/rules.hpp"
 #include "isolation/native/stage.hpp"
 #include "verify/compare/diagnosis/line_fields.hpp"
@@ -318,7 +319,7 @@ std::string replica_outputs_text(const Answered& verdict) {
   return "";
 }
 
-std::string unverified_text(const Answered& verdict) {
+std::string unverified_text(const Answered& verdict, bool has_lines) {
   std::string text;
   for (const Answered& part : rows_in(verdict, "unverified")) {
     text += base::labelled_line(text.empty() ? "not verified" : "",
@@ -326,7 +327,8 @@ std::string unverified_text(const Answered& verdict) {
                                     ": " + cell(part, "part"));
   }
   if (lacks_comparison(verdict)) return text;
-  return native_text(member(verdict, "native")) + text;
+  const Answered& native = member(verdict, "native");
+  return native_text(native) + excused_text(native, has_lines) + text;
 }
 
 std::string warnings_text(const Answered& verdict) {

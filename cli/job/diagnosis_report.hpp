@@ -27,8 +27,8 @@ std::string diagnosis_line(const Answered& verdict);
 std::string replica_outputs_text(const Answered& verdict);
 
 /// The parts of an accepted result that were not compared, a line each; for a native job of sbatch,
-/// also those that were.
-std::string unverified_text(const Answered& verdict);
+/// also those that were. `has_lines` is that of `excused_text`.
+std::string unverified_text(const Answered& verdict, bool has_lines = false);
 
 /// The warnings about an accepted result, each with its hint.
 std::string warnings_text(const Answered& verdict);

@@ -184,7 +184,7 @@ std::string verdict_text(const Answered& verdict, const GlobalOptions& options) 
   text += verdict_comparisons(verdict, true);
   text += diagnosis_text(verdict, SubmittedBy::job_file) +
           host_class_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict) +
-          unverified_text(verdict) + warnings_text(verdict);
+          unverified_text(verdict, true) + warnings_text(verdict);
   const std::string money = money_text(verdict);
   if (!money.empty()) text += base::labelled_line("credits", money);
   text += ledger_text(verdict, options);

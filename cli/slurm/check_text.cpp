@@ -8,6 +8,7 @@
 #include "base/text/words.hpp"
 #include "cli/common/table.hpp"
 #include "cli/job/diagnosis_report.hpp"
+#include "cli/job/excuse_report.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -23,30 +24,6 @@ std::string listed_files(const char* label, const Answered& details, const std::
     }
   }
   const std::int64_t more = number_in(details, (key + "_count").c_str()).value_or(0) - most_shown;
-  return more > 0 ? text + base::labelled_line("", fmt::format("and {} more", more)) : text;
-}
-
-std::string excused_text(const Answered& details) {
-  // A node of release 0.3 lists only files.
-  if (!details.contains("excused")) return listed_files("masked", details, "masked");
-  std::string text;
-  std::string heading;
-  std::int64_t more = number_in(details, "excused_count").value_or(0);
-  for (const Answered& row : rows_in(details, "excused")) {
-    --more;
-    const std::string own = cell(row, "name") +
-                            (row.contains("member") ? ", member " + cell(row, "member") : "") +
-                            ": " + cell(row, "explanation") +
-                            (flag_in(row, "remembered") ? ", as an earlier check has shown" : "");
-    if (own != heading) text += base::labelled_line(text.empty() ? "excused" : "", own);
-    heading = own;
-    if (!row.contains("text")) continue;
-    const std::int64_t others = number_in(row, "count").value_or(1) - 1;
-    text += base::labelled_line(
-        "", "  " + (row.contains("line") ? "line " + cell(row, "line") + ": " : "") +
-                cell(row, "text") +
-                (others > 0 ? fmt::format(" (and {} more like it)", others) : ""));
-  }
   return more > 0 ? text + base::labelled_line("", fmt::format("and {} more", more)) : text;
 }
 
@@ -66,7 +43,10 @@ std::string details_text(const Answered& check) {
     const std::size_t begin = text.rfind('\n', at) + 1;
     text.erase(begin, text.find('\n', at) + 1 - begin);
   }
-  text += excused_text(details) + listed_files("not compared", details, "not_compared");
+  // A node of release 0.3 lists only files.
+  text += details.contains("excused") ? excused_text(details)
+                                      : listed_files("masked", details, "masked");
+  text += listed_files("not compared", details, "not_compared");
   if (details.contains("kept"))
     text += base::labelled_line("kept", "the replicas' files are in " + cell(details, "kept"));
   if (outcome == "wrong")

@@ -63,7 +63,7 @@ void remove_taken(NodeRanks& ranks, const Cluster& cluster, const JobRecord& job
   std::set<core::NodeId> taken;
   std::set<core::OwnerId> owners;
   for (const ReplicaRecord& other : job.replicas) {
-    taken.insert(other.other_nodes.begin(), other.other_nodes.end());
+    if (!replica.may_share_nodes) taken.insert(other.other_nodes.begin(), other.other_nodes.end());
   }
   for (const NodeRecord& node : cluster.nodes()) {
     if (!job.control && node.screening.fence.stage == FenceStage::testing) taken.insert(node.id);

@@ -165,6 +165,9 @@ void fields(JsonRecord& json, ResultRevealed& fact) {
     return;
   }
   json.field("digest", fact.digest);
+  if (json.has("tie_break", fact.wants_tie_break)) json.field("tie_break", fact.wants_tie_break);
+  if (json.has("corrections", !fact.corrections.empty()))
+    json.list("corrections", fact.corrections, correction_fields);
   if (!json.has("comparisons", !fact.comparisons.empty())) return;
   json.list("comparisons", fact.comparisons, comparison_fields);
 }
@@ -433,6 +436,11 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
   if (json.has("reason", !comparison.reason.empty())) json.field("reason", comparison.reason);
   if (json.has("rounding", comparison.is_rounding)) json.field("rounding", comparison.is_rounding);
   if (json.has("unjudged", comparison.is_unjudged)) json.field("unjudged", comparison.is_unjudged);
+}
+
+void correction_fields(JsonRecord& json, CorrectedComparison& correction) {
+  json.field("replica", correction.replica.value);
+  comparison_fields(json, correction.comparison);
 }
 
 std::string to_line(const RecordedFact& recorded) {

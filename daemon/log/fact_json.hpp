@@ -19,5 +19,6 @@ core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::str
                                            int line_number);
 
 void comparison_fields(base::JsonRecord& json, ResultComparison& comparison);
+void correction_fields(base::JsonRecord& json, CorrectedComparison& correction);
 
 }  // namespace nexa::daemon

@@ -110,6 +110,13 @@ struct ResultComparison {
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 
+/// An earlier comparison that a later result has shown to be too strict.
+struct CorrectedComparison {
+  core::ReplicaId replica;
+  ResultComparison comparison;
+  friend bool operator==(const CorrectedComparison&, const CorrectedComparison&) = default;
+};
+
 /// The result that a node has committed to was shown. Where the proof does not hold, nothing else
 /// of it counts, and `problem` says what is wrong.
 struct ResultRevealed {
@@ -120,6 +127,8 @@ struct ResultRevealed {
   bool proven = true;
   std::string problem;
   bool blameless = false;  ///< not proven since this machine could not look at it
+  std::vector<CorrectedComparison> corrections{};
+  bool wants_tie_break = false;  ///< see `validator::ResultReported`
 };
 
 /// The replica has left its node without a result.

@@ -12,10 +12,10 @@
 #include "core/bytes/big_endian.hpp"
 #include "core/bytes/sha256_port.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/comparisons.hpp"
 #include "daemon/state/job_family.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/state/paid_time.hpp"
-#include "daemon/state/printed_difference.hpp"
 #include "protocol/control_job.hpp"
 
 namespace nexa::daemon {
@@ -39,34 +39,6 @@ bool shares_further_node(const JobRecord& job, core::NodeId first,
     return own.contains(replica.node) ||
            std::any_of(replica.other_nodes.begin(), replica.other_nodes.end(), is_taken);
   });
-}
-
-/// Whether `replica` has been compared with an earlier result and agrees with it.
-bool agrees_with_earlier(const JobRecord& job, const ReplicaRecord& replica,
-                         core::ReplicaId other) {
-  for (const ResultComparison& one : replica.comparisons) {
-    if (one.other == other) return one.equal;
-  }
-  return job.find(other) != nullptr && job.find(other)->digest == replica.digest;
-}
-
-/// Corrects each `printed_difference` between two results that both agree with `latest`.
-void reconcile_printed(JobRecord& job, const ReplicaRecord& latest,
-                       coordinator::Coordinator& coordinator, core::Time now) {
-  for (ReplicaRecord& replica : job.replicas) {
-    for (ResultComparison& one : replica.comparisons) {
-      if (one.reason != printed_difference || !agrees_with_earlier(job, latest, one.other) ||
-          !agrees_with_earlier(job, latest, replica.replica)) {
-        continue;
-      }
-      one.equal = true;
-      one.reason.clear();
-      const validator::Comparison corrected{.other = one.other, .equal = true};
-      coordinator.tell(
-          validator::ResultReported{job.id, replica.replica, *replica.digest, {&corrected, 1}},
-          now);
-    }
-  }
 }
 
 validator::FailureKind failure_of(coordinator::ReplicaEnding ending) {
@@ -148,6 +120,7 @@ void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
   QueuedReplica& queued = is_first ? job.queued.emplace_back() : *earlier;
   queued.replica = place.replica;
   queued.request = place.request;
+  queued.may_share_nodes = place.purpose == validator::Purpose::experiment;
   queued.avoid.assign(place.avoid.begin(), place.avoid.end());
   if (is_first) {
     queued.since = now;
@@ -319,23 +292,17 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
         validator::ReplicaFailed{job.id, fact.replica, validator::FailureKind::aborted}, now);
     return {};
   }
-  if (!job.decided) reconcile_printed(job, replica, *coordinator_, now);
+  if (!job.decided) correct_comparisons(job, fact, *coordinator_, now);
   const bool is_known_answer = job.control && job.control->answer == fact.digest;
   std::vector<validator::Comparison> comparisons;
   comparisons.reserve(fact.comparisons.size());
-  for (const ResultComparison& one : fact.comparisons) {
-    comparisons.push_back({.other = one.other,
-                           .equal = one.equal,
-                           .distance = one.distance,
-                           .lean_permille = one.lean_permille,
-                           .is_rounding = one.is_rounding,
-                           .is_unjudged = one.is_unjudged});
-  }
+  for (const ResultComparison& one : fact.comparisons) comparisons.push_back(for_validator(one));
   coordinator_->tell(validator::ResultReported{.job = fact.job,
                                                .replica = fact.replica,
                                                .digest = fact.digest,
                                                .comparisons = comparisons,
-                                               .is_known_answer = is_known_answer},
+                                               .is_known_answer = is_known_answer,
+                                               .wants_tie_break = fact.wants_tie_break},
                      now);
   return {};
 }
@@ -381,9 +348,9 @@ Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
     if (const NodeRecord* other = find_node(name)) queued->other_nodes.push_back(other->id);
   }
   const NodeRecord* node = find_node(fact.node);
-  const bool is_possible = node != nullptr &&
-                           queued->other_nodes.size() == fact.other_nodes.size() &&
-                           !shares_further_node(job->second, node->id, queued->other_nodes);
+  const bool is_possible =
+      node != nullptr && queued->other_nodes.size() == fact.other_nodes.size() &&
+      (queued->may_share_nodes || !shares_further_node(job->second, node->id, queued->other_nodes));
   // An id that no node has: then the replica is asked for anew, as on any other wrong node.
   const core::NodeId id =
       is_possible ? node->id : core::NodeId{static_cast<std::uint32_t>(nodes_.size())};

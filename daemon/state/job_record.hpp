@@ -68,6 +68,7 @@ struct QueuedReplica {
   /// That of `ReplicaPlaced`, until the replica has started.
   std::uint64_t launch = 0;
   std::vector<core::NodeId> other_nodes{};  ///< likewise
+  bool may_share_nodes = false;             ///< with earlier replicas
 };
 
 /// How a job was decided.

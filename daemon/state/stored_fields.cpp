@@ -40,7 +40,7 @@ NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
             other_nodes, tick, word);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
-            other_nodes);
+            other_nodes, may_share_nodes);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,
             classes);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);

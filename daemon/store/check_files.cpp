@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "base/os/read_file.hpp"
+#include "base/text/hex.hpp"
 #include "base/text/values.hpp"
+#include "core/bytes/sha256_port.hpp"
 #include "isolation/observe/blob_directory.hpp"
 
 namespace nexa::daemon {
@@ -37,6 +39,11 @@ std::string CheckFiles::pool(const protocol::ObservedJob& job) const {
 
 std::string CheckFiles::lessons(const protocol::ObservedJob& job) const {
   return directory_ + "/families/" + std::to_string(job.uid) + '-' + std::to_string(job.family);
+}
+
+std::string CheckFiles::tie_break_lessons(const std::string& user, std::uint64_t program) const {
+  return directory_ + "/families/verified-" + core::to_hex(core::bytes_of(user)) + '-' +
+         std::to_string(program);
 }
 
 std::string CheckFiles::provide_lessons(const protocol::ObservedJob& job) const {

@@ -57,6 +57,7 @@ void make_native(const JobRecord& job, const ReplicaRecord& replica, protocol::R
     return;
   }
   added.compared = {job.description.outputs, job.description.resources.task_count() > 1};
+  added.distorts_clock = has_distorted_clock(replica.purpose);
   task.outputs = {{.path = ".", .optional = true}};
 }
 

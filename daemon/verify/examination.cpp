@@ -14,7 +14,7 @@
 #include "base/os/posix_file.hpp"
 #include "base/os/read_file.hpp"
 #include "base/tree/output_tree.hpp"
-#include "daemon/verify/printed_comparison.hpp"
+#include "daemon/verify/native_comparison.hpp"
 #include "daemon/verify/result_stage.hpp"
 #include "daemon/verify/rounding_comparison.hpp"
 #include "formats/job/output_patterns.hpp"
@@ -147,8 +147,12 @@ Result<Examined> look_at(const Examination& wanted, const ResultStage& stage) {
     if (!comparison) return comparison.error();
     examined.comparisons.push_back(std::move(*comparison));
   }
-  if (auto done = compare_printed(wanted, examined); !done) return done.error();
+  const bool is_native = !wanted.hosts.empty();
+  if (is_native) {
+    if (auto done = judge_native_result(wanted, examined); !done) return done.error();
+  }
   if (wanted.marks_rounding) mark_rounding(wanted, stage, examined);
+  examined.wants_tie_break = is_native && wants_tie_break(wanted, examined);
   return examined;
 }
 

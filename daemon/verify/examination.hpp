@@ -18,12 +18,24 @@ namespace nexa::daemon {
 
 class ResultStage;
 
+/// Where and when a replica of a native job of sbatch or srun ran.
+struct NativeRunFacts {
+  std::vector<std::string> hosts{};
+  std::int64_t begin_s = 0;  ///< Unix time
+  std::int64_t end_s = 0;
+  bool is_distorted = false;
+  bool shares_nodes = false;  ///< with other replicas
+  friend bool operator==(const NativeRunFacts&, const NativeRunFacts&) = default;
+};
+
 /// A result that was shown before, with which a new one is compared.
 struct EarlierResult {
   core::ReplicaId replica;
   std::string folder;  ///< of the replica
   core::Digest digest;
   bool is_of_other_class = false;
+  NativeRunFacts run{};
+  std::vector<ResultComparison> comparisons{};  ///< of a native job, as they stand
   friend bool operator==(const EarlierResult&, const EarlierResult&) = default;
 };
 
@@ -47,6 +59,9 @@ struct Examination {
   bool has_several_tasks = false;
   bool marks_rounding = false;  ///< not under released rule sets
   std::vector<isolation::SoftwareDirectory> software{};
+  NativeRunFacts run{};
+  std::string script{};   ///< the path of a native job's script
+  std::string lessons{};  ///< the path of what the tie-breaks of its family have shown
   friend bool operator==(const Examination&, const Examination&) = default;
 };
 
@@ -57,6 +72,9 @@ struct Examined {
   core::Digest digest;
   std::string envelope;  ///< the node's signed statement, one line
   std::vector<ResultComparison> comparisons;
+  std::vector<CorrectedComparison> corrections{};
+  bool wants_tie_break = false;
+  std::string excused{};  ///< JSON for the findings of the same process; empty: nothing was
   friend bool operator==(const Examined&, const Examined&) = default;
 };
 

@@ -13,6 +13,15 @@ using core::Result;
 
 const std::string examination_name = "examination";
 
+void run_fields(JsonRecord& json, NativeRunFacts& run) {
+  if (!json.has("own_hosts", !run.hosts.empty())) return;
+  json.field("own_hosts", run.hosts);
+  json.field("begin_s", run.begin_s);
+  json.field("end_s", run.end_s);
+  json.field("distorted", run.is_distorted);
+  json.field("shares_nodes", run.shares_nodes);
+}
+
 void fields(JsonRecord& json, Examination& wanted) {
   json.field("folder", wanted.folder);
   json.field("commitment", wanted.commitment);
@@ -30,6 +39,11 @@ void fields(JsonRecord& json, Examination& wanted) {
   if (json.has("hosts", !wanted.hosts.empty())) {
     json.field("hosts", wanted.hosts);
     json.field("has_several_tasks", wanted.has_several_tasks);
+  }
+  run_fields(json, wanted.run);
+  if (json.has("lessons", !wanted.lessons.empty())) {
+    json.field("lessons", wanted.lessons);
+    json.field("script", wanted.script);
   }
   if (json.has("marks_rounding", wanted.marks_rounding))
     json.field("marks_rounding", wanted.marks_rounding);
@@ -54,6 +68,9 @@ void fields(JsonRecord& json, Examination& wanted) {
     item.field("digest", earlier.digest);
     if (item.has("other_class", earlier.is_of_other_class))
       item.field("other_class", earlier.is_of_other_class);
+    run_fields(item, earlier.run);
+    if (item.has("comparisons", !earlier.comparisons.empty()))
+      item.list("comparisons", earlier.comparisons, comparison_fields);
   });
 }
 
@@ -63,6 +80,10 @@ void fields(JsonRecord& json, Examined& examined) {
   json.field("digest", examined.digest);
   json.field("envelope", examined.envelope);
   json.list("comparisons", examined.comparisons, comparison_fields);
+  if (json.has("corrections", !examined.corrections.empty()))
+    json.list("corrections", examined.corrections, correction_fields);
+  if (json.has("tie_break", examined.wants_tie_break))
+    json.field("tie_break", examined.wants_tie_break);
 }
 
 template <class Record>

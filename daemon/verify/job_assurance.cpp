@@ -48,6 +48,7 @@ bool was_found_equal(const ReplicaRecord& a, const ReplicaRecord& b) {
 bool is_contradicted(const JobRecord& job, const ReplicaRecord& result) {
   return std::any_of(job.replicas.begin(), job.replicas.end(), [&](const ReplicaRecord& other) {
     const bool is_evidence = other.digest && other.purpose != validator::Purpose::rerun &&
+                             !has_distorted_clock(other.purpose) &&
                              other.verdict.state != validator::ReplicaState::invalid &&
                              other.verdict.ground != validator::Ground::rounding &&
                              other.verdict.ground != validator::Ground::expelled;

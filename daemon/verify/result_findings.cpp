@@ -106,21 +106,36 @@ bool differs_only_in_print(const Examined& examined, const EarlierResult& earlie
                      });
 }
 
-Json printed_against(const Examination& examination, const EarlierResult& earlier) {
-  const auto log_in = [](const std::string& folder) {
-    return base::read_file(folder + "/stdout", native_log_bytes).value_or(std::string());
+Json printed_between(const EarlierResult& earlier, const std::string& folder,
+                     std::uint32_t replica) {
+  const auto log_in = [](const std::string& place) {
+    return base::read_file(place + "/stdout", native_log_bytes).value_or(std::string());
   };
-  Json printed = printed_differences(log_in(earlier.folder), log_in(examination.folder));
-  printed["replicas"] = {earlier.replica.value, examination.invocation.replica};
+  Json printed = printed_differences(log_in(earlier.folder), log_in(folder));
+  printed["replicas"] = {earlier.replica.value, replica};
   return printed;
+}
+
+Json printed_against(const Examination& examination, const EarlierResult& earlier) {
+  return printed_between(earlier, examination.folder, examination.invocation.replica);
 }
 
 /// What a native job of sbatch has changed, and how an agreeing replica's standard output differs.
 Json native_findings(const Examination& examination, const Examined& examined) {
-  Json findings = compared_files(examination.folder + "/outputs");
+  std::vector<EarlierResult> agreeing;
   for (const EarlierResult& earlier : examination.earlier) {
-    if (!agrees_with(examined, earlier)) continue;
-    findings["stdout"] = printed_against(examination, earlier);
+    if (agrees_with(examined, earlier) && !earlier.run.is_distorted) agreeing.push_back(earlier);
+  }
+  EarlierResult own{core::ReplicaId{examination.invocation.replica}, examination.folder, {}};
+  // The user never sees a tie-break's own files and log.
+  if (examination.run.is_distorted && !agreeing.empty()) {
+    own = agreeing.back();
+    agreeing.pop_back();
+  }
+  Json findings = compared_files(own.folder + "/outputs");
+  if (!examined.excused.empty()) findings.update(Json::parse(examined.excused));
+  for (const EarlierResult& earlier : agreeing) {
+    findings["stdout"] = printed_between(earlier, own.folder, own.replica.value);
     if (findings["stdout"]["differing_lines"] != 0) break;
   }
   return findings;
@@ -134,9 +149,10 @@ Json disputed_lines(const Examination& examination, const Examined& examined) {
   return {};
 }
 
-/// Of the valid replicas, those of the one whose standard output differs most.
+/// Of the valid replicas, those of the one with the most differences.
 Json native_verdict(const EventSink& events, const JobRecord& job) {
   const auto rank = [](const Json& findings) {
+    if (findings.contains("excused")) return 2 + findings.value("excused_count", 0);
     if (!findings.contains("stdout")) return findings.is_null() ? -2 : -1;
     return findings["stdout"].value("differing_lines", 0) != 0 ? 1 : 0;
   };
@@ -158,7 +174,9 @@ std::vector<verify::compare::ReplicaOutputs> disagreeing_results(const Examinati
   std::set<core::Digest> seen;
   std::optional<std::ptrdiff_t> unlike;
   for (const EarlierResult& earlier : examination.earlier) {
-    if (differs_only_in_print(examined, earlier)) continue;
+    if (differs_only_in_print(examined, earlier) || earlier.run.is_distorted ||
+        examination.run.is_distorted)
+      continue;
     if (agrees_with(examined, earlier) || !seen.insert(earlier.digest).second) continue;
     if (earlier.is_of_other_class) unlike = std::ssize(others);
     others.push_back({earlier.replica.value, stage.outputs_of(earlier.folder)});
@@ -302,7 +320,11 @@ core::Result<void> write_findings(const Examination& examination, const Examined
 void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) {
   for (auto replica = job.replicas.rbegin(); replica != job.replicas.rend(); ++replica) {
     Json findings = replica->digest ? read_findings(events.folder_of(job, *replica)) : Json();
-    if (!findings.contains("diagnosis")) continue;
+    const bool is_reconciled = !job.description.native.snapshot.empty() &&
+                               std::ranges::all_of(job.replicas, [](const auto& one) {
+                                 return !one.digest || one.agrees();
+                               });
+    if (!findings.contains("diagnosis") || is_reconciled) continue;
     verdict["diagnosis"] = std::move(findings["diagnosis"]);
     break;
   }

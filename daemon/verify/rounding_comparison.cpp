@@ -81,7 +81,8 @@ void mark_rounding(const Examination& examination, const ResultStage& stage, Exa
         std::find_if(examined.comparisons.begin(), examined.comparisons.end(),
                      [&](const ResultComparison& one) { return one.other == earlier.replica; });
     const bool is_known = known != examined.comparisons.end();
-    if (earlier.digest == examined.digest ||
+    if (earlier.digest == examined.digest || earlier.run.is_distorted ||
+        examination.run.is_distorted ||
         (is_known && (known->equal || known->is_rounding || known->reason == printed_difference))) {
       continue;
     }
@@ -97,7 +98,7 @@ void mark_rounding(const Examination& examination, const ResultStage& stage, Exa
     comparison.other = earlier.replica;
     comparison.is_rounding = true;
     comparison.is_unjudged = distance->second == Distance::unknown;
-    if (!comparison.reason.empty()) continue;
+    if (!comparison.reason.empty() && !comparison.is_unjudged) continue;
     comparison.reason = comparison.is_unjudged
                             ? "unlike host classes; large files were compared only by digest"
                             : "they differ only by rounding";

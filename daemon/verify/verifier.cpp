@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/state/job_family.hpp"
+#include "daemon/store/check_files.hpp"
 #include "validator/compare/comparator.hpp"
 
 namespace nexa::daemon {
@@ -55,6 +57,35 @@ Result<std::string> local_comparator(const std::string& text, const core::JobDes
   }
   *file = *path;
   return validator::compare::to_text(*comparator);
+}
+
+NativeRunFacts facts_of_run(const Cluster& cluster, const ReplicaRecord& replica) {
+  const auto unix_time = [](core::Time time) { return time.time_since_epoch() / core::seconds(1); };
+  NativeRunFacts run{.hosts = {cluster.nodes()[replica.node.value].node.name},
+                     .begin_s = unix_time(replica.started),
+                     .end_s = unix_time(replica.left.value_or(replica.started)),
+                     .is_distorted = has_distorted_clock(replica.purpose),
+                     .shares_nodes = replica.purpose == validator::Purpose::experiment};
+  for (const core::NodeId id : replica.other_nodes)
+    run.hosts.push_back(cluster.nodes()[id.value].node.name);
+  return run;
+}
+
+void add_native_facts(Examination& wanted, const EventSink& events, const JobRecord& job,
+                      const ReplicaRecord& replica, const base::ContentCache& cache) {
+  wanted.run = facts_of_run(events.cluster(), replica);
+  wanted.hosts = wanted.run.hosts;
+  for (EarlierResult& earlier : wanted.earlier) {
+    earlier.run = facts_of_run(events.cluster(), *job.find(earlier.replica));
+    earlier.comparisons = job.find(earlier.replica)->comparisons;
+    wanted.hosts.insert(wanted.hosts.end(), earlier.run.hosts.begin(), earlier.run.hosts.end());
+  }
+  for (const core::JobInput& input : job.description.inputs) {
+    if (input.name == "script" && input.sha256)
+      wanted.script = cache.find(*input.sha256).value_or("");
+  }
+  wanted.lessons = CheckFiles(events.state().checks())
+                       .tie_break_lessons(job.user, program_of(job.description).value);
 }
 
 }  // namespace
@@ -155,18 +186,14 @@ Result<Examination> Verifier::examination_of(const JobRecord& job,
   };
   wanted.has_several_tasks = job.description.resources.task_count() > 1;
   for (const ReplicaRecord& other : job.replicas) {
-    if (!job.description.native.snapshot.empty()) {
-      wanted.hosts.push_back(events_.cluster().nodes()[other.node.value].node.name);
-      for (const core::NodeId id : other.other_nodes) {
-        wanted.hosts.push_back(events_.cluster().nodes()[id.value].node.name);
-      }
-    }
     if (!other.digest) continue;
     wanted.earlier.push_back({.replica = other.replica,
                               .folder = events_.folder_of(job, other),
                               .digest = *other.digest,
                               .is_of_other_class = class_of(other) != class_of(replica)});
   }
+  if (!job.description.native.snapshot.empty())
+    add_native_facts(wanted, events_, job, replica, tasks_.cache());
   wanted.marks_rounding = events_.cluster().rules() == validator::RuleSet::lottery;
   if (!job.description.software.empty()) wanted.software = tasks_.task_of(job, replica).software;
   return wanted;
@@ -210,6 +237,8 @@ void Verifier::examined(const core::ReplicaAttempt& key, const Result<Examined>&
   fact.problem = result->problem;
   fact.digest = result->digest;
   fact.comparisons = result->comparisons;
+  fact.corrections = result->corrections;
+  fact.wants_tie_break = result->wants_tie_break;
   static_cast<void>(events_.tell(fact).has_value());
 }
 

@@ -38,5 +38,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
         own.foreign_lines.empty())
       std::abort();
   }
+  runs.erase(runs.begin() + witness);
+  texts.pop_back();
+  const auto judged =
+      judge_text(Context(runs, {0}, lessons, "", true), {.has_any_order = size % 2 == 0}, texts)
+          .runs;
+  if (judged[subject].text == judged[reference].text && texts[subject] != texts[reference] &&
+      judged[subject].excuses.empty())
+    std::abort();
   return 0;
 }

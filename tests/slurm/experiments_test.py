@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""The experiments of checks, and --nexa-check=replay. tests/verify/judge/ has the single rules."""
+"""The experiments of checks and tie-breaks. tests/verify/judge/ has the single rules."""
+
+import time
 
 import slurm_lab
 from check_lab import WRONG_ON, CheckTest
@@ -66,6 +68,28 @@ class ExperimentsTest(CheckTest):
         row = self.assert_outcome(self.checked("sort words; exit 3"), "confirmed",
                                   "the job failed with exit status 3")
         self.assertEqual(row["exit_status"], 3)
+
+    def test_a_verified_family_needs_a_tie_break_once_and_for_every_vote(self):
+        script = WRONG_ON.format("n3") + "((e *= 3)); date +%s > stamp; exec > r\n" + TIMED
+        for option, agreeing in (("-xn3", "3 of 3"), ("-xn3", "2 of 2"), ("-wn3", "2 of 3")):
+            output = self.verified(script, option)
+            self.assertRegex(output, f"(?s)r: follows the clock.*{agreeing} replicas agree")
+            self.assertIn("energy 1015050 ", (self.home / "r").read_text())
+            self.assertLessEqual(int((self.home / "stamp").read_text()), time.time())
+        self.pardon("n3")
+
+    def test_a_tie_break_uses_nodes_again_if_no_others_are_left(self):
+        others = set(self.slurm("sinfo", "-hNo%N").split()) - {"n1", "n2", "n3", "n4"}
+        exclude = ["-x" + ",".join(others)] if others else []
+        self.verified(f"srun bash -c 'e=$((7001 + SLURM_PROCID)); {TIMED}'", "-N2", *exclude)
+        self.verified(WRONG_ON.format("n1") + TIMED, "-x" + ",".join(others | {"n3", "n4"}),
+                      state="FAILED")
+        self.assertEqual(self.statuses(), {})
+
+    def test_a_dump_of_the_environment_is_listed_as_excused(self):
+        script = "printenv > env.$SLURM_JOB_ID; seq 9 > r"
+        output = self.verified(script)
+        self.assertRegex(output, r"excused +env\.\d+")
 
 
 if __name__ == "__main__":

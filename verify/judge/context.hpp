@@ -16,8 +16,12 @@ namespace nexa::verify::judge {
 /// What all files of one judgement share. Its arguments must outlive it.
 struct Context {
   Context(std::span<const Run> all, std::set<std::int64_t> offsets, const Lessons& lessons,
-          std::string_view script)
-      : runs(all), splitter(all), dates(all[reference], std::move(offsets)), remembered(lessons) {
+          std::string_view script, bool has_tie_break = false)
+      : runs(all),
+        splitter(all),
+        dates(all[reference], std::move(offsets)),
+        remembered(lessons),
+        is_tie_break(has_tie_break) {
     for (const Field& field : splitter.split(script)) constants.insert(field.text);
   }
 
@@ -25,6 +29,7 @@ struct Context {
   FieldSplitter splitter;
   Dates dates;
   const Lessons& remembered;
+  bool is_tie_break;
   std::set<std::string_view> constants;  ///< the fields of the job's script
 };
 

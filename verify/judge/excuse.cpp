@@ -10,7 +10,7 @@ namespace {
 constexpr std::string_view lessons_header = "nexapod lessons 1\n";
 
 /// In the order of `Cause`.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 12> excuse_texts{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 13> excuse_texts{{
     {"none", ""},
     {"host", "each run's own host"},
     {"process_id", "each run's own process or job ID"},
@@ -23,8 +23,9 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 12> excuse_t
     {"metadata", "the dates or the layout of its format"},
     {"rule", "what the options for comparing allow"},
     {"site", "what Slurm or ls -l say of the run"},
+    {"varies", "differs in every replica, and is NOT compared"},
 }};
-static_assert(excuse_texts.size() == static_cast<std::size_t>(Cause::site) + 1);
+static_assert(excuse_texts.size() == static_cast<std::size_t>(Cause::varies) + 1);
 
 }  // namespace
 

@@ -21,6 +21,7 @@ enum class Cause : std::uint8_t {
   metadata,  ///< of a known format
   rule,      ///< the user's
   site,      ///< what Slurm adds, and what `ls -l` shows of a private copy
+  varies,    ///< the line differs in both replicas and their tie-break
 };
 
 /// Its identifier in JSON.

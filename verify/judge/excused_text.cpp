@@ -190,6 +190,10 @@ class TextExcuser {
       if (!is_excused) note_difference({}, evidence.back().varies);
     }
     for (const Change& change : changes) {
+      if (run_ == witness && evidence[change.at].is_undisputed) {
+        edited.replace(text_of(change.to), text_of(change.from));
+        continue;
+      }
       const Cause evident = evident_cause(change, context_.runs[run_], context_);
       const Cause cause = evident != Cause::none ? evident : shown_cause(from, change, evidence);
       if (cause != Cause::none && (cause != Cause::clock || rules_.allows_clock) &&
@@ -201,10 +205,7 @@ class TextExcuser {
         continue;
       }
       is_excused = false;
-      const bool is_tolerated =
-          rules_.tolerance && change.is(Form::number) &&
-          deviation(change.from[0].value(), change.to[0].value(), *rules_.tolerance).within;
-      if (!is_tolerated)
+      if (!is_tolerated(change, rules_.tolerance))
         note_difference(remainder_of(change, evidence),
                         evidence[change.at].varies || evidence[change.at].is_unscaled);
     }

@@ -17,7 +17,7 @@ struct TextRules {
   bool has_any_order = false;
   bool is_shared = false;  ///< other jobs may have added lines to the subject's
   bool allows_clock = true;
-  bool allows_rounding = true;
+  bool allows_rounding = true;  ///< and lines that vary
   /// The user's. A difference within it stays in the text, but is not in the `Remainder`.
   std::optional<validator::compare::Tolerance> tolerance{};
 };

@@ -54,16 +54,6 @@ bool is_other_zone(const Change& change, const LineEvidence& evidence) {
   return change.is(Form::number) && distance_of(change) == 100 && from.ends_with('0');
 }
 
-bool has_scaled(const Change& change, double factor) {
-  if (!change.is(Form::number))
-    return has_form(change.from, Form::time) || has_form(change.from, Form::number);
-  const double from = change.from[0].value();
-  const double to = change.to[0].value();
-  // A negative number is a speed at best.
-  if (from < 0) return to <= 0 && from <= 2 * to;
-  return std::max(from, to) >= factor * std::min(from, to);
-}
-
 /// The distorted clock runs several times as fast. A number that it hardly changes is a share of
 /// the time, or else a result that depends on timing, as one does after load balancing.
 bool is_measurement(const Change& change, const FieldEvidence& field, bool may_be_share) {
@@ -123,6 +113,21 @@ double relative_size(const Change& change) {
 bool is_rounding(const Change& change) {
   return change.is(Form::number) &&
          relative_size(change) <= std::pow(10.0, largest_rounding_exponent(change));
+}
+
+bool is_tolerated(const Change& change, const UserTolerance& tolerance) {
+  return tolerance && change.is(Form::number) &&
+         deviation(change.from[0].value(), change.to[0].value(), *tolerance).within;
+}
+
+bool has_scaled(const Change& change, double factor) {
+  if (!change.is(Form::number))
+    return has_form(change.from, Form::time) || has_form(change.from, Form::number);
+  const double from = change.from[0].value();
+  const double to = change.to[0].value();
+  // A negative number is a speed at best.
+  if (from < 0) return to <= 0 && from <= 2 * to;
+  return std::max(from, to) >= factor * std::min(from, to);
 }
 
 void note_shifted(const std::vector<Change>& changes, const Run& run, const Context& context,

@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
+#include "validator/compare/tolerance.hpp"
 #include "verify/judge/alignment.hpp"
 #include "verify/judge/context.hpp"
 
@@ -16,6 +18,7 @@ struct FieldEvidence {
   bool is_unscaled = false;  ///< a distorted clock has changed it, but not as it does a measurement
   bool has_grown = false;    ///< at least twofold under a distorted clock, as a duration does
   bool may_be_result = false;  ///< so it is not remembered
+  bool is_undisputed = false;  ///< subject and reference agree on it, so it needs no tie-break
   float nudge = 0;  ///< by how much the shift has changed it, if that is as little as truncation
 };
 /// For each field, and then one for the spacing between them.
@@ -27,6 +30,12 @@ Cause evident_cause(const Change& change, const Run& run, const Context& context
 /// The relative size of a change between two real numbers. Infinite for any other.
 double relative_size(const Change& change);
 bool is_rounding(const Change& change);
+
+using UserTolerance = std::optional<validator::compare::Tolerance>;
+bool is_tolerated(const Change& change, const UserTolerance& tolerance);
+
+/// Whether a number or a time has grown or shrunk by this factor.
+bool has_scaled(const Change& change, double factor);
 
 /// `run` had the reference's intervals from another instant, and its own host, IDs and random
 /// bytes.

@@ -203,6 +203,8 @@ core::Result<Part> FileJudge::judge_members(const Task& task) {
     }
     member->name = key.first;
     add_member(whole, *member);
+    if (std::ranges::count(member->excuses, Cause::varies, &Excuse::cause) != 0)
+      whole.has_computed = false;
   }
   if (whole.excuses.empty() && !whole.differs(subject) &&
       !are_identical(task.paths[subject], task.paths[reference]))
@@ -267,10 +269,13 @@ core::Result<bool> FileJudge::excuse_fields(const Task& task, Part& part) {
   if (!is_text) {
     // It may hold a duration, which only a distorted run shows.
     part.remainder.is_steady = own.remainder.is_steady;
+    // A single random number may pass for one in a tie-break.
+    part.has_computed = !context_.is_tie_break ||
+                        std::ranges::count(own.excuses, Cause::clock, &Excuse::cause) == 0;
     return false;
   }
   part.remainder = own.remainder;
-  part.has_computed = own.has_computed || own.excuses.empty();
+  part.has_computed = own.has_computed || (own.excuses.empty() && !context_.is_tie_break);
   part.foreign_lines = own.foreign_lines.size();
   if (part.foreign_lines != 0) part.foreign_example = own.foreign_lines.front().substr(0, 100);
   part.has_foreign_lines_between = own.has_foreign_lines_between;
@@ -286,7 +291,8 @@ void FileJudge::compare_versions(const Task& task, const compare::FileComparer& 
                                  bool is_text, Part& part) {
   for (std::size_t run = reference + 1; !is_text && run < task.paths.size(); ++run) {
     if (context_.runs[run].mode < Mode::shift ||
-        are_identical(task.paths[run], task.paths[reference]))
+        are_identical(task.paths[run], task.paths[reference]) ||
+        (context_.is_tie_break && are_identical(task.paths[run], task.paths[subject])))
       continue;
     for (const auto& [key, lesson] : rounding_in(
              findings_of(task.paths[run], task.paths[reference], task.rule), task.rules.file)) {

@@ -42,7 +42,7 @@ class RunJudge {
       : runs_(std::move(runs)),
         rules_(rules),
         context_(runs_, zone_offsets(runs_, rules.zone),
-                 runs_.size() == 2 ? rules.remembered : nothing_, rules.script),
+                 runs_.size() == 2 ? rules.remembered : nothing_, rules.script, rules.is_tie_break),
         files_(context_, rules.workplace, result_.lessons, rules.without_site) {}
 
   Judgement run() && {
@@ -162,7 +162,8 @@ class RunJudge {
     part.is_lost = part.is_lost || files[subject].is_unknown || (is_gone && !is_exact);
     if (runs_[subject].files.contains(name) || runs_[reference].files.contains(name)) {
       ++result_.files;
-      result_.has_computed = result_.has_computed || part.has_computed;
+      result_.has_computed = result_.has_computed ||
+                             (part.has_computed && !(rules_.is_tie_break && first.digest.empty()));
     }
     if (!add(std::move(part))) result_.equal.push_back(name);
   }
@@ -184,11 +185,18 @@ class RunJudge {
                          .is_shared = is_appended});
   }
 
+  [[nodiscard]] bool has_own_number(const std::string& text) const {
+    return std::ranges::any_of(context_.splitter.split(text), [this](const Field& field) {
+      return field.form == Form::number && !context_.constants.contains(field.text);
+    });
+  }
+
   void add_log() {
     const std::string first = runs_[reference].log.value_or("");
     result_.has_log = !first.empty();
     if (std::all_of(runs_.begin(), runs_.end(), [&](const Run& run) { return run.log == first; })) {
-      result_.has_computed = result_.has_computed || result_.has_log;
+      result_.has_computed =
+          result_.has_computed || (rules_.is_tie_break ? has_own_number(first) : result_.has_log);
       return;
     }
     std::vector<std::string> paths;

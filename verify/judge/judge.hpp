@@ -27,6 +27,8 @@ struct Rules {
   /// Removes from a text what Slurm and the private copies add. Null: nothing.
   std::function<std::string(std::string)> without_site{};
   Lessons remembered{};  ///< used only if the runs include no experiment
+  /// Nothing was recorded. A third run, the `witness`, excuses only what differs in all three.
+  bool is_tie_break = false;
 };
 
 /// `runs` are the subject, the reference, and any further ones.

@@ -19,6 +19,7 @@ using isolation::readings::Mode;
 /// Positions in a list of runs. Experiments follow, and repeat the readings of the reference.
 inline constexpr std::size_t subject = 0;
 inline constexpr std::size_t reference = 1;
+inline constexpr std::size_t witness = 2;  ///< see `Rules::is_tie_break`
 
 struct RunFile {
   std::string kind = "missing";  ///< for a person: `a file`, `a link to 'x'` …

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "verify/judge/tie_break.hpp"
+
 namespace nexa::verify::judge {
 
 TextEvidence::TextEvidence(const Context& context, std::span<const SplitText> texts,
@@ -44,7 +46,12 @@ void TextEvidence::compare_counts(std::size_t run) {
   std::unordered_map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
   for (const std::uint64_t shape : texts_[reference].shapes) ++counts[shape].first;
   for (const std::uint64_t shape : texts_[run].shapes) ++counts[shape].second;
+  std::unordered_map<std::uint64_t, std::size_t> in_subject;
+  for (const std::uint64_t shape : texts_[subject].shapes) ++in_subject[shape];
   for (const auto& [shape, count] : counts) {
+    // Either replica of a tie-break may have lost lines.
+    if (context_.is_tie_break && count.second <= 2 * std::max(count.first, in_subject[shape]))
+      continue;
     if (count.first == count.second || varying_counts_.contains(shape)) continue;
     // A deadline may have ended a table early. Its rows are still results.
     if (!is_distorted(context_.runs[run].mode) || count.second < count.first) {
@@ -80,14 +87,38 @@ void TextEvidence::add_experiment(std::size_t run, const Partners& partners) {
         evidence[change.at].varies = true;
     }
     if (is_distortion) note_distorted(from, changes, evidence);
-    for (std::size_t field = 0; field < from.size(); ++field) {
-      const Lesson& lesson = evidence[field].lesson;
-      has_timings_ = has_timings_ || lesson.cause == Cause::clock;
-      if (lesson.cause != Cause::rounding) continue;
-      Lesson& column = columns_.try_emplace(key_of(line, field, Lines::all), lesson).first->second;
-      column.exponent = std::max(column.exponent, lesson.exponent);
-    }
+    note_lessons(line);
   });
+}
+
+void TextEvidence::note_lessons(std::size_t line) {
+  const LineEvidence& evidence = changed_.at(line);
+  for (std::size_t field = 0; field + 1 < evidence.size(); ++field) {
+    const Lesson& lesson = evidence[field].lesson;
+    has_timings_ = has_timings_ || lesson.cause == Cause::clock;
+    if (lesson.cause != Cause::rounding) continue;
+    Lesson& column = columns_.try_emplace(key_of(line, field, Lines::all), lesson).first->second;
+    column.exponent = std::max(column.exponent, lesson.exponent);
+  }
+}
+
+void TextEvidence::add_witness(std::span<const Partners> partners, const UserTolerance& tolerance) {
+  has_experiments_ = true;
+  compare_counts(witness);
+  TieBreak tie_break(context_, tolerance);
+  Fields own;
+  for (const bool is_counted : {false, true}) {
+    for_changed_lines(
+        witness, partners[witness], [&](std::size_t line, const Fields& from, const auto& changes) {
+          if (partners[subject][line] == no_partner) return;
+          context_.splitter.split(texts_[subject].lines[partners[subject][line]], own);
+          const TieBreak::Line versions{texts_[reference].shapes[line], from,
+                                        changes_between(from, own), changes};
+          if (!is_counted) return tie_break.count(versions);
+          changed_[line] = tie_break.evidence_of(versions);
+          note_lessons(line);
+        });
+  }
 }
 
 void TextEvidence::add_subject(const Partners& partners) {

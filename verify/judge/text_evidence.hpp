@@ -19,6 +19,8 @@ class TextEvidence {
 
   /// The shifted run comes first. `partners` align the reference with the run.
   void add_experiment(std::size_t run, const Partners& partners);
+  /// In place of experiments. `partners` align the reference with each run.
+  void add_witness(std::span<const Partners> partners, const UserTolerance& tolerance);
   /// After the experiments. A number that the subject shares with the reference may be a result
   /// that a deadline has changed under the fast clock, unless it is a short duration or beside one.
   void add_subject(const Partners& partners);
@@ -42,6 +44,7 @@ class TextEvidence {
   [[nodiscard]] std::uint64_t key_of(std::size_t line, std::size_t field, Lines which) const;
   [[nodiscard]] std::uint64_t key_of_count(std::uint64_t shape, Lines which) const;
   void compare_counts(std::size_t run);
+  void note_lessons(std::size_t line);
   template <class Visit>
   void for_changed_lines(std::size_t run, const Partners& partners, Visit visit) const;
 

@@ -4,6 +4,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include "verify/judge/varying_lines.hpp"
+
 namespace nexa::verify::judge {
 namespace {
 
@@ -26,18 +28,22 @@ class TextJudge {
                           ? align_in_order(texts_[reference].shapes, texts_[run].shapes)
                           : align_unordered(run, changed_columns(run), true);
       const Mode mode = context_.runs[run].mode;
-      if (mode != Mode::shift && !is_distorted(mode)) continue;
+      if (context_.is_tie_break || (mode != Mode::shift && !is_distorted(mode))) continue;
       // A run that has failed shows nothing, and the later ones need what the shifted one shows.
       has_failed = has_failed || texts_[run].lines.empty() ||
                    context_.runs[run].exit_status != context_.runs[reference].exit_status;
       if (!has_failed) evidence.add_experiment(run, partners[run]);
     }
+    const bool has_witness = context_.is_tie_break && texts_.size() > witness;
+    if (has_witness) evidence.add_witness(partners, rules_.tolerance);
     evidence.add_subject(partners[subject]);
     if (!keeps_order && rules_.is_shared)
       partners[subject] = align_unordered(subject, excusable_columns(evidence), false);
     TextJudgement judgement{{}, evidence.lessons()};
     for (std::size_t run = 0; run < texts_.size(); ++run)
       judgement.runs.push_back(excuse_text(context_, rules_, texts_, evidence, run, partners[run]));
+    if (has_witness && rules_.allows_rounding && judgement.runs[subject].differences != 0)
+      remove_varying_lines(context_, rules_.tolerance, judgement.runs);
     return judgement;
   }
 

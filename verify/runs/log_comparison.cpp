@@ -2,6 +2,7 @@
 
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <sstream>
 #include <string_view>
 #include <utility>
@@ -76,6 +77,27 @@ std::string without_additions(std::string text, const isolation::observe::JobTra
   for (const std::string& line : kept) joined.append(line).push_back('\n');
   if (!joined.empty() && !text.ends_with('\n')) joined.pop_back();
   return joined;
+}
+
+void align_cut_logs(std::vector<std::string>& texts, std::size_t most_bytes) {
+  constexpr std::ptrdiff_t notice_bytes = 100;
+  const auto is_cut = [&](const std::string& text) { return text.size() >= most_bytes; };
+  if (std::none_of(texts.begin(), texts.end(), is_cut)) return;
+  auto lines = static_cast<std::ptrdiff_t>(most_bytes);
+  for (const std::string& text : texts) {
+    if (!is_cut(text)) continue;
+    const std::ptrdiff_t half = std::max<std::ptrdiff_t>(std::ssize(text) / 2 - notice_bytes, 0);
+    lines = std::min({lines, std::count(text.begin(), text.begin() + half, '\n'),
+                      std::count(text.end() - half, text.end(), '\n')});
+  }
+  const auto after_lines = [lines](auto at, auto end) {
+    for (std::ptrdiff_t seen = 0; seen < lines && at != end; ++at) seen += *at == '\n' ? 1 : 0;
+    return at;
+  };
+  for (std::string& text : texts) {
+    const auto first = after_lines(text.begin(), text.end());
+    text.erase(first, std::max(first, after_lines(text.rbegin(), text.rend()).base()));
+  }
 }
 
 Middles compare_middles(std::string_view a, std::string_view b) {

@@ -8,7 +8,6 @@
 #include "isolation/native/changes.hpp"
 #include "isolation/native/placeholder.hpp"
 #include "isolation/observe/end_state.hpp"
-#include "verify/compare/printed_output.hpp"
 #include "verify/runs/log_comparison.hpp"
 #include "verify/runs/paired_names.hpp"
 
@@ -147,7 +146,7 @@ class CheckComparison {
     // Otherwise the digests of their middles are compared as lines.
     if (compare_middles(logs[subject], logs[reference]) == Middles::unknown) {
       not_compared_[name] = "all but its first and last 8 MiB";
-      compare::align_cut_logs(logs, observe::longest_log);
+      align_cut_logs(logs, observe::longest_log);
     }
     for (std::size_t run = 0; run < logs.size(); ++run) judged_[run].log = std::move(logs[run]);
   }

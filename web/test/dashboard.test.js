@@ -208,16 +208,18 @@ describe('the dashboard', { skip }, () => {
       replicas: [1, 2],
       lines: [{ line: 3, texts: ['41', '42'] }],
     };
+    const excused = [{ name: 'fit.log', explanation: 'follows the clock', text: 'took [4.2] s' }];
     await user.browser.run(`{
       window.realFetch = fetch;
       window.fetch = async (url, options) => {
         const response = await realFetch(url, options);
         if (!url.endsWith('/verdict')) return response;
-        const native = ${JSON.stringify({ files: [], file_count: 0, stdout })};
+        const native = ${JSON.stringify({ files: [], file_count: 0, stdout, excused })};
         return Response.json({ ...(await response.json()), native });
       };
     }`);
     await user.press('Change rating');
+    await user.see(/Excused fit.log: follows the clock: took \[4.2\] s/);
     await user.see(
       /only the exit status .* differs in 1 line line 3, replica 1: 41 line 3, replica 2: 42/,
     );

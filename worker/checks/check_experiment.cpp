@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "isolation/readings/recording.hpp"
+#include "worker/replica_recording.hpp"
 
 namespace nexa::worker::checks {
 namespace {
@@ -26,11 +26,6 @@ readings::Mode mode_of(const CheckInputs& inputs) {
   const std::vector<observe::RunNotes> earlier = earlier_notes(inputs);
   return earlier.empty() || inputs.task.is_on_own_nodes ? readings::Mode::record
                                                         : earlier.back().next;
-}
-
-readings::Recording recording_of(const isolation::native::View& view,
-                                 const std::vector<std::string>& nodes) {
-  return {readings::directory_beside(view.main_stage().input(view.replica) + '/'), nodes};
 }
 
 }  // namespace

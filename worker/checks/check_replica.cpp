@@ -18,7 +18,6 @@
 #include <functional>
 #include "base/os/read_file.hpp"
 #include "base/text/json_members.hpp"
-#include "base/text/name_list.hpp"
 #include "base/text/plain_text.hpp"
 #include "base/text/strict_json.hpp"
 #include "base/text/values.hpp"
@@ -144,12 +143,6 @@ class CheckReplica {
     return {task_, trace_, blobs_, node_.link.caches, ran_};
   }
 
-  [[nodiscard]] std::vector<std::string> node_names() const {
-    const auto nodes = job_.variables.find("SLURM_JOB_NODELIST");
-    return base::expand_names(nodes == job_.variables.end() ? node_.name : nodes->second, 100'000)
-        .value_or(std::vector<std::string>());
-  }
-
   /// Mounts what the job's record names.
   void pin_mounts() {
     const native::ActingAs acting(job_.user);
@@ -187,7 +180,8 @@ class CheckReplica {
       const auto text = ask_as(job_.user, [&]() -> core::Result<std::string> {
         const auto view = prepare_check(view_, trace_, blobs_, job_.scratch, needs);
         const auto ready =
-            view ? prepare_experiment(check_inputs(), *view, node_names()) : view.error();
+            view ? prepare_experiment(check_inputs(), *view, job_.node_names(node_.name))
+                 : view.error();
         return ready ? core::Result<std::string>(to_text(*view)) : ready.error();
       });
       if (!text) return text.error();
@@ -255,9 +249,10 @@ class CheckReplica {
     EndedReplica own{.result = {.exit_status = exit_status, .files = {}, .hosts = names_of_host()}};
     own.result.begin_s = started.time_since_epoch() / core::seconds(1);
     own.result.end_s = std::time(nullptr);
-    for (const std::string& name : node_names()) own.result.hosts.push_back(name);
+    for (const std::string& name : job_.node_names(node_.name)) own.result.hosts.push_back(name);
     const auto text = ask_as(job_.user, [&]() -> core::Result<std::string> {
-      own.notes = finish_experiment(check_inputs(), view_, node_names(), own.readings);
+      own.notes =
+          finish_experiment(check_inputs(), view_, job_.node_names(node_.name), own.readings);
       own.notes.ids.insert(
           base::parse_integer(native::owner_of_scratch(job_.scratch).job).value_or(-1));
       const auto header = judge_replica(check_inputs(), view_, own,

@@ -15,6 +15,7 @@
 #include "base/os/read_file.hpp"
 #include "isolation/readings/recording.hpp"
 #include "tests/paths.hpp"
+#include "verify/runs/replica_comparison.hpp"
 
 namespace nexa::verify::judge::testing {
 namespace {
@@ -161,6 +162,42 @@ std::string LocalCheck::check(const std::string& script, bool replays) {
   return judgement.has_computed ? "confirmed" : "constants";
 }
 
+std::string LocalCheck::verify(const std::string& script) {
+  std::ofstream(scratch.file("script")) << script;
+  const runs::ReplicaRules asked{.workplace = scratch.path(),
+                                 .outputs = {{.path = "."}},
+                                 .log_bytes = 1U << 24U,
+                                 .script = script,
+                                 .remembered = of_tie_breaks_};
+  runs.clear();
+  std::vector<runs::ReplicaRun> all;
+  const auto add = [&](Mode mode) {
+    add_run(mode, is_distorted(mode));
+    runs::ReplicaRun& replica =
+        all.emplace_back(runs::ReplicaRun{runs.back(), scratch.file(runs.back().hosts[0])});
+    if (replica.run.files.empty())
+      std::ofstream(replica.summary + "/stdout.txt") << *replica.run.log;
+    replica.run.files.clear();
+    replica.run.ids.clear();
+  };
+  const auto outcome = [&](std::size_t first, std::size_t second) -> std::string {
+    const runs::ReplicaJudgement found = judge_replicas(all, asked).value();
+    judgement = static_cast<const Judgement&>(found);
+    if (found.difference.empty()) return "confirmed";
+    const bool is_outvoted =
+        all.size() > witness && found.is_supported(second) && !found.is_supported(first);
+    return is_outvoted ? "outvoted" : "failed";
+  };
+  add(Mode::record);
+  add(Mode::record);
+  if (outcome(subject, reference) != "confirmed") add(Mode::distort);
+  std::string found = outcome(subject, reference);
+  std::swap(all[subject], all[reference]);
+  EXPECT_EQ(outcome(reference, subject), found) << script << report();
+  if (found == "confirmed") of_tie_breaks_.merge(judgement.lessons);
+  return found;
+}
+
 std::string LocalCheck::report() const {
   std::string text;
   for (std::size_t run = 0; run < std::min<std::size_t>(runs.size(), 3); ++run) {
@@ -177,6 +214,7 @@ std::string LocalCheck::report() const {
 
 void check_programs(const std::string& directory, int checks, int changes) {
   const fs::path corpus = fs::path(test_paths::source_dir()) / "tests/data/programs";
+  if (const char* const count = std::getenv("NEXA_CHECKS")) checks = std::stoi(count);
   const char* const chosen = std::getenv("NEXA_PROGRAMS");
   for (const fs::path& file : std::set<fs::path>(fs::directory_iterator(corpus / directory), {})) {
     const std::string name = file.stem();
@@ -192,6 +230,11 @@ void check_programs(const std::string& directory, int checks, int changes) {
       counts += ' ' + std::to_string(lab.replicas());
       if (outcome != "confirmed") break;
       if (i == 0) expect_changes_to_count(lab, changes);
+    }
+    counts += "; with redundancy:";
+    for (int i = 0; i < checks; ++i) {
+      EXPECT_EQ(lab.verify(lab.rules.script), "confirmed") << lab.report();
+      counts += ' ' + std::to_string(lab.runs.size());
     }
     std::cout << name << ", replicas:" << counts << std::endl;
   }

@@ -18,6 +18,9 @@ class LocalCheck {
   /// `confirmed`, `constants`, `outvoted`, `differs` if that would blame no node, or the name of a
   /// `Variation`. Later checks use the lessons of earlier ones.
   std::string check(const std::string& script, bool replays = false);
+  /// As `--nexa-redundancy=2` on node0 and node1: `confirmed`, `outvoted` if the tie-break sides
+  /// with node1 alone, or else `failed`. It judges the two in both orders.
+  std::string verify(const std::string& script);
   /// Adds those that the last check has not needed.
   void add_experiments();
   /// The last judgement, and where the runs differ from the first replica.
@@ -33,6 +36,7 @@ class LocalCheck {
   void add_run(Mode mode, bool preloads);
 
   std::string record_;
+  Lessons of_tie_breaks_;
 };
 
 /// Checks each script of a directory of tests/data/programs/ several times, and then with one

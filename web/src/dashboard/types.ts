@@ -120,6 +120,7 @@ export interface Verdict {
   native?: {
     files: string[];
     file_count: number;
+    excused?: { name: string; explanation: string; text?: string }[];
     stdout?: {
       differing_lines: number;
       replicas: number[];

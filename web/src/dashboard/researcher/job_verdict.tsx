@@ -15,12 +15,16 @@ const causes: Record<string, string | undefined> = {
 /** A script from sbatch is verified by the files that it changes, and not by what it prints. */
 function nativeFacts({ native, assurance }: Verdict): [string, string][] {
   if (!native || assurance.level !== 'compared') return [];
-  const { files, stdout } = native;
+  const { files, stdout, excused = [] } = native;
   const more =
     native.file_count > files.length ? ` and ${count(native.file_count - files.length)} more` : '';
   const facts: [string, string][] = [
     ['Verified', files.join(', ') + more || 'only the exit status'],
   ];
+  const excuses = excused.map(({ name, explanation, text }) =>
+    [name, explanation, text].filter(Boolean).join(': '),
+  );
+  if (excuses.length > 0) facts.push(['Excused', excuses.join('\n')]);
   if (!stdout?.differing_lines) return facts;
   const lines = stdout.lines.flatMap(({ line, texts }) =>
     texts.map((text, index) => `line ${line}, replica ${stdout.replicas[index]}: ${text}`),

@@ -1,0 +1,115 @@
+#include "verify/runs/replica_comparison.hpp"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+
+#include "tests/base/scratch.hpp"
+
+namespace nexa::verify::runs::replica_comparison_test {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+class TieBreak : public ::testing::Test {
+ protected:
+  /// `agree`, or whom the third run supports. The log has the empty name.
+  std::string outcome(const std::map<std::string, Texts>& files) {
+    std::vector<ReplicaRun> runs(files.begin()->second.size());
+    for (std::size_t i = 0; i < runs.size(); ++i) {
+      runs[i] = {{.mode = i == judge::witness ? judge::Mode::distort : judge::Mode::record,
+                  .log = files.contains("") ? files.at("")[i] : ""},
+                 scratch_.file(std::to_string(++directories_))};
+      std::filesystem::create_directories(runs[i].summary + "/.nexapod");
+      for (const auto& [name, texts] : files)
+        std::ofstream(runs[i].summary + '/' + name) << texts[i];
+    }
+    found_ = judge_replicas(runs, rules_).value();
+    if (found_.difference.empty()) return "agree";
+    if (runs.size() == 2) return "none";
+    return found_.is_supported(0) ? "first" : found_.is_supported(1) ? "second" : "none";
+  }
+  std::string beside_a_file(const Texts& logs) {
+    return outcome({{"", logs}, {"r", Texts(logs.size(), "42\n")}});
+  }
+
+  base::testing::Scratch scratch_;
+  int directories_ = 0;
+  ReplicaRules rules_{scratch_.path(), {{.path = "."}}, 1000};
+  ReplicaJudgement found_;
+};
+
+TEST_F(TieBreak, TheOrderOfPrintedLinesDoesNotCountButTheirNumberDoes) {
+  EXPECT_EQ(beside_a_file({"x\ny\n", "y\nx\n"}), "agree");
+  EXPECT_EQ(outcome({{"r", {"x\ny\n", "y\nx\n"}}}), "none");
+  EXPECT_EQ(beside_a_file({"x\nx\n", "x\n", "x\n"}), "second");
+}
+
+TEST_F(TieBreak, ListsLinesThatDifferInEveryReplica) {
+  EXPECT_EQ(beside_a_file({"dir Q1\n", "dir Z2\n", "dir Wm\n"}), "agree");
+  EXPECT_EQ(beside_a_file({"seed 11\ndir Qx\n", "seed 12\ndir Zk\n", "seed 13\ndir Wm\n"}),
+            "agree");
+  ASSERT_EQ(found_.parts.at(0).excuses.size(), 2U);
+  EXPECT_EQ(found_.parts[0].excuses[1].cause, judge::Cause::varies);
+  EXPECT_EQ(found_.parts[0].excuses[1].text, "seed 11");
+  EXPECT_TRUE(found_.lessons.empty());
+  rules_.is_witness_independent = false;
+  EXPECT_EQ(beside_a_file({"seed 11\n", "seed 12\n", "seed 13\n"}), "none");
+}
+
+TEST_F(TieBreak, SuchLinesDoNotHideAWrongResult) {
+  EXPECT_EQ(beside_a_file({"seed 1\nenergy 6\n", "seed 2\nenergy 5\n", "seed 3\nenergy 5\n"}),
+            "second");
+  EXPECT_EQ(beside_a_file({"111\n5\n", "222\n6\n", "333\n5\n"}), "first");
+  EXPECT_EQ(beside_a_file({"Qx\nconverged\n", "Zk\ndiverged\n", "Wm\nconverged\n"}), "first");
+}
+
+TEST_F(TieBreak, RoundingDoesNotHideAWrongResult) {
+  const std::string third = "-5.250000000000003\n";
+  EXPECT_EQ(beside_a_file({"-5.250000000000001\n", "-5.250000000000002\n", third}), "agree");
+  EXPECT_EQ(beside_a_file({"-5.350000000000001\n", "-5.250000000000002\n", third}), "second");
+  EXPECT_NE(beside_a_file({"-5.250000000000001\n", "-9.250000000000002\n", third}), "agree");
+  rules_.outputs[0].comparator = "absrel:rtol=1e-2";
+  EXPECT_EQ(beside_a_file({"1.001\n", "3.002\n", "1.003\n"}), "first");
+}
+
+TEST_F(TieBreak, AJobNeedsAnotherResult) {
+  EXPECT_EQ(outcome({{"", Texts(3, "done\n")}, {"r", {"17\n", "23\n", "99\n"}}}), "none");
+  EXPECT_EQ(outcome({{"r", {"n 1000\npi 3.141\n", "n 1000\npi 3.139\n", "n 1000\npi 3.15\n"}}}),
+            "none");
+  EXPECT_EQ(outcome({{"r", {"1 10\n2 90\n", "1 20\n2 80\n", "1 70\n2 30\n"}}}), "none");
+}
+
+TEST_F(TieBreak, ExcusesNoDigest) {
+  Texts lists;
+  for (const std::string digest : {"1", "2", "9"})
+    lists.push_back("a: 9 bytes, sha256 " + digest + '\n');
+  EXPECT_EQ(outcome({{".nexapod/digests", lists}, {"r", Texts(3, "42\n")}}), "none");
+  EXPECT_EQ(found_.difference, "a: different digests");
+}
+
+TEST_F(TieBreak, IsRememberedOnlyForTheTiming) {
+  EXPECT_EQ(beside_a_file({"e 5 in 1.1 s\n", "e 5 in 1.2 s\n", "e 5 in 4.9 s\n"}), "agree");
+  rules_.remembered = found_.lessons;
+  EXPECT_EQ(beside_a_file({"e 7 in 2.1 s\n", "e 7 in 1.7 s\n"}), "agree");
+  EXPECT_EQ(beside_a_file({"e 7 in 2.1 s\n", "e 8 in 1.7 s\n"}), "none");
+}
+
+TEST_F(TieBreak, AlignsLogsThatAreCutAtDifferentLines) {
+  for (const std::string energy : {"5", "6"}) {
+    Texts logs;
+    for (const char* seconds : {"1", "10", "100"}) {
+      std::string text;
+      for (int i = 0; i < 200; ++i)
+        text += "step " + std::to_string(i) + " took " + seconds + " s\n";
+      text += "energy " + (logs.empty() ? energy : "5") + '\n';
+      logs.push_back(text.erase(500, text.size() - 1000));
+    }
+    EXPECT_EQ(beside_a_file(logs), energy == "5" ? "agree" : "second");
+  }
+}
+
+}  // namespace
+}  // namespace nexa::verify::runs::replica_comparison_test

@@ -1,0 +1,136 @@
+#include "verify/judge/varying_lines.hpp"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <array>
+#include <unordered_map>
+
+namespace nexa::verify::judge {
+namespace {
+
+/// Corresponding lines, by their positions in each text.
+using LineVersions = std::array<std::vector<std::size_t>, 3>;
+
+/// Its words without digits. Unlike a `SplitText`'s shape, it is equal for hexadecimal numbers.
+std::string outline_of(std::string line) {
+  static const RE2 value(R"(\s*[-+]?[\w.+-]*\d[\w.+-]*\s*)", RE2::Latin1);
+  RE2::GlobalReplace(&line, value, "0");
+  return line;
+}
+
+class VaryingLines {
+ public:
+  VaryingLines(const Context& context, const UserTolerance& tolerance, std::span<ExcusedText> texts)
+      : context_(context), tolerance_(tolerance), texts_(texts) {
+    for (std::size_t run = 0; run < lines_.size(); ++run)
+      lines_[run] = SplitText(texts[run].text, context.splitter).lines;
+  }
+
+  void remove() {
+    for (const LineVersions& versions : corresponding_lines()) {
+      const bool is_only_in_witness = versions[subject].empty() && versions[reference].empty();
+      if (!is_only_in_witness && has_majority(versions)) continue;
+      if (!is_only_in_witness) list(versions);
+      for (std::size_t run = 0; run < lines_.size(); ++run) {
+        for (const std::size_t line : versions[run]) lines_[run][line] = {};
+      }
+    }
+    for (std::size_t run = 0; run < lines_.size(); ++run) {
+      std::string kept;
+      for (const std::string_view line : lines_[run]) kept += line;
+      texts_[run].text = std::move(kept);
+    }
+  }
+
+ private:
+  void list(const LineVersions& versions) {
+    constexpr std::size_t longest_text = 160;
+    const std::size_t run = versions[subject].empty() ? reference : subject;
+    const std::size_t first = std::ranges::min(versions[run]);
+    const std::string_view text = lines_[run][first];
+    texts_[subject].has_computed = false;
+    texts_[subject].excuses.push_back(
+        {.cause = Cause::varies,
+         .line = first + 1,
+         .count = versions[run].size(),
+         .text = std::string(text.substr(0, std::min(text.find_first_of("\r\n"), longest_text)))});
+  }
+
+  [[nodiscard]] bool are_alike(const LineVersions& versions, std::size_t a, std::size_t b) const {
+    const auto is_close = [this](std::string_view one, std::string_view other) {
+      const Fields from = context_.splitter.split(one);
+      const Fields to = context_.splitter.split(other);
+      return std::ranges::all_of(changes_between(from, to), [this](const Change& change) {
+        return is_rounding(change) || is_tolerated(change, tolerance_);
+      });
+    };
+    std::array<std::vector<std::string_view>, 2> both;
+    for (const std::size_t line : versions[a]) both[0].push_back(lines_[a][line]);
+    for (const std::size_t line : versions[b]) both[1].push_back(lines_[b][line]);
+    if (std::ranges::equal(both[0], both[1], is_close)) return true;
+    for (auto& lines : both) std::ranges::sort(lines);
+    return both[0] == both[1];
+  }
+
+  [[nodiscard]] bool has_majority(const LineVersions& versions) const {
+    return are_alike(versions, subject, reference) || are_alike(versions, subject, witness) ||
+           are_alike(versions, reference, witness);
+  }
+
+  /// By outline, without the lines that all texts have.
+  [[nodiscard]] std::map<std::string, LineVersions> uncommon_lines() const {
+    std::unordered_map<std::string_view, std::array<std::size_t, 3>> common;
+    for (std::size_t run = 0; run < lines_.size(); ++run) {
+      for (const std::string_view line : lines_[run]) ++common[line][run];
+    }
+    for (auto& [line, counts] : common) counts.fill(std::ranges::min(counts));
+    std::map<std::string, LineVersions> outlines;
+    for (std::size_t run = 0; run < lines_.size(); ++run) {
+      for (std::size_t line = 0; line < lines_[run].size(); ++line) {
+        if (std::size_t& left = common.at(lines_[run][line])[run]; left != 0) {
+          --left;
+        } else {
+          outlines[outline_of(std::string(lines_[run][line]))][run].push_back(line);
+        }
+      }
+    }
+    return outlines;
+  }
+
+  /// A few lines of one outline correspond by their order. Many are judged together, since some of
+  /// them are equal by chance. So are those that no other text has, such as random names.
+  [[nodiscard]] std::vector<LineVersions> corresponding_lines() const {
+    constexpr std::size_t most_aligned = 4;
+    std::vector<LineVersions> groups(1);
+    for (auto& [outline, versions] : uncommon_lines()) {
+      const auto [fewest, most] =
+          std::minmax({versions[0].size(), versions[1].size(), versions[2].size()});
+      const auto absent = std::ranges::count(versions, std::vector<std::size_t>());
+      if (absent == 2 || (absent == 1 && !has_majority(versions))) {
+        for (std::size_t run = 0; run < versions.size(); ++run)
+          groups[0][run].insert(groups[0][run].end(), versions[run].begin(), versions[run].end());
+      } else if (fewest != most || most > most_aligned) {
+        groups.push_back(std::move(versions));
+      } else {
+        for (std::size_t i = 0; i < most; ++i)
+          groups.push_back({{{versions[0][i]}, {versions[1][i]}, {versions[2][i]}}});
+      }
+    }
+    return groups;
+  }
+
+  const Context& context_;
+  const UserTolerance& tolerance_;
+  std::span<ExcusedText> texts_;
+  std::array<std::vector<std::string_view>, 3> lines_;
+};
+
+}  // namespace
+
+void remove_varying_lines(const Context& context, const UserTolerance& tolerance,
+                          std::span<ExcusedText> texts) {
+  VaryingLines(context, tolerance, texts).remove();
+}
+
+}  // namespace nexa::verify::judge

@@ -1,0 +1,149 @@
+#include "verify/runs/replica_comparison.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
+#include <utility>
+
+#include "base/os/read_file.hpp"
+#include "isolation/native/changes.hpp"
+#include "verify/compare/output_comparer.hpp"
+#include "verify/compare/result_tree.hpp"
+#include "verify/runs/log_comparison.hpp"
+
+namespace nexa::verify::runs {
+namespace {
+
+namespace native = isolation::native;
+using judge::Cause;
+using judge::subject;
+
+/// The changes whose content was not uploaded.
+void add_listed_changes(const std::string& list, judge::Run& run) {
+  std::ifstream lines(list);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t colon = std::min(line.find(": link to "), line.rfind(": "));
+    const std::string what = colon == std::string::npos ? line : line.substr(colon + 2);
+    const bool has_digest = what.find(" bytes, sha256 ") != std::string::npos;
+    const judge::RunFile file = has_digest ? judge::RunFile{"a file", what} : judge::RunFile{what};
+    if (!run.files.emplace(line.substr(0, colon), file).second) run.files[line] = file;
+  }
+}
+
+/// In place of a digest, an uploaded file has the path of the first run's with the same bytes.
+core::Result<judge::Run> with_files(const ReplicaRun& replica, std::span<const judge::Run> earlier,
+                                    const ReplicaRules& rules) {
+  namespace fs = std::filesystem;
+  judge::Run run = replica.run;
+  std::error_code error;
+  if (!fs::exists(replica.summary, error) && !error) return run;
+  const auto entries = compare::list_tree(replica.summary);
+  if (!entries) return entries.error();
+  for (const auto& [name, kind] : *entries) {
+    const std::string path = replica.summary + '/' + name;
+    if (kind != compare::EntryKind::file) {
+      if (kind != compare::EntryKind::folder) run.files[name] = {to_string(kind)};
+    } else if (name == native::digests_name) {
+      add_listed_changes(path, run);
+    } else if (const core::JobOutput* const rule = native::comparing_rule(rules.outputs, name)) {
+      const bool is_executable =
+          rule->comparator == "exact" &&
+          (fs::status(path, error).permissions() & fs::perms::owner_exec) != fs::perms::none;
+      judge::RunFile& file =
+          run.files[name] = {is_executable ? "an executable file" : "a file", path, path};
+      for (const judge::Run& other : earlier) {
+        const auto found = other.files.find(name);
+        if (found != other.files.end() &&
+            compare::have_same_bytes(path, found->second.path).value_or(false))
+          file.digest = found->second.digest;
+      }
+    }
+  }
+  return run;
+}
+
+/// Whether the summary has the whole log, because the script wrote no file that is compared.
+bool has_only_log(const judge::Run& run, const ReplicaRules& rules) {
+  const auto file = run.files.find(native::printed_name);
+  if (file == run.files.end()) return false;
+  const std::string& log = *run.log;
+  if (file->second.path.empty()) return false;
+  const auto text = base::read_file(file->second.path, rules.log_bytes);
+  return text && native::sorted_lines(*text) == native::sorted_lines(log);
+}
+
+/// Why the excuses leave too little to call the replicas equal; empty if they do not.
+std::string lack_of_evidence(const judge::Judgement& judgement, const ReplicaRules& rules) {
+  for (const judge::Part& part : judgement.parts) {
+    for (const judge::Excuse& excuse : part.excuses) {
+      const Cause cause = excuse.cause;
+      if (cause == Cause::varies && !rules.is_witness_independent)
+        return part.name + ": it differs, and no third node can tell why";
+      const bool may_hide_result =
+          cause == Cause::varies || cause == Cause::clock || cause == Cause::line_count ||
+          (!part.is_log &&
+           (cause == Cause::host || cause == Cause::date || cause == Cause::temporary_name));
+      if (may_hide_result && !judgement.has_computed)
+        return part.name + ": it differs in every replica, and there is no other result";
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+bool ReplicaJudgement::is_supported(std::size_t run) const {
+  return has_evidence && std::ranges::none_of(differing(subject), [run](const judge::Part* part) {
+           return part->differs(judge::witness, run);
+         });
+}
+
+core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
+                                              const ReplicaRules& rules) {
+  std::vector<judge::Run> runs;
+  std::vector<std::string> logs;
+  for (const ReplicaRun& replica : replicas) {
+    auto run = with_files(replica, runs, rules);
+    if (!run) return run.error();
+    logs.push_back(*runs.emplace_back(std::move(*run)).log);
+  }
+  const bool is_log_alone =
+      has_only_log(runs[subject], rules) && has_only_log(runs[judge::reference], rules);
+  const core::JobOutput* const log_rule =
+      native::comparing_rule(rules.outputs, native::printed_name);
+  align_cut_logs(logs, rules.log_bytes);
+  for (std::size_t run = 0; run < runs.size(); ++run) {
+    if (is_log_alone) runs[run].files.erase(native::printed_name);
+    runs[run].log = log_rule == nullptr ? std::nullopt : std::optional(std::move(logs[run]));
+  }
+  isolation::observe::JobTrace trace;
+  if (rules.script.find("squeue") != std::string::npos) trace.programs.insert("squeue");
+  // A summary has only what is compared, though some of it under an escaped name.
+  const core::JobOutput exact{.path = "."};
+  judge::Rules asked{
+      .workplace = rules.workplace,
+      .of_file =
+          [&](const std::string& name) {
+            const core::JobOutput* const rule = native::comparing_rule(rules.outputs, name);
+            return rule == nullptr ? &exact : rule;
+          },
+      .log = log_rule == nullptr ? exact : *log_rule,
+      .is_parallel = rules.has_several_tasks || !is_log_alone,
+      .script = rules.script,
+      .without_site = [&](std::string text) { return without_additions(std::move(text), trace); },
+      .remembered = rules.remembered,
+      .is_tie_break = true};
+  asked.log.path = native::printed_name;
+  ReplicaJudgement found{judge::judge(std::move(runs), asked)};
+  const auto disputed = found.differing(subject);
+  found.difference = lack_of_evidence(found, rules);
+  found.has_evidence = found.difference.empty();
+  if (disputed.empty()) return found;
+  found.difference = disputed[0]->name + ": " + disputed[0]->versions[subject].difference;
+  found.is_only_printed = disputed[0]->is_log && !is_log_alone;
+  found.is_rounding = std::ranges::all_of(disputed, &judge::Part::is_rounding);
+  return found;
+}
+
+}  // namespace nexa::verify::runs
