@@ -99,17 +99,16 @@ Case ValidatorState::gather(const JobRecord& job, bool with_judges) {
                             .is_tie_break = replica.purpose == Purpose::tie_break,
                             .entry = static_cast<std::uint32_t>(index)});
   };
-  const auto has_vote = [this, &job](std::size_t index) {
-    const ReplicaRecord& replica = job.replicas[index];
-    if (replica.purpose != Purpose::tie_break) return replica.votes;
-    for (std::size_t other = 0; other < job.replicas.size(); ++other) {
-      if (job.replicas[other].votes && job.replicas[other].has_result && equal(job, index, other))
-        return !is_expelled(replica);
-    }
-    return false;
-  };
   for (std::size_t order = 1; order <= job.results; ++order) {
-    if (at[order] != 0 && has_vote(at[order] - 1U)) add(at[order] - 1U);
+    if (at[order] != 0 && job.replicas[at[order] - 1U].votes) add(at[order] - 1U);
+  }
+  // A tie-break comes last, since some policies make the first of equal results canonical.
+  for (std::size_t i = 2; i < job.replicas.size(); ++i) {
+    const ReplicaRecord& replica = job.replicas[i];
+    if (replica.purpose == Purpose::tie_break && replica.has_result && !is_expelled(replica) &&
+        std::any_of(result.votes.begin(), result.votes.end(),
+                    [&](const Vote& vote) { return equal(job, i, vote.entry); }))
+      add(i);
   }
   result.voting = result.votes.size();
   // Votes that share a fault domain, directly or through others, are one.

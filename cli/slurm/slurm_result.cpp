@@ -163,6 +163,8 @@ int exit_status_of(const Answered& verdict) {
   std::optional<std::int64_t> common;
   for (const Answered& replica : rows_in(verdict, "replicas")) {
     if (text_in(member(replica, "failure"), "how") != "exit_status") continue;
+    const std::string purpose = text_in(replica, "purpose");
+    if (purpose == "tie_break" || purpose == "experiment") continue;
     const auto status = number_in(replica, "exit_status");
     if (common && status != common) return exit_failed;
     common = status;

@@ -63,7 +63,8 @@ void remove_taken(NodeRanks& ranks, const Cluster& cluster, const JobRecord& job
   std::set<core::NodeId> taken;
   std::set<core::OwnerId> owners;
   for (const ReplicaRecord& other : job.replicas) {
-    if (!replica.may_share_nodes) taken.insert(other.other_nodes.begin(), other.other_nodes.end());
+    if (!replica.may_share_nodes())
+      taken.insert(other.other_nodes.begin(), other.other_nodes.end());
   }
   for (const NodeRecord& node : cluster.nodes()) {
     if (!job.control && node.screening.fence.stage == FenceStage::testing) taken.insert(node.id);
@@ -245,6 +246,7 @@ std::optional<SlurmSubmission> submission_of(const Cluster& cluster, const Slurm
       replica.request.min_trust == static_cast<std::uint8_t>(validator::TrustBucket::trusted);
   submission.apart = domain_words(judges ? unsigned{validator::distinct_machine}
                                          : unsigned{job.plan.rules.distinct});
+  if (replica.may_share_nodes()) submission.apart.clear();
   for (const ReplicaRecord& one : job.replicas) {
     if (one.has_failed() || one.stopped) submission.failed.push_back(one.replica.value);
   }

@@ -436,6 +436,7 @@ void comparison_fields(JsonRecord& json, ResultComparison& comparison) {
   if (json.has("reason", !comparison.reason.empty())) json.field("reason", comparison.reason);
   if (json.has("rounding", comparison.is_rounding)) json.field("rounding", comparison.is_rounding);
   if (json.has("unjudged", comparison.is_unjudged)) json.field("unjudged", comparison.is_unjudged);
+  if (json.has("partial", comparison.is_partial)) json.field("partial", comparison.is_partial);
 }
 
 void correction_fields(JsonRecord& json, CorrectedComparison& correction) {

@@ -107,6 +107,7 @@ struct ResultComparison {
   std::string reason;        ///< why not, for a person
   bool is_rounding = false;  ///< they are not equal, but differ only by rounding
   bool is_unjudged = false;  ///< see `validator::Comparison`
+  bool is_partial = false;   ///< a tie-break has left parts of the result uncompared
   friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
 };
 

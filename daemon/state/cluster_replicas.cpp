@@ -120,7 +120,8 @@ void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
   QueuedReplica& queued = is_first ? job.queued.emplace_back() : *earlier;
   queued.replica = place.replica;
   queued.request = place.request;
-  queued.may_share_nodes = place.purpose == validator::Purpose::experiment;
+  // Snapshots of release 0.3 lack it, and only these purposes matter here.
+  if (has_distorted_clock(place.purpose)) queued.purpose = place.purpose;
   queued.avoid.assign(place.avoid.begin(), place.avoid.end());
   if (is_first) {
     queued.since = now;
@@ -348,9 +349,10 @@ Result<void> Cluster::on(const ReplicaPlaced& fact, core::Time /*now*/) {
     if (const NodeRecord* other = find_node(name)) queued->other_nodes.push_back(other->id);
   }
   const NodeRecord* node = find_node(fact.node);
-  const bool is_possible =
-      node != nullptr && queued->other_nodes.size() == fact.other_nodes.size() &&
-      (queued->may_share_nodes || !shares_further_node(job->second, node->id, queued->other_nodes));
+  const bool is_possible = node != nullptr &&
+                           queued->other_nodes.size() == fact.other_nodes.size() &&
+                           (queued->may_share_nodes() ||
+                            !shares_further_node(job->second, node->id, queued->other_nodes));
   // An id that no node has: then the replica is asked for anew, as on any other wrong node.
   const core::NodeId id =
       is_possible ? node->id : core::NodeId{static_cast<std::uint32_t>(nodes_.size())};

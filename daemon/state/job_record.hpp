@@ -68,7 +68,9 @@ struct QueuedReplica {
   /// That of `ReplicaPlaced`, until the replica has started.
   std::uint64_t launch = 0;
   std::vector<core::NodeId> other_nodes{};  ///< likewise
-  bool may_share_nodes = false;             ///< with earlier replicas
+  validator::Purpose purpose = validator::Purpose::work;
+
+  [[nodiscard]] bool may_share_nodes() const { return purpose == validator::Purpose::experiment; }
 };
 
 /// How a job was decided.

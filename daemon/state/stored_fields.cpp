@@ -33,14 +33,14 @@ NEXA_STORED(daemon::JobPlan, request, rules, comparator, limit, value, quote, co
 NEXA_STORED(daemon::BatchJob, id, submission, step);
 NEXA_STORED(daemon::ReplicaUsage, wall, core_time, memory_peak_kib);
 NEXA_STORED(daemon::ResultComparison, other, equal, distance, lean_permille, reason, is_rounding,
-            is_unjudged);
+            is_unjudged, is_partial);
 NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status, usage,
             may_repeat);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
             other_nodes, tick, word);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
-            other_nodes, may_share_nodes);
+            other_nodes, purpose);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,
             classes);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);

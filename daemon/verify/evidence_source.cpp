@@ -109,7 +109,7 @@ Result<EvidenceSource> EvidenceSource::collect(EventSink& events, const Keys& ke
   }
   // The verdict names the files of the canonical replica, so no others can stand in for them.
   source.stored_ = StoredResult::of_verdict(events, job, StoredResult::Fallback::identical);
-  evidence.unverified = unverified_parts(job.description);
+  evidence.unverified = unverified_parts(job);
   source.work_ = events.state().archives();
   source.journal_ = events.state().ledger();
   const auto entries = events.cluster().entries_of(job.id);

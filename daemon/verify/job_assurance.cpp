@@ -29,6 +29,10 @@ bool are_independent(const ReplicaRecord& a, const ReplicaRecord& b) {
 std::uint32_t count_confirmations(const JobRecord& job, const ReplicaRecord& result) {
   std::vector<const ReplicaRecord*> apart{&result};
   for (const ReplicaRecord& other : job.replicas) {
+    // A tie-break confirms only what the others dispute.
+    if (has_distorted_clock(other.purpose) &&
+        apart.size() >= std::max(2U, job.plan.rules.min_quorum))
+      continue;
     if (other.agrees() && std::all_of(apart.begin(), apart.end(), [&](const ReplicaRecord* one) {
           return are_independent(*one, other);
         })) {
@@ -77,17 +81,23 @@ core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica) {
     if (is_contradicted(job, *result)) return {.reason = "another result differs, and none agrees"};
     return {.level = core::AssuranceLevel::node_record};
   }
-  const bool partial = !unverified_parts(job.description).empty();
+  const bool partial = !unverified_parts(job).empty();
   return {.level = core::AssuranceLevel::compared, .compared_with = others, .partial = partial};
 }
 
-std::vector<verify::UnverifiedPart> unverified_parts(const core::JobDescription& job) {
-  if (job.outputs.empty()) return {{"stdout", "all content; only the exit status is compared"}};
+std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job) {
+  if (job.description.outputs.empty())
+    return {{"stdout", "all content; only the exit status is compared"}};
   std::vector<verify::UnverifiedPart> parts;
-  for (const core::JobOutput& output : job.outputs) {
+  for (const core::JobOutput& output : job.description.outputs) {
     std::string part = formats::job::unverified_part(output);
     if (!part.empty()) parts.push_back({output.path, std::move(part)});
   }
+  if (std::ranges::any_of(job.replicas, [](const ReplicaRecord& replica) {
+        return replica.agrees() &&
+               std::ranges::any_of(replica.comparisons, &ResultComparison::is_partial);
+      }))
+    parts.push_back({"*", "what differs in every replica"});
   return parts;
 }
 

@@ -16,7 +16,7 @@ namespace nexa::daemon {
 core::Assurance assurance_of(const JobRecord& job, core::ReplicaId replica);
 
 /// What the job leaves out of the comparison.
-std::vector<verify::UnverifiedPart> unverified_parts(const core::JobDescription& job);
+std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job);
 
 /// Adds `assurance` and `replaced_us?` to a response or an event about a decided job.
 void add_assurance(nlohmann::ordered_json& json, const JobRecord& job);

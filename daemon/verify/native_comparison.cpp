@@ -4,8 +4,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <system_error>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -64,7 +66,8 @@ class NativeComparison {
       const bool agrees = is_supported_[earlier == distorted_ ? own_ : earlier];
       comparisons[earlier] = {.other = comparisons[earlier].other,
                               .equal = agrees,
-                              .reason = agrees ? "" : "the tie-break has another result"};
+                              .reason = agrees ? "" : "the tie-break has another result",
+                              .is_partial = agrees && is_partial_};
     }
     // Where digests suffice, the validator need not wait for slow replicas.
     if (examination_.exact && !distorted_ &&
@@ -124,12 +127,12 @@ class NativeComparison {
     if (found && !found->difference.empty() && witness && !distorted_)
       found = judge_runs({runs_[earlier], runs_[later], runs_[*witness]});
     if (!found) return found.error();
+    is_partial_ = is_partial_ || found->is_partial;
     if (distorted_) {
       is_supported_[earlier] = is_supported_[earlier] && found->is_supported(judge::subject);
       is_supported_[later] = is_supported_[later] && found->is_supported(judge::reference);
     }
-    if (found->difference.empty() || (distorted_ && examined_.excused.empty()))
-      list_excuses(*found);
+    if (found->difference.empty() || distorted_) list_excuses(*found);
     if (!found->difference.empty()) {
       if (comparison.equal || comparison.reason.empty()) comparison.reason = found->difference;
       if (found->is_only_printed) comparison.reason = printed_difference;
@@ -140,15 +143,21 @@ class NativeComparison {
       return {};
     }
     if (!comparison.equal) comparison = {.other = comparison.other, .equal = true, .reason = {}};
+    comparison.is_partial = found->is_partial;
     if (own_ == distorted_) remember(std::move(found->lessons));
     return {};
   }
 
-  void list_excuses(ReplicaJudgement& found) {
+  void list_excuses(const ReplicaJudgement& found) {
     // The verdict lists the user's rules elsewhere.
-    for (judge::Part& part : found.parts)
-      std::erase_if(part.excuses, [](const auto& one) { return one.cause == judge::Cause::rule; });
-    auto all = judge::to_json(found, judge::subject);
+    for (judge::Part part : found.parts) {
+      std::erase_if(part.excuses, [&](const judge::Excuse& one) {
+        return one.cause == judge::Cause::rule ||
+               !listed_places_.emplace(part.name, one.member, one.cause, one.line).second;
+      });
+      listed_.parts.push_back(std::move(part));
+    }
+    auto all = judge::to_json(listed_, judge::subject);
     if (all["excused"].empty()) return;
     const nlohmann::ordered_json listed{{"excused", all["excused"]},
                                         {"excused_count", all["excused_count"]}};
@@ -171,6 +180,9 @@ class NativeComparison {
   verify::runs::ReplicaRules rules_;
   std::vector<verify::runs::ReplicaRun> runs_;
   std::optional<std::size_t> distorted_;
+  bool is_partial_ = false;
+  judge::Judgement listed_;  ///< the excuses of all pairs
+  std::set<std::tuple<std::string, std::string, judge::Cause, std::uint64_t>> listed_places_;
 };
 
 }  // namespace

@@ -346,7 +346,7 @@ void add_findings(Json& verdict, const EventSink& events, const JobRecord& job) 
   if (Json warnings = verdict_warnings(events, job); !warnings.empty()) {
     verdict["warnings"] = std::move(warnings);
   }
-  for (const verify::UnverifiedPart& one : unverified_parts(job.description)) {
+  for (const verify::UnverifiedPart& one : unverified_parts(job)) {
     verdict["unverified"].push_back({{"path", one.path}, {"part", one.part}});
   }
 }

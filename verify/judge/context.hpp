@@ -25,6 +25,13 @@ struct Context {
     for (const Field& field : splitter.split(script)) constants.insert(field.text);
   }
 
+  /// Whether a text has a field of this form that the script does not spell out.
+  [[nodiscard]] bool has_computed(std::string_view text, Form form) const {
+    return std::ranges::any_of(splitter.split(text), [&](const Field& field) {
+      return field.form == form && !constants.contains(field.text);
+    });
+  }
+
   std::span<const Run> runs;
   FieldSplitter splitter;
   Dates dates;

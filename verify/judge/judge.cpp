@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/os/read_file.hpp"
 #include "verify/compare/diagnosis/diagnosis.hpp"
 #include "verify/judge/file_judge.hpp"
 
@@ -165,6 +166,8 @@ class RunJudge {
       result_.has_computed = result_.has_computed ||
                              (part.has_computed && !(rules_.is_tie_break && first.digest.empty()));
     }
+    if (rules_.is_tie_break && !result_.has_solid_result)
+      result_.has_solid_result = is_solid(part, first, *rule);
     if (!add(std::move(part))) result_.equal.push_back(name);
   }
 
@@ -185,18 +188,29 @@ class RunJudge {
                          .is_shared = is_appended});
   }
 
-  [[nodiscard]] bool has_own_number(const std::string& text) const {
-    return std::ranges::any_of(context_.splitter.split(text), [this](const Field& field) {
-      return field.form == Form::number && !context_.constants.contains(field.text);
-    });
+  [[nodiscard]] bool is_solid(const Part& part, const RunFile& file,
+                              const core::JobOutput& rule) const {
+    constexpr std::size_t largest_constant = 4096;
+    if (!part.has_computed || file.digest.empty()) return false;
+    if (!part.excuses.empty() && !rule.ignore_lines.empty()) return false;
+    const auto text = base::read_file(file.path, largest_constant);
+    return !text || context_.has_computed(*text, Form::number) ||
+           context_.has_computed(*text, Form::word);
+  }
+
+  [[nodiscard]] bool has_result(std::string_view line) const {
+    return runs_.size() > witness && context_.has_computed(line, Form::number) &&
+           runs_[witness].log->find(line) != std::string::npos;
   }
 
   void add_log() {
     const std::string first = runs_[reference].log.value_or("");
     result_.has_log = !first.empty();
     if (std::all_of(runs_.begin(), runs_.end(), [&](const Run& run) { return run.log == first; })) {
-      result_.has_computed =
-          result_.has_computed || (rules_.is_tie_break ? has_own_number(first) : result_.has_log);
+      result_.has_computed = result_.has_computed || result_.has_log;
+      result_.has_solid_result =
+          result_.has_solid_result ||
+          (rules_.is_tie_break && context_.has_computed(first, Form::number));
       return;
     }
     std::vector<std::string> paths;
@@ -219,6 +233,14 @@ class RunJudge {
     part.name = rules_.log.path;
     part.is_log = true;
     result_.has_computed = result_.has_computed || (result_.has_log && part.has_computed);
+    result_.has_solid_result = result_.has_solid_result || (result_.has_log && part.has_computed);
+    // The timings of a program that the library does not reach are varying lines.
+    if (rules_.is_tie_break && !result_.has_computed) {
+      const auto own = SplitText(*runs_[subject].log, context_.splitter).lines;
+      const std::set<std::string_view> lines(own.begin(), own.end());
+      for (const std::string_view line : SplitText(first, context_.splitter).lines)
+        result_.has_computed = result_.has_computed || (lines.contains(line) && has_result(line));
+    }
     add(std::move(part));
   }
 

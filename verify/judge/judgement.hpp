@@ -47,7 +47,10 @@ struct Judgement {
   std::uint64_t moves = 0;    ///< files that the runs have only moved or deleted
   bool has_log = false;       ///< a log that is not empty was compared
   bool has_computed = false;  ///< more than constants are left after the excuses
-  Lessons lessons;            ///< from its experiments
+  /// Of a tie-break: that holds without the files that only repeat the script or are masked, and
+  /// without those that have varying lines.
+  bool has_solid_result = false;
+  Lessons lessons;  ///< from its experiments
 
   [[nodiscard]] bool agree(std::size_t run, std::size_t other) const;
   [[nodiscard]] std::vector<const Part*> differing(std::size_t run) const;

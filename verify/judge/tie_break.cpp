@@ -55,9 +55,14 @@ LineEvidence TieBreak::evidence_of(const Line& line) const {
   LineEvidence evidence(line.fields.size() + 1);
   const Run& run = context_.runs[witness];
   if (!is_distorted(run.mode)) return evidence;
-  const std::vector<Change> changes = third_versions(line);
+  std::vector<Change> changes = third_versions(line);
   note_shifted(changes, run, context_, evidence);
   for (FieldEvidence& field : evidence) field = {field.lesson};
+  // Beside a timing, a number that has not scaled can only be a share of the time.
+  std::erase_if(changes, [](const Change& change) {
+    return change.is(Form::number) && !has_scaled(change, 1.5) &&
+           (change.from[0].value() > 100 || change.from[0].last_place() < 5e-3);
+  });
   if (std::ranges::any_of(changes, [&](const Change& change) {
         return evidence[change.at].lesson.cause == Cause::none && is_timing(line, change);
       }))

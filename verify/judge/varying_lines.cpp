@@ -30,7 +30,7 @@ class VaryingLines {
   void remove() {
     for (const LineVersions& versions : corresponding_lines()) {
       const bool is_only_in_witness = versions[subject].empty() && versions[reference].empty();
-      if (!is_only_in_witness && has_majority(versions)) continue;
+      if (versions[witness].empty() || (!is_only_in_witness && has_majority(versions))) continue;
       if (!is_only_in_witness) list(versions);
       for (std::size_t run = 0; run < lines_.size(); ++run) {
         for (const std::size_t line : versions[run]) lines_[run][line] = {};

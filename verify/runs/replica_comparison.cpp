@@ -73,6 +73,11 @@ bool has_only_log(const judge::Run& run, const ReplicaRules& rules) {
   return text && native::sorted_lines(*text) == native::sorted_lines(log);
 }
 
+bool is_uncompared(const judge::Excuse& excuse) {
+  return excuse.cause == Cause::varies || excuse.cause == Cause::clock ||
+         excuse.cause == Cause::line_count;
+}
+
 /// Why the excuses leave too little to call the replicas equal; empty if they do not.
 std::string lack_of_evidence(const judge::Judgement& judgement, const ReplicaRules& rules) {
   for (const judge::Part& part : judgement.parts) {
@@ -81,10 +86,9 @@ std::string lack_of_evidence(const judge::Judgement& judgement, const ReplicaRul
       if (cause == Cause::varies && !rules.is_witness_independent)
         return part.name + ": it differs, and no third node can tell why";
       const bool may_hide_result =
-          cause == Cause::varies || cause == Cause::clock || cause == Cause::line_count ||
-          (!part.is_log &&
-           (cause == Cause::host || cause == Cause::date || cause == Cause::temporary_name));
-      if (may_hide_result && !judgement.has_computed)
+          is_uncompared(excuse) || (!part.is_log && (cause == Cause::host || cause == Cause::date ||
+                                                     cause == Cause::temporary_name));
+      if (may_hide_result && !(part.is_log ? judgement.has_computed : judgement.has_solid_result))
         return part.name + ": it differs in every replica, and there is no other result";
     }
   }
@@ -139,6 +143,11 @@ core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replic
   const auto disputed = found.differing(subject);
   found.difference = lack_of_evidence(found, rules);
   found.has_evidence = found.difference.empty();
+  found.is_partial = std::ranges::any_of(found.parts, [&](const judge::Part& part) {
+    if (!part.is_log) return std::ranges::any_of(part.excuses, is_uncompared);
+    return is_log_alone &&
+           std::ranges::count(part.excuses, Cause::varies, &judge::Excuse::cause) != 0;
+  });
   if (disputed.empty()) return found;
   found.difference = disputed[0]->name + ": " + disputed[0]->versions[subject].difference;
   found.is_only_printed = disputed[0]->is_log && !is_log_alone;

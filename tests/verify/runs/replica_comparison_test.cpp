@@ -82,6 +82,24 @@ TEST_F(TieBreak, AJobNeedsAnotherResult) {
   EXPECT_EQ(outcome({{"r", {"1 10\n2 90\n", "1 20\n2 80\n", "1 70\n2 30\n"}}}), "none");
 }
 
+TEST_F(TieBreak, AConstantOfTheScriptIsNoOtherResult) {
+  const std::map<std::string, Texts> files{{"r", {"17\n", "23\n", "19\n"}},
+                                           {"s", Texts(3, "done\n")}};
+  EXPECT_EQ(outcome(files), "agree");
+  EXPECT_TRUE(found_.is_partial);
+  rules_.script = "echo done > s";
+  EXPECT_EQ(outcome(files), "none");
+}
+
+TEST_F(TieBreak, ARandomResultBesideATimingIsNoTiming) {
+  EXPECT_EQ(outcome({{"r", {"9 3.141 1.1 s\n", "9 3.139 1.2 s\n", "9 3.150 4.9 s\n"}}}), "none");
+}
+
+TEST_F(TieBreak, AcceptsTheLogOfAProgramThatKeepsTheRealClock) {
+  const Texts logs{"e 5.25\n1.23 s\n", "e 5.25\n1.31 s\n", "e 5.25\n1.27 s\n"};
+  EXPECT_EQ(outcome({{"", logs}, {"stdout.txt", logs}}), "agree");
+}
+
 TEST_F(TieBreak, ExcusesNoDigest) {
   Texts lists;
   for (const std::string digest : {"1", "2", "9"})
