@@ -264,16 +264,14 @@ std::optional<scheduler::RejectCode> Coordinator::State::why_not(core::JobId job
                                                                  core::NodeId node) const {
   const Contract* const contract = jobs.find(job);
   if (contract == nullptr || !contract->has_waiting_task()) return std::nullopt;
-  const core::JobId task =
-      std::find_if(contract->tasks.begin(), contract->tasks.end(), [](const Task& one) {
-        return !one.running;
-      })->id;
+  const Task& waiting = *std::find_if(contract->tasks.begin(), contract->tasks.end(),
+                                      [](const Task& one) { return !one.running; });
+  const core::JobId task = waiting.id;
   core::Request request;
   std::vector<core::FaultDomain> avoid;
   if (delegated) {
     request = delegated->request_of(task);
-    list_domains_of_placed(*contract, request, contract->find(jobs.replica_of(task))->purpose,
-                           avoid);
+    list_domains_of_placed(*contract, request, waiting.purpose, avoid);
     const auto own = delegated->domains_to_avoid(task);
     avoid.insert(avoid.end(), own.begin(), own.end());
   } else {
