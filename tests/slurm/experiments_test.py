@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """The experiments of checks and tie-breaks. tests/verify/judge/ has the single rules."""
 
+import json
+import re
 import time
 
 import slurm_lab
@@ -76,7 +78,12 @@ class ExperimentsTest(CheckTest):
             self.assertRegex(output, f"(?s)r: follows the clock.*{agreeing} replicas agree")
             self.assertIn("energy 1015050 ", (self.home / "r").read_text())
             self.assertLessEqual(int((self.home / "stamp").read_text()), time.time())
-        self.pardon("n3")
+        verdict = json.loads(self.lab.succeeds("--json", "job", "verdict",
+                                               re.findall(r"job (\d+): accepted", output)[0]))
+        self.assertEqual({one["node"] for one in verdict["replicas"] if one["state"] == "invalid"},
+                         {"n3"})
+        self.assertTrue(verdict["assurance"]["partial"])
+        self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
     def test_a_tie_break_uses_nodes_again_if_no_others_are_left(self):
         others = set(self.slurm("sinfo", "-hNo%N").split()) - {"n1", "n2", "n3", "n4"}

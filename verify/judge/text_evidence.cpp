@@ -50,8 +50,8 @@ void TextEvidence::compare_counts(std::size_t run) {
   for (const std::uint64_t shape : texts_[subject].shapes) ++in_subject[shape];
   for (const auto& [shape, count] : counts) {
     // Either replica of a tie-break may have lost lines.
-    if (context_.is_tie_break && count.second <= 2 * std::max(count.first, in_subject[shape]))
-      continue;
+    const std::size_t most = std::max(count.first, in_subject[shape]);
+    if (context_.is_tie_break && (most == 0 || count.second <= 2 * most)) continue;
     if (count.first == count.second || varying_counts_.contains(shape)) continue;
     // A deadline may have ended a table early. Its rows are still results.
     if (!is_distorted(context_.runs[run].mode) || count.second < count.first) {

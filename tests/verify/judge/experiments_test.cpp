@@ -51,14 +51,14 @@ TEST_F(Experiments, GiveChecksAndRedundancyTheSameOutcome) {
   const std::vector<std::pair<std::string, std::string>> pairs{
       {"confirmed", "echo $((6 * 7)) on $SLURMD_NODENAME at $(date +%T.%N)"},
       {"confirmed", "echo energy $((6 * 7001)) after $(elapsed)"},
-      {"confirmed", "seq 5; date -d $(pick now -50000000sec) +%F"},
+      {"confirmed", "seq 5; TZ=$(pick UTC-13 UTC+11) date +%F"},
       {"confirmed", "seq 5; mktemp -u"},
       {"outvoted", "seq 5; echo orbital period $(pick 5431.25 9862.75) s"},
       {"outvoted", "seq 5; echo eclipse $(pick 2081-09-03T09:07:31 2044-08-23T01:17:02)"},
       {"outvoted", "seq 5; echo predicted host: $(pick Escherichia Salmonella)"},
       {"outvoted", "seq 5; echo $(pick 2.20 9.20) MB/s"},
       {"outvoted", "echo energy $((6 * $(pick 7001 9001))) after $(elapsed) at $(date +%s)"},
-      {"outvoted", "seq $(pick 9 2); elapsed"},
+      {"outvoted", "seq 11 $(pick 29 13); elapsed"},
       {"outvoted", "pick a b | sha256sum; date"}};
   for (const auto& [outcome, commands] : pairs) {
     for (const char* const place : {"", " > r", "; seq 3 > r", " > r; tar czf r.tgz r; rm r"}) {
