@@ -13,6 +13,7 @@
 #include "core/time.hpp"
 #include "validator/class_note.hpp"
 #include "validator/lottery.hpp"
+#include "validator/purpose.hpp"
 
 namespace nexa::validator {
 
@@ -22,27 +23,6 @@ enum class TrustBucket : std::uint8_t {
   established,  ///< may be relied on alone, and is audited by lottery
   trusted,      ///< of the tier that arbitrates
 };
-
-/// Why a replica is asked for.
-enum class Purpose : std::uint8_t {
-  work,           ///< the first copies of a job
-  quorum,         ///< another copy, because votes are missing
-  audit,          ///< the lottery drew a result of an established node
-  spot_check,     ///< the lottery drew a result for a trusted node
-  arbitration,    ///< results disagree, a trusted node decides
-  arbiter_check,  ///< a second trusted node looks at the first
-  revalidation,   ///< a node was convicted, its earlier results are computed anew
-  cross_class,    ///< does another host class get the same?
-  rerun,          ///< the same node again: does it agree with itself?
-  control,        ///< a job with a known answer tests the node
-  tie_break,      ///< a distorted clock shows which differences between results count
-  experiment,     ///< the same without a vote, on any node, if no unused one is left
-};
-
-/// The result of such a replica is never canonical, and its node is never outvoted.
-constexpr bool has_distorted_clock(Purpose purpose) {
-  return purpose == Purpose::tie_break || purpose == Purpose::experiment;
-}
 
 /// Run one more replica. Replicas of a job count from 1.
 struct SendReplica {

@@ -15,6 +15,7 @@
 #include "daemon/state/billing_record.hpp"
 #include "daemon/state/check_record.hpp"
 #include "daemon/state/node_record.hpp"
+#include "daemon/state/result_comparison.hpp"
 #include "daemon/state/screening_record.hpp"
 #include "daemon/state/token_record.hpp"
 #include "formats/config/cluster_file.hpp"
@@ -96,26 +97,6 @@ struct ReplicaCommitted {
   core::ReplicaId replica;
   core::Digest commitment;
   ReplicaUsage usage;
-};
-
-/// How a result compares with one that was revealed before.
-struct ResultComparison {
-  core::ReplicaId other;
-  bool equal = false;
-  std::uint64_t distance = 0;
-  std::int32_t lean_permille = 0;
-  std::string reason;        ///< why not, for a person
-  bool is_rounding = false;  ///< they are not equal, but differ only by rounding
-  bool is_unjudged = false;  ///< see `validator::Comparison`
-  bool is_partial = false;   ///< a tie-break has left parts of the result uncompared
-  friend bool operator==(const ResultComparison&, const ResultComparison&) = default;
-};
-
-/// An earlier comparison that a later result has shown to be too strict.
-struct CorrectedComparison {
-  core::ReplicaId replica;
-  ResultComparison comparison;
-  friend bool operator==(const CorrectedComparison&, const CorrectedComparison&) = default;
 };
 
 /// The result that a node has committed to was shown. Where the proof does not hold, nothing else

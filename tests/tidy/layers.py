@@ -70,7 +70,7 @@ LIBRARIES = [
     (r"(zlib|zconf|lzma|zstd)\.h", {"base", "formats"}),
     (r"sodium(\.h|/.+)", {"base"}),
     (r"curl/.+", {"base"}),
-    (r"seccomp\.h", {"isolation"}),
+    (r"(seccomp|ucontext|link|pthread)\.h", {"isolation"}),
     (r"munge\.h", {"base"}),
     (r"archive(_entry)?\.h|re2/.+", {"base", "isolation", "verify"}),
     (r"openssl/.+", {"base"}),
