@@ -210,6 +210,7 @@ bool correct_pairs(JobRecord& job, const ResultReported& fact, bool knows_roundi
       if (replica_id(pair.a) != comparison.other || replica_id(pair.b) != fact.replica) continue;
       has_changed = has_changed || pair.equal != comparison.equal;
       pair.equal = comparison.equal;
+      pair.is_unjudged = pair.is_unjudged || comparison.is_unjudged;
       pair.is_rounding = pair.is_rounding || (knows_rounding && comparison.is_rounding);
     }
   }

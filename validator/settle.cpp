@@ -12,6 +12,14 @@ bool is_final(ReplicaState state) {
          state == ReplicaState::no_reply || state == ReplicaState::not_needed;
 }
 
+/// Without `is_rounding`, `is_unjudged` marks a difference that may be a coarse timing.
+bool may_differ_by_chance(const JobRecord& job, std::size_t a, std::size_t b) {
+  return std::any_of(job.pairs.begin(), job.pairs.end(), [a, b](const PairRecord& pair) {
+    return pair.is_unjudged && !pair.is_rounding &&
+           ((pair.a == a && pair.b == b) || (pair.a == b && pair.b == a));
+  });
+}
+
 ReplicaVerdict verdict_of(const JobRecord& job, std::size_t index) {
   const ReplicaRecord& replica = job.replicas[index];
   return {.replica = replica_id(index),
@@ -40,7 +48,8 @@ Finding ValidatorState::finding_of(const JobRecord& job, std::size_t index, cons
       return {ReplicaState::valid, Ground::agrees, canonical.replica};
     }
     if (const auto excuse = rounding.excuse_by_class(job, index, canonical.entry)) return *excuse;
-    if (results.equality.equal(i, how.canonical) || !how.others_are_wrong) {
+    if (results.equality.equal(i, how.canonical) || !how.others_are_wrong ||
+        may_differ_by_chance(job, index, canonical.entry)) {
       return {ReplicaState::inconclusive, Ground::undecided, canonical.replica};
     }
     if (job.replicas[index].state != ReplicaState::invalid &&

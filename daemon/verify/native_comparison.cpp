@@ -63,7 +63,7 @@ class NativeComparison {
     }
     for (std::size_t earlier = 0; earlier < own_; ++earlier) {
       if (earlier != distorted_ && own_ != distorted_) continue;
-      const bool agrees = is_supported_[earlier == distorted_ ? own_ : earlier];
+      const bool agrees = earlier == distorted_ ? is_own_supported() : is_supported_[earlier];
       comparisons[earlier] = {.other = comparisons[earlier].other,
                               .equal = agrees,
                               .reason = agrees ? "" : "the tie-break has another result",
@@ -88,6 +88,16 @@ class NativeComparison {
                       .end_s = facts.end_s,
                       .log = text_or_nothing(folder + "/stdout")},
                      folder + "/outputs"});
+  }
+
+  /// Equal results must have the same support, or they would form two classes that tie.
+  [[nodiscard]] bool is_own_supported() const {
+    for (const ResultComparison& vote : examination_.earlier[*distorted_].comparisons) {
+      const auto own =
+          std::ranges::find(examined_.comparisons, vote.other, &ResultComparison::other);
+      if (own != examined_.comparisons.end() && own->equal) return vote.equal;
+    }
+    return is_supported_[own_];
   }
 
   /// The distorted replica, or else the latest third one.
@@ -137,6 +147,8 @@ class NativeComparison {
       if (comparison.equal || comparison.reason.empty()) comparison.reason = found->difference;
       if (found->is_only_printed) comparison.reason = printed_difference;
       comparison.equal = false;
+      comparison.is_unjudged =
+          comparison.is_unjudged || (distorted_ && found->may_be_chance && !found->is_rounding);
       comparison.distance = 0;
       comparison.is_rounding =
           comparison.is_rounding || (found->is_rounding && examination_.marks_rounding);

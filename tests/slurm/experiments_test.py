@@ -3,6 +3,7 @@
 
 import json
 import re
+import tarfile
 import time
 
 import slurm_lab
@@ -83,6 +84,13 @@ class ExperimentsTest(CheckTest):
         self.assertEqual({one["node"] for one in verdict["replicas"] if one["state"] == "invalid"},
                          {"n3"})
         self.assertTrue(verdict["assurance"]["partial"])
+        archive, keys = self.folder / "result.tar", self.folder / "all.vkeys"
+        self.lab.succeeds("job", "result", verdict["job"], "--archive", archive)
+        with tarfile.open(archive) as files:
+            keys.write_bytes(b"".join(files.extractfile(name).read() for name in files.getnames()
+                                      if ".vkey" in name))
+        self.lab.succeeds("attest", "verify", "--archive", archive, "--key", keys,
+                          "--verifier", keys, "--quorum", "2")
         self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
     def test_a_tie_break_uses_nodes_again_if_no_others_are_left(self):
@@ -92,6 +100,18 @@ class ExperimentsTest(CheckTest):
         self.verified(WRONG_ON.format("n1") + TIMED, "-x" + ",".join(others | {"n3", "n4"}),
                       state="FAILED")
         self.assertEqual(self.statuses(), {})
+
+    def test_a_tie_break_leaves_the_real_caches_alone(self):
+        entry = self.home / ".cache/tool/entry"
+        self.own(".cache/tool/entry", "fresh")
+        self.own("project/input", "")
+        job = self.sbatch(f"find {entry} -mtime +7 -delete; date +%s > {entry}.time\n"
+                          f"e=$((6 * 7001)); {TIMED}", "--nexa-redundancy=2",
+                          f"--chdir={self.home}/project", f"--output={self.home}/slurm-%j.out")
+        self.assertEqual(self.finish(job), "COMPLETED", self.output_of(job))
+        self.assertIn("follows the clock", self.output_of(job))
+        self.assertEqual(entry.read_text(), "fresh")
+        self.assertLessEqual(int(entry.with_suffix(".time").read_text()), time.time())
 
     def test_a_dump_of_the_environment_is_listed_as_excused(self):
         script = "printenv > env.$SLURM_JOB_ID; seq 9 > r"

@@ -49,6 +49,14 @@ TEST_F(TieBreakReplica, VotesButIsNeverCanonical) {
   EXPECT_EQ(verdict().of(3).state, ReplicaState::valid);
 }
 
+TEST_F(TieBreakReplica, BlamesNobodyForWhatMayBeChance) {
+  desk_.place(1, 3, {3});
+  report(2, 2, {{.other = core::ReplicaId{1}, .is_unjudged = true}});
+  report(3, 3, {like(2)});
+  EXPECT_EQ(verdict().verdict.canonical.value, 2U);
+  EXPECT_EQ(verdict().of(1).state, ReplicaState::inconclusive);
+}
+
 TEST_F(TieBreakReplica, IsNotOutvoted) {
   desk_.place(1, 3, {3});
   report(3, 3, {});

@@ -55,7 +55,8 @@ class VerdictCheck {
     return each.attestation.binding && each.attestation.binding->comparator == "exact";
   }
 
-  /// The standard output of such a replica counts too, apart from times and host names.
+  /// The standard output of such a replica counts too. The verdict has the unverified path `*` if
+  /// differences between its files were excused.
   static bool is_native(const CheckedAttestation& each) {
     return each.attestation.build_type.ends_with("/native-job/v1");
   }
@@ -79,7 +80,8 @@ class VerdictCheck {
     const bool equal = have_equal_outputs(each->attestation.outputs, verdict_.outputs);
     const bool is_excused =
         is_native(*each) &&
-        have_equal_outputs(without_log(each->attestation.outputs), without_log(verdict_.outputs));
+        (std::ranges::count(verdict_.unverified, "*", &UnverifiedPart::path) != 0 ||
+         have_equal_outputs(without_log(each->attestation.outputs), without_log(verdict_.outputs)));
     if (is_exact(*each) && !equal && !is_excused) {
       fail("verdict",
            to_text(invocation) + " is marked valid, but its files differ from the verdict's",

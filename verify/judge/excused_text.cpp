@@ -67,6 +67,8 @@ class TextExcuser {
       add_lines_from(++position_);
     }
     check_order(partners);
+    if (std::ranges::count(result_.excuses, Cause::varies, &Excuse::cause) != 0)
+      result_.has_computed = false;
     return std::move(result_);
   }
 
@@ -108,6 +110,13 @@ class TextExcuser {
     return false;
   }
 
+  /// Notes a progress line whose values differ from those of other runs at the same step.
+  bool is_contradicted() {
+    if (run_ != subject || !evidence_.is_contradicted(position_)) return false;
+    note_difference({}, false);
+    return true;
+  }
+
   void add_missing(std::size_t line) {
     if (excuse_count(first_, line)) result_.text += first_.lines[line];
   }
@@ -117,7 +126,7 @@ class TextExcuser {
     if (rules_.is_shared && run_ == subject) {
       result_.foreign_lines.push_back(own_.lines[own]);
       result_.has_foreign_lines_between = result_.has_foreign_lines_between || !is_at_start;
-    } else if (!excuse_count(own_, own)) {
+    } else if (is_contradicted() || !excuse_count(own_, own)) {
       result_.text += own_.lines[own];
     }
   }
@@ -129,6 +138,7 @@ class TextExcuser {
     if (run_ == subject && !result_.has_computed && !evidence_.is_progress(line))
       note_computed(line);
     if (own == first) return void(result_.text += first);
+    if (is_contradicted()) return void(result_.text += own);
     if (rules_.allows_clock && evidence_.is_counted_by_clock(shape) &&
         (shape == first_.shapes[line]
              ? evidence_.is_progress(line) || evidence_.is_earlier_state(line, own)
@@ -164,6 +174,12 @@ class TextExcuser {
 
   [[nodiscard]] Remainder remainder_of(const Change& change, const LineEvidence& evidence) const {
     constexpr int precise_digits = 4;
+    // Marks may be a progress bar, and a word after a time may be the node's zone.
+    const auto is_mark = [](const Field& field) { return field.form == Form::mark; };
+    if ((std::ranges::all_of(change.from, is_mark) && std::ranges::all_of(change.to, is_mark)) ||
+        (change.is(Form::word) && change.at > 0 &&
+         evidence[change.at - 1].lesson.cause == Cause::date))
+      return {};
     if (change.from.empty() || change.to.empty())
       return has_clock(evidence) ? Remainder() : plain_difference;
     const Field& from = change.from[0];
@@ -182,6 +198,9 @@ class TextExcuser {
     const LineEvidence evidence = evidence_.of_line(line, from);
     const std::vector<Change> changes = changes_between(from, to);
     EditedLine edited(own);
+    // A subject and its witness must not differ by the padding of what is excused.
+    EditedLine respaced(first_.lines[line]);
+    bool is_respaced = context_.is_tie_break && !rules_.tolerance && !changes.empty();
     std::map<Cause, std::pair<EditedLine, bool>> shown;
     bool is_excused = true;
     if (changes.empty()) {
@@ -197,7 +216,7 @@ class TextExcuser {
       const Cause evident = evident_cause(change, context_.runs[run_], context_);
       const Cause cause = evident != Cause::none ? evident : shown_cause(from, change, evidence);
       if (cause != Cause::none && (cause != Cause::clock || rules_.allows_clock) &&
-          (cause != Cause::rounding || rules_.allows_rounding)) {
+          ((cause != Cause::rounding && cause != Cause::varies) || rules_.allows_rounding)) {
         edited.replace(text_of(change.to), text_of(change.from));
         shown.try_emplace(cause, own, evident != Cause::none)
             .first->second.first.replace(text_of(change.to),
@@ -205,13 +224,16 @@ class TextExcuser {
         continue;
       }
       is_excused = false;
+      is_respaced = is_respaced && change.is_single();
+      respaced.replace(text_of(change.from), text_of(change.to));
       if (!is_tolerated(change, rules_.tolerance))
         note_difference(remainder_of(change, evidence),
                         evidence[change.at].varies || evidence[change.at].is_unscaled);
     }
     for (const auto& [cause, example] : shown)
       note_excuse(cause, first_.shapes[line], example.first.text(), example.second);
-    result_.text += is_excused ? std::string(first_.lines[line]) : edited.text();
+    result_.text +=
+        is_excused ? std::string(first_.lines[line]) : (is_respaced ? respaced : edited).text();
   }
 
   /// Lines with a timing may be sorted by it.

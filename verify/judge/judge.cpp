@@ -43,7 +43,9 @@ class RunJudge {
       : runs_(std::move(runs)),
         rules_(rules),
         context_(runs_, zone_offsets(runs_, rules.zone),
-                 runs_.size() == 2 ? rules.remembered : nothing_, rules.script, rules.is_tie_break),
+                 runs_.size() == 2 && runs_[reference].mode != Mode::replay ? rules.remembered
+                                                                            : nothing_,
+                 rules.script, rules.is_tie_break),
         files_(context_, rules.workplace, result_.lessons, rules.without_site) {}
 
   Judgement run() && {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "verify/judge/progress_table.hpp"
 #include "verify/judge/tie_break.hpp"
 
 namespace nexa::verify::judge {
@@ -121,8 +122,31 @@ void TextEvidence::add_witness(std::span<const Partners> partners, const UserTol
   }
 }
 
+void TextEvidence::compare_progress(std::uint64_t shape) {
+  const auto key = [&](std::size_t column) {
+    return hash_number(key_of_count(shape, Lines::by_step), column);
+  };
+  const ProgressTable own(texts_[subject], shape, context_.splitter);
+  std::vector<ProgressTable> others{{texts_[reference], shape, context_.splitter}};
+  for (std::size_t run = 0; run < texts_.size(); ++run) {
+    if (is_distorted(context_.runs[run].mode))
+      others.emplace_back(texts_[run], shape, context_.splitter);
+  }
+  for (std::size_t column = 1; column < own.width(); ++column) {
+    if (others.size() > 1 &&
+        (others[1].confirms(others[0], column) || others[1].confirms(own, column)))
+      columns_[key(column)] = {Cause::line_count};
+    if (!(has_experiments_ ? columns_ : context_.remembered).contains(key(column))) continue;
+    for (const ProgressTable& other : others) contradicted_.merge(own.lines_against(other, column));
+  }
+}
+
 void TextEvidence::add_subject(const Partners& partners) {
   constexpr int long_digits = 4;
+  const std::vector<std::uint64_t>& shapes = texts_[subject].shapes;
+  for (const std::uint64_t shape : std::set(shapes.begin(), shapes.end())) {
+    if (is_counted_by_clock(shape)) compare_progress(shape);
+  }
   for (auto& [line, evidence] : changed_) {
     if (partners[line] == no_partner) continue;
     const Fields first = context_.splitter.split(texts_[reference].lines[line]);
@@ -176,8 +200,12 @@ bool TextEvidence::is_earlier_state(std::size_t line, std::string_view text) con
     return evidence[change.at].lesson.cause == Cause::clock;
   };
   for (std::size_t run = 0; run < texts_.size(); ++run) {
-    for (std::size_t i = 0; is_distorted(context_.runs[run].mode) && i < texts_[run].lines.size();
-         ++i) {
+    const std::vector<std::uint64_t>& shapes = texts_[run].shapes;
+    auto end =
+        static_cast<std::size_t>(shapes.rend() - std::find(shapes.rbegin(), shapes.rend(), shape));
+    // A tie-break's last line is its vote.
+    if (context_.is_tie_break && end != 0) --end;
+    for (std::size_t i = 0; is_distorted(context_.runs[run].mode) && i < end; ++i) {
       if (texts_[run].shapes[i] == shape &&
           std::ranges::all_of(changes_between(own, context_.splitter.split(texts_[run].lines[i])),
                               is_timing))
@@ -198,7 +226,7 @@ Lessons TextEvidence::lessons() const {
     for (std::size_t field = 0; field < evidence.size(); ++field) {
       const Cause cause = evidence[field].lesson.cause;
       if (cause != Cause::none && cause != Cause::rounding && cause != Cause::host &&
-          !evidence[field].may_be_result)
+          cause != Cause::varies && !evidence[field].may_be_result)
         lines_by_column[{kinds_[line], field}].push_back(line);
     }
   }

@@ -34,16 +34,21 @@ class TextEvidence {
   [[nodiscard]] bool is_earlier_state(std::size_t line, std::string_view text) const;
   /// Whether the shifted run has another number of lines with this shape.
   [[nodiscard]] bool has_varying_count(std::uint64_t shape) const;
+  /// For a line of the subject; see `ProgressTable`.
+  [[nodiscard]] bool is_contradicted(std::size_t line) const {
+    return contradicted_.contains(line);
+  }
   [[nodiscard]] bool has_timings() const { return has_timings_; }
   [[nodiscard]] bool is_remembered() const { return !has_experiments_; }
 
   [[nodiscard]] Lessons lessons() const;
 
  private:
-  enum class Lines : std::uint8_t { all, all_but_first, one, more };
+  enum class Lines : std::uint8_t { all, all_but_first, one, more, by_step };
   [[nodiscard]] std::uint64_t key_of(std::size_t line, std::size_t field, Lines which) const;
   [[nodiscard]] std::uint64_t key_of_count(std::uint64_t shape, Lines which) const;
   void compare_counts(std::size_t run);
+  void compare_progress(std::uint64_t shape);
   void note_lessons(std::size_t line);
   template <class Visit>
   void for_changed_lines(std::size_t run, const Partners& partners, Visit visit) const;
@@ -58,6 +63,7 @@ class TextEvidence {
   std::map<std::size_t, LineEvidence> changed_;
   Lessons columns_;  ///< the rounding of any line, and the counts of shapes
   std::set<std::uint64_t> varying_counts_;
+  std::set<std::size_t> contradicted_;
   bool has_experiments_ = false;
   bool has_timings_ = false;
 };

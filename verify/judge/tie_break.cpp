@@ -39,7 +39,8 @@ std::vector<Change> TieBreak::third_versions(const Line& line) const {
 void TieBreak::count(const Line& line) {
   for (const Change& change : third_versions(line)) {
     Column& column = columns_[hash_number(line.shape, change.at)];
-    ++column.lines;
+    const std::string_view value = change.is(Form::number) ? change.from[0].text : "";
+    column.value = column.lines++ == 0 || column.value == value ? value : "";
     column.trend += (direction_of(change) + direction_of(from_subject(line, change))) / 2;
   }
 }
@@ -49,6 +50,14 @@ bool TieBreak::is_timing(const Line& line, const Change& change) const {
   const Column& column = columns_.at(hash_number(line.shape, change.at));
   return 2 * std::abs(column.trend) > column.lines && has_scaled(change, 1.5) &&
          has_scaled(from_subject(line, change), 1.5);
+}
+
+/// One integer for each run, such as a process ID. The rest of its line can still be compared.
+bool TieBreak::is_identifier(const Line& line, const Change& change) const {
+  const auto is_single = [](const Change& one) { return one.is_single() && !one.is(Form::word); };
+  return !columns_.at(hash_number(line.shape, change.at)).value.empty() &&
+         change.from[0].last_place() == 1 && change.from[0].significant_digits() >= 3 &&
+         std::ranges::all_of(line.of_witness, is_single);
 }
 
 LineEvidence TieBreak::evidence_of(const Line& line) const {
@@ -67,6 +76,10 @@ LineEvidence TieBreak::evidence_of(const Line& line) const {
         return evidence[change.at].lesson.cause == Cause::none && is_timing(line, change);
       }))
     note_distorted(line.fields, changes, evidence);
+  for (const Change& change : third_versions(line)) {
+    Lesson& lesson = evidence[change.at].lesson;
+    if (lesson.cause == Cause::none && is_identifier(line, change)) lesson = {Cause::varies};
+  }
   for (const Change& change : line.of_witness) {
     evidence[change.at].is_undisputed =
         std::ranges::none_of(line.of_subject, [&](const Change& own) {

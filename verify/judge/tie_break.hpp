@@ -31,8 +31,11 @@ class TieBreak {
   [[nodiscard]] std::vector<Change> third_versions(const Line& line) const;
   [[nodiscard]] bool is_timing(const Line& line, const Change& change) const;
 
+  [[nodiscard]] bool is_identifier(const Line& line, const Change& change) const;
+
   struct Column {
     std::int64_t lines = 0;
+    std::string_view value;  ///< the reference's, if all lines have the same
     std::int64_t trend =
         0;  ///< lines in which the witness is highest, minus those where it is lowest
   };

@@ -57,12 +57,14 @@ class VaryingLines {
          .text = std::string(text.substr(0, std::min(text.find_first_of("\r\n"), longest_text)))});
   }
 
-  [[nodiscard]] bool are_alike(const LineVersions& versions, std::size_t a, std::size_t b) const {
-    const auto is_close = [this](std::string_view one, std::string_view other) {
+  [[nodiscard]] bool are_alike(const LineVersions& versions, std::size_t a, std::size_t b,
+                               double spread) const {
+    const auto is_close = [&](std::string_view one, std::string_view other) {
       const Fields from = context_.splitter.split(one);
       const Fields to = context_.splitter.split(other);
-      return std::ranges::all_of(changes_between(from, to), [this](const Change& change) {
-        return is_rounding(change) || is_tolerated(change, tolerance_);
+      return std::ranges::all_of(changes_between(from, to), [&](const Change& change) {
+        return is_rounding(change) || relative_size(change) < spread ||
+               is_tolerated(change, tolerance_);
       });
     };
     std::array<std::vector<std::string_view>, 2> both;
@@ -74,8 +76,14 @@ class VaryingLines {
   }
 
   [[nodiscard]] bool has_majority(const LineVersions& versions) const {
-    return are_alike(versions, subject, reference) || are_alike(versions, subject, witness) ||
-           are_alike(versions, reference, witness);
+    const auto pairs_within = [&](double spread) {
+      const std::array pairs{are_alike(versions, subject, reference, spread),
+                             are_alike(versions, subject, witness, spread),
+                             are_alike(versions, reference, witness, spread)};
+      return std::ranges::count(pairs, true);
+    };
+    // Two runs that share six digits do not excuse a third that shares fewer than three.
+    return pairs_within(0) != 0 || (pairs_within(1e-6) == 1 && pairs_within(1e-3) == 1);
   }
 
   /// By outline, without the lines that all texts have.

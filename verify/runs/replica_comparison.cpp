@@ -139,17 +139,31 @@ core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replic
       .remembered = rules.remembered,
       .is_tie_break = true};
   asked.log.path = native::printed_name;
+  const auto is_like = [&](std::size_t run) {
+    return std::ranges::equal(runs[run].files, runs.back().files, [](const auto& a, const auto& b) {
+      return a.first == b.first && a.second.digest == b.second.digest;
+    });
+  };
+  // A tie-break is attested with its own files, such as those with its dates.
+  const bool has_own_files =
+      is_distorted(runs.back().mode) && !is_like(subject) && !is_like(judge::reference);
   ReplicaJudgement found{judge::judge(std::move(runs), asked)};
   const auto disputed = found.differing(subject);
   found.difference = lack_of_evidence(found, rules);
   found.has_evidence = found.difference.empty();
   found.is_partial = std::ranges::any_of(found.parts, [&](const judge::Part& part) {
-    if (!part.is_log) return std::ranges::any_of(part.excuses, is_uncompared);
+    if (!part.is_log)
+      return std::ranges::any_of(part.excuses,
+                                 [](const auto& one) { return one.cause != Cause::rule; });
     return is_log_alone &&
            std::ranges::count(part.excuses, Cause::varies, &judge::Excuse::cause) != 0;
   });
+  found.is_partial = found.is_partial || has_own_files;
   if (disputed.empty()) return found;
   found.difference = disputed[0]->name + ": " + disputed[0]->versions[subject].difference;
+  found.may_be_chance = std::ranges::all_of(disputed, [](const judge::Part* part) {
+    return !part->remainder.is_precise && std::ranges::any_of(part->excuses, is_uncompared);
+  });
   found.is_only_printed = disputed[0]->is_log && !is_log_alone;
   found.is_rounding = std::ranges::all_of(disputed, &judge::Part::is_rounding);
   return found;

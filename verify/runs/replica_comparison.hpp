@@ -29,8 +29,9 @@ struct ReplicaJudgement : judge::Judgement {
   std::string difference{};      ///< for a person; empty if the two replicas agree
   bool is_only_printed = false;  ///< the difference, beside files that agree
   bool is_rounding = false;
-  bool is_partial = false;  ///< more is uncompared than the timings of a log, or a log beside files
-  bool has_evidence = true;  ///< the excuses leave a result to compare
+  bool may_be_chance = false;  ///< only short numbers differ, in texts with timings
+  bool is_partial = false;     ///< a file has excuses, or the only result has varying lines
+  bool has_evidence = true;    ///< the excuses leave a result to compare
 
   /// Whether the witness has the version of this run wherever the two replicas differ.
   [[nodiscard]] bool is_supported(std::size_t run) const;

@@ -15,6 +15,7 @@
 #include "isolation/native/monitor/slurm_commands.hpp"
 #include "isolation/native/placeholder.hpp"
 #include "isolation/native/records.hpp"
+#include "isolation/readings/recording.hpp"
 
 namespace nexa::isolation::native {
 namespace {
@@ -282,7 +283,9 @@ std::optional<CallReply> CallRules::check_write(const PendingCall& call,
   const bool makes_directory = call.shape->kind == CallKind::make_directory;
   const Refusal refusal{makes_directory ? Refusal::Kind::new_directory : Refusal::Kind::write,
                         outside};
-  if (view_.is_check()) {
+  // With an altered clock, a replica would expire the entries of a real cache, or postdate them.
+  const std::string library = readings::directory_beside(stage_.input(view_.replica) + '/');
+  if (view_.is_check() || (!cache.empty() && entry_at(library).kind != FileKind::deleted)) {
     const bool is_optional = cache.ends_with("/__pycache__") || cache == "/run/user";
     return is_optional ? CallReply::answer(EROFS) : refuse(refusal);
   }

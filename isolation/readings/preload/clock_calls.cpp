@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
+#include <sys/timeb.h>
 #include <sys/times.h>
 
 #include <initializer_list>
@@ -67,6 +68,13 @@ NEXA_INTERPOSE(int, gettimeofday, (timeval * time, void* zone)) {
   timespec now{};
   read_clock(NEXA_CALLER, CLOCK_REALTIME, &now);
   if (time != nullptr) *time = {now.tv_sec, now.tv_nsec / 1000};
+  return 0;
+}
+
+NEXA_INTERPOSE(int, ftime, (timeb * time)) {
+  timespec now{};
+  read_clock(NEXA_CALLER, CLOCK_REALTIME, &now);
+  *time = {now.tv_sec, static_cast<unsigned short>(now.tv_nsec / 1'000'000), 0, 0};
   return 0;
 }
 

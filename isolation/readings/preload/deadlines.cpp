@@ -52,6 +52,7 @@ NEXA_TIMED_WAIT(sem_timedwait)
 NEXA_TIMED_WAIT(pthread_mutex_timedlock)
 NEXA_TIMED_WAIT(pthread_rwlock_timedrdlock)
 NEXA_TIMED_WAIT(pthread_rwlock_timedwrlock)
+NEXA_TIMED_WAIT(mtx_timedlock)
 NEXA_CLOCK_WAIT(sem_clockwait)
 NEXA_CLOCK_WAIT(pthread_mutex_clocklock)
 NEXA_CLOCK_WAIT(pthread_rwlock_clockrdlock)
@@ -67,6 +68,16 @@ NEXA_INTERPOSE(int, pthread_cond_clockwait,
   return NEXA_NEXT(pthread_cond_clockwait)(condition, mutex, clock, RealDeadline(deadline).get());
 }
 
+NEXA_INTERPOSE(int, cnd_timedwait, (void* condition, void* mutex, const timespec* deadline)) {
+  return NEXA_NEXT(cnd_timedwait)(condition, mutex, RealDeadline(deadline).get());
+}
+
+NEXA_INTERPOSE(int, timer_settime,
+               (timer_t id, int flags, const itimerspec* timer, itimerspec* earlier)) {
+  const itimerspec real = real_timer(flags, *timer);
+  return NEXA_NEXT(timer_settime)(id, flags, &real, earlier);
+}
+
 NEXA_INTERPOSE(int, clock_nanosleep,
                (clockid_t clock, int flags, const timespec* time, timespec* left)) {
   return NEXA_NEXT(clock_nanosleep)(
@@ -80,7 +91,8 @@ NEXA_INTERPOSE(int, timerfd_settime,
 }
 
 // libstdc++ and Rust wait, and older programs draw random bytes, without a wrapper of the C
-// library. NOLINTBEGIN(performance-no-int-to-ptr): the arguments of a system call have no types.
+// library. The arguments of a system call have no types.
+// NOLINTBEGIN(performance-no-int-to-ptr)
 NEXA_INTERPOSE(long, syscall, (long number, long a, long b, long c, long d, long e, long f)) {
   if (number == SYS_futex && (static_cast<int>(b) & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET)
     return system_call(number, a, b, c, RealDeadline(reinterpret_cast<timespec*>(d)).get(), e, f);

@@ -26,7 +26,8 @@ bool counts_memory(const char* path) {
   std::array<char, 32> own{};
   std::snprintf(own.data(), own.size(), "/proc/%ld/status", system_call(SYS_getpid));
   const std::string_view name = path;
-  return name == "/proc/meminfo" || name == "/proc/self/status" || name == own.data();
+  return name == "/proc/meminfo" || name == "/proc/self/status" || name == own.data() ||
+         name == "/proc/self/statm";
 }
 
 /// Writes a line such as `VmRSS:  1234 kB` to `copy`, with the reading that the program is to get.
@@ -50,6 +51,17 @@ void copy_line(char* line, int copy) {
             shown);
 }
 
+/// The same for the numbers of `statm`.
+void copy_numbers(const char* line, int copy) {
+  for (std::uint64_t field = 0; *line != '\0'; ++field) {
+    std::int64_t real = 0;
+    for (; *line >= '0' && *line <= '9'; ++line) real = 10 * real + (*line - '0');
+    ::dprintf(copy, "%ld%c", reading_for(nullptr, Source::counter, field, real),
+              *line == '\0' ? '\n' : ' ');
+    if (*line != '\0') ++line;
+  }
+}
+
 /// A real job keeps the real file.
 void replace_counts(int file) {
   std::array<char, 4096> text{};
@@ -60,7 +72,11 @@ void replace_counts(int file) {
   for (char *line = text.data(), *end = nullptr; (end = std::strchr(line, '\n')) != nullptr;
        line = end + 1) {
     *end = '\0';
-    copy_line(line, copy);
+    if (*line >= '0' && *line <= '9') {
+      copy_numbers(line, copy);
+    } else {
+      copy_line(line, copy);
+    }
   }
   system_call(SYS_lseek, copy, 0, SEEK_SET);
   const int flags = system_call(SYS_fcntl, file, F_GETFD) == 0 ? 0 : O_CLOEXEC;

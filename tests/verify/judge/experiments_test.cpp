@@ -55,6 +55,7 @@ TEST_F(Experiments, GiveChecksAndRedundancyTheSameOutcome) {
       {"confirmed", "seq 5; mktemp -u"},
       {"outvoted", "seq 5; echo orbital period $(pick 5431.25 9862.75) s"},
       {"outvoted", "seq 5; echo eclipse $(pick 2081-09-03T09:07:31 2044-08-23T01:17:02)"},
+      {"outvoted", "seq 5; printf '%20s %s\\n' $(elapsed) \"$(date) $(pick 17.388 17.988)\""},
       {"outvoted", "seq 5; echo predicted host: $(pick Escherichia Salmonella)"},
       {"outvoted", "seq 5; echo $(pick 2.20 9.20) MB/s"},
       {"outvoted", "echo energy $((6 * $(pick 7001 9001))) after $(elapsed) at $(date +%s)"},
@@ -68,6 +69,20 @@ TEST_F(Experiments, GiveChecksAndRedundancyTheSameOutcome) {
       EXPECT_EQ(lab.verify(script), outcome) << commands << place << '\n' << lab.report();
     }
   }
+}
+
+TEST_F(Experiments, CompareTheValuesInProgressLinesByTheirStep) {
+  const std::string loop = python(
+      "for i in range(41):\n  late = time.time() + 0.9\n"
+      "  if time.time() > late or i % 10 == 0:\n"
+      "    print('step', i, 'e', i + int(os.environ['E']) * (i == 10))");
+  expect("confirmed", "export E=0\n" + loop);
+  expect("differs", "export E=$(pick 0 800)\n" + loop);
+}
+
+TEST_F(Experiments, BlameNoNodeForItsZoneOrAHeartbeat) {
+  expect("differs", "seq 5; TZ=$(pick UTC0 JST-9) date");
+  expect("differs", "seq 5; echo running$(pick '' ...)");
 }
 
 TEST_F(Experiments, ExcuseTheDatesOfAnotherYear) {

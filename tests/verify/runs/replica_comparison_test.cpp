@@ -100,6 +100,26 @@ TEST_F(TieBreak, AcceptsTheLogOfAProgramThatKeepsTheRealClock) {
   EXPECT_EQ(outcome({{"", logs}, {"stdout.txt", logs}}), "agree");
 }
 
+TEST_F(TieBreak, AProcessIdOrNoiseDoesNotHideAWrongResult) {
+  EXPECT_EQ(beside_a_file({"[411] n 18\n", "[425] n 17\n", "[439] n 17\n"}), "second");
+  EXPECT_EQ(beside_a_file({"[411] n 17\n", "[425] n 18\n", "[439] n 17\n"}), "first");
+  EXPECT_EQ(beside_a_file({"1.2945678983\n", "1.2345678892\n", "1.2345678123\n"}), "none");
+}
+
+TEST_F(TieBreak, AShortNumberBesideTimingsMayAgreeByChance) {
+  EXPECT_EQ(beside_a_file({"0.023*0.39\n", "0.026*0.27\n", "1.526*0.27\n"}), "second");
+  EXPECT_TRUE(found_.may_be_chance);
+  EXPECT_EQ(beside_a_file({"0.023 5139\n", "0.026 5127\n", "1.526 5127\n"}), "second");
+  EXPECT_FALSE(found_.may_be_chance);
+}
+
+TEST_F(TieBreak, TheLastProgressLineIsAResult) {
+  const std::string many = "at 1 e 9\nat 2 e 8\nat 3 e 7\nat 4 e 6\nat 9 e 17\n";
+  EXPECT_EQ(beside_a_file({"at 2 e 8\nat 9 e 17\n", "at 3 e 7\nat 9 e 17\n", many}), "agree");
+  EXPECT_NE(beside_a_file({"at 2 e 8\nat 9 e 17\n", "at 3 e 7\nat 9 e 18\n", many}), "agree");
+  EXPECT_NE(beside_a_file({"at 2 e 8\nat 9 e 18\n", "at 3 e 7\nat 9 e 17\n", many}), "agree");
+}
+
 TEST_F(TieBreak, ExcusesNoDigest) {
   Texts lists;
   for (const std::string digest : {"1", "2", "9"})
