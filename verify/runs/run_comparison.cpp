@@ -120,7 +120,9 @@ class CheckComparison {
       const bool counts = is(run, FileKind::file) || is(run, FileKind::link) ||
                           (lacks_directory && is(run, FileKind::directory));
       if (!counts) continue;
-      const observe::PathState state = state_in(run, path);
+      observe::PathState state = state_in(run, path);
+      // sbcast creates files with mode 0700, which slurmd cannot correct under root_squash.
+      if (trace_.programs.contains("sbcast")) state.entry.mode = 0;
       const auto content = runs_[run].contents.find(path);
       const bool is_unknown = run == subject && is(run, FileKind::file) && state.digest.empty();
       judged_[run].files[name] = {is_unknown ? "changed since" : kind_text(state), state.digest,

@@ -68,6 +68,14 @@ TEST_F(Runs, ExcuseEachRunsOwnHostButNoResultBesideIt) {
             "a (line 2)");
 }
 
+TEST_F(Runs, CompareTheExecutableBitUnlessSbcastMayHaveSetIt) {
+  ComparedRun job = run("n1", {{"a", "1"}});
+  job.result.files["/w/a"].entry.mode = 0700;
+  EXPECT_FALSE(compare(job, run("n2", {{"a", "1"}})).agree(subject, reference));
+  trace_.programs.insert("sbcast");
+  EXPECT_TRUE(compare(job, run("n2", {{"a", "1"}})).agree(subject, reference));
+}
+
 TEST_F(Runs, PairNamesWithAHostButNotWithAResult) {
   EXPECT_EQ(difference({{"node17.out", "1"}}, {{"node23.out", "1"}}), "");
   EXPECT_NE(difference({{"node17.out", "1"}}, {{"node23.out", "2"}}), "");
