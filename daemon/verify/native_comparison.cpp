@@ -49,9 +49,10 @@ class NativeComparison {
   Result<void> run() {
     std::vector<ResultComparison>& comparisons = examined_.comparisons;
     for (const EarlierResult& earlier : examination_.earlier) {
-      if (examination_.exact)
+      if (examination_.exact) {
         comparisons.push_back(
             {.other = earlier.replica, .equal = earlier.digest == examined_.digest, .reason = {}});
+      }
     }
     for (std::size_t earlier = 0; earlier < own_; ++earlier) {
       if (earlier == distorted_) continue;
@@ -180,9 +181,10 @@ class NativeComparison {
   void remember(judge::Lessons lessons) const {
     if (lessons.size() + rules_.remembered.size() <= judge::most_lessons)
       lessons.insert(rules_.remembered.begin(), rules_.remembered.end());
-    if (!lessons.empty() && base::make_folder_of(examination_.lessons))
+    if (!lessons.empty() && base::make_folder_of(examination_.lessons)) {
       static_cast<void>(
           base::write_file(examination_.lessons, judge::to_bytes(lessons)).has_value());
+    }
   }
 
   const Examination& examination_;

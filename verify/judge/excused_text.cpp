@@ -226,9 +226,10 @@ class TextExcuser {
       is_excused = false;
       is_respaced = is_respaced && change.is_single();
       respaced.replace(text_of(change.from), text_of(change.to));
-      if (!is_tolerated(change, rules_.tolerance))
+      if (!is_tolerated(change, rules_.tolerance)) {
         note_difference(remainder_of(change, evidence),
                         evidence[change.at].varies || evidence[change.at].is_unscaled);
+      }
     }
     for (const auto& [cause, example] : shown)
       note_excuse(cause, first_.shapes[line], example.first.text(), example.second);

@@ -152,9 +152,10 @@ core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replic
   found.difference = lack_of_evidence(found, rules);
   found.has_evidence = found.difference.empty();
   found.is_partial = std::ranges::any_of(found.parts, [&](const judge::Part& part) {
-    if (!part.is_log)
+    if (!part.is_log) {
       return std::ranges::any_of(part.excuses,
                                  [](const auto& one) { return one.cause != Cause::rule; });
+    }
     return is_log_alone &&
            std::ranges::count(part.excuses, Cause::varies, &judge::Excuse::cause) != 0;
   });

@@ -152,9 +152,10 @@ class Reporter {
     if (!is_first) finding_.experiment = Experiment::last;
     if (conclusion.reproduced_by) return confirm(*conclusion.reproduced_by);
     if (find_obstacle(!conclusion.next || has_other_status(subject))) return;
-    if (!inputs_.task.has_experiments)
+    if (!inputs_.task.has_experiments) {
       return set(Obstacle::unsupported,
                  difference_ + " differs, and nexad is too old to examine that");
+    }
     if (modes.back() >= judge::Mode::shift && has_other_status(runs_.size() - 1) &&
         !has_other_status(subject)) {
       return set(Obstacle::replica_failed,

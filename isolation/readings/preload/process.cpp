@@ -28,7 +28,7 @@
 
 namespace nexa::isolation::readings {
 
-Process process;
+constinit Process process;
 
 /// glibc has `pthread_atfork` only in a static library, and musl lacks this function.
 extern "C" [[gnu::weak]] int register_fork_handlers(void (*)(), void (*)(), void (*)(),

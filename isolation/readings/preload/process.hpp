@@ -17,6 +17,7 @@ struct Process {
   std::span<const StreamPlace> places;
   const Reading* replayed = nullptr;
 };
+// NOLINTNEXTLINE(bugprone-dynamic-static-initializers): its definition is constinit.
 extern Process process;
 
 /// Whether the address lies in a shared library whose name starts with one of `names`. With a null
