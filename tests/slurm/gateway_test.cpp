@@ -327,8 +327,12 @@ TEST_F(GatewayTest, ReportsAStartWithinAMinuteIfEveryLookIsSlow) {
   gateway_.take(submit_text("1.1.0"));
   pass(milliseconds(2));
   slurm_.cost_of_look = seconds(9);
-  const int looks = slurm_.looks;
-  while (slurm_.looks < looks + 2) pass(milliseconds(1));
+  // Only a look that finds a change has a cost.
+  for (const char* const key : {"2.1.0", "3.1.0"}) {
+    gateway_.take(submit_text(key));
+    const int looks = slurm_.looks;
+    while (slurm_.looks == looks) pass(milliseconds(1));
+  }
   slurm_.run(1);
   gateway_.look_soon();
   EXPECT_EQ(pass(seconds(27)), Lines{});
