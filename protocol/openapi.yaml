@@ -1909,9 +1909,19 @@ components:
           type: object
           required: [files, file_count]
           properties:
-            {files: {type: array, items: {type: string}}, file_count: {type: integer},
-             excused: {type: array, items: {type: object}}, excused_count: {type: integer},
-             stdout: {$ref: "#/components/schemas/StdoutDifference"}}
+            files: {type: array, items: {type: string}}
+            file_count: {type: integer}
+            excused:
+              type: array
+              items:
+                type: object
+                required: [name, cause, explanation, count, remembered]
+                properties:
+                  {name: {type: string}, cause: {type: string}, explanation: {type: string},
+                   count: {type: integer}, remembered: {type: boolean}, member: {type: string},
+                   line: {type: integer}, text: {type: string}}
+            excused_count: {type: integer}
+            stdout: {$ref: "#/components/schemas/StdoutDifference"}
         unverified:
           type: array
           items:
