@@ -26,6 +26,11 @@ constexpr std::uint64_t most_kept_bytes = std::uint64_t{256} << 20;
 constexpr std::size_t most_requested_entries = 100'000;
 constexpr std::uint64_t most_requested_bytes = std::uint64_t{4} << 30;
 
+/// A copy that has begun may take this much longer. The job does not wait for ever, and would then
+/// start unobserved.
+constexpr std::chrono::seconds copy_overtime(8);
+constexpr std::uint64_t copy_step_bytes = std::uint64_t{1} << 20;
+
 /// These have many entries, and jobs seldom change them.
 bool is_seldom_changed(const std::string& directory) {
   return directory.ends_with("/.git/objects") || directory.ends_with("/site-packages") ||
@@ -118,12 +123,12 @@ void KeptFiles::keep(const JobTrace& trace, Deadline deadline) {
     const bool is_small = bytes <= largest_kept_file && total + bytes <= most_kept_bytes;
     if (!(is_requested || is_small) || total + bytes > std::min(room, most_requested_bytes))
       continue;
-    if (keep_file(trace, path, file->second.entry)) total += bytes;
+    if (keep_file(trace, path, file->second.entry, deadline + copy_overtime)) total += bytes;
   }
 }
 
 bool KeptFiles::keep_file(const JobTrace& trace, const std::string& path,
-                          const native::FileEntry& entry) {
+                          const native::FileEntry& entry, Deadline deadline) {
   const std::string version = core::to_hex(base::sha256(
       path + '\0' + std::to_string(entry.inode) + ' ' + std::to_string(entry.bytes) + ' ' +
       std::to_string(entry.modified_ns) + ' ' + std::to_string(entry.changed_ns)));
@@ -136,9 +141,11 @@ bool KeptFiles::keep_file(const JobTrace& trace, const std::string& path,
     const base::FileDescriptor from =
         acting.is_user() ? open_quietly(path) : base::FileDescriptor();
     std::uint64_t copied = 0;
-    for (ssize_t sent = 1;
-         sent > 0 && copied<entry.bytes; copied += sent> 0 ? static_cast<std::uint64_t>(sent) : 0) {
-      sent = ::sendfile(to.get(), from.get(), nullptr, entry.bytes - copied);
+    while (copied < entry.bytes && std::chrono::steady_clock::now() < deadline) {
+      const ssize_t sent = ::sendfile(to.get(), from.get(), nullptr,
+                                      std::min(entry.bytes - copied, copy_step_bytes));
+      if (sent <= 0) break;
+      copied += static_cast<std::uint64_t>(sent);
     }
     if (!to.is_open() || copied != entry.bytes || !native::entry_at(path).looks_like(entry))
       return false;

@@ -44,7 +44,8 @@ class KeptFiles {
   [[nodiscard]] std::string find(const std::string& path) const;
 
  private:
-  bool keep_file(const JobTrace& trace, const std::string& path, const native::FileEntry& entry);
+  bool keep_file(const JobTrace& trace, const std::string& path, const native::FileEntry& entry,
+                 Deadline deadline);
 
   std::string directory_;
   std::string pool_;
