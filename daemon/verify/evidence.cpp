@@ -10,6 +10,7 @@
 
 #include "verify/attest/assurance.hpp"
 #include "verify/attest/dsse.hpp"
+#include "verify/attest/excused_files.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -112,10 +113,11 @@ class BundleMaker {
     verify::JobVerdict& verdict = bundle_.verdict;
     if (replica.invocation == evidence_.canonical) {
       has_canonical_ = true;
-      verdict.outputs = std::move(attestation->outputs);
+      verdict.outputs = attestation->outputs;
     }
     if (replica.state == ReplicaState::valid && replica.ground != Ground::rounding) {
       valid_.push_back(&replica);
+      valid_outputs_.push_back(std::move(attestation->outputs));
     } else if (replica.state == ReplicaState::invalid && is_about_the_result(replica.ground)) {
       verdict.invalid.push_back(replica.invocation);
     }
@@ -134,6 +136,15 @@ class BundleMaker {
     choose(true);
     choose(false);
     return chosen;
+  }
+
+  /// A job's record says only that some files have excused differences.
+  void name_excused_files(verify::JobVerdict& verdict) const {
+    std::set<std::string> names;
+    for (const auto& outputs : valid_outputs_)
+      names.merge(differing_files(outputs, verdict.outputs));
+    if (names.empty() || std::erase(verdict.unverified, verify::excused_file("*")) == 0) return;
+    for (const std::string& name : names) verdict.unverified.push_back(verify::excused_file(name));
   }
 
   void complete_verdict() {
@@ -156,6 +167,7 @@ class BundleMaker {
       verdict.properties.push_back(std::move(each));
     }
     verdict.unverified = evidence_.unverified;
+    name_excused_files(verdict);
     if (!verdict.unverified.empty()) verdict.properties.emplace_back("NEXA_PARTIAL_COMPARISON");
     verdict.properties.push_back(verify::assurance_property(evidence_.assurance));
   }
@@ -164,6 +176,7 @@ class BundleMaker {
   const base::NoteSigner& coordinator_;
   EvidenceBundle bundle_;
   std::vector<const EvidenceReplica*> valid_;
+  std::vector<std::vector<verify::OutputFile>> valid_outputs_;
   bool has_canonical_ = false;
 };
 

@@ -8,6 +8,7 @@
 
 #include "formats/job/output_patterns.hpp"
 #include "verify/attest/assurance.hpp"
+#include "verify/attest/excused_files.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -97,7 +98,7 @@ std::vector<verify::UnverifiedPart> unverified_parts(const JobRecord& job) {
         return replica.agrees() &&
                std::ranges::any_of(replica.comparisons, &ResultComparison::is_partial);
       }))
-    parts.push_back({"*", "what differs in every replica"});
+    parts.push_back(verify::excused_file("*"));
   return parts;
 }
 

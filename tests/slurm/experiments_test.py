@@ -89,8 +89,9 @@ class ExperimentsTest(CheckTest):
         with tarfile.open(archive) as files:
             keys.write_bytes(b"".join(files.extractfile(name).read() for name in files.getnames()
                                       if ".vkey" in name))
-        self.lab.succeeds("attest", "verify", "--archive", archive, "--key", keys,
-                          "--verifier", keys, "--quorum", "2")
+        shown = self.lab.succeeds("attest", "verify", "--archive", archive, "--key", keys,
+                                  "--verifier", keys, "--quorum", "2")
+        self.assertRegex(shown, r"\br\b.*what differs in every replica")
         self.until(lambda: self.statuses() == {})  # it passes its control jobs
 
     def test_a_tie_break_uses_nodes_again_if_no_others_are_left(self):

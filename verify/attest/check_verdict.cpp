@@ -5,6 +5,7 @@
 
 #include "verify/attest/assurance.hpp"
 #include "verify/attest/check_parts.hpp"
+#include "verify/attest/excused_files.hpp"
 
 namespace nexa::verify {
 namespace {
@@ -55,15 +56,18 @@ class VerdictCheck {
     return each.attestation.binding && each.attestation.binding->comparator == "exact";
   }
 
-  /// The standard output of such a replica counts too. The verdict has the unverified path `*` if
-  /// differences between its files were excused.
+  /// The standard output of such a replica counts too.
   static bool is_native(const CheckedAttestation& each) {
     return each.attestation.build_type.ends_with("/native-job/v1");
   }
 
-  static std::vector<OutputFile> without_log(std::vector<OutputFile> files) {
-    std::erase_if(files, [](const OutputFile& file) { return file.name == "stdout.txt"; });
-    return files;
+  [[nodiscard]] bool is_excused(const CheckedAttestation& each) const {
+    std::set<std::string> names = differing_files(each.attestation.outputs, verdict_.outputs);
+    names.erase("stdout.txt");
+    for (const UnverifiedPart& part : verdict_.unverified) {
+      if (part == excused_file(part.path)) names.erase(part.path);
+    }
+    return is_native(each) && names.empty();
   }
 
   static bool is_in(const std::vector<Invocation>& list, const Invocation& invocation) {
@@ -78,11 +82,7 @@ class VerdictCheck {
       return;
     }
     const bool equal = have_equal_outputs(each->attestation.outputs, verdict_.outputs);
-    const bool is_excused =
-        is_native(*each) &&
-        (std::ranges::count(verdict_.unverified, "*", &UnverifiedPart::path) != 0 ||
-         have_equal_outputs(without_log(each->attestation.outputs), without_log(verdict_.outputs)));
-    if (is_exact(*each) && !equal && !is_excused) {
+    if (is_exact(*each) && !equal && !is_excused(*each)) {
       fail("verdict",
            to_text(invocation) + " is marked valid, but its files differ from the verdict's",
            "the replica is attested on line " + std::to_string(each->line) +

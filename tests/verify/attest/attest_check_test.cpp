@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/verify/attest/attest_samples.hpp"
+#include "verify/attest/excused_files.hpp"
 #include "verify/attest/key_records.hpp"
 
 namespace nexa::verify::attest_check_test {
@@ -167,6 +168,19 @@ TEST(CheckBundle, AReplicaIsOneNodeThatSaysOneThing) {
   other.node = "https://nexapod.example/node/3";
   report = checked(draft.text() + to_json(sample_envelope(other, numbered_key(3))));
   EXPECT_EQ(failures(report), "job 5: 42.1.0 is attested by 'https://nexapod.example/node/3'\n");
+}
+
+TEST(CheckBundle, NativeReplicasMayDifferOnlyInTheFilesThatTheVerdictExcuses) {
+  Draft draft;
+  for (ResultAttestation& each : draft.attestations)
+    each.build_type = "https://nexapod.example/native-job/v1";
+  OutputFile& file = draft.attestations[1].outputs[0];
+  file.sha256 = base::sha256("another time");
+  for (const UnverifiedPart& part : {UnverifiedPart{"*", "ignored lines"}, excused_file("*"),
+                                     excused_file("other"), excused_file(file.name)}) {
+    draft.verdict->unverified = {part};
+    EXPECT_EQ(checked(draft.text()).holds(), part.path == file.name) << part.path;
+  }
 }
 
 TEST(CheckBundle, TheVerdictFollowsFromTheAttestations) {
