@@ -46,8 +46,9 @@ inline constexpr std::int64_t shift_ns = 87'008'001;
 inline constexpr std::int64_t monotonic_shift_ns = second_ns + shift_ns;
 
 struct Reading {
-  std::uint64_t call : 54;  ///< counts the calls of its stream
-  std::uint64_t step : 10;  ///< what each call adds until the next `Reading`
+  std::uint64_t call : 40;   ///< counts the calls of its stream
+  std::uint64_t depth : 14;  ///< see `Stream::note_depth`
+  std::uint64_t step : 10;   ///< what each call adds until the next `Reading`
   std::int64_t value;
 };
 

@@ -118,7 +118,9 @@ class ClockCall {
                                : source_ == Source::calendar  ? second_ns
                                                               : 100 * millisecond_ns;
     const std::uint64_t drawn = hash_number(stream_.key() + salt, stream_.call());
-    return (process.mode == Mode::distort_again ? 10 : 1) *
+    // Each caller has a factor of its own, or the shares of the time would be as before.
+    const auto factor = static_cast<std::int64_t>(3 + hash_number(stream_.key(), salt) % 15);
+    return (process.mode == Mode::distort_again ? factor : 1) *
            (least + static_cast<std::int64_t>(drawn % static_cast<std::uint64_t>(2 * least + 1)));
   }
 
@@ -158,6 +160,7 @@ class ClockCall {
 std::int64_t reading_for(const void* caller, Source source, std::uint64_t field,
                          std::int64_t real) {
   const CallerStream stream(caller, field);
+  if (stream && !is_distorted(process.mode)) (*stream).note_depth(__builtin_frame_address(0));
   const std::int64_t value = stream ? ClockCall(*stream, source, real).answer() : real;
   thread_clocks[static_cast<std::size_t>(source)].lead = value - real;
   return value;

@@ -32,9 +32,10 @@ class RealDeadline {
   const timespec* pointer_;
 };
 
-itimerspec real_timer(int flags, itimerspec timer) {
-  if ((flags & TIMER_ABSTIME) != 0) timer.it_value = *RealDeadline(&timer.it_value).get();
-  return timer;
+const itimerspec* real_timer(int flags, const itimerspec* timer, itimerspec& copy) {
+  if ((flags & TIMER_ABSTIME) == 0 || timer == nullptr) return timer;
+  copy = {timer->it_interval, *RealDeadline(&timer->it_value).get()};
+  return &copy;
 }
 
 }  // namespace
@@ -74,8 +75,8 @@ NEXA_INTERPOSE(int, cnd_timedwait, (void* condition, void* mutex, const timespec
 
 NEXA_INTERPOSE(int, timer_settime,
                (timer_t id, int flags, const itimerspec* timer, itimerspec* earlier)) {
-  const itimerspec real = real_timer(flags, *timer);
-  return NEXA_NEXT(timer_settime)(id, flags, &real, earlier);
+  itimerspec copy{};
+  return NEXA_NEXT(timer_settime)(id, flags, real_timer(flags, timer, copy), earlier);
 }
 
 NEXA_INTERPOSE(int, clock_nanosleep,
@@ -86,8 +87,8 @@ NEXA_INTERPOSE(int, clock_nanosleep,
 
 NEXA_INTERPOSE(int, timerfd_settime,
                (int file, int flags, const itimerspec* timer, itimerspec* earlier)) {
-  const itimerspec real = real_timer(flags, *timer);
-  return NEXA_NEXT(timerfd_settime)(file, flags, &real, earlier);
+  itimerspec copy{};
+  return NEXA_NEXT(timerfd_settime)(file, flags, real_timer(flags, timer, copy), earlier);
 }
 
 // libstdc++ and Rust wait, and older programs draw random bytes, without a wrapper of the C

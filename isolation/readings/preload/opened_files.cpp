@@ -24,10 +24,11 @@ bool begins(const char* text, std::string_view prefix) {
 bool counts_memory(const char* path) {
   if (!begins(path, "/proc/")) return false;
   std::array<char, 32> own{};
-  std::snprintf(own.data(), own.size(), "/proc/%ld/status", system_call(SYS_getpid));
-  const std::string_view name = path;
-  return name == "/proc/meminfo" || name == "/proc/self/status" || name == own.data() ||
-         name == "/proc/self/statm";
+  std::snprintf(own.data(), own.size(), "/proc/%ld/", system_call(SYS_getpid));
+  if (!begins(path, "/proc/self/") && !begins(path, own.data()))
+    return std::strcmp(path, "/proc/meminfo") == 0;
+  const std::string_view name = std::strrchr(path, '/');
+  return name == "/status" || name == "/statm";
 }
 
 /// Writes a line such as `VmRSS:  1234 kB` to `copy`, with the reading that the program is to get.

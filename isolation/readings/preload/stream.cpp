@@ -13,6 +13,8 @@
 namespace nexa::isolation::readings {
 namespace {
 
+constexpr unsigned depths = 1U << 14U;
+
 using StreamTable = std::array<Stream, 1024>;
 
 struct Thread {
@@ -78,6 +80,19 @@ Stream::Stream(std::uint64_t key) : key_(key) {
   end_ = next_ + found->count;
 }
 
+void Stream::note_depth(const void* frame) {
+  constexpr std::ptrdiff_t most_skipped = 256;
+  const auto place = static_cast<std::uint16_t>(reinterpret_cast<std::uintptr_t>(frame) / 16);
+  if (call_ == 0) first_frame_ = place;
+  depth_ = static_cast<std::uint16_t>(static_cast<std::uint16_t>(first_frame_ - place) % depths);
+  for (const Reading* at = next_; at != end_ && at - next_ < most_skipped && at->step == 0; ++at) {
+    if (at->depth != depth_) continue;
+    call_ = at->call;
+    next_ = at;
+    return;
+  }
+}
+
 bool Stream::replay(std::int64_t& value) {
   if (next_ == end_ || next_->call > call_) return false;
   value = next_->value;
@@ -101,8 +116,8 @@ void Stream::record(std::int64_t value) {
     chunk_ = reinterpret_cast<Chunk*>(reinterpret_cast<char*>(process.record + 1) + at);
     *chunk_ = {key_, capacity, 0};
   }
-  reinterpret_cast<Reading*>(chunk_ + 1)[chunk_->count] = {call_ % (1ULL << 54U), step % 1024U,
-                                                           value};
+  reinterpret_cast<Reading*>(chunk_ + 1)[chunk_->count] = {call_ % (1ULL << 40U), depth_ % depths,
+                                                           step % 1024U, value};
   ++chunk_->count;
   ++recorded_;
 }

@@ -18,6 +18,9 @@ class Stream {
   [[nodiscard]] bool has_more_to_replay() const { return next_ != end_; }
   void advance() { ++call_; }
 
+  /// Many programs read the clock in one function. The depth of the stack tells its callers apart,
+  /// so that a replay can skip the readings of calls that it does not make.
+  void note_depth(const void* frame);
   /// False, and changes nothing, if no reading was recorded for this call. Sets `step`.
   bool replay(std::int64_t& value);
   /// Does nothing once the record is full, or this stream has a quarter of it.
@@ -39,6 +42,8 @@ class Stream {
   const Reading* next_ = nullptr;
   const Reading* end_ = nullptr;
   std::uint32_t recorded_ = 0;
+  std::uint16_t first_frame_ = 0;
+  std::uint16_t depth_ = 0;
 };
 
 /// The stream of a caller, for the time of one call. It is empty if the real reading applies, as in
