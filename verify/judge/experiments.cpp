@@ -52,7 +52,12 @@ Conclusion conclude(const Judgement& judgement, std::span<const Mode> modes, boo
   const std::size_t last = modes.size() - 1;
   if (left.is_steady && modes.size() == 3) return {.next = Mode::distort};
   // A measurement may have kept its value by chance, or nearly so.
-  if (is_repeated && (left.varies || !left.is_apart_from_clock) && !has(Mode::distort_again))
+  const bool may_be_share =
+      !left.is_precise && std::ranges::any_of(judgement.differing(subject), [](const Part* part) {
+        return std::ranges::count(part->excuses, Cause::clock, &Excuse::cause) != 0;
+      });
+  if (is_repeated && (left.varies || !left.is_apart_from_clock || may_be_share) &&
+      !has(Mode::distort_again))
     return {.next = Mode::distort_again};
   if (is_repeated && !left.varies) return {};
   if (is_repeated)

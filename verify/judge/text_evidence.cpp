@@ -43,19 +43,26 @@ void TextEvidence::for_changed_lines(std::size_t run, const Partners& partners, 
   }
 }
 
-void TextEvidence::compare_counts(std::size_t run) {
+void TextEvidence::compare_counts(std::size_t run, const Partners& partners) {
   std::unordered_map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
   for (const std::uint64_t shape : texts_[reference].shapes) ++counts[shape].first;
   for (const std::uint64_t shape : texts_[run].shapes) ++counts[shape].second;
   std::unordered_map<std::uint64_t, std::size_t> in_subject;
   for (const std::uint64_t shape : texts_[subject].shapes) ++in_subject[shape];
+  std::set<std::uint64_t> lost;
+  for (std::size_t line = 0; line < partners.size(); ++line) {
+    if (partners[line] == no_partner) lost.insert(texts_[reference].shapes[line]);
+  }
+  const bool is_distortion = is_distorted(context_.runs[run].mode);
   for (const auto& [shape, count] : counts) {
+    // A line that is still there has only changed its shape, as from `59 s` to `1 m 2 s`.
+    if (is_distortion && count.second < count.first && !lost.contains(shape)) continue;
     // Either replica of a tie-break may have lost lines.
     const std::size_t most = std::max(count.first, in_subject[shape]);
     if (context_.is_tie_break && (most == 0 || count.second <= 2 * most)) continue;
     if (count.first == count.second || varying_counts_.contains(shape)) continue;
     // A deadline may have ended a table early. Its rows are still results.
-    if (!is_distorted(context_.runs[run].mode) || count.second < count.first) {
+    if (!is_distortion || count.second < count.first) {
       varying_counts_.insert(shape);
     } else {
       columns_[key_of_count(shape, Lines::more)] = {Cause::line_count};
@@ -65,7 +72,7 @@ void TextEvidence::compare_counts(std::size_t run) {
 
 void TextEvidence::add_experiment(std::size_t run, const Partners& partners) {
   has_experiments_ = true;
-  compare_counts(run);
+  compare_counts(run, partners);
   const bool is_distortion = is_distorted(context_.runs[run].mode);
   const auto& shapes = texts_[reference].shapes;
   // Zero for a column whose values have only changed places, as those of parallel tasks do.
@@ -105,7 +112,7 @@ void TextEvidence::note_lessons(std::size_t line) {
 
 void TextEvidence::add_witness(std::span<const Partners> partners, const UserTolerance& tolerance) {
   has_experiments_ = true;
-  compare_counts(witness);
+  compare_counts(witness, partners[witness]);
   TieBreak tie_break(context_, tolerance);
   Fields own;
   for (const bool is_counted : {false, true}) {
@@ -191,6 +198,14 @@ bool TextEvidence::is_progress(std::size_t line) const {
 }
 
 bool TextEvidence::is_earlier_state(std::size_t line, std::string_view text) const {
+  if (!context_.is_tie_break) return is_state(line, text, true);
+  // A tie-break's last line is its vote, and either replica may have stopped before it.
+  const std::string_view first = texts_[reference].lines[line];
+  return is_state(line, text, true) && is_state(line, first, true) &&
+         (is_state(line, text, false) || is_state(line, first, false));
+}
+
+bool TextEvidence::is_state(std::size_t line, std::string_view text, bool with_last) const {
   const std::uint64_t shape = texts_[reference].shapes[line];
   const Fields own = context_.splitter.split(text);
   const LineEvidence evidence =
@@ -203,8 +218,7 @@ bool TextEvidence::is_earlier_state(std::size_t line, std::string_view text) con
     const std::vector<std::uint64_t>& shapes = texts_[run].shapes;
     auto end =
         static_cast<std::size_t>(shapes.rend() - std::find(shapes.rbegin(), shapes.rend(), shape));
-    // A tie-break's last line is its vote.
-    if (context_.is_tie_break && end != 0) --end;
+    if (!with_last && end != 0) --end;
     for (std::size_t i = 0; is_distorted(context_.runs[run].mode) && i < end; ++i) {
       if (texts_[run].shapes[i] == shape &&
           std::ranges::all_of(changes_between(own, context_.splitter.split(texts_[run].lines[i])),

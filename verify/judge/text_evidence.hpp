@@ -47,7 +47,9 @@ class TextEvidence {
   enum class Lines : std::uint8_t { all, all_but_first, one, more, by_step };
   [[nodiscard]] std::uint64_t key_of(std::size_t line, std::size_t field, Lines which) const;
   [[nodiscard]] std::uint64_t key_of_count(std::uint64_t shape, Lines which) const;
-  void compare_counts(std::size_t run);
+  void compare_counts(std::size_t run, const Partners& partners);
+  /// `with_last` includes the last such line of a distorted run.
+  [[nodiscard]] bool is_state(std::size_t line, std::string_view text, bool with_last) const;
   void compare_progress(std::uint64_t shape);
   void note_lessons(std::size_t line);
   template <class Visit>

@@ -67,6 +67,10 @@ LineEvidence TieBreak::evidence_of(const Line& line) const {
   std::vector<Change> changes = third_versions(line);
   note_shifted(changes, run, context_, evidence);
   for (FieldEvidence& field : evidence) field = {field.lesson};
+  for (const Change& change : changes) {
+    if (change.is_single() && context_.dates.is_distorted_time(change.from[0], change.to[0], run))
+      evidence[change.at].lesson = {Cause::date};
+  }
   // Beside a timing, a number that has not scaled can only be a share of the time.
   std::erase_if(changes, [](const Change& change) {
     return change.is(Form::number) && !has_scaled(change, 1.5) &&

@@ -95,15 +95,14 @@ std::string lack_of_evidence(const judge::Judgement& judgement, const ReplicaRul
   return {};
 }
 
-}  // namespace
-
-bool ReplicaJudgement::is_supported(std::size_t run) const {
-  return has_evidence && std::ranges::none_of(differing(subject), [run](const judge::Part* part) {
+bool witness_agrees(const ReplicaJudgement& found, std::size_t run) {
+  return found.has_evidence &&
+         std::ranges::none_of(found.differing(subject), [run](const judge::Part* part) {
            return part->differs(judge::witness, run);
          });
 }
 
-core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
+core::Result<ReplicaJudgement> judge_in_order(std::span<const ReplicaRun> replicas,
                                               const ReplicaRules& rules) {
   std::vector<judge::Run> runs;
   std::vector<std::string> logs;
@@ -167,6 +166,22 @@ core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replic
   });
   found.is_only_printed = disputed[0]->is_log && !is_log_alone;
   found.is_rounding = std::ranges::all_of(disputed, &judge::Part::is_rounding);
+  return found;
+}
+
+}  // namespace
+
+core::Result<ReplicaJudgement> judge_replicas(std::span<const ReplicaRun> replicas,
+                                              const ReplicaRules& rules) {
+  auto found = judge_in_order(replicas, rules);
+  if (!found || replicas.size() <= judge::witness) return found;
+  found->supported = {witness_agrees(*found, subject), witness_agrees(*found, judge::reference)};
+  if (found->difference.empty() || !found->supported[judge::reference]) return found;
+  // An excuse gives the witness the value of whichever is the reference. That is no vote.
+  const auto swapped = judge_in_order(
+      std::array{replicas[judge::reference], replicas[subject], replicas[judge::witness]}, rules);
+  if (!swapped) return swapped.error();
+  found->supported[judge::reference] = !witness_agrees(*swapped, judge::reference);
   return found;
 }
 

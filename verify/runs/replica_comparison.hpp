@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <span>
 #include <string>
 #include <vector>
@@ -32,9 +33,10 @@ struct ReplicaJudgement : judge::Judgement {
   bool may_be_chance = false;  ///< only short numbers differ, in texts with timings
   bool is_partial = false;     ///< a file has excuses, or the only result has varying lines
   bool has_evidence = true;    ///< the excuses leave a result to compare
+  std::array<bool, 2> supported{};
 
   /// Whether the witness has the version of this run wherever the two replicas differ.
-  [[nodiscard]] bool is_supported(std::size_t run) const;
+  [[nodiscard]] bool is_supported(std::size_t run) const { return supported.at(run); }
 };
 
 /// `replicas` are two whose clocks were left alone, and possibly a witness.

@@ -71,6 +71,38 @@ TEST_F(Experiments, GiveChecksAndRedundancyTheSameOutcome) {
   }
 }
 
+TEST_F(Experiments, ExcuseATimingThatTheFastClockWritesInOtherUnits) {
+  expect("confirmed",
+         python("t = time.time(); time.sleep(0.01); t = 60 * (time.time() - t)\n"
+                "print(6 * 7001, 'in', f'{t // 60:.0f}m' * (t > 59), f'{t % 60:.4f}s')"));
+}
+
+TEST_F(Experiments, ReplayAClockThatOneCallerReadsLessOften) {
+  // As Octave does, which compares the times of directories with the clock.
+  expect(
+      "confirmed",
+      python("now = time.time()\n"
+             "if now < os.stat('.').st_mtime + 9999: list(map(lambda _: time.time(), range(5)))\n"
+             "t = time.time(); time.sleep(0.01); print(6 * 7001, time.time() - t)"));
+}
+
+TEST_F(Experiments, ExcuseTheMemoryThatAProcessReadsUnderEitherOfItsNames) {
+  expect("confirmed", python("used = b'x' * (int(os.environ['SLURMD_NODENAME'][-1]) << 20)\n"
+                             "for own in 'self', os.getpid():\n"
+                             "  print(6 * 7001, open(f'/proc/{own}/statm').read().split()[1])"));
+}
+
+TEST_F(Experiments, ExcuseTheTimeInAFileNameUnderRedundancy) {
+  EXPECT_EQ(lab_.verify(pick + "seq 5 > r; seq 9 > log-$(date +%Y%m%d_%H%M%S); sleep $(pick 0 1)"),
+            "confirmed")
+      << lab_.report();
+}
+
+TEST_F(Experiments, DistortTwiceBeforeAShortNumberNearTimingsIsAVote) {
+  expect("outvoted", "seq 5; elapsed; echo $(pick 18 19) % in the search");
+  EXPECT_EQ(lab_.replicas(), 4U);
+}
+
 TEST_F(Experiments, CompareTheValuesInProgressLinesByTheirStep) {
   const std::string loop = python(
       "for i in range(41):\n  late = time.time() + 0.9\n"

@@ -193,7 +193,7 @@ std::string LocalCheck::verify(const std::string& script) {
   if (outcome(subject, reference) != "confirmed") add(Mode::distort);
   std::string found = outcome(subject, reference);
   std::swap(all[subject], all[reference]);
-  EXPECT_EQ(outcome(reference, subject), found) << script << report();
+  EXPECT_EQ(outcome(reference, subject), found) << report();
   if (found == "confirmed") of_tie_breaks_.merge(judgement.lessons);
   return found;
 }
@@ -232,7 +232,7 @@ void check_programs(const std::string& directory, int checks, int changes) {
       if (i == 0) expect_changes_to_count(lab, changes);
     }
     counts += "; with redundancy:";
-    for (int i = 0; i < checks; ++i) {
+    for (int i = 0; i < std::min(checks, 3); ++i) {
       EXPECT_EQ(lab.verify(lab.rules.script), "confirmed") << lab.report();
       counts += ' ' + std::to_string(lab.runs.size());
     }

@@ -20,6 +20,8 @@ class TieBreak : public ::testing::Test {
     std::vector<ReplicaRun> runs(files.begin()->second.size());
     for (std::size_t i = 0; i < runs.size(); ++i) {
       runs[i] = {{.mode = i == judge::witness ? judge::Mode::distort : judge::Mode::record,
+                  .begin_s = starts_[i],
+                  .end_s = starts_[i],
                   .log = files.contains("") ? files.at("")[i] : ""},
                  scratch_.file(std::to_string(++directories_))};
       std::filesystem::create_directories(runs[i].summary + "/.nexapod");
@@ -37,6 +39,7 @@ class TieBreak : public ::testing::Test {
 
   base::testing::Scratch scratch_;
   int directories_ = 0;
+  std::vector<int> starts_{0, 0, 0};
   ReplicaRules rules_{scratch_.path(), {{.path = "."}}, 1000};
   ReplicaJudgement found_;
 };
@@ -118,6 +121,27 @@ TEST_F(TieBreak, TheLastProgressLineIsAResult) {
   EXPECT_EQ(beside_a_file({"at 2 e 8\nat 9 e 17\n", "at 3 e 7\nat 9 e 17\n", many}), "agree");
   EXPECT_NE(beside_a_file({"at 2 e 8\nat 9 e 17\n", "at 3 e 7\nat 9 e 18\n", many}), "agree");
   EXPECT_NE(beside_a_file({"at 2 e 8\nat 9 e 18\n", "at 3 e 7\nat 9 e 17\n", many}), "agree");
+  EXPECT_EQ(beside_a_file({"at 9 e 17\n", "at 3 e 7\n", many}), "agree");
+  EXPECT_EQ(beside_a_file({"at 3 e 7\n", "at 9 e 17\n", many}), "agree");
+}
+
+TEST_F(TieBreak, ThatStartsMuchLaterExcusesTimesInABinaryFile) {
+  const auto files = [](const std::string& second) {
+    return Texts{std::string(1, '\0') + "at 3:00", '\0' + second,
+                 std::string(1, '\0') + "at 11:03"};
+  };
+  starts_ = {3 * 3600, 3 * 3600 + 1200, 3 * 3600 + 2400};
+  EXPECT_EQ(outcome({{"index", files("at 3:20")}, {"r", Texts(3, "42\n")}}), "agree");
+  EXPECT_NE(outcome({{"index", files("at 5:20")}, {"r", Texts(3, "42\n")}}), "agree");
+}
+
+TEST_F(TieBreak, VotesForNoValueThatOnlyAnExcuseGivesIt) {
+  const std::string right = "at 1 e 893\nat 4 e 863\nat 9 e 17\n";
+  const std::string wrong = "at 1 e 793\nat 4 e 863\nat 9 e 17\n";
+  const std::string many =
+      "at 1 e 893\nat 2 e 8\nat 3 e 7\nat 4 e 863\nat 5 e 5\nat 6 e 4\nat 9 e 17\n";
+  EXPECT_EQ(outcome({{"r", {right, wrong, many}}, {"s", Texts(3, "42\n")}}), "none");
+  EXPECT_EQ(outcome({{"r", {wrong, right, many}}, {"s", Texts(3, "42\n")}}), "none");
 }
 
 TEST_F(TieBreak, ExcusesNoDigest) {
