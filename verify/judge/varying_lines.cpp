@@ -86,6 +86,18 @@ class VaryingLines {
     return pairs_within(0) != 0 || (pairs_within(1e-6) == 1 && pairs_within(1e-3) == 1);
   }
 
+  /// A number with two versions, on a line that the witness lacks, as after a deadline.
+  [[nodiscard]] bool is_disputed(const LineVersions& versions) const {
+    return versions[witness].empty() &&
+           std::ranges::equal(versions[subject], versions[reference], [this](auto a, auto b) {
+             const Fields from = context_.splitter.split(lines_[subject][a]);
+             const Fields to = context_.splitter.split(lines_[reference][b]);
+             return std::ranges::all_of(changes_between(from, to), [](const Change& change) {
+               return change.is(Form::number);
+             });
+           });
+  }
+
   /// By outline, without the lines that all texts have.
   [[nodiscard]] std::map<std::string, LineVersions> uncommon_lines() const {
     std::unordered_map<std::string_view, std::array<std::size_t, 3>> common;
@@ -115,7 +127,7 @@ class VaryingLines {
       const auto [fewest, most] =
           std::minmax({versions[0].size(), versions[1].size(), versions[2].size()});
       const auto absent = std::ranges::count(versions, std::vector<std::size_t>());
-      if (absent == 2 || (absent == 1 && !has_majority(versions))) {
+      if (absent == 2 || (absent == 1 && !has_majority(versions) && !is_disputed(versions))) {
         for (std::size_t run = 0; run < versions.size(); ++run)
           groups[0][run].insert(groups[0][run].end(), versions[run].begin(), versions[run].end());
       } else if (fewest != most || most > most_aligned) {

@@ -17,11 +17,13 @@ struct ThreadClock {
   std::int64_t last = 0;       ///< without the shift
   std::int64_t last_real = 0;  ///< at that moment
   std::int64_t lead = 0;
+  bool has_read = false;
 };
 thread_local std::array<ThreadClock, source_count> thread_clocks;
 
 struct ProcessClock {
   std::atomic<std::int64_t> replayed_lead;  ///< for a thread without a record
+  std::atomic<std::int64_t> lead;           ///< for a thread that has not read the clock
   std::atomic<std::int64_t> first_real;
   std::atomic<std::int64_t> last_real;
   std::atomic<std::int64_t> jumps;
@@ -162,12 +164,17 @@ std::int64_t reading_for(const void* caller, Source source, std::uint64_t field,
   const CallerStream stream(caller, field);
   if (stream && !is_distorted(process.mode)) (*stream).note_depth(__builtin_frame_address(0));
   const std::int64_t value = stream ? ClockCall(*stream, source, real).answer() : real;
-  thread_clocks[static_cast<std::size_t>(source)].lead = value - real;
+  const auto index = static_cast<std::size_t>(source);
+  thread_clocks[index].lead = value - real;
+  thread_clocks[index].has_read = true;
+  if (value != real) process_clocks[index].lead.store(value - real, std::memory_order_relaxed);
   return value;
 }
 
 std::int64_t lead_of(Source clock) {
-  return thread_clocks[static_cast<std::size_t>(clock)].lead;
+  const auto index = static_cast<std::size_t>(clock);
+  return thread_clocks[index].has_read ? thread_clocks[index].lead
+                                       : process_clocks[index].lead.load();
 }
 
 }  // namespace nexa::isolation::readings

@@ -144,6 +144,10 @@ TEST_F(TieBreak, VotesForNoValueThatOnlyAnExcuseGivesIt) {
   EXPECT_EQ(outcome({{"r", {wrong, right, many}}, {"s", Texts(3, "42\n")}}), "none");
 }
 
+TEST_F(TieBreak, ThatMeetsADeadlineExcusesNoResultAfterIt) {
+  EXPECT_EQ(beside_a_file({"objective 1124\n", "objective 1125\n", "stopped on time\n"}), "none");
+}
+
 TEST_F(TieBreak, ExcusesNoDigest) {
   Texts lists;
   for (const std::string digest : {"1", "2", "9"})
