@@ -204,6 +204,10 @@ SplitText::SplitText(std::string_view text, const FieldSplitter& splitter) {
       if (field.form != Form::mark) shape = hash_number(shape, field.shape());
       has_word = has_word || field.form == Form::word;
     }
+    // The state in which a progress bar stays is a line like any other.
+    if (shape != 0 && lines.size() > 1 && lines.end()[-2].ends_with('\r') &&
+        !lines.back().ends_with('\r'))
+      shape = hash_number(shape, 0);
     shapes.push_back(shape);
     has_words.push_back(has_word);
   }

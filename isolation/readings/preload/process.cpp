@@ -7,6 +7,7 @@
 #include <link.h>
 #include <pthread.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 #include <sys/statfs.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
@@ -138,6 +139,11 @@ void after_fork() {
   auto* const record = static_cast<RecordHeader*>(
       map_file(own.dli_fname, record_prefix, node == nullptr ? "" : node, true));
   if (record == nullptr) return;
+  // Under `ulimit -v`, the mapping must not take the room that a real job needs.
+  std::array<std::uint64_t, 2> space{UINT64_MAX, UINT64_MAX};
+  system_call(SYS_prlimit64, 0, static_cast<int>(RLIMIT_AS), 0, space.data());
+  if (record->mode == Mode::record_job && space[0] / 64 < record_bytes)
+    return static_cast<void>(::munmap(record, record_bytes));
   process.mode = record->mode;
   if (process.mode == Mode::record_job &&
       std::ranges::find(container_runtimes, name) != container_runtimes.end())

@@ -112,6 +112,24 @@ TEST_F(Experiments, CompareTheValuesInProgressLinesByTheirStep) {
   expect("differs", "export E=$(pick 0 800)\n" + loop);
 }
 
+TEST_F(Experiments, CompareTheFinalStateOfEveryProgressBar) {
+  const std::string bars = python(
+      "for bar in range(3):\n  for i in range(20):\n    late = time.time() + 0.9\n"
+      "    wrong = int(os.environ['E']) * (bar == 1)\n"
+      "    if time.time() > late or i % 19 == 0: print(f'\\rbar {bar} loss {9000 - i + wrong}', "
+      "end='')\n"
+      "  print()");
+  expect("confirmed", "export E=0\n" + bars);
+  expect("outvoted", "export E=$(pick 0 100)\n" + bars);
+}
+
+TEST_F(Experiments, LeaveARecordedJobItsAddressSpace) {
+  EXPECT_EQ(lab_.check("[ $SLURMD_NODENAME != node0 ] || ulimit -v 120000\n" +
+                           python("print(len(bytearray(70 << 20)))"),
+                       true),
+            "confirmed");
+}
+
 TEST_F(Experiments, BlameNoNodeForItsZoneOrAHeartbeat) {
   expect("differs", "seq 5; TZ=$(pick UTC0 JST-9) date");
   expect("differs", "seq 5; echo running$(pick '' ...)");
