@@ -31,3 +31,7 @@ credits:
 
 # Each user begins with so many credits, from which a contributor's stake comes.
 welcome: 1000
+
+# A task reserves its maximum cost, and a short one returns nearly all of it. So an array needs
+# credits for only one task, and the others start as credits return.
+prepaid_tasks: 1

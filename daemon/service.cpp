@@ -26,6 +26,7 @@
 #include "daemon/standby_check.hpp"
 #include "daemon/store/fenced_storage.hpp"
 #include "daemon/store/lease.hpp"
+#include "daemon/tasks/input_stager.hpp"
 #include "formats/config/unused_settings.hpp"
 
 namespace nexa::daemon {
@@ -123,6 +124,10 @@ class Service {
                                            *workers_);
     load_named_controls();
     retention_.emplace(events(), *workers_);
+    // Threads of their own, so that a large gather delays no download.
+    auto staging = base::Workers::create(poller, 2);
+    if (!staging) return staging.error();
+    stager_.emplace(events(), std::move(*staging));
     billing_.emplace(events(), poller);
     if (auto opened = open_transports(poller); !opened) return opened;
     const auto added = poller.add(signals->descriptor(), [&](const base::Poller::Happened&) {
@@ -139,6 +144,7 @@ class Service {
     workers_.reset();
     screener_.reset();
     retention_.reset();
+    stager_.reset();
     billing_.reset();
     if (done) events().snapshot_before_stop();
     daemon_.reset();
@@ -282,6 +288,7 @@ class Service {
   Result<void> loop(base::Poller& poller) {
     screener_->advance();
     while (!api_->is_asked_to_stop()) {
+      stager_->advance();
       std::optional<core::Duration> timeout = daemon_->until_next_event();
       const auto shorten = [&timeout](std::optional<core::Duration> next) {
         if (next) timeout = std::min(*next, timeout.value_or(*next));
@@ -334,6 +341,7 @@ class Service {
   std::unique_ptr<Daemon> daemon_;
   std::unique_ptr<Screener> screener_;
   std::optional<RetentionSweeper> retention_;
+  std::optional<InputStager> stager_;
   std::optional<SlurmBilling> billing_;
   std::unique_ptr<base::Workers> workers_;
   std::unique_ptr<Api> api_;

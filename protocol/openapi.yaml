@@ -121,6 +121,20 @@ paths:
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/Array"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /api/v1/arrays/{tasks}/table:
+    get:
+      operationId: array.table
+      summary: The rows of an array's tasks.csv
+      security: [{token: [read]}]
+      parameters:
+        - {$ref: "#/components/parameters/tasks"}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/cursor"}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/TaskTable"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /api/v1/arrays/{tasks}/cancel:
     post:
       operationId: array.cancel
@@ -216,6 +230,47 @@ paths:
         "200":
           description: Success
           content: {application/json: {schema: {$ref: "#/components/schemas/JobList"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/tables/{sha256}:
+    get:
+      operationId: table.read
+      summary: The tasks of an uploaded table, in JSON Lines
+      security: [{token: [submit]}]
+      parameters:
+        - name: sha256
+          in: path
+          required: true
+          description: The digest of the upload
+          schema: {type: string}
+      responses:
+        "200": {$ref: "#/components/responses/File"}
+        default: {$ref: "#/components/responses/Problem"}
+  /api/v1/workflows:
+    post:
+      operationId: workflow.submit
+      summary: Submit the steps of a workflow that have to run, all or none
+      security: [{token: [submit]}]
+      parameters:
+        - name: dry_run
+          in: query
+          description: Only report what would run
+          schema: {type: boolean}
+        - name: force
+          in: query
+          description: Steps that run even if they are unchanged, separated by commas
+          schema: {type: string}
+        - name: task_lists
+          in: query
+          description: STEP:SHA256 for each step with a task_list, separated by commas
+          schema: {type: string}
+      requestBody:
+        content:
+          application/yaml:
+            schema: {type: string, description: a workflow file with the digests of its inputs}
+      responses:
+        "200":
+          description: Success
+          content: {application/json: {schema: {$ref: "#/components/schemas/SubmittedWorkflow"}}}
         default: {$ref: "#/components/responses/Problem"}
   /api/v1/resubmissions:
     post:
@@ -1287,6 +1342,17 @@ components:
               sha256: {type: string, pattern: '^[0-9a-fA-F]{64}$'}
               executable: {type: boolean}
               packed: {type: boolean}
+              gathered:
+                type: object
+                properties:
+                  indexes: {$ref: "#/components/schemas/Scalar"}
+                  jobs: {$ref: "#/components/schemas/Scalar"}
+                  naming:
+                    type: object
+                    properties:
+                      variables: {type: array, items: {$ref: "#/components/schemas/Scalar"}}
+                      name_by: {type: array, items: {$ref: "#/components/schemas/Scalar"}}
+                      digits: {type: integer, minimum: 0, maximum: 10}
     IndexRange: {type: string, pattern: '^[0-9]+-[0-9]+(:[1-9][0-9]*)?$'}
     Values: {type: array, items: {$ref: "#/components/schemas/Scalar"}}
     ArrayDescription:
@@ -1307,6 +1373,11 @@ components:
               environment:
                 {type: object, additionalProperties: {$ref: "#/components/schemas/Scalar"}}
               inputs: {$ref: "#/components/schemas/JobInputs"}
+        follow: {$ref: "#/components/schemas/Scalar"}
+        name_by:
+          anyOf:
+            - {$ref: "#/components/schemas/Scalar"}
+            - {type: array, items: {$ref: "#/components/schemas/Scalar"}}
         max_failures: {type: integer, minimum: 1, maximum: 100000}
     # tests/cli/api_schemas.py compares this with schemas/job.schema.json. It has no defaults,
     # because client generators make a key with a default mandatory.
@@ -1449,6 +1520,49 @@ components:
               {code: {type: string}, text: {type: string}, hint: {type: string},
                pointer: {type: string}}
         contract: {$ref: "#/components/schemas/Digest"}
+    SubmittedWorkflow:
+      type: object
+      required: [steps, cancelled]
+      properties:
+        cancelled: {type: integer, description: Open jobs of earlier versions}
+        steps:
+          type: array
+          items:
+            type: object
+            required:
+              [step, job, array, kept, submitted, first_submitted, worst_case, reasons, warnings]
+            properties:
+              step: {type: string}
+              job: {type: integer, description: The ID of its job or array}
+              array: {type: boolean}
+              kept: {type: integer}
+              submitted: {type: integer}
+              first_submitted: {type: integer, description: The IDs of the others follow}
+              worst_case: {$ref: "#/components/schemas/Credits"}
+              warnings: {type: array, items: {$ref: "#/components/schemas/Warning"}}
+              reasons:
+                type: array
+                items:
+                  type: object
+                  required: [text, jobs]
+                  properties: {text: {type: string}, jobs: {type: integer}}
+    TaskTable:
+      type: object
+      required: [named, variables, csv, tasks]
+      properties:
+        named: {type: boolean, description: The array has name_by}
+        variables: {type: array, items: {type: string}}
+        csv: {type: string, description: The first line of the file}
+        next_cursor: {type: string}
+        tasks:
+          type: array
+          items:
+            type: object
+            required: [index, directory, job, state, assurance, values, csv]
+            properties:
+              {index: {type: integer}, directory: {type: string}, job: {type: integer},
+               state: {type: string}, assurance: {type: string}, csv: {type: string},
+               values: {type: array, items: {type: string}}}
     Assurance:
       type: object
       description: >-
@@ -1515,6 +1629,7 @@ components:
         replaced_us: {$ref: "#/components/schemas/Replaced"}
         purged: {$ref: "#/components/schemas/PurgedFiles"}
         array: {$ref: "#/components/schemas/ArrayTask"}
+        values: {type: string, description: "The variables of a task, shortened for people"}
         blocked: {type: boolean, description: No suitable node is available}
         until_us: {type: integer, description: When the wait is expected to end}
     Array:
@@ -1652,6 +1767,7 @@ components:
         contract: {$ref: "#/components/schemas/Digest"}
         purged: {$ref: "#/components/schemas/PurgedFiles"}
         array: {$ref: "#/components/schemas/ArrayTask"}
+        values: {type: string, description: "The variables of a task, shortened for people"}
         control_of: {type: string, description: The node that this control job tests}
         blocked: {type: boolean, description: No suitable node is available}
         until_us: {type: integer, description: When the wait is expected to end}

@@ -112,11 +112,17 @@ Result<void> unpack_file(const PackedFile& entry, std::ifstream& in, const std::
 
 Result<void> pack_directory(const std::string& directory, const std::vector<std::string>& names,
                             const std::function<Result<void>(std::string_view)>& write) {
+  std::vector<FileToPack> files;
+  const std::string prefix = directory + '/';
+  for (const std::string& name : names) files.push_back({name, prefix + name});
+  return pack_files(files, write);
+}
+
+Result<void> pack_files(const std::vector<FileToPack>& files,
+                        const std::function<Result<void>(std::string_view)>& write) {
   if (auto done = write(std::string(packed_header) + '\n'); !done) return done;
   std::string buffer(packed_piece_bytes, '\0');
-  const std::string prefix = directory + '/';
-  for (const std::string& name : names) {
-    const std::string path = prefix + name;
+  for (const auto& [name, path, is_executable] : files) {
     const FileDescriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK));
     struct stat status {};
     if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
@@ -128,7 +134,7 @@ Result<void> pack_directory(const std::string& directory, const std::vector<std:
                               "remove or rename it");
     }
     auto left = static_cast<std::uint64_t>(status.st_size);
-    const char* const mode = (status.st_mode & S_IXUSR) != 0 ? " x " : " - ";
+    const char* const mode = is_executable || (status.st_mode & S_IXUSR) != 0 ? " x " : " - ";
     if (auto done = write(std::to_string(left) + mode + name + '\n'); !done) return done;
     while (left > 0) {
       const ssize_t count =

@@ -26,6 +26,16 @@ core::Result<void> pack_directory(const std::string& directory,
                                   const std::vector<std::string>& names,
                                   const std::function<core::Result<void>(std::string_view)>& write);
 
+struct FileToPack {
+  std::string name;
+  std::string path;
+  bool is_executable = false;  ///< even if its mode does not say so
+};
+
+/// The same for files from several directories.
+core::Result<void> pack_files(const std::vector<FileToPack>& files,
+                              const std::function<core::Result<void>(std::string_view)>& write);
+
 /// Creates `directory`, which must not exist. Nothing outside of it is written, whatever the file
 /// contains. Errors: `corrupt`, `io`.
 core::Result<void> unpack_directory(const std::string& file, const std::string& directory);

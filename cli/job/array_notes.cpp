@@ -11,26 +11,25 @@
 
 #include "base/os/read_file.hpp"
 #include "base/text/words.hpp"
+#include "formats/job/task_names.hpp"
 
 namespace nexa::cli {
 namespace {
 
 /// nexad looks at the job's own script, but not at its inputs.
-void warn_of_slurm_scripts(const PreparedJob& job) {
+void warn_of_scripts_with(const PreparedJob& job, std::string_view variable,
+                          std::string_view advice) {
   constexpr std::size_t largest_script = std::size_t{256} << 10;
   const core::JobDescription& description = job.description;
   const std::string program =
       fmt::format("{} {}", description.script, fmt::join(description.command, " "));
-  constexpr std::string_view variable = "SLURM_ARRAY_TASK_ID";
   if (program.find(variable) != std::string::npos) return;
   for (std::size_t i = 0; i < description.inputs.size(); ++i) {
     const std::string& name = description.inputs[i].name;
     if (program.find(name) == std::string::npos || job.files[i].path.empty()) continue;
     const auto text = base::read_file(job.files[i].path, largest_script);
     if (!text || text->find(variable) == std::string::npos) continue;
-    base::print_note("warning", fmt::format("the input '{0}' uses {1}, which is not set; start the "
-                                            "script with 'export {1}=$NEXA_ARRAY_INDEX'",
-                                            name, variable));
+    base::print_note("warning", fmt::format("the input '{}' uses {}, {}", name, variable, advice));
   }
 }
 
@@ -73,7 +72,13 @@ void print_array_notes(const core::JobDescription& written, const PreparedJob& j
   }
   names.emplace_back("NEXA_ARRAY_INDEX");
   for (const std::string& name : names) warn_of_variable(job.description, name);
-  warn_of_slurm_scripts(job);
+  warn_of_scripts_with(
+      job, "SLURM_ARRAY_TASK_ID",
+      "which is not set; start the script with 'export SLURM_ARRAY_TASK_ID=$NEXA_ARRAY_INDEX'");
+  if (!formats::job::gets_array_index(written))
+    warn_of_scripts_with(
+        job, "NEXA_ARRAY_INDEX",
+        "which a named task gets only on request; start the script with 'export NEXA_ARRAY_INDEX'");
 }
 
 }  // namespace nexa::cli

@@ -72,7 +72,7 @@ core::Result<std::string> ended_jobs_text(protocol::Client& client, const Answer
     const auto verdict = client.call("job.verdict", Answered{{"job", member(job, "job")}});
     if (!verdict) return verdict.error();
     text += verdict_line(verdict->result) + diagnosis_line(verdict->result) +
-            failure_log_line(verdict->result);
+            failure_log_line(verdict->result) + warnings_text(verdict->result);
   }
   return text + (array == 0 ? "" : tasks_summary(jobs, array)) + uncompared_note(waited);
 }

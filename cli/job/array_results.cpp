@@ -13,6 +13,7 @@
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/job/job_selection.hpp"
+#include "cli/job/task_listing.hpp"
 
 namespace nexa::cli {
 
@@ -22,14 +23,21 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
   const auto is_free = check_is_free(directory);
   const auto array = is_free ? show_array(client, selector) : is_free.error();
   if (!array) return report_call_error(array.error(), options);
-  Answered tasks = rows_in(*array, "tasks");
+  auto table = fetch_task_table(client, selector);
+  // The job's assurance says nothing about a replica that may have been outvoted.
+  for (std::size_t i = 0; table && replica != 0 && i < table->rows.size(); ++i)
+    table->rows[i].assurance = formats::job::assurance_word({});
+  // First, so that S3 refuses a prefix with another array before the two can mix.
+  const auto listed = table ? write_task_table(*table, directory) : table.error();
+  if (!listed) return report_call_error(listed.error(), options);
+  Answered tasks = Answered::array();
   std::size_t fetched = 0;
-  for (Answered& task : tasks) {
-    if (text_in(task, "state") != "accepted" && replica == 0) continue;
-    const std::string index = std::to_string(number_in(task, "index").value_or(0));
-    const auto job = static_cast<std::uint32_t>(number_in(task, "job").value_or(0));
+  for (const formats::job::TaskRow& row : table->rows) {
+    tasks.push_back({{"job", row.job}, {"index", row.index}, {"state", row.state}});
+    Answered& task = tasks.back();
+    if (row.state != "accepted" && replica == 0) continue;
     const auto written =
-        write_outputs(client, job, fmt::format("{}/{}", directory, index), replica, only);
+        write_outputs(client, row.job, directory + '/' + row.directory, replica, only);
     if (!written) {
       const core::ErrorCode code = written.error().code;
       if (code == core::ErrorCode::unreachable || code == core::ErrorCode::io ||
@@ -37,7 +45,7 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
         return report_call_error(written.error(), options);
       }
       task["error"] = written.error().message;
-      base::print_note("warning", fmt::format("task {}: {}", index, cell(task, "error")));
+      base::print_note("warning", fmt::format("task {}: {}", row.index, cell(task, "error")));
       continue;
     }
     ++fetched;
@@ -54,7 +62,9 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
         {"schema", "nexa.array_result/1"}, {"array", member(*array, "array")}, {"tasks", tasks}}));
   } else if (!options.quiet) {
     const auto id = static_cast<std::uint32_t>(number_in(*array, "array").value_or(0));
-    base::print(fmt::format("wrote {} to {}/INDEX\n", base::counted(fetched, "result"), directory) +
+    base::print(fmt::format("wrote {} to {}/{}, listed in tasks.csv\n",
+                            base::counted(fetched, "result"), directory,
+                            table->is_named ? "NAME" : "INDEX") +
                 tasks_summary(tasks, id));
   }
   return fetched == tasks.size() ? exit_done : exit_failed;

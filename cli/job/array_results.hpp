@@ -8,7 +8,7 @@
 
 namespace nexa::cli {
 
-/// Writes the result of each accepted task to `directory/INDEX`, prints a summary, and returns the
+/// Writes the result of each accepted task below `directory`, prints a summary, and returns the
 /// exit code, which is 1 if a task has no result. `only` is as for `write_outputs`.
 int fetch_task_results(protocol::Client& client, const std::string& selector,
                        const std::string& directory, const std::vector<std::string>& only,

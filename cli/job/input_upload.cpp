@@ -155,6 +155,21 @@ std::optional<std::set<std::string>> stored_digests(protocol::Client& client, Pr
 
 }  // namespace
 
+Result<std::string> upload_text(protocol::Client& client, std::string_view text) {
+  const std::string digest = core::to_hex(base::sha256(text));
+  // A nexad up to 0.2.0, which would ignore the upload, refuses this call.
+  const auto known = client.call("input.find", {{"sha256", Answered::array({digest})}});
+  if (!known) return known.error();
+  if (!member(known->result, "found").empty()) return digest;
+  auto file = base::make_unnamed_file();
+  if (!file) return file.error();
+  if (!base::write_all(file->get(), text) || ::lseek(file->get(), 0, SEEK_SET) != 0) {
+    return base::system_error("write", "a temporary file", errno);
+  }
+  const auto stored = client.call("input.put", Answered::object(), std::move(*file));
+  return stored ? Result<std::string>(digest) : stored.error();
+}
+
 Result<void> hash_inputs(PreparedJob& job, const formats::JobFile& file,
                          base::Diagnostics& diagnostics) {
   return for_each_input(job, file, diagnostics, [](JobInput& input, const LocalInput& local) {

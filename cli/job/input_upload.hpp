@@ -14,4 +14,7 @@ core::Result<void> hash_inputs(PreparedJob& job, const formats::JobFile& file,
 core::Result<void> send_inputs(protocol::Client& client, PreparedJob& job,
                                const formats::JobFile& file, base::Diagnostics& diagnostics);
 
+/// For a part of a request that is too long for it. Returns its digest.
+core::Result<std::string> upload_text(protocol::Client& client, std::string_view text);
+
 }  // namespace nexa::cli

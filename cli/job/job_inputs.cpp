@@ -88,7 +88,8 @@ class InputFinder {
   }
 
   Result<void> add_any(const JobInput& input) {
-    if (formats::job::is_job_source(input.source)) {
+    if (formats::job::is_job_source(input.source) ||
+        formats::job::scheme_of(input.source) == "step") {
       add(input, "");  // nexad has the files
       return {};
     }
@@ -219,7 +220,8 @@ class InputFinder {
 /// As separate inputs, the files would exceed the limit of a description or of an array's size.
 bool has_too_many_files(const core::JobDescription& job) {
   constexpr std::uint64_t most_in_an_array = 300'000;
-  const std::uint64_t tasks = job.array ? formats::job::task_count(*job.array) : 1;
+  std::uint64_t tasks = job.array ? formats::job::task_count(*job.array) : 1;
+  if (job.array && !job.array->follow.empty()) tasks = formats::job::Limits::array_tasks;
   return job.inputs.size() > formats::job::Limits::inputs ||
          job.inputs.size() * tasks > most_in_an_array;
 }

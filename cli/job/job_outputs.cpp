@@ -299,6 +299,23 @@ Result<WrittenOutputs> write_outputs(protocol::Client& client, std::uint32_t job
   return OutputWriter(client, job, folder).run(replica, only);
 }
 
+Result<void> write_new_output(const std::string& folder, const std::string& name,
+                              std::string_view text) {
+  if (!base::is_s3_url(folder)) {
+    auto done = base::make_folders(folder);
+    if (done) done = check_is_free(folder + '/' + name);
+    return done ? base::write_file(folder + '/' + name, text) : done;
+  }
+  const auto file = base::make_unnamed_file();
+  if (!file) return file.error();
+  if (!base::write_all(file->get(), text)) return base::system_error("write", name, errno);
+  return s3_upload().put({s3_prefix(folder) + '/' + name,
+                          file->get(),
+                          text.size(),
+                          to_hex(base::sha256(text)),
+                          {"nexa-verified: false"}});
+}
+
 Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t job,
                                       const std::string& file) {
   // A file that cannot be written is found before nexad packs anything.

@@ -26,6 +26,17 @@ void add_rerun_option(CLI::App& command, std::uint32_t& array) {
       ->type_name("ARRAY");
 }
 
+void add_force_option(CLI::App& command, std::vector<std::string>& steps) {
+  command.add_option("--force", steps, "Run this step of a workflow even if it is unchanged")
+      ->allow_extra_args(false)
+      ->type_name("STEP");
+}
+
+core::Error force_without_workflow() {
+  return core::make_error(core::ErrorCode::invalid_argument, "--force applies only to a workflow",
+                          "a job file always runs");
+}
+
 bool is_task_selector(const std::string& argument) {
   return formats::job::parse_task_selector(argument).has_value();
 }

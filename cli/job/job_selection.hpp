@@ -20,6 +20,10 @@ namespace nexa::cli {
 CLI::Validator job_or_tasks();
 /// Adds `--rerun ARRAY`.
 void add_rerun_option(CLI::App& command, std::uint32_t& array);
+/// Adds `--force STEP`.
+void add_force_option(CLI::App& command, std::vector<std::string>& steps);
+/// For that option with a job file.
+core::Error force_without_workflow();
 
 bool is_task_selector(const std::string& argument);
 /// False for a job ID and for `17_3`.

@@ -1,15 +1,11 @@
 #include "cli/job/job_submission.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
 #include <filesystem>
 #include <optional>
 #include <system_error>
 #include <utility>
 
-#include "base/crypto/sha256.hpp"
 #include "base/text/values.hpp"
 #include "base/text/words.hpp"
 #include "base/yaml/document.hpp"
@@ -87,19 +83,8 @@ Result<std::string> upload_task_list(protocol::Client& client, core::JobDescript
   constexpr std::size_t most_bytes_in_request = std::size_t{256} << 10;
   const std::string lines = description.array ? formats::task_lines(*description.array) : "";
   if (lines.size() <= most_bytes_in_request) return std::string();
-  const std::string digest = core::to_hex(base::sha256(lines));
-  // A nexad up to 0.2.0, which would ignore the list, refuses this call.
-  const auto known = client.call("input.find", {{"sha256", Answered::array({digest})}});
-  if (!known) return known.error();
   description.array->tasks = {};
-  if (!member(known->result, "found").empty()) return digest;
-  auto file = base::make_unnamed_file();
-  if (!file) return file.error();
-  if (!base::write_all(file->get(), lines) || ::lseek(file->get(), 0, SEEK_SET) != 0) {
-    return base::system_error("write", "the list of tasks", errno);
-  }
-  const auto stored = client.call("input.put", Answered::object(), std::move(*file));
-  return stored ? Result<std::string>(digest) : stored.error();
+  return upload_text(client, lines);
 }
 
 }  // namespace
@@ -127,24 +112,15 @@ void JobSubmission::demand_comparison(const Answered& hello) {
       std::max(2U, wish.min_quorum.value_or(static_cast<std::uint32_t>(of_cluster.value_or(0))));
 }
 
-Result<Answered> JobSubmission::submit(protocol::Client& client) {
-  auto prepared = find_inputs(*file_, path_, true, options_, diagnostics_);
+Result<Answered> JobSubmission::prepare(protocol::Client& client, bool dry_run) {
+  auto prepared = find_inputs(*file_, path_, !dry_run, options_, diagnostics_);
   if (!prepared) return prepared.error();
-  if (auto sent = send_inputs(client, *prepared, *file_, diagnostics_); !sent) return sent.error();
+  const auto sent = dry_run ? hash_inputs(*prepared, *file_, diagnostics_)
+                            : send_inputs(client, *prepared, *file_, diagnostics_);
+  if (!sent) return sent.error();
   if (!options_.quiet) print_array_notes(file_->job, *prepared);
-  return ask(client, prepared->description, inputs_of(*prepared), false);
-}
-
-Result<Answered> JobSubmission::try_out(protocol::Client& client) {
-  auto prepared = find_inputs(*file_, path_, false, options_, diagnostics_);
-  if (!prepared) return prepared.error();
-  if (auto done = hash_inputs(*prepared, *file_, diagnostics_); !done) return done.error();
-  if (!options_.quiet) print_array_notes(file_->job, *prepared);
-  return ask(client, prepared->description, inputs_of(*prepared), true);
-}
-
-Result<Answered> JobSubmission::ask(protocol::Client& client, core::JobDescription description,
-                                    const std::vector<std::size_t>& input_of, bool dry_run) {
+  input_of_ = inputs_of(*prepared);
+  core::JobDescription& description = prepared->description;
   std::error_code ignored;
   if (description.is_native() && description.native.directory.empty()) {
     description.native.directory = std::filesystem::current_path(ignored);
@@ -154,31 +130,34 @@ Result<Answered> JobSubmission::ask(protocol::Client& client, core::JobDescripti
   Answered with{{"description", Answered::parse(formats::to_json(description))},
                 {"dry_run", dry_run}};
   if (!task_list->empty()) with["task_list"] = *task_list;
-  if (!steps_.empty()) with["steps"] = steps_;
-  if (reuse_ != 0) with["reuse"] = reuse_;
+  return with;
+}
+
+Result<Answered> JobSubmission::ask(protocol::Client& client, bool dry_run) {
+  auto with = prepare(client, dry_run);
+  if (!with) return with;
   if (rerun_ != 0) {
     // A nexad up to 0.2.0 would run all tasks.
     if (auto known = show_array(client, std::to_string(rerun_)); !known) return known.error();
-    with["rerun"] = rerun_;
+    (*with)["rerun"] = rerun_;
   }
-  // Whoever is interrupted now has to know which jobs to cancel: the answer comes at once, since
-  // the inputs are there.
-  client.set_tick({});
-  auto answer = client.call("job.submit", std::move(with));
-  client.set_tick([] { return !StopSignals::stop_wanted(); });
-  if (answer) {
-    for (const Answered& warning : rows_in(answer->result, "warnings")) {
-      const formats::UnusedSetting setting{place_of(text_in(warning, "pointer"), input_of),
-                                           text_in(warning, "message"), text_in(warning, "hint")};
-      if (!options_.quiet) base::print_note("warning", formats::warning_line(setting));
-    }
-    return std::move(answer->result);
-  }
-  core::Error error = std::move(answer).error();
-  const std::string& pointer = client.error_pointer();
+  auto answer = call_to_submit(client, "job.submit", std::move(*with));
+  if (!answer) return locate(answer.error(), client.error_pointer());
+  for (const Answered& one : rows_in(*answer, "warnings"))
+    warn({"", text_in(one, "message"), text_in(one, "hint"), text_in(one, "pointer")});
+  return answer;
+}
+
+void JobSubmission::warn(const protocol::JobWarning& warning) const {
+  if (options_.quiet) return;
+  const formats::UnusedSetting setting{place_of(warning.pointer), warning.message, warning.hint};
+  base::print_note("warning", formats::warning_line(setting));
+}
+
+core::Error JobSubmission::locate(core::Error error, const std::string& pointer) {
   error.code = code_of(error.code, pointer);
   // What no part of the file is to blame for would be no other with another file.
-  if (!pointer.empty()) diagnostics_.add(place_of(pointer, input_of), error);
+  if (!pointer.empty()) diagnostics_.add(place_of(pointer), error);
   return error;
 }
 
@@ -200,16 +179,15 @@ core::ErrorCode JobSubmission::code_of(core::ErrorCode told, const std::string& 
   return is_known ? core::ErrorCode::unsatisfiable : told;
 }
 
-base::Place JobSubmission::place_of(const std::string& given,
-                                    const std::vector<std::size_t>& input_of) const {
+base::Place JobSubmission::place_of(const std::string& given) const {
   const bool with_description = given.starts_with(description_pointer);
   const std::string pointer = with_description ? given.substr(description_pointer.size()) : given;
   if (pointer.starts_with(inputs_pointer)) {
     // Inputs are numbered as they were sent, where a folder is as many as it has files.
     const std::string rest = pointer.substr(inputs_pointer.size());
     const auto index = base::parse_integer(rest.substr(0, rest.find('/')));
-    if (index && *index >= 0 && static_cast<std::size_t>(*index) < input_of.size()) {
-      return file_->inputs.at(input_of[static_cast<std::size_t>(*index)]);
+    if (index && *index >= 0 && static_cast<std::size_t>(*index) < input_of_.size()) {
+      return file_->inputs.at(input_of_[static_cast<std::size_t>(*index)]);
     }
   }
   if (pointer == "/tier" || pointer == "/capability") return file_->tier;
@@ -222,6 +200,14 @@ int JobSubmission::report(const core::Error& error) const {
     return report_call_error(error, options_);
   }
   return report_errors(diagnostics_, options_);
+}
+
+Result<Answered> call_to_submit(protocol::Client& client, const char* call, Answered with) {
+  client.set_tick({});
+  auto answer = client.call(call, std::move(with));
+  client.set_tick([] { return !StopSignals::stop_wanted(); });
+  if (!answer) return answer.error();
+  return std::move(answer->result);
 }
 
 std::vector<std::uint32_t> submitted_jobs(const Answered& answer) {

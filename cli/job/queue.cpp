@@ -67,7 +67,10 @@ std::string queue_text(const Answered& answer, bool all, const GlobalOptions& op
   };
   for (const Answered& job : rows_in(answer, "jobs")) {
     add_arrays_before(number_in(job, "job").value_or(0));
-    table.add(columns({job_cell(job), cell(job, "name"), cell(job, "user"), cell(job, "state"),
+    const bool has_values = job.contains("values") && !options.parsable;
+    const std::string name =
+        cell(job, "name") + (has_values ? " (" + cell(job, "values") + ')' : "");
+    table.add(columns({job_cell(job), name, cell(job, "user"), cell(job, "state"),
                        cell(job, "cores"), cell(job, "tier"), replicas_cell(job),
                        time_cell(job, "submitted_us"), assurance_cell(job), cell(job, "reason")}));
   }

@@ -31,6 +31,9 @@
 #include "cli/job/job_selection.hpp"
 #include "cli/job/job_submission.hpp"
 #include "cli/job/job_wait.hpp"
+#include "cli/job/run_directories.hpp"
+#include "cli/job/submit.hpp"
+#include "cli/job/task_listing.hpp"
 #include "cli/job/verdict_report.hpp"
 #include "cli/job/workflow_run.hpp"
 #include "formats/config/unused_settings.hpp"
@@ -45,6 +48,8 @@ struct RunArguments {
   std::string archive;
   bool compare = false;
   std::uint32_t rerun = 0;
+  bool is_dry_run = false;
+  std::vector<std::string> forced;
   PrivateDaemonOptions own;
 };
 
@@ -57,6 +62,7 @@ class RunCommand {
   int run() {
     if (!submission_.load()) return report_errors(submission_.diagnostics(), options_);
     if (submission_.workflow()) return run_steps(*submission_.workflow());
+    if (!given_.forced.empty()) return report_error(force_without_workflow(), options_);
     const bool several = submission_.job().array.has_value();
     if (several && !given_.archive.empty()) {
       return report_error(
@@ -80,7 +86,8 @@ class RunCommand {
     auto link = reach_daemon(submission_.job());
     if (!link) return report_call_error(link.error(), options_);
     if (given_.compare) submission_.demand_comparison(link->hello);
-    const int code = run_with(link->client);
+    const int code =
+        given_.is_dry_run ? try_job(submission_, link->client, options_) : run_with(link->client);
     if (own_) own_->stop();
     return code;
   }
@@ -94,7 +101,7 @@ class RunCommand {
     }
     const std::string output =
         given_.output.empty() ? free_folder(workflow.name + "-results") : given_.output;
-    if (auto is_free = check_is_free(output); !is_free)
+    if (auto is_free = check_is_free(output); !is_free && !given_.is_dry_run)
       return report_error(is_free.error(), options_);
     StopSignals::install();
     auto link = reach_daemon(largest_step(workflow));
@@ -103,6 +110,8 @@ class RunCommand {
     const int code = run_workflow(*link, workflow,
                                   {.file = given_.file,
                                    .compare = given_.compare,
+                                   .is_dry_run = given_.is_dry_run,
+                                   .forced = given_.forced,
                                    .waits = true,
                                    .output = output,
                                    .connect = connect,
@@ -163,30 +172,34 @@ class RunCommand {
     }
     const auto array = static_cast<std::uint32_t>(number_in(*answer, "array").value_or(0));
     // After a rerun, the outputs are those of the whole array.
-    const auto all =
-        given_.rerun == 0 ? jobs : selected_jobs(client, {fmt::format("{}_all", array)});
-    if (!all) return report_call_error(all.error(), options_);
+    auto table =
+        array == 0 ? formats::job::TaskTable{} : fetch_task_table(client, std::to_string(array));
+    if (!table)
+      return StopSignals::stop_wanted() ? cancel(jobs) : report_call_error(table.error(), options_);
+    std::vector<std::uint32_t> all = array == 0 ? jobs : std::vector<std::uint32_t>();
+    for (const formats::job::TaskRow& task : table->rows) all.push_back(task.job);
     std::function<core::Result<protocol::Client>()> reconnect;
     if (!own_) reconnect = [this] { return connect_client(given_.socket); };
-    const auto waited = wait_for_jobs(client, *all, options_, reconnect);
+    const auto waited = wait_for_jobs(client, all, options_, reconnect);
     if (!waited) {
       if (StopSignals::stop_wanted()) return cancel(jobs);
       return report_call_error(waited.error(), options_);
     }
     document_ = Answered{{"schema", "nexa.run/1"}, {"jobs", Answered::array()}};
+    RunDirectories places(submission_.job().name, given_.output, array, std::move(*table), *waited);
+    auto done = places.write_table_before();
     for (const Answered& job : rows_in(*waited, "jobs")) {
-      if (auto told = tell(client, job, all->size() > 1); !told) {
-        return report_call_error(told.error(), options_);
-      }
+      if (done) done = tell(client, job, places, all.size() > 1);
     }
+    if (done) done = places.write_table_after();
+    if (!done) return report_call_error(done.error(), options_);
     if (options_.json) base::print(document_text(document_));
-    if (!options_.json && !options_.quiet && all->size() > 1) {
-      const std::string place =
-          given_.output.empty() ? submission_.job().name + "-JOB" : given_.output + "/JOB";
+    if (!options_.json && !options_.quiet && all.size() > 1) {
       base::print(
           tasks_summary(rows_in(*waited, "jobs"), array) +
-          base::labelled_line("outputs",
-                              fmt::format("{} in {}", base::counted(files_, "file"), place)) +
+          base::labelled_line(
+              "outputs", fmt::format("{} in {}", base::counted(files_, "file"), places.pattern())) +
+          base::labelled_line("tasks", places.table_path()) +
           base::labelled_line("cost", base::to_text(cost_) + (is_cost_open_ ? " so far" : "")) +
           uncompared_note(*waited));
     }
@@ -211,7 +224,8 @@ class RunCommand {
   }
 
   /// What became of a job: its verdict, and its outputs.
-  core::Result<void> tell(protocol::Client& client, const Answered& ended, bool several) {
+  core::Result<void> tell(protocol::Client& client, const Answered& ended,
+                          const RunDirectories& places, bool several) {
     const auto job = static_cast<std::uint32_t>(number_in(ended, "job").value_or(0));
     auto answer = client.call("job.verdict", Answered{{"job", job}});
     if (!answer) return answer.error();
@@ -224,7 +238,7 @@ class RunCommand {
     text += differences_text(verdict);
     std::string warnings = warnings_text(verdict);
     if (text_in(ended, "outcome") == "accepted") {
-      auto written = write_outputs(client, job, folder_for(job, several));
+      auto written = write_outputs(client, job, places.of_job(job));
       if (!written) return written.error();
       warnings += listing_warning(written->listing);
       row["output"] = written->folder;
@@ -276,19 +290,6 @@ class RunCommand {
     return diagnosis_text(verdict, SubmittedBy::job_file) + replica_outputs_text(verdict);
   }
 
-  [[nodiscard]] std::string folder_for(std::uint32_t job, bool several) const {
-    if (!given_.output.empty()) {
-      return several ? given_.output + '/' + std::to_string(job) : given_.output;
-    }
-    const std::string& name = submission_.job().name;
-    std::string stem;
-    for (const char c : name.empty() ? std::string("job") : name) {
-      stem += c == '/' || static_cast<unsigned char>(c) < 0x20 ? '_' : c;
-    }
-    if (stem.front() == '.' || stem.front() == '-') stem.front() = '_';
-    return free_folder(fmt::format("{}-{}", stem, job));
-  }
-
   const RunArguments& given_;
   const GlobalOptions& options_;
   JobSubmission submission_;
@@ -331,6 +332,8 @@ void add_run_command(CLI::App& root, CommandContext& context) {
       ->type_name("DIR");
   run->add_flag("--keep", given->own.keep, "Keep the temporary state directory, if one is created");
   add_rerun_option(*run, given->rerun);
+  add_force_option(*run, given->forced);
+  run->add_flag("--dry-run", given->is_dry_run, "Only report what would run, and its cost");
   add_socket_option(*run, given->socket);
   run->callback(
       [given, &context] { context.exit_code = RunCommand(*given, context.options).run(); });

@@ -31,6 +31,7 @@ struct SubmitArguments {
   bool wait = false;
   bool compare = false;
   std::uint32_t rerun = 0;
+  std::vector<std::string> forced;
 };
 
 std::string quote_text(const Answered& answer) {
@@ -50,21 +51,6 @@ std::string dry_run_text(const Answered& answer, bool is_refused) {
   return text + quote_text(answer);
 }
 
-int try_job(JobSubmission& submission, protocol::Client& client, const GlobalOptions& options) {
-  const auto answer = submission.try_out(client);
-  if (!answer) return submission.report(answer.error());
-  const auto refusal = submission.refusal_of(*answer);
-  const bool is_refused = refusal == core::ErrorCode::refused;
-  const int printed =
-      print_answer({.call = "job.submit",
-                    .schema = "nexa.submit_dry_run/1",
-                    .needs = {"possible"},
-                    .text = [&](const Answered& got) { return dry_run_text(got, is_refused); }},
-                   *answer, options);
-  if (printed != exit_done || !refusal) return printed;
-  return exit_code_of(*refusal);
-}
-
 std::string submitted_text(const std::vector<std::uint32_t>& jobs, std::uint32_t array,
                            const GlobalOptions& options) {
   if (options.parsable) return fmt::format("{}\n", fmt::join(jobs, "\n"));
@@ -77,16 +63,20 @@ std::string submitted_text(const std::vector<std::uint32_t>& jobs, std::uint32_t
 
 int submit_workflow(DaemonLink& link, const formats::WorkflowFile& workflow,
                     const SubmitArguments& given, const GlobalOptions& options) {
-  if (given.rerun != 0 || given.dry_run) {
-    return report_error(core::make_error(core::ErrorCode::unsupported,
-                                         "--rerun and --dry-run do not apply to a workflow"),
-                        options);
+  if (given.rerun != 0) {
+    return report_error(
+        core::make_error(core::ErrorCode::unsupported, "--rerun does not apply to a workflow"),
+        options);
   }
   const auto connect = [&given] { return connect_client(given.socket); };
-  return run_workflow(
-      link, workflow,
-      {.file = given.file, .compare = given.compare, .waits = given.wait, .connect = connect},
-      options);
+  return run_workflow(link, workflow,
+                      {.file = given.file,
+                       .compare = given.compare,
+                       .is_dry_run = given.dry_run,
+                       .forced = given.forced,
+                       .waits = given.wait,
+                       .connect = connect},
+                      options);
 }
 
 int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
@@ -101,6 +91,7 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
     return report_call_error(error, options);
   }
   if (submission.workflow()) return submit_workflow(*link, *submission.workflow(), given, options);
+  if (!given.forced.empty()) return report_error(force_without_workflow(), options);
   if (given.compare) submission.demand_comparison(link->hello);
   if (given.dry_run) return try_job(submission, link->client, options);
   auto answer = submission.submit(link->client);
@@ -133,6 +124,21 @@ int submit_job(const SubmitArguments& given, const GlobalOptions& options) {
 
 }  // namespace
 
+int try_job(JobSubmission& submission, protocol::Client& client, const GlobalOptions& options) {
+  const auto answer = submission.try_out(client);
+  if (!answer) return submission.report(answer.error());
+  const auto refusal = submission.refusal_of(*answer);
+  const bool is_refused = refusal == core::ErrorCode::refused;
+  const int printed =
+      print_answer({.call = "job.submit",
+                    .schema = "nexa.submit_dry_run/1",
+                    .needs = {"possible"},
+                    .text = [&](const Answered& got) { return dry_run_text(got, is_refused); }},
+                   *answer, options);
+  if (printed != exit_done || !refusal) return printed;
+  return exit_code_of(*refusal);
+}
+
 void add_submit_command(CLI::App& root, CommandContext& context) {
   CLI::App* submit = add_command(
       root, "submit", "Submit a job to nexad and upload its inputs",
@@ -146,12 +152,13 @@ void add_submit_command(CLI::App& root, CommandContext& context) {
   submit->add_option("file", given->file, "Job file or workflow file")
       ->required()
       ->type_name("JOB.yaml");
-  CLI::Option* dry = submit->add_flag("--dry-run", given->dry_run,
-                                      "Only report whether the job can run, and its cost");
+  CLI::Option* dry =
+      submit->add_flag("--dry-run", given->dry_run, "Only report what would run, and its cost");
   submit->add_flag("--wait", given->wait, "Wait for the verdict")->excludes(dry);
   submit->add_flag("--compare", given->compare,
                    "Accept the result only if an independent one agrees");
   add_rerun_option(*submit, given->rerun);
+  add_force_option(*submit, given->forced);
   add_socket_option(*submit, given->socket);
   submit->callback([given, &context] { context.exit_code = submit_job(*given, context.options); });
 }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cstdio>
 #include <map>
+#include <numeric>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -15,33 +17,14 @@
 #include "cli/job/array_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_outputs.hpp"
-#include "cli/job/job_selection.hpp"
-#include "cli/job/job_submission.hpp"
 #include "cli/job/job_wait.hpp"
+#include "cli/job/task_listing.hpp"
+#include "cli/job/workflow_submission.hpp"
 
 namespace nexa::cli {
 namespace {
 
 using core::Result;
-
-/// The user's last job with this name, or its array; zero if there is none.
-Result<std::uint32_t> last_job_named(DaemonLink& link, const std::string& name) {
-  Answered with{{"all", true},
-                {"user", text_in(link.hello, "user")},
-                {"name", name},
-                {"newest_first", true},
-                {"limit", 1}};
-  while (true) {
-    const auto page = link.client.call("job.list", with);
-    if (!page) return page.error();
-    if (const Answered jobs = rows_in(page->result, "jobs"); !jobs.empty()) {
-      const auto first = number_in(member(jobs.front(), "array"), "first");
-      return static_cast<std::uint32_t>(first.value_or(number_in(jobs.front(), "job").value_or(0)));
-    }
-    if (!page->result.contains("next_cursor")) return 0U;
-    with["cursor"] = page->result["next_cursor"];
-  }
-}
 
 class WorkflowRun {
  public:
@@ -50,10 +33,14 @@ class WorkflowRun {
       : link_(link), workflow_(workflow), given_(given), options_(options) {}
 
   int run() {
-    for (const formats::WorkflowStep& step : workflow_.steps) {
-      if (const int code = submit(step); code != exit_done) return cancel_if_interrupted(code);
-    }
-    const auto ended = given_.waits ? finish() : Result<bool>(true);
+    WorkflowSubmission submission(workflow_, given_, options_);
+    const auto reply = submission.submit(link_);
+    if (!reply) return submission.report(reply.error(), link_.client.error_pointer());
+    if (given_.is_dry_run) return print_plan(*reply);
+    for (const protocol::StepReply& step : reply->steps) note_step(step);
+    if (reply->cancelled != 0)
+      say(base::counted(reply->cancelled, "open job") + " of an earlier version cancelled\n");
+    const auto ended = given_.waits ? finish(*reply) : Result<bool>(true);
     if (!ended) return cancel_if_interrupted(report_call_error(ended.error(), options_));
     if (options_.json) {
       base::print(document_text(document_of(
@@ -67,110 +54,82 @@ class WorkflowRun {
     if (!options_.json && !options_.quiet && !options_.parsable) base::print(text);
   }
 
-  int submit(const formats::WorkflowStep& step) {
-    const auto earlier = last_job_named(link_, step.file.job.name);
-    if (!earlier) return report_call_error(earlier.error(), options_);
-    formats::JobFile file = step.file;
-    formats::bind_steps(file.job, jobs_);
-    std::string steps;
-    for (const formats::WorkflowStep& one : workflow_.steps) {
-      steps += (steps.empty() ? "" : ",") + one.name;
+  [[nodiscard]] int print_plan(const protocol::WorkflowReply& reply) const {
+    for (const protocol::StepReply& step : reply.steps) {
+      say(fmt::format("step {}: {}\n", step.step, step_plan_text(step, true)));
+      if (options_.parsable && !options_.json)
+        base::print(fmt::format("{}|{}\n", step.step, step.submitted));
     }
-    JobSubmission submission(given_.file, options_, std::move(file), *earlier, std::move(steps));
-    if (given_.compare) submission.demand_comparison(link_.hello);
-    const auto answer = submission.submit(link_.client);
-    // An earlier step may fail before this one is submitted.
-    if (!answer && answer.error().code == core::ErrorCode::conflict) explain_failures();
-    if (!answer) return submission.report(answer.error());
-    const std::vector<std::uint32_t> started = submitted_jobs(*answer);
-    const auto reused = number_in(*answer, "reused");
-    if (started.empty() && !reused) {
-      return report_call_error(
-          core::make_error(core::ErrorCode::corrupt, "invalid response from nexad: missing job ID"),
-          options_);
-    }
-    const formats::StepJob job{reused ? static_cast<std::uint32_t>(*reused) : started.front(),
-                               step.file.job.array.has_value()};
-    jobs_[step.name] = job;
-    if (given_.waits) {
-      // Now, because another run of a workflow of this name may replace tasks.
-      const auto array = tasks_of(job, "_all");
-      if (!array) return report_call_error(array.error(), options_);
-      tasks_[step.name] = rows_in(*array, "tasks");
-    }
-    started_.insert(started_.end(), started.begin(), started.end());
-    rows_.push_back({{"step", step.name}, {"selector", job.selector()}, {"submitted", started}});
-    const std::string count = base::counted(started.size(), job.is_array ? "task" : "job");
-    say(fmt::format("step {} is {}: {}\n", step.name, job.selector(),
-                    started.empty() ? "unchanged"
-                    : reused        ? count + " submitted, the others are unchanged"
-                                    : count + " submitted"));
-    if (options_.parsable && !options_.json) base::print(step.name + '|' + job.selector() + '\n');
+    if (reply.cancelled != 0)
+      say(base::counted(reply.cancelled, "open job") +
+          " of an earlier version would be cancelled\n");
+    Answered document{{"schema", "nexa.workflow_dry_run/1"}, {"name", workflow_.name}};
+    base::JsonRecord record(document);
+    workflow_fields(record, base::for_writing(reply));
+    if (options_.json) base::print(document_text(document));
     return exit_done;
   }
 
-  /// As `array.show` lists them. A single job is listed whatever its state.
-  Result<Answered> tasks_of(const formats::StepJob& job, const char* which) {
-    if (job.is_array) return show_array(link_.client, std::to_string(job.id) + which);
-    return Answered{{"tasks", Answered::array({Answered{{"job", job.id}}})}};
-  }
-
-  void explain_failures() {
-    for (const auto& [name, job] : jobs_) {
-      const auto shown_job = tasks_of(job, "_failed");
-      const Answered tasks = shown_job ? rows_in(*shown_job, "tasks") : Answered::array();
-      if (tasks.empty()) continue;
-      const auto verdict =
-          link_.client.call("job.verdict", {{"job", member(tasks.front(), "job")}});
-      if (!verdict || text_in(verdict->result, "outcome") != "failed") continue;
-      const auto text =
-          ended_jobs_text(link_.client, Answered{{"jobs", Answered::array({verdict->result})}}, 0);
-      if (text) say(fmt::format("step {}: {}", name, *text));
-    }
+  void note_step(const protocol::StepReply& step) {
+    const std::string selector = formats::StepJob{step.job, step.is_array}.selector();
+    std::vector<std::uint32_t> started(step.submitted);
+    std::iota(started.begin(), started.end(), step.first_submitted);
+    started_.insert(started_.end(), started.begin(), started.end());
+    Answered row{{"step", step.step}, {"selector", selector}, {"submitted", started}};
+    base::JsonRecord(row).list("reasons", base::for_writing(step.reasons), protocol::reason_fields);
+    rows_.push_back(std::move(row));
+    say(fmt::format("step {} is {}: {}\n", step.step, selector, step_plan_text(step, false)));
+    if (options_.parsable && !options_.json) base::print(step.step + '|' + selector + '\n');
   }
 
   /// Whether all steps were accepted.
-  Result<bool> finish() {
+  Result<bool> finish(const protocol::WorkflowReply& reply) {
+    // Before the wait, because another run of a workflow of this name may replace tasks.
+    std::vector<formats::job::TaskTable> tables;
     std::vector<std::uint32_t> all;
-    for (const auto& [name, tasks] : tasks_) {
-      for (const Answered& task : tasks) {
-        all.push_back(static_cast<std::uint32_t>(number_in(task, "job").value_or(0)));
-      }
+    for (const protocol::StepReply& step : reply.steps) {
+      auto table = step.is_array ? fetch_task_table(link_.client, std::to_string(step.job))
+                                 : formats::job::TaskTable{};
+      if (!table) return table.error();
+      if (!step.is_array) table->rows.emplace_back().job = step.job;
+      for (const formats::job::TaskRow& task : table->rows) all.push_back(task.job);
+      tables.push_back(std::move(*table));
     }
-    const auto waited = wait_for_jobs(link_.client, all, options_,
-                                      given_.outlasts_nexad ? given_.connect : nullptr);
-    if (!waited) return waited.error();
-    std::map<std::int64_t, Answered> ended;
-    for (Answered& job : rows_in(*waited, "jobs")) {
-      const std::int64_t id = number_in(job, "job").value_or(0);
-      ended[id] = std::move(job);
+    bool are_accepted = true;
+    // More IDs than those of the largest array would not fit into a request.
+    for (auto next = all.begin(); next != all.end();) {
+      const auto end = next + std::min<std::ptrdiff_t>(all.end() - next, 100'000);
+      const auto waited = wait_for_jobs(link_.client, {std::exchange(next, end), end}, options_,
+                                        given_.outlasts_nexad ? given_.connect : nullptr);
+      if (!waited) return waited.error();
+      ended_.merge(ended_jobs(*waited));
+      are_accepted = are_accepted && all_accepted(*waited);
     }
-    for (Answered& row : rows_) {
-      if (auto done = finish_step(row, ended); !done) return done.error();
+    for (std::size_t i = 0; i < tables.size(); ++i) {
+      if (auto done = finish_step(reply.steps[i], tables[i], rows_[i]); !done) return done.error();
     }
     if (has_outputs_) say(base::labelled_line("outputs", given_.output + "/STEP"));
-    return all_accepted(*waited);
+    return are_accepted;
   }
 
-  Result<void> finish_step(Answered& row, std::map<std::int64_t, Answered>& ended) {
-    const std::string name = text_in(row, "step");
-    const formats::StepJob& step = jobs_.at(name);
-    Answered jobs = Answered::array();
-    for (const Answered& task : tasks_.at(name)) {
-      const std::int64_t id = number_in(task, "job").value_or(0);
-      Answered job = ended[id];
-      job.update(task);
-      if (step.is_array) job["state"] = member(job, "outcome");
-      const std::string index = std::to_string(number_in(task, "index").value_or(0));
-      if (auto done = fetch(job, step.is_array ? fmt::format("{}/{}", name, index) : name); !done) {
-        return done;
-      }
-      jobs.push_back(std::move(job));
+  Result<void> finish_step(const protocol::StepReply& step, formats::job::TaskTable& table,
+                           Answered& row) {
+    for (formats::job::TaskRow& task : table.rows) note_end(ended_[task.job], task);
+    if (step.is_array && !given_.output.empty()) {
+      if (auto done = write_task_table(table, given_.output + '/' + step.step); !done) return done;
+      has_outputs_ = true;
     }
-    row["jobs"] = std::move(jobs);
-    const auto text = ended_jobs_text(link_.client, row, step.is_array ? step.id : 0);
+    for (const formats::job::TaskRow& task : table.rows) {
+      Answered job = ended_[task.job];
+      if (step.is_array) job["index"] = task.index;
+      if (auto done = fetch(job, step.is_array ? step.step + '/' + task.directory : step.step);
+          !done)
+        return done;
+      row["jobs"].push_back(std::move(job));
+    }
+    const auto text = ended_jobs_text(link_.client, row, step.is_array ? step.job : 0);
     if (!text) return text.error();
-    say(fmt::format("step {}: {}", name, *text));
+    say(fmt::format("step {}: {}", step.step, *text));
     return {};
   }
 
@@ -184,7 +143,10 @@ class WorkflowRun {
     job["output"] = written->folder;
     if (written->listing.contains("warnings")) job["warnings"] = written->listing["warnings"];
     if (options_.json) return {};
-    base::print(listing_warning(written->listing) + warnings_text(written->listing), stderr);
+    base::print(listing_warning(written->listing), stderr);
+    // The tasks of a step mostly have the same.
+    if (warned_.insert(below.substr(0, below.find('/')) + member(job, "warnings").dump()).second)
+      base::print(warnings_text(written->listing), stderr);
     return {};
   }
 
@@ -201,8 +163,8 @@ class WorkflowRun {
   const formats::WorkflowFile& workflow_;
   const WorkflowOptions& given_;
   const GlobalOptions& options_;
-  std::map<std::string, formats::StepJob> jobs_;
-  std::map<std::string, Answered> tasks_;
+  std::map<std::uint32_t, Answered> ended_;
+  std::set<std::string> warned_;
   std::vector<std::uint32_t> started_;
   Answered rows_ = Answered::array();
   bool has_outputs_ = false;

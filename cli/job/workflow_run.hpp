@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "cli/common/daemon_link.hpp"
 #include "formats/job/workflow_file.hpp"
@@ -11,6 +12,8 @@ namespace nexa::cli {
 struct WorkflowOptions {
   std::string file;
   bool compare = false;
+  bool is_dry_run = false;
+  std::vector<std::string> forced{};  ///< steps that run even if they are unchanged
   bool waits = false;
   std::string output{};  ///< a new directory for the outputs; with it, a signal cancels the steps
   std::function<core::Result<protocol::Client>()> connect{};

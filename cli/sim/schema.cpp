@@ -16,17 +16,18 @@
 #include "formats/config/scenario_file.hpp"
 #include "formats/config/study_file.hpp"
 #include "formats/config/tier_file.hpp"
-#include "formats/job/job_file.hpp"
+#include "formats/job/workflow_file.hpp"
 
 namespace nexa::cli {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> kinds{"job",   "scenario", "platform", "policy",
-                                                "tiers", "cluster",  "study"};
+constexpr std::array<std::string_view, 8> kinds{"job",    "workflow", "scenario", "platform",
+                                                "policy", "tiers",    "cluster",  "study"};
 
 std::string schema_of(std::string_view kind) {
   if (kind == "job") return formats::job_json_schema();
+  if (kind == "workflow") return formats::workflow_json_schema();
   if (kind == "scenario") return formats::scenario_json_schema();
   if (kind == "platform") return formats::platform_json_schema();
   if (kind == "policy") return formats::policy_json_schema();
@@ -55,7 +56,9 @@ void add_schema_command(CLI::App& root, CommandContext& context) {
   CLI::App* command = root.add_subcommand("schema", "Print the JSON Schema of a file type");
   command->fallthrough();
   const auto kind = std::make_shared<std::string>();
-  command->add_option("kind", *kind, "job, scenario, platform, policy, tiers, cluster or study")
+  command
+      ->add_option("kind", *kind,
+                   "job, workflow, scenario, platform, policy, tiers, cluster or study")
       ->type_name("KIND")
       ->required();
   command->footer(

@@ -34,6 +34,22 @@ struct JobResources {
   friend bool operator==(const JobResources&, const JobResources&) = default;
 };
 
+/// What tells the tasks of an array apart.
+struct TaskNaming {
+  std::vector<std::string> variables{};  ///< those that the array sets, sorted
+  std::vector<std::string> name_by{};    ///< some of them, or `index`; empty: the plain index
+  std::uint32_t digits = 0;              ///< of `index`
+  friend bool operator==(const TaskNaming&, const TaskNaming&) = default;
+};
+
+/// The job of each of some tasks. Both lists are ranges such as `2-4,9`, in the same order.
+struct TaskList {
+  std::string indexes{};
+  std::string jobs{};
+  TaskNaming naming{};
+  friend bool operator==(const TaskList&, const TaskList&) = default;
+};
+
 /// A file or folder that the job reads, below `/input` in its sandbox.
 struct JobInput {
   std::string name;              ///< where the job finds it: a relative path below `/input`
@@ -41,6 +57,7 @@ struct JobInput {
   std::optional<Digest> sha256;  ///< the pin; sources on the network must have one
   bool executable = false;
   bool packed = false;  ///< a directory as one file, see `base/tree/packed_directory.hpp`
+  TaskList gathered{};  ///< what a selector in `source` stood for at submission
   friend bool operator==(const JobInput&, const JobInput&) = default;
 };
 
@@ -152,6 +169,8 @@ struct JobArray {
   std::vector<JobTask> tasks{};    ///< empty, or one for each index from 0
   std::string csv{};               ///< a table, which the client turns into `tasks`
   std::string files{};             ///< a pattern, likewise
+  std::string follow{};            ///< a step of the workflow, whose tasks nexad repeats
+  std::vector<std::string> name_by{};
   friend bool operator==(const JobArray&, const JobArray&) = default;
 };
 

@@ -9,7 +9,7 @@
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/backend/slurm_submission.hpp"
-#include "daemon/verify/job_assurance.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -66,6 +66,14 @@ core::Result<AgentUploads*> Api::uploads() {
   if (!opened) return opened.error();
   uploads_ = std::move(*opened);
   return uploads_.get();
+}
+
+core::Result<base::Workers*> Api::software_thread() {
+  if (software_thread_) return software_thread_.get();
+  auto created = base::Workers::create(poller_, 1);
+  if (!created) return created.error();
+  software_thread_ = std::move(*created);
+  return software_thread_.get();
 }
 
 Api::~Api() {

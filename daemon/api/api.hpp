@@ -69,6 +69,8 @@ class Api {
   [[nodiscard]] ListIndex& lists() { return *lists_; }
   /// Starts its threads when it is first needed. Errors: `io`.
   core::Result<AgentUploads*> uploads();
+  /// Likewise, for `SoftwareVersions`.
+  core::Result<base::Workers*> software_thread();
 
   /// Of nexad's self-signed certificate, which new tokens then carry; empty: it has none.
   std::string fingerprint;
@@ -99,6 +101,7 @@ class Api {
   InputOwners input_owners_;
   std::unique_ptr<ListIndex> lists_;
   std::unique_ptr<AgentUploads> uploads_;
+  std::unique_ptr<base::Workers> software_thread_;
   std::function<void(const JobRecord&)> job_changed_;
   std::string own_user_;
   std::vector<Waiting> waiting_;

@@ -1,11 +1,15 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "daemon/api/call.hpp"
 #include "daemon/state/arrays.hpp"
+#include "protocol/workflow_reply.hpp"
 
 // What the calls about arrays share. In errors, `where.file` is a JSON Pointer into the
 // description.
@@ -22,28 +26,48 @@ nlohmann::ordered_json array_rows(const Cluster& cluster, const std::string& use
 /// The workflows that `job.list` shows, with the counts of each step.
 nlohmann::ordered_json workflow_rows(const Cluster& cluster, const std::string& user, bool all);
 
-/// Whether the caller could submit one job with this description now.
-core::Result<void> check_submission(const Call& call, const core::JobDescription& job);
+core::Error array_error(core::ErrorCode code, std::string message, std::string hint = {});
+
+/// The event log must be able to read the description again.
+core::Result<void> check_readable(const core::JobDescription& job, const char* pointer);
+
+/// An array with the same indexes, whose tasks each precede one task.
+struct FollowedArray {
+  std::vector<ArrayTask> tasks;
+  std::vector<core::JobInput> inputs;  ///< their selectors stand for that one task
+};
 
 /// The jobs that one submission asks for.
 struct AskedJobs {
   core::JobDescription common;
   std::vector<core::JobTask> tasks;  ///< by index; empty: they differ only in that
+  std::vector<FollowedArray> followed;
+  core::TaskNaming naming;
   std::vector<std::uint32_t> indexes;
-  std::uint32_t rerun = 0;   ///< the array whose tasks they replace
+  std::uint32_t rerun = 0;   ///< the array that they join
   std::uint32_t reused = 0;  ///< the earlier job or array, if it makes some or all of them needless
-  std::vector<core::JobId> superseded{};  ///< open tasks of that array which they replace
-  std::vector<std::string> steps{};       ///< see `JobAsked`
-  nlohmann::ordered_json warnings = nlohmann::ordered_json::array();
+  std::vector<ArrayTask> kept;                   ///< its jobs that stay, by their new indexes
+  std::vector<core::JobId> superseded;           ///< its other open jobs
+  std::map<std::string, std::uint32_t> reasons;  ///< how many jobs run for each
+  std::vector<protocol::JobWarning> warnings;
+  // See `JobAsked`.
+  std::vector<std::string> steps;
+  std::optional<BatchJob> batch_job;
+  JobHandling handling;
 
   [[nodiscard]] core::JobDescription description_at(std::uint32_t index) const;
+  /// For the next job ID. `first` is the ID of the array.
+  [[nodiscard]] JobAsked event_at(const Call& call, std::uint32_t first, std::uint32_t index) const;
+  void warn(const char* code, const char* pointer, std::string message, std::string hint) {
+    warnings.push_back({code, std::move(message), std::move(hint), pointer});
+  }
 };
 
-/// With `rerun`, only the tasks that have failed or were cancelled in that array.
-core::Result<AskedJobs> asked_jobs(const Call& call, core::JobDescription job, std::uint32_t rerun);
+/// By selector: arrays as they will be once the earlier steps of a workflow are submitted.
+using PlannedArrays = std::map<std::string, ArrayRecord>;
 
-/// Leaves out the jobs that an earlier job or array of the caller has done, or is doing, with the
-/// same program and inputs. The other tasks of an array then replace or join its tasks.
-void reuse_earlier(const Call& call, core::JobId earlier, AskedJobs& asked);
+/// Sets `common`, `tasks`, `naming` and `indexes`.
+core::Result<void> expand_jobs(const Call& call, core::JobDescription job,
+                               const PlannedArrays& planned, AskedJobs& asked);
 
 }  // namespace nexa::daemon

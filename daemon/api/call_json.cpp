@@ -8,7 +8,7 @@
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/node_idleness.hpp"
 #include "daemon/state/node_prices.hpp"
-#include "daemon/verify/job_assurance.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 #include "formats/job/job_file.hpp"
 
 namespace nexa::daemon {
@@ -139,13 +139,17 @@ bool is_worth_showing(const Wait& wait, const JobRecord& job) {
 
 /// Why a job waits; empty where it does not.
 std::string waiting_text(const Cluster& cluster, const JobRecord& job) {
+  if (cluster.held().unstaged().contains(job.id)) return "nexad prepares its inputs";
+  if (job.held && cluster.held().awaits_credits(job))
+    return "waits for " + credit_text(job.plan.quote.job) +
+           " credits, from jobs that end or from a grant";
   if (job.held) {
     constexpr std::size_t most_named = 8;
     std::string text = "waits for job";
     std::size_t open = 0;
     for (const core::JobDependency& one : job.description.after) {
-      const JobRecord* earlier = cluster.find(core::JobId{one.job});
-      const bool is_open = earlier == nullptr || earlier->phase() != JobPhase::accepted;
+      const auto earlier = cluster.jobs().find(core::JobId{one.job});
+      const bool is_open = earlier != cluster.jobs().end() && !earlier->second.decided;
       if (is_open && ++open <= most_named) text += ' ' + std::to_string(one.job);
     }
     return open <= most_named ? text : text + " and " + std::to_string(open - most_named) + " more";
@@ -221,6 +225,8 @@ Json row_json(const Cluster& cluster, const JobRecord& job) {
   if (job.purged) json["purged"] = purge_json(*job.purged);
   if (job.array_first != 0) {
     json["array"] = {{"first", job.array_first}, {"index", job.array_index}};
+    if (std::string values = cluster.arrays().values_text(job); !values.empty())
+      json["values"] = std::move(values);
   }
   add_assurance(json, job);
   return json;

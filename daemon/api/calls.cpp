@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <sstream>
 #include <utility>
 
 #include "base/text/json_record.hpp"
@@ -40,6 +41,9 @@ constexpr auto all_calls = std::to_array<NamedCall>({
     {"input.find", call_input_find, Access::submit},
     {"array.show", call_array_show, Access::read},
     {"array.cancel", call_array_cancel, Access::submit},
+    {"array.table", call_array_table, Access::read},
+    {"table.read", call_table_read, Access::submit},
+    {"workflow.submit", call_workflow_submit, Access::submit},
     {"job.submit", call_job_submit, Access::submit},
     {"job.find", call_job_find, Access::socket},
     {"job.list", call_job_list, Access::read},
@@ -214,6 +218,13 @@ std::optional<bool> flag_of(const Call& call, const char* name) {
   if (member->is_boolean()) return member->get<bool>();
   refuse_member(call, name, "true or false");
   return std::nullopt;
+}
+
+std::vector<std::string> comma_separated(const std::string& text) {
+  std::vector<std::string> items;
+  std::istringstream list(text);
+  for (std::string item; std::getline(list, item, ',');) items.push_back(item);
+  return items;
 }
 
 std::optional<Page> page_of(const Call& call) {

@@ -29,6 +29,9 @@ void call_input_put(Call&& call);
 void call_input_find(Call&& call);
 void call_array_show(Call&& call);
 void call_array_cancel(Call&& call);
+void call_array_table(Call&& call);
+void call_table_read(Call&& call);
+void call_workflow_submit(Call&& call);
 void call_job_submit(Call&& call);
 void call_job_find(Call&& call);
 void call_job_list(Call&& call);
@@ -109,6 +112,9 @@ std::optional<std::string> text_of(const Call& call, const char* name);
 std::optional<std::string> optional_text_of(const Call& call, const char* name);
 std::optional<std::uint64_t> number_of(const Call& call, const char* name);
 std::optional<bool> flag_of(const Call& call, const char* name);
+
+/// A list in a query parameter.
+std::vector<std::string> comma_separated(const std::string& text);
 
 /// Reads several members at once. False after an answer.
 bool read_params(const Call& call, const std::function<void(base::JsonRecord&)>& fields);

@@ -107,6 +107,7 @@ Json workflow_rows(const Cluster& cluster, const std::string& user, bool all) {
     core::Time submitted{};
     bool is_open = false;
     for (const WorkflowStep& step : steps) {
+      if (step.is_removed) continue;
       Json one{{"step", step.name}, {"size", 0}, {"counts", Json::object()}};
       const auto array = cluster.arrays().by_id.find(step.job);
       if (array != cluster.arrays().by_id.end()) {
@@ -149,11 +150,10 @@ void call_array_cancel(Call&& call) {
   if (!array) return;
   const Cluster& cluster = call.events.cluster();
   Json cancelled = Json::array();
-  // Running tasks come last, so that no waiting one takes their nodes.
-  for (const bool running : {false, true}) {
+  // In this order, no other task takes the credits or the nodes of a cancelled one.
+  for (const JobPhase latest : {JobPhase::held, JobPhase::waiting, JobPhase::running}) {
     for (const ArrayTask& task : array->second.tasks) {
-      const JobPhase phase = phase_of(cluster, task);
-      if (phase > JobPhase::running || (phase == JobPhase::running && !running)) continue;
+      if (phase_of(cluster, task) > latest) continue;
       if (!tell(call, JobWithdrawn{.job = task.job, .by = call.caller.user})) return;
       cancelled.push_back({{"job", task.job.value}, {"state", to_text(phase_of(cluster, task))}});
     }

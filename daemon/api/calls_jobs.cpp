@@ -25,7 +25,10 @@ void list_tasks(const Call& call, const std::string& selector, const Page& page)
   Json result;
   add_page(result, "jobs", page, array->tasks.size(), [&](std::size_t at) {
     const JobRecord* const job = cluster.find(array->tasks[at].job);
-    return job == nullptr ? Json() : row_json(cluster, *job);
+    if (job == nullptr) return Json();
+    Json row = row_json(cluster, *job);
+    row["array"]["index"] = array->tasks[at].index;  // a workflow may have moved a final job
+    return row;
   });
   answer_with(call, std::move(result));
 }

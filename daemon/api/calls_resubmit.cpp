@@ -9,9 +9,10 @@
 
 #include "base/text/json_record.hpp"
 #include "base/text/values.hpp"
-#include "daemon/api/array_calls.hpp"
 #include "daemon/api/calls.hpp"
+#include "daemon/api/job_admission.hpp"
 #include "formats/job/job_source.hpp"
+#include "formats/job/task_names.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -49,27 +50,25 @@ class Resubmission {
 
   core::Result<void> add(core::JobId id) {
     const JobRecord& old = *cluster_.find(id);
-    if (successor_of(id) != id) return {};
+    if (submitted_.contains(id) || !cluster_.arrays().is_current(old)) return {};
     if (old.user != call_.caller.user || old.control || old.batch_job) {
       return core::make_error(core::ErrorCode::refused,
                               "only its submitter can run a job again, and not one from Slurm");
     }
-    JobAsked fact{.job = cluster_.next_job(),
-                  .user = old.user,
-                  .description = old.description,
-                  .array_first = old.array_first,
-                  .array_index = old.array_index};
-    for (core::JobDependency& earlier : fact.description.after) {
+    AskedJobs asked;
+    asked.common = old.description;
+    asked.indexes = {old.array_index};
+    asked.handling.may_await_credits = old.handling.may_await_credits;
+    for (core::JobDependency& earlier : asked.common.after) {
       earlier.job = successor_of(core::JobId{earlier.job}).value;
     }
-    for (core::JobInput& input : fact.description.inputs) {
-      const auto source = formats::job::parse_job_source(input.source);
-      if (!source) continue;
-      input.source = fmt::format("job://{}{}{}", successor_of(core::JobId{source->job}).value,
-                                 source->path.empty() ? "" : "/", source->path);
+    for (core::JobInput& input : asked.common.inputs) {
+      if (auto done = renew_input(input); !done) return done;
     }
-    auto done = check_submission(call_, fact.description);
-    if (done) done = call_.events.tell(fact);
+    if (auto done = check_readable(asked.common, "/after"); !done) return done;
+    if (const auto plan = admit_jobs(call_, asked); !plan) return plan.error();
+    const JobAsked fact = asked.event_at(call_, old.array_first, old.array_index);
+    auto done = call_.events.tell(fact);
     if (done) submitted_[id] = fact.job;
     return done;
   }
@@ -83,12 +82,39 @@ class Resubmission {
   }
 
  private:
+  core::Result<void> renew_input(core::JobInput& input) const {
+    if (input.sha256 && !has_input(call_, *input.sha256)) {
+      return core::make_error(core::ErrorCode::not_found,
+                              "its input '" + input.name + "' is no longer stored",
+                              "submit the job file again");
+    }
+    std::vector<std::uint32_t> jobs;
+    const auto sources = formats::job::source_jobs(input);
+    for (const auto& source : sources) jobs.push_back(successor_of(core::JobId{source.job}).value);
+    if (!input.gathered.jobs.empty()) {
+      input.gathered.jobs = formats::job::ranges_text(jobs);
+    } else if (!jobs.empty()) {
+      input.source = formats::job::job_source_text(jobs[0], sources[0].path);
+    }
+    return {};
+  }
+
   /// A job with a result stays what its dependents read.
   [[nodiscard]] core::JobId successor_of(core::JobId id) const {
     if (const auto found = submitted_.find(id); found != submitted_.end()) return found->second;
     const JobRecord* const job = cluster_.find(id);
-    return job != nullptr && has_no_result(job->phase()) ? cluster_.arrays().successor_of(*job)
-                                                         : id;
+    if (job == nullptr || !has_no_result(job->phase())) return id;
+    const JobRecord* const next = cluster_.find(cluster_.arrays().successor_of(*job));
+    return next != nullptr && name_of_task(*next) == name_of_task(*job) ? next->id : id;
+  }
+
+  /// Empty unless its values name it. Another task may then have taken its index.
+  [[nodiscard]] std::string name_of_task(const JobRecord& job) const {
+    const auto array = cluster_.arrays().by_id.find(core::JobId{job.array_first});
+    if (array == cluster_.arrays().by_id.end()) return {};
+    const std::optional<core::TaskNaming>& naming = array->second.naming;
+    if (!naming || !formats::job::is_named_by_values(naming->name_by)) return {};
+    return formats::job::task_name(*naming, 0, job.description.environment);
   }
 
   const Call& call_;

@@ -10,9 +10,8 @@
 
 #include "daemon/api/calls.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 #include "daemon/tasks/job_sources.hpp"
-#include "daemon/verify/job_assurance.hpp"
-#include "formats/job/job_source.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -33,9 +32,9 @@ std::optional<std::set<core::Digest>> withdrawn_files(const EventSink& events,
   std::set<core::Digest> digests;
   for (const core::ReplicaId id : results) {
     const ReplicaRecord& replica = *job.find(id);
-    const auto files = attested_files(events.folder_of(job, replica));
-    if (!files) return std::nullopt;
-    for (const verify::OutputFile& file : *files) {
+    const auto result = attested_result(events.folder_of(job, replica));
+    if (!result) return std::nullopt;
+    for (const verify::OutputFile& file : result->outputs) {
       if (replica.verdict.state == validator::ReplicaState::valid) {
         digests.erase(file.sha256);
       } else {
@@ -118,23 +117,27 @@ void add_affected_jobs(Json& verdict, const Call& call, const JobRecord& job) {
 
 void add_input_warnings(Json& response, const Call& call, const JobRecord& job) {
   constexpr std::size_t most_sources = 100;
+  for (const std::string& text : job.omitted_inputs) {
+    response["warnings"].push_back(
+        {{"code", "omitted_input"},
+         {"message", text},
+         {"hint", "to avoid this warning, name only the outputs that the job needs"}});
+  }
   if (job.canonical().value == 0) return;
   std::vector<const JobRecord*> readers{&job};
+  std::map<std::string_view, std::size_t> counts;
   std::set<std::string> messages;
   const auto warn = [&](const char* code, const std::string& message, const std::string& hint) {
-    if (!messages.insert(message).second) return;
+    if (!messages.insert(message).second || ++counts[code] > most_sources) return;
     response["warnings"].push_back({{"code", code}, {"message", message}, {"hint", hint}});
   };
   for (std::size_t i = 0; i < std::min(readers.size(), most_sources); ++i) {
     const JobRecord& reader = *readers[i];
-    for (const core::JobInput& input : reader.description.inputs) {
-      const auto source = formats::job::parse_job_source(input.source);
-      const JobRecord* const earlier =
-          source ? call.events.cluster().find(core::JobId{source->job}) : nullptr;
-      if (earlier == nullptr || earlier->canonical().value == 0) continue;
-      if (std::count(readers.begin(), readers.end(), earlier) == 0) readers.push_back(earlier);
+    for (const JobRecord* const earlier : jobs_read_by(call.events.cluster(), reader)) {
+      if (readers.size() < most_sources && std::count(readers.begin(), readers.end(), earlier) == 0)
+        readers.push_back(earlier);
       const std::string what =
-          "it was computed from a result of job " + std::to_string(source->job);
+          "it was computed from a result of job " + std::to_string(earlier->id.value);
       if (result_read_by(reader, *earlier) != earlier->canonical()) {
         warn("replaced_input", what + " that was WRONG and has been replaced",
              "submit the jobs that follow that one again");

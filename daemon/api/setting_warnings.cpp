@@ -8,20 +8,17 @@
 namespace nexa::daemon {
 
 void add_setting_warnings(const formats::ClusterFile& cluster, const core::JobDescription& job,
-                          const JobPlan& plan, nlohmann::ordered_json& result) {
+                          const JobPlan& plan, std::vector<protocol::JobWarning>& warnings) {
   for (const formats::UnusedSetting& setting : formats::unused_settings(job, plan.rules, cluster)) {
-    result["warnings"].push_back({{"code", "unused_setting"},
-                                  {"message", setting.message},
-                                  {"hint", setting.hint},
-                                  {"pointer", setting.place.pointer}});
+    warnings.push_back({"unused_setting", setting.message, setting.hint, setting.place.pointer});
   }
 }
 
-void add_script_warnings(const core::JobDescription& job, nlohmann::ordered_json& result) {
+void add_script_warnings(const core::JobDescription& job,
+                         std::vector<protocol::JobWarning>& warnings) {
   if (job.is_native()) return;
-  const auto warn = [&result](const std::string& message, const char* hint) {
-    result["warnings"].push_back(
-        {{"code", "unused_setting"}, {"message", message}, {"hint", hint}, {"pointer", "/script"}});
+  const auto warn = [&warnings](const std::string& message, const char* hint) {
+    warnings.push_back({"unused_setting", message, hint, "/script"});
   };
   if (job.script.starts_with("#SBATCH") || job.script.find("\n#SBATCH") != std::string::npos) {
     warn("the script's '#SBATCH' lines have no effect in a job file",

@@ -203,10 +203,10 @@ void HttpFront::decode_job(Client& client) {
   exchange.job_body = std::make_shared<const std::string>(std::move(client.connection->body()));
   const auto read = std::make_shared<std::variant<JobRequest, Problem>>();
   workers_->run(
-      [read, body = exchange.job_body,
+      [read, body = exchange.job_body, is_job = exchange.request.route->call == "job.submit",
        type = std::string(client.connection->head().header("content-type")),
        images = guarded_lookup(options_.private_registries)] {
-        *read = read_job_request(type, *body, images);
+        *read = is_job ? read_job_request(type, *body, images) : read_workflow_body(*body, images);
       },
       // The memory stays reserved even if the client goes away.
       [this, read, reservation = exchange.reservation, number = client.number] {
@@ -225,7 +225,8 @@ void HttpFront::continue_job(Client& client) {
   Json& params = client.exchange.request.params;
   if (job.uploads.empty() || params.value("dry_run", false)) {
     params["description"] = std::move(job.description);
-    return call(client, Step::result, Kind::further_call, "job.submit", params);
+    return call(client, Step::result, Kind::further_call, client.exchange.request.route->call,
+                params);
   }
   base::FileDescriptor file(::memfd_create("input", MFD_CLOEXEC));
   if (!file.is_open() || !base::write_all(file.get(), job.uploads.back()) ||

@@ -15,7 +15,7 @@
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/http/http_front.hpp"
-#include "daemon/verify/job_assurance.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 #include "protocol/node_stream.hpp"
 
 namespace nexa::daemon {

@@ -12,6 +12,7 @@
 #include "base/text/strict_json.hpp"
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
+#include "formats/job/workflow_file.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -126,6 +127,15 @@ std::optional<Problem> attach_inputs(core::JobDescription& job, const FormParts&
   return std::nullopt;
 }
 
+/// False unless the body is `{"description": …}`.
+bool take_description(std::string_view body, JobRequest& request) {
+  auto json = base::parse_strict_json(body, "the body", {.depth = 32, .values = 2'000'000});
+  if (!json || !json->is_object() || json->size() != 1 || !(*json)["description"].is_object())
+    return false;
+  request.description = std::move((*json)["description"]);
+  return true;
+}
+
 }  // namespace
 
 bool is_multipart(std::string_view content_type) {
@@ -145,10 +155,7 @@ std::variant<JobRequest, Problem> read_job_request(std::string_view content_type
     }
     parts = std::move(*form);
     body = parts.extract("job").mapped();
-  } else if (auto json =
-                 base::parse_strict_json(body, "the body", {.depth = 32, .values = 2'000'000});
-             json && json->is_object() && json->size() == 1 && (*json)["description"].is_object()) {
-    request.description = std::move((*json)["description"]);
+  } else if (take_description(body, request)) {
     return request;
   }
   if (body.size() > most_job_bytes) return make_problem(413, "the job file is larger than 4 MiB");
@@ -158,6 +165,23 @@ std::variant<JobRequest, Problem> read_job_request(std::string_view content_type
   if (!file) return problem_of_file(diagnostics);
   if (auto problem = attach_inputs(file->job, parts, request)) return *problem;
   request.description = Json::parse(formats::to_json(file->job));
+  return request;
+}
+
+std::variant<JobRequest, Problem> read_workflow_body(std::string_view body,
+                                                     const formats::ImageLookup& images) {
+  JobRequest request;
+  if (body.size() > most_job_bytes)
+    return make_problem(413, "the workflow file is larger than 4 MiB");
+  if (take_description(body, request)) return request;
+  base::Diagnostics diagnostics;
+  const auto file =
+      formats::decode_workflow(std::make_shared<const base::Source>("workflow", std::string(body)),
+                               diagnostics, images, formats::most_steps_in_call);
+  if (!file) return problem_of_file(diagnostics);
+  request.description["name"] = file->name;
+  for (const formats::WorkflowStep& step : file->steps)
+    request.description["steps"][step.name] = Json::parse(formats::to_json(step.file.job));
   return request;
 }
 

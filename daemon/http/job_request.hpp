@@ -29,4 +29,8 @@ std::variant<JobRequest, Problem> read_job_request(std::string_view content_type
                                                    std::string_view body,
                                                    const formats::ImageLookup& images);
 
+/// The same for a workflow file, whose inputs must have been uploaded.
+std::variant<JobRequest, Problem> read_workflow_body(std::string_view body,
+                                                     const formats::ImageLookup& images);
+
 }  // namespace nexa::daemon

@@ -7,6 +7,7 @@
 
 #include "base/text/hex.hpp"
 #include "base/text/strict_json.hpp"
+#include "daemon/log/workflow_event_json.hpp"
 #include "formats/job/job_file.hpp"
 #include "protocol/observed_job_json.hpp"
 
@@ -60,7 +61,10 @@ constexpr std::array<std::string_view, std::variant_size_v<ClusterFact>> fact_wo
     "host_class_reported",
     "check_observed",
     "check_replica_placed",
-    "check_replica_ended"};
+    "check_replica_ended",
+    "array_defined",
+    "workflow_defined",
+    "inputs_staged"};
 
 using base::JsonRecord;
 
@@ -135,6 +139,7 @@ void fields(JsonRecord& json, JobAsked& fact) {
     });
   }
   if (json.has("steps", !fact.steps.empty())) json.field("steps", fact.steps);
+  fields(json, fact.handling);
   if (!json.has("batch_job", fact.batch_job.has_value())) return;
   BatchJob& batch_job = fact.batch_job ? *fact.batch_job : fact.batch_job.emplace();
   json.object("batch_job", [&](JsonRecord& part) {
@@ -451,7 +456,7 @@ std::string to_line(const RecordedFact& recorded) {
 
 core::Result<RecordedFact> parse_fact_line(std::string_view line, const std::string& file,
                                            int line_number) {
-  const auto json = base::parse_strict_json(line, file);
+  const auto json = base::parse_strict_json(line, file, {.values = 1'000'000});
   if (!json) return corrupt_line(json.error().message, file, line_number);
   if (!json->is_object() || json->size() != 4) {
     return corrupt_line("a line must have a time, an event, decisions and entries", file,

@@ -215,24 +215,37 @@ Result<void> check_money(const Cluster& cluster, const JobDescription& job, cons
         "this cluster bills replicas as Slurm jobs, so a price cap or sponsor cannot apply",
         "omit it; the job's time limit and size bound its cost");
   }
-  ledger::Amount available = 0;
-  if (!job.money.sponsor.empty()) {
-    const auto sponsor = cluster.ledger().names().find("sponsor:" + job.money.sponsor);
-    if (!sponsor) {
-      return blame(core::ErrorCode::not_found, "/price/sponsor",
-                   "unknown sponsor '" + job.money.sponsor + '\'',
-                   "sponsors are defined in the cluster file");
-    }
-    available += cluster.treasury().available(*sponsor);
+  if (!job.money.sponsor.empty() &&
+      !cluster.ledger().names().find("sponsor:" + job.money.sponsor)) {
+    return blame(core::ErrorCode::not_found, "/price/sponsor",
+                 "unknown sponsor '" + job.money.sponsor + '\'',
+                 "sponsors are defined in the cluster file");
   }
-  ledger::Amount own = 0;
-  if (const auto account = cluster.ledger().names().find("user:" + user))
-    own = cluster.treasury().available(*account);
-  if (cluster.is_welcome(user)) own += static_cast<ledger::Amount>(cluster.setup().welcome.micro());
-  available += own;
-  const auto bounty = static_cast<ledger::Amount>(job.money.bounty.micro());
-  const ledger::Amount cost = (plan.quote.job + bounty) * tasks;
-  if (cost <= available) return {};
+  return check_balance(cluster, job, plan, user, tasks);
+}
+
+}  // namespace
+
+ledger::Amount available_credits(const Cluster& cluster, const std::string& user,
+                                 const std::string& sponsor) {
+  ledger::Amount sum = 0;
+  for (const std::string& name : {"user:" + user, "sponsor:" + sponsor}) {
+    if (const auto account = cluster.ledger().names().find(name))
+      sum += cluster.treasury().available(*account);
+  }
+  if (cluster.is_welcome(user)) sum += static_cast<ledger::Amount>(cluster.setup().welcome.micro());
+  return sum;
+}
+
+ledger::Amount maximum_cost(const JobDescription& job, const JobPlan& plan) {
+  return plan.quote.job + static_cast<ledger::Amount>(job.money.bounty.micro());
+}
+
+Result<void> check_balance(const Cluster& cluster, const JobDescription& job, const JobPlan& plan,
+                           const std::string& user, std::uint32_t tasks, ledger::Amount expected) {
+  const ledger::Amount cost = maximum_cost(job, plan) * tasks;
+  if (cost <= available_credits(cluster, user, job.money.sponsor) + expected) return {};
+  const ledger::Amount own = available_credits(cluster, user, "");
   const std::string what =
       tasks == 1 ? "the job" : "the " + std::to_string(tasks) + " jobs of the array together";
   return blame(
@@ -242,8 +255,6 @@ Result<void> check_money(const Cluster& cluster, const JobDescription& job, cons
       "unused credits are refunded; an administrator can grant credits: nexa credit grant " + user +
           " AMOUNT");
 }
-
-}  // namespace
 
 Result<void> check_provider(const Cluster& cluster, const std::string& name,
                             const std::string& user, const JobPlan& plan) {

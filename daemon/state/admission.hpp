@@ -19,6 +19,18 @@ namespace nexa::daemon {
 core::Result<JobPlan> plan_job(const Cluster& cluster, const core::JobDescription& job,
                                const std::string& user, std::uint32_t tasks = 1);
 
+/// Of the user, and of the sponsor unless that is empty.
+ledger::Amount available_credits(const Cluster& cluster, const std::string& user,
+                                 const std::string& sponsor);
+
+/// What one such job reserves.
+ledger::Amount maximum_cost(const core::JobDescription& job, const JobPlan& plan);
+
+/// Whether the available and the `expected` credits cover so many such jobs. Errors: `refused`.
+core::Result<void> check_balance(const Cluster& cluster, const core::JobDescription& job,
+                                 const JobPlan& plan, const std::string& user, std::uint32_t tasks,
+                                 ledger::Amount expected = 0);
+
 /// Whether a job may be assigned to the node `name`. Errors: as of `plan_job`.
 core::Result<void> check_provider(const Cluster& cluster, const std::string& name,
                                   const std::string& user, const JobPlan& plan);

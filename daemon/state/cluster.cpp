@@ -162,6 +162,22 @@ Result<void> Cluster::on(const Woke& /*fact*/, core::Time /*now*/) {
   return {};
 }
 
+Result<void> Cluster::on(const SlurmJobsBilled& fact, core::Time now) {
+  return billing_.apply(fact, setup_, nodes_, treasury_, now);
+}
+
+Result<void> Cluster::on(const AccountRestricted& fact, core::Time /*now*/) {
+  return billing_.apply(fact);
+}
+
+Result<void> Cluster::on(const TokenCreated& fact, core::Time now) {
+  return tokens_.apply(fact, now);
+}
+
+Result<void> Cluster::on(const TokenRevoked& fact, core::Time now) {
+  return tokens_.apply(fact, now);
+}
+
 void Cluster::advance(core::Time now) {
   ledger_.expire(now);
   notes_->write(now);
@@ -227,7 +243,7 @@ bool Cluster::take_commands(core::Time now) {
   const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
   for (const core::JobId job : decided) follow_verdict(jobs_.at(job), now);
   const bool offers_changed = follow_offers(now);
-  return had_refused || stakes_changed || offers_changed || !decided.empty();
+  return release_funded(now) || had_refused || stakes_changed || offers_changed || !decided.empty();
 }
 
 void Cluster::check() const {

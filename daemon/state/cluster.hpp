@@ -23,6 +23,7 @@
 #include "daemon/state/cluster_effect.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/entry_index.hpp"
+#include "daemon/state/held_jobs.hpp"
 #include "daemon/state/job_history.hpp"
 #include "daemon/state/job_ids.hpp"
 #include "daemon/state/node_record.hpp"
@@ -111,6 +112,7 @@ class Cluster {
   }
   [[nodiscard]] const ControlState& controls() const { return controls_; }
   [[nodiscard]] const Arrays& arrays() const { return arrays_; }
+  [[nodiscard]] const HeldJobs& held() const { return held_; }
   [[nodiscard]] const CheckState& checks() const { return checks_; }
   [[nodiscard]] const BillingState& billing() const { return billing_; }
   [[nodiscard]] const std::map<std::string, TokenRecord>& tokens() const { return tokens_.by_id; }
@@ -186,18 +188,13 @@ class Cluster {
   core::Result<void> on(const PardonGranted& fact, core::Time now);
   core::Result<void> on(const NodeFenced& fact, core::Time now);
   core::Result<void> on(const NodeEnrolled& fact, core::Time now);
-  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now) {
-    return billing_.apply(fact, setup_, nodes_, treasury_, now);
-  }
-  core::Result<void> on(const AccountRestricted& fact, core::Time /*now*/) {
-    return billing_.apply(fact);
-  }
-  core::Result<void> on(const TokenCreated& fact, core::Time now) {
-    return tokens_.apply(fact, now);
-  }
-  core::Result<void> on(const TokenRevoked& fact, core::Time now) {
-    return tokens_.apply(fact, now);
-  }
+  core::Result<void> on(const SlurmJobsBilled& fact, core::Time now);
+  core::Result<void> on(const AccountRestricted& fact, core::Time now);
+  core::Result<void> on(const TokenCreated& fact, core::Time now);
+  core::Result<void> on(const TokenRevoked& fact, core::Time now);
+  core::Result<void> on(const ArrayDefined& fact, core::Time now);
+  core::Result<void> on(const WorkflowDefined& fact, core::Time now);
+  core::Result<void> on(const InputsStaged& fact, core::Time now);
   core::Result<void> on(const CreditGranted& fact, core::Time now);
   core::Result<void> on(const CreditTransferred& fact, core::Time now);
   core::Result<void> on(const DisputeOpened& fact, core::Time now);
@@ -266,6 +263,8 @@ class Cluster {
 
   // Jobs.
   core::Result<void> release(JobRecord& job, core::Time now);
+  core::Result<void> end_hold(JobRecord& job, bool is_staged, core::Time now);
+  bool release_funded(core::Time now);
   void release_dependents(core::JobId job, core::Time now);
   void follow_verdict(const JobRecord& job, core::Time now);
   void end_held(JobRecord& job, validator::Outcome outcome, std::string reason, core::Time now);
@@ -325,7 +324,7 @@ class Cluster {
   JobHistory* history_;
   mutable std::map<core::JobId, FinalJob> final_jobs_;  ///< read from it; without one, all
   std::map<std::pair<std::string, std::uint32_t>, std::vector<core::JobId>> batch_jobs_;
-  std::map<core::JobId, std::vector<core::JobId>> dependents_;
+  HeldJobs held_;
   std::set<std::pair<core::Time, core::JobId>> deadlines_;
   std::map<core::JobId, DisputeRecord> disputes_;
   ControlState controls_;

@@ -18,6 +18,7 @@
 #include "daemon/state/result_comparison.hpp"
 #include "daemon/state/screening_record.hpp"
 #include "daemon/state/token_record.hpp"
+#include "daemon/state/workflow_events.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
@@ -76,6 +77,7 @@ struct JobAsked {
   /// False in the events of releases up to 0.2.0, in which no quorum was strict.
   bool allows_strict_quorum = true;
   std::vector<std::string> steps{};  ///< of the workflow whose step it is; empty: unchanged
+  JobHandling handling{};
 };
 
 struct JobWithdrawn {
@@ -324,7 +326,8 @@ using ClusterFact =
                  NodeEnrolled, SlurmJobsBilled, AccountRestricted, TokenCreated, TokenRevoked,
                  AgentJoined, AgentOffered, AgentSeen, AgentPaused, AgentRevoked, AgentPaidOut,
                  ReplicaTicked, JobAssigned, JobRated, HostClassReported, CheckObserved,
-                 CheckReplicaPlaced, CheckReplicaEnded>;
+                 CheckReplicaPlaced, CheckReplicaEnded, ArrayDefined, WorkflowDefined,
+                 InputsStaged>;
 
 /// A fact as the journal has it: when it happened, and what the cluster had decided by then.
 struct RecordedFact {

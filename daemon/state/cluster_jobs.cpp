@@ -77,7 +77,8 @@ void Cluster::on(const validator::DisputeDecided& decided, core::Time /*now*/) {
 // --- jobs
 
 Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
-  auto planned = plan_job(*this, fact.description, fact.user);
+  auto planned =
+      plan_job(*this, fact.description, fact.user, fact.handling.may_await_credits ? 0 : 1);
   if (!planned) return planned.error();
   NEXA_ASSERT(fact.job == next_job(), "jobs are numbered in the order in which they are asked for");
   job_ids_.last = fact.job.value;
@@ -90,6 +91,7 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   job.array_first = fact.array_first;
   job.array_index = fact.array_index;
   job.batch_job = fact.batch_job;
+  job.handling = fact.handling;
   job.provider = fact.description.provider;
   if (job.batch_job) batch_jobs_[{job.user, job.batch_job->id}].push_back(job.id);
   job.submitted = now;
@@ -97,11 +99,13 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
   if (deadline) deadlines_.emplace(*deadline, job.id);
   for (const core::JobDependency& dependency : job.description.after) {
     const JobRecord* earlier = find(core::JobId{dependency.job});
+    for (const JobRevised& revised : earlier->revisions)
+      job.replaced_sources += revised.canonical_changed ? 1 : 0;
     if (earlier->phase() == JobPhase::accepted) continue;
     job.held = true;
-    dependents_[earlier->id].push_back(job.id);
+    held_.await_job(earlier->id, job.id);
   }
-  auto released = job.held ? Result<void>() : release(job, now);
+  auto released = job.held ? Result<void>() : end_hold(job, false, now);
   if (released) {
     arrays_.add(*this, job, fact.steps);
   } else {
@@ -110,6 +114,63 @@ Result<void> Cluster::on(const JobAsked& fact, core::Time now) {
     jobs_.erase(fact.job);
   }
   return released;
+}
+
+Result<void> Cluster::on(const ArrayDefined& fact, core::Time /*now*/) {
+  if (auto done = arrays_.define(*this, fact); !done) return done;
+  for (const ArrayTask& task : arrays_.by_id.at(fact.array).tasks) {
+    if (const auto live = jobs_.find(task.job); live != jobs_.end())
+      live->second.array_index = task.index;
+  }
+  return {};
+}
+
+Result<void> Cluster::on(const WorkflowDefined& fact, core::Time /*now*/) {
+  arrays_.define(fact);
+  return {};
+}
+
+Result<void> Cluster::on(const InputsStaged& fact, core::Time now) {
+  if (!held_.unstaged().contains(fact.job))
+    return core::make_error(core::ErrorCode::conflict, "the job does not wait for its inputs");
+  JobRecord& job = jobs_.at(fact.job);
+  held_.remove(job);
+  job.omitted_inputs = fact.omitted;
+  job.input_problem = fact.problem;
+  if (auto released = end_hold(job, true, now); !released) {
+    end_held(job, validator::Outcome::failed, released.error().message, now);
+  }
+  return {};
+}
+
+/// The jobs that it comes after are accepted.
+Result<void> Cluster::end_hold(JobRecord& job, bool is_staged, core::Time now) {
+  if (job.handling.awaits_staging && !is_staged) {
+    held_.await_staging(job.id);
+  } else if (job.handling.may_await_credits) {
+    held_.await_credits(job);
+  } else {
+    return release(job, now);
+  }
+  job.held = true;
+  return {};
+}
+
+bool Cluster::release_funded(core::Time now) {
+  return held_.offer_unfunded([&](core::JobId id) {
+    JobRecord& job = jobs_.at(id);
+    if (available_credits(*this, job.user, job.description.money.sponsor) <
+        maximum_cost(job.description, job.plan))
+      return false;
+    const auto released = release(job, now);
+    // Prices may have risen, and a sponsor has limits. An error with a pointer is the job's own.
+    if (!released && released.error().code == core::ErrorCode::refused &&
+        released.error().where.file.empty())
+      return false;
+    if (!released) end_held(job, validator::Outcome::failed, released.error().message, now);
+    held_.remove(job);
+    return true;
+  });
 }
 
 Result<void> Cluster::release(JobRecord& job, core::Time now) {
@@ -160,6 +221,7 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
 void Cluster::end_held(JobRecord& job, validator::Outcome outcome, std::string reason,
                        core::Time now) {
   job.held = false;
+  held_.remove(job);
   JobDecided decided;
   decided.time = now;
   decided.outcome = outcome;
@@ -179,12 +241,8 @@ void Cluster::follow_verdict(const JobRecord& job, core::Time now) {
 }
 
 void Cluster::release_dependents(core::JobId id, core::Time now) {
-  const auto waiting = dependents_.find(id);
-  if (waiting == dependents_.end()) return;
-  const std::vector<core::JobId> dependents = std::move(waiting->second);
-  dependents_.erase(waiting);
   const bool accepted = jobs_.at(id).phase() == JobPhase::accepted;
-  for (const core::JobId dependent : dependents) {
+  for (const core::JobId dependent : held_.take_dependents(id)) {
     const auto live = jobs_.find(dependent);
     if (live == jobs_.end() || !live->second.held) continue;
     JobRecord& job = live->second;
@@ -194,7 +252,8 @@ void Cluster::release_dependents(core::JobId id, core::Time now) {
                now);
       continue;
     }
-    const bool all_there = std::all_of(job.description.after.begin(), job.description.after.end(),
+    // From the end, where an open task of a large array is found at once.
+    const bool all_there = std::all_of(job.description.after.rbegin(), job.description.after.rend(),
                                        [&](const core::JobDependency& one) {
                                          // One that is final was accepted, or this job would have
                                          // ended with it.
@@ -203,7 +262,7 @@ void Cluster::release_dependents(core::JobId id, core::Time now) {
                                                 earlier->second.phase() == JobPhase::accepted;
                                        });
     if (!all_there) continue;
-    if (auto released = release(job, now); !released) {
+    if (auto released = end_hold(job, false, now); !released) {
       end_held(job, validator::Outcome::failed, released.error().message, now);
     }
   }

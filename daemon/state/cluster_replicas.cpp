@@ -195,6 +195,13 @@ void Cluster::on(const validator::VerdictRevised& revised, core::Time now) {
                            .canonical = revised.canonical,
                            .digest = revised.digest});
   effects_.emplace_back(VerdictWasRevised{job.id});
+  for (auto later = jobs_.upper_bound(job.id); revised.canonical_changed && later != jobs_.end();
+       ++later) {
+    const auto& after = later->second.description.after;
+    if (later->second.replicas.empty() &&
+        std::ranges::count(after, job.id.value, &core::JobDependency::job) != 0)
+      ++later->second.replaced_sources;
+  }
 }
 
 // --- what happens

@@ -122,7 +122,7 @@ struct JobRecord {
   std::uint32_t array_index = 0;
   std::optional<BatchJob> batch_job;  ///< none: nothing in Slurm waits for it
   core::Time submitted{};
-  bool held = false;      ///< for jobs that it comes after
+  bool held = false;      ///< see `HeldJobs`
   std::string withdrawn;  ///< why it was given up before its verdict: who cancelled it, a deadline
   std::vector<QueuedReplica> queued;  ///< empty where nexad places replicas itself
   std::string refused;                ///< why the last replica was given up that never got a node
@@ -133,6 +133,11 @@ struct JobRecord {
   std::optional<ControlRecord> control;  ///< none: a user's job
   std::string provider{};                ///< the node of its first replica; empty: any
   std::optional<JobRating> rating{};
+  JobHandling handling{};
+  std::vector<std::string> omitted_inputs{};  ///< see `InputsStaged`
+  std::string input_problem{};                ///< likewise
+  /// How often the results of the jobs in `after` had been replaced when its first replica started.
+  std::uint32_t replaced_sources = 0;
 
   [[nodiscard]] JobPhase phase() const;
   /// Whether a replica is queued, runs, or has a result that was not examined yet.

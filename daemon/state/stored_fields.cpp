@@ -47,12 +47,15 @@ NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest)
 NEXA_STORED(daemon::ControlRecord, node, answer);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
 NEXA_STORED(daemon::JobRating, stars, comment, nodes);
+NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_python, software);
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
-            purged, provider, rating);
+            purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources);
+NEXA_STORED(daemon::HeldJobs, dependents_, unstaged_, unfunded_);
+NEXA_STORED(TaskNaming, variables, name_by, digits);
 NEXA_STORED(daemon::ArrayTask, index, job, end);
-NEXA_STORED(daemon::ArrayRecord, user, name, submitted, tasks, failures);
-NEXA_STORED(daemon::WorkflowStep, name, job);
+NEXA_STORED(daemon::ArrayRecord, user, name, submitted, tasks, failures, naming);
+NEXA_STORED(daemon::WorkflowStep, name, job, is_removed);
 NEXA_STORED(daemon::Arrays, by_id, workflows);
 NEXA_STORED(daemon::DisputeRecord, by, opened, decided, upheld);
 NEXA_STORED(daemon::JobEntry, number, what, kind, amount, from, to);
@@ -120,14 +123,15 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
 
   NEXA_STORE_ALL_BUT((setup_text_, secret_, rules_, tiers_, setup_, former_keys_, bank_, notes_,
                       coordinator_, paymaster_, history_, final_jobs_, effects_, purges_, refused_,
-                      treasury_, tokens_, job_ids_),
+                      treasury_, tokens_, job_ids_, held_),
                      entries_, ledger_, price_, reward_, nodes_, owners_, sites_, racks_,
-                     host_classes_, gpu_types_, users_, jobs_, vesting_, batch_jobs_, dependents_,
-                     deadlines_, disputes_, controls_, epoch_, stakings_, next_epoch_, time_,
-                     decisions_, newly_decided_, first_isolation_, billing_, changing_agents_,
-                     purge_count_, checks_, arrays_);
-  // Released snapshots have the members of these three among the cluster's own.
+                     host_classes_, gpu_types_, users_, jobs_, vesting_, batch_jobs_, deadlines_,
+                     disputes_, controls_, epoch_, stakings_, next_epoch_, time_, decisions_,
+                     newly_decided_, first_isolation_, billing_, changing_agents_, purge_count_,
+                     checks_, arrays_);
+  // Released snapshots have the members of these four among the cluster's own.
   Stored<daemon::Treasury>::fields(serializer, stored.treasury_);
+  Stored<daemon::HeldJobs>::fields(serializer, stored.held_);
   serializer.field("tokens_", stored.tokens_.by_id);
   serializer.field("last_job_", stored.job_ids_.last);
   serializer.field("job_gaps", stored.job_ids_.gaps);

@@ -5,16 +5,17 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <utility>
 #include <variant>
 
 #include "base/os/read_file.hpp"
 #include "daemon/events/event_sink.hpp"
+#include "daemon/tasks/job_assurance.hpp"
+#include "daemon/tasks/staged_inputs.hpp"
 #include "formats/job/job_source.hpp"
-#include "formats/job/output_patterns.hpp"
 #include "formats/job/software_rules.hpp"
+#include "formats/job/task_names.hpp"
 #include "verify/attest/dsse.hpp"
 
 namespace nexa::daemon {
@@ -38,91 +39,57 @@ core::Error software_not_allowed(const std::string& path, const std::vector<std:
                   roots.empty() ? "none" : fmt::format("{}", fmt::join(roots, ", "))));
 }
 
-bool is_compared_output(const core::JobDescription& job, const std::string& file) {
-  const auto match = formats::job::output_for(job.outputs, file);
-  return !match || job.outputs[match->index].compare;
-}
-
-/// By the directory of a replica, so that each attestation is read once.
-using AttestedFiles = std::map<std::string, std::optional<std::vector<verify::OutputFile>>>;
-
-Result<void> add_outputs_of(const EventSink& events, const JobRecord& earlier,
-                            core::ReplicaId result, const std::string& path,
-                            const core::JobInput& input, AttestedFiles& attested,
-                            std::vector<protocol::TaskInput>& inputs) {
-  const std::string replica = events.folder_of(earlier, *earlier.find(result));
-  const auto deleted = [&] {
+/// Staging decides. This finds the plain mistakes at submission.
+Result<void> check_output(const EventSink& events, const formats::job::SourceJob& source,
+                          bool is_gathered) {
+  const JobRecord* const job = events.cluster().find(core::JobId{source.job});
+  if (job == nullptr || job->canonical().value == 0) return {};
+  const std::string outputs = events.folder_of(*job, *job->find(job->canonical())) + "/outputs/";
+  struct stat status {};
+  if (::lstat((outputs + source.path).c_str(), &status) == 0) {
+    if (S_ISDIR(status.st_mode) || is_compared_output(job->description.outputs, source.path))
+      return {};
+  } else if (job->purged && job->purged->outputs) {
     return make_error(ErrorCode::not_found,
-                      fmt::format("the outputs of job {} are no longer stored", earlier.id.value),
+                      fmt::format("the outputs of job {} are no longer stored", source.job),
                       "run that job again");
-  };
-  if (!attested.contains(replica)) attested[replica] = attested_files(replica);
-  const auto& files = attested[replica];
-  if (!files) return deleted();
-  const std::size_t before = inputs.size();
-  for (const verify::OutputFile& file : *files) {
-    if (!path.empty() && !formats::job::is_within(file.name, path)) continue;
-    if (!is_compared_output(earlier.description, file.name)) continue;
-    const std::string stored = replica + "/outputs/" + file.name;
-    struct stat status {};
-    if (::lstat(stored.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) {
-      // An attestation of no files, or of too many, lists one digest for the whole tree.
-      if (file.name == "outputs.tree") continue;
-      return deleted();
-    }
-    inputs.push_back(
-        {.name = input.name + (path.empty() ? '/' + file.name : file.name.substr(path.size())),
-         .path = stored,
-         .sha256 = file.sha256,
-         .executable = input.executable || (status.st_mode & S_IXUSR) != 0,
-         .from_job = true});
+  } else if (is_gathered && is_optional_output(job->description.outputs, source.path)) {
+    return {};
   }
-  if (inputs.size() > formats::job::Limits::inputs) {
-    return make_error(ErrorCode::limit_exceeded,
-                      fmt::format("the job takes more than {} files from earlier jobs",
-                                  formats::job::Limits::inputs),
-                      "have the earlier job pack them into an archive");
-  }
-  if (inputs.size() > before) return {};
-  if (files->size() == 1 && files->front().name == "outputs.tree") {
-    return make_error(
-        ErrorCode::not_found,
-        fmt::format("the attestation of job {} lists no files: it has none, or too many",
-                    earlier.id.value),
-        "a job with more than 10,000 files must pack them into an archive");
-  }
-  return make_error(ErrorCode::not_found,
-                    fmt::format("job {} has no verified output{}", earlier.id.value,
-                                path.empty() ? " files" : " '" + path + '\''),
-                    "outputs with 'compare: false' are not verified, and cannot be inputs");
-}
-
-/// The files behind the job's `job://` inputs, with the digests that the accepted replica signed.
-/// Jobs without a result yet are skipped. `record` is null at submission.
-Result<std::vector<protocol::TaskInput>> inputs_from_jobs(const EventSink& events,
-                                                          const core::JobDescription& job,
-                                                          const JobRecord* record) {
-  std::vector<protocol::TaskInput> inputs;
-  AttestedFiles attested;
-  for (std::size_t i = 0; i < job.inputs.size(); ++i) {
-    const auto source = formats::job::parse_job_source(job.inputs[i].source);
-    if (!source) continue;
-    const JobRecord* const earlier = events.cluster().find(core::JobId{source->job});
-    if (earlier == nullptr || earlier->canonical().value == 0) continue;
-    const core::ReplicaId result =
-        record != nullptr ? result_read_by(*record, *earlier) : earlier->canonical();
-    if (auto added =
-            add_outputs_of(events, *earlier, result, source->path, job.inputs[i], attested, inputs);
-        !added) {
-      return located_at("inputs", i, added.error());
-    }
-  }
-  return inputs;
+  return missing_output(job->id, source.path);
 }
 
 }  // namespace
 
-std::optional<std::vector<verify::OutputFile>> attested_files(const std::string& replica) {
+core::Error missing_output(core::JobId job, const std::string& path) {
+  return make_error(ErrorCode::not_found,
+                    fmt::format("job {} has no verified output{}", job.value,
+                                path.empty() ? " files" : " '" + path + '\''),
+                    "outputs with 'compare: false' are not verified, and cannot be inputs");
+}
+
+std::vector<const JobRecord*> jobs_read_by(const Cluster& cluster, const JobRecord& job) {
+  std::vector<const JobRecord*> jobs;
+  for (const core::JobInput& input : job.description.inputs) {
+    for (const formats::job::SourceJob& source : formats::job::source_jobs(input)) {
+      const JobRecord* const earlier = cluster.find(core::JobId{source.job});
+      if (earlier != nullptr && earlier->canonical().value != 0) jobs.push_back(earlier);
+    }
+  }
+  return jobs;
+}
+
+formats::job::TaskRow task_row(const JobRecord& job, std::uint32_t index,
+                               const core::TaskNaming& naming) {
+  return {index,
+          formats::job::task_name(naming, index, job.description.environment),
+          job.id.value,
+          std::string(to_text(job.phase())),
+          formats::job::assurance_word(assurance_of(job, job.canonical())),
+          formats::job::task_values(naming, job.description.environment)};
+}
+
+std::optional<verify::ResultAttestation> attested_result(const std::string& replica) {
   const auto text = base::read_file(replica + "/reveal.json", 2 * verify::most_envelope_bytes);
   if (!text) return std::nullopt;
   const auto reveal = protocol::parse_replica_reveal(*text, "reveal.json");
@@ -132,7 +99,7 @@ std::optional<std::vector<verify::OutputFile>> attested_files(const std::string&
   auto statement = verify::parse_unverified_statement(envelope->payload, "reveal.json");
   auto* const result = statement ? std::get_if<verify::ResultAttestation>(&*statement) : nullptr;
   if (result == nullptr) return std::nullopt;
-  return std::move(result->outputs);
+  return std::move(*result);
 }
 
 Result<std::vector<isolation::SoftwareDirectory>> software_of(const EventSink& events,
@@ -175,19 +142,29 @@ Result<void> check_sources(const EventSink& events, const core::JobDescription& 
     const auto opened = isolation::open_software((*software)[i], {events.state().path()});
     if (!opened) return located_at("software", i, opened.error());
   }
-  if (const auto inputs = inputs_from_jobs(events, job, nullptr); !inputs) return inputs.error();
+  for (std::size_t i = 0; i < job.inputs.size(); ++i) {
+    for (const formats::job::SourceJob& source : formats::job::source_jobs(job.inputs[i])) {
+      if (auto there = check_output(events, source, !job.inputs[i].gathered.jobs.empty()); !there)
+        return located_at("inputs", i, there.error());
+    }
+  }
   return {};
 }
 
 void add_sources(const EventSink& events, const JobRecord& job, protocol::ReplicaTask& task) {
+  task.unavailable = job.input_problem;
+  if (!task.unavailable.empty()) return;
   auto software = software_of(events, job.description);
-  const auto inputs = inputs_from_jobs(events, job.description, &job);
+  // Only after an upgrade, a restore or a replaced result is there no list yet.
+  const auto inputs = formats::job::reads_other_jobs(job.description)
+                          ? InputStaging(events, job).run()
+                          : StagedInputs{};
   if (!software || !inputs) {
     task.unavailable = (software ? inputs.error() : software.error()).message;
     return;
   }
   task.software = std::move(*software);
-  task.inputs.insert(task.inputs.end(), inputs->begin(), inputs->end());
+  task.inputs.insert(task.inputs.end(), inputs->files.begin(), inputs->files.end());
 }
 
 }  // namespace nexa::daemon

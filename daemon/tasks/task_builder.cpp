@@ -1,11 +1,13 @@
 #include "daemon/tasks/task_builder.hpp"
 
+#include <algorithm>
 #include <vector>
 
 #include "base/tree/output_tree.hpp"
 #include "daemon/state/job_plan.hpp"
 #include "daemon/tasks/job_sources.hpp"
 #include "formats/job/job_source.hpp"
+#include "formats/job/task_names.hpp"
 #include "protocol/key_names.hpp"
 #include "worker/result_statement.hpp"
 
@@ -22,7 +24,13 @@ std::vector<std::pair<std::string, std::string>> environment_of(const JobRecord&
   std::vector<std::pair<std::string, std::string>> environment = job.description.environment;
   environment.emplace_back("NEXA_JOB_ID", std::to_string(job.id.value));
   environment.emplace_back("NEXA_JOB_NAME", job.description.name);
-  if (job.array_first != 0) {
+  // For live logs. It can change the order of printed lines, so it must not depend on the node.
+  const auto is_buffering = [](const auto& variable) {
+    return variable.first == "PYTHONUNBUFFERED";
+  };
+  if (job.handling.unbuffers_python && std::ranges::none_of(environment, is_buffering))
+    environment.emplace_back("PYTHONUNBUFFERED", "1");
+  if (job.array_first != 0 && formats::job::gets_array_index(job.description)) {
     environment.emplace_back("NEXA_ARRAY_INDEX", std::to_string(job.array_index));
   }
   return environment;

@@ -12,7 +12,7 @@
 #include "base/crypto/key_file.hpp"
 #include "base/crypto/sha256.hpp"
 #include "base/os/read_file.hpp"
-#include "daemon/verify/job_assurance.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 #include "journal/ledger_proof.hpp"
 #include "journal/receipt.hpp"
 #include "protocol/replica_task.hpp"

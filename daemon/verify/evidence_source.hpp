@@ -8,8 +8,8 @@
 #include "core/result.hpp"
 #include "daemon/events/event_sink.hpp"
 #include "daemon/events/keys.hpp"
+#include "daemon/tasks/stored_result.hpp"
 #include "daemon/verify/evidence.hpp"
-#include "daemon/verify/stored_result.hpp"
 #include "journal/checkpoint.hpp"
 
 namespace nexa::daemon {

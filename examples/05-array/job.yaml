@@ -2,7 +2,7 @@
 name: primes
 
 # Eight jobs that differ in $NEXA_ARRAY_INDEX only. Each is validated and paid for by itself.
-array: 0-7
+array: {range: 0-7, name_by: index}
 
 command: [python3, /input/count_primes.py]
 inputs: [count_primes.py]

@@ -1,8 +1,11 @@
-"""A damped oscillator: `measure` prints a noisy signal, and `fit` how far a model is from it."""
+"""A damped oscillator: `measure` prints a noisy signal, `fit` the nearest of 200 models, and
+`report` a table of all fits."""
 
+import csv
 import math
 import random
 import sys
+from pathlib import Path
 
 TIMES = [step / 20 for step in range(400)]
 
@@ -11,12 +14,30 @@ def model(frequency: float, damping: float) -> list[float]:
     return [math.exp(-damping * time) * math.cos(frequency * time) for time in TIMES]
 
 
-if sys.argv[1] == "measure":
-    noise = random.Random(1)
-    for value in model(2.3, 0.15):
+def measure(sample: str, frequency: str, damping: str) -> None:
+    noise = random.Random(sample)
+    for value in model(float(frequency), float(damping)):
         print(f"{value + noise.uniform(-0.05, 0.05):.4f}")
+
+
+def fit(path: Path) -> None:
+    signal = [float(line) for line in path.read_text().split()]
+    models = [(tenths / 10, steps / 20) for tenths in range(11, 31) for steps in range(1, 11)]
+    frequency, damping = min(models, key=lambda one: math.dist(signal, model(*one)))
+    print(f"{frequency:.1f},{damping:.2f}")
+
+
+def report(fits: Path) -> None:
+    print("sample,frequency,damping")
+    with open(fits / "tasks.csv", encoding="utf-8") as table:
+        for task in csv.DictReader(table):
+            result = (fits / task["directory"] / "fit.txt").read_text()
+            print(task["sample"], result, sep=",", end="")
+
+
+if sys.argv[1] == "measure":
+    measure(*sys.argv[2:])
+elif sys.argv[1] == "fit":
+    fit(Path(sys.argv[2]))
 else:
-    with open(sys.argv[2], encoding="ascii") as signal:
-        pairs = zip(signal, model(float(sys.argv[3]), float(sys.argv[4])))
-        error = sum((float(line) - value) ** 2 for line, value in pairs)
-    print(f"{error:.4f} frequency={sys.argv[3]} damping={sys.argv[4]}")
+    report(Path(sys.argv[2]))

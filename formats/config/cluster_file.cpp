@@ -42,6 +42,7 @@ struct ClusterFields {
   CreditSource credits;
   std::vector<SponsorFields> sponsors;
   core::Credits welcome;
+  std::optional<std::uint32_t> prepaid_tasks;
   std::vector<std::string> administrators;
   ControlSettings controls;
   std::optional<SlurmFields> slurm;
@@ -138,6 +139,9 @@ base::Table<ClusterFields> cluster_table() {
                 "accounts that pay for other users' jobs")
       .optional("welcome", &ClusterFields::welcome, credit_amount(),
                 "credits granted to each user with their first job")
+      .optional("prepaid_tasks", &ClusterFields::prepaid_tasks, number({1, 100'000}),
+                "number of tasks of an array whose maximum cost a user must have at submission; "
+                "the others wait for credits; default: all")
       .optional("administrators", &ClusterFields::administrators,
                 base::list_of(base::name(), "a list of users", {0, most_administrators}),
                 "users who may drain nodes, grant credits and see all jobs, in addition to root "
@@ -341,6 +345,7 @@ ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
         {std::move(sponsor.name.value), sponsor.amount, sponsor.per_job, sponsor.per_user});
   }
   cluster.welcome = fields.welcome;
+  cluster.prepaid_tasks = fields.prepaid_tasks;
   cluster.controls = std::move(fields.controls);
   cluster.administrators = std::move(fields.administrators);
   cluster.retention = fields.retention;

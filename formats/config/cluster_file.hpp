@@ -33,8 +33,9 @@ struct ClusterFile {
   ValidationSource validation;
   CreditSource credits;
   std::vector<core::SponsorPurse> sponsors;
-  core::Credits welcome{};                  ///< granted to each user who submits for the first time
-  std::vector<std::string> administrators;  ///< users who may do what root may
+  core::Credits welcome{};  ///< granted to each user who submits for the first time
+  std::optional<std::uint32_t> prepaid_tasks{};  ///< of an array; none: all
+  std::vector<std::string> administrators;       ///< users who may do what root may
   ControlSettings controls;
   std::optional<SlurmSettings> slurm;   ///< its nodes run the replicas; none: this machine does
   std::vector<std::string> software{};  ///< directories that jobs may mount, and those below

@@ -7,15 +7,15 @@
 #include <optional>
 #include <utility>
 
-#include "base/os/byte_source.hpp"
 #include "base/text/source.hpp"
 #include "base/yaml/table.hpp"
 #include "formats/fields/field_helpers.hpp"
 #include "formats/job/job_source.hpp"
+#include "formats/job/key_codecs.hpp"
 #include "formats/job/output_rules.hpp"
+#include "formats/job/table_tasks.hpp"
 #include "formats/job/text_rules.hpp"
 #include "formats/job/values.hpp"
-#include "formats/records/table_reader.hpp"
 
 namespace nexa::formats::job {
 namespace {
@@ -26,14 +26,17 @@ using core::Result;
 
 constexpr const char* smaller_array_hint = "submit several arrays, or let each task do more";
 
-struct ArrayKeys {
-  std::optional<JobArray> range;
+struct ArrayKeys : JobArray {
+  JobArray range;
   std::vector<JobTask> values;
-  std::string csv;
-  std::string files;
-  std::vector<JobTask> tasks;
-  std::optional<std::uint32_t> max_failures;
 };
+
+/// For a key whose member's initial value means that it is absent.
+template <class V>
+base::Codec<V> without_default(base::Codec<V> codec) {
+  codec.write = std::exchange(codec.print, {});
+  return codec;
+}
 
 void set_tasks(JobArray& array, std::vector<JobTask> tasks) {
   for (JobTask& task : tasks) std::sort(task.environment.begin(), task.environment.end());
@@ -46,8 +49,10 @@ void set_tasks(JobArray& array, std::vector<JobTask> tasks) {
 void multiply_tasks(const base::Cursor& at, const std::string& name,
                     const std::vector<std::string>& values, std::vector<JobTask>& tasks) {
   if (tasks.size() * values.size() > Limits::array_tasks) {
-    return at.error(fmt::format("the values have more than {} combinations", Limits::array_tasks),
-                    smaller_array_hint);
+    return at.error(
+        fmt::format("the values have at least {} combinations; the limit is {} combinations",
+                    tasks.size() * values.size(), Limits::array_tasks),
+        smaller_array_hint);
   }
   for (const JobTask& task : std::exchange(tasks, {})) {
     for (const std::string& value : values) {
@@ -81,29 +86,52 @@ base::Codec<std::vector<JobTask>> values_codec() {
   return codec;
 }
 
-base::Table<ArrayKeys> array_table(const base::Codec<core::JobInput>& input) {
-  base::Table<JobTask> task("a mapping that describes a task");
-  task.optional("environment", &JobTask::environment,
-                text_map("a mapping of names to values", Limits::variables),
-                "further environment variables of the task")
-      .optional("inputs", &JobTask::inputs,
-                base::list_of(input, "a list of inputs", {0, Limits::inputs}),
-                "further inputs of the task");
-  base::Table<ArrayKeys> table("a mapping that describes an array");
-  table.optional("range", &ArrayKeys::range, array_range(), "a task for each index")
-      .optional("values", &ArrayKeys::values, values_codec(),
-                "a task for each value, which it gets in $NEXA_ARRAY_VALUE; with named variables, "
-                "a task for each combination")
-      .optional("csv", &ArrayKeys::csv, base::text("a path"),
-                "a task for each row of this table, with a variable for each column")
-      .optional("files", &ArrayKeys::files, base::text("a glob pattern"),
-                "a task for each match, which it finds at $NEXA_INPUT/$NEXA_ARRAY_VALUE")
-      .optional("tasks", &ArrayKeys::tasks,
-                base::list_of(task.codec(), "a list of tasks", {1, Limits::array_tasks}),
-                "tasks with their own variables and inputs")
-      .optional("max_failures", &ArrayKeys::max_failures,
-                number({1, static_cast<std::int64_t>(Limits::array_tasks)}),
-                "number of failed tasks at which the rest are cancelled; default: no limit");
+base::Codec<std::vector<std::string>> name_by_codec() {
+  constexpr std::size_t most_parts = 20;
+  const base::Codec<std::string> part = base::text("a variable, 'value' or 'index'");
+  auto codec = base::list_of(part, "a list of variables", {1, most_parts});
+  base::Shape shape;
+  shape.kind = base::ShapeKind::one_of;
+  shape.expected = part.shape.expected + ", or a list of these";
+  shape.parts = {part.shape, codec.shape};
+  codec.shape = std::move(shape);
+  codec.decode = [list = codec.decode, one = part.decode](const base::Cursor& at,
+                                                          std::vector<std::string>& out) {
+    at.node().kind == base::YamlKind::sequence ? list(at, out) : one(at, out.emplace_back());
+  };
+  return codec;
+}
+
+KeyTable<JobArray, ArrayKeys> array_table() {
+  using Json = nlohmann::ordered_json;
+  KeyTable<JobArray, ArrayKeys> table("a mapping that describes an array");
+  table
+      .add_derived("range", &ArrayKeys::range, without_default(array_range()),
+                   "a task for each index", 0,
+                   [](const JobArray& array) {
+                     const bool is_range = array.tasks.empty() && array.csv.empty() &&
+                                           array.files.empty() && array.follow.empty();
+                     return is_range ? Json(to_text(array)) : Json();
+                   })
+      .add_derived(
+          "values", &ArrayKeys::values, values_codec(),
+          "a task for each value, which it gets in $NEXA_ARRAY_VALUE; with named variables, "
+          "a task for each combination",
+          0, [](const JobArray&) { return Json(); })
+      .add("csv", &JobArray::csv, base::text("a path"),
+           "a task for each row of this table, with a variable for each column")
+      .add("files", &JobArray::files, base::text("a glob pattern"),
+           "a task for each match, which it finds at $NEXA_INPUT/$NEXA_ARRAY_VALUE")
+      .add("tasks", &JobArray::tasks,
+           key_list(task_codec(), "a list of tasks", {1, Limits::array_tasks}),
+           "tasks with their own variables and inputs")
+      .add("follow", &JobArray::follow, base::name(),
+           "in a workflow, a task for each task of this step, which waits for that task alone")
+      .add("name_by", &JobArray::name_by, name_by_codec(),
+           "what names the directory of each task; 'index' is padded with zeros")
+      .add("max_failures", &JobArray::max_failures,
+           without_default(number({1, static_cast<std::int64_t>(Limits::array_tasks)})),
+           "number of failed tasks at which the rest are cancelled; default: no limit");
   return table;
 }
 
@@ -112,61 +140,24 @@ void decode_array_keys(const base::Table<ArrayKeys>& table, const base::Cursor& 
   const std::size_t errors = at.diagnostics().count();
   table.decode(at, keys);
   if (at.diagnostics().count() != errors) return;
-  if (at.node().entries.size() - (keys.max_failures ? 1 : 0) != 1) {
-    return at.error("an array needs exactly one of 'range', 'values', 'csv', 'files' and 'tasks'");
+  const auto is_source = [](const base::YamlEntry& entry) {
+    return entry.key != "max_failures" && entry.key != "name_by";
+  };
+  if (std::ranges::count_if(at.node().entries, is_source) != 1) {
+    return at.error(
+        "an array needs exactly one of 'range', 'values', 'csv', 'files', 'tasks' and 'follow'");
   }
-  out = keys.range.value_or(JobArray{});
-  out.max_failures = keys.max_failures.value_or(0);
-  out.csv = std::move(keys.csv);
-  out.files = std::move(keys.files);
-  if (!keys.range) set_tasks(out, std::move(keys.values.empty() ? keys.tasks : keys.values));
+  std::vector<JobTask> tasks = std::exchange(keys.values.empty() ? keys.tasks : keys.values, {});
+  out = static_cast<const JobArray&>(keys);
+  out.first = keys.range.first;
+  out.last = keys.range.last;
+  out.step = keys.range.step;
+  if (!tasks.empty()) set_tasks(out, std::move(tasks));
 }
 
-Result<void> check_task_columns(const TableReader& table) {
-  const std::vector<std::string>& header = table.header();
-  for (const std::string& name : header) {
-    core::JobDescription probe;
-    probe.environment = {{name, ""}};
-    std::vector<Problem> found;
-    check_environment(probe, found);
-    if (!found.empty()) {
-      return table.error("the first line must name the columns, but " + found.front().message,
-                         found.front().hint);
-    }
-    if (std::count(header.begin(), header.end(), name) > 1) {
-      return table.error("the column " + base::in_quotes(name) + " occurs twice");
-    }
-  }
-  return {};
-}
-
-Result<std::vector<JobTask>> tasks_of_table(const std::string& path) {
-  auto source = base::open_bytes(path);
-  auto table = source ? TableReader::open(std::move(*source)) : source.error();
-  if (!table) return table.error();
-  if (auto named = check_task_columns(*table); !named) return named.error();
-  std::vector<JobTask> tasks;
-  for (auto more = table->next(); !more || *more; more = table->next()) {
-    if (!more) return more.error();
-    if (auto whole = table->check_width(); !whole) return whole.error();
-    if (tasks.size() == Limits::array_tasks) {
-      return table->error(fmt::format("the table has more than {} rows", Limits::array_tasks),
-                          smaller_array_hint);
-    }
-    JobTask task;
-    bool has_value = false;
-    for (std::size_t column = 0; column < table->header().size(); ++column) {
-      const std::string_view value = (*table)[column];
-      if (const auto problem = line_problem(value, Limits::source_bytes, "a value")) {
-        return table->error(problem->message, "save the table as UTF-8, and close every quote");
-      }
-      task.environment.emplace_back(table->header()[column], value);
-      has_value = has_value || !value.empty();
-    }
-    if (has_value) tasks.push_back(std::move(task));  // spreadsheets export empty rows
-  }
-  if (tasks.empty()) return table->error("the table has no rows below its header");
-  return tasks;
+Result<std::vector<JobTask>> read_table_tasks(const std::string& path) {
+  auto table = read_strict_table(path);
+  return table ? tasks_of_table(std::move(*table), path) : table.error();
 }
 
 std::string without_wildcards(std::string_view text) {
@@ -211,9 +202,22 @@ Result<std::vector<JobTask>> tasks_of_files(const std::string& pattern, const st
 
 }  // namespace
 
-base::Codec<JobArray> array_codec(const base::Codec<core::JobInput>& input) {
-  base::Codec<JobArray> codec = array_range();
-  const base::Table<ArrayKeys> table = array_table(input);
+KeyCodec<JobTask> task_codec() {
+  KeyTable<JobTask> task("a mapping that describes a task");
+  task.add("environment", &JobTask::environment,
+           text_map("a mapping of names to values", Limits::variables),
+           "further environment variables of the task", key::always)
+      .add("inputs", &JobTask::inputs, inputs_codec(), "further inputs of the task");
+  return task.codec();
+}
+
+KeyCodec<JobArray> array_codec() {
+  const auto keys = array_table();
+  const base::Table<ArrayKeys>& table = keys.yaml;
+  KeyCodec<JobArray> codec(array_range(), [keys](const JobArray& array) {
+    nlohmann::ordered_json json = keys.json(array);
+    return json.size() == 1 && json.contains("range") ? json["range"] : json;
+  });
   base::Shape shape;
   shape.kind = base::ShapeKind::one_of;
   shape.expected = "a range such as 0-9, or a mapping";
@@ -236,7 +240,7 @@ Result<void> read_array_tasks(JobArray& array, const std::string& directory) {
   const std::string& path = array.csv.empty() ? array.files : array.csv;
   if (path.empty()) return {};
   const std::string prefix = path.starts_with('/') || directory.empty() ? "" : directory + '/';
-  auto tasks = array.csv.empty() ? tasks_of_files(path, prefix) : tasks_of_table(prefix + path);
+  auto tasks = array.csv.empty() ? tasks_of_files(path, prefix) : read_table_tasks(prefix + path);
   if (!tasks) return tasks.error();
   set_tasks(array, std::move(*tasks));
   array.csv.clear();

@@ -3,7 +3,6 @@
 #include <string>
 #include <vector>
 
-#include "base/yaml/codec.hpp"
 #include "core/model/job_description.hpp"
 #include "core/result.hpp"
 #include "formats/job/rules.hpp"
@@ -14,9 +13,6 @@ namespace nexa::formats::job {
 
 /// The one reserved variable that a description may set.
 inline constexpr const char* array_value_variable = "NEXA_ARRAY_VALUE";
-
-/// The key `array`. `input` reads an input of a task.
-base::Codec<core::JobArray> array_codec(const base::Codec<core::JobInput>& input);
 
 /// Replaces `csv` or `files` by `tasks`. Their paths count from `directory`. Errors: `corrupt` with
 /// the line of the table; `not_found`; `limit_exceeded`; `io`.

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstdint>
+#include <nlohmann/json_fwd.hpp>
+#include <string_view>
 
 #include "base/yaml/table.hpp"
 #include "core/model/job_description.hpp"
@@ -19,6 +21,12 @@ struct Fields : core::JobDescription {
 
 /// The keys of a job file.
 const base::Table<Fields>& file_table();
+
+/// The job with those keys, in their order.
+nlohmann::ordered_json canonical_json(const core::JobDescription& job);
+
+/// Whether a key such as `tier` or `resources.memory` cannot change a job's result.
+bool is_scheduling_key(std::string_view name);
 
 /// The same keys, none of them required: what a descriptor of another system may add.
 const base::Table<Fields>& addition_table();

@@ -7,6 +7,7 @@
 #include <system_error>
 
 #include "base/text/source.hpp"
+#include "formats/job/task_names.hpp"
 #include "formats/job/task_selector.hpp"
 
 namespace nexa::formats::job {
@@ -37,6 +38,26 @@ std::optional<JobSource> parse_job_source(std::string_view source) {
   parsed.path = source.substr(id.size() + 1);
   if (path_problem(parsed.path)) return std::nullopt;
   return parsed;
+}
+
+std::vector<SourceJob> source_jobs(const core::JobInput& input) {
+  const auto source = parse_job_source(input.source);
+  if (!source) return {};
+  if (input.gathered.jobs.empty()) return {{source->job, 0, source->path}};
+  const std::vector<std::uint32_t> ids = numbers_in_ranges(input.gathered.jobs);
+  const std::vector<std::uint32_t> indexes = numbers_in_ranges(input.gathered.indexes);
+  std::vector<SourceJob> jobs;
+  for (std::size_t i = 0; i < std::min(ids.size(), indexes.size()); ++i)
+    jobs.push_back({ids[i], indexes[i], source->path});
+  return jobs;
+}
+
+bool reads_other_jobs(const core::JobDescription& job) {
+  return std::ranges::any_of(job.inputs, is_job_source, &core::JobInput::source);
+}
+
+std::string job_source_text(std::uint32_t job, const std::string& path) {
+  return fmt::format("{}{}{}{}", job_scheme, job, path.empty() ? "" : "/", path);
 }
 
 void check_job_sources(const core::JobDescription& job, std::vector<Problem>& found) {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/text/characters.hpp"
@@ -192,12 +193,13 @@ void check_redundancy(const JobDescription& job, Problems& found) {
 }
 
 void check_times(const JobDescription& job, Problems& found) {
+  constexpr std::size_t most_repeats = 100;
   if (job.deadline && job.deadline_after) {
     found.push_back({{"/deadline"}, "the deadline is given as both a time and a duration", ""});
   }
-  for (std::size_t i = 0; i < job.after.size(); ++i) {
-    const auto here = job.after.begin() + static_cast<std::ptrdiff_t>(i);
-    if (std::find(job.after.begin(), here, job.after[i]) == here) continue;
+  std::set<std::pair<std::uint32_t, std::string_view>> listed;
+  for (std::size_t i = 0; i < job.after.size() && i - listed.size() < most_repeats; ++i) {
+    if (listed.emplace(job.after[i].job, job.after[i].tasks).second) continue;
     found.push_back({{pointer("after", i)},
                      fmt::format("job {} is listed twice", job.after[i].job),
                      "remove one of them"});

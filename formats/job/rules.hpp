@@ -34,7 +34,7 @@ struct Limits {
   static constexpr std::size_t tags = 100;
   static constexpr std::size_t tag_bytes = 1024;
   static constexpr std::size_t software = 32;
-  static constexpr std::size_t dependencies = 1000;
+  static constexpr std::size_t dependencies = 400'000;
   static constexpr std::uint64_t array_tasks = 100'000;
 };
 

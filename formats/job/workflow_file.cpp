@@ -19,7 +19,6 @@ namespace nexa::formats {
 namespace {
 
 constexpr std::string_view step_scheme = "step://";
-constexpr std::size_t most_steps = 200;
 
 /// The step that an input comes from; empty for another source.
 std::string step_of(const core::JobInput& input) {
@@ -90,6 +89,7 @@ class WorkflowDecoder {
     // The rules of a job need IDs. No cluster has got as far as these.
     const auto id = static_cast<std::uint32_t>(UINT32_MAX - written_.size());
     placeholders_[entry.key] = {id, fields.array.has_value()};
+    if (fields.array && !fields.array->follow.empty()) followed_[entry.key] = fields.array->follow;
   }
 
   /// `path` starts with the step's name. True also for an unknown step.
@@ -106,6 +106,18 @@ class WorkflowDecoder {
            });
   }
 
+  /// The step that defines the tasks of this one.
+  [[nodiscard]] std::string chain_of(std::string name) const {
+    for (std::size_t i = 0; i < followed_.size() && followed_.contains(name); ++i)
+      name = followed_.at(name);
+    return name;
+  }
+
+  static bool has_own_name(const WrittenStep& step, std::size_t input) {
+    return job::has_key(*job::find_entry(*step.entry->value, "inputs")->value->items.at(input),
+                        "name");
+  }
+
   void find_needs(WrittenStep& step) {
     const auto need = [&](const std::string& name, const std::string& pointer) {
       step.needs.insert(name);
@@ -116,6 +128,7 @@ class WorkflowDecoder {
                             "unknown step " + base::in_quotes(name), core::suggestion(name, names));
     };
     job::Fields& fields = step.read.fields;
+    if (fields.array && !fields.array->follow.empty()) need(fields.array->follow, "/array/follow");
     for (std::size_t i = 0; i < fields.after.size(); ++i) {
       if (names_step(fields.after[i])) need(fields.after[i].tasks, fmt::format("/after/{}", i));
     }
@@ -130,7 +143,8 @@ class WorkflowDecoder {
             base::in_quotes(input.source) + " is not among the outputs of that step");
       }
       const bool is_array = placeholders_.contains(name) && placeholders_[name].is_array;
-      if (is_array && input.name == job::last_part(input.source)) input.name = name;
+      if (is_array && chain_of(name) != chain_of(step.entry->key) && !has_own_name(step, i))
+        input.name = name;
     }
   }
 
@@ -138,9 +152,14 @@ class WorkflowDecoder {
     const base::Cursor at = at_.entry(*step.entry);
     if (images_) job::complete_from_image(at, step.read, images_);
     job::Fields bound = step.read.fields;
-    bind_steps(bound, placeholders_);
+    if (auto done = bind_steps(bound, placeholders_); !done) at.diagnostics().add(done.error());
     JobFile file = job::finish(at, bound, step.read.pointers);
     file.job = step.read.fields.description();
+    for (const WorkflowStep& earlier : workflow_.steps) {
+      std::optional<core::JobArray>& own = file.job.array;
+      if (own && own->name_by.empty() && own->follow == earlier.name && earlier.file.job.array)
+        own->name_by = earlier.file.job.array->name_by;
+    }
     workflow_.steps.push_back({step.entry->key, std::move(file)});
   }
 
@@ -149,6 +168,7 @@ class WorkflowDecoder {
   WorkflowFile workflow_;
   std::vector<WrittenStep> written_;
   std::map<std::string, StepJob> placeholders_;
+  std::map<std::string, std::string> followed_;
 };
 
 }  // namespace
@@ -162,7 +182,7 @@ bool is_workflow(const base::SourcePtr& source) {
 
 core::Result<WorkflowFile> decode_workflow(const base::SourcePtr& source,
                                            base::Diagnostics& diagnostics,
-                                           const ImageLookup& images) {
+                                           const ImageLookup& images, std::size_t most_steps) {
   const auto document = base::parse_yaml(source, diagnostics);
   if (!document) return diagnostics.first_error();
   const base::Cursor root(*document, diagnostics);
@@ -180,26 +200,51 @@ core::Result<WorkflowFile> decode_workflow(const base::SourcePtr& source,
   if (entry == nullptr) root.missing_key("steps", "jobs by their names");
   if (!diagnostics.ok()) return diagnostics.first_error();
   const base::Cursor steps = root.entry(*entry);
-  if (steps.node().entries.empty() || steps.node().entries.size() > most_steps) {
+  if (const std::size_t count = steps.node().entries.size(); count > most_steps) {
+    steps.error(fmt::format("the workflow has {} steps; the limit is {}", count, most_steps),
+                "make like steps the tasks of an array");
+  } else if (steps.node().kind != base::YamlKind::mapping) {
     steps.mismatch(fmt::format("a mapping of 1 to {} names to jobs", most_steps));
-    return diagnostics.first_error();
+  } else if (count == 0) {
+    steps.error("the workflow has no steps");
   }
+  if (!diagnostics.ok()) return diagnostics.first_error();
   WorkflowFile workflow = WorkflowDecoder(steps, std::move(name), images).decode();
   if (!diagnostics.ok()) return diagnostics.first_error();
   return workflow;
+}
+
+std::string workflow_json_schema() {
+  base::Shape step = job::step_table().shape();
+  std::erase_if(step.fields, [](const base::FieldShape& field) { return field.key == "name"; });
+  for (base::FieldShape& field : step.fields) field.required = field.key == "outputs";
+  base::Shape steps = job::text_map("a mapping of names to jobs", 0).shape;
+  steps.parts = {std::move(step)};
+  base::Shape workflow;
+  workflow.kind = base::ShapeKind::mapping;
+  workflow.fields = {{"name", "name of the workflow", "", true, base::name().shape},
+                     {"steps", "jobs by their names", "", true, std::move(steps)}};
+  return base::json_schema(workflow, "nexapod workflow");
 }
 
 std::string StepJob::selector() const {
   return std::to_string(id) + (is_array ? "_all" : "");
 }
 
-void bind_steps(core::JobDescription& job, const std::map<std::string, StepJob>& jobs) {
+core::Result<void> bind_steps(core::JobDescription& job,
+                              const std::map<std::string, StepJob>& jobs) {
+  core::Result<void> done;
+  std::set<std::pair<std::uint32_t, std::string>> followed;
+  const auto job_of = [&](const std::string& step) {
+    if (const auto found = jobs.find(step); found != jobs.end()) return found->second;
+    done = core::make_error(core::ErrorCode::not_found, "unknown step " + base::in_quotes(step));
+    return StepJob{};
+  };
   const auto follow = [&](const core::JobDependency& earlier) {
-    if (std::find(job.after.begin(), job.after.end(), earlier) != job.after.end()) return;
-    job.after.push_back(earlier);
+    if (followed.emplace(earlier.job, earlier.tasks).second) job.after.push_back(earlier);
   };
   const auto dependency_on = [&](const std::string& step) {
-    const StepJob& earlier = jobs.at(step);
+    const StepJob earlier = job_of(step);
     return core::JobDependency{earlier.id, earlier.is_array ? earlier.selector() : ""};
   };
   for (const core::JobDependency& earlier : std::exchange(job.after, {})) {
@@ -209,8 +254,9 @@ void bind_steps(core::JobDescription& job, const std::map<std::string, StepJob>&
     const std::string step = step_of(input);
     if (step.empty()) continue;
     follow(dependency_on(step));
-    input.source.replace(0, step_scheme.size() + step.size(), "job://" + jobs.at(step).selector());
+    input.source.replace(0, step_scheme.size() + step.size(), "job://" + job_of(step).selector());
   }
+  return done;
 }
 
 }  // namespace nexa::formats

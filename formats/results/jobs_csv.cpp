@@ -76,17 +76,6 @@ void put_ratio(std::string& out, core::Duration numerator, core::Duration denomi
 
 }  // namespace
 
-std::string csv_field(std::string_view name) {
-  std::string text = base::plain_cell(name);
-  if (text.find_first_of(",\"") == std::string::npos) return text;
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"') quoted += '"';
-    quoted += c;
-  }
-  return quoted + '"';
-}
-
 JobsCsvWriter::JobsCsvWriter(base::AtomicFile file, const std::string& workload_name,
                              std::span<const core::WorkloadJob> jobs,
                              const core::Platform& platform)

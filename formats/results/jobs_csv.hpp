@@ -10,6 +10,7 @@
 #include "core/model/platform.hpp"
 #include "core/model/workload.hpp"
 #include "core/result.hpp"
+#include "formats/records/csv_field.hpp"
 
 namespace nexa::formats {
 
@@ -60,8 +61,5 @@ class JobsCsvWriter {
   std::vector<std::string> tier_fields_;
   std::vector<std::string> class_fields_;
 };
-
-/// A field as RFC 4180 wants it: in quotes if it has a comma, quote or line break.
-std::string csv_field(std::string_view text);
 
 }  // namespace nexa::formats

@@ -69,7 +69,7 @@ core::Result<OpenSoftware> open_software(const SoftwareDirectory& software,
 }
 
 core::Result<core::Digest> software_listing_digest(const std::string& directory,
-                                                   const std::string& name) {
+                                                   const std::string& name, bool is_precise) {
   std::vector<std::string> lines;
   std::error_code error;
   fs::recursive_directory_iterator at(directory, fs::directory_options::skip_permission_denied,
@@ -83,6 +83,7 @@ core::Result<core::Digest> software_listing_digest(const std::string& directory,
     }
     lines.push_back(fmt::format("{} {} {}", at->path().native().substr(directory.size() + 1),
                                 status.st_size, status.st_mtim.tv_sec));
+    if (is_precise) lines.back() += fmt::format(".{:09}", status.st_mtim.tv_nsec);
   }
   if (error) return software_unreadable(name, error.value());
   std::sort(lines.begin(), lines.end());

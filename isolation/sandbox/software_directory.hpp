@@ -31,7 +31,9 @@ core::Result<OpenSoftware> open_software(const SoftwareDirectory& software,
 /// Identifies an installation without reading its files: the SHA-256 of what
 /// `find . ! -type d -printf '%P %s %Ts\n' | LC_ALL=C sort` prints in `directory`. `name` is for
 /// messages. Errors: `refused` for more than a million files, or if it cannot be listed.
+/// `is_precise` adds the fractions of seconds, which copies on several nodes may not share.
 core::Result<core::Digest> software_listing_digest(const std::string& directory,
-                                                   const std::string& name);
+                                                   const std::string& name,
+                                                   bool is_precise = false);
 
 }  // namespace nexa::isolation

@@ -12,7 +12,7 @@ FOR_EVERYBODY = {"metrics", "hello", "event.follow", "input.put", "job.submit", 
                  "node.list", "node.show", "node.statistics", "credit.transfer", "bounty.list",
                  "sponsor.list", "leaderboard", "dispute.list", "ledger.checkpoint",
                  "ledger.consistency", "token.list", "overview", "node.reputation", "session.link",
-                 "session.close", "check.list", "check.report", "input.find"}
+                 "session.close", "check.list", "check.report", "input.find", "workflow.submit"}
 
 
 class Routes(ApiTest):
@@ -50,6 +50,9 @@ class Routes(ApiTest):
             "input.put": ({}, b"bytes"), "job.submit": ({}, JOB), "job.wait": ({}, {"job": [done]}),
             "input.find": ({}, {"sha256": ["ab" * 32]}),
             "array.show": ({"tasks": f"{array}"}, None),
+            "array.table": ({"tasks": f"{array}"}, None),
+            "table.read": (alice.upload(self.write("t.csv", "a\n1\n")), None),
+            "workflow.submit": ({}, {"name": "w", "steps": {"a": {"script": ":", "outputs": []}}}),
             "array.cancel": ({"tasks": f"{array}_2"}, None),
             "job.assign": ({"job": held}, {"node": "cpu-1"}), "job.cancel": ({"job": held}, None),
             "job.purge": ({"job": purged}, None), "job.rate": (job, {"stars": 4}),
@@ -90,7 +93,7 @@ class Routes(ApiTest):
         if isinstance(credentials, FakeAgent):
             defaults = {one["name"]: one["schema"]["default"] for one in listed
                         if "default" in one["schema"]}
-            members = body if isinstance(body, dict) and call != "job.submit" else {}
+            members = body if isinstance(body, dict) and not call.endswith(".submit") else {}
             credentials = credentials.key.authorization(call, {**members, **defaults, **values})
         query = "&".join(f"{name}={value}" for name, value in values.items()
                          if f"{{{name}}}" not in path)

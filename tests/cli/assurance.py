@@ -235,6 +235,7 @@ validation: {policy: fixed, trusted_tier: hpc, p_trusted: 0, p_trusted_newcomers
         for words in (("verdict", child), ("result", child), ("result", child, "--output", "o"),
                       ("result", child, "--archive", "a.tar")):
             self.assertIn(f"job {job} that was WRONG", self.printed("job", *words))
+        self.assertWarnsRegex(UserWarning, "WRONG", self.api.download, child, self.folder / "p")
         self.assertNotIn("WRONG", self.printed("job", "verdict", self.decided(**copy)))
 
         self.succeeds("dispute", "open", child)

@@ -223,6 +223,7 @@ describe('the dashboard', { skip }, () => {
     await user.see(
       /only the exit status .* differs in 1 line line 3, replica 1: 41 line 3, replica 2: 42/,
     );
+    await inspect('job-excused');
     await user.browser.run('void (window.fetch = realFetch)');
   });
 
@@ -303,7 +304,8 @@ describe('the dashboard', { skip }, () => {
 
   it('groups arrays and workflows, cancels them and submits them again', async () => {
     const remote = ['--server', nexad.url, '--token', tokens.alice];
-    const sweep = { script: 'test $NEXA_ARRAY_INDEX != 2; seq 3 > out', array: '1-4' };
+    const values = { sample: ['a', 'b', '<b>c</b>', 'd'], dose: ['0.5'] };
+    const sweep = { script: 'test $NEXA_ARRAY_INDEX != 2; seq 3 > out', array: { values } };
     const array = await nexad.submit(tokens.alice, { name: 'sweep', time_limit: '1m', ...sweep });
     const step = { outputs: ['out'], time_limit: '10m' };
     const steps = {
@@ -329,7 +331,9 @@ describe('the dashboard', { skip }, () => {
     }
     await user.press(`Array ${array}`);
     await user.fill('State', 'failed');
-    await user.see(/Resubmit 1 job (?!.*sweep \[1\]).*sweep \[2\] failed/);
+    await user.see(
+      /Resubmit 1 job (?!.*sweep \[1\]).*sweep \[2\] dose=0.5 sample=<b>c<\/b> failed/,
+    );
     await inspect('array');
   });
 

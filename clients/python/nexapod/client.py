@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import base64
+import filecmp
 import io
 import json
 import os
 import shutil
 import tempfile
 import time
+import warnings
 from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from http.client import HTTPException, HTTPResponse
@@ -16,13 +18,13 @@ from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple, TypedDict, cast
 from urllib.parse import quote
 
-from .local_files import pack_directory, sha256_of, tasks_of_files, tasks_of_table
+from .local_files import sha256_of
 from .s3 import S3Prefix, is_s3_url
+from .submission import Submitter
+from .task_table import NAME, TaskTable, claim_directory
 from .transport import ApiError, Transport
-from .workflow import bound, in_order
 
 Document = dict[str, Any]
-MOST_TASK_BYTES_IN_REQUEST = 32 << 10
 
 
 class Job(TypedDict):
@@ -86,6 +88,23 @@ def _entries_at(entries: list[Document], paths: Sequence[str]) -> list[Document]
     return list(chosen.values()) if paths else entries
 
 
+def _pass_on_warnings(response: Document, prefix: str) -> None:
+    for warning in response.get("warnings", ()):
+        warnings.warn(prefix + warning["message"], stacklevel=3)
+
+
+def _check_is_local(directory: str | Path) -> None:
+    if is_s3_url(str(directory)):
+        raise ValueError("download() writes to a directory; export() writes to S3")
+
+
+def _write_link(path: Path, target: str, root: Path) -> None:
+    if not (path.parent / target).resolve().is_relative_to(root):
+        raise ValueError(f"the link '{path}' leads outside {root}")
+    path.unlink(missing_ok=True)
+    path.symlink_to(target)
+
+
 class Client:
     """The defaults are $NEXA_SERVER, $NEXA_TOKEN and $NEXA_FINGERPRINT. Without a fingerprint, the
     one in the token is pinned; if it has none, the system's CAs decide. With a standby, `url`
@@ -96,6 +115,7 @@ class Client:
         self._transport = Transport(url or os.environ.get("NEXA_SERVER", ""),
                                     (token or os.environ.get("NEXA_TOKEN", "")).strip(),
                                     fingerprint or os.environ.get("NEXA_FINGERPRINT", ""), timeout)
+        self._submitter = Submitter(self._transport)
 
     def request(self, method: str, path: str, body: Mapping[str, Any] | None = None,
                 **query: Any) -> Document:
@@ -114,74 +134,42 @@ class Client:
             if cursor is None:
                 return
 
-    def _store(self, file: BinaryIO) -> str:
-        digest, size = sha256_of(file), file.tell()
-        try:
-            if self.request("POST", "/inputs/search", {"sha256": [digest]})["found"]:
-                return digest
-        except ApiError:
-            pass  # a nexad up to 0.2.0; the upload reports any other error
-        with self._transport.open("POST", "/inputs", body=file,
-                                  headers={"Content-Length": str(size)}) as response:
-            return cast(str, json.load(response)["sha256"])
-
     def upload(self, path: str | Path) -> Document:
         """Uploads a file or a directory unless nexad has it, and returns it as an entry for a job's
         `inputs`."""
-        path = Path(path)
-        if path.is_dir():
-            with cast(BinaryIO, tempfile.TemporaryFile()) as packed:
-                pack_directory(path, packed)
-                return {"from": os.path.basename(os.path.abspath(path)),
-                        "sha256": self._store(packed), "packed": True}
-        with path.open("rb") as file:
-            return {"from": path.name, "sha256": self._store(file),
-                    "executable": os.access(path, os.X_OK)}
-
-    def _with_tasks(self, job: Mapping[str, Any]) -> Mapping[str, Any]:
-        if not isinstance(job.get("array"), Mapping) or "tasks" in job["array"]:
-            return job
-        array = dict(job["array"])
-        if "csv" in array:
-            array["tasks"] = tasks_of_table(array.pop("csv"))
-        elif "files" in array:
-            array["tasks"] = tasks_of_files(os.fspath(array.pop("files")), self.upload)
-        return {**job, "array": array}
+        return self._submitter.upload(path)
 
     def submit(self, job: Mapping[str, Any] | str, rerun: int | None = None) -> list[int]:
         """Submits the keys of a job file, or its text. Returns several IDs for an array, of which
         the first is the array's. With `rerun`, only the failed and cancelled tasks of that array
-        run. An array's `csv` and `files` count from the current directory, and need a mapping."""
-        return [one["job"] for one in self._submit(job, rerun=rerun)["jobs"]]
+        run. Local `inputs`, and an array's `csv` and `files`, count from the current directory,
+        and need a mapping. It may contain ranges, paths and NumPy arrays."""
+        submitted = self._submitter.job(job, rerun)
+        _pass_on_warnings(submitted, "")
+        return [one["job"] for one in submitted["jobs"]]
 
-    def _submit(self, job: Mapping[str, Any] | str, **query: int | str | None) -> Document:
-        if not isinstance(job, str):
-            job = self._with_tasks(job)
-            array = dict(job["array"]) if isinstance(job.get("array"), Mapping) else {}
-            lines = [json.dumps(task).encode() + b"\n" for task in array.pop("tasks", ())]
-            if sum(map(len, lines)) > MOST_TASK_BYTES_IN_REQUEST:
-                query["task_list"] = self._store(io.BytesIO(b"".join(lines)))
-                job = {**job, "array": {**array, "range": f"0-{len(lines) - 1}"}}
-        text = job if isinstance(job, str) else json.dumps(job, ensure_ascii=False)
-        with self._transport.open("POST", "/jobs", query, text.encode(),
-                                  {"Content-Type": "application/yaml"}) as response:
-            return cast(Document, json.load(response))
-
-    def submit_workflow(self, workflow: Mapping[str, Any]) -> dict[str, int | str]:
-        """Submits the keys of a workflow file, without the steps that are unchanged. Returns for
-        each step its job's ID, or the selector of its array."""
-        user = self.request("GET", "/info")["user"]
-        jobs: dict[str, int | str] = {}
-        steps = list(in_order(workflow["steps"]))
+    def submit_workflow(self, workflow: Mapping[str, Any],
+                        force: Sequence[str] = ()) -> dict[str, int | str]:
+        """Submits the keys of a workflow file, whole or not at all. Unchanged steps run only if
+        `force` names them. Returns for each step its job's ID, or the selector of its array."""
+        for key in workflow.keys() - {"name", "steps"}:
+            warnings.warn(f"'{key}' has no effect outside a step", stacklevel=2)
+        steps = self._submitter.workflow(workflow, force, dry_run=False)["steps"]
         for step in steps:
-            job = {**bound(workflow["steps"][step], jobs), "name": f"{workflow['name']}.{step}"}
-            last = cast(Document, next(
-                self.jobs(user=user, name=job["name"], newest_first=True, limit=1), {}))
-            answer = self._submit(job, reuse=last.get("array", {}).get("first", last.get("job")),
-                                  steps=",".join(steps))
-            first = answer.get("reused") or answer["jobs"][0]["job"]
-            jobs[step] = f"{first}_all" if "array" in job else first
-        return jobs
+            _pass_on_warnings(step, f"step {step['step']}: ")
+        return {step["step"]: f"{step['job']}_all" if step["array"] else step["job"]
+                for step in steps}
+
+    def plan_workflow(self, workflow: Mapping[str, Any], force: Sequence[str] = ()) -> Document:
+        """A dry run of `submit_workflow`: its `steps` say how many jobs would run, and why."""
+        return self._submitter.workflow(workflow, force, dry_run=True)
+
+    def _table(self, tasks: int | str) -> TaskTable:
+        path = f"/arrays/{quote(str(tasks), safe='')}/table"
+        rows = list(self._rows(path, "tasks", {}))
+        if any("/" in row["directory"] or row["directory"].startswith(".") for row in rows):
+            raise ValueError("a task has an invalid directory")
+        return TaskTable(self.request("GET", path, limit=1)["csv"], rows)
 
     def array(self, tasks: int | str) -> Document:
         """The `counts` by state and the `tasks` of an array, or of a selector such as "17_failed"
@@ -202,10 +190,16 @@ class Client:
 
     def download_array(self, tasks: int | str, directory: str | Path,
                        files: Sequence[str] = ()) -> dict[int, list[Path] | None]:
-        """Writes each accepted result to `directory`/INDEX. Returns the files by index, and None
-        for a task without a result."""
-        return {one["index"]: self.download(one["job"], Path(directory, str(one["index"])), files)
-                if one["state"] == "accepted" else None for one in self.array(tasks)["tasks"]}
+        """Writes each accepted result to `directory`/INDEX, or under its name, and lists them in
+        tasks.csv. Returns the files by index, and None for a task without a result. Raises
+        `FileExistsError` if the directory has the results of other jobs."""
+        _check_is_local(directory)
+        table = self._table(tasks)
+        array, _, part = str(tasks).partition("_")
+        claim_directory(Path(directory), table if part in ("", "all") else self._table(array),
+                        table)
+        return {one["index"]: self.download(one["job"], Path(directory, one["directory"]), files)
+                if one["state"] == "accepted" else None for one in table.tasks}
 
     def resubmit(self, *jobs: int | str) -> list[int]:
         """Runs those of these jobs and selected tasks again, unchanged, that have failed or were
@@ -249,24 +243,30 @@ class Client:
 
     def export(self, job: int | str, url: str, files: Sequence[str] = ()) -> list[str]:
         """Copies the regular files of an accepted result below s3://BUCKET/PREFIX, with boto3. For
-        a selector, it copies each task to PREFIX/INDEX. Returns the objects' URLs."""
+        a selector, it copies each task as `download_array` does. Returns the outputs' URLs."""
         if isinstance(job, str):
-            tasks = self.array(job)["tasks"]
-            if missing := sum(task["state"] != "accepted" for task in tasks):
+            table = self._table(job)
+            if missing := sum(task["state"] != "accepted" for task in table.tasks):
                 raise ValueError(f"{missing} of the tasks of {job} have no result; "
                                  f"{job.partition('_')[0]}_accepted selects the others")
-            return [one for task in tasks for one in self.export(
-                task["job"], f"{url.rstrip('/')}/{task['index']}", files)]
+            listing = io.BytesIO(table.text())
+            S3Prefix(url).put(listing, {"name": NAME, "sha256": sha256_of(listing),
+                                        "verified": False}, int(job.partition("_")[0]))
+            return [one for task in table.tasks for one in self.export(
+                task["job"], f"{url.rstrip('/')}/{task['directory']}", files)]
         prefix = S3Prefix(url)
         result = self.request("GET", f"/jobs/{job:d}/result")
         if result["assurance"]["level"] == "unverified":
             raise ValueError(f"the outputs of job {job} are unverified")
+        _pass_on_warnings(result, "a result: ")
         written = []
         for entry in _entries_at(result["files"], [files] if isinstance(files, str) else files):
             if entry["kind"] == "file":
                 with cast(BinaryIO, tempfile.TemporaryFile()) as file:
                     self._fetch(job, result["replica"], entry, file)
                     written.append(prefix.put(file, entry, job))
+            elif entry["kind"] == "link":
+                warnings.warn(f"S3 has no links, so '{entry['name']}' is left out", stacklevel=2)
         return written
 
     def _fetch(self, job: int, replica: int, entry: Document, file: BinaryIO) -> None:
@@ -316,21 +316,26 @@ class Client:
 
     def download(self, job: int, directory: str | Path, files: Sequence[str] = (),
                  replica: int | None = None) -> list[Path]:
-        """Writes the regular files of the accepted result, and checks their digests.
+        """Writes the accepted result, checks its digests, and returns its regular files.
         `assurance` says whether that result is verified. `files` names the outputs to write, by
         default all. `replica` takes that replica's files, unverified, also of a failed job."""
         result = self.request("GET", f"/jobs/{job:d}/result", replica=replica)
-        if is_s3_url(str(directory)):
-            raise ValueError("download() writes to a directory; export() writes to S3")
+        _check_is_local(directory)
+        _pass_on_warnings(result, "a result: ")
         root = Path(directory).resolve()
         written = []
         for entry in _entries_at(result["files"], [files] if isinstance(files, str) else files):
-            if entry["kind"] != "file":
-                continue
-            path = (root / entry["name"]).resolve()
-            if root not in path.parents:
+            path = root / entry["name"]
+            path = path.parent.resolve() / path.name
+            if root not in path.parents or path.name == "..":
                 raise ValueError(f"'{entry['name']}' lies outside {root}")
             path.parent.mkdir(parents=True, exist_ok=True)
+            if entry["kind"] == "link":
+                _write_link(path, entry["target"], root)
+                continue
+            if entry["kind"] == "folder":
+                path.mkdir(exist_ok=True)
+                continue
             partial = path.with_name(path.name + ".partial")
             try:
                 with partial.open("w+b") as file:
@@ -338,6 +343,9 @@ class Client:
             except BaseException:
                 partial.unlink(missing_ok=True)
                 raise
+            if path.is_file() and not filecmp.cmp(path, partial, shallow=False):
+                warnings.warn(f"job {job} replaces files in {root}, and others may be stale",
+                              stacklevel=2)
             partial.chmod(partial.stat().st_mode | (0o100 if entry["executable"] else 0))
             written.append(partial.replace(path))
         return written

@@ -1,8 +1,7 @@
-"""What a job needs from this machine: packed directories, and the tasks of a table or pattern."""
+"""What a job needs from this machine: packed directories, and the tasks of a pattern."""
 
 from __future__ import annotations
 
-import csv
 import glob
 import hashlib
 import os
@@ -47,31 +46,12 @@ def pack_directory(directory: Path, packed: BinaryIO) -> None:
                 raise OSError(f"'{directory / name}' changed while it was read")
 
 
-def tasks_of_table(path: str | Path) -> list[Document]:
-    with open(path, encoding="utf-8-sig", newline="") as file:
-        separator = max(",|\t;", key=file.readline().count)
-        file.seek(0)
-        reader = csv.reader(file, delimiter=separator, skipinitialspace=True, strict=True)
-        header = [name.strip() for name in next(reader, [])]
-        if len(set(header)) != len(header):
-            raise ValueError(f"{path}:1: a column occurs twice")
-        tasks = []
-        for row in reader:
-            if not "".join(row).strip():
-                continue
-            if len(row) != len(header):
-                raise ValueError(f"{path}:{reader.line_num}: the row has {len(row)} fields, "
-                                 f"but the header has {len(header)}")
-            tasks.append({"environment": dict(zip(header, map(str.strip, row)))})
-    if not tasks:
-        raise ValueError(f"{path}: the table has no rows below its header")
-    return tasks
-
-
 def tasks_of_files(pattern: str, upload: Callable[[str], Document]) -> list[Document]:
     if "**" in pattern:
         raise ValueError("'files' does not support '**'; write one '*/' for each level")
-    paths = sorted(glob.glob(pattern), key=os.fsencode)
+    if "[:" in pattern:
+        raise ValueError("'files' does not support classes such as [:digit:] here; write [0-9]")
+    paths = sorted(glob.glob(pattern.replace("[^", "[!")), key=os.fsencode)
     if not paths:
         raise FileNotFoundError(f"'{pattern}' matches no file")
     fixed = re.split(r"[*?[]", pattern)[0].rfind("/") + 1

@@ -1,4 +1,4 @@
-#include "daemon/verify/job_assurance.hpp"
+#include "daemon/tasks/job_assurance.hpp"
 
 #include <gtest/gtest.h>
 

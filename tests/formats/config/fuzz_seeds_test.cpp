@@ -124,7 +124,7 @@ TEST(FuzzSeeds, OfJobsHaveEveryKey) {
   const std::string text = seed("full.yaml", "job") + seed("script.yaml", "job") +
                            seed("native.yaml", "job") + seed("offsite.yaml", "job") +
                            seed("array.yaml", "job") + seed("array_table.yaml", "job") +
-                           seed("array_range.yaml", "job");
+                           seed("array_range.yaml", "job") + seed("gather.yaml", "job");
   for (const std::string& key : keys) {
     EXPECT_NE(text.find(key + ':'), std::string::npos) << key << " is in no seed";
   }

@@ -14,7 +14,7 @@
 #include "formats/config/scenario_file.hpp"
 #include "formats/config/study_file.hpp"
 #include "formats/config/tier_file.hpp"
-#include "formats/job/job_file.hpp"
+#include "formats/job/workflow_file.hpp"
 #include "tests/paths.hpp"
 
 namespace nexa::formats::yaml_schemas_test {
@@ -39,6 +39,7 @@ void expect_schema(const std::string& name, const std::string& schema) {
 
 TEST(Schemas, OfJobsIsUpToDate) {
   expect_schema("job", job_json_schema());
+  expect_schema("workflow", workflow_json_schema());
 }
 TEST(Schemas, OfPlatformsIsUpToDate) {
   expect_schema("platform", platform_json_schema());

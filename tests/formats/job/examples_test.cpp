@@ -73,11 +73,12 @@ TEST(Examples, HaveAPageThatSaysWhatToLookAt) {
 
 TEST(Examples, NameTheirSchemaInTheFirstLine) {
   for (const fs::path& folder : examples()) {
-    if (fs::exists(folder / "workflow.yaml")) continue;  // workflows have no schema
-    std::ifstream file(folder / "job.yaml");
+    const std::string kind = fs::exists(folder / "workflow.yaml") ? "workflow" : "job";
+    std::ifstream file(folder / (kind + ".yaml"));
     std::string line;
     std::getline(file, line);
-    EXPECT_EQ(line, "# yaml-language-server: $schema=../../schemas/job.schema.json") << folder;
+    EXPECT_EQ(line, "# yaml-language-server: $schema=../../schemas/" + kind + ".schema.json")
+        << folder;
   }
 }
 

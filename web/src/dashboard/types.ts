@@ -55,6 +55,7 @@ export interface JobRow {
   assurance?: Assurance;
   replaced_us?: number;
   array?: { first: number; index: number };
+  values?: string;
 }
 
 export interface Replica {

@@ -99,6 +99,7 @@ export function Jobs({ info, route }: PageProps): VNode {
               columns={[
                 ['Job', (job) => <JobLink job={job.job} />],
                 ['Name', (job) => (job.array ? `${job.name} [${job.array.index}]` : job.name)],
+                page.jobs.some((job) => job.values) && ['Values', (job) => job.values, 'wrap'],
                 ['State', (job) => <State is={job.state} />],
                 ['Assurance', assuranceCell],
                 info.admin && ['User', (job) => job.user],

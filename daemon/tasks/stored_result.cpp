@@ -1,4 +1,4 @@
-#include "daemon/verify/stored_result.hpp"
+#include "daemon/tasks/stored_result.hpp"
 
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>

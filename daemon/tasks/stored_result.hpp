@@ -42,6 +42,7 @@ class StoredResult {
 
   /// Hashes the copies until one is intact. Errors: `corrupt` if none is.
   [[nodiscard]] core::Result<IntactResult> find_intact() const;
+  [[nodiscard]] const std::vector<core::JobOutput>& outputs() const { return outputs_; }
 
  private:
   struct Copy {

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "daemon/api/call.hpp"
+#include "daemon/state/job_record.hpp"
+
+namespace nexa::daemon {
+
+/// The software directories of some jobs, as nexad's machine has them now.
+class SoftwareVersions {
+ public:
+  /// Lists them in a thread of their own, since a network file system may hang, and then goes on
+  /// with the call.
+  static void look_up(Call&& call, const std::vector<core::JobDescription>& jobs,
+                      std::function<void(const Call&, const SoftwareVersions&)> then);
+
+  /// Of the names, sizes and exact times of the job's software. Nothing if it has none, or nexad
+  /// cannot list it.
+  [[nodiscard]] std::optional<core::Digest> precise_digest(const core::JobDescription& job) const;
+  /// Whether its software differs from that at its submission, or from what its result attests.
+  [[nodiscard]] bool has_changed_since(const EventSink& events, const JobRecord& job) const;
+
+ private:
+  struct Version {
+    core::Digest attested;  ///< as a node computes it
+    core::Digest precise;
+  };
+  std::map<std::string, Version, std::less<>> by_path_;
+};
+
+}  // namespace nexa::daemon

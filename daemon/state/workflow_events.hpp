@@ -1,0 +1,49 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/bytes/digest.hpp"
+#include "core/ids.hpp"
+#include "core/model/job_description.hpp"
+
+// The events of arrays, of workflows, and of jobs that read other jobs.
+
+namespace nexa::daemon {
+
+/// What nexad has settled for a job at submission. Jobs of release 0.3 have the defaults.
+struct JobHandling {
+  bool awaits_staging = false;     ///< it is held until `InputsStaged`
+  bool may_await_credits = false;  ///< without credits it is held, and does not fail
+  bool unbuffers_python = false;
+  std::optional<core::Digest> software{};  ///< see `SoftwareVersions::precise_digest`
+  friend bool operator==(const JobHandling&, const JobHandling&) = default;
+};
+
+/// Sets how an array names its tasks. With `tasks.jobs`, it also keeps only these of its jobs.
+struct ArrayDefined {
+  core::JobId array;
+  core::TaskList tasks;
+};
+
+struct WorkflowStep {
+  std::string name;
+  core::JobId job;          ///< its latest job or array; zero: it was not submitted
+  bool is_removed = false;  ///< it is kept for its results
+};
+
+struct WorkflowDefined {
+  std::string user;
+  std::string name;
+  std::vector<WorkflowStep> steps;
+};
+
+/// The outputs of earlier jobs are ready for the job's replicas.
+struct InputsStaged {
+  core::JobId job;
+  std::string problem{};               ///< why they are not, which fails each replica
+  std::vector<std::string> omitted{};  ///< each output that it does not get, with the reason
+};
+
+}  // namespace nexa::daemon
