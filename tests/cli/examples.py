@@ -78,9 +78,9 @@ class Examples(ExampleTest):
         jobs = self.run_example("05-array")["jobs"]
         self.assertEqual(len(jobs), 8)
         primes = 0
-        for job in jobs:
+        for index, job in enumerate(jobs):
             self.assert_agreed(job)
-            text = self.result(f"{job['job']}/primes.txt")
+            text = self.result(f"{index}/primes.txt")
             primes += int(re.search(r"^primes (\d+)$", text, re.M)[1])
         self.assertEqual(primes, 63_951)
 

@@ -118,7 +118,8 @@ class Selectors(SweepTest):
         gate = self.new_gate()
         self.sweep(f"{gate}; {INDEX}", array="1-3")
         inputs = [{"from": "job://1_all/r", "name": "all"}, "job://1_[1,3]", "job://1_2/r"]
-        self.sweep("(cd /input; grep -r .) | sort > r", inputs=inputs, array="0-0")
+        self.sweep("(cd /input; grep -r . --exclude=tasks.csv) | sort > r", inputs=inputs,
+                   array="0-0")
         gate.open()
         self.assertEqual(self.results("4_all")[0].split(), [
             "1_[1,3]/1/r:1", "1_[1,3]/3/r:3", "all/1/r:1", "all/2/r:2", "all/3/r:3", "r:2"])
@@ -203,7 +204,7 @@ class Habits(SweepTest):
         self.nexa("wait", "1_all")
         self.assertRegex(self.succeeds("job", "show", "1_0"), r"\ntask +1_0\n +A=b\n")
         self.write("work/list", "b")
-        self.warns("the input 'list' has changed", "--rerun", 1, **keys)
+        self.warns("$A, 'script' and the input 'list' have changed", "--rerun", 1, **keys)
         self.fails(2, "submit", self.job(INDEX, **keys, outputs=["x"]), "--rerun", 1,
                    says="other outputs")
 

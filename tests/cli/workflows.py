@@ -48,7 +48,7 @@ class LocalNodes(DaemonTest):
         self.steps["report"]["script"] = "cat /input/fit/*/r | sort -n > all"
         self.assertEqual(self.run_flow(), ([0, 0, 1], ["3", "4", "12"]))
         self.steps["fit"]["array"]["values"]["D"] = [1, 3]
-        self.assertEqual(self.run_flow(), ([0, 2, 1], ["4", "12"]))
+        self.assertEqual(self.run_flow(), ([0, 0, 1], ["4", "12"]))
         self.write("data", "24\n")
         self.assertEqual(self.run_flow(), ([1, 2, 1], ["8", "24"]))
         self.succeeds("job", "purge", self.document("queue", "--all")["jobs"][-1]["job"])
@@ -149,7 +149,7 @@ class PythonClient(ApiTest):
 
 
 class Example(AgentTest):
-    def test_200_models_on_agents(self):
+    def test_a_chain_per_sample_on_agents(self):
         for name in ("ana", "ben"):
             Agent(self, name, cores=2).start()
         shutil.copytree(common.SOURCES / "examples/08-workflow", self.folder / "example")
@@ -157,15 +157,15 @@ class Example(AgentTest):
                    "example/workflow.yaml", "--json"]
         process = self.start(*command)
         fit = json.loads(process.communicate(timeout=600)[0])["steps"][1]
-        self.assertEqual((process.returncode, len(fit["jobs"])), (0, 200))
-        best = (self.folder / "oscillator-results/report/best.txt").read_text().splitlines()[0]
-        self.assertEqual(best.split()[1:], ["frequency=2.3", "damping=0.15"])
+        self.assertEqual((process.returncode, len(fit["jobs"])), (0, 12))
+        samples = self.folder / "example/samples.csv"
+        self.assertEqual((self.folder / "oscillator-results/report/fits.csv").read_text(),
+                         samples.read_text())
         job = self.client("alice").job(fit["jobs"][-1]["job"])
         self.assertIn(job["replicas"][0]["node"], ("ana", "ben"))
-        with open(self.folder / "example/models.csv", "a", encoding="ascii") as table:
-            table.write("2.31,0.15\n")
+        samples.write_text(samples.read_text().replace("iron", "gold,2.5,0.15\niron"))
         again = json.loads(self.succeeds(*command))
-        self.assertEqual([len(step["submitted"]) for step in again["steps"]], [0, 1, 1])
+        self.assertEqual([len(step["submitted"]) for step in again["steps"]], [1, 1, 1])
 
 
 if __name__ == "__main__":
