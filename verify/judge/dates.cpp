@@ -121,8 +121,8 @@ void Dates::add_parts(std::int64_t from, std::int64_t to, bool with_time) const 
 const std::set<std::pair<std::string, std::string>>& Dates::parts() const {
   if (!parts_.empty()) return parts_;
   const std::int64_t end = std::min(first_.end_s, first_.begin_s + 30 * day_s);
-  // A script may set any zone.
-  for (std::int64_t at = first_.begin_s - 13 * hour_s; at <= end + 15 * hour_s; at += hour_s)
+  // A script may set any zone, and TZ may be a day from UTC.
+  for (std::int64_t at = first_.begin_s - day_s - hour_s; at <= end + day_s + hour_s; at += hour_s)
     add_parts(at, at + shift_s, false);
   constexpr std::int64_t step_s = 15;
   for (std::int64_t at = first_.begin_s - step_s; at <= end + step_s; at += step_s) {

@@ -130,6 +130,10 @@ TEST_F(Experiments, LeaveARecordedJobItsAddressSpace) {
             "confirmed");
 }
 
+TEST_F(Experiments, ExcuseADateInTheFarthestZones) {
+  expect("confirmed", "seq 5; TZ=$(pick LAB-24 UTC0) date +%F; TZ=$(pick LAB+24 UTC0) date +%F");
+}
+
 TEST_F(Experiments, BlameNoNodeForItsZoneOrAHeartbeat) {
   expect("differs", "seq 5; TZ=$(pick UTC0 JST-9) date");
   expect("differs", "seq 5; echo running$(pick '' ...)");
