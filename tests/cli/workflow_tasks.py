@@ -178,6 +178,18 @@ class PythonClient(ApiTest):
         (self.folder / "out/tasks.csv").unlink()
         self.assertRaises(FileExistsError, client.download_array, second, self.folder / "out")
 
+    def test_a_download_does_not_write_through_a_link(self):
+        client, out = self.client("alice"), self.folder / "out"
+        script = "mkdir r; echo 1 > r/a; echo 2 > r/b; ln -s a r/b.partial"
+        (job,) = client.submit({"name": "a", **step(script)})
+        client.wait(job)
+        self.write("out/r/b.partial", "mine")
+        with self.assertWarnsRegex(UserWarning, "replaces a file"):
+            client.download(job, out)
+        client.download(job, out)
+        self.assertEqual({path.name: path.read_text() for path in (out / "r").iterdir()},
+                         {"a": "1\n", "b": "2\n", "b.partial": "1\n"})
+
     def test_a_resubmitted_job_never_reads_the_sample_that_took_an_index(self):
         client, array = self.client("alice"), {"values": ["A", "B"], "name_by": "value"}
         flow = {"name": "f", "steps": {"a": step("sleep 60", array=array)}}

@@ -101,6 +101,8 @@ def _check_is_local(directory: str | Path) -> None:
 def _write_link(path: Path, target: str, root: Path) -> None:
     if not (path.parent / target).resolve().is_relative_to(root):
         raise ValueError(f"the link '{path}' leads outside {root}")
+    if path.is_file() and not path.is_symlink():
+        warnings.warn(f"the link '{path}' replaces a file", stacklevel=3)
     path.unlink(missing_ok=True)
     path.symlink_to(target)
 
@@ -336,9 +338,9 @@ class Client:
             if entry["kind"] == "folder":
                 path.mkdir(exist_ok=True)
                 continue
-            partial = path.with_name(path.name + ".partial")
+            partial = path.with_name(f".{os.urandom(8).hex()}.partial")
             try:
-                with partial.open("w+b") as file:
+                with partial.open("x+b") as file:
                     self._fetch(job, result["replica"], entry, file)
             except BaseException:
                 partial.unlink(missing_ok=True)
