@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <unordered_map>
+#include <utility>
 
 namespace nexa::verify::judge {
 namespace {
@@ -98,23 +99,41 @@ class VaryingLines {
            });
   }
 
-  /// By outline, without the lines that all texts have.
-  [[nodiscard]] std::map<std::string, LineVersions> uncommon_lines() const {
+  /// Those at the same place go first. A coarse timing recurs, and dropping its copies from unlike
+  /// places would pair lines that do not correspond.
+  void drop_common(LineVersions& versions) const {
+    if (versions[0].size() == versions[1].size() && versions[0].size() == versions[2].size()) {
+      const LineVersions all = std::exchange(versions, {});
+      for (std::size_t i = 0; i < all[0].size(); ++i) {
+        const std::string_view first = lines_[0][all[0][i]];
+        if (first == lines_[1][all[1][i]] && first == lines_[2][all[2][i]]) continue;
+        for (std::size_t run = 0; run < all.size(); ++run) versions[run].push_back(all[run][i]);
+      }
+    }
     std::unordered_map<std::string_view, std::array<std::size_t, 3>> common;
-    for (std::size_t run = 0; run < lines_.size(); ++run) {
-      for (const std::string_view line : lines_[run]) ++common[line][run];
+    for (std::size_t run = 0; run < versions.size(); ++run) {
+      for (const std::size_t line : versions[run]) ++common[lines_[run][line]][run];
     }
     for (auto& [line, counts] : common) counts.fill(std::ranges::min(counts));
-    std::map<std::string, LineVersions> outlines;
-    for (std::size_t run = 0; run < lines_.size(); ++run) {
-      for (std::size_t line = 0; line < lines_[run].size(); ++line) {
+    for (std::size_t run = 0; run < versions.size(); ++run) {
+      for (const std::size_t line : std::exchange(versions[run], {})) {
         if (std::size_t& left = common.at(lines_[run][line])[run]; left != 0) {
           --left;
         } else {
-          outlines[outline_of(std::string(lines_[run][line]))][run].push_back(line);
+          versions[run].push_back(line);
         }
       }
     }
+  }
+
+  /// By outline, without the lines that all texts have.
+  [[nodiscard]] std::map<std::string, LineVersions> uncommon_lines() const {
+    std::map<std::string, LineVersions> outlines;
+    for (std::size_t run = 0; run < lines_.size(); ++run) {
+      for (std::size_t line = 0; line < lines_[run].size(); ++line)
+        outlines[outline_of(std::string(lines_[run][line]))][run].push_back(line);
+    }
+    for (auto& [outline, versions] : outlines) drop_common(versions);
     return outlines;
   }
 

@@ -98,6 +98,16 @@ TEST_F(Experiments, ExcuseTheTimeInAFileNameUnderRedundancy) {
       << lab_.report();
 }
 
+TEST_F(Experiments, PairRecurringTimingsByTheirPlace) {
+  // As xtb prints them under load, where the fast clock does not stand out in every line.
+  EXPECT_EQ(lab_.verify("seq 5 > r; times=('24 0 0' '0 20 0' '30 25 0')\n"
+                        "for t in ${times[${SLURMD_NODENAME#node}]}; do\n"
+                        "  printf 'SCC iter. 0.%03d sec\\ncycle %d\\n' $t $((++n))\n"
+                        "done > log"),
+            "confirmed")
+      << lab_.report();
+}
+
 TEST_F(Experiments, DistortTwiceBeforeAShortNumberNearTimingsIsAVote) {
   expect("outvoted", "seq 5; elapsed; echo $(pick 18 19) % in the search");
   EXPECT_EQ(lab_.replicas(), 4U);
