@@ -1548,8 +1548,9 @@ components:
                   properties: {text: {type: string}, jobs: {type: integer}}
     TaskTable:
       type: object
-      required: [named, variables, csv, tasks]
+      required: [array, named, variables, csv, tasks]
       properties:
+        array: {type: integer}
         named: {type: boolean, description: The array has name_by}
         variables: {type: array, items: {type: string}}
         csv: {type: string, description: The first line of the file}

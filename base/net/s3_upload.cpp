@@ -16,7 +16,6 @@ namespace nexa::base {
 namespace {
 
 constexpr std::uint64_t s3_part_bytes = std::uint64_t{64} << 20;
-constexpr const char* only_if_absent = "If-None-Match: *";
 
 std::string xml_text(const std::string& xml, const std::string& element) {
   const std::size_t tag = xml.find('<' + element + '>');
@@ -106,17 +105,23 @@ core::Result<void> S3Upload::put(const Object& object) {
   const auto is_same = [&](core::Result<HttpReply> reply) {
     return reply && reply->headers["x-amz-meta-nexa-sha256"] == object.sha256;
   };
-  const auto known = head();
+  auto known = head();
   if (!known) return known.error();
-  if (known->status == 200)
-    return is_same(known) ? core::Result<void>() : object_exists(object.url);
+  std::string condition = "If-None-Match: *";
+  if (known->status == 200) {
+    if (is_same(known)) return {};
+    if (object.series.empty() || known->headers["x-amz-meta-nexa-series"] != object.series)
+      return object_exists(object.url);
+    condition = "If-Match: " + known->headers["etag"];
+  }
   std::vector<std::string> headers{"x-amz-meta-nexa-sha256: " + object.sha256};
   for (const std::string& line : object.metadata) headers.push_back("x-amz-meta-" + line);
+  if (!object.series.empty()) headers.push_back("x-amz-meta-nexa-series: " + object.series);
   core::Result<void> done;
   if (object.bytes > s3_part_bytes) {
-    done = put_in_parts(object, headers);
+    done = put_in_parts(object, headers, condition);
   } else {
-    headers.emplace_back(only_if_absent);
+    headers.push_back(condition);
     done = s3_outcome(object.url, send(object.url, {},
                                        {.method = "PUT",
                                         .target = {},
@@ -132,14 +137,15 @@ core::Result<void> S3Upload::put(const Object& object) {
 }
 
 core::Result<void> S3Upload::put_in_parts(const Object& object,
-                                          const std::vector<std::string>& metadata) {
+                                          const std::vector<std::string>& metadata,
+                                          const std::string& condition) {
   const std::string empty = core::to_hex(sha256(""));
   HttpExchange start{.method = "POST", .target = {}, .headers = metadata};
   start.headers.emplace_back("Content-Length: 0");
   const auto begun = send(object.url, "?uploads=", std::move(start), empty);
   if (auto done = s3_outcome(object.url, begun); !done) return done;
   const std::string upload = "uploadId=" + url_escaped(xml_text(begun->body, "UploadId"));
-  auto done = send_parts(object, upload);
+  auto done = send_parts(object, upload, condition);
   if (!done) {
     // Also after an interrupt, because the parts of an open upload are billed.
     const auto goes_on = std::exchange(goes_on_, nullptr);
@@ -150,7 +156,8 @@ core::Result<void> S3Upload::put_in_parts(const Object& object,
   return done;
 }
 
-core::Result<void> S3Upload::send_parts(const Object& object, const std::string& upload) {
+core::Result<void> S3Upload::send_parts(const Object& object, const std::string& upload,
+                                        const std::string& condition) {
   constexpr std::uint64_t most_parts = 10'000;
   const std::uint64_t step = std::max(s3_part_bytes, object.bytes / most_parts + 1);
   std::string list = "<CompleteMultipartUpload>";
@@ -171,7 +178,7 @@ core::Result<void> S3Upload::send_parts(const Object& object, const std::string&
   return s3_outcome(object.url, send(object.url, '?' + upload,
                                      {.method = "POST",
                                       .target = {},
-                                      .headers = {"Content-Type: application/xml", only_if_absent},
+                                      .headers = {"Content-Type: application/xml", condition},
                                       .body = list,
                                       .stall_seconds = 600},
                                      core::to_hex(sha256(list))));

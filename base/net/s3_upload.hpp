@@ -16,7 +16,7 @@ inline bool is_s3_url(const std::string& text) {
   return text.starts_with("s3://");
 }
 
-/// Writes objects to S3, and never replaces one.
+/// Writes objects to S3, and replaces only earlier versions of a `series`.
 class S3Upload {
  public:
   struct Object {
@@ -25,6 +25,7 @@ class S3Upload {
     std::uint64_t bytes = 0;
     std::string sha256;                   ///< of the file; kept as the metadata `nexa-sha256`
     std::vector<std::string> metadata{};  ///< as `NAME: VALUE`
+    std::string series{};  ///< kept as `nexa-series`; empty for an object without versions
   };
 
   /// `settings` gives the endpoint and the keys. `goes_on` is asked ten times a second.
@@ -34,15 +35,17 @@ class S3Upload {
   /// Whether the URL is valid and there are keys. It sends nothing.
   [[nodiscard]] core::Result<void> check(const std::string& url) const;
   /// Succeeds at once if the object exists with this digest. Errors: `conflict` if it exists with
-  /// another; `refused`; `io`; those of `check`.
+  /// another, outside its series; `refused`; `io`; those of `check`.
   core::Result<void> put(const Object& object);
 
  private:
   /// Repeats a request after a temporary failure, and in the region that the server names.
   core::Result<HttpReply> send(const std::string& url, const std::string& query,
                                HttpExchange request, const std::string& sha256);
-  core::Result<void> put_in_parts(const Object& object, const std::vector<std::string>& metadata);
-  core::Result<void> send_parts(const Object& object, const std::string& upload);
+  core::Result<void> put_in_parts(const Object& object, const std::vector<std::string>& metadata,
+                                  const std::string& condition);
+  core::Result<void> send_parts(const Object& object, const std::string& upload,
+                                const std::string& condition);
 
   FetchLimits settings_;
   std::function<bool()> goes_on_;

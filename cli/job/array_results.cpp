@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "base/net/s3_upload.hpp"
 #include "base/text/words.hpp"
 #include "cli/common/ask.hpp"
 #include "cli/common/exit_code.hpp"
@@ -12,7 +13,6 @@
 #include "cli/job/array_report.hpp"
 #include "cli/job/diagnosis_report.hpp"
 #include "cli/job/job_outputs.hpp"
-#include "cli/job/job_selection.hpp"
 #include "cli/job/task_listing.hpp"
 
 namespace nexa::cli {
@@ -21,14 +21,15 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
                        const std::string& directory, const std::vector<std::string>& only,
                        std::uint32_t replica, const GlobalOptions& options) {
   const auto is_free = check_is_free(directory);
-  const auto array = is_free ? show_array(client, selector) : is_free.error();
-  if (!array) return report_call_error(array.error(), options);
-  auto table = fetch_task_table(client, selector);
+  auto table = is_free ? fetch_task_table(client, selector) : is_free.error();
   // The job's assurance says nothing about a replica that may have been outvoted.
   for (std::size_t i = 0; table && replica != 0 && i < table->rows.size(); ++i)
     table->rows[i].assurance = formats::job::assurance_word({});
   // First, so that S3 refuses a prefix with another array before the two can mix.
-  const auto listed = table ? write_task_table(*table, directory) : table.error();
+  const auto whole = table && base::is_s3_url(directory)
+                         ? fetch_task_table(client, std::to_string(table->array))
+                         : table;
+  const auto listed = whole ? write_task_table(*whole, directory) : whole.error();
   if (!listed) return report_call_error(listed.error(), options);
   Answered tasks = Answered::array();
   std::size_t fetched = 0;
@@ -58,14 +59,13 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
     fmt::print(stderr, "{}", listing_warning(written->listing) + warnings_text(written->listing));
   }
   if (options.json) {
-    base::print(document_text(Answered{
-        {"schema", "nexa.array_result/1"}, {"array", member(*array, "array")}, {"tasks", tasks}}));
+    base::print(document_text(
+        Answered{{"schema", "nexa.array_result/1"}, {"array", table->array}, {"tasks", tasks}}));
   } else if (!options.quiet) {
-    const auto id = static_cast<std::uint32_t>(number_in(*array, "array").value_or(0));
     base::print(fmt::format("wrote {} to {}/{}, listed in tasks.csv\n",
                             base::counted(fetched, "result"), directory,
                             table->is_named ? "NAME" : "INDEX") +
-                tasks_summary(tasks, id));
+                tasks_summary(tasks, table->array));
   }
   return fetched == tasks.size() ? exit_done : exit_failed;
 }

@@ -300,7 +300,7 @@ Result<WrittenOutputs> write_outputs(protocol::Client& client, std::uint32_t job
 }
 
 Result<void> write_new_output(const std::string& folder, const std::string& name,
-                              std::string_view text) {
+                              std::string_view text, const std::string& series) {
   if (!base::is_s3_url(folder)) {
     auto done = base::make_folders(folder);
     if (done) done = check_is_free(folder + '/' + name);
@@ -313,7 +313,8 @@ Result<void> write_new_output(const std::string& folder, const std::string& name
                           file->get(),
                           text.size(),
                           to_hex(base::sha256(text)),
-                          {"nexa-verified: false"}});
+                          {"nexa-verified: false"},
+                          series});
 }
 
 Result<Answered> write_result_archive(protocol::Client& client, std::uint32_t job,

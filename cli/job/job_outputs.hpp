@@ -43,9 +43,9 @@ core::Result<WrittenOutputs> write_outputs(protocol::Client& client, std::uint32
                                            const std::string& folder, std::uint32_t replica = 0,
                                            const std::vector<std::string>& only = {});
 
-/// Writes a file of our own beside outputs. It overwrites nothing.
+/// Writes a file of our own beside outputs. It overwrites only an S3 object of its `series`.
 core::Result<void> write_new_output(const std::string& folder, const std::string& name,
-                                    std::string_view text);
+                                    std::string_view text, const std::string& series = {});
 
 /// Writes the archive of a job's result to a file, and its signature to `<file>.minisig`.
 /// Returns nexad's response.

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/crypto/sha256.hpp"
 #include "cli/job/job_outputs.hpp"
 #include "cli/job/job_selection.hpp"
 #include "formats/job/task_names.hpp"
@@ -15,12 +16,23 @@ core::Result<formats::job::TaskTable> table_without_values(protocol::Client& cli
   const auto array = show_array(client, selector);
   if (!array) return array.error();
   formats::job::TaskTable table;
+  table.array = static_cast<std::uint32_t>(number_in(*array, "array").value_or(0));
   for (const Answered& task : rows_in(*array, "tasks")) {
     const auto index = static_cast<std::uint32_t>(number_in(task, "index").value_or(0));
     const auto job = static_cast<std::uint32_t>(number_in(task, "job").value_or(0));
     table.rows.push_back({index, std::to_string(index), job, text_in(task, "state"), "", {}});
   }
   return table;
+}
+
+/// It stays the same while each directory stands for the same task of the same array.
+std::string series_of(const formats::job::TaskTable& table) {
+  std::string text = std::to_string(table.array);
+  for (const formats::job::TaskRow& row : table.rows) {
+    text += '\0' + row.directory;
+    for (const std::string& value : row.values) text += '\0' + value;
+  }
+  return core::to_hex(base::sha256(text));
 }
 
 }  // namespace
@@ -59,7 +71,8 @@ void note_end(const Answered& ended, formats::job::TaskRow& row) {
 
 core::Result<void> write_task_table(const formats::job::TaskTable& table,
                                     const std::string& directory) {
-  return write_new_output(directory, formats::job::task_table_name, to_csv(table));
+  return write_new_output(directory, formats::job::task_table_name, to_csv(table),
+                          series_of(table));
 }
 
 }  // namespace nexa::cli

@@ -121,7 +121,7 @@ class WorkflowRun {
     }
     for (const formats::job::TaskRow& task : table.rows) {
       Answered job = ended_[task.job];
-      if (step.is_array) job["index"] = task.index;
+      if (step.is_array) job.update({{"index", task.index}, {"state", member(job, "outcome")}});
       if (auto done = fetch(job, step.is_array ? step.step + '/' + task.directory : step.step);
           !done)
         return done;

@@ -70,4 +70,7 @@ using PlannedArrays = std::map<std::string, ArrayRecord>;
 core::Result<void> expand_jobs(const Call& call, core::JobDescription job,
                                const PlannedArrays& planned, AskedJobs& asked);
 
+/// The array's ID and the tasks that the parameter `tasks` selects. Nothing after a refusal.
+std::optional<std::pair<std::uint32_t, ArrayRecord>> tasks_of_call(const Call& call);
+
 }  // namespace nexa::daemon

@@ -10,6 +10,7 @@
 #include "daemon/state/node_prices.hpp"
 #include "daemon/tasks/job_assurance.hpp"
 #include "formats/job/job_file.hpp"
+#include "formats/job/job_source.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -251,7 +252,8 @@ Json progress_json(const Cluster& cluster, const JobRecord& job) {
 
 Json job_json(const Cluster& cluster, const JobRecord& job) {
   Json json = row_json(cluster, job);
-  json["description"] = Json::parse(formats::to_json(job.description));
+  json["description"] =
+      Json::parse(formats::to_json(formats::job::with_listed_tasks(job.description)));
   json["contract"] = core::to_hex(job.plan.contract_digest);
   json["quote"] = quote_json(job.plan.quote);
   if (!job.provider.empty()) json["provider"] = job.provider;

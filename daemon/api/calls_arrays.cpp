@@ -48,7 +48,8 @@ core::Error no_such_array(const Call& call, std::uint32_t id) {
               : "an array has the ID of its first job; 'nexa queue --all' shows yours");
 }
 
-/// The tasks that `tasks` names; nothing after an answer.
+}  // namespace
+
 std::optional<std::pair<std::uint32_t, ArrayRecord>> tasks_of_call(const Call& call) {
   const auto text = text_of(call, "tasks");
   if (!text) return std::nullopt;
@@ -57,8 +58,6 @@ std::optional<std::pair<std::uint32_t, ArrayRecord>> tasks_of_call(const Call& c
   refuse(call, array.error(), "/tasks");
   return std::nullopt;
 }
-
-}  // namespace
 
 core::Result<ArrayRecord> select_tasks(const Call& call, const std::string& selector) {
   const auto wanted = selector_or_array(selector);

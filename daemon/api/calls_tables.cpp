@@ -57,16 +57,15 @@ void call_table_read(Call&& call) {
 void call_array_table(Call&& call) {
   constexpr std::size_t most_rows = 2000;
   constexpr std::size_t most_bytes = std::size_t{1} << 20;
-  const auto selector = text_of(call, "tasks");
-  const auto page = selector ? page_of(call) : std::nullopt;
+  const auto selected = tasks_of_call(call);
+  const auto page = selected ? page_of(call) : std::nullopt;
   if (!page) return;
-  const auto array = select_tasks(call, *selector);
-  if (!array) return refuse(call, array.error(), "/tasks");
+  const auto& [id, array] = *selected;
   const Cluster& cluster = call.events.cluster();
-  const core::TaskNaming naming = naming_of(cluster, *array);
-  formats::job::TaskTable table{!naming.name_by.empty(), naming.variables, {}, {}};
+  const core::TaskNaming naming = naming_of(cluster, array);
+  formats::job::TaskTable table{!naming.name_by.empty(), naming.variables, {}, {}, id};
   std::size_t bytes = 0;
-  for (const ArrayTask& task : array->tasks) {
+  for (const ArrayTask& task : array.tasks) {
     // The cursor is an index, since a selector by state may select other tasks by the next page.
     const JobRecord* const job =
         task.index < page->cursor.value_or(0) ? nullptr : cluster.find(task.job);

@@ -175,7 +175,8 @@ core::Result<void> keep_accepted_tasks(const Call& call, const SoftwareVersions&
   }
   drop_kept_indexes(asked);
   if (!stale.empty()) {
-    asked.warn("changed_input", "", stale + ", and the accepted tasks keep their earlier results",
+    asked.warn("changed_input", "/inputs",
+               stale + ", and the accepted tasks keep their earlier results",
                "submit a new array if the change affects them");
   }
   if (!replaced.empty()) {

@@ -116,7 +116,7 @@ void add_affected_jobs(Json& verdict, const Call& call, const JobRecord& job) {
 }
 
 void add_input_warnings(Json& response, const Call& call, const JobRecord& job) {
-  constexpr std::size_t most_sources = 100;
+  constexpr std::size_t most_warnings = 100;
   for (const std::string& text : job.omitted_inputs) {
     response["warnings"].push_back(
         {{"code", "omitted_input"},
@@ -125,17 +125,17 @@ void add_input_warnings(Json& response, const Call& call, const JobRecord& job) 
   }
   if (job.canonical().value == 0) return;
   std::vector<const JobRecord*> readers{&job};
+  std::set<core::JobId> seen;
   std::map<std::string_view, std::size_t> counts;
   std::set<std::string> messages;
   const auto warn = [&](const char* code, const std::string& message, const std::string& hint) {
-    if (!messages.insert(message).second || ++counts[code] > most_sources) return;
+    if (!messages.insert(message).second || ++counts[code] > most_warnings) return;
     response["warnings"].push_back({{"code", code}, {"message", message}, {"hint", hint}});
   };
-  for (std::size_t i = 0; i < std::min(readers.size(), most_sources); ++i) {
+  for (std::size_t i = 0; i < readers.size(); ++i) {
     const JobRecord& reader = *readers[i];
     for (const JobRecord* const earlier : jobs_read_by(call.events.cluster(), reader)) {
-      if (readers.size() < most_sources && std::count(readers.begin(), readers.end(), earlier) == 0)
-        readers.push_back(earlier);
+      if (seen.insert(earlier->id).second) readers.push_back(earlier);
       const std::string what =
           "it was computed from a result of job " + std::to_string(earlier->id.value);
       if (result_read_by(reader, *earlier) != earlier->canonical()) {

@@ -51,8 +51,9 @@ std::optional<core::Digest> SoftwareVersions::precise_digest(
 }
 
 bool SoftwareVersions::has_changed_since(const EventSink& events, const JobRecord& job) const {
-  if (job.handling.software && job.handling.software != precise_digest(job.description))
-    return true;
+  // Software that cannot be listed now is unknown, which is no reason to cancel a job.
+  const auto now = precise_digest(job.description);
+  if (job.handling.software && now && job.handling.software != now) return true;
   if (job.description.software.empty() || job.canonical().value == 0) return false;
   const auto result = attested_result(events.folder_of(job, *job.find(job.canonical())));
   return !result || std::ranges::any_of(by_path_, [&](const auto& directory) {

@@ -52,6 +52,25 @@ std::vector<SourceJob> source_jobs(const core::JobInput& input) {
   return jobs;
 }
 
+core::JobDescription with_listed_tasks(core::JobDescription job) {
+  std::vector<core::JobInput> listed;
+  for (const core::JobInput& input : job.inputs) {
+    if (input.gathered.jobs.empty() || !input.gathered.naming.name_by.empty()) {
+      listed.push_back(input);
+      continue;
+    }
+    for (const SourceJob& task : source_jobs(input)) {
+      if (listed.size() >= Limits::inputs) return job;
+      listed.push_back({task.name_in(input, std::to_string(task.index)),
+                        job_source_text(task.job, task.path),
+                        {},
+                        input.executable});
+    }
+  }
+  job.inputs = std::move(listed);
+  return job;
+}
+
 bool reads_other_jobs(const core::JobDescription& job) {
   return std::ranges::any_of(job.inputs, is_job_source, &core::JobInput::source);
 }

@@ -42,6 +42,10 @@ struct SourceJob {
 std::vector<SourceJob> source_jobs(const core::JobInput& input);
 bool reads_other_jobs(const core::JobDescription& job);
 
+/// The description as replies show it: one input for each gathered task, unless the tasks have
+/// names or are more than a job file may list.
+core::JobDescription with_listed_tasks(core::JobDescription job);
+
 /// `job://ID` or `job://ID/PATH`.
 std::string job_source_text(std::uint32_t job, const std::string& path);
 

@@ -43,6 +43,7 @@ void task_table_fields(base::JsonRecord& json, TaskTable& table) {
   const auto write_line = [](base::JsonRecord& record, std::string line) {
     record.field("csv", line);
   };
+  json.field("array", table.array);
   json.field("named", table.is_named);
   json.field("variables", table.variables);
   if (!json.is_reading()) write_line(json, task_header_line(table));

@@ -25,6 +25,7 @@ struct TaskTable {
   std::vector<std::string> variables;
   std::vector<TaskRow> rows;
   std::string next_cursor;  ///< empty on the last page
+  std::uint32_t array = 0;
 };
 
 /// The name of its level, or `compared_in_part`.

@@ -133,6 +133,25 @@ client.export(2, "s3://results/cli/1")""")
         done = self.remote("run", large, "-o", "s3://results")
         self.assertEqual(done.returncode, 0, done.stderr)
         self.assertEqual(self.objects()["out.txt"], [digest(bytes(70_000_000)), "true"])
+        self.export_in_parts()
+
+    def export_in_parts(self):
+        """The clients take turns after each rerun, and refuse another array."""
+        array, url = None, "s3://results/parts"
+        for last in range(3):
+            job = {**JOB, "array": {"values": ["a", "é", "c"]},
+                   "script": f"test $NEXA_ARRAY_INDEX -le {last}; touch out.txt"}
+            submitted = self.alice.submit(job, rerun=array)
+            array = array or submitted[0]
+            self.alice.wait_array(array)
+            done = (self.python(f'client.export("{array}_1", "{url}")') if last == 1
+                    else self.remote("job", "result", f"{array}_{last}", "-o", url))
+            self.assertEqual(done.returncode, 0, done.stderr)
+        self.refused("exists with other content", "job", "result", "1_all", "-o", url)
+        self.assertIn("FileExistsError", self.python(f'client.export("1_all", "{url}")').stderr)
+        self.alice.download_array(array, self.folder / "parts")
+        self.assertEqual(self.objects()["parts/tasks.csv"][0],
+                         digest((self.folder / "parts/tasks.csv").read_bytes()))
         self.assertEqual(list(self.folder.glob("s3:*")), [])
 
 

@@ -115,6 +115,9 @@ class Trees(FlowTest):
             b=step("ls /input/a > r", inputs=["step://a"])), "out")
         self.assertEqual(self.read("out/b/r"), "1\ntasks.csv\n")
         self.assertIn("'a/0' (it is optional)", done.stderr)
+        inputs = self.document("job", "show", 3)["description"]["inputs"]
+        self.assertEqual([(one["name"], one["from"]) for one in inputs],
+                         [("a/0", "job://1"), ("a/1", "job://2")])
         self.succeeds("job", "result", "1_all", "--replica", 1, "-o", "raw")
         self.assertEqual(table(self.folder / "raw/tasks.csv")[1]["assurance"], "unverified")
 
@@ -177,6 +180,16 @@ class PythonClient(ApiTest):
                        check=True)
         (self.folder / "out/tasks.csv").unlink()
         self.assertRaises(FileExistsError, client.download_array, second, self.folder / "out")
+
+    def test_a_download_continues_that_of_a_client_without_tables(self):
+        client, out = self.client("alice"), self.folder / "out"
+        for word in ("one", "two"):
+            client.wait_array(client.submit({"name": "a", **step(f"echo {word} > r"),
+                                             "array": "0-1"})[0])
+        client.download(1, out / "0")
+        self.assertRaises(FileExistsError, client.download_array, 3, out)
+        client.download_array("1_1", out)
+        self.assertEqual([row["job"] for row in table(out / "tasks.csv")], ["1", "2"])
 
     def test_a_download_does_not_write_through_a_link(self):
         client, out = self.client("alice"), self.folder / "out"

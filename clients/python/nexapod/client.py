@@ -199,9 +199,18 @@ class Client:
         table = self._table(tasks)
         array, _, part = str(tasks).partition("_")
         claim_directory(Path(directory), table if part in ("", "all") else self._table(array),
-                        table)
+                        table, self._holds_result)
         return {one["index"]: self.download(one["job"], Path(directory, one["directory"]), files)
                 if one["state"] == "accepted" else None for one in table.tasks}
+
+    def _holds_result(self, directory: Path, job: int) -> bool:
+        """Whether the directory is empty, or has files of the job and no other version of any."""
+        matches = []
+        for entry in self.request("GET", f"/jobs/{job:d}/result")["files"]:
+            if entry["kind"] == "file" and (directory / entry["name"]).is_file():
+                with (directory / entry["name"]).open("rb") as file:
+                    matches.append(sha256_of(file) == entry["sha256"])
+        return all(matches) if matches else directory.is_dir() and not any(directory.iterdir())
 
     def resubmit(self, *jobs: int | str) -> list[int]:
         """Runs those of these jobs and selected tasks again, unchanged, that have failed or were
@@ -251,9 +260,11 @@ class Client:
             if missing := sum(task["state"] != "accepted" for task in table.tasks):
                 raise ValueError(f"{missing} of the tasks of {job} have no result; "
                                  f"{job.partition('_')[0]}_accepted selects the others")
-            listing = io.BytesIO(table.text())
+            array = int(job.partition("_")[0])
+            whole = self._table(array)
+            listing = io.BytesIO(whole.text())
             S3Prefix(url).put(listing, {"name": NAME, "sha256": sha256_of(listing),
-                                        "verified": False}, int(job.partition("_")[0]))
+                                        "verified": False}, array, whole.series(array))
             return [one for task in table.tasks for one in self.export(
                 task["job"], f"{url.rstrip('/')}/{task['directory']}", files)]
         prefix = S3Prefix(url)

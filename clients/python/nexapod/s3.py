@@ -14,7 +14,9 @@ def is_s3_url(text: str) -> bool:
 
 
 def _forbid_overwriting(params: dict[str, Any], **_: Any) -> None:
-    params["headers"]["If-None-Match"] = "*"
+    # An older boto3 has no arguments for conditions, so `put` passes this one as metadata.
+    replaced = params["headers"].pop("x-amz-meta-nexa-replaces", None)
+    params["headers"].update({"If-Match": replaced} if replaced else {"If-None-Match": "*"})
 
 
 @functools.lru_cache(maxsize=None)
@@ -38,22 +40,28 @@ class S3Prefix:
         names = ("NEXA_S3_ENDPOINT", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
         self._s3 = _client(next(filter(None, map(os.environ.get, names)), None))
 
-    def put(self, file: BinaryIO, entry: Mapping[str, Any], job: int) -> str:
-        """Returns the object's URL. Raises `FileExistsError` if it exists with other content."""
+    def put(self, file: BinaryIO, entry: Mapping[str, Any], job: int, series: str = "") -> str:
+        """Returns the object's URL. Raises `FileExistsError` if it exists with other content,
+        unless that is an earlier version of the same `series`."""
         key = "/".join([*self._parts, entry["name"]])
         url = f"s3://{self._bucket}/{key}"
+        metadata = {"nexa-sha256": entry["sha256"], "nexa-job": str(job),
+                    "nexa-verified": "true" if entry["verified"] else "false",
+                    **({"nexa-series": series} if series else {})}
+        file.seek(0)
         try:
-            known = self._s3.head_object(Bucket=self._bucket, Key=key)["Metadata"]
+            head = self._s3.head_object(Bucket=self._bucket, Key=key)
         except self._s3.exceptions.ClientError as error:
             # Without the right to list the bucket, a missing object gives 403.
             if error.response["Error"]["Code"] not in ("403", "404"):
                 raise
-            file.seek(0)
-            self._s3.upload_fileobj(file, self._bucket, key, ExtraArgs={"Metadata": {
-                "nexa-sha256": entry["sha256"], "nexa-job": str(job),
-                "nexa-verified": "true" if entry["verified"] else "false"}})
+            self._s3.upload_fileobj(file, self._bucket, key, ExtraArgs={"Metadata": metadata})
             return url
-        if {name.lower(): value for name, value in known.items()}.get(
-                "nexa-sha256") != entry["sha256"]:
+        known = {name.lower(): value for name, value in head["Metadata"].items()}
+        if known.get("nexa-sha256") == entry["sha256"]:
+            return url
+        if not series or known.get("nexa-series") != series:
             raise FileExistsError(f"'{url}' exists with other content")
+        self._s3.put_object(Bucket=self._bucket, Key=key, Body=file,
+                            Metadata={**metadata, "nexa-replaces": head["ETag"]})
         return url

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import csv
-from collections.abc import Iterable
+import hashlib
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -17,13 +18,19 @@ class TaskTable(NamedTuple):
     def text(self) -> bytes:
         return "".join([self.header, *(task["csv"] for task in self.tasks)]).encode()
 
+    def series(self, array: int) -> str:
+        """It stays the same while each directory stands for the same task of this array."""
+        cells = [cell for task in self.tasks for cell in (task["directory"], *task["values"])]
+        return hashlib.sha256("\0".join([str(array), *cells]).encode()).hexdigest()
+
 
 def _owners(lines: Iterable[str]) -> dict[str, list[str]]:
     """The job ID and the values of each directory."""
     return {row[1]: [row[2], *row[5:]] for row in csv.reader(lines) if len(row) >= 5}
 
 
-def claim_directory(directory: Path, array: TaskTable, selected: TaskTable) -> None:
+def claim_directory(directory: Path, array: TaskTable, selected: TaskTable,
+                    holds_result: Callable[[Path, int], bool]) -> None:
     """Lists the selected tasks in the directory, beside those of the array that it has already.
     Raises `FileExistsError` if it holds the results of other jobs."""
     path = directory / NAME
@@ -33,8 +40,12 @@ def claim_directory(directory: Path, array: TaskTable, selected: TaskTable) -> N
         raise FileExistsError(f"'{path}' is not a table of tasks; choose another directory")
     before, now = _owners(lines), _owners(task["csv"] for task in array.tasks)
     directory.mkdir(parents=True, exist_ok=True)
+    accepted = {task["directory"] for task in array.tasks if task["state"] == "accepted"}
     for name in (entry.name for entry in directory.iterdir()):
-        # Earlier releases wrote no table.
+        # Earlier releases wrote no table, so the files must show whose they are.
+        if (name not in before and name in accepted and name in now
+                and holds_result(directory / name, int(now[name][0]))):
+            before[name] = now[name]
         if before.get(name) != now.get(name) or (name.isdigit() and name not in now):
             raise FileExistsError(f"'{directory / name}' is from another job; "
                                   "download into a new directory")
