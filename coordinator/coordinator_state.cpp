@@ -50,7 +50,7 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
       numbers_per_tier(config.policies.numbers_per_tier),
-      draws_nodes(config.validation.rule_set == validator::RuleSet::lottery),
+      draws_nodes(config.validation.features().draws_nodes()),
       spreads_work(config.policies.spreads_work),
       engine(with_draws(std::move(config.policies), draws_nodes)),
       validator(validation_of(config), config.sha256),
@@ -66,7 +66,7 @@ void Coordinator::State::reload(std::string_view policies, core::Time now) {
 
 void Coordinator::State::reload(const validator::ValidatorConfig& validation) {
   validator.reload(validation);
-  draws_nodes = validation.rule_set == validator::RuleSet::lottery;
+  draws_nodes = validation.features().draws_nodes();
   engine.set_draws_nodes(draws_nodes);
 }
 

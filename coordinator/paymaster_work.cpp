@@ -22,7 +22,7 @@ Timing timing_of(const PaidCopy& copy) {
 
 PayRules pay_rules(const ledger::CreditRules& credits, validator::RuleSet rules,
                    validator::ProgramId program) {
-  if (rules != validator::RuleSet::lottery) return {};
+  if (!validator::RuleFeatures(rules).nodes_set_prices()) return {};
   return {credits.pays_for == ledger::PaysFor::work ? PayBasis::work : PayBasis::time,
           credits.unverified, program};
 }

@@ -68,7 +68,8 @@ void ValidatorState::fail_or_arbitrate(JobSlot slot, FailedBecause why) {
     return one.trusted && !has_distorted_clock(one.purpose) &&
            one.state != ReplicaState::not_needed;
   });
-  const bool may_try = has_lottery_rules() && attributes(job) && has_arbiter(job) && !job.reopened;
+  const bool may_try = config.features().arbitrates_failures() && attributes(job) &&
+                       has_arbiter(job) && !job.reopened;
   if (blames_job && may_try && !was_tried) return arbitrate(slot);
   fail(slot, Outcome::failed, why);
 }
@@ -76,7 +77,7 @@ void ValidatorState::fail_or_arbitrate(JobSlot slot, FailedBecause why) {
 void ValidatorState::hear_empty_bench(JobSlot slot) {
   JobRecord& job = jobs[slot];
   const bool confirms_failure =
-      has_lottery_rules() && reason_to_stop(job) != FailedBecause::none &&
+      config.features().arbitrates_failures() && reason_to_stop(job) != FailedBecause::none &&
       std::any_of(job.replicas.begin(), job.replicas.end(), [](const ReplicaRecord& replica) {
         return replica.judges && replica.state == ReplicaState::error;
       });
@@ -88,7 +89,7 @@ void ValidatorState::hear_empty_bench(JobSlot slot) {
 bool ValidatorState::family_is_in_doubt(const JobRecord& job) const {
   // A job with two equally likely results passes so many comparisons one time in sixteen.
   constexpr std::uint32_t agreements_needed = 4;
-  if (!has_lottery_rules() || !attributes(job) || job.reopened) return false;
+  if (!config.features().guards_labels() || !attributes(job) || job.reopened) return false;
   const Family* const family = families.find(job.submitter, job.program);
   return family != nullptr && family->lost > 0 && !family->is_nondeterministic(now) &&
          family->arbiters_agreed < agreements_needed;

@@ -7,6 +7,7 @@
 #include "core/bytes/digest.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
+#include "validator/rule_set.hpp"
 
 namespace nexa::validator {
 
@@ -19,21 +20,6 @@ struct BackOff {
   core::Duration first{};
   core::Duration longest{};
 };
-
-/// How nodes are chosen, blamed and paid. A released rule set never changes: event
-/// logs that were recorded under it must replay.
-enum class RuleSet : std::uint8_t {
-  strikes,      ///< release 0.1.0: every lost vote is a strike, every crash counts against the node
-  attribution,  ///< a node is penalized only on evidence that no single submitter controls
-  lottery,      ///< likewise; also nodes are drawn by lottery, and paid for work instead of time
-};
-
-inline constexpr std::array<std::string_view, 3> rule_set_names{"strikes", "attribution",
-                                                                "lottery"};
-
-constexpr std::string_view name_of(RuleSet rules) {
-  return rule_set_names[static_cast<std::size_t>(rules)];
-}
 
 /// The parameters of validation that are not a job's own. docs/reference/validation.md says where
 /// each default comes from.
@@ -48,7 +34,8 @@ struct ValidatorConfig {
   /// from.
   bool replicas_wait_together = false;
 
-  RuleSet rule_set = RuleSet::lottery;
+  RuleSet rule_set = default_rule_set;
+  [[nodiscard]] constexpr RuleFeatures features() const { return RuleFeatures(rule_set); }
   /// The longest wait of a checking replica for the node that was drawn for it.
   core::Duration partner_wait = core::seconds(300);
 

@@ -59,7 +59,8 @@ bool ValidatorState::mismatch_rate_stands_out(const MachineRecord& machine) cons
       std::max(accuses.size(), std::min(least_submitters_asked, families.submitters().size()));
   if (accusers < config.confirm_submitters || 2 * accusers <= asked) return false;
   return poisson_tail_bound(expected, lost) < significance ||
-         (has_lottery_rules() && chernoff_tail_bound(expected, lost) < significance);
+         (config.features().pursues_rare_faults() &&
+          chernoff_tail_bound(expected, lost) < significance);
 }
 
 bool ValidatorState::is_spared(MachineRecord& machine, NodeSlot node, const Loss& fault) {

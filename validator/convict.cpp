@@ -37,7 +37,8 @@ void ValidatorState::strike(JobSlot slot, std::size_t index, core::ReplicaId aga
       return machine.bucket == TrustBucket::newcomer &&
              (!machine.strikes.empty() || machine.suspicion.needs_replication());
     };
-    const bool is_explained = has_lottery_rules() && std::ranges::any_of(crowd, has_bad_record);
+    const bool is_explained =
+        config.features().pursues_rare_faults() && std::ranges::any_of(crowd, has_bad_record);
     for (const NodeSlot node : crowd) {
       if (!is_explained || has_bad_record(node)) nodes.doubt(nodes.machine_of(node));
     }

@@ -21,7 +21,7 @@ void ValidatorState::on(const NodeJoined& fact) {
   nodes.join(fact, now);
   const std::uint32_t machine = nodes.node(nodes.find(fact.node)).machine;
   losers.change_owner(machine, nodes.machine(machine).owner);
-  if (!has_lottery_rules() || !fact.inherits || fact.trusted) return;
+  if (!config.features().inherits_records() || !fact.inherits || fact.trusted) return;
   if (nodes.machines().size() == machines) return;
   nodes.inherit_strikes(nodes.find(fact.node), now);
   inherit_suspicion(nodes.find(fact.node));
@@ -281,7 +281,7 @@ void ValidatorState::on(const ReplicaFailed& fact) {
   if (replica == nullptr || !replica->placed || replica->ended) return;
   JobRecord& job = jobs[slot];
   end_of(*replica);
-  replica->may_repeat = fact.may_repeat && has_lottery_rules();
+  replica->may_repeat = fact.may_repeat && config.features().repeats_lost_replicas();
   mark_dirty(slot);
   if (replica->state == ReplicaState::not_needed) return;
   // A distorted clock may break a program on a healthy node.

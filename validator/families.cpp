@@ -29,7 +29,7 @@ bool no_two_agree(const Case& results) {
 }
 
 bool ValidatorState::attributes(const JobRecord& job) const {
-  return config.rule_set != RuleSet::strikes && policy_of(job.rules.policy).convicts();
+  return config.features().attributes_faults() && policy_of(job.rules.policy).convicts();
 }
 
 bool ValidatorState::is_labelled(const JobRecord& job) const {
@@ -49,7 +49,7 @@ bool ValidatorState::is_otherwise_clean(std::uint32_t number, core::UserId submi
     if (loss.submitter == submitter && loss.program == program) continue;
     const bool is_repeated =
         other != nullptr && loss.submitter == other->submitter && loss.program == other->program;
-    if (!is_repeated || !has_lottery_rules()) ++elsewhere;
+    if (!is_repeated || !config.features().guards_labels()) ++elsewhere;
     other = &loss;
   }
   // Any node may once have lost a vote on a job that prints the date.
@@ -67,7 +67,9 @@ bool ValidatorState::earns_label(const Family& family, core::UserId submitter,
   for (const Mismatch& mismatch : family.mismatches) {
     if (later(mismatch.time, config.nondeterministic_for) <= now) continue;
     if (mismatch.trusted) return true;
-    if (has_lottery_rules() && (mismatch.first_lost || family.has_record_of_agreement())) continue;
+    if (config.features().guards_labels() &&
+        (mismatch.first_lost || family.has_record_of_agreement()))
+      continue;
     // An outvoted node counts only after it has passed its control jobs, or two liars would
     // shield each other.
     if (mismatch.first_lost && nodes.machines()[mismatch.first].suspicion.suspect) continue;
@@ -80,8 +82,8 @@ bool ValidatorState::earns_label(const Family& family, core::UserId submitter,
     }
     clean.push_back(mismatch);
   }
-  return has_lottery_rules() && (most_nodes_have_lost(family, submitter, program) ||
-                                 loses_more_than_others(family, submitter, program));
+  return config.features().guards_labels() && (most_nodes_have_lost(family, submitter, program) ||
+                                               loses_more_than_others(family, submitter, program));
 }
 
 void ValidatorState::label_if_earned(core::UserId submitter, ProgramId program, core::JobId job) {
@@ -117,7 +119,7 @@ void ValidatorState::retract_mismatches_of(std::uint32_t machine) {
 void ValidatorState::note_mismatches(const JobRecord& job, const Case& results, bool is_decided) {
   bool noted = false;
   // A trusted node errs too, now and then, so one accepted job on which they differ is no proof.
-  const bool may_excuse = is_decided && has_lottery_rules() &&
+  const bool may_excuse = is_decided && config.features().guards_labels() &&
                           !families.family(job.submitter, job.program, now).arbiters_differed;
   for (std::size_t b = 1; b < results.votes.size(); ++b) {
     for (std::size_t a = 0; a < b; ++a) {
@@ -153,7 +155,8 @@ void ValidatorState::note_quorum(const JobRecord& job, const Case& results) {
   ++family.agreed;
   if (!is_unanimous(results)) {
     family.agreed_run = 0;
-    if (has_lottery_rules() && results.votes.size() == results.voting + 2) ++family.arbiters_agreed;
+    if (config.features().guards_labels() && results.votes.size() == results.voting + 2)
+      ++family.arbiters_agreed;
     return note_mismatches(job, results, true);
   }
   if (++family.agreed_run < agreements_to_end_label) return;

@@ -38,7 +38,8 @@ std::uint64_t value_weight(std::int64_t value, std::int64_t mean, std::uint32_t 
 
 /// Only two policies start with more replicas than the quorum.
 std::uint32_t first_replicas(const Redundancy& rules, RuleSet rule_set) {
-  const bool has_target = rule_set != RuleSet::lottery || rules.policy == RedundancyPolicy::fixed ||
+  const bool has_target = !RuleFeatures(rule_set).adapts_first_replicas() ||
+                          rules.policy == RedundancyPolicy::fixed ||
                           rules.policy == RedundancyPolicy::boinc_adaptive;
   return has_target ? rules.target_nresults
                     : std::min(rules.target_nresults, std::max(2U, rules.min_quorum));
@@ -265,7 +266,7 @@ Draw ValidatorState::draw_for(const JobRecord& job, const Hearing& hearing, cons
     const MachineRecord& machine = nodes.machine_of(job.replicas[hearing.votes[i].entry].node);
     if (!machine.suspicion.needs_replication()) only_suspects = false;
     // It was found faulty after it had voted. Its accepted results are examined again too.
-    if (has_lottery_rules() && !machine.in_good_standing() &&
+    if (config.features().pursues_rare_faults() && !machine.in_good_standing() &&
         machine.quarantined_for == QuarantineReason::wrong) {
       has_convict = true;
     }

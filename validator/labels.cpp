@@ -81,9 +81,9 @@ void ValidatorState::note_lost_vote(const JobRecord& job, std::uint32_t loser) {
   ++family.lost;
   // Audits look at one node, so their losses say nothing of how losses are spread. All of them fail
   // for a job that prints the date.
-  if (has_lottery_rules() && job.audited) return;
+  if (config.features().guards_labels() && job.audited) return;
   VoteCounts& all = families.votes();
-  if (has_lottery_rules()) {
+  if (config.features().guards_labels()) {
     std::erase_if(family.mismatches,
                   [loser](const Mismatch& old) { return old.first_lost && old.first == loser; });
   }
@@ -94,11 +94,11 @@ void ValidatorState::note_lost_vote(const JobRecord& job, std::uint32_t loser) {
                .time = now,
                .compared_before = compared_before,
                .all_before = all});
-  if (has_lottery_rules()) all = {all.compared + 1, all.lost + 1};
+  if (config.features().guards_labels()) all = {all.compared + 1, all.lost + 1};
 }
 
 void ValidatorState::count_labelled_loss(const JobRecord& job, std::size_t index, NodeSlot node) {
-  if (!has_lottery_rules()) return;
+  if (!config.features().guards_labels()) return;
   Family& family = families.family(job.submitter, job.program, now);
   const std::uint32_t number = nodes.node(node).machine;
   LabelledTally* tally = family.tally_of(number);

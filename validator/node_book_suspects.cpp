@@ -71,7 +71,7 @@ bool NodeBook::breaker_allows(const MachineRecord& machine, core::Time now) cons
   for (auto later_first = machines_.rbegin(); later_first != machines_.rend(); ++later_first) {
     const MachineRecord& other = *later_first;
     if (tier_of(other) != tier_of(machine)) continue;
-    if (config_.rule_set == RuleSet::lottery && was_renamed(other, heirs)) continue;
+    if (config_.features().inherits_records() && was_renamed(other, heirs)) continue;
     // Otherwise expulsions would add up over the years until the breaker never closed again.
     const bool is_long_gone = other.expelled && !other.strikes.empty() &&
                               later(other.strikes.back().time, config_.evidence_memory) <= now;

@@ -19,7 +19,7 @@ bool is_for_vote(Purpose purpose) {
 
 TrustBucket ValidatorState::least_trust(JobRecord& job, Purpose purpose) {
   if (is_for_judge(purpose)) return TrustBucket::trusted;
-  if (!is_for_vote(purpose) || has_lottery_rules()) return TrustBucket::newcomer;
+  if (!is_for_vote(purpose) || config.features().draws_nodes()) return TrustBucket::newcomer;
   const Policy& policy = policy_of(job.rules.policy);
   // Where most nodes have earned trust, newcomers get a small share of the work, however many they
   // are: a crowd of new identities then costs little.

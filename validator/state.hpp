@@ -124,7 +124,7 @@ struct ValidatorState {
   void note_divergence(const JobRecord& job, core::HostClassId outvoted);
 
   [[nodiscard]] bool has_class_rules(const JobRecord& job) const {
-    return has_lottery_rules() && !job.control_of && attributes(job);
+    return config.features().knows_host_classes() && !job.control_of && attributes(job);
   }
   [[nodiscard]] core::HostClassId class_of(const ReplicaRecord& replica) const {
     // A Slurm node reports its class only when it fetches its first replica.
@@ -222,7 +222,6 @@ struct ValidatorState {
   FailedBecause note_failure(const JobRecord& job, FailedBecause why);
 
   // labels.cpp
-  [[nodiscard]] bool has_lottery_rules() const { return config.rule_set == RuleSet::lottery; }
   [[nodiscard]] bool is_cleared_loser(std::uint32_t machine, core::UserId submitter,
                                       ProgramId program) const;
   [[nodiscard]] bool most_nodes_have_lost(const Family& family, core::UserId submitter,

@@ -64,14 +64,16 @@ bool ValidatorState::may_stand_alone(const JobRecord& job, const MachineRecord& 
   const Suspicion& suspicion = machine.suspicion;
   if (suspicion.needs_replication() || is_kept_off(suspicion, job.submitter)) return false;
   // A submitter who has used up the check budget can no longer get a liar examined.
-  const std::uint32_t reserve = has_lottery_rules() ? config.check_budget / 4 : 0;
+  const std::uint32_t reserve =
+      config.features().guards_check_budget() ? config.check_budget / 4 : 0;
   return !is_labelled(job) && families.budget_of(job.submitter) > reserve;
 }
 
 void ValidatorState::note_checked(const JobRecord& job, MachineRecord& machine) {
   Family& family = families.family(job.submitter, job.program, now);
   ++family.compared;
-  if (has_lottery_rules() && !family.is_nondeterministic(now)) ++families.votes().compared;
+  if (config.features().guards_labels() && !family.is_nondeterministic(now))
+    ++families.votes().compared;
   if (LabelledTally* const tally = family.tally_of(nodes.node(machine.nodes.back()).machine)) {
     ++tally->compared;
   }
@@ -126,7 +128,7 @@ void ValidatorState::attribute_failures(JobSlot slot) {
   JobRecord& job = jobs[slot];
   const Family* const family = families.find(job.submitter, job.program);
   if (family != nullptr && now < family->crashes_until) return;
-  if (fails_alike(job) && !(has_lottery_rules() && job.confirmed)) return;
+  if (fails_alike(job) && !(config.features().arbitrates_failures() && job.confirmed)) return;
   for (std::size_t i = 0; i < job.replicas.size(); ++i) {
     ReplicaRecord& replica = job.replicas[i];
     const bool failed = replica.state == ReplicaState::error ||
@@ -158,7 +160,8 @@ bool ValidatorState::attribute_mismatch(const JobRecord& job, std::size_t index,
   const bool is_rare = family.has_record_of_agreement() && 20 * family.lost <= family.compared;
   // What an audit or a probation finds is part of the case that caused it. Otherwise a liar could
   // use up the check budget with its own lies.
-  const bool is_same_case = has_lottery_rules() && (job.audited || suspicion.needs_replication());
+  const bool is_same_case =
+      config.features().guards_check_budget() && (job.audited || suspicion.needs_replication());
   const std::uint32_t repeats = is_same_case ? !suspicion.suspect
                                 : is_rare    ? thorough_screening
                                              : 1;
@@ -183,7 +186,8 @@ bool ValidatorState::attribute_mismatch(const JobRecord& job, std::size_t index,
   } else if (suspicion.spared) {
     screen(machine, loss.submitter);
   } else {
-    const auto accuser = has_lottery_rules() ? std::optional(loss.submitter) : std::nullopt;
+    const auto accuser =
+        config.features().guards_check_budget() ? std::optional(loss.submitter) : std::nullopt;
     const std::uint32_t work =
         controls + audit(machine, std::max(least_audits, budget / 2), accuser);
     families.charge(loss.submitter, work);
@@ -227,7 +231,8 @@ void ValidatorState::refund_charges(MachineRecord& machine, std::optional<core::
 
 void ValidatorState::refund_controls(MachineRecord& machine) {
   Suspicion& suspicion = machine.suspicion;
-  if (!has_lottery_rules() || !suspicion.suspect || suspicion.charges.empty()) return;
+  if (!config.features().guards_check_budget() || !suspicion.suspect || suspicion.charges.empty())
+    return;
   Charge& last = suspicion.charges.back();
   const std::uint32_t unused = std::min(last.replicas, suspicion.controls_owed);
   families.refund(last.submitter, unused);
@@ -272,7 +277,8 @@ void ValidatorState::clear(MachineRecord& machine) {
   suspicion.suspect = false;
   suspicion.controls_owed = 0;
   suspicion.probation = probation_for(suspicion, config);
-  if (has_lottery_rules() && suspicion.probation > 0) suspicion.watched_for = watched_checks;
+  if (config.features().pursues_rare_faults() && suspicion.probation > 0)
+    suspicion.watched_for = watched_checks;
   assess(machine.nodes.back(), NodeStatus::cleared, no_loss);
   shorten_window(machine);
   const std::vector<Loss> losses = suspicion.losses;

@@ -180,7 +180,7 @@ void call_node_screen(Call&& call) {
   if (!demand_admin(call)) return;
   const auto nodes = nodes_to_screen(call);
   if (!nodes) return;
-  if (call.events.cluster().rules() == validator::RuleSet::strikes) {
+  if (!call.events.cluster().features().attributes_faults()) {
     refuse(call, core::ErrorCode::unsupported, "the rule set 'strikes' has no control jobs",
            "remove 'rules' from 'validation' in the cluster file");
     return;

@@ -358,7 +358,7 @@ void AgentBackend::look_at(core::NodeId id, Session& session, core::Time now) {
   if (node.agent->online || !session.replicas.empty()) is_idle_ = false;
   if (node.agent->takes_work() && !node.drained && !node.quarantine &&
       now - session.check_asked > between_tier_requests && is_tier_check_due(cluster, node, now) &&
-      cluster.rules() != validator::RuleSet::strikes) {
+      cluster.features().attributes_faults()) {
     session.check_asked = now;
     static_cast<void>(events_.tell(ScreeningAsked{node.node.name, "tier check"}).has_value());
   }

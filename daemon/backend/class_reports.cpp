@@ -7,7 +7,7 @@
 namespace nexa::daemon {
 
 bool is_new_report(const Cluster& cluster, const NodeRecord& node, const std::string& host_class) {
-  return cluster.rules() == validator::RuleSet::lottery && host_class != node.reported_class &&
+  return cluster.features().knows_host_classes() && host_class != node.reported_class &&
          base::is_host_class(host_class);
 }
 

@@ -196,7 +196,7 @@ NodeRanks coarsened(const NodeRanks& ranks) {
 void rank_drawn_first(NodeRanks& ranks, const Cluster& cluster, core::JobId job,
                       core::ReplicaId replica) {
   constexpr std::size_t most_drawn = 4;
-  if (cluster.rules() != validator::RuleSet::lottery || ranks.empty()) return;
+  if (!cluster.features().draws_nodes() || ranks.empty()) return;
   const std::set<core::NodeId> usable(ranks.front().begin(), ranks.front().end());
   std::set<core::OwnerId> owners;
   for (const core::NodeId node : usable) owners.insert(cluster.nodes()[node.value].spec.owner);

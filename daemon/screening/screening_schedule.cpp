@@ -38,7 +38,7 @@ void ScreeningSchedule::advance() {
   next_pass_ = events_.now() + interval;
   const std::set<core::NodeId> busy = cancel_waiting_screenings(settings.period);
   if (!cluster.setup().screening || !settings.is_periodic()) return;
-  if (cluster.rules() == validator::RuleSet::strikes || events_.is_private()) return;
+  if (!cluster.features().attributes_faults() || events_.is_private()) return;
   for (const NodeRecord& node : cluster.nodes()) {
     if (!busy.contains(node.id)) request_if_due(node, settings);
   }

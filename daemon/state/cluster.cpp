@@ -136,7 +136,7 @@ validator::ValidatorConfig Cluster::validation_of(const formats::ClusterFile& se
 
 Result<void> Cluster::on(const RulesChanged& fact, core::Time now) {
   const bool changes_prices =
-      rules_ == validator::RuleSet::lottery || fact.rules == validator::RuleSet::lottery;
+      features().nodes_set_prices() || validator::RuleFeatures(fact.rules).nodes_set_prices();
   rules_ = fact.rules;
   coordinator_->reload(validation_of(setup_));
   if (changes_prices) follow_prices(now);
@@ -239,7 +239,7 @@ bool Cluster::take_commands(core::Time now) {
     fail(record, copy, validator::FailureKind::aborted, now);
   }
   // Waiting jobs can use a node at once that has its stake back.
-  const bool stakes_changed = watch_stakes(now) && rules_ != validator::RuleSet::strikes;
+  const bool stakes_changed = watch_stakes(now) && features().reuses_stake_at_once();
   const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
   for (const core::JobId job : decided) follow_verdict(jobs_.at(job), now);
   const bool offers_changed = follow_offers(now);

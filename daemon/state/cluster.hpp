@@ -135,6 +135,7 @@ class Cluster {
   [[nodiscard]] const formats::ClusterFile& setup() const { return setup_; }
   /// The rule set in effect. It changes only by `RulesChanged`, whatever `setup` asks for.
   [[nodiscard]] validator::RuleSet rules() const { return rules_; }
+  [[nodiscard]] auto features() const { return validator::RuleFeatures(rules_); }
   /// Of a job from sbatch or srun that does not choose.
   [[nodiscard]] core::Isolation isolation() const {
     return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};

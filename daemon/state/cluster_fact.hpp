@@ -32,14 +32,14 @@ namespace nexa::daemon {
 struct Founded {
   formats::ClusterText setup;
   core::Digest secret;  ///< the lottery and the nonces of replicas are made from it
-  validator::RuleSet rules = validator::RuleSet::lottery;
+  validator::RuleSet rules = validator::default_rule_set;
   /// Of jobs from sbatch, unless the cluster file says otherwise.
   core::Isolation isolation = core::Isolation::sandbox;
 };
 
 /// Another rule set takes effect. What was decided before stands.
 struct RulesChanged {
-  validator::RuleSet rules = validator::RuleSet::lottery;
+  validator::RuleSet rules = validator::default_rule_set;
 };
 
 /// The daemon has read other files, see `Cluster::accepts`.

@@ -341,7 +341,7 @@ ledger::JobTerms Cluster::terms_of(const JobPlan& plan, core::JobId id) const {
                                    .time_limit = plan.limit,
                                    .tiers = ranks,
                                    .max_replicas = plan.rules.max_total_results,
-                                   .nodes_set_prices = rules_ == validator::RuleSet::lottery},
+                                   .nodes_set_prices = features().nodes_set_prices()},
                                   setup_.credits, price_, reward_);
 }
 

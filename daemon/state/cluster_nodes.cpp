@@ -193,7 +193,7 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   if (!setup->slurm || !setup->slurm->billing) billing_.since = {};
   setup_ = std::move(*setup);
   setup_text_ = fact.setup;
-  if (rules_ == validator::RuleSet::lottery) follow_prices(now);
+  if (features().nodes_set_prices()) follow_prices(now);
   return {};
 }
 

@@ -91,7 +91,7 @@ void Cluster::on(const scheduler::StartReplica& start, core::Time now) {
   replica.nonce = nonce_of(start.job, replica);
   replica.started = now;
   replica.verdict.replica = start.replica;
-  if (!replica.other_nodes.empty() && rules_ == validator::RuleSet::lottery) {
+  if (!replica.other_nodes.empty() && features().pays_all_owners()) {
     std::vector<coordinator::NodePart> parts{
         {replica.node, nodes_[replica.node.value].spec.owner, 1}};
     for (const core::NodeId other : replica.other_nodes) {
@@ -236,7 +236,7 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
                         .paid_ppm(node.spec.price_per_core_hour, job.plan.request.max_price);
   }
   // Release 0.1.0 reported no work, so `work_unit` billed the time limit.
-  if (rules() != validator::RuleSet::strikes) {
+  if (features().reports_work()) {
     use.work = coordinator::work_of(job.plan.request, elapsed, node.spec.speed_permille);
   }
   if (paymaster_->replica_ended(job.id, replica.replica, use, now)) {

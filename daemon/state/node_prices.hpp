@@ -15,7 +15,7 @@ inline coordinator::PriceRange prices_of(const Cluster& cluster, const std::stri
 /// Whether a node is paid for work at a price of its own: not a node of Slurm, nor under older
 /// rules.
 inline bool is_paid_for_work(const Cluster& cluster, bool is_agent) {
-  return cluster.rules() == validator::RuleSet::lottery && (is_agent || !cluster.setup().slurm);
+  return cluster.features().nodes_set_prices() && (is_agent || !cluster.setup().slurm);
 }
 
 /// The price per core hour that a node is matched by, or the rate if it has no price of its own.

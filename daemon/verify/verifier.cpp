@@ -194,7 +194,7 @@ Result<Examination> Verifier::examination_of(const JobRecord& job,
   }
   if (!job.description.native.snapshot.empty())
     add_native_facts(wanted, events_, job, replica, tasks_.cache());
-  wanted.marks_rounding = events_.cluster().rules() == validator::RuleSet::lottery;
+  wanted.marks_rounding = events_.cluster().features().knows_host_classes();
   if (!job.description.software.empty()) wanted.software = tasks_.task_of(job, replica).software;
   return wanted;
 }

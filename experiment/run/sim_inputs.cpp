@@ -109,7 +109,7 @@ class Loader {
       inputs_.policies.draws_nodes = std::ranges::any_of(
           inputs_.platform.groups,
           [](const core::NodeGroup& group) { return group.owners > most_packed_owners; });
-    } else if (inputs_.spec.validation->rule_set == validator::RuleSet::lottery) {
+    } else if (inputs_.spec.validation->features().draws_nodes()) {
       inputs_.policies.draws_nodes = true;
     } else if (inputs_.platform.owners.size() > most_validated_packed_owners &&
                !inputs_.policies.backfill->plans_reservations() &&

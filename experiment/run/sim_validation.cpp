@@ -112,8 +112,7 @@ void enlist_attacker(const formats::ScenarioSpec& spec, core::Platform& platform
 
 std::vector<std::string> price_warnings(const formats::ScenarioSpec& spec,
                                         const core::Platform& platform) {
-  if (!spec.credits || !spec.validation ||
-      spec.validation->rule_set != validator::RuleSet::lottery) {
+  if (!spec.credits || !spec.validation || !spec.validation->features().nodes_set_prices()) {
     return {};
   }
   const auto policy = ledger::make_price_policy(spec.credits->price);

@@ -207,7 +207,7 @@ void check_open_enrolment(const ClusterFields& fields, const base::Cursor& root,
   if (fields.validation.trusted_tier.value.empty()) {
     diagnostics.add(place, "open enrolment requires a trusted tier, which finds colluding agents",
                     "set validation.trusted_tier");
-  } else if (fields.validation.config().rule_set != validator::RuleSet::lottery ||
+  } else if (!fields.validation.config().features().inherits_records() ||
              (distinct & (validator::distinct_owner | validator::distinct_site)) == 0) {
     diagnostics.add(place, "open enrolment requires the defences against Sybil identities",
                     "under 'validation', use 'rules: lottery' and keep 'owner' in 'distinct'");

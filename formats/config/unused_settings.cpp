@@ -63,7 +63,7 @@ void find_replaced_by_policy(const PolicyText& policy, UnusedKeys& keys) {
 }
 
 NodeLabels node_labels_of(const ClusterFile& cluster) {
-  NodeLabels labels{.host_class = cluster.validation.rule_set == validator::RuleSet::lottery};
+  NodeLabels labels{.host_class = cluster.validation.features().knows_host_classes()};
   for (const core::VirtualNode& node : cluster.nodes) {
     labels.host_class = labels.host_class || !node.host_class.empty();
     labels.rack = labels.rack || !node.rack.empty();
@@ -114,9 +114,8 @@ void find_unused_checks(const ValidationSource& source, UnusedKeys& keys) {
               "only the policies adaptive, arbitrated and credibility make spot checks");
   const char* const only = "only the policies adaptive, arbitrated and credibility use it";
   keys.add_if(!policy.has_lottery(), {"newcomer_share"}, under, only);
-  const bool checks_classes =
-      policy.has_lottery() ||
-      (source.policy == RedundancyPolicy::fixed && source.rule_set == validator::RuleSet::lottery);
+  const bool checks_classes = policy.has_lottery() || (source.policy == RedundancyPolicy::fixed &&
+                                                       source.features().knows_host_classes());
   keys.add_if(!checks_classes,
               {"cross_class", "class_mismatches", "class_clean_samples", "suspected_share"}, under,
               only);
@@ -146,7 +145,7 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
               {"vest_results", "soft_strikes_to_hard", "soft_strike_window", "crowd_blame",
                "rerun_after_strike"},
               under, no_attribution);
-  const bool attributes = convicts && source.rule_set != validator::RuleSet::strikes;
+  const bool attributes = convicts && source.features().attributes_faults();
   const std::string reason = convicts ? "under 'rules: strikes'" : under;
   const std::string_view hint = convicts ? "use 'rules: lottery'" : no_attribution;
   keys.add_if(!attributes,
@@ -161,10 +160,10 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
 
 void find_unused_validation(const ValidationSource& source, NodeLabels labels, UnusedKeys& keys) {
   keys.enter("validation.");
-  const bool is_lottery = source.rule_set == validator::RuleSet::lottery;
-  keys.add_if(is_lottery, {"newcomer_share"}, "under 'rules: lottery'",
+  const bool draws_nodes = source.features().draws_nodes();
+  keys.add_if(draws_nodes, {"newcomer_share"}, "under 'rules: lottery'",
               "newcomers get the same work as others, and more checks");
-  keys.add_if(!is_lottery, {"partner_wait"}, under_rules(source), "use 'rules: lottery'");
+  keys.add_if(!draws_nodes, {"partner_wait"}, under_rules(source), "use 'rules: lottery'");
   find_unused_redundancy(source, labels, keys);
   find_unused_checks(source, keys);
   find_unused_penalties(source, keys);
@@ -172,14 +171,14 @@ void find_unused_validation(const ValidationSource& source, NodeLabels labels, U
   const char* const without = "without homogeneous redundancy";
   const char* const remedy = "set 'hr', and a 'host_class' for each node";
   keys.add_if(lacks_rule, {"class_mismatches", "suspected_share"}, without, remedy);
-  keys.add_if(lacks_rule && !(is_lottery && labels.host_class),
+  keys.add_if(lacks_rule && !(source.features().knows_host_classes() && labels.host_class),
               {"cross_class", "class_clean_samples"}, without, remedy);
 }
 
 void find_unused_credits(const CreditSource& credits, const ValidationSource& validation,
                          UnusedKeys& keys) {
   keys.enter("credits.");
-  keys.add_if(validation.rule_set != validator::RuleSet::lottery,
+  keys.add_if(!validation.features().nodes_set_prices(),
               {"pays_for", "unverified", "lowest_price", "highest_price"}, under_rules(validation),
               "use 'rules: lottery'");
   keys.add_if(credits.pays_for == ledger::PaysFor::time, {"unverified"}, "with 'pays_for: time'",
@@ -248,7 +247,7 @@ std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
   const ValidationSource& validation = cluster.validation;
   UnusedKeys keys(cluster.keys);
   find_replaced_by_policy(cluster.policy, keys);
-  keys.add_if(validation.rule_set == validator::RuleSet::strikes, {"screening", "controls"},
+  keys.add_if(!validation.features().attributes_faults(), {"screening", "controls"},
               "under 'rules: strikes'", "use 'rules: lottery'");
   keys.add_if(
       !cluster.slurm,

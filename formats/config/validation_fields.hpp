@@ -33,7 +33,8 @@ struct ValidationSource : validator::Redundancy, validator::ValidatorConfig {
 
   /// The earlier rule sets keep their shorter default, under which their histories were recorded.
   [[nodiscard]] std::uint32_t vest_results_under(validator::RuleSet set) const {
-    return vest_results_key.value_or(set == validator::RuleSet::lottery ? 1000 : 300);
+    return vest_results_key.value_or(validator::RuleFeatures(set).pursues_rare_faults() ? 1000
+                                                                                        : 300);
   }
   [[nodiscard]] const validator::Redundancy& rules() const { return *this; }
   [[nodiscard]] const validator::ValidatorConfig& config() const { return *this; }

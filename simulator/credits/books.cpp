@@ -99,16 +99,16 @@ ledger::JobTerms Books::terms_of(core::JobId id, std::uint32_t most_replicas, co
                                   : request.cores();
   const auto of_platform =
       static_cast<core::TierMask>((std::uint64_t{1} << platform_.tiers.size()) - 1);
-  ledger::JobTerms terms =
-      coordinator::price_terms({.id = id,
-                                .request = request,
-                                .cores_held = cores,
-                                .time_limit = job.time_limit,
-                                .tiers = tiers & of_platform,
-                                .max_replicas = most_replicas,
-                                .vests_by_word = vests_by_word_,
-                                .nodes_set_prices = rule_set_ == validator::RuleSet::lottery},
-                               setup_, setup_.price, setup_.reward);
+  ledger::JobTerms terms = coordinator::price_terms(
+      {.id = id,
+       .request = request,
+       .cores_held = cores,
+       .time_limit = job.time_limit,
+       .tiers = tiers & of_platform,
+       .max_replicas = most_replicas,
+       .vests_by_word = vests_by_word_,
+       .nodes_set_prices = validator::RuleFeatures(rule_set_).nodes_set_prices()},
+      setup_, setup_.price, setup_.reward);
   terms.user = core::UserId{job.user};
   terms.purses = {user};
   return terms;
@@ -189,7 +189,7 @@ void Books::restore_stake(core::NodeId node, core::Time now) {
 }
 
 core::Credits Books::listed_price(const core::NodeSpec& spec) const {
-  if (rule_set_ != validator::RuleSet::lottery) return spec.price_per_core_hour;
+  if (!validator::RuleFeatures(rule_set_).nodes_set_prices()) return spec.price_per_core_hour;
   return coordinator::PriceRange(setup_, coordinator::rate_of(*setup_.price, spec.tier))
       .listed(spec.price_per_core_hour);
 }

@@ -202,7 +202,7 @@ void Population::place(const SendReplica& wish) {
   // As the coordinator does under `lottery`, an established node checks a newcomer if there is one.
   const auto& earlier_runs = runs_[wish.job.value];
   const bool checks_newcomer =
-      mix_.config.rule_set == RuleSet::lottery && !earlier_runs.empty() &&
+      mix_.config.features().draws_nodes() && !earlier_runs.empty() &&
       members_[earlier_runs.front().second].bucket < TrustBucket::established;
   for (std::size_t i = 0; i < pool.size(); ++i) {
     // Most often the first one will do; otherwise steps that are coprime to the size go round.
@@ -307,7 +307,7 @@ void Population::on(const Convict& convict) {
   const MachineId machine = mix_.same_machine ? member.machine : MachineId{};
   validator_.apply(NodeLeft{member.id}, now_);
   // As in the simulator, a new name keeps its owner unless the rules ration new owners.
-  const bool keeps_owner = mix_.config.rule_set == RuleSet::lottery && !mix_.same_machine;
+  const bool keeps_owner = mix_.config.features().inherits_records() && !mix_.same_machine;
   const std::uint32_t fresh =
       join(kind, false, machine, keeps_owner ? std::optional(member.owner) : std::nullopt);
   *std::find(workers_.begin(), workers_.end(), convict.node.value) = fresh;

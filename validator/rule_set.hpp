@@ -1,0 +1,63 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+namespace nexa::validator {
+
+/// How nodes are chosen, blamed and paid. A released rule set never changes: event logs that were
+/// recorded under it must replay.
+enum class RuleSet : std::uint8_t {
+  strikes,      ///< release 0.1.0: every lost vote is a strike, every crash counts against the node
+  attribution,  ///< a node is penalized only on evidence that no single submitter controls
+  lottery,      ///< likewise; also nodes are drawn by lottery, and paid for work instead of time
+};
+
+inline constexpr std::array<std::string_view, 3> rule_set_names{"strikes", "attribution",
+                                                                "lottery"};
+inline constexpr RuleSet default_rule_set = RuleSet::lottery;
+
+constexpr std::string_view name_of(RuleSet rules) {
+  return rule_set_names[static_cast<std::size_t>(rules)];
+}
+
+/// What a rule set does. Code asks for a feature, and only this class compares rule sets.
+class RuleFeatures {
+ public:
+  constexpr explicit RuleFeatures(RuleSet set) : set_(set) {}
+
+  /// A lost vote makes a node a suspect, which control jobs clear or convict.
+  [[nodiscard]] constexpr bool attributes_faults() const { return set_ >= RuleSet::attribution; }
+  /// Price policies get the work that a replica has done, and not its limit.
+  [[nodiscard]] constexpr bool reports_work() const { return set_ >= RuleSet::attribution; }
+  /// A node that has its stake back gets work in the same step.
+  [[nodiscard]] constexpr bool reuses_stake_at_once() const { return set_ >= RuleSet::attribution; }
+  /// Nodes are drawn by lottery, and newcomers get the same work as others.
+  [[nodiscard]] constexpr bool draws_nodes() const { return set_ >= RuleSet::lottery; }
+  /// Nodes are paid for work, at prices of their own.
+  [[nodiscard]] constexpr bool nodes_set_prices() const { return set_ >= RuleSet::lottery; }
+  /// A replica on several nodes pays each of their owners.
+  [[nodiscard]] constexpr bool pays_all_owners() const { return set_ >= RuleSet::lottery; }
+  /// Nodes report their host class, and rounding between classes blames nobody.
+  [[nodiscard]] constexpr bool knows_host_classes() const { return set_ >= RuleSet::lottery; }
+  /// A new node inherits the strikes and suspicions of its owner's other nodes.
+  [[nodiscard]] constexpr bool inherits_records() const { return set_ >= RuleSet::lottery; }
+  /// A node that was only out of reach may get the same job again.
+  [[nodiscard]] constexpr bool repeats_lost_replicas() const { return set_ >= RuleSet::lottery; }
+  /// The trusted tier tries a job before the job is blamed.
+  [[nodiscard]] constexpr bool arbitrates_failures() const { return set_ >= RuleSet::lottery; }
+  /// Liars cannot get a job family labelled as irreproducible.
+  [[nodiscard]] constexpr bool guards_labels() const { return set_ >= RuleSet::lottery; }
+  /// A liar cannot use up a submitter's budget for checks.
+  [[nodiscard]] constexpr bool guards_check_budget() const { return set_ >= RuleSet::lottery; }
+  /// A node's whole record counts, and a fault reopens more of its results.
+  [[nodiscard]] constexpr bool pursues_rare_faults() const { return set_ >= RuleSet::lottery; }
+  /// Only policies with a fixed quorum start `target_nresults` replicas.
+  [[nodiscard]] constexpr bool adapts_first_replicas() const { return set_ >= RuleSet::lottery; }
+
+ private:
+  RuleSet set_;
+};
+
+}  // namespace nexa::validator
