@@ -83,7 +83,7 @@ class ClockCall {
     std::int64_t value = real_;
     if (process.mode == Mode::record && stream_.call() >= exact_calls) {
       const std::int64_t gap = std::min((real_ - stream_.first_real) / samples, second_ns);
-      if (stream_.step != 0 && elapsed <= gap) return interpolated();
+      if (stream_.step != 0 && elapsed <= gap && !stream_.has_new_depth) return interpolated();
       const auto calls = static_cast<std::int64_t>(stream_.call() - stream_.sampled_call);
       stream_.step = static_cast<std::uint16_t>(
           std::clamp<std::int64_t>(elapsed / calls / 2, 1, longest_step));
@@ -100,7 +100,9 @@ class ClockCall {
     if (std::int64_t value = 0; stream_.replay(value)) {
       stream_.sampled_real = real_;
       shared_.replayed_lead = value - real_;
-      return value;
+      // A sampled stream may have gone back to find its place.
+      return stream_.step == 0 || source_ == Source::counter ? value
+                                                             : std::max(value, stream_.last);
     }
     const bool is_sampled = stream_.step != 0 && (stream_.has_more_to_replay() ||
                                                   real_ - stream_.sampled_real < 5 * second_ns);

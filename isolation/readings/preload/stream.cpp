@@ -15,7 +15,9 @@ namespace {
 
 constexpr unsigned depths = 1U << 14U;
 
-using StreamTable = std::array<Stream, 1024>;
+struct StreamTable : std::array<Stream, 1024> {
+  std::array<std::uint32_t, depths> last_calls;  ///< of sampled streams, by key and depth
+};
 
 struct Thread {
   std::uint64_t key = 0;           ///< zero: it gets real readings
@@ -76,16 +78,30 @@ Stream* find_stream(const void* caller, std::uint64_t field) {
 Stream::Stream(std::uint64_t key) : key_(key) {
   const auto found = std::ranges::lower_bound(process.places, key, {}, &StreamPlace::key);
   if (found == process.places.end() || found->key != key) return;
-  next_ = process.replayed + found->first;
+  begin_ = next_ = process.replayed + found->first;
   end_ = next_ + found->count;
 }
 
 void Stream::note_depth(const void* frame) {
-  constexpr std::ptrdiff_t most_skipped = 256;
+  constexpr std::uint32_t most_skipped = 256;
   const auto place = static_cast<std::uint16_t>(reinterpret_cast<std::uintptr_t>(frame) / 16);
   if (call_ == 0) first_frame_ = place;
   depth_ = static_cast<std::uint16_t>(static_cast<std::uint16_t>(first_frame_ - place) % depths);
-  for (const Reading* at = next_; at != end_ && at - next_ < most_skipped && at->step == 0; ++at) {
+  if (step != 0) {
+    constexpr std::uint16_t most_new_depths = 8192;
+    const auto call = static_cast<std::uint32_t>(call_);
+    std::uint32_t& previous = this_thread.streams->last_calls[(key_ + depth_) % depths];
+    has_new_depth = call - previous > most_skipped && new_depths_ < most_new_depths;
+    previous = call;
+    if (!has_new_depth) return;
+    ++new_depths_;
+  }
+  // The first reading at a new depth may lie behind, if the replay has made more calls.
+  const Reading* at = next_;
+  if (at != end_ && at->call == call_ && at->depth == depth_) return;
+  while (has_new_depth && at != begin_ && at[-1].step != 0 && call_ - at[-1].call < most_skipped)
+    --at;
+  for (; at != end_ && at->call < call_ + most_skipped && (at->step == 0 || has_new_depth); ++at) {
     if (at->depth != depth_) continue;
     call_ = at->call;
     next_ = at;

@@ -31,6 +31,8 @@ class Stream {
   std::uint64_t sampled_call = 0;  ///< the last call with a reading of its own
   std::int64_t sampled_real = 0;
   std::int64_t first_real = 0;
+  /// No recent call had this depth. It gets a reading, at which a replay can find its place.
+  bool has_new_depth = false;
   std::int64_t last = 0;  ///< what the last call got
 
   bool is_of_runtime = false;  ///< an MPI library's event loop, which needs the real clock
@@ -39,11 +41,13 @@ class Stream {
   std::uint64_t key_ = 0;
   std::uint64_t call_ = 0;
   Chunk* chunk_ = nullptr;
+  const Reading* begin_ = nullptr;
   const Reading* next_ = nullptr;
   const Reading* end_ = nullptr;
   std::uint32_t recorded_ = 0;
   std::uint16_t first_frame_ = 0;
   std::uint16_t depth_ = 0;
+  std::uint16_t new_depths_ = 0;
 };
 
 /// The stream of a caller, for the time of one call. It is empty if the real reading applies, as in
