@@ -31,6 +31,7 @@ class LocalCheck {
   Rules rules;
   std::vector<Run> runs;
   Judgement judgement;
+  bool is_chance_vote = false;  ///< after `verify`: one replica has won, and no node is blamed
 
  private:
   void add_run(Mode mode, bool preloads);
