@@ -49,7 +49,7 @@ TEST_F(Experiments, ExcuseNothingForTheWordsAroundIt) {
 
 TEST_F(Experiments, GiveChecksAndRedundancyTheSameOutcome) {
   const std::vector<std::pair<std::string, std::string>> pairs{
-      {"confirmed", "echo $((6 * 7)) on $SLURMD_NODENAME at $(date +%T.%N)"},
+      {"confirmed", "echo $((6 * 7001)) on $SLURMD_NODENAME at $(date +%T.%N)"},
       {"confirmed", "echo energy $((6 * 7001)) after $(elapsed)"},
       {"confirmed", "seq 5; TZ=$(pick UTC-13 UTC+11) date +%F"},
       {"confirmed", "seq 5; mktemp -u"},
