@@ -64,7 +64,7 @@ FaultDomains parse_trace(std::string_view system_comment) {
 void ReplicaGroups::take(const ReplicaMark& replica, const FaultDomains& domains) {
   std::vector<Taken>& taken = taken_[group_of(replica)];
   for (const std::string& domain : domains) {
-    Taken one{replica.key.replica.value, domain};
+    Taken one{replica.key.replica.value, replica.key.attempt, domain};
     if (std::find(taken.begin(), taken.end(), one) == taken.end()) taken.push_back(std::move(one));
   }
 }
@@ -74,7 +74,15 @@ std::vector<std::string_view> ReplicaGroups::taken(const ReplicaMark& replica) c
   if (replica.apart == 0 || found == taken_.end()) return {};
   std::vector<std::string_view> domains;
   domains.reserve(found->second.size());
-  for (const auto& [number, domain] : found->second) {
+  for (const auto& [number, attempt, domain] : found->second) {
+    // nexad may cancel an attempt just as Slurm starts it. Its node is free again once a later
+    // attempt has started elsewhere, or has found no other node.
+    std::uint32_t latest = attempt;
+    for (const Taken& other : found->second) {
+      if (other.replica == number) latest = std::max(latest, other.attempt);
+    }
+    if (number == replica.key.replica.value ? latest + 1 < replica.key.attempt : attempt < latest)
+      continue;
     // What an earlier attempt of the same replica has taken has come to nothing, too.
     const auto& failed = replica.failed;
     const bool has_failed = number == replica.key.replica.value ||

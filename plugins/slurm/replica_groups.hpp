@@ -51,6 +51,7 @@ class ReplicaGroups {
  private:
   struct Taken {
     std::uint32_t replica;
+    std::uint32_t attempt;
     std::string domain;
     friend bool operator==(const Taken&, const Taken&) = default;
   };

@@ -63,6 +63,19 @@ TEST(ReplicaGroups, LeaveOwnersOfFailedReplicasToOthers) {
       << "another attempt of the same replica";
 }
 
+TEST(ReplicaGroups, FreeTheNodeOfAnAttemptThatWasCancelledAsItStarted) {
+  const auto mark = [](std::uint32_t replica, std::uint32_t attempt) {
+    return ReplicaMark{attempt_of(7, replica, attempt), machine, 1};
+  };
+  ReplicaGroups groups;
+  groups.take(mark(1, 0), {"machine=n1"});
+  EXPECT_EQ(groups.taken(mark(1, 1)).size(), 1U);
+  EXPECT_TRUE(groups.taken(mark(1, 2)).empty());
+  groups.take(mark(1, 1), {"machine=n2"});
+  EXPECT_EQ(groups.taken(mark(1, 2)).size(), 2U);
+  EXPECT_EQ(groups.taken(mark(2, 0)), std::vector<std::string_view>{"machine=n2"});
+}
+
 TEST(ReplicaGroups, AreThoseOfOneNexad) {
   const ReplicaMark mark{attempt_of(12, 1, 0), machine, 0x1a2b3c4d};
   EXPECT_EQ(group_of(mark), group_of({attempt_of(12, 2, 1), machine | owner, 0x1a2b3c4d}));
