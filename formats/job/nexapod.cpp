@@ -208,7 +208,8 @@ void add_about(base::Table<PodDescriptor>& table) {
   table
       .optional("schema_version", &D::schema_version, word({"1.0"}),
                 "version of the descriptor format")
-      .required("job_id", &D::job_id, base::name(), "name of the job")
+      .optional("job_id", &D::job_id, base::name(), "name of the job")
+      .optional("id", &D::job_id, base::name(), "the same as job_id")
       .optional("type", &D::type, base::text(), "becomes a tag")
       .optional("submitter", &D::submitter, base::text(), "becomes a tag")
       .optional("title", &D::title, base::text(), "becomes a tag")
@@ -338,7 +339,6 @@ void take_validation(const Found<PodValidation>& found, Imported& job) {
 void take_about(const PodDescriptor& descriptor, Imported& job) {
   Fields& fields = job.fields;
   fields.name = descriptor.job_id;
-  job.pointers.add("/name", "/job_id");
   for (const std::string& tag : descriptor.metadata.tags) put_tag(fields, tag, "");
   job.pointers.add("/tags", "/metadata/tags");
   const std::pair<const char*, const std::string&> texts[] = {
@@ -417,6 +417,9 @@ Imported decode_nexapod_descriptor(const base::Cursor& root, bool knows_images) 
   PodDescriptor descriptor;
   descriptor_table().decode(root, descriptor);
   Imported job;
+  if (has_key(root.node(), "id") == has_key(root.node(), "job_id"))
+    root.error("the descriptor needs either 'job_id' or 'id'", "it becomes the name of the job");
+  job.pointers.add("/name", has_key(root.node(), "id") ? "/id" : "/job_id");
   const auto execution =
       found_section(root, descriptor, "execution", descriptor.execution,
                     {"docker_image", "command", "timeout_seconds", "estimated_flops"});

@@ -162,5 +162,12 @@ TEST(NexapodDescriptor, SurvivesParametersOfAnotherKind) {
   }
 }
 
+TEST(NexapodId, NamesTheJobInPlaceOfJobId) {
+  const std::string rest =
+      R"("command": ["true"], "expected_outputs": ["r"], "docker_image": ")" + image + "\"}";
+  EXPECT_EQ(good_job(R"({"id": "a", )" + rest).name, "a");
+  find_error(wrong_job(R"({"id": "a", "job_id": "b", )" + rest), 1, 1, "either 'job_id' or 'id'");
+}
+
 }  // namespace
 }  // namespace nexa::formats::job_nexapod_test
