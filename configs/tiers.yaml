@@ -4,7 +4,7 @@
 # a rule holds when every figure that it names is at least as large on the node, as measured by
 # `nexa node profile`. The figure that tells most stands first in a rule. A machine reports somewhat
 # less memory than was installed, so the sizes leave room for that.
-# This file equals the built-in default; docs/admin/screening.md tells how to change it.
+# This file equals the built-in default; docs/admin/tiers.md tells how to change it.
 
 tiers:
   - name: cpu

@@ -27,6 +27,8 @@ void Contracts::add(const core::Job& job, std::uint8_t distinct) {
   contract.arrival = ++arrivals_;
   contract.distinct = distinct;
   contract.started = {};
+  contract.family = contract.min_speed = 0;
+  contract.run_limit = {};
 }
 
 Contract* Contracts::find(core::JobId job) const {

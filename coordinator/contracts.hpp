@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include <optional>
 #include "core/containers/chunks.hpp"
 #include "core/containers/interval_set.hpp"
 #include "core/containers/packed_table.hpp"
@@ -37,6 +38,10 @@ struct Place {
   core::ReplicaId replica;
   core::Interval nodes;
   bool came_to_nothing = false;  ///< it left no result there
+  // Only where speeds are measured:
+  bool timed_out = false;
+  std::optional<core::Time> started{};  ///< of a replica on one node, while it runs
+  core::Duration took{};
 };
 
 /// A job that the validator may still ask a replica of.
@@ -50,6 +55,10 @@ struct Contract {
   /// the machine counts: its owner has no vote on the result, and may be the last one there is.
   core::ShortList<Place, 2> placed;
   core::Time started{};  ///< the replica that the others check
+  // Only where speeds are measured:
+  std::uint64_t family = 0;
+  core::Duration run_limit{};   ///< see `JobContracted`; zero: any speed will do
+  std::uint32_t min_speed = 0;  ///< by its first timeout
 
   [[nodiscard]] bool has_waiting_task() const;
   [[nodiscard]] Task* find(core::ReplicaId replica);

@@ -70,6 +70,25 @@ void Coordinator::change_node(core::NodeId node, const core::NodeSpec& spec, cor
   state_->change_node(node, spec, now);
 }
 
+void Coordinator::revise_node(core::NodeId node, const core::NodeSpec& spec, core::Time now) {
+  state_->revise_node(node, spec, now);
+}
+
+void Coordinator::set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted,
+                            core::Time now) {
+  state_->set_tiers(ranks, trusted, now);
+}
+
+void Coordinator::set_job_tiers(core::JobId job, core::TierMask tiers, bool asks_again,
+                                core::Time now) {
+  if (Contract* const contract = state_->jobs.find(job))
+    state_->set_job_tiers(*contract, tiers, asks_again, now);
+}
+
+std::uint32_t Coordinator::speed_permille(core::NodeId node) const {
+  return state_->speed_of(node);
+}
+
 void Coordinator::assign(core::JobId job, core::NodeId node, core::Time now) {
   state_->assign(job, node, now);
 }
@@ -81,6 +100,11 @@ void Coordinator::set_availability(core::NodeId node, core::NodeAvailability ava
 
 void Coordinator::submit(const JobContracted& fact, core::Time now) {
   state_->jobs.add(fact.job, fact.rules.distinct);
+  if (state_->measures_speeds && !fact.control_of) {
+    Contract& contract = *state_->jobs.find(fact.job.id);
+    contract.family = scheduler::number_of(fact.program.value, fact.job.user.value);
+    contract.run_limit = fact.run_limit == core::Duration{} ? fact.job.time_limit : fact.run_limit;
+  }
   state_->validator.apply(validator::JobSubmitted{.job = fact.job.id,
                                                   .rules = fact.rules,
                                                   .value = fact.value,
@@ -101,6 +125,8 @@ void Coordinator::tell(const validator::Fact& fact, core::Time now) {
   if (const auto* const failed = std::get_if<validator::ReplicaFailed>(&fact)) {
     if (failed->may_repeat) state_->forget_place(failed->job, failed->replica, now);
     state_->replica_failed(failed->job, failed->replica);
+    if (failed->timed_out && state_->measures_speeds)
+      return state_->validator.apply(state_->note_timeout(*failed, now), now);
   }
   state_->validator.apply(fact, now);
 }
@@ -150,17 +176,18 @@ std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order
 std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
   state_->commands.clear();
   // A verdict may ask for replicas, and placing one lets the next of its job into the queue.
-  while (state_->decide(now) || state_->end_waits(now) || state_->place(now) ||
-         state_->end_attempts(now)) {
+  while (state_->decide(now) || state_->review_speeds(now) || state_->end_waits(now) ||
+         state_->place(now) || state_->end_attempts(now)) {
   }
   state_->jobs.trim();
   return state_->commands.list();
 }
 
 std::optional<core::Time> Coordinator::next_wakeup() const {
-  const core::Time next = std::min({state_->engine.next_wakeup().value_or(core::never),
-                                    state_->validator.next_wakeup().value_or(core::never),
-                                    state_->restrictions.next_end().value_or(core::never)});
+  const core::Time next =
+      std::min({state_->engine.next_wakeup().value_or(core::never),
+                state_->validator.next_wakeup().value_or(core::never),
+                state_->restrictions.next_end().value_or(core::never), state_->next_review});
   return next == core::never ? std::nullopt : std::optional(next);
 }
 

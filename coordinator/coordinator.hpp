@@ -33,6 +33,8 @@ struct JobContracted {
   /// Set for a control job, whose request must name the tier of this node. It goes to the head of
   /// the queue.
   std::optional<core::NodeId> control_of = std::nullopt;
+  /// The part of `job.time_limit` in which a replica may compute; zero: all of it.
+  core::Duration run_limit{};
 };
 
 /// A replica waits for a node that the host's own scheduler is to find, see `Placement::by_host`.
@@ -119,6 +121,15 @@ class Coordinator {
   /// Changes a node's tier, price and capacity. The capacity may change only while the node is
   /// idle.
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  /// Changes all of a node but its host class and its record, for the validator too.
+  void revise_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  /// The host's tier numbers have other meanings, see `PolicySet::tier_ranks`.
+  void set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted, core::Time now);
+  /// The job's waiting and later replicas may use these tiers. With `asks_again`, the host gets
+  /// `PlaceReplica` also for those that stay the same.
+  void set_job_tiers(core::JobId job, core::TierMask tiers, bool asks_again, core::Time now);
+  /// The speed by which the node is matched.
+  [[nodiscard]] std::uint32_t speed_permille(core::NodeId node) const;
   /// Decides by other policies from now on, see `PolicyReloaded`.
   void reload(std::string_view policies, core::Time now);
   /// Validates by other parameters from now on, see `Validator::reload`.

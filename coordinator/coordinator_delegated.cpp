@@ -31,6 +31,10 @@ void Coordinator::State::replica_refused(core::JobId job, core::ReplicaId replic
   Contract* contract = jobs.find(job);
   const Task* task = contract == nullptr ? nullptr : contract->find(replica);
   if (!delegated || task == nullptr || task->running) return;
+  if (for_good && delegated->request_of(task->id).min_speed_permille != 0) {
+    contract->run_limit = {};  // the fast nodes may lie outside its partition
+    return resubmit(*contract, *task, wishes_of(*task), now);
+  }
   if (!for_good) return ask_anew(*contract, *task);
   delegated->forget(task->id);
   contract->tasks.erase_if([&](const Task& one) { return one.replica == replica; });
@@ -38,11 +42,7 @@ void Coordinator::State::replica_refused(core::JobId job, core::ReplicaId replic
 }
 
 void Coordinator::State::ask_anew(const Contract& contract, const Task& task) {
-  const auto avoid = delegated->domains_to_avoid(task.id);
-  WantedReplica wanted{.replica = task.replica,
-                       .request = delegated->request_of(task.id),
-                       .avoid = {avoid.begin(), avoid.end()},
-                       .purpose = task.purpose};
+  WantedReplica wanted = wishes_of(task);
   // It was kept away from owners whose replicas may have failed since.
   for (const Place& place : contract.placed) {
     if (!place.came_to_nothing) continue;

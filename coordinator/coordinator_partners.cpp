@@ -1,4 +1,4 @@
-// Who checks whom, under the rule set `lottery`. A job's first replica follows the policy's scores.
+// Who checks whom, where nodes are drawn. A job's first replica follows the policy's scores.
 // A replica that checks it is drawn among all eligible owners, whatever their nodes declare.
 
 #include <algorithm>
@@ -312,17 +312,8 @@ void Coordinator::State::forget_place(core::JobId job, core::ReplicaId replica, 
   const auto waiting = std::find_if(contract->tasks.begin(), contract->tasks.end(),
                                     [](const Task& task) { return !task.running; });
   if (delegated || waiting == contract->tasks.end()) return;
-  const Task task = *waiting;
-  WantedReplica wanted{
-      .replica = task.replica, .request = {}, .avoid = {}, .purpose = task.purpose};
-  std::tie(wanted.request, wanted.avoid) = engine.wishes_of(task.id);
-  if (const auto* const restriction = restrictions.find(task.id))
-    wanted = restriction->unrestricted;
-  if (!open(wanted)) return;
-  restrictions.take(task.id);
-  tell_engine(scheduler::JobCancelled{task.id}, now);
-  contract->tasks.erase_if([&](const Task& one) { return one.id == task.id; });
-  submit(*contract, wanted, now);
+  WantedReplica wanted = wishes_of(*waiting);
+  if (open(wanted)) resubmit(*contract, *waiting, std::move(wanted), now);
 }
 
 }  // namespace nexa::coordinator

@@ -49,8 +49,9 @@ bool Coordinator::State::is_for_judge(const core::Request& request) {
 
 Coordinator::State::State(CoordinatorConfig config)
     : delegated(queue_of_host(config)),
-      numbers_per_tier(config.policies.numbers_per_tier),
+      tier_ranks(config.policies.tier_ranks),
       draws_nodes(config.validation.features().draws_nodes()),
+      measures_speeds(config.validation.features().measures_speeds()),
       spreads_work(config.policies.spreads_work),
       engine(with_draws(std::move(config.policies), draws_nodes)),
       validator(validation_of(config), config.sha256),
@@ -68,58 +69,8 @@ void Coordinator::State::reload(const validator::ValidatorConfig& validation) {
   validator.reload(validation);
   draws_nodes = validation.features().draws_nodes();
   engine.set_draws_nodes(draws_nodes);
-}
-
-void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec, core::Time now,
-                                  bool inherits) {
-  if (node.value >= nodes_.size()) nodes_.resize(node.value + 1);
-  if (nodes_[node.value].known || nodes_[node.value].expelled) return;
-  const bool trusted = is_trusted(spec);
-  Node& known = nodes_[node.value];
-  known = {.spec = spec, .known = true};
-  known.spec.trust_bucket =
-      bucket_number(trusted ? validator::TrustBucket::trusted : validator::TrustBucket::newcomer);
-  tell_engine(scheduler::NodeAdded{node, known.spec}, now);
-  validator.apply(
-      validator::NodeJoined{.node = node,
-                            .owner = spec.owner,
-                            .site = spec.site,
-                            .rack = spec.rack,
-                            .machine = validator::MachineId{node.value + std::uint64_t{1}},
-                            .host_class = spec.host_class,
-                            .trusted = trusted,
-                            .tier = static_cast<std::uint32_t>(spec.tier.value / numbers_per_tier),
-                            .inherits = inherits},
-      now);
-}
-
-void Coordinator::State::set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now) {
-  Node& changed = nodes_[node.value];
-  changed.spec.gpu_memory_mib = mib;
-  if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
-}
-
-void Coordinator::State::set_host_class(core::NodeId node, core::HostClassId host_class,
-                                        core::Time now) {
-  Node& changed = nodes_[node.value];
-  if (std::exchange(changed.spec.host_class, host_class) == host_class) return;
-  validator.apply(validator::NodeClassChanged{node, host_class}, now);
-  if (changed.known) tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
-}
-
-void Coordinator::State::change_node(core::NodeId node, const core::NodeSpec& spec,
-                                     core::Time now) {
-  Node& changed = nodes_[node.value];
-  const bool is_resized = changed.spec.capacity != spec.capacity;
-  changed.spec.tier = spec.tier;
-  changed.spec.price_per_core_hour = spec.price_per_core_hour;
-  changed.spec.capacity = spec.capacity;
-  if (!changed.known) return;
-  if (!is_resized) return tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
-  NEXA_ASSERT(is_idle(node), "only an idle node changes its capacity");
-  tell_engine(scheduler::NodeRemoved{node}, now);
-  tell_engine(scheduler::NodeAdded{node, changed.spec}, now);
-  tell_availability(node, now);
+  if (std::exchange(measures_speeds, validation.features().measures_speeds()) && !measures_speeds)
+    next_review = {};
 }
 
 void Coordinator::State::assign(core::JobId job, core::NodeId node, core::Time now) {
@@ -128,22 +79,55 @@ void Coordinator::State::assign(core::JobId job, core::NodeId node, core::Time n
   assigned_[job] = node;
   const std::vector<Task> waiting(contract->tasks.begin(), contract->tasks.end());
   for (const Task& task : waiting) {
-    WantedReplica wanted{
-        .replica = task.replica, .request = {}, .avoid = {}, .purpose = task.purpose};
-    if (delegated) {
-      const auto avoid = delegated->domains_to_avoid(task.id);
-      wanted.avoid.assign(avoid.begin(), avoid.end());
-      follow_assignment(*contract, wanted);
-      delegated->ask_again(task.id, std::move(wanted.avoid));
-      engine_was_told_ = true;
-      continue;
-    }
-    std::tie(wanted.request, wanted.avoid) = engine.wishes_of(task.id);
-    if (auto restriction = restrictions.take(task.id)) wanted = restriction->unrestricted;
-    tell_engine(scheduler::JobCancelled{task.id}, now);
-    contract->tasks.erase_if([&](const Task& one) { return one.id == task.id; });
-    submit(*contract, wanted, now);
+    WantedReplica wanted = wishes_of(task);
+    if (delegated) follow_assignment(*contract, wanted);
+    resubmit(*contract, task, std::move(wanted), now);
   }
+}
+
+void Coordinator::State::set_job_tiers(Contract& contract, core::TierMask tiers, bool asks_again,
+                                       core::Time now) {
+  contract.job.request.tiers = tiers;
+  const auto follow = [&](core::Request& request) {
+    const core::TierMask own = tiers_for(tiers, is_for_judge(request));
+    return std::exchange(request.tiers, own) != own;
+  };
+  for (WantedReplica& wanted : contract.wanted) follow(wanted.request);
+  for (const Task& task : std::vector(contract.tasks.begin(), contract.tasks.end())) {
+    if (task.running || (delegated && delegated->is_placed(task.id))) continue;
+    WantedReplica wanted = wishes_of(task);
+    if (follow(wanted.request) || asks_again) resubmit(contract, task, std::move(wanted), now);
+  }
+}
+
+WantedReplica Coordinator::State::wishes_of(const Task& task) const {
+  if (const Restriction* const restriction = restrictions.find(task.id))
+    return restriction->unrestricted;
+  WantedReplica wanted{
+      .replica = task.replica, .request = {}, .avoid = {}, .purpose = task.purpose};
+  if (delegated) {
+    const auto avoid = delegated->domains_to_avoid(task.id);
+    wanted.avoid.assign(avoid.begin(), avoid.end());
+    wanted.request = delegated->request_of(task.id);
+  } else {
+    std::tie(wanted.request, wanted.avoid) = engine.wishes_of(task.id);
+  }
+  return wanted;
+}
+
+void Coordinator::State::resubmit(Contract& contract, Task task, WantedReplica wanted,
+                                  core::Time now) {
+  if (delegated) {
+    wanted.request.min_speed_permille = min_speed_for(contract, wanted, now);
+    delegated->set_request(task.id, wanted.request);
+    delegated->ask_again(task.id, std::move(wanted.avoid));
+    engine_was_told_ = true;
+    return;
+  }
+  restrictions.take(task.id);
+  tell_engine(scheduler::JobCancelled{task.id}, now);
+  contract.tasks.erase_if([&](const Task& one) { return one.id == task.id; });
+  submit(contract, wanted, now);
 }
 
 void Coordinator::State::follow_assignment(const Contract& contract, WantedReplica& wanted) const {
@@ -163,50 +147,16 @@ void Coordinator::State::follow_assignment(const Contract& contract, WantedRepli
     insert_sorted(wanted.avoid, core::FaultDomain::of(spec.site));
 }
 
-void Coordinator::State::set_availability(core::NodeId node, core::NodeAvailability wanted,
-                                          core::Time now) {
-  if (node.value >= nodes_.size()) return;
-  Node& known = nodes_[node.value];
-  if (!known.known && !known.expelled) return;
-  // An expelled node may be pardoned, and is then as available as its host has said.
-  validator.apply(validator::NodePaused{node, wanted != core::NodeAvailability::up}, now);
-  if (!known.known) {
-    known.wanted_while_expelled = wanted;
-    return;
-  }
-  const bool was_down = known.availability == core::NodeAvailability::down;
-  const bool is_down = wanted == core::NodeAvailability::down;
-  known.availability = wanted;
-  tell_availability(node, now);
-  // nexad cannot tell whether an agent is down or paused, so no decision may depend on it.
-  if (is_down && !was_down && !draws_nodes) validator.apply(validator::NodeLeft{node}, now);
-  if (!is_down && was_down) validator.apply(validator::NodeReturned{node}, now);
-}
-
-void Coordinator::State::tell_availability(core::NodeId node, core::Time now) {
-  const Node& known = nodes_[node.value];
-  const bool is_kept_out = known.quarantined && known.availability == core::NodeAvailability::up;
-  if (known.quarantined || known.availability != core::NodeAvailability::up) {
-    restrictions.end_for(node, now);
-  }
-  tell_engine(scheduler::NodeStateChanged{node, is_kept_out ? core::NodeAvailability::draining
-                                                            : known.availability},
-              now);
-}
-
-void Coordinator::State::remove_if_idle(core::NodeId node, core::Time now) {
-  Node& known = nodes_[node.value];
-  if (!known.known || !is_idle(node)) return;
-  known.known = false;
-  tell_engine(scheduler::NodeRemoved{node}, now);
-}
-
 void Coordinator::State::replica_left(core::JobId job, core::ReplicaId replica, core::Time now) {
   Contract* contract = jobs.find(job);
   if (contract == nullptr) return;
   const Task* task = contract->find(replica);
   if (task == nullptr || !task->running) return;
   tell_engine(scheduler::ReplicaEnded{task->id, only_start, scheduler::ReplicaEnd::completed}, now);
+  for (Place& place : contract->placed) {
+    if (place.replica == replica && place.started)
+      place.took = now - *std::exchange(place.started, std::nullopt);
+  }
   for (const core::NodeId node : leaving_) remove_if_idle(node, now);
   std::erase_if(leaving_, [this](core::NodeId node) { return !nodes_[node.value].known; });
   remove_task(*contract, replica, now);
@@ -256,7 +206,9 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
   if (!assigned_.empty()) follow_assignment(contract, wanted);
   core::Job task = contract.job;
   if (draws_nodes) mark_if_check(contract, wanted);
+  wanted.request.min_speed_permille = min_speed_for(contract, wanted, now);
   task.id = jobs.new_task(contract, wanted);
+  if (wanted.request.min_speed_permille != 0 && !delegated) needs_speed_[task.id] = wanted;
   if (draws_nodes && !delegated) restrict_nodes(contract, task.id, wanted, choice, now);
   task.request = wanted.request;
   std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
@@ -344,12 +296,13 @@ core::Request Coordinator::State::request_of(const Contract& contract,
   core::Request request = contract.job.request;
   request.min_trust = std::max(request.min_trust, bucket_number(send.min_trust));
   if (send.host_class != core::HostClassId{}) request.host_class = send.host_class;
-  if (send.min_trust == validator::TrustBucket::trusted) {
-    request.tiers = trusted_tiers;
-  } else if ((request.tiers & ~trusted_tiers) != 0) {
-    request.tiers &= ~trusted_tiers;
-  }
+  request.tiers = tiers_for(request.tiers, send.min_trust == validator::TrustBucket::trusted);
   return request;
+}
+
+core::TierMask Coordinator::State::tiers_for(core::TierMask of_job, bool is_judge) const {
+  if (is_judge) return trusted_tiers;
+  return (of_job & ~trusted_tiers) != 0 ? of_job & ~trusted_tiers : of_job;
 }
 
 void Coordinator::State::list_domains_to_avoid(const validator::SendReplica& send,
@@ -476,6 +429,7 @@ void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now
   Contract& contract = *jobs.find(job);
   contract.find(replica)->running = true;
   restrictions.take(start.job);
+  needs_speed_.erase(start.job);
   if (draws_nodes)
     note_start(contract, replica, core::NodeId{start.nodes.front().nodes.first}, now);
   scratch_nodes_.clear();
@@ -484,6 +438,10 @@ void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now
     for (std::uint32_t node = share.nodes.first; node <= share.nodes.last; ++node) {
       scratch_nodes_.emplace_back(node);
     }
+  }
+  for (Place& place : contract.placed) {
+    if (measures_speeds && place.replica == replica && scratch_nodes_.size() == 1)
+      place.started = now;
   }
   validator.apply(validator::ReplicaPlaced{job, replica, scratch_nodes_}, now);
   scheduler::StartReplica named = start;
@@ -510,7 +468,12 @@ void Coordinator::State::on(const scheduler::RejectJob& reject, core::Time now) 
   const core::ReplicaId replica = jobs.replica_of(reject.job);
   Contract& contract = *jobs.find(job);
   contract.tasks.erase_if([&](const Task& task) { return task.replica == replica; });
-  validator.apply(validator::ReplicaUnplaceable{job, replica}, now);
+  if (auto limited = needs_speed_.extract(reject.job)) {
+    contract.run_limit = {};  // too few nodes are fast enough
+    jobs.want(contract, std::move(limited.mapped()));
+  } else {
+    validator.apply(validator::ReplicaUnplaceable{job, replica}, now);
+  }
   next_to_submit_.push_back(job);
 }
 

@@ -13,6 +13,7 @@
 #include "coordinator/delegated_queue.hpp"
 #include "coordinator/meetings.hpp"
 #include "coordinator/restrictions.hpp"
+#include "coordinator/speed_meter.hpp"
 #include "core/bytes/digest.hpp"
 #include "core/containers/prefetch.hpp"
 #include "scheduler/engine/engine.hpp"
@@ -79,6 +80,9 @@ struct Coordinator::State {
   void set_gpu_memory(core::NodeId node, std::uint32_t mib, core::Time now);
   void set_host_class(core::NodeId node, core::HostClassId host_class, core::Time now);
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  void revise_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  void set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted, core::Time now);
+  void set_job_tiers(Contract& contract, core::TierMask tiers, bool asks_again, core::Time now);
   void assign(core::JobId job, core::NodeId node, core::Time now);
   void set_availability(core::NodeId node, core::NodeAvailability wanted, core::Time now);
   void replica_left(core::JobId job, core::ReplicaId replica, core::Time now);
@@ -107,15 +111,29 @@ struct Coordinator::State {
   [[nodiscard]] std::optional<scheduler::RejectCode> why_not(core::JobId job,
                                                              core::NodeId node) const;
 
+  // coordinator_speeds.cpp
+  /// For a snapshot without speeds.
+  void declare_speeds();
+  [[nodiscard]] std::uint32_t speed_of(core::NodeId node) const {
+    return measures_speeds ? speeds.listed(node) : speeds.declared(node);
+  }
+  /// Returns the failure as the validator is to see it.
+  validator::ReplicaFailed note_timeout(validator::ReplicaFailed failed, core::Time now);
+  /// Updates the speeds that waiting replicas ask for; false if that is not due.
+  bool review_speeds(core::Time now);
+
   std::optional<DelegatedQueue> delegated;  ///< in place of the engine: `Placement::by_host`
-  std::uint32_t numbers_per_tier;           ///< see `PolicySet`
-  bool draws_nodes;                         ///< the rule set is `lottery`
+  std::vector<core::TierId> tier_ranks;     ///< see `PolicySet`
+  bool draws_nodes;                         ///< see `RuleFeatures`
+  bool measures_speeds;                     ///< likewise
   bool spreads_work;                        ///< see `PolicySet`
   scheduler::Engine engine;
   validator::Validator validator;
   core::TierMask trusted_tiers;
   Contracts jobs;
   Restrictions restrictions;
+  SpeedMeter speeds;
+  core::Time next_review = core::never;
   CoordinatorCommands commands;
   scheduler::Recorder* recorder = nullptr;
   core::StreamHash hash;
@@ -168,6 +186,22 @@ struct Coordinator::State {
                               validator::Purpose purpose,
                               std::vector<core::FaultDomain>& domains) const;
 
+  [[nodiscard]] validator::NodeJoined joining_of(core::NodeId node) const;
+  [[nodiscard]] core::TierMask tiers_for(core::TierMask of_job, bool is_judge) const;
+  /// A waiting replica, without any `Restriction`.
+  [[nodiscard]] WantedReplica wishes_of(const Task& task) const;
+  /// Gives a waiting replica other wishes. It keeps its place in the queue.
+  void resubmit(Contract& contract, Task task, WantedReplica wanted, core::Time now);
+
+  // coordinator_speeds.cpp
+  /// Zero if any node will do, or if no fast enough one is in service.
+  std::uint32_t min_speed_for(const Contract& contract, const WantedReplica& wanted,
+                              core::Time now);
+  bool has_node_for(const core::Request& request, std::span<const core::FaultDomain> avoid);
+  void follow_speed(core::NodeId node, core::Time now);
+  void plan_review(core::Time now);
+  void on(const validator::Verdict& verdict, core::Time now);
+
   // coordinator_partners.cpp
   /// Where the replica ran that this one checks; null if it is a first replica.
   [[nodiscard]] static const Place* checked_place(const Contract& contract,
@@ -214,6 +248,9 @@ struct Coordinator::State {
   WantedReplica scratch_wanted_;  ///< what is submitted at once, kept for its memory
   WantedReplica scratch_unrestricted_;
   Meetings meetings_;
+  SpeedNeeds needs_;
+  std::map<core::JobId, WantedReplica> needs_speed_;  ///< among the waiting tasks of the engine
+  std::vector<SpeedMeter::Run> scratch_runs_;
   std::vector<core::JobId> restricted_in_vain_;  ///< tasks that the engine has rejected
   bool engine_was_told_ = false;
   std::map<core::JobId, core::NodeId> assigned_;  ///< the node of each such job's first replica

@@ -93,7 +93,7 @@ void DelegatedQueue::apply(const scheduler::NodeChanged& fact, core::Time /*now*
 void DelegatedQueue::apply(const scheduler::PolicyReloaded& fact, core::Time /*now*/) {
   auto policies = scheduler::parse_policy_set(fact.policies);
   NEXA_ASSERT(policies.has_value(), "a host checks the policies that it reloads");
-  policies->numbers_per_tier = policies_.numbers_per_tier;
+  policies->tier_ranks = policies_.tier_ranks;
   policies_ = std::move(*policies);
   preference_ = scheduler::preference_of(policies_);
   nodes_changed_ = true;  // a filter may take a job's last node away
@@ -171,7 +171,9 @@ std::vector<core::JobId> DelegatedQueue::in_order(core::Time now) const {
 
 /// Nodes that are kept out for a time count: they may come back.
 scheduler::RejectCode DelegatedQueue::why_never(const Job& job) const {
-  const std::vector<scheduler::NodeScore> scores = classes_.scores(preference_, job.request);
+  core::Request request = job.request;
+  request.min_speed_permille = 0;  // the coordinator drops it if no node has it
+  const std::vector<scheduler::NodeScore> scores = classes_.scores(preference_, request);
   scheduler::RejectCode why = scheduler::RejectCode::cluster_too_small;
   for (std::uint32_t id = 0; id < nodes_.size(); ++id) {
     const Node& node = nodes_[id];

@@ -50,6 +50,16 @@ class DelegatedQueue {
   void place(core::JobId job, core::NodeId node);
   /// The host has started a waiting job on another node, or dropped it: it is asked once more.
   void ask_again(core::JobId job, std::vector<core::FaultDomain> avoid);
+  /// For a waiting job, before `ask_again`.
+  void set_request(core::JobId job, const core::Request& request) {
+    jobs_.at(job).request = request;
+  }
+  void set_tier_ranks(const std::vector<core::TierId>& ranks) {
+    policies_.tier_ranks = ranks;
+    preference_ = scheduler::preference_of(policies_);
+  }
+  /// Whether the host has started the job, perhaps since the last step.
+  [[nodiscard]] bool is_placed(core::JobId job) const { return jobs_.at(job).node.has_value(); }
   /// The host can never run a waiting job, and has dropped it.
   void forget(core::JobId job);
 

@@ -10,8 +10,9 @@ namespace nexa::core {
 NEXA_MEMBERS(scheduler::NodeShare, nodes, slots_per_node);
 NEXA_MEMBERS(coordinator::WantedReplica, replica, request, avoid, purpose);
 NEXA_MEMBERS(coordinator::Task, id, replica, running, purpose);
-NEXA_MEMBERS(coordinator::Place, replica, nodes, came_to_nothing);
-NEXA_MEMBERS(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started);
+NEXA_MEMBERS(coordinator::Place, replica, nodes, came_to_nothing, timed_out, started, took);
+NEXA_MEMBERS(coordinator::Contract, job, arrival, distinct, wanted, tasks, placed, started, family,
+             run_limit, min_speed);
 NEXA_MEMBERS(coordinator::ReplicaUse, tier, usage, ending, work, held, owner, speed_permille,
              price_ppm, is_paid_by_time);
 NEXA_MEMBERS(coordinator::JobDecision, outcome, why);

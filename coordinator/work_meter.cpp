@@ -10,8 +10,6 @@ namespace {
 
 constexpr std::int64_t unit_speed = 1'000'000;
 constexpr std::int64_t most_speed = 1000 * unit_speed;
-/// Shorter replicas measure transfers and polling rather than speed.
-constexpr core::Duration least_measured_time = core::seconds(5);
 constexpr core::Duration timing_noise = core::seconds(2);
 constexpr std::size_t kept_samples = 9;
 /// Enough for a median that ignores one job with an uneven run time, also among two nodes.

@@ -13,6 +13,9 @@
 
 namespace nexa::coordinator {
 
+/// Shorter replicas measure transfers and polling rather than speed.
+inline constexpr core::Duration least_measured_time = core::seconds(5);
+
 /// How long a replica held its node, on the coordinator's clock.
 struct Timing {
   core::NodeId node;

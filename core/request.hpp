@@ -33,6 +33,7 @@ struct Request {
   std::uint32_t gpu_memory_mib = 0;  ///< that each GPU must have
   bool ignores_scores = false;  ///< all suitable nodes tie, as for a replica that checks another
   Credits max_price{};          ///< of a node, per core hour; zero: any
+  std::uint32_t min_speed_permille = 0;  ///< of a node, to finish within the time limit
 
   friend constexpr auto operator<=>(const Request&, const Request&) = default;
 
@@ -42,7 +43,7 @@ struct Request {
            sharing == other.sharing && min_trust == other.min_trust &&
            host_class == other.host_class && batch_class == other.batch_class &&
            gpu_memory_mib == other.gpu_memory_mib && ignores_scores == other.ignores_scores &&
-           max_price == other.max_price;
+           max_price == other.max_price && min_speed_permille == other.min_speed_permille;
   }
   /// The cores that the slots take at the least (a whole node may have more).
   [[nodiscard]] constexpr std::uint64_t cores() const {

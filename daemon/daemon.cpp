@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/backend/class_reports.hpp"
+#include "daemon/state/setup_change.hpp"
 #include "daemon/store/state_check.hpp"
 
 namespace nexa::daemon {
@@ -37,6 +38,9 @@ Result<std::unique_ptr<Daemon>> Daemon::open(const ClusterOptions& options, base
       spdlog::warn("{}; creating new ones", keys.error().message);
     }
     if (auto fits = known->accepts(options.setup); !fits) return fits.error();
+    // Unlike a reload, a start cannot keep the earlier configuration.
+    if (const auto room = check_open_jobs(*known, *setup); !room)
+      spdlog::warn("{}", room.error().message);
   }
   auto keys = Keys::open(*state, setup->name);
   if (!keys) return keys.error();

@@ -15,6 +15,7 @@
 #include "base/crypto/secrets.hpp"
 #include "base/os/workers.hpp"
 #include "core/build_info.hpp"
+#include "core/policy_component.hpp"
 #include "daemon/api/relay.hpp"
 #include "daemon/api/server.hpp"
 #include "daemon/backend/slurm_billing.hpp"
@@ -24,6 +25,7 @@
 #include "daemon/screening/screener.hpp"
 #include "daemon/service_manager.hpp"
 #include "daemon/standby_check.hpp"
+#include "daemon/state/setup_change.hpp"
 #include "daemon/store/fenced_storage.hpp"
 #include "daemon/store/lease.hpp"
 #include "daemon/tasks/input_stager.hpp"
@@ -244,19 +246,22 @@ class Service {
     base::Diagnostics diagnostics;
     const auto setup = formats::read_cluster_text(options_.cluster, diagnostics);
     if (setup && *setup == events().cluster().setup_text()) return;
-    const bool is_sound = setup && formats::decode_cluster(*setup, options_.cluster,
-                                                           tier::default_catalog(), diagnostics);
-    if (!is_sound) {
-      spdlog::error("reload failed; keeping the current configuration\n{}", diagnostics.to_text());
-      return;
+    const auto next = setup ? formats::decode_cluster(*setup, options_.cluster,
+                                                      tier::default_catalog(), diagnostics)
+                            : setup.error();
+    if (!next) {
+      const std::string text = diagnostics.to_text();
+      for (const std::string_view line : core::split(text, '\n')) {
+        if (!line.empty()) spdlog::error("{}", line);
+      }
+      return spdlog::error("reload failed; keeping the current configuration");
     }
-    if (const auto fits = events().cluster().accepts(*setup); !fits) {
-      log_error(fits.error());
-      return;
-    }
-    if (const auto done = daemon_->change_setup(*setup); !done) {
+    auto done = check_setup_change(events().cluster(), *next);
+    if (done) done = check_open_jobs(events().cluster(), *next);
+    if (done) done = daemon_->change_setup(*setup);
+    if (!done) {
       log_error(done.error());
-      return;
+      return spdlog::error("reload failed; keeping the current configuration");
     }
     log_unused_settings(options_.cluster);
     spdlog::info("reloaded the cluster file: {} nodes, policy {}",

@@ -2151,6 +2151,9 @@ components:
         trust: {type: string}
         reputation_ppm: {type: integer}
         idle: {type: string, description: Why the node runs nothing}
+        declared_tier: {type: string, description: As in the cluster file or as claimed; tier is the effective one}
+        degraded: {type: string, description: How the node falls short of its declaration}
+        changing: {type: boolean, description: It drains before it takes a new definition}
         measured_speed: {type: string, description: As a multiple of the reference speed}
         rating: {$ref: "#/components/schemas/NodeRating"}
         agent:
@@ -2193,6 +2196,8 @@ components:
           required: [number, rack, host_class, capabilities]
           properties:
             number: {type: integer}
+            matching_speed: {type: string}
+            screening_rates: {type: array, items: {type: string}, description: "Rounds per second, oldest first"}
             rack: {type: string}
             host_class: {type: string}
             capabilities: {type: array, items: {type: string}}
@@ -2253,6 +2258,10 @@ components:
         gpus: {type: integer}
         gpu_type: {type: string}
         gpu_memory_mib: {type: integer}
+        figures:
+          type: object
+          description: Metrics of the tier catalogue and the benchmark, from which nexad finds the tier
+          additionalProperties: {type: integer}
         offer: {$ref: "#/components/schemas/Offer"}
     Registered:
       type: object
@@ -2414,6 +2423,7 @@ components:
         offer_error: {type: string}
         listed_price: {$ref: "#/components/schemas/Credits"}
         idle: {type: string, description: "Why the node runs nothing, or empty"}
+        degraded: {type: string}
         measured_speed: {type: string}
     Task:
       type: object

@@ -11,6 +11,7 @@
 
 #include "core/bytes/digest.hpp"
 #include "core/model/cluster_setup.hpp"
+#include "core/model/node_reading.hpp"
 #include "core/result.hpp"
 #include "core/time.hpp"
 #include "isolation/native/changes.hpp"
@@ -111,6 +112,7 @@ struct ReplicaCommit {
   core::Digest commitment;
   isolation::Usage usage;
   std::string boot;  ///< `base::boot_id` of when it was written
+  std::optional<core::NodeReading> reading{};
   friend bool operator==(const ReplicaCommit&, const ReplicaCommit&) = default;
 };
 

@@ -3,6 +3,7 @@
 
 #include "base/text/json_record.hpp"
 #include "base/text/strict_json.hpp"
+#include "protocol/reading_json.hpp"
 #include "protocol/replica_task.hpp"
 
 namespace nexa::protocol {
@@ -143,6 +144,7 @@ void fields(JsonRecord& json, ReplicaCommit& commit) {
   json.field("commitment", commit.commitment);
   fields(json, commit.usage);
   json.field("boot", commit.boot);
+  reading_field(json, commit.reading);
 }
 
 void fields(JsonRecord& json, ReplicaReveal& reveal) {

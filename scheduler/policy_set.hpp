@@ -19,9 +19,9 @@ struct PolicySet {
   std::shared_ptr<const Policy> backfill_order;  ///< null: the order of the queue
   std::vector<std::shared_ptr<const Policy>> filters;
   std::vector<std::shared_ptr<const Policy>> scores;
-  /// For a host that gives each tier several numbers in a row: filters and scores see one. It
-  /// outlasts `PolicyReloaded`.
-  unsigned numbers_per_tier = 1;
+  /// For a host that gives each tier several numbers: the tier of each number, which is what
+  /// filters and scores see. Otherwise empty. It outlasts `PolicyReloaded`.
+  std::vector<core::TierId> tier_ranks;
   /// What `Request::batch_class` and `NodeSpec::group` refer to; may be null. It outlasts
   /// `PolicyReloaded` too.
   std::shared_ptr<const core::Site> site;

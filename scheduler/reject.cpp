@@ -58,6 +58,8 @@ constexpr std::array<RejectInfo, reject_code_count> table{{
      Wakes::node_change},
     {"awaits_partner", "the node that was drawn to check the job is busy", false,
      release | Wakes::time, "after a short wait, another node may check it"},
+    {"too_slow", "the nodes are too slow to finish the job within its time limit", true,
+     Wakes::node_change, "a longer time limit would let them run it"},
 }};
 
 }  // namespace

@@ -42,8 +42,9 @@ enum class RejectCode : std::uint8_t {
   too_little_gpu_memory,  ///< a node class can never host a slot of the job; the next likewise
   too_expensive,
   awaits_partner,  ///< not at this moment
+  too_slow,        ///< a node class can never host a slot of the job
 };
-inline constexpr std::size_t reject_code_count = 29;
+inline constexpr std::size_t reject_code_count = 30;
 
 /// The kinds of facts that may turn a "not now" into a "yes".
 enum class Wakes : std::uint8_t {

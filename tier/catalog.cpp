@@ -133,9 +133,18 @@ std::string value_text(Figure figure, std::int64_t value) {
 
 core::Result<core::TierId> find_tier(const Catalog& catalog, std::string_view name) {
   for (std::size_t i = 0; i < catalog.tiers.size(); ++i) {
-    if (catalog.tiers[i].name == name) return core::TierId{static_cast<std::uint8_t>(i)};
+    const Tier& tier = catalog.tiers[i];
+    if (tier.name == name || std::ranges::count(tier.formerly, name) != 0)
+      return core::TierId{static_cast<std::uint8_t>(i)};
   }
   return unknown_name("tier", name, catalog.tiers);
+}
+
+std::string present_name(const Catalog& catalog, const std::string& name) {
+  for (const Tier& tier : catalog.tiers) {
+    if (std::ranges::count(tier.formerly, name) != 0) return tier.name;
+  }
+  return name;
 }
 
 core::Result<CapabilityTiers> tiers_with_capability(const Catalog& catalog, std::string_view name) {

@@ -81,6 +81,8 @@ struct Tier {
   /// Per mille of the reference core's speed. A benchmark below it keeps the node out of the tier
   /// whatever its hardware; a node without a benchmark is taken at its hardware's word.
   std::optional<std::int64_t> min_benchmark;
+  std::vector<std::string>
+      formerly{};  ///< names of renamed or retired tiers that now mean this one
   friend bool operator==(const Tier&, const Tier&) = default;
 };
 
@@ -123,6 +125,8 @@ struct Catalog {
 
 /// What `configs/tiers.yaml` says: `cpu < consumer_gpu < hpc`.
 Catalog default_catalog();
+/// What an agent must compute to be believed a tier, in thousands of SHA-256 hashes per second.
+std::uint32_t default_check_rate(std::string_view tier);
 
 /// Something wrong in a catalogue. `pointer` is the JSON Pointer of the part in the catalogue's
 /// file, e.g. `/tiers/2/any_of/0/name`, so that a reader can show the line.
@@ -137,8 +141,11 @@ struct CatalogProblem {
 /// every machine.
 std::vector<CatalogProblem> problems(const Catalog& catalog);
 
-/// The tier called `name`. Unknown names give `not_found` with a suggestion.
+/// The tier that is or was called `name`. Unknown names give `not_found` with a suggestion.
 core::Result<core::TierId> find_tier(const Catalog& catalog, std::string_view name);
+
+/// The name that a renamed or retired tier has now. Any other name stays.
+std::string present_name(const Catalog& catalog, const std::string& name);
 
 /// Where nodes with a capability are found.
 struct CapabilityTiers {

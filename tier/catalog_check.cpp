@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include <set>
 #include "tier/catalog.hpp"
 #include "tier/figures.hpp"
 
@@ -52,6 +53,15 @@ class Checker {
         report(child("/tiers", i) + "/min_benchmark",
                "min_benchmark is " + std::to_string(*tiers[i].min_benchmark),
                "it must be positive");
+      }
+    }
+    std::set<std::string_view> names;
+    for (const Tier& tier : tiers) names.insert(tier.name);
+    for (std::size_t i = 0; i < tiers.size(); ++i) {
+      for (const std::string& name : tiers[i].formerly) {
+        if (names.insert(name).second) continue;
+        report(child("/tiers", i) + "/formerly", "the name '" + name + "' is already in use",
+               "each name can stand for only one tier");
       }
     }
     if (!tiers.empty()) check_lowest(tiers.front());

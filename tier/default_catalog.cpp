@@ -97,6 +97,10 @@ GpuModels default_gpu_models() {
 
 }  // namespace
 
+std::uint32_t default_check_rate(std::string_view tier) {
+  return tier == "hpc" ? 100'000 : 4000;
+}
+
 Catalog default_catalog() {
   return Catalog{default_tiers(), default_capabilities(), default_gpu_models()};
 }

@@ -44,6 +44,11 @@ struct NodeJoined {
   bool inherits = true;    ///< the open suspicions and strikes of its owner's other nodes
 };
 
+/// The node has another owner, place or tier. It keeps all that is held against it.
+struct NodeRevised {
+  NodeJoined as;
+};
+
 /// The name of a host class: `ISA/PROCESSOR/LIBRARY`, or fewer parts. `HostClassRule::isa` compares
 /// the first part, `uarch` the first two, and `image` all. The name need not outlive the call.
 struct HostClassNamed {
@@ -147,8 +152,9 @@ struct ReplicaFailed {
   FailureKind how = FailureKind::error;
   /// Equal for errors that look alike, such as the same exit status; zero: unknown.
   std::uint32_t symptom = 0;
-  /// Its node was only out of reach. Under the rule set `lottery` it may get the job again.
+  /// Its node was only out of reach. See `RuleFeatures::repeats_lost_replicas`.
   bool may_repeat = false;
+  bool timed_out = false;  ///< it computed until its time limit
 };
 
 /// The seed of the lottery changes: the old one is shown, a new one is committed to.
@@ -198,7 +204,7 @@ using Fact =
     std::variant<NodeJoined, NodeLeft, NodeReturned, JobSubmitted, JobCancelled, ReplicaPlaced,
                  ReplicaUnplaceable, ResultCommitted, ResultReported, ReplicaFailed, EpochEnded,
                  VerdictDisputed, NodePaused, ScreeningRequested, NodePardoned, AuditRequested,
-                 HostClassNamed, NodeClassChanged, JobChecked>;
+                 HostClassNamed, NodeClassChanged, JobChecked, NodeRevised>;
 static_assert(std::is_trivially_destructible_v<Fact>);
 
 }  // namespace nexa::validator

@@ -27,6 +27,13 @@ void ValidatorState::on(const NodeJoined& fact) {
   inherit_suspicion(nodes.find(fact.node));
 }
 
+void ValidatorState::on(const NodeRevised& fact) {
+  const NodeSlot node = nodes.find(fact.as.node);
+  if (node == no_slot) return;
+  nodes.revise(node, fact.as);
+  losers.change_owner(nodes.node(node).machine, fact.as.owner);
+}
+
 void ValidatorState::on(const NodeClassChanged& fact) {
   const NodeSlot node = nodes.find(fact.node);
   if (node == no_slot) return;
@@ -284,8 +291,10 @@ void ValidatorState::on(const ReplicaFailed& fact) {
   replica->may_repeat = fact.may_repeat && config.features().repeats_lost_replicas();
   mark_dirty(slot);
   if (replica->state == ReplicaState::not_needed) return;
-  // A distorted clock may break a program on a healthy node.
-  if (fact.how != FailureKind::error || !has_distorted_clock(replica->purpose)) {
+  if (fact.timed_out && config.features().measures_speeds() && !job.control_of) {
+    replica->struck = true;  // it lowers the node's measured speed instead
+  } else if (fact.how != FailureKind::error || !has_distorted_clock(replica->purpose)) {
+    // A distorted clock may break a program on a healthy node.
     for_each_machine(*replica,
                      [&](MachineRecord& machine, NodeSlot) { note_error(job, machine, fact.how); });
   }

@@ -52,12 +52,7 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
   if (same_machine && nodes_[machine.nodes.back()].tier != fact.tier) breaker_closed_until_.clear();
   count(machine, -1);
   machine.nodes.push_back(slot);
-  if (machine.owner != fact.owner) {  // what the last owner earned is not for sale
-    machine.owner = fact.owner;
-    struck_.change_owner(index, fact.owner);
-    machine.earned.clear();
-    machine.earned_total = 0;
-  }
+  hand_over(machine, fact.owner);
   count(machine, 1);
   rebucket(machine);
   if (!same_machine) admit(machine, !owners_.contains(fact.owner), now);
@@ -72,6 +67,29 @@ void NodeBook::join(const NodeJoined& fact, core::Time now) {
   if (machine.bucket != TrustBucket::newcomer && !machine.trusted) {
     out_.emplace_back(TrustChanged{fact.node, machine.bucket});
   }
+}
+
+/// What the last owner earned is not for sale.
+void NodeBook::hand_over(MachineRecord& machine, core::OwnerId owner) {
+  if (machine.owner == owner) return;
+  machine.owner = owner;
+  struck_.change_owner(number_of(machine), owner);
+  machine.earned.clear();
+  machine.earned_total = 0;
+}
+
+void NodeBook::revise(NodeSlot slot, const NodeJoined& as) {
+  NodeRecord& node = nodes_[slot];
+  MachineRecord& machine = machine_of(slot);
+  node.owner = as.owner;
+  node.site = as.site;
+  node.rack = as.rack;
+  node.tier = as.tier;
+  node.trusted = machine.trusted = as.trusted;
+  breaker_closed_until_.clear();
+  hand_over(machine, as.owner);
+  rebucket(machine);
+  recap(machine);
 }
 
 void NodeBook::admit(MachineRecord& machine, bool is_new_owner, core::Time now) {

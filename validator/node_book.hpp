@@ -110,6 +110,7 @@ class NodeBook {
   /// A node that has just joined gets the strikes and the quarantine of its owner's worst node.
   void inherit_strikes(NodeSlot node, core::Time now);
   void set_class(NodeSlot slot, core::HostClassId to) { nodes_[slot].host_class = to; }
+  void revise(NodeSlot slot, const NodeJoined& as);
   void leave(core::NodeId id);
   void come_back(core::NodeId id);
   /// The parameters have changed: looks anew at what each machine has earned.
@@ -204,6 +205,7 @@ class NodeBook {
                    std::map<core::OwnerId, std::uint32_t>& heirs) const;
   void admit(MachineRecord& machine, bool is_new_owner, core::Time now);
   void count(const MachineRecord& machine, std::int32_t sign);
+  void hand_over(MachineRecord& machine, core::OwnerId owner);
   void follow_majority();
   void forget_earned(MachineRecord& machine);
   void rebucket(MachineRecord& machine);

@@ -12,11 +12,12 @@ enum class RuleSet : std::uint8_t {
   strikes,      ///< release 0.1.0: every lost vote is a strike, every crash counts against the node
   attribution,  ///< a node is penalized only on evidence that no single submitter controls
   lottery,      ///< likewise; also nodes are drawn by lottery, and paid for work instead of time
+  measured,     ///< likewise; also tiers and matching follow what nodes were measured to do
 };
 
-inline constexpr std::array<std::string_view, 3> rule_set_names{"strikes", "attribution",
-                                                                "lottery"};
-inline constexpr RuleSet default_rule_set = RuleSet::lottery;
+inline constexpr std::array<std::string_view, 4> rule_set_names{"strikes", "attribution", "lottery",
+                                                                "measured"};
+inline constexpr RuleSet default_rule_set = RuleSet::measured;
 
 constexpr std::string_view name_of(RuleSet rules) {
   return rule_set_names[static_cast<std::size_t>(rules)];
@@ -53,8 +54,12 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool guards_check_budget() const { return set_ >= RuleSet::lottery; }
   /// A node's whole record counts, and a fault reopens more of its results.
   [[nodiscard]] constexpr bool pursues_rare_faults() const { return set_ >= RuleSet::lottery; }
-  /// Only policies with a fixed quorum start `target_nresults` replicas.
+  /// Only `fixed` and `boinc_adaptive` start `target_nresults` replicas.
   [[nodiscard]] constexpr bool adapts_first_replicas() const { return set_ >= RuleSet::lottery; }
+  /// A node that is slow or has lost hardware gets a lower effective tier.
+  [[nodiscard]] constexpr bool measures_tiers() const { return set_ >= RuleSet::measured; }
+  /// Matching uses measured speeds, and a timeout counts as slowness and not as a fault.
+  [[nodiscard]] constexpr bool measures_speeds() const { return set_ >= RuleSet::measured; }
 
  private:
   RuleSet set_;

@@ -82,6 +82,7 @@ struct ValidatorState {
   void on(const VerdictDisputed& fact);
   void on(const AuditRequested& fact);
   void on(const HostClassNamed& fact) { classes.name(fact); }
+  void on(const NodeRevised& fact);
   void on(const NodeClassChanged& fact);
   ReplicaRecord* find(core::JobId job, core::ReplicaId replica, JobSlot& slot);
   void end_of(ReplicaRecord& replica);

@@ -7,8 +7,12 @@
 #include <cstdint>
 #include <vector>
 
+#include <unistd.h>
+#include <algorithm>
+#include <fstream>
 #include "base/crypto/sha256.hpp"
 #include "formats/hardware/control_kernels.hpp"
+#include "formats/hardware/gpu_devices.hpp"
 #include "worker/replica_fault.hpp"
 
 namespace nexa::worker {
@@ -32,20 +36,33 @@ void pin_to(unsigned core) {
   ::sched_setaffinity(0, sizeof mask, mask.data());
 }
 
+std::string processor_model() {
+  std::ifstream file("/proc/cpuinfo");
+  for (std::string line; std::getline(file, line) && !line.empty();) {
+    if (line.starts_with("model name"))
+      return line.substr(std::min(line.find(':') + 2, line.size()), 60);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::optional<std::string> sweep_cores(const protocol::Sweep& sweep,
                                        const protocol::ReplicaTask& task,
-                                       const std::function<bool()>& is_cancelled) {
+                                       const std::function<bool()>& is_cancelled,
+                                       core::Duration* median_round) {
   CpuMask allowed{};
   ::sched_getaffinity(0, sizeof allowed, allowed.data());
   const std::vector<unsigned> cores = cores_in(allowed);
   const auto start = std::chrono::steady_clock::now();
   std::string output;
+  std::vector<std::chrono::steady_clock::duration> rounds;
   for (std::uint64_t round = 0;; ++round) {
     if (is_cancelled()) return std::nullopt;
     if (!cores.empty()) pin_to(cores[round % cores.size()]);
+    const auto begin = std::chrono::steady_clock::now();
     output = formats::run_control_kernels(sweep.seed);
+    rounds.push_back(std::chrono::steady_clock::now() - begin);
     if (flips_in_round(task, round)) output.front() ^= 1;
     if (base::sha256(output) != sweep.correct) {
       output.insert(0, protocol::wrong_core_line(static_cast<unsigned>(::sched_getcpu())));
@@ -58,7 +75,18 @@ std::optional<std::string> sweep_cores(const protocol::Sweep& sweep,
     if (covered_all && spent >= sweep.duration) break;
   }
   if (!cores.empty()) ::sched_setaffinity(0, sizeof allowed, allowed.data());
+  std::ranges::sort(rounds);
+  if (median_round != nullptr)
+    *median_round = std::chrono::ceil<core::Duration>(rounds[(rounds.size() - 1) / 2]);
   return output;
+}
+
+core::NodeReading read_machine() {
+  const auto pages = static_cast<std::uint64_t>(std::max(::sysconf(_SC_PHYS_PAGES), 0L));
+  return {.memory_kib = pages * static_cast<std::uint64_t>(::getpagesize()) / 1024,
+          .gpus = static_cast<std::uint32_t>(
+              formats::gpu_cards_among(formats::gpu_device_files()).size()),
+          .processor = processor_model()};
 }
 
 }  // namespace nexa::worker

@@ -13,6 +13,10 @@ namespace nexa::worker {
 /// wrong round. Returns the control job's output; nothing once `is_cancelled` is true.
 std::optional<std::string> sweep_cores(const protocol::Sweep& sweep,
                                        const protocol::ReplicaTask& task,
-                                       const std::function<bool()>& is_cancelled);
+                                       const std::function<bool()>& is_cancelled,
+                                       core::Duration* median_round = nullptr);
+
+/// The memory and the GPUs that this machine has now.
+core::NodeReading read_machine();
 
 }  // namespace nexa::worker

@@ -230,11 +230,13 @@ class Executor {
       return cancellation_.within({}) ||
              (timed && time_now() - outcome.started > task_.limits.wall);
     };
-    const auto answer = sweep   ? sweep_cores(*sweep, task_, is_over)
+    reading_ = read_machine();
+    const auto answer = sweep   ? sweep_cores(*sweep, task_, is_over, &reading_->round)
                         : timed ? solve_puzzles(*timed, task_.limits.cores, is_over)
                                 : formats::run_control_kernels(seed);
     if (!answer) return failure_by_cancellation();
     if (sweep && fault_ == VirtualFault::flips) fault_ = VirtualFault::none;  // drawn in each round
+    if (sweep && fault_ == VirtualFault::slow) reading_->round += task_.misbehaviour.delay;
     const core::Duration wall = std::max(time_now() - outcome.started, core::Duration{});
     outcome.usage.wall_us = outcome.usage.core_us = static_cast<std::uint64_t>(wall.count());
     const std::string work = folder_.file("work");
@@ -351,8 +353,10 @@ class Executor {
                                .node_key = key.public_key().bytes,
                                .attempt = task_.invocation.attempt},
                               {.result = reveal.result, .salt = reveal.salt});
-    return HandedIn{.commit = protocol::to_json(protocol::ReplicaCommit{
-                        .commitment = commitment, .usage = outcome.usage, .boot = base::boot_id()}),
+    return HandedIn{.commit = protocol::to_json(protocol::ReplicaCommit{.commitment = commitment,
+                                                                        .usage = outcome.usage,
+                                                                        .boot = base::boot_id(),
+                                                                        .reading = reading_}),
                     .reveal = protocol::to_json(reveal)};
   }
 
@@ -360,6 +364,7 @@ class Executor {
   const protocol::ReplicaTask& task_;
   Cancellation cancellation_;
   VirtualFault fault_ = VirtualFault::none;
+  std::optional<core::NodeReading> reading_;  ///< of a built-in control job
   std::vector<verify::Material> software_;
 };
 

@@ -21,6 +21,7 @@
 #include "cli/common/machine_nodes.hpp"
 #include "cli/node/node_join_registration.hpp"
 #include "core/bytes/hex.hpp"
+#include "formats/hardware/figures_json.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -123,7 +124,6 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   NodeClaims claims;
   claims.name = given.name;
   claims.owner = "agent";  // nexad takes the owner from the token
-  claims.tier = given.tier;
   const auto measured = register_node(claims, *profile, catalog);
   if (!measured) return measured.error();
   const worker::AgentHome home = agent_home(given.state);
@@ -134,7 +134,16 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   if (done) done = try_agent_sandbox(home);
   if (!done) return done.error();
   const bool has_stake = !given.stake.empty() || config->offer.stake.micro() != 0;
-  auto joined = register_agent(home, given.url, registration_of(*config, *measured, has_stake));
+  Answered with = registration_of(*config, *measured, has_stake);
+  if (!given.tier.empty()) {
+    with["tier"] = given.tier;
+  } else if (given.measure.catalog.empty()) {
+    std::optional machine =
+        formats::MachineFigures{tier::measure(catalog.gpu_models, *profile), profile->benchmark};
+    base::JsonRecord record(with);
+    formats::figures_field(record, machine);
+  }
+  auto joined = register_agent(home, given.url, std::move(with));
   if (!joined) return joined;
   config->cluster = text_in(*joined, "cluster");
   if (const std::string token = text_in(*joined, "token"); !token.empty()) {

@@ -94,7 +94,9 @@ std::string agent_status_text(const Answered& status, const worker::AgentConfig&
   for (const char* const name : {"earned", "unvested", "withdrawable", "stake"}) {
     text += base::labelled_line(name, cell(member(status, "earnings"), name));
   }
-  if (!text_in(status, "idle").empty()) text += base::labelled_line("idle", cell(status, "idle"));
+  for (const char* const name : {"degraded", "idle"}) {
+    if (!text_in(status, name).empty()) text += base::labelled_line(name, cell(status, name));
+  }
   for (const char* const name : {"error", "offer_error", "returned"}) {
     if (!text_in(status, name).empty()) text += base::labelled_line("problem", cell(status, name));
   }

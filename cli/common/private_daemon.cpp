@@ -24,6 +24,8 @@
 #include "cli/common/exit_code.hpp"
 #include "cli/common/machine_nodes.hpp"
 #include "cli/common/stop_signals.hpp"
+#include "cli/common/yaml_edit.hpp"
+#include "formats/config/cluster_file.hpp"
 #include "protocol/client.hpp"
 
 namespace nexa::cli {
@@ -253,7 +255,14 @@ Result<void> PrivateDaemon::keep_cluster(const std::string& file) {
   if (file == kept) return {};
   const auto text = base::read_file(file, largest_cluster);
   if (!text) return text.error();
-  return base::write_file(kept, *text);
+  base::Diagnostics ignored;  // nexad reports them
+  const auto setup = formats::read_cluster_text(file, ignored);
+  const auto document =
+      setup && !setup->catalog.empty() ? base::load_yaml(file, ignored) : std::nullopt;
+  if (!document) return base::write_file(kept, *text);
+  if (auto copied = base::write_file(state_ + "/catalog.yaml", setup->catalog); !copied)
+    return copied;
+  return base::write_file(kept, with_top_key(*document, "catalog", "catalog.yaml"));
 }
 
 Result<void> PrivateDaemon::launch(const std::string& program, const std::string& cluster) {

@@ -10,4 +10,7 @@ namespace nexa::cli {
 /// any, a node must also be in their partition.
 Finding look_at_features(const formats::ClusterFile& cluster);
 
+/// Whether Slurm has the cores, memory and GPUs that the cluster file gives each node.
+Finding look_at_sizes(const formats::ClusterFile& cluster);
+
 }  // namespace nexa::cli

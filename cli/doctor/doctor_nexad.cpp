@@ -114,6 +114,7 @@ std::vector<Check> nexad_checks(const Machine& machine) {
         checks.push_back({"port", [slurm] { return look_at_port(slurm); }});
       checks.push_back({"gateway", [name = slurm.gateway] { return look_at_gateway(name); }});
       checks.push_back({"node features", [file = *cluster] { return look_at_features(file); }});
+      checks.push_back({"node sizes", [file = *cluster] { return look_at_sizes(file); }});
     }
   } else {
     checks.push_back(

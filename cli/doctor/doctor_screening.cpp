@@ -19,6 +19,10 @@ Finding look_at_screening(const std::string& socket) {
   std::vector<std::string> findings;
   bool breaker_open = false;
   for (const Answered& node : rows_in(listed->result, "nodes")) {
+    if (node.contains("degraded") && !node.contains("agent")) {
+      findings.push_back(
+          fmt::format("{}: degraded ({})", cell(node, "name"), cell(node, "degraded")));
+    }
     const Answered& assessment = member(node, "assessment");
     const std::string status = text_in(assessment, "status");
     if (text_in(assessment, "evidence").empty() || status == "released") continue;

@@ -60,9 +60,10 @@ class WorkflowRun {
       if (options_.parsable && !options_.json)
         base::print(fmt::format("{}|{}\n", step.step, step.submitted));
     }
-    if (reply.cancelled != 0)
+    if (reply.cancelled != 0) {
       say(base::counted(reply.cancelled, "open job") +
           " of an earlier version would be cancelled\n");
+    }
     Answered document{{"schema", "nexa.workflow_dry_run/1"}, {"name", workflow_.name}};
     base::JsonRecord record(document);
     workflow_fields(record, base::for_writing(reply));

@@ -23,11 +23,14 @@
 #include "base/text/words.hpp"
 #include "cli/common/answer.hpp"
 #include "cli/common/errors.hpp"
+#include "cli/common/slurm_nodes.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/doctor/doctor_plugin.hpp"
+#include "cli/node/cluster_update.hpp"
 #include "cli/node/slurm_inventory.hpp"
 #include "formats/config/cluster_file.hpp"
 #include "formats/config/node_link_file.hpp"
+#include "formats/config/tier_file.hpp"
 
 namespace nexa::cli {
 
@@ -57,6 +60,7 @@ struct InitArguments {
   std::string address;
   std::string spool = "/var/spool/nexapod";
   bool is_plain = false;
+  bool has_built_in_tiers = false;
 };
 
 /// Paths and contents. The cluster file comes first.
@@ -117,11 +121,11 @@ Result<std::string> authentication_line(const std::string& config) {
 }
 
 Result<InitFiles> files_for_cluster(const InitArguments& given, const std::string& config) {
-  const auto sinfo = read_from_slurm({"sinfo", "--all", "--local", "--Node", "--noheader",
-                                      std::string("--format=") + inventory_format});
+  const auto sinfo = list_slurm_nodes();
   if (!sinfo) return sinfo.error();
   const std::string slurm_name = base::slurm_setting(config, "ClusterName");
-  const auto nodes = node_entries(*sinfo, given.owner.empty() ? slurm_name : given.owner);
+  const auto nodes = node_entries(*sinfo, given.owner.empty() ? slurm_name : given.owner,
+                                  !given.has_built_in_tiers);
   if (!nodes) return nodes.error();
   const auto auth = authentication_line(config);
   if (!auth) return auth.error();
@@ -219,6 +223,10 @@ int init_cluster(InitArguments given, const GlobalOptions& options) {
     return report_errors(diagnostics, options);
   if (auto written = write_new_files(*files); !written)
     return report_error(written.error(), options);
+  if (!options.json && cluster->keys.contains("tiers")) {
+    base::print(fmt::format("Proposed these tiers, lowest first: {}\n",
+                            fmt::join(formats::tier_names(cluster->catalog), ", ")));
+  }
   print_next_steps(given, *files, *config, cluster->nodes.size(), options);
   return exit_done;
 }
@@ -247,11 +255,14 @@ void add_cluster_commands(CLI::App& root, CommandContext& context) {
   init->add_option("--nexad", given->address,
                    "Address of nexad, and of any standby (default: SlurmctldHost:7310)")
       ->type_name("HOST:PORT");
+  init->add_flag("--built-in-tiers", given->has_built_in_tiers,
+                 "Do not propose a tier for each kind of node");
   init->add_flag("--plain", given->is_plain, "Do not encrypt the link between nodes and nexad");
   init->add_option("--spool", given->spool,
                    "Local directory on nodes (default: /var/spool/nexapod)")
       ->type_name("DIR");
   init->callback([given, &context] { context.exit_code = init_cluster(*given, context.options); });
+  add_cluster_update_command(*cluster, context);
 }
 
 }  // namespace nexa::cli

@@ -16,6 +16,7 @@
 #include "cli/common/daemon_link.hpp"
 #include "cli/common/subcommand.hpp"
 #include "cli/common/table.hpp"
+#include "protocol/node_tier_reply.hpp"
 
 namespace nexa::cli {
 namespace {
@@ -35,6 +36,21 @@ std::string memory_cell(const Answered& node) {
 std::string reputation_cell(const Answered& node) {
   const auto ppm = number_in(node, "reputation_ppm");
   return ppm ? base::decimal_text(*ppm, 6) : "-";
+}
+
+std::string tier_findings(const Answered& node) {
+  protocol::NodeTierReply tier;
+  if (!base::read_json(node, "the response",
+                       [&](base::JsonRecord& json) { node_tier_fields(json, tier); }))
+    return {};
+  std::string text;
+  if (tier.is_changing)
+    text = cell(node, "name") + " changes when its running replicas have ended\n";
+  if (tier.degraded.empty()) return text;
+  const bool is_demoted = tier.declared_tier != text_in(node, "tier");
+  return text + fmt::format("{} is {}: {}\n", cell(node, "name"),
+                            is_demoted ? "demoted from " + shown(tier.declared_tier) : "degraded",
+                            shown(tier.degraded));
 }
 
 /// Evidence is long: people get it below the table, programs in two more columns.
@@ -64,6 +80,7 @@ std::string nodes_text(const Answered& answer, const GlobalOptions& options) {
       findings += fmt::format("{} is {}: {}\n", cell(node, "name"), cell(assessment, "status"),
                               cell(assessment, "evidence"));
     }
+    if (!options.parsable) findings += tier_findings(node);
     if (has_slurm) row.push_back(cell(node, "slurm_state"));
     table.add(std::move(row));
   }

@@ -15,6 +15,7 @@ namespace nexa::core {
 struct ScreeningPolicy {
   std::uint32_t share_ppm = 1000;  ///< of each node's time
   Duration period = seconds(86'400);
+  bool demote = true;  ///< false: a slow or smaller node is only reported
 
   /// Of one screening.
   [[nodiscard]] constexpr Duration duration() const {

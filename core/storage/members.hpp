@@ -48,6 +48,6 @@ NEXA_MEMBERS(Interval, first, last);
 NEXA_MEMBERS(Resources, cores, gpus, memory_kib);
 NEXA_MEMBERS(Job, id, user, submit, time_limit, request);
 NEXA_PACKED(Request, slots, per_slot, tiers, gpu_type, sharing, min_trust, host_class, batch_class,
-            gpu_memory_mib, ignores_scores, max_price);
+            gpu_memory_mib, ignores_scores, max_price, min_speed_permille);
 
 }  // namespace nexa::core

@@ -5,7 +5,7 @@ namespace nexa::core {
 // nexad has no `Site`, to which `batch_class` and `group` refer.
 NEXA_STORED_BY_HAND(Request) {
   NEXA_STORE_ALL_BUT((batch_class), slots, per_slot, tiers, gpu_type, sharing, min_trust,
-                     host_class, gpu_memory_mib, ignores_scores, max_price);
+                     host_class, gpu_memory_mib, ignores_scores, max_price, min_speed_permille);
 }
 NEXA_STORED_BY_HAND(NodeSpec) {
   NEXA_STORE_ALL_BUT((group), tier, capacity, gpu_type, speed_permille, owner, site,

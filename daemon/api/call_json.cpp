@@ -7,10 +7,12 @@
 #include "base/text/values.hpp"
 #include "daemon/api/job_waiting.hpp"
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/state/effective_node.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "daemon/tasks/job_assurance.hpp"
 #include "formats/job/job_file.hpp"
 #include "formats/job/job_source.hpp"
+#include "protocol/node_tier_reply.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -42,7 +44,7 @@ Json usage_json(const ReplicaUsage& usage) {
 }
 
 Json where_json(const Cluster& cluster, const ReplicaRecord& replica) {
-  const core::VirtualNode& node = node_of_replica(cluster, replica).node;
+  const core::VirtualNode& node = node_of_replica(cluster, replica).as_of(replica.started);
   Json json{{"replica", replica.replica.value},
             {"node", node.name},
             {"owner", node.owner},
@@ -356,7 +358,7 @@ std::string_view state_word(const NodeRecord& node) {
   if (node.agent && !node.agent->online) return "offline";
   if (node.agent && (node.agent->paused || node.agent->resting)) return "paused";
   if (node.agent && node.agent->priced_out) return "priced_out";
-  if (node.agent && node.agent->changing) return "draining";
+  if (node.is_changing || (node.agent && node.agent->changing)) return "draining";
   return node.drained || node.without_stake ? "draining" : "up";
 }
 
@@ -400,6 +402,10 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
     json["trust"] = validator::to_text(standing->bucket);
     json["reputation_ppm"] = standing->reputation_ppm;
   }
+  protocol::NodeTierReply tier{node.agent ? node.agent->claimed_tier : node.as_declared().tier,
+                               shortfall_text(cluster, node), node.is_changing};
+  base::JsonRecord record(json);
+  node_tier_fields(record, tier);
   if (node.ratings != 0) {
     json["rating"] = {
         {"stars", static_cast<double>(node.rating_stars) / static_cast<double>(node.ratings)},
@@ -424,6 +430,11 @@ Json node_json(const Cluster& cluster, const NodeRecord& node) {
   if (std::string why = idle_reason(cluster, node); !why.empty()) json["idle"] = std::move(why);
   if (const auto speed = cluster.paymaster().meter().speed_ppm(node.id)) {
     json["measured_speed"] = base::decimal_text(*speed / 1000, 3);
+  }
+  json["matching_speed"] = base::decimal_text(cluster.coordinator().speed_permille(node.id), 3);
+  if (const tier::RateBook::Record* const rates = cluster.rates().find(node.id)) {
+    for (const tier::RateBook::Sample& sample : rates->samples)
+      json["screening_rates"].push_back(base::decimal_text(sample.rate / 10'000, 2));
   }
   json["rack"] = node.node.rack;
   json["host_class"] = node.host_class();

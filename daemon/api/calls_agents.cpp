@@ -21,6 +21,7 @@
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
 #include "daemon/api/node_idleness.hpp"
+#include "daemon/state/effective_node.hpp"
 #include "daemon/state/node_prices.hpp"
 #include "protocol/control_job.hpp"
 #include "protocol/credentials.hpp"
@@ -97,6 +98,7 @@ Json assignment_json(const EventSink& events, const Backends& backends, core::No
             {"listed_price", base::to_text(listed_price(cluster, node))},
             {"earnings", earnings_json(cluster, node)},
             {"idle", idle_reason(cluster, node, backends.agents().rest_of(id))},
+            {"degraded", shortfall_text(cluster, node)},
             {"terms", terms_json(node)}};
   if (const auto speed = cluster.paymaster().meter().speed_ppm(id)) {
     json["measured_speed"] = base::decimal_text(*speed / 1000, 3);

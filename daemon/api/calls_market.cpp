@@ -42,13 +42,11 @@ Json payment_json(const EventSink& events, const Backends& backends, const JobRe
   const auto earned_after = [&](core::Duration run_time) {
     ledger::ReplicaReport use;
     use.replica = replica.replica;
-    use.tier = cluster.tiers().rank_of(node.spec.tier);
+    const ReplicaPrice price = price_at_start(cluster, job, replica);
+    use.tier = price.tier;
+    use.price_ppm = price.ppm;
     use.usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), run_time);
-    use.work = coordinator::work_of(job.plan.request, run_time, node.node.speed_permille);
-    if (is_paid_for_work(cluster, node.agent.has_value())) {
-      use.price_ppm = prices_of(cluster, node.node.tier)
-                          .paid_ppm(node.spec.price_per_core_hour, job.plan.request.max_price);
-    }
+    use.work = coordinator::work_of(job.plan.request, run_time, price.speed_permille);
     return credit_text(cluster.price_of(job, use));
   };
   if (!job.decided) json["earned"] = earned_after(time);

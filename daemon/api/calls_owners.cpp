@@ -13,8 +13,10 @@
 #include "base/yaml/codec.hpp"
 #include "daemon/api/call_json.hpp"
 #include "daemon/api/calls.hpp"
+#include "formats/hardware/figures_json.hpp"
 #include "protocol/credentials.hpp"
 #include "protocol/key_names.hpp"
+#include "tier/classify.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -75,8 +77,19 @@ std::optional<AgentJoined> registration_of(const Call& call) {
   constexpr auto no_stake_given = core::Credits::from_micro(-1);
   joined.offer.stake = no_stake_given;
   base::PublicKey key;
-  if (!read_params(call, [&](base::JsonRecord& json) { registration_fields(json, joined, key); }))
-    return std::nullopt;
+  std::optional<formats::MachineFigures> measured;
+  const auto fields = [&](base::JsonRecord& json) {
+    registration_fields(json, joined, key);
+    formats::figures_field(json, measured);
+  };
+  if (!read_params(call, fields)) return std::nullopt;
+  const tier::Catalog& catalog = cluster.setup().catalog;
+  if (measured) {
+    joined.node.tier = classify(catalog, measured->figures, measured->benchmark).name;
+  } else if (!tier::find_tier(catalog, joined.node.tier) &&
+             tier::find_tier(tier::default_catalog(), joined.node.tier)) {
+    joined.node.tier = cluster.base_tier();  // agents up to release 0.3 know only those
+  }
   if (joined.offer.stake == no_stake_given) joined.offer.stake = cluster.least_stake(joined.offer);
   const std::string& name = joined.node.name;
   if (call.backends.slurm_node(name) != nullptr) {
@@ -158,11 +171,8 @@ void call_node_enrol(Call&& call) {
     if (auto fits = cluster.check_joining(*joined, call.events.now()); !fits) {
       return refuse(call, fits.error(), fits.error().where.file);
     }
-    if (const auto& tiers = cluster.tiers().names();
-        std::find(tiers.begin(), tiers.end(), joined->node.tier) == tiers.end()) {
-      return refuse(call, core::ErrorCode::not_found, "unknown tier '" + joined->node.tier + '\'',
-                    {}, "/tier");
-    }
+    if (const auto tier = tier::find_tier(cluster.setup().catalog, joined->node.tier); !tier)
+      return refuse(call, tier.error(), "/tier");
     if (!tell(call, *joined)) return;
     const auto token = token_for_guest(call, joined->node.owner);
     if (!token) return refuse(call, token.error());

@@ -40,6 +40,7 @@ Load load_of(const EventSink& events, const Backends& backends) {
   const Cluster& cluster = events.cluster();
   Load load;
   load.time = events.now();
+  load.tier_edition = cluster.tiers().edition();
   load.tiers.resize(cluster.tiers().names().size());
   const auto tier_of = [&](const NodeRecord& node) -> Load::Tier& {
     return load.tiers.at(cluster.tiers().rank_of(node.spec.tier).value);
@@ -77,7 +78,9 @@ void LoadHistory::advance(const EventSink& events, const Backends& backends) {
 Json LoadHistory::to_json(const Load& current) const {
   Json columns;
   const auto group = static_cast<std::ptrdiff_t>(samples_.size() / most_load_points + 1);
-  for (auto first = samples_.begin(); first != samples_.end();) {
+  // Earlier samples have other columns.
+  for (auto first = std::ranges::find(samples_, current.tier_edition, &Load::tier_edition);
+       first != samples_.end();) {
     const auto last = first + std::min(group, samples_.end() - first);
     add_averages(columns, first, last);
     first = last;

@@ -25,6 +25,7 @@ struct Load {
   std::uint64_t running = 0;
   core::Time oldest_waiting = core::never;
   ledger::Amount credits_held = 0;
+  std::uint32_t tier_edition = 0;
   std::vector<Tier> tiers;  ///< in the order of `TierTable::names`
 };
 Load load_of(const EventSink& events, const Backends& backends);

@@ -37,6 +37,8 @@ std::string_view why_not_here(const Cluster& cluster, const NodeRecord& node, co
     case RejectCode::wrong_tier:
       if (is_trusted) return "not for the trusted tier, which only checks";
       return job.replicas.empty() ? "for another tier or capability" : "waiting for a trusted node";
+    case RejectCode::too_slow:
+      return "with a time limit too short for its speed";
     case RejectCode::too_expensive:
       return "capped below its price";
     case RejectCode::kept_apart:
@@ -65,6 +67,7 @@ std::string why_unavailable(const Cluster& cluster, const NodeRecord& node, prot
     return fmt::format("it is quarantined ({}){}", validator::to_text(node.quarantine->why), until);
   }
   if (node.drained) return "an administrator has drained it";
+  if (node.is_changing) return "it changes when its running replicas have ended";
   if (node.agent && !node.agent->online) return "its agent is offline";
   if (node.agent && node.agent->paused) return "it was paused through the API";
   if (node.agent && node.agent->resting) return rest_texts.at(static_cast<std::size_t>(rest));

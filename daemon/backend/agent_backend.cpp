@@ -39,8 +39,16 @@ void reply_now(AgentBackend::Reply& reply) {
 }  // namespace
 
 bool is_tier_check_due(const Cluster& cluster, const NodeRecord& node, core::Time now) {
-  return node.agent && node.agent->claimed_tier != cluster.base_tier() &&
-         now - node.agent->checked > tier_check_period;
+  if (!node.agent || node.agent->claimed_tier == cluster.base_tier()) return false;
+  // Soon after a miss, and less often for a machine that stays too slow.
+  const std::uint32_t missed = std::min(node.agent->missed_checks, 8U);
+  core::Duration period =
+      std::min(tier_check_period,
+               missed == 0 ? tier_check_period : between_tier_requests * (1 << (missed - 1)));
+  // Every other screening still runs the kernels.
+  if (const auto& screening = cluster.setup().screening)
+    period = std::min(period, screening->period * 3 / 2);
+  return now - node.agent->checked > period;
 }
 
 AgentBackend::AgentBackend(EventSink& events) : events_(events) {

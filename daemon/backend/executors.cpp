@@ -78,7 +78,8 @@ ClusterFact what_is_left(const std::string& folder, const core::ReplicaAttempt& 
       return ReplicaCommitted{.job = key.job,
                               .replica = key.replica,
                               .commitment = commit->commitment,
-                              .usage = usage_of_record(commit->usage)};
+                              .usage = usage_of_record(commit->usage),
+                              .reading = commit->reading};
     }
   }
   ReplicaLost lost{.job = key.job,

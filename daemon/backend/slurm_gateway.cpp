@@ -192,6 +192,10 @@ void SlurmGateway::drain(const std::string& node, const std::string& reason) {
   send({{"drain", std::move(what)}});
 }
 
+void SlurmGateway::set_features(const std::string& node, const std::string& features) {
+  send({{"features", {{"node", node}, {"features", features}}}});
+}
+
 void SlurmGateway::look_now() {
   if (process_ && is_ready_) process_->signal(SIGUSR1);
 }

@@ -118,6 +118,7 @@ class SlurmGateway {
                                     const std::string& node);
   /// Drains a node in Slurm; with an empty reason, resumes it.
   void drain(const std::string& node, const std::string& reason);
+  void set_features(const std::string& node, const std::string& features);
 
   [[nodiscard]] const SlurmNodes& nodes() const { return nodes_; }
 

@@ -6,7 +6,9 @@
 #include <algorithm>
 #include <set>
 
+#include <fmt/ranges.h>
 #include "base/os/read_file.hpp"
+#include "daemon/backend/tier_features.hpp"
 #include "daemon/events/event_sink.hpp"
 #include "daemon/verify/node_assessment.hpp"
 #include "daemon/verify/retest.hpp"
@@ -88,7 +90,18 @@ void SlurmHealth::advance(core::Time now, const std::map<core::ReplicaAttempt, S
       look_for_fault(node);
     }
     follow_stage(node, *known, retests.contains(node.id));
+    if (!node.revisions.empty()) follow_tier(node, *known, now);
   }
+}
+
+void SlurmHealth::follow_tier(const NodeRecord& node, const SlurmNode& known, core::Time now) {
+  const std::vector<std::string> wanted = with_effective_tier(node, known.features);
+  if (std::ranges::is_permutation(wanted, known.features))
+    return void(features_sent_.erase(node.id));
+  is_unsettled_ = true;
+  if (now < features_sent_[node.id] + repeat_drain_after) return;
+  features_sent_[node.id] = now;
+  gateway_.set_features(known.name, fmt::format("{}", fmt::join(wanted, ",")));
 }
 
 void SlurmHealth::look_for_fault(const NodeRecord& node) {

@@ -31,6 +31,7 @@ class SlurmHealth {
  private:
   void look_for_fault(const NodeRecord& node);
   void follow_stage(const NodeRecord& node, const SlurmNode& known, bool retest_waits);
+  void follow_tier(const NodeRecord& node, const SlurmNode& known, core::Time now);
   void move_to(const NodeRecord& node, FenceStage stage);
   /// An empty reason resumes the node.
   void drain(const std::string& node, const std::string& reason);
@@ -47,6 +48,7 @@ class SlurmHealth {
   SlurmGateway& gateway_;
   Hooks hooks_;
   std::map<std::string, Command> commands_;
+  std::map<core::NodeId, core::Time> features_sent_;
   core::Time seen_{};  ///< the cluster's time at the last pass
   core::Time next_pass_{};
   bool is_unsettled_ = true;  ///< a pass is needed even without a new event

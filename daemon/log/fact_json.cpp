@@ -10,6 +10,7 @@
 #include "daemon/log/workflow_event_json.hpp"
 #include "formats/job/job_file.hpp"
 #include "protocol/observed_job_json.hpp"
+#include "protocol/reading_json.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -79,6 +80,7 @@ void fields(JsonRecord& json, ReplicaUsage& usage) {
 void fields(JsonRecord& json, formats::ClusterText& setup) {
   json.field("setup", setup.file);
   if (json.has("policy", !setup.policy.empty())) json.field("policy", setup.policy);
+  if (json.has("catalog", !setup.catalog.empty())) json.field("catalog", setup.catalog);
 }
 
 void fields(JsonRecord& json, core::JobDescription& description) {
@@ -114,6 +116,8 @@ void fields(JsonRecord& json, RulesChanged& fact) {
 
 void fields(JsonRecord& json, SetupChanged& fact) {
   fields(json, fact.setup);
+  if (json.is_reading()) fact.revises = false;
+  if (json.has("revises", fact.revises)) json.field("revises", fact.revises);
 }
 
 void fields(JsonRecord& json, Restarted& fact) {
@@ -159,6 +163,7 @@ void fields(JsonRecord& json, ReplicaCommitted& fact) {
   replica_fields(json, fact);
   json.field("commitment", fact.commitment);
   fields(json, fact.usage);
+  protocol::reading_field(json, fact.reading);
 }
 
 void fields(JsonRecord& json, ResultRevealed& fact) {

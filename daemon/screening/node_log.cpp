@@ -4,7 +4,9 @@
 
 #include <set>
 
+#include <utility>
 #include "base/text/values.hpp"
+#include "daemon/state/effective_node.hpp"
 #include "daemon/verify/node_assessment.hpp"
 
 namespace nexa::daemon {
@@ -23,6 +25,9 @@ void NodeLog::update(const Cluster& cluster) {
     const bool may_have_changed = logged.status != "ok" || node.quarantine ||
                                   node.screening.failed != logged.screening.failed ||
                                   wanted.contains(node.id);
+    if (is_full_pass ||
+        std::exchange(logged.screening.passed, node.screening.passed) != node.screening.passed)
+      log_shortfall(cluster, node, logged);
     log_events(node, logged);
     if (is_full_pass || may_have_changed) log_assessment(cluster, node, logged);
   }
@@ -45,6 +50,14 @@ void NodeLog::log_events(const NodeRecord& node, Logged& logged) {
     logged.status = "ok";
     logged.evidence.clear();
   }
+}
+
+void NodeLog::log_shortfall(const Cluster& cluster, const NodeRecord& node, Logged& logged) {
+  const std::string why = shortfall_text(cluster, node);
+  const std::string tier = why.empty() ? "" : node.node.tier;
+  if (std::exchange(logged.short_as, tier) == tier) return;
+  if (why.empty()) return spdlog::info("node {} is no longer degraded", node.node.name);
+  spdlog::warn("node {} is degraded, and has the tier {}: {}", node.node.name, tier, why);
 }
 
 void NodeLog::log_assessment(const Cluster& cluster, const NodeRecord& node, Logged& logged) {

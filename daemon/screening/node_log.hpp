@@ -18,9 +18,11 @@ class NodeLog {
     std::string status = "ok";
     std::string evidence;
     NodeScreening screening;
+    std::string short_as;  ///< its effective tier while it falls short
   };
 
   static void log_events(const NodeRecord& node, Logged& logged);
+  static void log_shortfall(const Cluster& cluster, const NodeRecord& node, Logged& logged);
   static void log_assessment(const Cluster& cluster, const NodeRecord& node, Logged& logged);
 
   std::vector<Logged> nodes_;

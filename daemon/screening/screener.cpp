@@ -69,9 +69,10 @@ Result<formats::NamedControl> prepare_control(const std::optional<formats::Named
 formats::NamedControl tier_check_for(const NodeRecord& node,
                                      const formats::AgentSettings& settings) {
   constexpr int patience = 60;  // a slow machine only loses the tier, and is not at fault
-  const std::uint64_t per_millisecond = node.agent->claimed_tier == "hpc"
-                                            ? settings.check_rates.hpc
-                                            : settings.check_rates.consumer_gpu;
+  const auto own = settings.check_rates.find(node.agent->claimed_tier);
+  const std::uint64_t per_millisecond = own == settings.check_rates.end()
+                                            ? tier::default_check_rate(node.agent->claimed_tier)
+                                            : own->second.value;
   auto [job, answer] = protocol::timed_control(
       base::random_digest(),
       per_millisecond * static_cast<std::uint64_t>(settings.check_time.count() / 1000));

@@ -94,6 +94,11 @@ Result<core::TierMask> tiers_for(const Cluster& cluster, const JobDescription& j
                    "only contributors' agents compute here, and the job may not leave the site",
                    offsite_hint);
     }
+    if (*mask == 0) {
+      return blame(core::ErrorCode::unsatisfiable, "/tier",
+                   "no node has the tier '" + job.tier + "' or a higher one",
+                   "'nexa node list' shows the nodes and their tiers");
+    }
     return blame(
         core::ErrorCode::unsatisfiable, "/tier",
         "the nodes of tier '" + cluster.setup().trusted_tier + "' are reserved for arbitration",
@@ -102,19 +107,90 @@ Result<core::TierMask> tiers_for(const Cluster& cluster, const JobDescription& j
   return open;
 }
 
-Result<void> check_room(const Cluster& cluster, const JobDescription& job, const JobPlan& plan) {
+Result<void> check_dependencies(const Cluster& cluster, const JobDescription& job) {
+  for (std::size_t i = 0; i < job.after.size(); ++i) {
+    const JobRecord* earlier = cluster.find(core::JobId{job.after[i].job});
+    const std::string pointer = "/after/" + std::to_string(i);
+    const std::string name = "job " + std::to_string(job.after[i].job);
+    if (earlier == nullptr) {
+      return blame(core::ErrorCode::not_found, pointer, name + " not found",
+                   "'nexa queue --all' shows the jobs that were submitted");
+    }
+    const JobPhase phase = earlier->phase();
+    if (phase == JobPhase::failed || phase == JobPhase::cancelled) {
+      return blame(core::ErrorCode::conflict, pointer,
+                   name + " has " + (phase == JobPhase::failed ? "failed" : "been cancelled"),
+                   "a job that depends on it would never start");
+    }
+  }
+  return {};
+}
+
+Result<void> apply_max_rate(const Cluster& cluster, const JobDescription& job, JobPlan& plan) {
+  if (!job.money.max_rate) return {};
+  const auto refuse = [](std::string message, std::string hint) {
+    return blame(core::ErrorCode::unsatisfiable, "/price/max_per_core_hour", std::move(message),
+                 std::move(hint));
+  };
+  const NodeRecord* cheapest = nullptr;
+  for (const NodeRecord& node : cluster.nodes()) {
+    if (node.removed || !offers(node.spec, plan.request)) continue;
+    if (!is_paid_for_work(cluster, node.agent.has_value())) {
+      return refuse(
+          "node " + node.node.name + " has no price of its own, so the cap cannot apply",
+          "it applies to agents and virtual nodes under the default rules; use 'price.max'");
+    }
+    if (!job.provider.empty() && node.node.name != job.provider) continue;
+    if (cheapest == nullptr || node.spec.price_per_core_hour < cheapest->spec.price_per_core_hour) {
+      cheapest = &node;
+    }
+  }
+  if (cheapest != nullptr && cheapest->spec.price_per_core_hour > *job.money.max_rate) {
+    return refuse(
+        "no node runs the job for " + base::to_text(*job.money.max_rate) + " per core hour",
+        cheapest->node.name + " asks " + base::to_text(cheapest->spec.price_per_core_hour));
+  }
+  plan.request.max_price = *job.money.max_rate;
+  return {};
+}
+
+Result<void> check_money(const Cluster& cluster, const JobDescription& job, const JobPlan& plan,
+                         const std::string& user, std::uint32_t tasks) {
+  if (auto fits = check_price(job, plan, plan.quote.job); !fits) return fits;
+  if (cluster.setup().slurm && cluster.setup().slurm->billing &&
+      (job.money.max_price || job.money.max_rate || !job.money.sponsor.empty())) {
+    return blame(
+        core::ErrorCode::unsatisfiable, "/price",
+        "this cluster bills replicas as Slurm jobs, so a price cap or sponsor cannot apply",
+        "omit it; the job's time limit and size bound its cost");
+  }
+  if (!job.money.sponsor.empty() &&
+      !cluster.ledger().names().find("sponsor:" + job.money.sponsor)) {
+    return blame(core::ErrorCode::not_found, "/price/sponsor",
+                 "unknown sponsor '" + job.money.sponsor + '\'',
+                 "sponsors are defined in the cluster file");
+  }
+  return check_balance(cluster, job, plan, user, tasks);
+}
+
+}  // namespace
+
+Result<void> check_room(std::span<const NodeRecord> nodes, const JobDescription& job,
+                        const JobPlan& plan) {
   DomainCount domains;
   std::size_t suitable = 0;
   core::Resources largest{};
   std::uint32_t most_gpu_mib = 0;
-  for (const NodeRecord& node : cluster.nodes()) {
+  for (const NodeRecord& node : nodes) {
     const bool of_tier = (plan.request.tiers >> node.spec.tier.value & 1) != 0;
     if (node.removed || !of_tier) continue;
-    largest.cores = std::max(largest.cores, node.spec.capacity.cores);
-    largest.gpus = std::max(largest.gpus, node.spec.capacity.gpus);
-    largest.memory_kib = std::max(largest.memory_kib, node.spec.capacity.memory_kib);
+    const core::Resources& size = node.spec.capacity;
+    const core::Resources& next = node.is_changing ? node.as_declared().capacity : size;
+    largest.cores = std::max(largest.cores, std::min(size.cores, next.cores));
+    largest.gpus = std::max(largest.gpus, std::min(size.gpus, next.gpus));
+    largest.memory_kib = std::max(largest.memory_kib, std::min(size.memory_kib, next.memory_kib));
     most_gpu_mib = std::max(most_gpu_mib, node.spec.gpu_memory_mib);
-    if (!offers(node.spec, plan.request)) continue;
+    if (!offers(node.spec, plan.request) || !next.contains(plan.request.per_slot)) continue;
     ++suitable;
     domains.add(node);
   }
@@ -157,74 +233,6 @@ Result<void> check_room(const Cluster& cluster, const JobDescription& job, const
   }
   return {};
 }
-
-Result<void> check_dependencies(const Cluster& cluster, const JobDescription& job) {
-  for (std::size_t i = 0; i < job.after.size(); ++i) {
-    const JobRecord* earlier = cluster.find(core::JobId{job.after[i].job});
-    const std::string pointer = "/after/" + std::to_string(i);
-    const std::string name = "job " + std::to_string(job.after[i].job);
-    if (earlier == nullptr) {
-      return blame(core::ErrorCode::not_found, pointer, name + " not found",
-                   "'nexa queue --all' shows the jobs that were submitted");
-    }
-    const JobPhase phase = earlier->phase();
-    if (phase == JobPhase::failed || phase == JobPhase::cancelled) {
-      return blame(core::ErrorCode::conflict, pointer,
-                   name + " has " + (phase == JobPhase::failed ? "failed" : "been cancelled"),
-                   "a job that depends on it would never start");
-    }
-  }
-  return {};
-}
-
-Result<void> apply_max_rate(const Cluster& cluster, const JobDescription& job, JobPlan& plan) {
-  if (!job.money.max_rate) return {};
-  const auto refuse = [](std::string message, std::string hint) {
-    return blame(core::ErrorCode::unsatisfiable, "/price/max_per_core_hour", std::move(message),
-                 std::move(hint));
-  };
-  const NodeRecord* cheapest = nullptr;
-  for (const NodeRecord& node : cluster.nodes()) {
-    if (node.removed || !offers(node.spec, plan.request)) continue;
-    if (!is_paid_for_work(cluster, node.agent.has_value())) {
-      return refuse(
-          "node " + node.node.name + " has no price of its own, so the cap cannot apply",
-          "it applies to agents and virtual nodes under 'rules: lottery'; use 'price.max'");
-    }
-    if (!job.provider.empty() && node.node.name != job.provider) continue;
-    if (cheapest == nullptr || node.spec.price_per_core_hour < cheapest->spec.price_per_core_hour) {
-      cheapest = &node;
-    }
-  }
-  if (cheapest != nullptr && cheapest->spec.price_per_core_hour > *job.money.max_rate) {
-    return refuse(
-        "no node runs the job for " + base::to_text(*job.money.max_rate) + " per core hour",
-        cheapest->node.name + " asks " + base::to_text(cheapest->spec.price_per_core_hour));
-  }
-  plan.request.max_price = *job.money.max_rate;
-  return {};
-}
-
-Result<void> check_money(const Cluster& cluster, const JobDescription& job, const JobPlan& plan,
-                         const std::string& user, std::uint32_t tasks) {
-  if (auto fits = check_price(job, plan, plan.quote.job); !fits) return fits;
-  if (cluster.setup().slurm && cluster.setup().slurm->billing &&
-      (job.money.max_price || job.money.max_rate || !job.money.sponsor.empty())) {
-    return blame(
-        core::ErrorCode::unsatisfiable, "/price",
-        "this cluster bills replicas as Slurm jobs, so a price cap or sponsor cannot apply",
-        "omit it; the job's time limit and size bound its cost");
-  }
-  if (!job.money.sponsor.empty() &&
-      !cluster.ledger().names().find("sponsor:" + job.money.sponsor)) {
-    return blame(core::ErrorCode::not_found, "/price/sponsor",
-                 "unknown sponsor '" + job.money.sponsor + '\'',
-                 "sponsors are defined in the cluster file");
-  }
-  return check_balance(cluster, job, plan, user, tasks);
-}
-
-}  // namespace
 
 ledger::Amount available_credits(const Cluster& cluster, const std::string& user,
                                  const std::string& sponsor) {
@@ -329,7 +337,7 @@ Result<JobPlan> plan_job(const Cluster& cluster, const JobDescription& job, cons
                                                     : validator::ComparatorKind::tolerance;
   plan.value =
       value_of(cluster.setup().validation.value_per_core_hour, plan.request, job.time_limit);
-  if (auto room = check_room(cluster, job, plan); !room) return room.error();
+  if (auto room = check_room(cluster.nodes(), job, plan); !room) return room.error();
   if (auto capped = apply_max_rate(cluster, job, plan); !capped) return capped.error();
   if (!job.provider.empty()) {
     if (auto fits = check_provider(cluster, job.provider, user, plan); !fits) return fits.error();

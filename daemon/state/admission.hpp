@@ -3,9 +3,11 @@
 #include <cstdint>
 #include <string>
 
+#include <span>
 #include "core/result.hpp"
 #include "daemon/state/cluster.hpp"
 #include "daemon/state/job_plan.hpp"
+#include "daemon/state/node_record.hpp"
 
 // What a cluster makes of a job before it takes it: rules, room and price.
 
@@ -38,5 +40,9 @@ core::Result<void> check_provider(const Cluster& cluster, const std::string& nam
 /// Whether `cost` is within the user's cap. Errors: `refused`.
 core::Result<void> check_price(const core::JobDescription& job, const JobPlan& plan,
                                ledger::Amount cost);
+
+/// Whether enough of these nodes suit the job. Errors: `unsatisfiable`.
+core::Result<void> check_room(std::span<const NodeRecord> nodes, const core::JobDescription& job,
+                              const JobPlan& plan);
 
 }  // namespace nexa::daemon

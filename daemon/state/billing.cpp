@@ -42,11 +42,15 @@ std::map<std::string, Credits> earnings_of(const SlurmUsage& job, const formats:
   for (const std::string& name : names) {
     const NodeRecord* const node = find_node(nodes, name);
     if (node == nullptr) continue;
-    const auto rate = std::find_if(
-        rates.begin(), rates.end(),
-        [&](const formats::BillingRate& one) { return one.tier.value == node->node.tier; });
+    const core::VirtualNode& then = node->as_of(core::at_seconds(job.start_s));
+    const auto rate_for = [&](const std::string& tier) {
+      return std::ranges::find(rates, tier, [](const auto& one) { return one.tier.value; });
+    };
+    // Only tiers with declared nodes must have rates.
+    auto rate = rate_for(tier::present_name(setup.catalog, then.tier));
+    if (rate == rates.end()) rate = rate_for(node->as_declared().tier);
     if (rate == rates.end()) continue;
-    hourly[node->node.owner] +=
+    hourly[then.owner] +=
         (micro(rate->cpu) * job.cpus + micro(rate->gpu) * job.gpus) * mib_per_gib +
         micro(rate->memory) * job.memory_mib;
   }

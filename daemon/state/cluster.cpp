@@ -5,6 +5,7 @@
 
 #include "base/crypto/sha256.hpp"
 #include "core/assert.hpp"
+#include "daemon/state/setup_change.hpp"
 #include "formats/config/tier_file.hpp"
 #include "ledger/accounts/check.hpp"
 #include "ledger/policy_descriptor.hpp"
@@ -80,7 +81,8 @@ Result<void> Cluster::create_parts_from_text() {
 
   auto policies = scheduler::parse_policy_set(setup_.policy.text);
   if (!policies) return policies.error();
-  policies->numbers_per_tier = tiers_.numbers_per_tier();
+  if (setup_.catalog != tier::default_catalog()) tiers_.redefine(setup_.catalog);
+  policies->tier_ranks = tiers_.ranks();
   const validator::ValidatorConfig config = validation_of(setup_);
   ledger_.attach(&entries_);
   notes_.emplace(ledger_, validator::Lottery(config.lottery_secret, base::sha256_of_parts));
@@ -140,6 +142,9 @@ Result<void> Cluster::on(const RulesChanged& fact, core::Time now) {
   rules_ = fact.rules;
   coordinator_->reload(validation_of(setup_));
   if (changes_prices) follow_prices(now);
+  for (const NodeRecord& node : nodes_) {
+    if (node.declared) changing_agents_.insert(node.id);
+  }
   return {};
 }
 
@@ -186,6 +191,7 @@ void Cluster::advance(core::Time now) {
     coordinator_->tell(validator::EpochEnded{}, now);
     next_epoch_ += setup_.validation.epoch;
   }
+  handovers_.settle({treasury_, *paymaster_, now}, false);
   give_up_overdue(now);
   if (checks_.next_deadline() <= now) checks_.advance(around_checks(now));
 }
@@ -242,7 +248,7 @@ bool Cluster::take_commands(core::Time now) {
   const bool stakes_changed = watch_stakes(now) && features().reuses_stake_at_once();
   const std::vector<core::JobId> decided = std::exchange(newly_decided_, {});
   for (const core::JobId job : decided) follow_verdict(jobs_.at(job), now);
-  const bool offers_changed = follow_offers(now);
+  const bool offers_changed = follow_changing_nodes(now);
   return release_funded(now) || had_refused || stakes_changed || offers_changed || !decided.empty();
 }
 
@@ -258,39 +264,15 @@ void Cluster::check() const {
 Result<void> Cluster::accepts(const formats::ClusterText& text) const {
   const auto other = read_setup(text);
   if (!other) return other.error();
-  const auto differs = [](const char* what) {
-    return core::make_error(
-        core::ErrorCode::unsupported,
-        std::string("the cluster was initialized with a different '") + what + '\'',
-        "name, trusted_tier, credits.stream, sponsors and the presence of 'slurm' are fixed at "
-        "initialization: restore the setting, or use another state directory");
-  };
-  const formats::ClusterFile& own = setup_;
-  if (other->name != own.name) return differs("name");
-  if (other->trusted_tier != own.trusted_tier) return differs("trusted_tier");
-  if (other->credits.stream != own.credits.stream) return differs("credits.stream");
-  if (other->sponsors != own.sponsors) return differs("sponsors");
-  if (other->slurm.has_value() != own.slurm.has_value()) return differs("slurm");
-  std::map<std::string_view, const NodeRecord*> by_name;
-  for (const NodeRecord& known : nodes_) by_name[known.node.name] = &known;
-  for (core::VirtualNode node : other->nodes) {
-    if (!by_name.contains(node.name)) continue;
-    const NodeRecord& known = *by_name[node.name];
-    if (known.agent) {
-      return core::make_error(core::ErrorCode::unsupported,
-                              "the node name '" + node.name + "' belongs to an agent",
-                              "give the new node another name");
-    }
-    node.misbehaviour = known.node.misbehaviour;
-    node.host_class = known.node.host_class;
-    node.gpu_memory_mib = known.node.gpu_memory_mib;
-    if (node == known.node) continue;
-    return core::make_error(
-        core::ErrorCode::unsupported,
-        "node '" + node.name + "' differs from its earlier definition",
-        "give a changed node a new name: its history applies to the earlier definition");
-  }
-  return {};
+  return check_setup_change(*this, *other);
+}
+
+const NodeRecord* Cluster::find_node(std::string_view name) const {
+  return daemon::find_node(nodes_, name);
+}
+
+core::Isolation Cluster::isolation() const {
+  return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};
 }
 
 }  // namespace nexa::daemon

@@ -23,6 +23,7 @@
 #include "daemon/state/cluster_effect.hpp"
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/entry_index.hpp"
+#include "daemon/state/handovers.hpp"
 #include "daemon/state/held_jobs.hpp"
 #include "daemon/state/job_history.hpp"
 #include "daemon/state/job_ids.hpp"
@@ -35,6 +36,7 @@
 #include "ledger/accounts/ledger.hpp"
 #include "ledger/accounts/ledger_bank.hpp"
 #include "ledger/contracts/money_id.hpp"
+#include "tier/rate_book.hpp"
 
 namespace nexa::daemon {
 
@@ -104,9 +106,7 @@ class Cluster {
   [[nodiscard]] core::Credits least_stake(const protocol::AgentOffer& offer) const;
   [[nodiscard]] core::Result<void> check_joining(const AgentJoined& fact, core::Time now) const;
   [[nodiscard]] std::span<const NodeRecord> nodes() const { return nodes_; }
-  [[nodiscard]] const NodeRecord* find_node(std::string_view name) const {
-    return daemon::find_node(nodes_, name);
-  }
+  [[nodiscard]] const NodeRecord* find_node(std::string_view name) const;
   [[nodiscard]] const std::map<std::string, core::GpuTypeId>& gpu_types() const {
     return gpu_types_;
   }
@@ -137,15 +137,14 @@ class Cluster {
   [[nodiscard]] validator::RuleSet rules() const { return rules_; }
   [[nodiscard]] auto features() const { return validator::RuleFeatures(rules_); }
   /// Of a job from sbatch or srun that does not choose.
-  [[nodiscard]] core::Isolation isolation() const {
-    return setup_.slurm ? setup_.slurm->isolation.value_or(first_isolation_) : core::Isolation{};
-  }
+  [[nodiscard]] core::Isolation isolation() const;
   [[nodiscard]] const formats::ClusterText& setup_text() const { return setup_text_; }
   /// Keys that nodes of a Slurm cluster had before, by their names: what they signed stays.
   [[nodiscard]] const std::multimap<std::string, base::NoteKey>& former_keys() const {
     return former_keys_;
   }
   [[nodiscard]] const TierTable& tiers() const { return tiers_; }
+  [[nodiscard]] const tier::RateBook& rates() const { return rates_; }
   [[nodiscard]] const ledger::Ledger& ledger() const { return ledger_; }
   [[nodiscard]] const coordinator::Coordinator& coordinator() const { return *coordinator_; }
   [[nodiscard]] const coordinator::Paymaster& paymaster() const { return *paymaster_; }
@@ -223,6 +222,7 @@ class Cluster {
   void on(const coordinator::WithdrawReplica& withdraw, core::Time now);
   void on(const validator::Verdict& verdict, core::Time now);
   void on(const validator::VerdictRevised& revised, core::Time now);
+  void on(const validator::Convict& convict, core::Time now);
   void on(const validator::Quarantine& quarantine, core::Time now);
   void on(const validator::Release& release, core::Time now);
   void on(const validator::DisputeDecided& decided, core::Time now);
@@ -236,7 +236,7 @@ class Cluster {
   bool take_commands(core::Time now);
   void give_up_overdue(core::Time now);
 
-  // Nodes.
+  class NodeChanges;
   core::Result<void> join(const core::VirtualNode& node, core::Time now,
                           const std::optional<AgentRecord>& agent = std::nullopt);
   core::Result<core::NodeSpec> spec_of(const core::VirtualNode& node, const AgentOffer* offer);
@@ -258,8 +258,7 @@ class Cluster {
   [[nodiscard]] core::Result<void> check_offer(const std::string& owner, const AgentOffer& offer,
                                                core::Credits staked) const;
   core::Result<void> stake_from_owner(const NodeRecord& node, core::Time now);
-  /// Applies new offers and tiers, and pays out the agents that have left. True on a change.
-  bool follow_offers(core::Time now);
+  bool follow_changing_nodes(core::Time now);
   void judge_tier(const JobRecord& job, core::Time now);
 
   // Jobs.
@@ -273,13 +272,11 @@ class Cluster {
                   const ReplicaUsage& usage, core::Time now);
   void fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how, core::Time now);
   void note_states(JobRecord& job, std::span<const validator::ReplicaVerdict> replicas);
-  void keep_former_keys(const formats::ClusterFile& next);
   [[nodiscard]] validator::ValidatorConfig validation_of(const formats::ClusterFile& setup) const;
-  void follow_rules(const formats::ClusterFile& next, core::Time now);
   core::Result<ReplicaRecord*> open_replica(core::JobId job, core::ReplicaId replica);
   [[nodiscard]] std::string nonce_of(core::JobId job, const ReplicaRecord& replica) const;
 
-  // Control jobs.
+  void note_reading(const JobRecord& job, core::Time now);
   /// Cancels a control job whose replica has ended badly for a reason that need not be the node's.
   bool excuses_control(JobRecord& job, const ReplicaRecord& replica, core::Time now);
 
@@ -333,7 +330,9 @@ class Cluster {
   CheckState checks_;
   Tokens tokens_;
   Arrays arrays_;
-  std::set<core::NodeId> changing_agents_;
+  std::set<core::NodeId> changing_agents_;  ///< and changing nodes of the site
+  tier::RateBook rates_;
+  Handovers handovers_;
   std::uint64_t purge_count_ = 0;
   JobIds job_ids_;
   std::uint64_t epoch_ = 0;  ///< see `Restarted`

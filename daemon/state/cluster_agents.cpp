@@ -8,6 +8,8 @@
 
 #include "base/text/values.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/effective_node.hpp"
+#include "daemon/state/node_changes.hpp"
 #include "daemon/state/node_prices.hpp"
 
 namespace nexa::daemon {
@@ -126,50 +128,6 @@ Result<void> Cluster::on(const AgentOffered& fact, core::Time now) {
   return node.quarantine ? Result<void>() : put_up_stake(node, now);
 }
 
-bool Cluster::follow_offers(core::Time now) {
-  bool has_changed = false;
-  std::erase_if(changing_agents_, [&](core::NodeId id) {
-    NodeRecord& node = nodes_[id.value];
-    AgentRecord& agent = *node.agent;
-    if (agent.has_left) {
-      if (paymaster_->money().pending_rewards(id) > 0 || paymaster_->money().locked_stake(id) > 0 ||
-          (node.quarantine && node.quarantine->until != core::never)) {
-        return false;
-      }
-      return on(AgentPaidOut{node.node.name}, now).has_value();
-    }
-    core::VirtualNode wanted = node.node;
-    wanted.tier = agent.earned_tier;
-    wanted.capacity.cores = agent.offer.cores;
-    wanted.capacity.memory_kib = agent.offer.memory_kib;
-    wanted.price_per_core_hour = agent.offer.price;
-    // A running replica is priced by the tier and the price that it started with.
-    const bool is_repriced = is_paid_for_work(*this, true) &&
-                             wanted.price_per_core_hour != node.node.price_per_core_hour;
-    const bool must_drain = node.running > 0 && (wanted.capacity != node.node.capacity ||
-                                                 wanted.tier != node.node.tier || is_repriced);
-    if (must_drain && agent.changing) return false;
-    agent.changing = must_drain;
-    if (!must_drain) {
-      const core::HostClassId host_class = node.spec.host_class;
-      node.spec = spec_of(wanted, &agent.offer).value();
-      node.spec.host_class = host_class;
-      node.node = std::move(wanted);
-      coordinator_->change_node(id, node.spec, now);
-      // It stays available for the control job that may raise its tier.
-      const bool is_unchecked = agent.checked == core::Time{};
-      const std::string& tier = is_unchecked ? agent.claimed_tier : node.node.tier;
-      agent.priced_out =
-          agent.offer.price >
-          (is_paid_for_work(*this, true) ? prices_of(*this, tier).highest() : rate_of(tier));
-    }
-    tell_availability(node, now);
-    has_changed = true;
-    return !must_drain;
-  });
-  return has_changed;
-}
-
 void Cluster::judge_tier(const JobRecord& job, core::Time now) {
   NodeRecord& node = nodes_[job.control->node.value];
   if (!node.agent || job.phase() == JobPhase::cancelled) return;
@@ -178,7 +136,13 @@ void Cluster::judge_tier(const JobRecord& job, core::Time now) {
   agent.checked = now;
   agent.check_took = replica == nullptr ? core::Duration{} : *replica->left - replica->started;
   const bool has_passed = replica != nullptr && agent.check_took <= setup_.agents.check_time;
-  agent.earned_tier = has_passed ? agent.claimed_tier : base_tier();
+  const bool measures = features().measures_tiers();
+  agent.missed_checks = has_passed || !measures ? 0 : agent.missed_checks + 1;
+  if (has_passed) {
+    agent.earned_tier = agent.claimed_tier;
+  } else if (!measures || (agent.missed_checks > 1 && demotes(*this))) {
+    agent.earned_tier = base_tier();
+  }
   changing_agents_.insert(node.id);
 }
 
@@ -227,24 +191,22 @@ Result<void> Cluster::check_joining(const AgentJoined& fact, core::Time now) con
 
 Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
   if (auto fits = check_joining(fact, now); !fits) return fits;
-  const auto& tiers = tiers_.names();
-  auto claimed = std::find(tiers.begin(), tiers.end(), fact.node.tier);
-  if (claimed == tiers.end()) {
-    return offer_error(ErrorCode::not_found, "/tier", "unknown tier '" + fact.node.tier + '\'', {});
-  }
-  // Agents never arbitrate.
-  if (*claimed == setup_.trusted_tier)
-    claimed = claimed == tiers.begin() ? claimed + 1 : claimed - 1;
+  if (const auto known = tier::find_tier(setup_.catalog, fact.node.tier); !known)
+    return offer_error(ErrorCode::not_found, "/tier", known.error().message, known.error().hint);
   if (auto admitted = tiers_.admit_agents(); !admitted) return admitted;
-  AgentRecord agent{
-      .offer = fact.offer, .claimed_tier = *claimed, .earned_tier = base_tier(), .joined = now};
+  AgentRecord agent{.offer = fact.offer,
+                    .claimed_tier = tier_for_agent(*this, fact.node.tier),
+                    .earned_tier = base_tier(),
+                    .joined = now};
   if (find_node(fact.node.name) == nullptr) {
     core::VirtualNode node = fact.node;
     node.tier = base_tier();
     node.site = site_of_joining(nodes_, fact.node);
     node.capacity.cores = fact.offer.cores;
     node.capacity.memory_kib = fact.offer.memory_kib;
+    NodeChanges changes(*this, now);
     if (auto joined = join(node, now, agent); !joined) return joined;
+    changes.finish();
   }
   NodeRecord& node = **agent_named(fact.node.name);
   agent.not_earned = node.agent->not_earned;
@@ -253,6 +215,7 @@ Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
   agent.recent_replicas = std::move(node.agent->recent_replicas);
   node.agent = std::move(agent);
   node.removed = false;
+  node.size = {};
   node.node.stake = fact.offer.stake;
   changing_agents_.insert(node.id);
   tell_availability(node, now);

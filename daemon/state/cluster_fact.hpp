@@ -11,6 +11,7 @@
 #include "core/credits.hpp"
 #include "core/ids.hpp"
 #include "core/model/job_description.hpp"
+#include "core/model/node_reading.hpp"
 #include "core/time.hpp"
 #include "daemon/state/billing_record.hpp"
 #include "daemon/state/check_record.hpp"
@@ -45,6 +46,8 @@ struct RulesChanged {
 /// The daemon has read other files, see `Cluster::accepts`.
 struct SetupChanged {
   formats::ClusterText setup;
+  /// False up to release 0.3: no node changes, and open jobs get no new kinds.
+  bool revises = true;
 };
 
 /// The daemon has started again. What ran before goes on, or its end is told by further facts.
@@ -99,6 +102,7 @@ struct ReplicaCommitted {
   core::ReplicaId replica;
   core::Digest commitment;
   ReplicaUsage usage;
+  std::optional<core::NodeReading> reading{};
 };
 
 /// The result that a node has committed to was shown. Where the proof does not hold, nothing else

@@ -20,6 +20,7 @@ Result<void> Cluster::on(const Compacted& /*fact*/, core::Time /*now*/) {
 }
 
 void Cluster::compact(core::Time now) {
+  handovers_.settle({treasury_, *paymaster_, now}, true);
   // The history gets the last entries and totals of jobs whose credits are about to be forgotten.
   for (const core::JobId id : vesting_) {
     if (!paymaster_->is_final(id, now) || find_final(id) == nullptr) continue;

@@ -198,6 +198,7 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
   const coordinator::PayRules pay = coordinator::pay_rules(setup_.credits, rules_, program);
   if (auto paid = paymaster_->submit(terms, now, pay); !paid) return paid;
   job.held = false;
+  job.tier_edition = tiers_.edition();
   validator::Redundancy rules = job.plan.rules;
   // All replicas of such a job use the C library of its image.
   if (job.description.container && rules.host_class == validator::HostClassRule::image) {
@@ -212,7 +213,8 @@ Result<void> Cluster::release(JobRecord& job, core::Time now) {
                         .value = job.plan.value,
                         .comparator = job.plan.comparator,
                         .job_class = {},
-                        .program = program},
+                        .program = program,
+                        .run_limit = job.description.time_limit},
                        now);
   if (!job.provider.empty()) coordinator_->assign(job.id, find_node(job.provider)->id, now);
   return {};

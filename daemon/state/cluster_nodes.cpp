@@ -5,6 +5,7 @@
 
 #include "core/assert.hpp"
 #include "daemon/state/cluster.hpp"
+#include "daemon/state/node_changes.hpp"
 #include "daemon/state/node_prices.hpp"
 
 namespace nexa::daemon {
@@ -28,11 +29,17 @@ core::UserId Cluster::user_number(const std::string& user) {
 }
 
 Result<core::NodeSpec> Cluster::spec_of(const core::VirtualNode& node, const AgentOffer* offer) {
-  const auto tier =
-      offer == nullptr
-          ? tiers_.number_of(node.tier, node.capabilities)
-          : Result<core::TierId>(tiers_.agent_number(node.tier, offer->runs_containers));
+  const TierTable::Kind kind = kind_of(node, offer);
+  auto tier = tiers_.number_of(kind, core::all_tiers);
+  if (!tier && !tiers_.has_blocks()) {
+    core::TierMask in_use = 0;
+    for (const NodeRecord& other : nodes_)
+      in_use |= other.node.name == node.name ? 0 : 1U << other.spec.tier.value;
+    tier = tiers_.number_of(kind, in_use);
+  }
   if (!tier) return tier.error();
+  if (!tiers_.has_blocks())
+    coordinator_->set_tiers(tiers_.ranks(), tiers_.numbers_of(setup_.trusted_tier), time_);
   core::NodeSpec spec{.tier = *tier,
                       .capacity = node.capacity,
                       .speed_permille = node.speed_permille,
@@ -124,7 +131,7 @@ Result<void> Cluster::put_up_stake(const NodeRecord& node, core::Time now, ledge
 
 void Cluster::tell_availability(const NodeRecord& node, core::Time now) {
   core::NodeAvailability availability = core::NodeAvailability::up;
-  if (node.drained || node.without_stake || node.removed ||
+  if (node.drained || node.without_stake || node.removed || node.is_changing ||
       (node.agent && !node.agent->takes_work())) {
     availability = core::NodeAvailability::draining;
   }
@@ -160,41 +167,19 @@ Result<void> Cluster::on(const SetupChanged& fact, core::Time now) {
   auto setup =
       formats::decode_cluster(fact.setup, "cluster.yaml", tier::default_catalog(), diagnostics);
   if (!setup) return setup.error();
-  for (NodeRecord& known : nodes_) {
-    if (known.agent) {
-      changing_agents_.insert(known.id);  // its tier may pay another rate now
-      continue;
-    }
-    const auto still =
-        std::find_if(setup->nodes.begin(), setup->nodes.end(),
-                     [&](const core::VirtualNode& node) { return node.name == known.node.name; });
-    const bool was_removed = known.removed;
-    known.removed = still == setup->nodes.end();
-    if (!known.removed) {
-      // What a node is cannot change under its number; how it misbehaves is no part of that.
-      known.node.misbehaviour = still->misbehaviour;
-      const std::string former = known.host_class();
-      known.node.host_class = still->host_class;
-      follow_host_class(known, former, now);
-      if (known.node.gpu_memory_mib != still->gpu_memory_mib) {
-        known.spec.gpu_memory_mib = known.node.gpu_memory_mib = still->gpu_memory_mib;
-        coordinator_->set_gpu_memory(known.id, still->gpu_memory_mib, now);
-      }
-    }
-    if (known.removed != was_removed) tell_availability(known, now);
-  }
-  for (const core::VirtualNode& node : setup->nodes) {
-    if (find_node(node.name) != nullptr) continue;
-    if (auto done = join(node, now); !done) return done;
-  }
-  follow_rules(*setup, now);
-  keep_former_keys(*setup);
-  // Jobs that end while billing is off stay free when it is switched on again.
-  if (!setup->slurm || !setup->slurm->billing) billing_.since = {};
-  setup_ = std::move(*setup);
-  setup_text_ = fact.setup;
-  if (features().nodes_set_prices()) follow_prices(now);
-  return {};
+  NodeChanges changes(*this, now);
+  auto done = changes.reload(std::move(*setup), fact.revises);
+  changes.finish();
+  if (done || fact.revises) setup_text_ = fact.setup;
+  return done;
+}
+
+bool Cluster::follow_changing_nodes(core::Time now) {
+  if (changing_agents_.empty()) return false;
+  NodeChanges changes(*this, now);
+  const bool has_changed = changes.follow_pending();
+  changes.finish();
+  return has_changed;
 }
 
 void Cluster::follow_prices(core::Time now) {
@@ -203,34 +188,9 @@ void Cluster::follow_prices(core::Time now) {
       changing_agents_.insert(node.id);
       continue;
     }
-    const core::Credits price = spec_of(node.node, nullptr).value().price_per_core_hour;
+    const core::Credits price = spec_of(node.node, nullptr).value_or(node.spec).price_per_core_hour;
     if (std::exchange(node.spec.price_per_core_hour, price) == price) continue;
     coordinator_->change_node(node.id, node.spec, now);
-  }
-}
-
-/// Jobs keep the redundancy and the terms that they were taken with.
-void Cluster::follow_rules(const formats::ClusterFile& next, core::Time now) {
-  if (next.policy.text != setup_.policy.text) coordinator_->reload(next.policy.text, now);
-  const auto codec = formats::validation_codec();
-  if (base::written(codec, next.validation) != base::written(codec, setup_.validation)) {
-    coordinator_->reload(validation_of(next));
-  }
-  // A reward policy may have learned from earlier jobs.
-  if (next.credits.reward != setup_.credits.reward) {
-    reward_ = ledger::make_reward_policy(next.credits.reward).value();
-  }
-  price_ = price_policy_of(next);
-  paymaster_->set_slash(next.credits.slash);
-}
-
-void Cluster::keep_former_keys(const formats::ClusterFile& next) {
-  if (!setup_.slurm) return;
-  for (const auto& [node, key] : setup_.slurm->keys) {
-    const auto still = next.slurm ? next.slurm->keys.find(node) : setup_.slurm->keys.end();
-    const bool is_kept =
-        next.slurm && still != next.slurm->keys.end() && still->second.to_text() == key.to_text();
-    if (!is_kept) former_keys_.emplace(node, key);
   }
 }
 
@@ -255,6 +215,12 @@ bool Cluster::watch_stakes(core::Time now) {
     changed = true;
   }
   return changed;
+}
+
+void Cluster::on(const validator::Convict& convict, core::Time now) {
+  if (convict.convicted && handovers_.slash(convict.node, convict.job, setup_.credits.slash))
+    static_cast<void>(
+        put_up_stake(nodes_[convict.node.value], now, ledger::Reason::refund).has_value());
 }
 
 void Cluster::on(const validator::Quarantine& quarantine, core::Time /*now*/) {

@@ -119,7 +119,8 @@ void Cluster::on(const coordinator::PlaceReplica& place, core::Time now) {
   const bool is_first = earlier == job.queued.end();
   QueuedReplica& queued = is_first ? job.queued.emplace_back() : *earlier;
   queued.replica = place.replica;
-  queued.request = place.request;
+  if (std::exchange(queued.request, place.request) != place.request && !is_first)
+    effects_.emplace_back(UnqueueReplica{place.job, place.replica, queued.attempt});
   // Snapshots of release 0.3 lack it, and only these purposes matter here.
   if (has_distorted_clock(place.purpose)) queued.purpose = place.purpose;
   queued.avoid.assign(place.avoid.begin(), place.avoid.end());
@@ -182,6 +183,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   job.decided = std::move(decided);
   if (job.control) controls_.count(job, nodes_[job.control->node.value].screening);
   if (job.control && job.description.name == protocol::timed_name) judge_tier(job, now);
+  if (job.control) note_reading(job, now);
   effects_.emplace_back(JobWasDecided{job.id});
   newly_decided_.push_back(job.id);
 }
@@ -223,21 +225,19 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
   --node.running;
   coordinator_->replica_left(job.id, replica.replica, now);
   const core::Duration elapsed = paid_time(job, replica, node.agent.has_value(), now);
+  const ReplicaPrice price = price_at_start(*this, job, replica);
   coordinator::ReplicaUse use{
-      .tier = tiers_.rank_of(node.spec.tier),
+      .tier = price.tier,
       .usage = coordinator::usage_of(job.plan.request, job.plan.request.cores(), elapsed),
       .ending = ending,
       .held = held_time(job, replica, now),
       .owner = node.spec.owner,
-      .speed_permille = node.spec.speed_permille,
+      .speed_permille = price.speed_permille,
+      .price_ppm = price.ppm,
       .is_paid_by_time = !is_paid_for_work(*this, node.agent.has_value())};
-  if (!use.is_paid_by_time) {
-    use.price_ppm = prices_of(*this, node.node.tier)
-                        .paid_ppm(node.spec.price_per_core_hour, job.plan.request.max_price);
-  }
   // Release 0.1.0 reported no work, so `work_unit` billed the time limit.
   if (features().reports_work()) {
-    use.work = coordinator::work_of(job.plan.request, elapsed, node.spec.speed_permille);
+    use.work = coordinator::work_of(job.plan.request, elapsed, price.speed_permille);
   }
   if (paymaster_->replica_ended(job.id, replica.replica, use, now)) {
     coordinator_->tell(validator::AuditRequested{job.id}, now);
@@ -248,9 +248,13 @@ void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKin
                    core::Time now) {
   replica.phase = ReplicaPhase::ended;
   if (excuses_control(job, replica, now)) how = validator::FailureKind::aborted;
+  // Slurm calls it a timeout. For an agent, that means silence.
+  const bool timed_out =
+      replica.lost && (replica.lost->how == "wall_limit" ||
+                       (replica.lost->how == "timeout" && !nodes_[replica.node.value].agent));
   const std::uint32_t symptom = replica.lost ? symptom_of(*replica.lost) : 0;
   coordinator_->tell(validator::ReplicaFailed{job.id, replica.replica, how, symptom,
-                                              replica.lost && replica.lost->may_repeat},
+                                              replica.lost && replica.lost->may_repeat, timed_out},
                      now);
 }
 
@@ -273,6 +277,7 @@ Result<void> Cluster::on(const ReplicaCommitted& fact, core::Time now) {
   }
   replica.phase = ReplicaPhase::committed;
   replica.commitment = fact.commitment;
+  if (job.control && features().measures_tiers()) job.control->reading = fact.reading;
   nodes_[replica.node.value].last_result = {fact.job, fact.replica};
   coordinator_->tell(validator::ResultCommitted{fact.job, fact.replica}, now);
   leave_node(job, replica, coordinator::ReplicaEnding::result, fact.usage, now);
@@ -377,7 +382,8 @@ Result<void> Cluster::on(const ReplicaRefused& fact, core::Time now) {
   });
   if (replica == queued.end()) return no_such_replica(fact.job, fact.replica);
   replica->refused = fact.message;
-  if (fact.for_good) {
+  // The coordinator then asks for slower nodes too.
+  if (fact.for_good && replica->request.min_speed_permille == 0) {
     job->second.refused = fact.message;
     queued.erase(replica);
   }

@@ -66,6 +66,26 @@ bool Cluster::excuses_control(JobRecord& job, const ReplicaRecord& replica, core
   return true;
 }
 
+void Cluster::note_reading(const JobRecord& job, core::Time now) {
+  const std::optional<core::NodeReading>& reading = job.control->reading;
+  if (!reading || job.phase() != JobPhase::accepted) return;
+  NodeRecord& node = nodes_[job.control->node.value];
+  if (reading->memory_kib != 0) {
+    core::Resources& largest = node.size.largest;
+    node.size.last = {0, reading->gpus, reading->memory_kib};
+    largest = {0, std::max(largest.gpus, reading->gpus),
+               std::max(largest.memory_kib, reading->memory_kib)};
+  }
+  // Beside other jobs, a rate says more about them than about the node.
+  if (takes_whole_node(job) && reading->round > core::Duration{}) {
+    core::NodeSpec declared = node.spec;
+    declared.tier = tiers_.rank_in(tiers_.edition(), node.as_declared().tier);
+    rates_.add(node.id, tier::kind_of(declared) + ' ' + reading->processor,
+               {now, tier::rate_of(reading->round)});
+  }
+  changing_agents_.insert(node.id);
+}
+
 Result<void> Cluster::on(const ScreeningAsked& fact, core::Time now) {
   const NodeRecord* node = find_node(fact.node);
   if (node == nullptr) return unknown_node(fact.node);
@@ -101,6 +121,11 @@ CheckState::Surroundings Cluster::around_checks(core::Time now) {
 
 void Cluster::on(const validator::NodeAssessed& assessed, core::Time /*now*/) {
   note_reputation(assessed.node);
+  if (assessed.status == validator::NodeStatus::suspect)
+    handovers_.suspect(assessed.node, assessed.job);
+  if (assessed.status == validator::NodeStatus::cleared ||
+      assessed.status == validator::NodeStatus::pardoned)
+    handovers_.end_suspicion(assessed.node, assessed.status == validator::NodeStatus::pardoned);
   if (assessed.status == validator::NodeStatus::pardoned) {
     nodes_[assessed.node.value].quarantine.reset();
   }

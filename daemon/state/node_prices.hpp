@@ -24,4 +24,26 @@ inline core::Credits listed_price(const Cluster& cluster, const NodeRecord& node
                                                            : cluster.rate_of(node.node.tier);
 }
 
+struct ReplicaPrice {
+  core::TierId tier;  ///< as the job's price policy counts them
+  std::uint32_t speed_permille = 1000;
+  std::uint32_t ppm = ledger::whole_price;
+};
+
+/// By what the replica's node was when it started.
+inline ReplicaPrice price_at_start(const Cluster& cluster, const JobRecord& job,
+                                   const ReplicaRecord& replica) {
+  const NodeRecord& node = cluster.nodes()[replica.node.value];
+  const core::VirtualNode& then = node.as_of(replica.started);
+  ReplicaPrice price{cluster.tiers().rank_in(job.tier_edition, then.tier), then.speed_permille};
+  if (!is_paid_for_work(cluster, node.agent.has_value())) return price;
+  const NodeRevision* const former = node.revision_at(replica.started);
+  price.ppm =
+      coordinator::PriceRange(cluster.setup().credits,
+                              former != nullptr ? former->rate : cluster.rate_of(then.tier))
+          .paid_ppm(former != nullptr ? former->listed_price : node.spec.price_per_core_hour,
+                    job.plan.request.max_price);
+  return price;
+}
+
 }  // namespace nexa::daemon

@@ -38,15 +38,30 @@ struct AgentRecord {
   core::Time joined{};
   core::Time seen{};  ///< its last heartbeat that an event has recorded
   std::vector<std::pair<core::JobId, core::ReplicaId>> recent_replicas{};  ///< see `keep_latest`
+  std::uint32_t missed_checks = 0;  ///< timed control jobs in a row that took too long
 
   [[nodiscard]] bool takes_work() const {
     return online && !resting && !paused && !changing && !priced_out;
   }
 };
 
+/// What a node was until some time.
+struct NodeRevision {
+  core::Time until{};
+  core::VirtualNode node;
+  core::Credits listed_price{};
+  core::Credits rate{};  ///< of its tier
+};
+
+/// The size that a machine has reported last, and the largest since its definition changed.
+struct MeasuredSize {
+  core::Resources last{};
+  core::Resources largest{};
+};
+
 /// A node as people know it.
 struct NodeRecord {
-  core::VirtualNode node;
+  core::VirtualNode node;  ///< in effect, with its effective tier
   core::NodeId id;
   core::NodeSpec spec;
   bool removed = false;        ///< no longer in the cluster's file, or revoked
@@ -68,6 +83,22 @@ struct NodeRecord {
   std::vector<core::JobId> wrong_in{};   ///< the latest jobs in which its result was invalid
   /// Each with the time at which the node changed to another; oldest first.
   std::vector<std::pair<core::Time, std::string>> former_classes{};
+  /// Only while it differs from `node`, which is demoted or waits for a change.
+  std::optional<core::VirtualNode> declared{};
+  bool is_changing = false;  ///< it drains, so that its size, owner or place can change
+  std::vector<NodeRevision> revisions{};  ///< oldest first
+  MeasuredSize size{};
+
+  [[nodiscard]] const core::VirtualNode& as_declared() const { return declared ? *declared : node; }
+  /// Null if the node has not changed since.
+  [[nodiscard]] const NodeRevision* revision_at(core::Time time) const {
+    const auto found = std::ranges::upper_bound(revisions, time, {}, &NodeRevision::until);
+    return found == revisions.end() ? nullptr : &*found;
+  }
+  [[nodiscard]] const core::VirtualNode& as_of(core::Time time) const {
+    const NodeRevision* const revision = revision_at(time);
+    return revision == nullptr ? node : revision->node;
+  }
 
   /// As the cluster file sets it, or else as reported, with the GPU model in its second part.
   [[nodiscard]] std::string host_class() const {

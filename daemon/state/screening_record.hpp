@@ -11,6 +11,7 @@
 #include "core/bytes/digest.hpp"
 #include "core/credits.hpp"
 #include "core/ids.hpp"
+#include "core/model/node_reading.hpp"
 #include "core/time.hpp"
 
 // What a cluster records about control jobs and pardons.
@@ -21,6 +22,7 @@ namespace nexa::daemon {
 struct ControlRecord {
   core::NodeId node;
   core::Digest answer;  ///< of the correct result
+  std::optional<core::NodeReading> reading{};
 };
 
 struct PardonRecord {

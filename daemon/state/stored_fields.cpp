@@ -44,13 +44,15 @@ NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refu
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,
             classes);
 NEXA_STORED(daemon::JobRevised, time, why, canonical_changed, canonical, digest);
-NEXA_STORED(daemon::ControlRecord, node, answer);
+NEXA_STORED(NodeReading, round, memory_kib, gpus, processor);
+NEXA_STORED(daemon::ControlRecord, node, answer, reading);
 NEXA_STORED(daemon::PurgeRecord, time, by, outputs, logs, inputs);
 NEXA_STORED(daemon::JobRating, stars, comment, nodes);
 NEXA_STORED(daemon::JobHandling, awaits_staging, may_await_credits, unbuffers_python, software);
 NEXA_STORED(daemon::JobRecord, id, user, description, plan, array_first, array_index, batch_job,
             submitted, held, withdrawn, queued, refused, replicas, decided, revisions, control,
-            purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources);
+            purged, provider, rating, handling, omitted_inputs, input_problem, replaced_sources,
+            tier_edition);
 NEXA_STORED(daemon::HeldJobs, dependents_, unstaged_, unfunded_);
 NEXA_STORED(TaskNaming, variables, name_by, digits);
 NEXA_STORED(daemon::ArrayTask, index, job, end);
@@ -76,12 +78,39 @@ NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containe
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
             resting, paused, changing, priced_out, not_earned, has_left, joined, seen,
-            recent_replicas);
+            recent_replicas, missed_checks);
+NEXA_STORED(daemon::NodeRevision, until, node, listed_price, rate);
+NEXA_STORED(daemon::MeasuredSize, last, largest);
+NEXA_STORED(daemon::Handovers::Claim, node, owner, jobs, stake, is_suspect, slashed);
+NEXA_STORED(daemon::Handovers, claims_);
+NEXA_STORED(tier::RateBook::Sample, time, rate);
+NEXA_STORED(tier::RateBook::Record, kind, samples, level, noise_permille, share_permille, is_slow);
+NEXA_STORED(tier::RateBook, records_, kinds_);
 NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
             running, last_result, screening, enrolled_key, agent, rating_stars, ratings, reputation,
-            reported_class, classes_introduced, wrong_in, former_classes);
-NEXA_STORED(daemon::TierTable, tiers_, sets_per_tier_, sets_, has_agents_);
+            reported_class, classes_introduced, wrong_in, former_classes, declared, is_changing,
+            revisions, size);
+NEXA_STORED(daemon::TierTable::Kind, tier, capabilities, host);
+
+NEXA_STORED_BY_HAND(daemon::TierTable) {
+  NEXA_STORE_ALL_BUT((kinds_), tiers_, sets_per_tier_, has_agents_, has_blocks_, present_names_,
+                     editions_);
+  auto kinds = serializer.is_reading() ? decltype(stored.kinds_)() : stored.kinds_;
+  serializer.field("kinds_", kinds);
+  if (!serializer.is_reading()) return;
+  if (!kinds.empty()) stored.kinds_ = std::move(kinds);
+  // Up to release 0.3: the sets of capabilities of each tier, in the order of their numbers.
+  std::vector<std::vector<std::set<std::string>>> sets;
+  serializer.field("sets_", sets);
+  for (std::size_t tier = 0; tier < std::min(sets.size(), stored.tiers_.size()); ++tier) {
+    for (const std::set<std::string>& set : sets[tier]) {
+      if (!stored.number_of({stored.tiers_[tier], set}, all_tiers))
+        serializer.fail("too many sets of capabilities");
+    }
+  }
+}
+
 NEXA_STORED(daemon::TokenRecord, user, scope, hash, label, expires, by, created, revoked,
             is_session, parent);
 
@@ -110,7 +139,7 @@ NEXA_STORED(daemon::BillingState, since, until, booked, accounts);
 
 // --- the whole
 
-NEXA_STORED(formats::ClusterText, file, policy);
+NEXA_STORED(formats::ClusterText, file, policy, catalog);
 
 NEXA_STORED_BY_HAND(daemon::Cluster) {
   // The other parts are created from these.
@@ -128,7 +157,7 @@ NEXA_STORED_BY_HAND(daemon::Cluster) {
                      host_classes_, gpu_types_, users_, jobs_, vesting_, batch_jobs_, deadlines_,
                      disputes_, controls_, epoch_, stakings_, next_epoch_, time_, decisions_,
                      newly_decided_, first_isolation_, billing_, changing_agents_, purge_count_,
-                     checks_, arrays_);
+                     checks_, arrays_, rates_, handovers_);
   // Released snapshots have the members of these four among the cluster's own.
   Stored<daemon::Treasury>::fields(serializer, stored.treasury_);
   Stored<daemon::HeldJobs>::fields(serializer, stored.held_);

@@ -62,7 +62,8 @@ Result<base::NoteKey> key_behind(const EventSink& events, const Keys& keys, cons
 
 Result<EvidenceReplica> evidence_of(const EventSink& events, const Keys& keys, const JobRecord& job,
                                     const ReplicaRecord& replica) {
-  const core::VirtualNode& node = events.cluster().nodes()[replica.node.value].node;
+  const core::VirtualNode& node =
+      events.cluster().nodes()[replica.node.value].as_of(replica.started);
   std::string envelope;
   const std::string file = events.folder_of(job, replica) + "/reveal.json";
   if (const auto text = base::read_file(file, longest_evidence)) {

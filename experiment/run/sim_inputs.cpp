@@ -74,6 +74,7 @@ class Loader {
     if (!inputs_.spec.workload.synthetic) start_digest(inputs_.spec.workload.file.value);
     if (has_platform && !is_site_) read_platform();
     if (!diagnostics_.ok() || (!has_platform && !derive_platform())) return std::nullopt;
+    if (!check_tiers()) return std::nullopt;
     formats::check_rules(inputs_.spec, inputs_.platform, diagnostics_);
     formats::check_names(inputs_.spec, inputs_.platform, diagnostics_);
     formats::check_domains(inputs_.spec, inputs_.platform, diagnostics_);
@@ -117,7 +118,7 @@ class Loader {
       inputs_.policies.spreads_work = true;
       inputs_.notes.push_back(fmt::format(
           "with more than {} owners, equal nodes get work in turn, unlike in nexad under this rule "
-          "set; use 'rules: lottery' for results that predict nexad's",
+          "set; use 'rules: measured' for results that predict nexad's",
           most_validated_packed_owners));
     }
   }
@@ -132,6 +133,16 @@ class Loader {
     start_digest(flags_.catalog);
     tiers_ = formats::tier_names(*catalog);
     return true;
+  }
+
+  bool check_tiers() {
+    formats::ScenarioSpec& spec = inputs_.spec;
+    if (!spec.tiers.empty() && spec.tiers != inputs_.platform.tiers) {
+      diagnostics_.add(missing("the platform has other tiers than the scenario's own",
+                               "name it under 'platform' in the scenario"));
+    }
+    if (spec.credits) formats::apply_rates(*spec.credits, inputs_.platform.tiers, diagnostics_);
+    return diagnostics_.ok();
   }
 
   bool read_spec() {
@@ -152,6 +163,7 @@ class Loader {
       start_digest(flags_.scenario);
     }
     formats::ScenarioSpec& spec = inputs_.spec;
+    if (!spec.tiers.empty()) tiers_ = spec.tiers;
     override_by_flags(flags_, spec, diagnostics_);
     inputs_.workload_name =
         spec.workload.synthetic ? "synthetic" : workload_name_of(spec.workload.file.value);

@@ -122,6 +122,8 @@ Json validation_json(const ValidationFigures& figures) {
   if (const auto& screening = figures.screening) {
     json["screening"] = {{"jobs", screening->jobs},
                          {"faults_found", screening->faults_found},
+                         {"found_slow", screening->found_slow},
+                         {"recovered", screening->recovered},
                          {"core_s", screening->core_s},
                          {"share", screening->share}};
   }
@@ -147,6 +149,10 @@ std::string validation_text(const ValidationFigures& figures) {
     text +=
         fmt::format("{:<14}{} jobs took {:.3f} % of the core time, and {} found a fault\n",
                     "screening", screening->jobs, 100 * screening->share, screening->faults_found);
+    if (screening->found_slow != 0) {
+      text += fmt::format("{:<14}{} found, {} recovered\n", "slow nodes", screening->found_slow,
+                          screening->recovered);
+    }
   }
   return text + attribution_text(figures.attribution) + leaning_text(figures.behaviours) +
          behaviours_text(figures.behaviours);

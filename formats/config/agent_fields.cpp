@@ -6,13 +6,6 @@
 namespace nexa::formats {
 
 base::Codec<AgentSettings> agents_codec() {
-  base::Table<TierRates> rates("a mapping of tiers to millions of hashes per second");
-  rates
-      .optional("consumer_gpu", &TierRates::consumer_gpu,
-                base::as<std::uint32_t>(base::decimal(3, {1, 10'000'000})),
-                "rate required for the tier consumer_gpu")
-      .optional("hpc", &TierRates::hpc, base::as<std::uint32_t>(base::decimal(3, {1, 10'000'000})),
-                "rate required for the tier hpc");
   using A = AgentSettings;
   base::Table<A> table("a mapping of rules for agents");
   table.optional("max_nodes", &A::max_nodes, number({0, 100'000}), "maximum number of agents")
@@ -31,8 +24,11 @@ base::Codec<AgentSettings> agents_codec() {
                 "time beyond its time limit that an offsite replica has for downloads and uploads")
       .optional("check_time", &A::check_time, base::duration({core::seconds(1), core::seconds(60)}),
                 "time in which an agent must finish the control job that checks its tier")
-      .optional("check_rates", &A::check_rates, rates.codec(),
-                "size of that job, in millions of SHA-256 hashes per second of check_time");
+      .optional("check_rates", &A::check_rates,
+                by_tier(factor_permille({1, 10'000'000}),
+                        "a mapping of tiers to millions of hashes per second"),
+                "size of that job, in millions of SHA-256 hashes per second of check_time; "
+                "default: 4, and 100 for hpc");
   return table.codec();
 }
 

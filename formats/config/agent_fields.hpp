@@ -5,14 +5,9 @@
 #include "base/yaml/codec.hpp"
 #include "core/credits.hpp"
 #include "core/time.hpp"
+#include "formats/config/by_tier.hpp"
 
 namespace nexa::formats {
-
-/// What an agent must compute to be believed a tier, in thousands of SHA-256 hashes per second.
-struct TierRates {
-  std::uint32_t consumer_gpu = 4000;
-  std::uint32_t hpc = 100'000;
-};
 
 /// The section `agents` of a cluster file.
 struct AgentSettings {
@@ -24,7 +19,7 @@ struct AgentSettings {
   core::Duration lost_after = core::seconds(300);
   core::Duration transfer_time = core::seconds(600);
   core::Duration check_time = core::seconds(10);
-  TierRates check_rates;
+  ByTier<std::uint32_t> check_rates;  ///< see `tier::default_check_rate`
 };
 
 base::Codec<AgentSettings> agents_codec();

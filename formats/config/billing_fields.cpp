@@ -42,12 +42,12 @@ base::Codec<BillingSettings> billing_codec() {
   return table.codec();
 }
 
-void check_billing(const BillingSettings& billing, std::set<std::string> tiers,
-                   base::Diagnostics& diagnostics) {
+void check_billing(const BillingSettings& billing, const tier::Catalog& catalog,
+                   std::set<std::string> tiers, base::Diagnostics& diagnostics) {
   std::set<std::string> seen;
   for (const BillingRate& rate : billing.rates.value) {
     tiers.erase(rate.tier.value);
-    if (const auto known = tier::find_tier(tier::default_catalog(), rate.tier.value); !known) {
+    if (const auto known = tier::find_tier(catalog, rate.tier.value); !known) {
       diagnostics.add(rate.tier.place, known.error().message, known.error().hint);
     } else if (!seen.insert(rate.tier.value).second) {
       diagnostics.add(rate.tier.place,

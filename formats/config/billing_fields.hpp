@@ -8,6 +8,7 @@
 #include "base/yaml/codec.hpp"
 #include "core/credits.hpp"
 #include "core/time.hpp"
+#include "tier/catalog.hpp"
 
 namespace nexa::formats {
 
@@ -33,7 +34,7 @@ struct BillingSettings {
 base::Codec<BillingSettings> billing_codec();
 
 /// Each tier with nodes must have exactly one rate.
-void check_billing(const BillingSettings& billing, std::set<std::string> tiers,
-                   base::Diagnostics& diagnostics);
+void check_billing(const BillingSettings& billing, const tier::Catalog& catalog,
+                   std::set<std::string> tiers, base::Diagnostics& diagnostics);
 
 }  // namespace nexa::formats

@@ -16,6 +16,7 @@
 #include "formats/config/cluster_nodes.hpp"
 #include "formats/config/policy_check.hpp"
 #include "formats/config/policy_sections.hpp"
+#include "formats/config/site_catalog.hpp"
 #include "formats/fields/field_helpers.hpp"
 #include "formats/job/software_rules.hpp"
 
@@ -34,7 +35,7 @@ struct SponsorFields {
   core::Credits per_user;
 };
 
-struct ClusterFields {
+struct ClusterFields : SiteCatalog {
   std::string name;
   PolicyText policy = split_policy("fcfs+easy", base::Place{});
   std::vector<ClusterNodesEntry> nodes;
@@ -167,6 +168,7 @@ base::Table<ClusterFields> cluster_table() {
                "write validation: {trusted_tier: ...}")
       .refused("groups", "is valid only in platform files for simulations",
                "a cluster file uses nodes: {name: cpu-[1-4], ...}");
+  add_catalog_keys(table);
   return table;
 }
 
@@ -210,7 +212,7 @@ void check_open_enrolment(const ClusterFields& fields, const base::Cursor& root,
   } else if (!fields.validation.config().features().inherits_records() ||
              (distinct & (validator::distinct_owner | validator::distinct_site)) == 0) {
     diagnostics.add(place, "open enrolment requires the defences against Sybil identities",
-                    "under 'validation', use 'rules: lottery' and keep 'owner' in 'distinct'");
+                    "under 'validation', use 'rules: measured' and keep 'owner' in 'distinct'");
   } else if (fields.welcome <
              std::max(fields.agents->min_stake,
                       fields.credits.stake_per_replica + fields.credits.stake_per_replica)) {
@@ -230,6 +232,9 @@ void check_trusted_tier(const ClusterFields& fields, const std::vector<PlacedNod
   const bool has_nodes = std::any_of(nodes.begin(), nodes.end(), [&](const PlacedNode& placed) {
     return placed.node.tier == trusted.value;
   });
+  if (tiers.tiers.size() == 1)
+    return no_room(trusted.place, "the only tier is the trusted one", "add a tier for jobs",
+                   diagnostics);
   if (has_nodes) return;
   std::set<std::string> known;
   for (const PlacedNode& placed : nodes) known.insert(placed.node.tier);
@@ -315,6 +320,7 @@ base::Place place_of_nodes(const base::Cursor& root) {
 }
 
 std::optional<SlurmSettings> slurm_settings(const ClusterFields& fields,
+                                            const tier::Catalog& catalog,
                                             const std::vector<PlacedNode>& nodes,
                                             base::Diagnostics& diagnostics) {
   if (!fields.slurm) return std::nullopt;
@@ -324,9 +330,32 @@ std::optional<SlurmSettings> slurm_settings(const ClusterFields& fields,
   if (fields.slurm->billing) {
     std::set<std::string> tiers;
     for (const PlacedNode& placed : nodes) tiers.insert(placed.node.tier);
-    check_billing(*fields.slurm->billing, tiers, diagnostics);
+    check_billing(*fields.slurm->billing, catalog, tiers, diagnostics);
   }
   return check_slurm(*fields.slurm, fields.name, names, diagnostics);
+}
+
+/// The file may still call a tier by a name under `formerly`.
+void use_present_names(const tier::Catalog& catalog, ClusterFields& fields,
+                       std::vector<PlacedNode>& nodes, base::Diagnostics& diagnostics) {
+  const auto rename = [&](std::string& name) { name = tier::present_name(catalog, name); };
+  const auto rename_keys = [&](auto& values) {
+    for (auto& [name, value] : std::exchange(values, {})) {
+      const std::string present = tier::present_name(catalog, name);
+      if (const auto known = tier::find_tier(catalog, name); !known) {
+        diagnostics.add(value.place, known.error().message, known.error().hint);
+      } else if (!values.emplace(present, value).second) {
+        diagnostics.add(value.place, "the tier '" + present + "' has two rates",
+                        "remove the one under its former name");
+      }
+    }
+  };
+  for (PlacedNode& placed : nodes) rename(placed.node.tier);
+  rename(fields.validation.trusted_tier.value);
+  rename_keys(fields.credits.rates);
+  if (fields.agents) rename_keys(fields.agents->check_rates);
+  if (!fields.slurm || !fields.slurm->billing) return;
+  for (BillingRate& rate : fields.slurm->billing->rates.value) rename(rate.tier.value);
 }
 
 ClusterFile to_cluster(ClusterFields fields, std::vector<PlacedNode> nodes) {
@@ -371,14 +400,15 @@ core::Result<ClusterText> read_cluster_text(const std::string& file,
   if (!document) return text;
   const base::Cursor root(*document, ignored);
   for (const base::YamlEntry& entry : root.node().entries) {
-    if (entry.key != "policy" || !is_policy_file(entry.value->text)) continue;
-    const auto policy =
+    const bool is_policy = entry.key == "policy" && is_policy_file(entry.value->text);
+    if (!is_policy && (entry.key != "catalog" || entry.value->text.empty())) continue;
+    const auto named =
         base::read_source(base::file_beside(file, entry.value->text), base::YamlLimits{}.bytes);
-    if (!policy) {
-      diagnostics.add(root.entry(entry).place(), policy.error());
-      return policy.error();
+    if (!named) {
+      diagnostics.add(root.entry(entry).place(), named.error());
+      return named.error();
     }
-    text.policy = (*policy)->text();
+    (is_policy ? text.policy : text.catalog) = (*named)->text();
   }
   return text;
 }
@@ -394,13 +424,21 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
   ClusterFields fields;
   static const base::Table<ClusterFields> table = cluster_table();  // dear to build
   table.decode(root, fields);
-  std::vector<PlacedNode> nodes = expand_nodes(fields.nodes, tiers, diagnostics);
+  const base::SourcePtr source =
+      fields.catalog ? std::make_shared<const base::Source>(
+                           base::file_beside(file, fields.catalog->value), text.catalog)
+                     : nullptr;
+  auto catalog = catalog_of(fields, source, tiers, root);
+  if (!catalog) return diagnostics.first_error();
+  std::vector<PlacedNode> nodes = expand_nodes(fields.nodes, *catalog, diagnostics);
   check_cluster_policy(fields.policy, file, text.policy, diagnostics);
   apply_sections(fields.policy, fields.validation, fields.credits, diagnostics);
+  use_present_names(*catalog, fields, nodes, diagnostics);
+  apply_rates(fields.credits, tier_names(*catalog), diagnostics);
   check_sponsors(fields.sponsors, diagnostics);
   // What is missing in a file that could not be read is not for this file to say.
   if (diagnostics.count() == errors_before) {
-    check_trusted_tier(fields, nodes, tiers, diagnostics);
+    check_trusted_tier(fields, nodes, *catalog, diagnostics);
     const bool has_one_owner = domains_of(fields, nodes, validator::distinct_owner) == 1;
     if (fields.slurm && has_one_owner && !fields.validation.names_distinct) {
       fields.validation.distinct = validator::distinct_machine;
@@ -409,10 +447,11 @@ core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::str
     check_stakes(fields, nodes, diagnostics);
     check_open_enrolment(fields, root, diagnostics);
   }
-  auto slurm = slurm_settings(fields, nodes, diagnostics);
+  auto slurm = slurm_settings(fields, *catalog, nodes, diagnostics);
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
   ClusterFile cluster = to_cluster(std::move(fields), std::move(nodes));
   cluster.slurm = std::move(slurm);
+  cluster.catalog = std::move(*catalog);
   cluster.keys = key_places(root);
   return cluster;
 }

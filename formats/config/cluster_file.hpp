@@ -44,24 +44,32 @@ struct ClusterFile {
   CheckSettings checks{};
   AgentSettings agents{};
   KeyPlaces keys{};
+  tier::Catalog catalog{};  ///< the other members have the present names of its tiers
+
+  /// By position in the catalogue.
+  [[nodiscard]] core::TierMask trusted_ranks() const {
+    return trusted_tier.empty() ? 0 : 1U << tier::find_tier(catalog, trusted_tier)->value;
+  }
 };
 
 /// All that is written about a cluster, from which it can be made again when its files have
 /// changed.
 struct ClusterText {
-  std::string file;         ///< the text of the cluster file
-  std::string policy = {};  ///< the text of the policy file that it names; empty if it names none
+  std::string file;          ///< the text of the cluster file
+  std::string policy = {};   ///< the text of the policy file that it names; empty if it names none
+  std::string catalog = {};  ///< likewise of the tier catalogue
   friend bool operator==(const ClusterText&, const ClusterText&) = default;
 };
 
-/// Reads a cluster file, and the policy file that it names, whose name counts from its folder. Says
+/// Reads a cluster file, and the policy file and catalogue that it names, relative to itself. Says
 /// which of them cannot be read; whatever else is wrong is for `decode_cluster` to say.
 core::Result<ClusterText> read_cluster_text(const std::string& file,
                                             base::Diagnostics& diagnostics);
 
-/// `file` is the name that messages show, `tiers` the catalogue. All errors go to `diagnostics`;
-/// the result repeats the first. Names of nodes are unique; tiers and capabilities exist; there are
-/// enough owners and machines for the rules of validation (`validator::domains_needed`).
+/// `file` is the name that messages show, `tiers` the default catalogue. All errors go to
+/// `diagnostics`; the result repeats the first. Names of nodes are unique; tiers and capabilities
+/// exist; there are enough owners and machines for the rules of validation
+/// (`validator::domains_needed`).
 core::Result<ClusterFile> decode_cluster(const ClusterText& text, const std::string& file,
                                          const tier::Catalog& tiers,
                                          base::Diagnostics& diagnostics);

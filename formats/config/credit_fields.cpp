@@ -1,6 +1,10 @@
 #include "formats/config/credit_fields.hpp"
 
+#include <algorithm>
+#include <utility>
 #include "base/yaml/table.hpp"
+#include "core/policy_component.hpp"
+#include "core/suggest.hpp"
 #include "formats/fields/field_helpers.hpp"
 #include "ledger/policy_descriptor.hpp"
 
@@ -49,6 +53,10 @@ void add_prices(base::Table<CreditFields>& table) {
                 accepted_policy("a price policy, such as flat_per_tier:fixed=100",
                                 ledger::make_price_policy),
                 "price policy, which sets the cost of a replica")
+      .optional("rates", inherited<CreditFields>(&CreditSource::rates),
+                by_tier(base::credits({core::Credits{}, core::Credits::whole(1'000'000)}),
+                        "a mapping of tiers to credits"),
+                "credits per core hour on each tier, for the price policy flat_per_tier")
       .optional(
           "reward", inherited<CreditFields>(&CreditSource::reward),
           accepted_policy("a reward policy, such as quality_weighted", ledger::make_reward_policy),
@@ -127,6 +135,34 @@ base::Table<CreditFields> credit_table() {
 }
 
 }  // namespace
+
+void apply_rates(CreditSource& credits, std::span<const std::string> tiers,
+                 base::Diagnostics& diagnostics) {
+  const ByTier<core::Credits> rates = std::exchange(credits.rates, {});
+  if (rates.empty()) return;
+  const base::Place& place = rates.begin()->second.place;
+  const std::vector<std::string_view> known(tiers.begin(), tiers.end());
+  for (const auto& [tier, rate] : rates) {
+    if (std::ranges::count(tiers, tier) != 0) continue;
+    return diagnostics.add(rate.place, "unknown tier " + base::in_quotes(tier),
+                           core::suggestion(tier, known));
+  }
+  std::string list;
+  for (const std::string& tier : tiers) {
+    if (!rates.contains(tier))
+      return diagnostics.add(place, "the tier '" + tier + "' has no rate", "give each tier one");
+    list += (list.empty() ? "" : "/") + std::to_string(rates.at(tier).value.micro());
+  }
+  auto parameters = core::policy_parameters_of(credits.price).value();
+  const bool has_own = std::ranges::count(parameters, "rates", &core::ParameterText::first) != 0;
+  parameters.emplace_back("rates", list);
+  std::string price = core::policy_component_text(core::policy_name_of(credits.price), parameters);
+  if (has_own || !ledger::make_price_policy(price)) {
+    return diagnostics.add(place, "the price policy '" + credits.price + "' sets its own rates",
+                           "remove 'price' or 'rates'");
+  }
+  credits.price = std::move(price);
+}
 
 base::Codec<CreditSource> credits_codec() {
   base::Codec<CreditSource> codec;

@@ -9,10 +9,13 @@
 #include <utility>
 #include <vector>
 
+#include <filesystem>
+#include "base/os/file_beside.hpp"
 #include "base/text/values.hpp"
 #include "base/yaml/table.hpp"
 #include "core/suggest.hpp"
 #include "formats/config/behaviour_fields.hpp"
+#include "formats/config/site_catalog.hpp"
 #include "formats/fields/gpus_field.hpp"
 
 namespace nexa::formats {
@@ -39,7 +42,7 @@ struct GroupFields {
   std::optional<std::uint32_t> declared_speed_permille;
 };
 
-struct PlatformFields {
+struct PlatformFields : SiteCatalog {
   std::string name;
   std::vector<GroupFields> groups;
 };
@@ -93,7 +96,28 @@ base::Table<PlatformFields> platform_table() {
                 base::list_of(group_table().codec(), "a list of node groups",
                               {1, PlatformLimits::groups}),
                 "groups of identical nodes");
+  add_catalog_keys(table);
   return table;
+}
+
+/// Empty after an error.
+std::vector<std::string> tiers_in(const SiteCatalog& keys, const base::Cursor& root,
+                                  std::span<const std::string> otherwise) {
+  base::SourcePtr source;
+  if (keys.catalog) {
+    const base::Place& place = keys.catalog->place;
+    auto read = base::read_source(base::file_beside(place.source->file(), keys.catalog->value),
+                                  base::YamlLimits{}.bytes);
+    if (!read) {
+      root.diagnostics().add(place, read.error());
+      return {};
+    }
+    source = *read;
+  }
+  const auto catalog = catalog_of(keys, source, tier::default_catalog(), root);
+  if (!catalog) return {};
+  return keys.catalog || keys.tiers ? tier_names(*catalog)
+                                    : std::vector(otherwise.begin(), otherwise.end());
 }
 
 /// Numbers names in the order of their appearance.
@@ -245,6 +269,28 @@ core::Result<core::Platform> parse_short_platform(std::string_view text,
   return platform;
 }
 
+std::vector<std::string> tiers_of_platform(const std::string& file,
+                                           std::span<const std::string> otherwise) {
+  std::vector<std::string> tiers(otherwise.begin(), otherwise.end());
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(file, error)) return tiers;  // a pipe can be read only once
+  const auto source = base::read_source(file, base::YamlLimits{}.bytes);
+  const auto has = [&](const char* key) {
+    return (*source)->text().find(key) != std::string::npos;
+  };
+  base::Diagnostics ignored;
+  const auto document = source && (has("tiers") || has("catalog"))
+                            ? base::parse_yaml(*source, ignored)
+                            : std::nullopt;
+  if (!document) return tiers;
+  const base::Cursor root(*document, ignored);
+  base::Table<SiteCatalog> table("a platform");
+  add_catalog_keys(table);
+  SiteCatalog keys;
+  table.decode(root, keys);
+  return tiers_in(keys, root, tiers);
+}
+
 core::Result<core::Platform> decode_platform(const base::SourcePtr& source,
                                              std::span<const std::string> tiers,
                                              base::Diagnostics& diagnostics) {
@@ -258,7 +304,9 @@ core::Result<core::Platform> decode_platform(const base::SourcePtr& source,
   check_group_names(fields.groups, diagnostics);
   if (diagnostics.count() == errors_before) check_owners(fields.groups, diagnostics);
   check_total(fields, root);
-  core::Platform platform = to_platform(fields, tiers, diagnostics);
+  const std::vector<std::string> own = tiers_in(fields, root, tiers);
+  if (own.empty()) return diagnostics.first_error();
+  core::Platform platform = to_platform(fields, own, diagnostics);
   if (diagnostics.count() != errors_before) return diagnostics.first_error();
   return platform;
 }

@@ -44,4 +44,9 @@ std::string platform_json_schema();
 /// Reference page of a platform file, in Markdown.
 std::string platform_reference();
 
+/// Those that a platform file defines, or else `otherwise`. Empty if its catalogue is invalid, for
+/// which `load_platform` gives the errors.
+std::vector<std::string> tiers_of_platform(const std::string& file,
+                                           std::span<const std::string> otherwise);
+
 }  // namespace nexa::formats

@@ -400,8 +400,17 @@ core::Result<ScenarioSpec> load_scenario(const base::YamlDocument& document,
                                          base::Diagnostics& diagnostics) {
   const std::size_t errors_before = diagnostics.count();
   const std::string& file = document.source()->file();
-  auto spec = decode_document(document, tiers, diagnostics);
+  std::vector<std::string> own(tiers.begin(), tiers.end());
+  for (const base::YamlEntry& entry : document.root().entries) {
+    if (entry.key != "platform") continue;
+    const std::string platform = base::file_beside(file, entry.value->text);
+    own = tiers_of_platform(platform, tiers);
+    if (own.empty() && !load_platform(platform, tiers, diagnostics))
+      return diagnostics.first_error();
+  }
+  auto spec = decode_document(document, own, diagnostics);
   if (!spec) return spec;
+  spec->tiers = std::move(own);
   if (!spec->workload.synthetic) resolve(spec->workload.file, file, diagnostics);
   if (!is_short_platform(spec->platform.value)) resolve(spec->platform, file, diagnostics);
   resolve_policy(spec->policy, file, diagnostics);

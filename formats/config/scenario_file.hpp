@@ -99,6 +99,7 @@ struct ScenarioSpec {
   std::optional<CreditSource> credits;         ///< none: nobody pays
   std::optional<core::Strategy> attacker;
   /// Where the keys of the file stand; empty for a run without a file.
+  std::vector<std::string> tiers;  ///< its platform's, to which its masks refer
   KeyPlaces keys;
 };
 

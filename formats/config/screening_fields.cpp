@@ -16,7 +16,10 @@ base::Table<Settings> screening_table() {
                 "fraction of each node's time that screening takes; 0: no periodic screening")
       .optional("period", inherited<Settings>(&ScreeningPolicy::period),
                 base::duration({core::seconds(1), core::seconds(std::int64_t{365} * 86'400)}),
-                "time between two screenings of a node");
+                "time between two screenings of a node")
+      .optional("demote", inherited<Settings>(&ScreeningPolicy::demote), base::boolean(),
+                "whether a node that is slow or has lost hardware gets a lower effective tier; "
+                "false: it is only reported");
   return table;
 }
 

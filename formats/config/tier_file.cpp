@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/yaml/table.hpp"
+#include "formats/config/site_catalog.hpp"
 
 namespace nexa::formats {
 namespace {
@@ -80,6 +81,9 @@ base::Table<tier::Tier> tier_table() {
   table
       .required("name", &tier::Tier::name, base::name(),
                 "name by which jobs and platforms refer to the tier")
+      .optional("formerly", &tier::Tier::formerly,
+                base::list_of(base::name(), "a list of names", {0, most_rules}),
+                "names of renamed or retired tiers, which now stand for this one")
       .required("doc", &tier::Tier::doc, base::text("a sentence"),
                 "description of the tier's nodes")
       .optional(
@@ -131,14 +135,9 @@ base::Table<tier::GpuOverride> gpu_override_table() {
 
 base::Table<CatalogFields> catalog_table() {
   base::Table<CatalogFields> table("a mapping that describes a tier catalogue");
-  table
-      .required("tiers", &CatalogFields::tiers,
-                base::list_of(tier_table().codec(), "a list of tiers", {1, core::max_tiers}),
-                "tiers, lowest first")
+  table.required("tiers", &CatalogFields::tiers, tier_list_codec(), "tiers, lowest first")
       .optional(
-          "capabilities", &CatalogFields::capabilities,
-          base::list_of(capability_table().codec(), "a list of capabilities",
-                        {0, most_tier_entries}),
+          "capabilities", &CatalogFields::capabilities, capability_list_codec(),
           "capabilities that jobs can request, independent of the tier; default: the built-in ones")
       .optional("gpu_models", &CatalogFields::gpu_models, gpu_models_table().codec(),
                 "GPU classes, matched by words in the model name; default: the built-in lists")
@@ -149,7 +148,39 @@ base::Table<CatalogFields> catalog_table() {
   return table;
 }
 
+bool check_catalog(const tier::Catalog& catalog, const base::Cursor& root) {
+  const std::vector<tier::CatalogProblem> problems = tier::problems(catalog);
+  for (const tier::CatalogProblem& problem : problems)
+    root.diagnostics().add(base::place_at_pointer(root, problem.pointer), problem.message,
+                           problem.hint);
+  return problems.empty();
+}
+
 }  // namespace
+
+base::Codec<std::vector<tier::Tier>> tier_list_codec() {
+  return base::list_of(tier_table().codec(), "a list of tiers", {1, core::max_tiers});
+}
+
+base::Codec<std::vector<tier::Capability>> capability_list_codec() {
+  return base::list_of(capability_table().codec(), "a list of capabilities",
+                       {0, most_tier_entries});
+}
+
+std::optional<tier::Catalog> catalog_of(const SiteCatalog& keys, const base::SourcePtr& source,
+                                        tier::Catalog otherwise, const base::Cursor& root) {
+  for (const base::YamlEntry& entry : root.node().entries) {
+    // Its decoder has reported why.
+    if ((entry.key == "tiers" && !keys.tiers) ||
+        (entry.key == "capabilities" && !keys.capabilities))
+      return std::nullopt;
+  }
+  auto catalog = source ? decode_tiers(source, root.diagnostics()) : std::move(otherwise);
+  if (!catalog) return std::nullopt;
+  if (keys.tiers) catalog->tiers = *keys.tiers;
+  if (keys.capabilities) catalog->capabilities = *keys.capabilities;
+  return check_catalog(*catalog, root) ? std::optional(std::move(*catalog)) : std::nullopt;
+}
 
 core::Result<tier::Catalog> decode_tiers(const base::SourcePtr& source,
                                          base::Diagnostics& diagnostics) {
@@ -168,10 +199,7 @@ core::Result<tier::Catalog> decode_tiers(const base::SourcePtr& source,
   if (fields.capabilities) catalog.capabilities = std::move(*fields.capabilities);
   if (fields.gpu_models) catalog.gpu_models = std::move(*fields.gpu_models);
   catalog.gpu_models.overrides = std::move(fields.gpu_overrides);
-  for (const tier::CatalogProblem& problem : tier::problems(catalog)) {
-    diagnostics.add(base::place_at_pointer(root, problem.pointer), problem.message, problem.hint);
-  }
-  if (diagnostics.count() != errors_before) return diagnostics.first_error();
+  if (!check_catalog(catalog, root)) return diagnostics.first_error();
   return catalog;
 }
 

@@ -147,7 +147,7 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
               under, no_attribution);
   const bool attributes = convicts && source.features().attributes_faults();
   const std::string reason = convicts ? "under 'rules: strikes'" : under;
-  const std::string_view hint = convicts ? "use 'rules: lottery'" : no_attribution;
+  const std::string_view hint = convicts ? "use 'rules: measured'" : no_attribution;
   keys.add_if(!attributes,
               {"controls_per_loss", "keep_off_after", "confirm_submitters", "poison_alike",
                "check_budget", "check_share", "control_interval", "nondeterministic_for"},
@@ -161,9 +161,9 @@ void find_unused_penalties(const ValidationSource& source, UnusedKeys& keys) {
 void find_unused_validation(const ValidationSource& source, NodeLabels labels, UnusedKeys& keys) {
   keys.enter("validation.");
   const bool draws_nodes = source.features().draws_nodes();
-  keys.add_if(draws_nodes, {"newcomer_share"}, "under 'rules: lottery'",
+  keys.add_if(draws_nodes, {"newcomer_share"}, under_rules(source),
               "newcomers get the same work as others, and more checks");
-  keys.add_if(!draws_nodes, {"partner_wait"}, under_rules(source), "use 'rules: lottery'");
+  keys.add_if(!draws_nodes, {"partner_wait"}, under_rules(source), "use 'rules: measured'");
   find_unused_redundancy(source, labels, keys);
   find_unused_checks(source, keys);
   find_unused_penalties(source, keys);
@@ -180,7 +180,7 @@ void find_unused_credits(const CreditSource& credits, const ValidationSource& va
   keys.enter("credits.");
   keys.add_if(!validation.features().nodes_set_prices(),
               {"pays_for", "unverified", "lowest_price", "highest_price"}, under_rules(validation),
-              "use 'rules: lottery'");
+              "use 'rules: measured'");
   keys.add_if(credits.pays_for == ledger::PaysFor::time, {"unverified"}, "with 'pays_for: time'",
               "such results earn their whole price");
   keys.add_if(credits.stream == ledger::StreamMode::none, {"stream_grace"}, "without streams",
@@ -248,7 +248,7 @@ std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
   UnusedKeys keys(cluster.keys);
   find_replaced_by_policy(cluster.policy, keys);
   keys.add_if(!validation.features().attributes_faults(), {"screening", "controls"},
-              "under 'rules: strikes'", "use 'rules: lottery'");
+              "under 'rules: strikes'", "use 'rules: measured'");
   keys.add_if(
       !cluster.slurm,
       {"screening.partitions", "screening.drain", "screening.notify", "controls.user", "checks"},

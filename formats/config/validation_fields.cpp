@@ -233,8 +233,8 @@ void add_attribution(base::Table<Fields>& table) {
           "rules", inherited<Fields>(&ValidatorConfig::rule_set),
           base::choice<validator::RuleSet>(
               {validator::rule_set_names.begin(), validator::rule_set_names.end()}),
-          "rule set; the others are those of releases 0.1.0 (strikes) and 0.2.0 (attribution), "
-          "which nodes can game")
+          "rule set; the others are those of releases 0.3.0 (lottery), which ignores measured "
+          "speeds, and 0.1.0 (strikes) and 0.2.0 (attribution), which nodes can game")
       .optional(
           "partner_wait", inherited<Fields>(&ValidatorConfig::partner_wait), time_span(),
           "longest time that a checking replica waits for the busy node that was drawn for it")

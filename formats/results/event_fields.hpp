@@ -34,6 +34,7 @@ void visit_fields(Visitor& json, core::Job& job) {
   json.field_unless_zero("gpu_memory_mib", request.gpu_memory_mib);
   json.field_unless_zero("ignores_scores", request.ignores_scores);
   json.field_unless_zero("max_price_microcredits", request.max_price);
+  json.field_unless_zero("min_speed_permille", request.min_speed_permille);
 }
 
 template <class Visitor>

@@ -194,6 +194,28 @@ std::optional<JobTotals> JobMoney::totals(core::JobId id) const {
   return totals_of(*job);
 }
 
+std::optional<Amount> JobMoney::paid_to(core::NodeId node, core::JobId job) const {
+  const JobRecord* const record = jobs_.peek(job);
+  std::optional<Amount> sum;
+  if (record == nullptr) return sum;
+  const auto add = [&](core::NodeId payee, Amount amount) {
+    if (payee == node) sum = sum.value_or(0) + amount;
+  };
+  for (const auto& [replica, money] : record->replicas) {
+    Amount kept = money.paid;
+    for (std::size_t i = 0; money.partners.has_value() && i < money.partners->size(); ++i) {
+      const Partner& partner = (*money.partners)[i];
+      add(partner.node, partner.paid);
+      kept -= std::min(kept, partner.paid);
+    }
+    add(money.node, kept);
+  }
+  for (const BountyMoney& bounty : record->bounties) {
+    if (bounty.node) add(*bounty.node, bounty.paid);
+  }
+  return sum;
+}
+
 Amount JobMoney::locked_stake(core::NodeId id) const {
   const NodeMoney* const found = nodes_.find(id);
   if (found == nullptr) return 0;

@@ -183,6 +183,8 @@ class JobMoney {
   [[nodiscard]] std::vector<core::JobId> known_jobs() const { return jobs_.ids(); }
   [[nodiscard]] std::size_t job_count() const { return jobs_.size(); }
   [[nodiscard]] std::optional<JobTotals> totals(core::JobId job) const;
+  /// What has vested for the node. Nothing if it has no part in the job.
+  [[nodiscard]] std::optional<Amount> paid_to(core::NodeId node, core::JobId job) const;
   /// How many jobs have records of some 600 bytes; those of others are packed.
   [[nodiscard]] std::size_t unpacked_jobs() const { return jobs_.unpacked(); }
   [[nodiscard]] Amount pending_rewards(core::NodeId node) const { return vesting_.pending(node); }

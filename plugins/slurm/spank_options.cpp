@@ -45,8 +45,7 @@ Result<void> check_tier(std::string_view value) {
                                 (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
                        });
   if (is_name) return {};
-  return bad_value(quoted(value) + " is not a valid tier name",
-                   "specify a tier such as cpu, consumer_gpu or hpc");
+  return bad_value(quoted(value) + " is not a valid tier name", "'nexa node list' shows the tiers");
 }
 
 /// Calls `check` for each part of a list until one is wrong.

@@ -227,7 +227,7 @@ void Engine::change_limit(JobSlot slot, core::Duration limit) {
 void Engine::on(const PolicyReloaded& fact, core::Time now) {
   auto policies = parse_policy_set(fact.policies);
   NEXA_ASSERT(policies.has_value(), "a host checks the policies that it reloads");
-  policies->numbers_per_tier = state_->policies.numbers_per_tier;
+  policies->tier_ranks = state_->policies.tier_ranks;
   policies->site = state_->policies.site;
   policies->spreads_work = state_->policies.spreads_work;
   policies->draws_nodes = state_->policies.draws_nodes;
@@ -240,6 +240,15 @@ void Engine::on(const PolicyReloaded& fact, core::Time now) {
     restore(before);
   }
   some_may_be_hopeless_ = true;
+}
+
+std::vector<core::JobId> Engine::waiting_jobs() const {
+  std::vector<core::JobId> jobs;
+  state_->queue.entries().for_each([&](const QueueEntry& entry) {
+    jobs.push_back(state_->jobs[entry.job].job.id);
+    return true;
+  });
+  return jobs;
 }
 
 void Engine::reject_hopeless() {

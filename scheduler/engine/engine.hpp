@@ -65,6 +65,10 @@ class Engine {
   /// Whether nothing runs on a node, so that it may be removed. Costs O(log nodes).
   [[nodiscard]] bool is_idle(core::NodeId node) const;
 
+  /// In no particular order.
+  [[nodiscard]] std::vector<core::JobId> waiting_jobs() const;
+  /// Changes `PolicySet::tier_ranks`. Reservations are made again.
+  void set_tier_ranks(const std::vector<core::TierId>& ranks);
   /// Changes `PolicySet::draws_nodes`. Reservations are made again.
   void set_draws_nodes(bool draws_nodes);
   /// False if nodes are not drawn, or if the backfill policy chooses them itself.

@@ -72,6 +72,13 @@ void Engine::restore(const EngineImage& from) {
   pass_due_ = !from.jobs.empty();
 }
 
+void Engine::set_tier_ranks(const std::vector<core::TierId>& ranks) {
+  const EngineImage before = image_now();
+  state_->policies.tier_ranks = ranks;
+  restore(before);
+  some_may_be_hopeless_ = true;
+}
+
 void Engine::rebuild() {
   restore(image());
 }

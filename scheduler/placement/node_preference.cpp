@@ -8,10 +8,10 @@
 namespace nexa::scheduler {
 namespace {
 
-core::TierMask tiers_of_numbers(core::TierMask numbers, unsigned per_tier) {
+core::TierMask tiers_of_numbers(core::TierMask numbers, const std::vector<core::TierId>& ranks) {
   core::TierMask tiers = 0;
   for (unsigned number = 0; number < core::max_tiers; ++number) {
-    tiers |= ((numbers >> number) & 1U) << (number / per_tier);
+    tiers |= ((numbers >> number) & 1U) << ranks[number].value;
   }
   return tiers;
 }
@@ -25,14 +25,12 @@ NodePreference preference_of(const PolicySet& set) {
     for (const auto& filter : filters) filter->filter(request, classes, accepted);
     for (const auto& score : scores) score->score(request, classes, sums);
   };
-  if (set.numbers_per_tier == 1) return ask;
-  return [ask, per_tier = set.numbers_per_tier](RequestView request, NodeClasses classes,
-                                                std::span<bool> accepted, std::span<double> sums) {
-    request.tiers = tiers_of_numbers(request.tiers, per_tier);
+  if (set.tier_ranks.empty()) return ask;
+  return [ask, ranks = set.tier_ranks](RequestView request, NodeClasses classes,
+                                       std::span<bool> accepted, std::span<double> sums) {
+    request.tiers = tiers_of_numbers(request.tiers, ranks);
     std::vector<NodeClassView> seen(classes.begin(), classes.end());
-    for (NodeClassView& view : seen) {
-      view.spec.tier = core::TierId{static_cast<std::uint8_t>(view.spec.tier.value / per_tier)};
-    }
+    for (NodeClassView& view : seen) view.spec.tier = ranks[view.spec.tier.value];
     ask(request, seen, accepted, sums);
   };
 }

@@ -20,6 +20,7 @@ RejectCode suitability(const core::Request& request, const core::NodeSpec& spec)
   if (request.max_price != core::Credits{} && spec.price_per_core_hour > request.max_price) {
     return RejectCode::too_expensive;
   }
+  if (spec.speed_permille < request.min_speed_permille) return RejectCode::too_slow;
   return RejectCode::none;
 }
 

@@ -66,6 +66,8 @@ struct AttributionFigures {
 struct ScreeningFigures {
   std::uint64_t jobs = 0;
   std::uint64_t faults_found = 0;
+  std::uint64_t found_slow = 0;  ///< times that a node stayed well below its like nodes
+  std::uint64_t recovered = 0;
   double core_s = 0;
   double share = 0;  ///< of the platform's core time
 };

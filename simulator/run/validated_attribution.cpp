@@ -30,7 +30,7 @@ void ValidatedSimulation::submit_control(core::NodeId node, core::Time now) {
   Job& job = jobs_.add(id.value);
   if (auto wanted = screenings_wanted_.extract(node)) job.screened_cores = wanted.mapped();
   core::Request request = request_of(id);
-  request.tiers = core::TierMask{1} << spec_of(node).tier.value;
+  request.tiers = core::TierMask{1} << identities_[node.value].tier.value;
   coordinator_.submit({.job = {.id = id,
                                .user = {},
                                .submit = now,
@@ -98,6 +98,9 @@ void ValidatedSimulation::end_control(const validator::Verdict& verdict, core::T
     ++screening_.jobs;
     screening_.core_s += core::to_seconds(std::min(given->end, now) - given->start) * cores;
     if (given->handed_in && is_wrong(given->answer)) ++screening_.faults_found;
+    if (setup_.config.features().measures_tiers() && cores == spec_of(given->node).capacity.cores &&
+        verdict.outcome == validator::Outcome::accepted)
+      note_rate(given->node, given->end - given->start, now);
   }
   if (given == nullptr || !given->handed_in || population_.all_honest()) return;
   const bool passed = verdict.outcome == validator::Outcome::accepted;

@@ -70,14 +70,14 @@ void ValidatedSimulation::tell_books(const Run& run, core::Time now) {
   }
   const core::Request request = workload_.request_of(job);
   const coordinator::ReplicaUse use{
-      .tier = spec_of(node).tier,
+      .tier = run.tier,
       .usage = coordinator::usage_of(request, run.cores_held, elapsed),
       .ending = run.ended,
       .work = coordinator::work_of(request, elapsed, speed_permille),
       .held = now - run.start,
       .owner = identity.owner,
       .speed_permille = speed_permille,
-      .price_ppm = identity.price_ppm};
+      .price_ppm = run.price_ppm};
   const core::Duration busy = std::max(use.held - run.idled, core::Duration::zero());
   const Books::Effort effort{coordinator::time_of_cores(busy, run.cores_held), run.computed};
   if (books_->replica_ended(run.job, run.replica, node, use, effort, now)) {

@@ -4,6 +4,7 @@
 
 #include "simulator/results/validation_observer.hpp"
 #include "simulator/run/validated_simulation.hpp"
+#include "tier/demotion.hpp"
 
 namespace nexa::simulator {
 
@@ -23,9 +24,10 @@ void ValidatedSimulation::add_nodes() {
   }
 }
 
-core::NodeSpec ValidatedSimulation::declared_spec(core::NodeId machine) const {
+core::NodeSpec ValidatedSimulation::declared_spec(core::NodeId machine, bool is_demoted) const {
   const core::NodeGroup& group = platform_.groups[index_.group_of(machine.value)];
   core::NodeSpec spec = group.spec;
+  if (is_demoted) spec.tier = tier::tier_below(spec.tier, setup_.trusted_tiers);
   spec.speed_permille = group.declared_speed_permille.value_or(spec.speed_permille);
   if (books_) spec.price_per_core_hour = books_->listed_price(spec);
   if (!is_attacker(machine)) return spec;
@@ -51,7 +53,8 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
                          .joined = now,
                          .speed_permille = spec.speed_permille,
                          .price_ppm = books_ ? books_->paid_ppm(spec) : ledger::whole_price,
-                         .host_class = spec.host_class});
+                         .host_class = spec.host_class,
+                         .tier = spec.tier});
   if (availability_.next_time() != core::never) runs_on_node_.resize(identities_.size());
   if (is_new) {
     name_of_machine_.push_back(node);
@@ -80,6 +83,20 @@ void ValidatedSimulation::register_node(core::NodeId node, core::NodeId machine,
   if (options_.observer != nullptr) {
     options_.observer->on_identity(node, machine, owner, coordinator_.validator(), now);
   }
+}
+
+void ValidatedSimulation::note_rate(core::NodeId node, core::Duration took, core::Time now) {
+  Identity& identity = identities_[node.value];
+  const std::string kind = tier::kind_of(declared_spec(identity.machine));
+  if (!rates_.add(node, kind, {now, tier::rate_of(took)})) return;
+  ++(rates_.is_slow(node) ? screening_.found_slow : screening_.recovered);
+  if (!setup_.screening->demote) return;
+  core::NodeSpec spec = declared_spec(identity.machine, rates_.is_slow(node));
+  spec.owner = identity.owner;
+  identity.tier = spec.tier;
+  if (books_) identity.price_ppm = books_->paid_ppm(spec);
+  coordinator_.revise_node(node, spec, now);
+  has_new_tiers_ = true;
 }
 
 void ValidatedSimulation::rejoin(core::NodeId machine, core::Time now) {

@@ -173,7 +173,8 @@ void ValidatedSimulation::fail(const Run& run, validator::FailureKind how, Repli
   Given& given = given_of(run.job, run.replica);
   given.fate = fate;
   tell(validator::ReplicaFailed{run.job, run.replica, how, symptom_of(run),
-                                how == validator::FailureKind::node_lost},
+                                how == validator::FailureKind::node_lost,
+                                how == validator::FailureKind::error && run.overlong},
        now);
 }
 

@@ -323,7 +323,7 @@ bool ValidatedSimulation::take_commands(core::Time now) {
   }
   if (options_.check_invariants) coordinator_.check();
   if (options_.check_invariants && books_) books_->check();
-  return has_changed;
+  return std::exchange(has_new_tiers_, false) || has_changed;
 }
 
 void ValidatedSimulation::save_memory(core::Time now) {

@@ -23,6 +23,7 @@
 #include "simulator/results/validation_collector.hpp"
 #include "simulator/run/simulated_job.hpp"
 #include "simulator/run/simulation.hpp"
+#include "tier/rate_book.hpp"
 
 namespace nexa::simulator {
 
@@ -91,8 +92,10 @@ class ValidatedSimulation {
     std::uint64_t cores_held = 0;
     std::uint64_t end_number = 0;  ///< of the event that ends it; another run may take its place
     bool active = false;
-    bool overlong = false;        ///< computes beyond its time limit
-    bool crashes = false;         ///< by the fault of its job, and not on every node
+    bool overlong = false;  ///< computes beyond its time limit
+    bool crashes = false;   ///< by the fault of its job, and not on every node
+    core::TierId tier{};    ///< of its first node at its start, like the next
+    std::uint32_t price_ppm = ledger::whole_price;
     std::uint32_t lies_with = 0;  ///< see `Assignment`
     core::Duration idled{};       ///< the part of its time in which an attacker does not compute it
   };
@@ -111,11 +114,14 @@ class ValidatedSimulation {
     core::HostClassId host_class{};  ///< as declared
     core::NodeAvailability availability = core::NodeAvailability::up;
     bool lacks_stake = false;
+    core::TierId tier{};  ///< the effective one
   };
 
   // Nodes; see validated_nodes.cpp.
   void add_nodes();
-  [[nodiscard]] core::NodeSpec declared_spec(core::NodeId machine) const;
+  [[nodiscard]] core::NodeSpec declared_spec(core::NodeId machine, bool is_demoted = false) const;
+  /// Compares a screening of the whole node with those of its like nodes.
+  void note_rate(core::NodeId node, core::Duration took, core::Time now);
   [[nodiscard]] bool is_attacker(core::NodeId machine) const {
     return attacker_ && attacker_->owns(machine);
   }
@@ -299,6 +305,8 @@ class ValidatedSimulation {
   std::vector<core::Time> screening_due_;                    ///< by machine
   std::map<core::NodeId, std::uint32_t> screenings_wanted_;  ///< and the cores that they take
   ScreeningFigures screening_;
+  tier::RateBook rates_;
+  bool has_new_tiers_ = false;  ///< since the last step
   std::vector<scheduler::NodeShare> scratch_shares_;
   std::vector<core::Interval> scratch_intervals_;
   std::vector<Answer> scratch_answers_;

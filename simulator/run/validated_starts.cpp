@@ -75,6 +75,8 @@ std::uint32_t ValidatedSimulation::begin_run(const scheduler::StartReplica& star
       scratch_shares_.push_back({{machine, machine}, share.slots_per_node});
     }
   }
+  run.tier = identities_[run.nodes.front().value].tier;
+  run.price_ppm = identities_[run.nodes.front().value].price_ppm;
   run.cores_held = index_.cores_held(scratch_shares_, request_of(start.job));
   run.run_time = index_.run_time_on(scratch_shares_, job.run_time);
   if (options_.record_load) note_load(run, start);

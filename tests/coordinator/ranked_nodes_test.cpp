@@ -25,7 +25,8 @@ core::NodeSpec mixed_spec(std::uint32_t node) {
 template <class Scheduler>
 Scheduler with_mixed_nodes(const char* policy, unsigned numbers_per_tier = 1) {
   scheduler::PolicySet policies = *scheduler::parse_policy_set(policy);
-  policies.numbers_per_tier = numbers_per_tier;
+  for (unsigned number = 0; number < core::max_tiers; ++number)
+    policies.tier_ranks.emplace_back(static_cast<std::uint8_t>(number / numbers_per_tier));
   Scheduler scheduler(policies);
   for (std::uint32_t node = 0; node < node_count; ++node) {
     core::NodeSpec spec = mixed_spec(node);

@@ -282,8 +282,8 @@ class Agent {
       context_.log(fmt::format("{} is {} in {}", config_.name, base::text_in(reply, "state"),
                                config_.cluster));
     }
-    for (const char* const name :
-         {"state", "tier", "rate", "listed_price", "measured_speed", "earnings", "idle"})
+    for (const char* const name : {"state", "tier", "rate", "listed_price", "measured_speed",
+                                   "earnings", "idle", "degraded"})
       status_[name] = reply.value(name, Json());
     status_["error"] = "";
     note("offer_error", reply.contains("offer_error") ? "nexad refuses the new settings: " +

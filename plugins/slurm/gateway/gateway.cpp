@@ -21,6 +21,8 @@ void Gateway::take(std::string_view line) {
   if (const auto* bad = std::get_if<BadCommand>(&command)) output_ += error_line(bad->message);
   if (const auto* cancelled = std::get_if<CancelCommand>(&command)) cancel(cancelled->key);
   if (auto* submitted = std::get_if<SubmitCommand>(&command)) submit(std::move(*submitted));
+  if (auto* features = std::get_if<FeaturesCommand>(&command))
+    features_.push_back(std::move(*features));
   if (auto* drain = std::get_if<DrainCommand>(&command)) drains_.push_back(std::move(*drain));
   if (auto* recalled = std::get_if<RecallCommand>(&command)) to_recall_.merge(recalled->keys);
   if (const auto* batch = std::get_if<BatchCommand>(&command)) {

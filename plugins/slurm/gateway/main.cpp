@@ -61,6 +61,8 @@ int main(int count, char** words) {
     for (const std::string& line : news.lines) gateway.take(line);
     for (const DrainCommand& drain : gateway.take_drains())
       write_all(STDERR_FILENO, nodes.drain(drain));
+    for (const FeaturesCommand& features : gateway.take_features())
+      write_all(STDERR_FILENO, nodes.set_features(features));
     if (news.is_poked) gateway.look_soon();
   }
 }

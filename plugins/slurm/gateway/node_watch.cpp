@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include <sstream>
 #include "plugins/slurm/gateway/gateway.hpp"
 #include "plugins/slurm/gateway/partitions.hpp"
 #include "plugins/slurm/gateway/slurm_versions.hpp"
@@ -96,6 +97,32 @@ std::string NodeWatch::drain(const DrainCommand& command) {
   if (slurm_update_node(&change) == SLURM_SUCCESS) return {};
   return std::string(reason.empty() ? "cannot resume node " : "cannot drain node ") + node + ": " +
          slurm_strerror(errno) + '\n';
+}
+
+std::string NodeWatch::set_features(FeaturesCommand command) {
+  const auto failure = [&] {
+    return "cannot set the features of node " + command.node + ": " + slurm_strerror(errno) + '\n';
+  };
+  node_info_msg_t* answer = nullptr;
+  if (slurm_load_node_single(&answer, command.node.data(), SHOW_ALL) != 0) return failure();
+  const std::string before =
+      ',' +
+      text_or_empty(answer->record_count == 0 ? nullptr : answer->node_array[0].features_act) + ',';
+  slurm_free_node_info_msg(answer);
+  // A feature that needs a reboot stays inactive.
+  std::string active;
+  std::istringstream features(command.features);
+  for (std::string one; std::getline(features, one, ',');) {
+    if (one.starts_with("nexa_") || before.find(',' + one + ',') != std::string::npos)
+      active += (active.empty() ? "" : ",") + one;
+  }
+  update_node_msg_t change;
+  slurm_init_update_node_msg(&change);
+  change.node_names = command.node.data();
+  change.features = command.features.data();
+  change.features_act = active.data();
+  next_look_ = Instant::min();
+  return slurm_update_node(&change) == SLURM_SUCCESS ? "" : failure();
 }
 
 }  // namespace nexa::slurm

@@ -22,6 +22,7 @@ class NodeWatch {
   std::string look(Instant now);
   /// A line for the log; empty after a success.
   std::string drain(const DrainCommand& command);
+  std::string set_features(FeaturesCommand command);
 
  private:
   std::string compare();

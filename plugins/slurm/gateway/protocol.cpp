@@ -224,6 +224,12 @@ Command read_drain(const Json& object) {
   return finish_command(members, "drain", std::move(drain));
 }
 
+Command read_features(const Json& object) {
+  MemberReader members(object);
+  FeaturesCommand features{members.text("node", true), members.text("features", true)};
+  return finish_command(members, "features", std::move(features));
+}
+
 Json list_of_words(std::string_view words) {
   Json list = Json::array();
   while (!words.empty()) list.push_back(take_part(words, ','));
@@ -264,13 +270,14 @@ Command parse_command(std::string_view line) {
     if (document->contains("cancel")) return read_cancel(document->front());
     if (document->contains("prefer")) return read_prefer(document->front());
     if (document->contains("recall")) return read_recall(document->front());
+    if (document->contains("features")) return read_features(document->front());
     if (document->contains("drain")) return read_drain(document->front());
     if (document->contains("watch")) return read_batch("watch", document->front(), false);
     if (document->contains("release")) return read_batch("release", document->front(), true);
   }
   return BadCommand{
       "not an object with exactly one of the members 'submit', 'cancel', 'prefer', 'recall', "
-      "'drain', 'watch' or 'release'"};
+      "'drain', 'features', 'watch' or 'release'"};
 }
 
 std::string known_line(std::span<const ReplicaJob> jobs, std::span<const std::uint32_t> open) {

@@ -79,12 +79,18 @@ struct DrainCommand {
   std::string reason;
 };
 
+/// `{"features":{"node":"n1","features":"ib,nexa_tier_cpu"}}`
+struct FeaturesCommand {
+  std::string node;
+  std::string features;
+};
+
 struct BadCommand {
   std::string message;
 };
 
 using Command = std::variant<SubmitCommand, CancelCommand, PreferCommand, BatchCommand,
-                             RecallCommand, DrainCommand, BadCommand>;
+                             RecallCommand, DrainCommand, FeaturesCommand, BadCommand>;
 
 /// Reads a line without its newline. It must be one strict JSON document: no name twice, no
 /// unknown member, every number in its range.

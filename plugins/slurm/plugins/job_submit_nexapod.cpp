@@ -98,11 +98,11 @@ Answer check_is_new(const ReplicaMark& mark) {
   return {};
 }
 
-/// The usual tiers, and those that nodes have as features `nexa_tier_NAME`. Of the first there may
-/// be no node: a job names the lowest that will do. Nodes of equal settings share a record.
+/// The built-in tiers, if the features `nexa_tier_NAME` show that the site uses them. Otherwise
+/// only nexad knows the tiers, and the set is empty. Nodes of equal settings share a record.
 std::set<std::string, std::less<>> known_tiers() {
   static constexpr std::string_view prefix = "nexa_tier_";
-  std::set<std::string, std::less<>> tiers{"cpu", "consumer_gpu", "hpc"};
+  std::set<std::string, std::less<>> tiers;
   for_each_in<config_record_t>(config_list, [&tiers](const config_record_t& record) {
     std::string_view features = record.feature == nullptr ? "" : record.feature;
     while (!features.empty()) {
@@ -110,7 +110,8 @@ std::set<std::string, std::less<>> known_tiers() {
       if (feature.starts_with(prefix)) tiers.emplace(feature.substr(prefix.size()));
     }
   });
-  return tiers;
+  const decltype(tiers) built_in{"cpu", "consumer_gpu", "hpc"};
+  return !tiers.empty() && std::ranges::includes(built_in, tiers) ? built_in : decltype(tiers)();
 }
 
 /// What `sbatch --nexa-tier` asks for. nexad would refuse it as well, but only when the job's turn
@@ -122,7 +123,7 @@ Answer check_tier(const job_desc_msg_t& job) {
     if (!variable.starts_with(name)) continue;
     variable.remove_prefix(name.size());
     const auto tiers = known_tiers();
-    if (tiers.contains(variable)) return {};
+    if (tiers.empty() || tiers.contains(variable)) return {};
     std::string list;
     for (const std::string& tier : tiers) list += (list.empty() ? "" : ", ") + tier;
     return {ESLURM_INVALID_FEATURE, "unknown tier '" + std::string(variable) + "'; known: " + list};

@@ -61,6 +61,23 @@ TEST(SlurmInventory, AssumesAGibibytePerCpuWhereRealMemoryIsNotSet) {
   EXPECT_EQ(nodes_of_sinfo("a|8|1|(null)|(null)\n").at(0).capacity.memory_kib, 8U << 20U);
 }
 
+TEST(SlurmInventory, ProposesTiersOnlyWhereTheBuiltInOnesWouldMixKinds) {
+  const std::string plain = "a|8|190000||\nb|8|256000||\ng|8|64000|gpu:a100:4|\n";
+  EXPECT_EQ(*node_entries(plain, "x", true), *node_entries(plain, "x"));
+  const std::string mixed =
+      plain + "f|8|1048576||\nh|8|99000|gpu:H100-80:4|\nr|8|1|gpu:rtx4090:1|\n";
+  base::Diagnostics diagnostics;
+  const auto cluster =
+      formats::decode_cluster({"name: lab\nslurm: {listen: 'h:1', enrol: true}\nnodes:\n" +
+                               *node_entries(mixed, "x", true)},
+                              "", tier::default_catalog(), diagnostics);
+  ASSERT_TRUE(cluster) << diagnostics.to_text();
+  std::string names;
+  for (const tier::Tier& tier : cluster->catalog.tiers) names += tier.name + ' ';
+  EXPECT_EQ(names, "standard mem_1024g gpu_rtx4090 gpu_a100 gpu_h100_80 ");
+  EXPECT_EQ(tier::present_name(cluster->catalog, "hpc"), "gpu_a100");
+}
+
 TEST(SlurmInventory, RefusesOutputWithoutNodesOrSizes) {
   EXPECT_EQ(node_entries("\n", "centre").error().code, core::ErrorCode::not_found);
   EXPECT_EQ(node_entries("a|8+|1|(null)|(null)\n", "centre").error().code,

@@ -43,13 +43,26 @@ std::string many_nodes(validator::RuleSet rules) {
          "welcome: 100000\n";
 }
 
+std::string with_five_tiers(std::string text) {
+  for (int i = 0; text.find("tier: cpu") != std::string::npos; ++i)
+    text.replace(text.find("tier: cpu"), 9, "tier: t" + std::to_string(i / 4));
+  while (text.find("tier: hpc") != std::string::npos)
+    text.replace(text.find("tier: hpc"), 9, "tier: t4");
+  text += "tiers:\n";
+  for (int i = 0; i < 5; ++i)
+    text += "  - {name: t" + std::to_string(i) +
+            ", doc: d, any_of: [{name: r, all_of: {physical_cores: 1}}]}\n";
+  return text;
+}
+
 /// What happens to nodes that are not all honest.
 struct Scene {
   std::map<NodeId, core::Behaviour> behaviours;
   std::optional<core::Outage> outage;  ///< of one node, by its number
   bool unseen = false;  ///< what is given back was computed, but could not be looked at here
   std::uint32_t jobs = jobs_of_a_run;
-  validator::RuleSet rules = validator::RuleSet::lottery;
+  validator::RuleSet rules = validator::default_rule_set;
+  bool has_own_tiers = false;
 };
 
 Scene under_strikes() {
@@ -135,7 +148,9 @@ class SimulatorAgreement : public ::testing::Test {
  protected:
   /// Lets both hosts decide, compares, and returns what the simulator's has decided.
   Simulated compare(const Scene& scene) {
-    TestCluster cluster(many_nodes(scene.rules), core::Time{});
+    TestCluster cluster(
+        scene.has_own_tiers ? with_five_tiers(many_nodes(scene.rules)) : many_nodes(scene.rules),
+        core::Time{});
     const JobPlan plan = plan_job(*cluster, job_, "alice").value();
     Simulated simulated = simulate(cluster, plan, scene);
     for (const TimedFact& one : facts_of(*cluster, scene, simulated)) {
@@ -267,6 +282,15 @@ TEST_F(SimulatorAgreement, OnResultsThatAgreeWithinATolerance) {
   const Simulated simulated = compare(scene);
   EXPECT_TRUE(simulated.has(ReplicaState::valid));
   EXPECT_FALSE(simulated.has(ReplicaState::invalid));
+}
+
+TEST_F(SimulatorAgreement, HoldsWithFiveTiersOfASiteAndNodesThatAreSlowerThanDeclared) {
+  Scene scene;
+  scene.has_own_tiers = true;
+  scene.behaviours[NodeId{1}] = core::Straggler{1'000'000, 1500};
+  // The simulator has no time for handing over, so the job's limit is near that of its replicas.
+  job_.time_limit = core::seconds(1800);
+  EXPECT_GE(compare(scene).jobs.size(), jobs_of_a_run);
 }
 
 }  // namespace

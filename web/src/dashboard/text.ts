@@ -39,5 +39,10 @@ export const sentence = (text: string): string =>
 export const reputation = (node: ClusterNode): string =>
   percent((node.reputation_ppm ?? NaN) / 1e6);
 
+/** Undefined for a node that is as declared. */
+export const degradation = (node: ClusterNode): string | undefined =>
+  node.degraded &&
+  `${node.tier === node.declared_tier ? 'Still' : 'Below'} ${node.declared_tier}: ${node.degraded}`;
+
 export const stars = ({ rating }: ClusterNode): string =>
   rating ? `${rating.stars.toFixed(1)} of 5 (${rating.count})` : '–';

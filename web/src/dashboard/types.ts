@@ -179,6 +179,8 @@ export interface ClusterNode {
   reputation_ppm?: number;
   idle?: string;
   measured_speed?: string;
+  declared_tier: string;
+  degraded?: string;
   slurm_reason?: string;
   rating?: { stars: number; count: number };
   assessment: { status: string; evidence: string };

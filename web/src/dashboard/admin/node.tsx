@@ -6,7 +6,16 @@ import { Chart } from '../chart.tsx';
 import { Action, Field } from '../forms.tsx';
 import { useApi } from '../live.ts';
 import { Facts, Figures, Loaded, type PageProps, Section, State, Tier } from '../parts.tsx';
-import { bytes, credits, dateTime, reputation, sentence, stars, words } from '../text.ts';
+import {
+  bytes,
+  credits,
+  dateTime,
+  degradation,
+  reputation,
+  sentence,
+  stars,
+  words,
+} from '../text.ts';
 import type { ClusterNode, Info } from '../types.ts';
 
 /** Only administrators can open every job that the evidence names. */
@@ -155,6 +164,7 @@ export function NodePage({ info, route }: PageProps): VNode {
               <Facts
                 of={[
                   ['Tier', <Tier name={node.tier} info={info} />],
+                  ['Degraded', degradation(node)],
                   ['Owner', `${node.owner}${node.agent ? ' (agent)' : ''}`],
                   ['Site', node.site],
                   [

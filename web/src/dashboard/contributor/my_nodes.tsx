@@ -9,6 +9,7 @@ import {
   bytes,
   credits,
   dateTime,
+  degradation,
   exactCredits,
   reputation,
   sentence,
@@ -111,6 +112,7 @@ function AgentCard({ node, info, open }: { node: Agent; info: Info; open: boolea
                 {bytes(node.memory_kib * 1024)}
               </>,
             ],
+            ['Degraded', degradation(node)],
             ['Running', counted(node.running, 'replica')],
             ['Idle because', node.idle],
             [

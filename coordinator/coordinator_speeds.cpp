@@ -1,0 +1,136 @@
+// Matching by measured speed: a replica keeps off the nodes that would not finish it within its
+// time limit, as long as a faster one is in service.
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "coordinator/coordinator_state.hpp"
+#include "coordinator/work_meter.hpp"
+
+namespace nexa::coordinator {
+
+void Coordinator::State::declare_speeds() {
+  if (!speeds.is_empty()) return;
+  for (std::uint32_t node = 0; node < nodes_.size(); ++node)
+    speeds.declare(core::NodeId{node}, nodes_[node].spec.speed_permille);
+}
+
+void Coordinator::State::follow_speed(core::NodeId id, core::Time now) {
+  Node& node = nodes_[id.value];
+  const std::uint32_t speed = speed_of(id);
+  if (std::exchange(node.spec.speed_permille, speed) != speed && node.known)
+    tell_engine(scheduler::NodeChanged{id, node.spec}, now);
+}
+
+void Coordinator::State::on(const validator::Verdict& verdict, core::Time now) {
+  commands.add(verdict);
+  const Contract* const contract = measures_speeds ? jobs.find(verdict.job) : nullptr;
+  if (contract == nullptr || contract->run_limit == core::Duration{} ||
+      verdict.outcome != validator::Outcome::accepted)
+    return;
+  std::vector<SpeedMeter::Run>& runs = scratch_runs_;
+  runs.clear();
+  for (const Place& place : contract->placed) {
+    const bool is_valid = std::ranges::any_of(verdict.replicas, [&](const auto& one) {
+      return one.replica == place.replica && one.state == validator::ReplicaState::valid;
+    });
+    if (place.took == core::Duration{} || !(is_valid || place.timed_out)) continue;
+    const auto later =
+        std::ranges::upper_bound(runs, place.took, std::greater(), &SpeedMeter::Run::took);
+    runs.insert(later, {core::NodeId{place.nodes.first}, place.took, place.timed_out,
+                        is_trusted(nodes_[place.nodes.first].spec)});
+  }
+  speeds.compare(runs, now);
+  std::int64_t need = INT64_MAX;
+  for (const SpeedMeter::Run& run : runs) {
+    follow_speed(run.node, now);
+    if (run.timed_out) continue;
+    const core::Duration limit = std::max(contract->run_limit, run.took);
+    need = std::min(need, scaled(speed_of(run.node), run.took.count(), limit.count()));
+  }
+  if (need == INT64_MAX) return;
+  needs_.add(contract->family, static_cast<std::uint32_t>(need), runs.size() > 1,
+             std::ranges::any_of(runs, &SpeedMeter::Run::timed_out));
+  if (speeds.level_for(needs_.of(contract->family)) != 0) plan_review(now);
+}
+
+validator::ReplicaFailed Coordinator::State::note_timeout(validator::ReplicaFailed failed,
+                                                          core::Time now) {
+  Contract* const contract = jobs.find(failed.job);
+  if (contract == nullptr || contract->run_limit == core::Duration{}) return failed;
+  std::uint32_t speed = UINT32_MAX;
+  for (Place& place : contract->placed) {
+    if (place.replica != failed.replica) continue;
+    place.timed_out = true;
+    for (core::NodeId node{place.nodes.first}; node.value <= place.nodes.last; ++node.value)
+      speed = std::min({speed, speeds.measured(node), speeds.listed(node)});
+  }
+  if (speed == UINT32_MAX) return failed;
+  // Only once, or a job that is too long for all nodes would try every speed. The bound keeps a
+  // node from choosing the next one by running out the time.
+  if (contract->min_speed == 0)
+    contract->min_speed = std::min(speed + speed / 12, speeds.upper_quartile());
+  if (speed >= contract->min_speed) return failed;
+  failed.symptom = 0;  // failing alike on two slow nodes says nothing about the job
+  plan_review(now);
+  return failed;
+}
+
+bool Coordinator::State::has_node_for(const core::Request& request,
+                                      std::span<const core::FaultDomain> avoid) {
+  return delegated ? !delegated->ranked_nodes(request, avoid).empty()
+                   : engine.draw_any(request, avoid, 0).has_value();
+}
+
+std::uint32_t Coordinator::State::min_speed_for(const Contract& contract,
+                                                const WantedReplica& wanted, core::Time now) {
+  constexpr core::Duration longest_blind_wait = core::seconds(std::int64_t{6} * 3600);
+  if (!measures_speeds || !speeds.is_uneven() || contract.run_limit == core::Duration{}) return 0;
+  if (speeds.next_expiry() <= now) plan_review(now);
+  core::Request request = wanted.request;
+  request.min_speed_permille =
+      speeds.level_for(std::max(contract.min_speed, needs_.of(contract.family)));
+  if (request.min_speed_permille == 0) return 0;
+  // One fast node does not show that a wide replica, or one in the host's queue, will ever start.
+  if ((delegated || request.slots > 1) &&
+      now - contract.job.submit > std::max(longest_blind_wait, contract.run_limit))
+    return 0;
+  std::vector<core::FaultDomain> avoid;
+  if (delegated) list_domains_of_placed(contract, request, wanted.purpose, avoid);
+  avoid.insert(avoid.end(), wanted.avoid.begin(), wanted.avoid.end());
+  if (!has_node_for(request, avoid)) return 0;
+  plan_review(now);
+  return request.min_speed_permille;
+}
+
+/// A review passes over the queue, so a long one is reviewed less often.
+void Coordinator::State::plan_review(core::Time now) {
+  const auto waiting =
+      static_cast<std::int64_t>(delegated ? delegated->queue_length() : engine.queue_length());
+  next_review = std::min(next_review, now + core::seconds(30 + waiting / 4));
+}
+
+bool Coordinator::State::review_speeds(core::Time now) {
+  if (now < next_review) return false;
+  next_review = core::never;
+  for (const core::NodeId node : speeds.expire(now)) follow_speed(node, now);
+  for (std::uint32_t node = 0; !measures_speeds && node < nodes_.size(); ++node)
+    follow_speed(core::NodeId{node}, now);
+  std::vector<core::JobId> waiting = delegated ? delegated->in_order(now) : engine.waiting_jobs();
+  std::ranges::sort(waiting);
+  for (const core::JobId id : waiting) {
+    Contract& contract = *jobs.find(jobs.job_of(id));
+    const Task task = *contract.find(jobs.replica_of(id));
+    WantedReplica wanted = wishes_of(task);
+    if (min_speed_for(contract, wanted, now) != wanted.request.min_speed_permille)
+      resubmit(contract, task, std::move(wanted), now);
+  }
+  std::erase_if(needs_speed_, [this](const auto& entry) {
+    const Contract* const contract = jobs.find(jobs.job_of(entry.first));
+    return contract == nullptr || std::ranges::count(contract->tasks, entry.first, &Task::id) == 0;
+  });
+  return true;
+}
+
+}  // namespace nexa::coordinator
