@@ -54,7 +54,7 @@ class SettingsMatrix(common.CommandTest):
     def simulate(self, validation):
         """The outcome of a run, and the keys that it reports."""
         scenario = {**SCENARIO, "validation": validation}
-        if validation["policy"] == "boinc_adaptive" and validation.get("rules") != "lottery":
+        if validation["policy"] == "boinc_adaptive" and validation.get("rules") != "measured":
             # These rules fill the first nodes, and this policy sends few replicas.
             scenario["workload"] = {"synthetic": {**SCENARIO["workload"]["synthetic"], "load": 0.3}}
         self.write("s.yaml", json.dumps(scenario))
@@ -78,7 +78,7 @@ class SettingsMatrix(common.CommandTest):
     def test_a_key_is_reported_exactly_if_it_changes_nothing(self):
         self.write("platform.yaml", PLATFORM)
         variants = [{"policy": policy, "rules": rules}
-                    for policy in POLICIES for rules in ("lottery", "attribution", "strikes")]
+                    for policy in POLICIES for rules in ("measured", "attribution", "strikes")]
         for variant in variants:
             with self.subTest(**variant):
                 self.check_keys({**BASE, **variant})

@@ -61,7 +61,7 @@ class HostFromHell {
     const std::uint64_t rules = below(4);
     config.rule_set = rules == 0   ? RuleSet::strikes
                       : rules == 1 ? RuleSet::attribution
-                                   : RuleSet::lottery;
+                                   : default_rule_set;
     config.evidence_memory = core::seconds(static_cast<std::int64_t>(below(20'000)));
     EXPECT_TRUE(check(config));
     return config;

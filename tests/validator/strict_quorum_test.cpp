@@ -97,7 +97,8 @@ TEST(StrictQuorum, NoCombinationOfAnswersIsAcceptedWithFewerResults) {
   for (std::size_t index = 0; index < redundancy_policy_names.size(); ++index) {
     const auto policy = static_cast<RedundancyPolicy>(index);
     SCOPED_TRACE(name_of(policy));
-    for (const RuleSet rule_set : {RuleSet::strikes, RuleSet::attribution, RuleSet::lottery}) {
+    for (const RuleSet rule_set :
+         {RuleSet::strikes, RuleSet::attribution, RuleSet::lottery, RuleSet::measured}) {
       for (const std::uint32_t arbiters : {0U, 1U, 2U}) {
         expect_quorum_or_failure(strict(policy, 2), rule_set, arbiters);
         expect_quorum_or_failure(strict(policy, 3), rule_set, arbiters);

@@ -260,9 +260,8 @@ TEST(Cluster, TakesAFileWithOtherNodes) {
   EXPECT_FALSE(cluster->accepts({other}));
   std::string larger = four_nodes;
   larger.replace(larger.find("cores: 1"), 8, "cores: 9");
-  const auto refused = cluster->accepts({larger});
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().message, "node 'cpu-1' differs from its earlier definition");
+  ASSERT_TRUE(cluster.tell(SetupChanged{{larger}}));
+  EXPECT_EQ(cluster->find_node("cpu-1")->spec.capacity.cores, 9U);
 }
 
 TEST(Cluster, GoesOnByThePolicyOfAnotherFile) {

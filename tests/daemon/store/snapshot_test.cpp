@@ -31,7 +31,7 @@ class LedgerText final : public ledger::Journal {
 struct Case {
   std::string name;
   RandomSetup setup;
-  validator::RuleSet rules = validator::RuleSet::lottery;
+  validator::RuleSet rules = validator::default_rule_set;
   int snapshot_every = 1;
 
   friend void PrintTo(const Case& one, std::ostream* out) { *out << one.name; }
