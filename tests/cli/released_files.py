@@ -114,7 +114,7 @@ class Fixture(Unpacked):
         self.assertTrue((self.state / "facts.jsonl").read_text().startswith(
             '{"schema":"nexa.facts/2","version":'))
         rules = [members["rules"] for _, members in self.facts() if "rules" in members]
-        self.assertEqual(rules[-1], "lottery")
+        self.assertEqual(rules[-1], "measured")
         self.assertIn(rules[:-1], ([], ["attribution"]))
 
         common.need_sandbox()
@@ -432,6 +432,23 @@ class Release030Workflows(Served, DaemonTest):
         self.succeeds("job", "result", tasks, "--output", "out")
         self.assertEqual([(self.folder / f"out/{index}/r").read_text() for index in range(3)],
                          ["1 a b\n", "2 a b\n", "3 a b\n"])
+
+
+class Format3Workflows(Release030Workflows):
+    """With the events that define arrays and workflows, and that stage inputs."""
+
+    archive = "format-3-workflows.tar.gz"
+
+
+class Format3Tiers(Service, DaemonTest):
+    archive = "format-3-tiers.tar.gz"
+
+    def test_verdicts_keep_the_tiers_and_owners_of_their_time(self):
+        for _ in ("from the snapshot", "from the event log"):
+            self.open("state")
+            self.assert_answers(self.expected["daemon"])
+            self.stop_daemon()
+            (self.state / "snapshot").unlink()
 
 
 class Release030OnSlurm(Service, DaemonTest):

@@ -4,18 +4,19 @@ Slurm clusters with native jobs and with checks.
 
 usage, as root: NEXA=BUILD/cli/nexa SOURCE_DIR=. FIXTURE=PREFIX make_service_fixtures.py [CLASS]
 
-It writes PREFIX-NAME.tar.gz for mesh, agents, workflows, slurm and checks. Their keys and tokens
-belong to these made-up clusters alone.
+It writes PREFIX-NAME.tar.gz for mesh, agents, workflows, tiers, slurm and checks. Their keys and
+tokens belong to these made-up clusters alone.
 """
 
 import json
 import os
 import shutil
+import signal
 import tarfile
 import unittest
 from pathlib import Path
 
-from fixture import CREDITS, LONG, VALIDATION, clear_environment, pack, with_long_periods
+from fixture import CREDITS, LONG, SOURCES, VALIDATION, clear_environment, pack, with_long_periods
 
 from agent_lab import MESH, OFFSITE_JOB, Agent, AgentTest
 from api_lab import ApiTest, nexapod, wait_until
@@ -169,6 +170,29 @@ class Workflows(ApiTest):
         save(self, "workflows", expected,
              {"state.yaml": self.cluster_file, "project": self.folder / "project"},
              self.stop_during_a_step)
+
+
+class Tiers(ApiTest):
+    """A catalogue, screenings with readings, a renamed tier and a node that was sold."""
+
+    cluster = with_long_periods(FOUR_NODES)
+
+    def reload(self, text, tier):
+        self.cluster_file.write_text(text + "catalog: tiers.yaml\n")
+        self.daemon.send_signal(signal.SIGHUP)
+        wait_until(lambda: self.document("node", "list")["nodes"][0]["tier"] == tier)
+
+    def test_make(self):
+        job = "{name: j, tier: cpu, script: echo 1 > r, outputs: [r], resources: {memory: 64 MiB}}"
+        self.wait_for([self.submit(job)])
+        five = (SOURCES / "tests/data/tiers/five.yaml").read_text()
+        catalog = self.write("tiers.yaml", five.replace("small", "small, formerly: [cpu]").replace(
+            "large", "large, formerly: [hpc]"))
+        self.reload(self.cluster.replace("lab-", "new-"), "small")
+        self.succeeds("node", "screen", "--all", "--wait")
+        self.wait_for([self.submit(job)])
+        save(self, "tiers", {"daemon": answers(self, [])},
+             {"state.yaml": self.cluster_file, "tiers.yaml": catalog})
 
 
 class Slurm(ScriptTest):
