@@ -65,6 +65,7 @@ bool RateBook::add(core::NodeId node, const std::string& kind, Sample sample) {
 /// With 3 % of noise, the margin is five standard deviations of the mean of three samples.
 void RateBook::compare(Record& record, const std::vector<core::NodeId>& peers) const {
   constexpr std::int64_t least_margin = 90;
+  constexpr std::int64_t widest_margin = 750;
   constexpr std::int64_t recovered = 950;
   if (peers.size() < least_peers || record.samples.size() < judged_samples) {
     record.share_permille = 0;
@@ -79,7 +80,8 @@ void RateBook::compare(Record& record, const std::vector<core::NodeId>& peers) c
     noises.push_back(other.noise_permille);
   }
   const std::int64_t usual = median_of(std::move(levels));
-  const std::int64_t margin = std::max(least_margin, median_of(std::move(noises)) * 5 / 2);
+  const std::int64_t margin =
+      std::clamp(median_of(std::move(noises)) * 5 / 2, least_margin, widest_margin);
   std::int64_t sum = 0;
   std::int64_t best = 0;
   for (const Sample& one : std::span(record.samples).last(judged_samples)) {

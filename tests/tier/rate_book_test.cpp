@@ -59,6 +59,13 @@ TEST(RateBook, FindsNoHealthyNodeIn1000NodeMonths) {
   EXPECT_EQ((Fleet{std::vector(100, 1.0), 1, 0.1}.screen(300)), 0);
 }
 
+TEST(RateBook, FindsATenfoldSlowdownInAnyNoise) {
+  Fleet fleet{std::vector(8, 1.0), 1, 0.5};
+  fleet.speeds[0] = 0.1;
+  fleet.screen(20);
+  EXPECT_TRUE(fleet.book.is_slow(core::NodeId{0}));
+}
+
 TEST(RateBook, NeedsMoreThanOneBadDayACommonSlowdownOrASinglePeer) {
   Fleet fleet{std::vector(8, 1.0), 1, 0};
   fleet.screen(5);
