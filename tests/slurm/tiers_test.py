@@ -36,6 +36,7 @@ class TiersTest(ScriptTest):
         self.slurm("scontrol", "update", "nodename=n4", "state=drain", "reason=test")
         self.addCleanup(self.slurm, "scontrol", "update", "nodename=n4", "state=resume")
         job = self.sbatch("echo $((6 * 7))", "--nexa-redundancy=2", "--nexa-tier=large")
+        wait_until(lambda: "nexa-" in self.slurm("squeue", "-h", "-tCD", "-o%j"), 240)
         wait_until(lambda: "nexa-" in self.slurm("squeue", "-h", "-tPD", "-o%j"))
         self.nodes[1]["tier"] = "large"
         self.change_cluster(nodes=self.nodes)
@@ -44,8 +45,9 @@ class TiersTest(ScriptTest):
                        if one["tier"] == "large"]
         self.assertEqual({one["node"] for one in self.document("job", "show", verified)["replicas"]
                           if one["tier"] != "referee"}, {"n2", "n3"})
-        refused = self.call_sbatch("true", "--nexa-redundancy=2", "--nexa-tier=larg")
-        self.assertIn("did you mean 'large'", refused.stderr)
+        # sbatch does not wait for a busy nexad.
+        wait_until(lambda: "did you mean 'large'" in self.call_sbatch(
+            "true", "--hold", "--nexa-redundancy=2", "--nexa-tier=larg").stderr)
 
     def test_slowness_lowers_the_feature_until_the_node_recovers(self):
         for node in self.nodes[:4]:  # as like nodes
