@@ -138,8 +138,7 @@ Result<Answered> join_with(const AgentArguments& given, const tier::Catalog& cat
   if (!given.tier.empty()) {
     with["tier"] = given.tier;
   } else if (given.measure.catalog.empty()) {
-    std::optional machine =
-        formats::MachineFigures{tier::measure(catalog.gpu_models, *profile), profile->benchmark};
+    tier::NamedFigures machine = tier::named_figures(catalog, *profile);
     base::JsonRecord record(with);
     formats::figures_field(record, machine);
   }

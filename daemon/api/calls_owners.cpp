@@ -16,7 +16,6 @@
 #include "formats/hardware/figures_json.hpp"
 #include "protocol/credentials.hpp"
 #include "protocol/key_names.hpp"
-#include "tier/classify.hpp"
 
 namespace nexa::daemon {
 namespace {
@@ -77,15 +76,14 @@ std::optional<AgentJoined> registration_of(const Call& call) {
   constexpr auto no_stake_given = core::Credits::from_micro(-1);
   joined.offer.stake = no_stake_given;
   base::PublicKey key;
-  std::optional<formats::MachineFigures> measured;
   const auto fields = [&](base::JsonRecord& json) {
     registration_fields(json, joined, key);
-    formats::figures_field(json, measured);
+    formats::figures_field(json, joined.figures);
   };
   if (!read_params(call, fields)) return std::nullopt;
   const tier::Catalog& catalog = cluster.setup().catalog;
-  if (measured) {
-    joined.node.tier = classify(catalog, measured->figures, measured->benchmark).name;
+  if (!joined.figures.empty()) {
+    joined.node.tier = tier::tier_by_figures(catalog, joined.figures);
   } else if (!tier::find_tier(catalog, joined.node.tier) &&
              tier::find_tier(tier::default_catalog(), joined.node.tier)) {
     joined.node.tier = cluster.base_tier();  // agents up to release 0.3 know only those

@@ -8,6 +8,7 @@
 #include "base/text/hex.hpp"
 #include "base/text/strict_json.hpp"
 #include "daemon/log/workflow_event_json.hpp"
+#include "formats/hardware/figures_json.hpp"
 #include "formats/job/job_file.hpp"
 #include "protocol/observed_job_json.hpp"
 #include "protocol/reading_json.hpp"
@@ -331,6 +332,7 @@ void fields(JsonRecord& json, AgentJoined& fact) {
   json.field("gpu_type", fact.node.gpu_type);
   json.field("gpu_memory_mib", fact.node.gpu_memory_mib);
   json.field("key", fact.key);
+  formats::figures_field(json, fact.figures);
   protocol::offer_fields(json, fact.offer);
 }
 

@@ -197,7 +197,8 @@ Result<void> Cluster::on(const AgentJoined& fact, core::Time now) {
   AgentRecord agent{.offer = fact.offer,
                     .claimed_tier = tier_for_agent(*this, fact.node.tier),
                     .earned_tier = base_tier(),
-                    .joined = now};
+                    .joined = now,
+                    .figures = fact.figures};
   if (find_node(fact.node.name) == nullptr) {
     core::VirtualNode node = fact.node;
     node.tier = base_tier();

@@ -21,6 +21,7 @@
 #include "daemon/state/token_record.hpp"
 #include "daemon/state/workflow_events.hpp"
 #include "formats/config/cluster_file.hpp"
+#include "tier/named_figures.hpp"
 #include "validator/config.hpp"
 #include "validator/fact.hpp"
 
@@ -262,6 +263,7 @@ struct AgentJoined {
   core::VirtualNode node;  ///< name, owner, claimed tier and GPUs; of a guest also the site
   AgentOffer offer;
   std::string key;  ///< as `base::NoteKey::to_text` gives it
+  tier::NamedFigures figures{};
 };
 
 struct AgentOffered {

@@ -19,6 +19,18 @@ void keep_declared(NodeRecord& node, const core::VirtualNode& declared) {
   node.declared = declared == node.node ? std::nullopt : std::optional(declared);
 }
 
+/// An agent drops to a lower tier at once, and earns a higher one by a timed check.
+void follow_catalog(const Cluster& cluster, AgentRecord& agent) {
+  if (agent.figures.empty()) return;
+  const tier::Catalog& catalog = cluster.setup().catalog;
+  const std::string claim = tier_for_agent(cluster, tier::tier_by_figures(catalog, agent.figures));
+  if (std::exchange(agent.claimed_tier, claim) == claim) return;
+  agent.checked = {};
+  agent.missed_checks = 0;
+  if (*tier::find_tier(catalog, claim) < *tier::find_tier(catalog, agent.earned_tier))
+    agent.earned_tier = claim;
+}
+
 }  // namespace
 
 Cluster::NodeChanges::NodeChanges(Cluster& cluster, core::Time now)
@@ -122,6 +134,7 @@ void Cluster::NodeChanges::rename_tiers() {
          {&next.tier, &node.agent->claimed_tier, &node.agent->earned_tier})
       *tier = tier_for_agent(cluster_, *tier);
     if (next != node.node) revise(node, std::move(next));
+    follow_catalog(cluster_, *node.agent);
   }
 }
 

@@ -15,6 +15,7 @@
 #include "daemon/state/reputation_history.hpp"
 #include "daemon/state/screening_record.hpp"
 #include "protocol/agent_messages.hpp"
+#include "tier/named_figures.hpp"
 #include "validator/decision.hpp"
 
 namespace nexa::daemon {
@@ -39,6 +40,7 @@ struct AgentRecord {
   core::Time seen{};  ///< its last heartbeat that an event has recorded
   std::vector<std::pair<core::JobId, core::ReplicaId>> recent_replicas{};  ///< see `keep_latest`
   std::uint32_t missed_checks = 0;  ///< timed control jobs in a row that took too long
+  tier::NamedFigures figures{};     ///< empty if its owner has named the tier
 
   [[nodiscard]] bool takes_work() const {
     return online && !resting && !paused && !changing && !priced_out;

@@ -59,10 +59,10 @@ Result<void> check_rates_stay(const Cluster& cluster, const formats::ClusterFile
 Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
                                             const formats::ClusterFile& next, TierTable& tiers) {
   tiers.redefine(next.catalog);
-  std::map<std::string_view, std::pair<const core::VirtualNode*, const AgentOffer*>> all;
+  std::map<std::string_view, std::pair<const core::VirtualNode*, const AgentRecord*>> all;
   for (const NodeRecord& node : cluster.nodes()) {
     if (!node.agent || !node.removed)
-      all[node.node.name] = {&node.node, node.agent ? &node.agent->offer : nullptr};
+      all[node.node.name] = {&node.node, node.agent ? &*node.agent : nullptr};
   }
   for (const core::VirtualNode& node : next.nodes) all[node.name] = {&node, nullptr};
   std::map<std::string, std::uint32_t> labels{{"", 0}};
@@ -76,9 +76,14 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
   const auto price = price_policy_of(next);
   for (const auto& [name, entry] : all) {
     const core::VirtualNode& node = *entry.first;
-    TierTable::Kind kind = kind_of(node, entry.second);
-    kind.tier =
-        tiers.names()[tier::find_tier(next.catalog, kind.tier).value_or(core::TierId{}).value];
+    const AgentRecord* const agent = entry.second;
+    TierTable::Kind kind = kind_of(node, agent == nullptr ? nullptr : &agent->offer);
+    core::TierId rank = tier::find_tier(next.catalog, kind.tier).value_or(core::TierId{});
+    if (agent != nullptr && !agent->figures.empty()) {
+      rank = std::min(rank, *tier::find_tier(next.catalog,
+                                             tier::tier_by_figures(next.catalog, agent->figures)));
+    }
+    kind.tier = tiers.names()[rank.value];
     const auto tier = tiers.number_of(kind, in_use);
     if (!tier) return tier.error();
     in_use |= 1U << tier->value;
@@ -86,7 +91,7 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
     NodeRecord& record = nodes.emplace_back();
     record.id.value = static_cast<std::uint32_t>(nodes.size());
     record.node.name = name;
-    const bool has_price = entry.second != nullptr || next.priced_nodes.contains(node.name);
+    const bool has_price = agent != nullptr || next.priced_nodes.contains(node.name);
     const coordinator::PriceRange prices(next.credits,
                                          coordinator::rate_of(*price, tiers.rank_of(*tier)));
     record.spec = {

@@ -78,7 +78,7 @@ NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containe
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
             resting, paused, changing, priced_out, not_earned, has_left, joined, seen,
-            recent_replicas, missed_checks);
+            recent_replicas, missed_checks, figures);
 NEXA_STORED(daemon::NodeRevision, until, node, listed_price, rate);
 NEXA_STORED(daemon::MeasuredSize, last, largest);
 NEXA_STORED(daemon::Handovers::Claim, node, owner, jobs, stake, is_suspect, slashed);

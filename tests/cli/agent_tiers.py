@@ -36,6 +36,14 @@ class Tiers(AgentTest):
         self.restart_daemon()
         self.assertEqual(self.replicas(alice, job)["ana"]["tier"], "medium")
 
+    def test_an_agent_follows_the_rules_of_its_tier(self):
+        Agent(self, "ana", "--tier", "").start()
+        self.wait_for_tier("ana", "medium")
+        for memory, tier in (("32 TiB", "small"), ("1 GiB", "medium")):
+            self.cluster_file.write_text(self.cluster.replace("1 GiB}}", memory + "}}", 1))
+            self.daemon.send_signal(signal.SIGHUP)
+            self.wait_for_tier("ana", tier)
+
     def test_an_agent_that_is_slowed_down_is_demoted_and_comes_back(self):
         agent, recovered = Agent(self, "ana", "--tier", "medium").start(), threading.Event()
         self.wait_for_tier("ana", "medium")
