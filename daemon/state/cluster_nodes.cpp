@@ -218,9 +218,10 @@ bool Cluster::watch_stakes(core::Time now) {
 }
 
 void Cluster::on(const validator::Convict& convict, core::Time now) {
-  if (convict.convicted && handovers_.slash(convict.node, convict.job, setup_.credits.slash))
+  if (convict.convicted && handovers_.slash(convict.node, convict.job, setup_.credits.slash)) {
     static_cast<void>(
         put_up_stake(nodes_[convict.node.value], now, ledger::Reason::refund).has_value());
+  }
 }
 
 void Cluster::on(const validator::Quarantine& quarantine, core::Time /*now*/) {

@@ -18,6 +18,14 @@
 
 namespace nexa::daemon {
 
+struct KindOfNode {
+  enum class Host : std::uint8_t { site, agent, agent_with_containers };
+  std::string tier;
+  std::set<std::string> capabilities;  ///< agents have none, since nothing could verify them
+  Host host = Host::site;
+  friend auto operator<=>(const KindOfNode&, const KindOfNode&) = default;
+};
+
 /// Tiers and capabilities as the engine knows them. The engine sorts nodes by a small number that
 /// it calls tier. Here every *kind* of node has one of its own, so that a job that asks for a
 /// capability is placed where it is.
@@ -26,13 +34,8 @@ namespace nexa::daemon {
 /// releases up to 0.3 need. After `redefine`, a kind may take any number that no node uses.
 class TierTable {
  public:
-  enum class Host : std::uint8_t { site, agent, agent_with_containers };
-  struct Kind {
-    std::string tier;
-    std::set<std::string> capabilities;  ///< agents have none, since nothing could verify them
-    Host host = Host::site;
-    friend auto operator<=>(const Kind&, const Kind&) = default;
-  };
+  using Kind = KindOfNode;
+  using Host = Kind::Host;
 
   /// `tiers` lowest first, at most `core::max_tiers`.
   explicit TierTable(std::vector<std::string> tiers);
