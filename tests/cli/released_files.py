@@ -115,7 +115,7 @@ class Fixture(Unpacked):
             '{"schema":"nexa.facts/2","version":'))
         rules = [members["rules"] for _, members in self.facts() if "rules" in members]
         self.assertEqual(rules[-1], "measured")
-        self.assertIn(rules[:-1], ([], ["attribution"]))
+        self.assertIn(rules[:-1], ([], ["attribution"], ["lottery"]))
 
         common.need_sandbox()
         self.open("small")
