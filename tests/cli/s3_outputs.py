@@ -145,7 +145,7 @@ client.export(2, "s3://results/cli/1")""")
             array = array or submitted[0]
             self.alice.wait_array(array)
             done = (self.python(f'client.export("{array}_1", "{url}")') if last == 1
-                    else self.remote("job", "result", f"{array}_{last}", "-o", url))
+                    else self.remote("job", "result", f"{array}_[0-{last}]", "-o", url))
             self.assertEqual(done.returncode, 0, done.stderr)
         self.refused("exists with other content", "job", "result", "1_all", "-o", url)
         self.assertIn("FileExistsError", self.python(f'client.export("1_all", "{url}")').stderr)
