@@ -32,6 +32,9 @@ class PreemptionTest(NexapodTest):
                    f"--nodelist={self.slurm_jobs(number)[1]['node']}", "--wrap", gate)
         wait_until(lambda: self.slurm_jobs(number)[1]["state"] != "RUNNING")
         state = self.slurm_jobs(number)[1]["state"]
+        if mode != "suspend":
+            # Slurm changes the state before its signal reaches the node.
+            wait_until(lambda: len(self.document("job", "show", number)["replicas"]) == 3)
         gate.open()
         self.assertEqual(self.wait_for([number]), {number: "accepted"}, self.daemon_log())
         replicas = self.document("job", "verdict", number)["replicas"]
