@@ -21,14 +21,17 @@ int fetch_task_results(protocol::Client& client, const std::string& selector,
                        const std::string& directory, const std::vector<std::string>& only,
                        std::uint32_t replica, const GlobalOptions& options) {
   const auto is_free = check_is_free(directory);
-  auto table = is_free ? fetch_task_table(client, selector) : is_free.error();
-  // The job's assurance says nothing about a replica that may have been outvoted.
-  for (std::size_t i = 0; table && replica != 0 && i < table->rows.size(); ++i)
-    table->rows[i].assurance = formats::job::assurance_word({});
+  const auto table_of = [&](const std::string& tasks) {
+    auto found = fetch_task_table(client, tasks);
+    // The job's assurance says nothing about a replica that may have been outvoted.
+    for (std::size_t i = 0; found && replica != 0 && i < found->rows.size(); ++i)
+      found->rows[i].assurance = formats::job::assurance_word({});
+    return found;
+  };
+  const auto table = is_free ? table_of(selector) : is_free.error();
   // First, so that S3 refuses a prefix with another array before the two can mix.
-  const auto whole = table && base::is_s3_url(directory)
-                         ? fetch_task_table(client, std::to_string(table->array))
-                         : table;
+  const auto whole =
+      table && base::is_s3_url(directory) ? table_of(std::to_string(table->array)) : table;
   const auto listed = whole ? write_task_table(*whole, directory) : whole.error();
   if (!listed) return report_call_error(listed.error(), options);
   Answered tasks = Answered::array();
