@@ -20,7 +20,6 @@
 #include "cli/slurm/slurm_snapshot.hpp"
 #include "cli/slurm/submit_limit.hpp"
 #include "core/error_names.hpp"
-#include "formats/config/tier_file.hpp"
 #include "formats/job/job_file.hpp"
 #include "isolation/native/records.hpp"
 
@@ -91,16 +90,6 @@ Result<void> try_out(protocol::Client& client, const Answered& dry_run) {
   return core::make_error(
       core::error_code_of(text_in(why, "code")).value_or(core::ErrorCode::internal),
       text_in(why, "text"), text_in(why, "hint"));
-}
-
-/// Then job_submit cannot refuse an unknown tier.
-bool has_own_tiers(protocol::Client& client) {
-  const auto answer = client.call("overview", Answered::object());
-  if (!answer) return false;
-  std::vector<std::string> names;
-  for (const Answered& one : rows_in(answer->result, "tiers"))
-    names.push_back(text_in(one, "name"));
-  return names != formats::tier_names(tier::default_catalog());
 }
 
 /// With less of the memory that it has not asked for, if too few nodes have as much. What else is
@@ -321,8 +310,7 @@ Result<void> check_wishes(SlurmJob job) {
   if (!request) return request.error();
   warn_of_unused_options(job);
   auto taken = try_out(link->client, *request);
-  if (taken || taken.error().code != core::ErrorCode::not_found || job.wish("TIER").empty() ||
-      !has_own_tiers(link->client))
+  if (taken || taken.error().code != core::ErrorCode::not_found || job.wish("TIER").empty())
     return taken;
   return core::make_error(core::ErrorCode::unsatisfiable, taken.error().message,
                           taken.error().hint);

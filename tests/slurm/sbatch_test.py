@@ -186,9 +186,14 @@ class SbatchTest(UserTest):
         self.assertEqual(self.ending(job), ("COMPLETED", "0:0"), self.said())
 
     @unittest.skipUnless(HAS_CONTROLLER_PLUGINS, "needs job_submit/nexapod")
-    def test_a_tier_that_is_not_known_is_refused_at_once(self):
+    def test_job_submit_refuses_an_unknown_tier_while_nexad_is_down(self):
+        self.stop_daemon()
+        self.addCleanup(self.start_daemon)
         self.assertIn("unknown tier 'hcp'; known: consumer_gpu, cpu, hpc",
                       self.refusal("--nexa-tier=hcp"))
+
+    def test_a_tier_that_is_not_known_is_refused_at_once(self):
+        self.assertIn("unknown tier 'hcp'", self.refusal("--nexa-tier=hcp"))
 
     def test_what_no_nodes_can_run_is_refused_at_once(self):
         self.assertIn("9 replicas", self.refusal("--nexa-redundancy=9", "--nexa-input=later"))
