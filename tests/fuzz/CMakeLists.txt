@@ -9,6 +9,7 @@ foreach(source IN LISTS sources)
   target_link_options(${name} PRIVATE -fsanitize=fuzzer)
   list(APPEND programs ${name})
 endforeach()
+target_sources(yaml_fuzz PRIVATE "${PROJECT_SOURCE_DIR}/cli/common/yaml_edit.cpp")
 target_link_libraries(slurm_fuzz PRIVATE nexa_slurm_common)
 
 # Only what the fuzzers reach tells them of its branches: that slows the tests of the same build.

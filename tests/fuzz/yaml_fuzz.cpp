@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/text/values.hpp"
+#include "cli/common/yaml_edit.hpp"
 #include "formats/config/platform_file.hpp"
 #include "formats/config/policy_text.hpp"
 #include "formats/config/scenario_file.hpp"
@@ -89,6 +90,22 @@ void check_values(const std::string& text) {
   }
 }
 
+/// As `nexa cluster update` edits the list of nodes.
+void check_edit(const base::SourcePtr& source) {
+  base::Diagnostics diagnostics;
+  const auto document = base::parse_yaml(source, diagnostics);
+  if (!document || !diagnostics.ok()) return;
+  for (const base::YamlEntry& list : document->root().entries) {
+    if (list.value->items.empty()) continue;
+    std::vector<std::vector<cli::FlowKeys>> items;
+    for (const base::YamlNode* const item : list.value->items)
+      items.push_back({cli::flow_keys(*item)});
+    cli::set_flow_key(items.back().back(), "cores", "1234567");
+    require(cli::with_list_items(*document, list.key, items).find("1234567") != std::string::npos);
+    return;
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
@@ -97,6 +114,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(data, data + size);
   const auto source = std::make_shared<const base::Source>("fuzz.yaml", text);
   check_values(text);
+  check_edit(source);
   {
     base::Diagnostics diagnostics;
     const auto platform = formats::decode_platform(source, tiers(), diagnostics);
