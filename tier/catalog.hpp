@@ -81,8 +81,8 @@ struct Tier {
   /// Per mille of the reference core's speed. A benchmark below it keeps the node out of the tier
   /// whatever its hardware; a node without a benchmark is taken at its hardware's word.
   std::optional<std::int64_t> min_benchmark;
-  std::vector<std::string>
-      formerly{};  ///< names of renamed or retired tiers that now mean this one
+  /// Names of renamed or retired tiers that now mean this one.
+  std::vector<std::string> formerly{};
   friend bool operator==(const Tier&, const Tier&) = default;
 };
 

@@ -232,9 +232,10 @@ void check_trusted_tier(const ClusterFields& fields, const std::vector<PlacedNod
   const bool has_nodes = std::any_of(nodes.begin(), nodes.end(), [&](const PlacedNode& placed) {
     return placed.node.tier == trusted.value;
   });
-  if (tiers.tiers.size() == 1)
+  if (tiers.tiers.size() == 1) {
     return no_room(trusted.place, "the only tier is the trusted one", "add a tier for jobs",
                    diagnostics);
+  }
   if (has_nodes) return;
   std::set<std::string> known;
   for (const PlacedNode& placed : nodes) known.insert(placed.node.tier);

@@ -150,9 +150,10 @@ base::Table<CatalogFields> catalog_table() {
 
 bool check_catalog(const tier::Catalog& catalog, const base::Cursor& root) {
   const std::vector<tier::CatalogProblem> problems = tier::problems(catalog);
-  for (const tier::CatalogProblem& problem : problems)
+  for (const tier::CatalogProblem& problem : problems) {
     root.diagnostics().add(base::place_at_pointer(root, problem.pointer), problem.message,
                            problem.hint);
+  }
   return problems.empty();
 }
 

@@ -12,6 +12,7 @@
 
 #include "formats/config/policy_sections.hpp"
 #include "formats/config/study_file.hpp"
+#include "formats/config/tier_file.hpp"
 #include "validator/policies/policy.hpp"
 
 namespace nexa::formats {
@@ -262,7 +263,14 @@ std::vector<UnusedSetting> unused_settings(const ClusterFile& cluster) {
               {"price", "reward", "fee", "arbitration_copies", "late", "not_needed", "inconclusive",
                "pays_for", "unverified", "lowest_price", "highest_price"},
               "with 'slurm.billing'", "replicas are billed as Slurm jobs, at its rates");
-  return keys.take();
+  std::vector<UnusedSetting> found = keys.take();
+  if (tier_names(cluster.catalog) != tier_names(tier::default_catalog()) &&
+      cluster.credits.price == CreditSource{}.price && !(cluster.slurm && cluster.slurm->billing)) {
+    found.push_back({{},
+                     "the site's tiers cost what the built-in ones in their positions do",
+                     "give each tier its rate: credits: {rates: {TIER: CREDITS, ...}}"});
+  }
+  return found;
 }
 
 void NodeLabels::add(const core::Platform& platform) {
