@@ -60,6 +60,11 @@ void Contracts::want(Contract& contract, WantedReplica wanted) {
   ++held_back_;
 }
 
+void Contracts::want_first(Contract& contract, WantedReplica wanted) {
+  contract.wanted.insert(contract.wanted.begin(), std::move(wanted));
+  ++held_back_;
+}
+
 WantedReplica Contracts::take_wanted(Contract& contract) {
   NEXA_ASSERT(!contract.wanted.empty(), "no replica is wanted");
   WantedReplica wanted = std::move(contract.wanted.front());

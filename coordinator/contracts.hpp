@@ -91,6 +91,7 @@ class Contracts {
   }
 
   void want(Contract& contract, WantedReplica wanted);
+  void want_first(Contract& contract, WantedReplica wanted);
   /// Takes the earliest wanted replica out; there must be one.
   WantedReplica take_wanted(Contract& contract);
   /// False if the replica was not wanted.

@@ -74,6 +74,22 @@ void Coordinator::revise_node(core::NodeId node, const core::NodeSpec& spec, cor
   state_->revise_node(node, spec, now);
 }
 
+void Coordinator::expect_node(core::NodeId node, const std::optional<core::NodeSpec>& spec,
+                              core::Time now) {
+  state_->expect_node(node, spec, now);
+}
+
+bool Coordinator::awaits_expected_node(core::JobId job) const {
+  const Contract* const contract = state_->jobs.find(job);
+  return contract != nullptr && !contract->wanted.empty() && !contract->has_waiting_task();
+}
+
+void Coordinator::forget_run_times(core::JobId job) {
+  if (Contract* const contract = state_->jobs.find(job)) {
+    for (Place& place : contract->placed) place.started.reset();
+  }
+}
+
 void Coordinator::set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted,
                             core::Time now) {
   state_->set_tiers(ranks, trusted, now);
@@ -176,18 +192,18 @@ std::vector<std::pair<core::JobId, core::ReplicaId>> Coordinator::queue_in_order
 std::span<const CoordinatorCommand> Coordinator::step(core::Time now) {
   state_->commands.clear();
   // A verdict may ask for replicas, and placing one lets the next of its job into the queue.
-  while (state_->decide(now) || state_->review_speeds(now) || state_->end_waits(now) ||
-         state_->place(now) || state_->end_attempts(now)) {
+  while (state_->decide(now) || state_->review_speeds(now) || state_->release_held(now) ||
+         state_->end_waits(now) || state_->place(now) || state_->end_attempts(now)) {
   }
   state_->jobs.trim();
   return state_->commands.list();
 }
 
 std::optional<core::Time> Coordinator::next_wakeup() const {
-  const core::Time next =
-      std::min({state_->engine.next_wakeup().value_or(core::never),
-                state_->validator.next_wakeup().value_or(core::never),
-                state_->restrictions.next_end().value_or(core::never), state_->next_review});
+  const core::Time next = std::min({state_->engine.next_wakeup().value_or(core::never),
+                                    state_->validator.next_wakeup().value_or(core::never),
+                                    state_->restrictions.next_end().value_or(core::never),
+                                    state_->next_review, state_->expected.next_release()});
   return next == core::never ? std::nullopt : std::optional(next);
 }
 

@@ -123,6 +123,10 @@ class Coordinator {
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
   /// Changes all of a node but its host class and its record, for the validator too.
   void revise_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  /// What a demoted or draining node will be; nothing once it is. Jobs that need it wait.
+  void expect_node(core::NodeId node, const std::optional<core::NodeSpec>& spec, core::Time now);
+  /// The host was down, so it does not know when the job's running replicas end.
+  void forget_run_times(core::JobId job);
   /// The host's tier numbers have other meanings, see `PolicySet::tier_ranks`.
   void set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted, core::Time now);
   /// The job's waiting and later replicas may use these tiers. With `asks_again`, the host gets
@@ -185,6 +189,8 @@ class Coordinator {
   /// it are named as the coordinator's callers know them. Costs a pass over the queue.
   [[nodiscard]] std::optional<scheduler::Explanation> explain(core::JobId job,
                                                               core::Time now) const;
+  /// Whether a replica of the job waits outside the engine, see `expect_node`.
+  [[nodiscard]] bool awaits_expected_node(core::JobId job) const;
   /// The drawn node for which a replica of the job waits, and until when at least.
   [[nodiscard]] std::optional<std::pair<core::NodeId, core::Time>> awaited_partner(
       core::JobId job) const;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include <algorithm>
 #include "coordinator/coordinator_state.hpp"
 #include "core/assert.hpp"
 
@@ -18,6 +19,7 @@ void Coordinator::State::add_node(core::NodeId node, const core::NodeSpec& spec,
                                                               : validator::TrustBucket::newcomer);
   tell_engine(scheduler::NodeAdded{node, known.spec}, now);
   speeds.declare(node, spec.speed_permille);
+  expected.note_change(now);
   validator::NodeJoined joined = joining_of(node);
   joined.inherits = inherits;
   validator.apply(joined, now);
@@ -57,6 +59,7 @@ void Coordinator::State::change_node(core::NodeId node, const core::NodeSpec& sp
   changed.spec.price_per_core_hour = spec.price_per_core_hour;
   changed.spec.capacity = spec.capacity;
   if (!changed.known) return;
+  expected.note_change(now);
   if (!is_resized) return tell_engine(scheduler::NodeChanged{node, changed.spec}, now);
   NEXA_ASSERT(is_idle(node), "only an idle node changes its capacity");
   tell_engine(scheduler::NodeRemoved{node}, now);
@@ -78,6 +81,52 @@ void Coordinator::State::revise_node(core::NodeId node, const core::NodeSpec& sp
   validator.apply(validator::NodeRevised{joining_of(node)}, now);
   restrictions.end_for(node, now);
   if (measures_speeds) next_review = now;
+}
+
+void Coordinator::State::expect_node(core::NodeId node, const std::optional<core::NodeSpec>& spec,
+                                     core::Time now) {
+  const bool is_first = expected.is_empty();
+  if (!expected.set(node, spec)) return;
+  expected.note_change(now);
+  if (delegated) {
+    delegated->review_waiting();
+    engine_was_told_ = true;
+  } else if (is_first) {
+    for (const core::JobId task : engine.waiting_jobs())
+      retriable_[task] = wishes_of(*jobs.find(jobs.job_of(task))->find(jobs.replica_of(task)));
+  }
+}
+
+bool Coordinator::State::should_wait(const Contract& contract, const WantedReplica& wanted,
+                                     core::Time now) const {
+  using validator::Purpose;
+  core::Request request = wanted.request;
+  request.min_speed_permille = 0;
+  // The validator does without other replicas, and asks for less if trust or a class is lacking.
+  const bool is_last_resort =
+      (wanted.purpose == Purpose::work || wanted.purpose == Purpose::quorum ||
+       wanted.purpose == Purpose::audit) &&
+      request.min_trust == contract.job.request.min_trust &&
+      request.host_class == core::HostClassId{};
+  if (!is_last_resort || now >= contract.job.submit + ExpectedNodes::longest_wait ||
+      !expected.would_suit(request, wanted.avoid)) {
+    return false;
+  }
+  request.tiers = trusted_tiers;
+  const auto can_arbitrate = [&](const Node& node) {
+    return node.known && scheduler::suitability(request, node.spec) == scheduler::RejectCode::none;
+  };
+  return std::all_of(contract.placed.begin(), contract.placed.end(),
+                     std::mem_fn(&Place::came_to_nothing)) ||
+         !validator.may_arbitrate(contract.job.id) || std::ranges::none_of(nodes_, can_arbitrate);
+}
+
+bool Coordinator::State::release_held(core::Time now) {
+  if (now < expected.next_release()) return false;
+  for (const core::JobId job : expected.release()) {
+    if (Contract* const contract = jobs.find(job)) submit_next(*contract, now);
+  }
+  return true;
 }
 
 void Coordinator::State::set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted,

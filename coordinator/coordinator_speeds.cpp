@@ -126,10 +126,6 @@ bool Coordinator::State::review_speeds(core::Time now) {
     if (min_speed_for(contract, wanted, now) != wanted.request.min_speed_permille)
       resubmit(contract, task, std::move(wanted), now);
   }
-  std::erase_if(needs_speed_, [this](const auto& entry) {
-    const Contract* const contract = jobs.find(jobs.job_of(entry.first));
-    return contract == nullptr || std::ranges::count(contract->tasks, entry.first, &Task::id) == 0;
-  });
   return true;
 }
 

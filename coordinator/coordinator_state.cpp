@@ -208,7 +208,8 @@ void Coordinator::State::submit(Contract& contract, WantedReplica& wanted, core:
   if (draws_nodes) mark_if_check(contract, wanted);
   wanted.request.min_speed_permille = min_speed_for(contract, wanted, now);
   task.id = jobs.new_task(contract, wanted);
-  if (wanted.request.min_speed_permille != 0 && !delegated) needs_speed_[task.id] = wanted;
+  if ((wanted.request.min_speed_permille != 0 || !expected.is_empty()) && !delegated)
+    retriable_[task.id] = wanted;
   if (draws_nodes && !delegated) restrict_nodes(contract, task.id, wanted, choice, now);
   task.request = wanted.request;
   std::uint64_t place = contract.arrival * places_per_job + wanted.replica.value;
@@ -343,7 +344,12 @@ void Coordinator::State::on(const validator::SendReplica& send, core::Time now) 
 
 void Coordinator::State::on(const validator::CancelReplica& cancel, core::Time now) {
   Contract* contract = jobs.find(cancel.job);
-  if (contract == nullptr || jobs.withdraw_wanted(*contract, cancel.replica)) return;
+  if (contract == nullptr) return;
+  if (jobs.withdraw_wanted(*contract, cancel.replica)) {
+    // Others may have waited behind it for an expected node.
+    if (!contract->has_waiting_task()) expected.note_change(now);
+    return;
+  }
   const Task* task = contract->find(cancel.replica);
   if (task == nullptr) return;
   const bool running = task->running;
@@ -402,8 +408,13 @@ bool Coordinator::State::place(core::Time now) {
   if (!engine_was_told_ && !(wakeup && *wakeup <= now)) return false;
   engine_was_told_ = false;
   ++steps;
+  const auto may_wait = [this, now](core::JobId task) {
+    Contract& contract = *jobs.find(jobs.job_of(task));
+    return !expected.is_empty() &&
+           should_wait(contract, wishes_of(*contract.find(jobs.replica_of(task))), now);
+  };
   const std::span<const scheduler::Command> list =
-      delegated ? delegated->step(now) : engine.step(now);
+      delegated ? delegated->step(now, may_wait) : engine.step(now);
   if (recorder != nullptr && !delegated) recorder->on_step(now, list);
   for (const scheduler::Command& command : list) {
     add_to_hash(hash, command);
@@ -429,7 +440,7 @@ void Coordinator::State::on(const scheduler::StartReplica& start, core::Time now
   Contract& contract = *jobs.find(job);
   contract.find(replica)->running = true;
   restrictions.take(start.job);
-  needs_speed_.erase(start.job);
+  retriable_.erase(start.job);
   if (draws_nodes)
     note_start(contract, replica, core::NodeId{start.nodes.front().nodes.first}, now);
   scratch_nodes_.clear();
@@ -468,9 +479,13 @@ void Coordinator::State::on(const scheduler::RejectJob& reject, core::Time now) 
   const core::ReplicaId replica = jobs.replica_of(reject.job);
   Contract& contract = *jobs.find(job);
   contract.tasks.erase_if([&](const Task& task) { return task.replica == replica; });
-  if (auto limited = needs_speed_.extract(reject.job)) {
+  auto wishes = retriable_.extract(reject.job);
+  if (wishes && wishes.mapped().request.min_speed_permille != 0) {
     contract.run_limit = {};  // too few nodes are fast enough
-    jobs.want(contract, std::move(limited.mapped()));
+    jobs.want_first(contract, std::move(wishes.mapped()));
+  } else if (wishes && should_wait(contract, wishes.mapped(), now)) {
+    jobs.want_first(contract, std::move(wishes.mapped()));
+    return expected.hold(contract.job);
   } else {
     validator.apply(validator::ReplicaUnplaceable{job, replica}, now);
   }

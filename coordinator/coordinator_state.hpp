@@ -8,9 +8,11 @@
 #include <string_view>
 #include <vector>
 
+#include <type_traits>
 #include "coordinator/contracts.hpp"
 #include "coordinator/coordinator.hpp"
 #include "coordinator/delegated_queue.hpp"
+#include "coordinator/expected_nodes.hpp"
 #include "coordinator/meetings.hpp"
 #include "coordinator/restrictions.hpp"
 #include "coordinator/speed_meter.hpp"
@@ -81,6 +83,9 @@ struct Coordinator::State {
   void set_host_class(core::NodeId node, core::HostClassId host_class, core::Time now);
   void change_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
   void revise_node(core::NodeId node, const core::NodeSpec& spec, core::Time now);
+  void expect_node(core::NodeId node, const std::optional<core::NodeSpec>& spec, core::Time now);
+  /// Submits the jobs again that wait for `expected`; false if that is not due.
+  bool release_held(core::Time now);
   void set_tiers(const std::vector<core::TierId>& ranks, core::TierMask trusted, core::Time now);
   void set_job_tiers(Contract& contract, core::TierMask tiers, bool asks_again, core::Time now);
   void assign(core::JobId job, core::NodeId node, core::Time now);
@@ -132,6 +137,7 @@ struct Coordinator::State {
   core::TierMask trusted_tiers;
   Contracts jobs;
   Restrictions restrictions;
+  ExpectedNodes expected;
   SpeedMeter speeds;
   core::Time next_review = core::never;
   CoordinatorCommands commands;
@@ -163,6 +169,7 @@ struct Coordinator::State {
     ++events;
     engine_was_told_ = true;
     if (delegated) return delegated->apply(fact, now);
+    if constexpr (std::is_same_v<AnyFact, scheduler::JobCancelled>) retriable_.erase(fact.job);
     if (recorder != nullptr) recorder->on_event({now, fact});
     engine.apply(fact, now);
   }
@@ -188,6 +195,9 @@ struct Coordinator::State {
 
   [[nodiscard]] validator::NodeJoined joining_of(core::NodeId node) const;
   [[nodiscard]] core::TierMask tiers_for(core::TierMask of_job, bool is_judge) const;
+  /// For a replica that no node suits: whether its job would fail, although an expected node suits.
+  [[nodiscard]] bool should_wait(const Contract& contract, const WantedReplica& wanted,
+                                 core::Time now) const;
   /// A waiting replica, without any `Restriction`.
   [[nodiscard]] WantedReplica wishes_of(const Task& task) const;
   /// Gives a waiting replica other wishes. It keeps its place in the queue.
@@ -249,7 +259,8 @@ struct Coordinator::State {
   WantedReplica scratch_unrestricted_;
   Meetings meetings_;
   SpeedNeeds needs_;
-  std::map<core::JobId, WantedReplica> needs_speed_;  ///< among the waiting tasks of the engine
+  /// The waiting tasks of the engine that may get another try if it rejects them.
+  std::map<core::JobId, WantedReplica> retriable_;
   std::vector<SpeedMeter::Run> scratch_runs_;
   std::vector<core::JobId> restricted_in_vain_;  ///< tasks that the engine has rejected
   bool engine_was_told_ = false;

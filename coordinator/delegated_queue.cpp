@@ -185,11 +185,11 @@ scheduler::RejectCode DelegatedQueue::why_never(const Job& job) const {
   return why;
 }
 
-void DelegatedQueue::reject_hopeless() {
+void DelegatedQueue::reject_hopeless(const MayWait& may_wait) {
   const auto reject = [&](core::JobId id) {
     const auto job = jobs_.find(id);
     const scheduler::RejectCode why = why_never(job->second);
-    if (why == scheduler::RejectCode::none) return false;
+    if (why == scheduler::RejectCode::none || may_wait(id)) return false;
     commands_.emplace_back(scheduler::RejectJob{id, why});
     if (!job->second.is_new) to_withdraw_.push_back(id);
     jobs_.erase(job);
@@ -208,7 +208,7 @@ void DelegatedQueue::reject_hopeless() {
   }
 }
 
-std::span<const scheduler::Command> DelegatedQueue::step(core::Time now) {
+std::span<const scheduler::Command> DelegatedQueue::step(core::Time now, const MayWait& may_wait) {
   commands_.clear();
   shares_.clear();
   shares_.reserve(to_start_.size());  // the commands point into it
@@ -226,7 +226,7 @@ std::span<const scheduler::Command> DelegatedQueue::step(core::Time now) {
         scheduler::CancelReplica{id, only_run, scheduler::CancelReason::job_cancelled});
   }
   to_cancel_.clear();
-  reject_hopeless();
+  reject_hopeless(may_wait);
   asked_ = std::exchange(to_ask_, {});
   for (const core::JobId id : asked_) jobs_.at(id).is_new = false;
   withdrawn_ = std::exchange(to_withdraw_, {});

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include <functional>
 #include "core/model/fault_domain.hpp"
 #include "core/node.hpp"
 #include "core/request.hpp"
@@ -63,8 +64,12 @@ class DelegatedQueue {
   /// The host can never run a waiting job, and has dropped it.
   void forget(core::JobId job);
 
+  /// The next step looks at all waiting jobs.
+  void review_waiting() { nodes_changed_ = true; }
+  /// Whether a job that no node suits stays in the queue.
+  using MayWait = std::function<bool(core::JobId)>;
   /// Valid until the next call of a member that is not const, as are the lists below.
-  std::span<const scheduler::Command> step(core::Time now);
+  std::span<const scheduler::Command> step(core::Time now, const MayWait& may_wait);
   /// Jobs that the host has to put into its queue since the step before the last.
   [[nodiscard]] std::span<const core::JobId> asked() const { return asked_; }
   /// Jobs that the host has to take out of it; it may find that they have just started.
@@ -108,7 +113,7 @@ class DelegatedQueue {
   [[nodiscard]] bool takes(core::NodeId node, std::span<const scheduler::NodeScore> scores,
                            std::span<const core::FaultDomain> avoid) const;
   [[nodiscard]] scheduler::RejectCode why_never(const Job& job) const;
-  void reject_hopeless();
+  void reject_hopeless(const MayWait& may_wait);
 
   scheduler::PolicySet policies_;
   scheduler::NodePreference preference_;

@@ -24,7 +24,7 @@ void for_each(std::span<const CoordinatorCommand> commands, Take take) {
 }  // namespace
 
 Paymaster::Paymaster(ledger::Bank& bank, PaymasterConfig config, ledger::PaymentSink* sink)
-    : config_(config), money_(bank, sink) {}
+    : config_(std::move(config)), money_(bank, sink) {}
 
 void Paymaster::add_node(core::NodeId id, bool trusted) {
   node(id).trusted = trusted;
@@ -317,9 +317,11 @@ void Paymaster::book_revision(core::JobId job, const Pay& pay, core::Time now) {
 
 void Paymaster::convict(const validator::Convict& convict, core::Time now) {
   if (!convict.convicted) return;
+  const bool is_spared = config_.slashes_former_owner && config_.slashes_former_owner(convict, now);
   book(
-      [this, convict](core::Time when) {
-        return money_.convict(convict.node, convict.job, convict.replica, config_.slash, when);
+      [this, convict, is_spared](core::Time when) {
+        return money_.convict(convict.node, convict.job, convict.replica,
+                              is_spared ? 0 : config_.slash, when);
       },
       now);
 }

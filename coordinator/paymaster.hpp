@@ -27,6 +27,8 @@ struct PaymasterConfig {
   std::uint32_t probation_results = 0;
   /// Replicas earn by the second while they run. The terms of all jobs say so too then.
   bool streams = false;
+  /// True if the host has taken the slash from a former owner, so that the node's stake stays.
+  std::function<bool(const validator::Convict&, core::Time)> slashes_former_owner{};
 };
 
 /// How the replicas of one job are paid, beside its `ledger::JobTerms`.

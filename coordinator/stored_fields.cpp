@@ -75,6 +75,7 @@ NEXA_STORED_BY_HAND(coordinator::Contracts) {
 NEXA_STORED(coordinator::SpeedMeter::Sample, partner, ratio_permille);
 NEXA_STORED(coordinator::SpeedMeter::Node, declared, measured, listed, samples);
 NEXA_STORED(coordinator::SpeedMeter, nodes_, levels_, expiries_, next_expiry_);
+NEXA_STORED(coordinator::ExpectedNodes, nodes_, held_, next_release_);
 NEXA_STORED(coordinator::SpeedNeeds, families_, all_);
 NEXA_STORED(validator::ReplicaUnplaceable, job, replica);
 NEXA_STORED(coordinator::Coordinator::State::Node, spec, availability, quarantined, expelled, known,
@@ -86,8 +87,8 @@ NEXA_STORED_BY_HAND(coordinator::Coordinator::State) {
        spreads_work, commands, recorder, scratch_nodes_, scratch_domains_, scratch_wanted_,
        scratch_unrestricted_, restricted_in_vain_),
       engine, validator, jobs, hash, events, steps, nodes_, leaving_, next_to_submit_, unplaceable_,
-      engine_was_told_, assigned_, restrictions, meetings_, speeds, needs_, needs_speed_,
-      next_review);
+      engine_was_told_, assigned_, restrictions, meetings_, speeds, needs_, retriable_, next_review,
+      expected);
   if (serializer.is_reading()) stored.declare_speeds();
   if (stored.delegated) serializer.field("delegated", *stored.delegated);
 }

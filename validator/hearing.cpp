@@ -99,6 +99,10 @@ void ValidatorState::look_at_placement(JobRecord& job) {
       job.rules.strict_quorum || !policy_of(job.rules.policy).relies_on(candidate, config);
 }
 
+bool ValidatorState::may_arbitrate(const JobRecord& job) const {
+  return asks_arbiters(policy_of(job.rules.policy)) && has_arbiter(job);
+}
+
 bool ValidatorState::has_arbiter(const JobRecord& job) const {
   return nodes.counts().trusted > 0 && !job.no_arbiter &&
          job.arbiter_failures < most_arbiter_failures;
@@ -199,7 +203,7 @@ void ValidatorState::consider(JobSlot slot) {
                         .replicated = job.replicated,
                         .relied_on = relied_on,
                         .earned = earned,
-                        .has_arbiter = asks_arbiters(policy) && has_arbiter(job),
+                        .has_arbiter = may_arbitrate(job),
                         .reopened = job.reopened,
                         .out_of_nodes = job.unplaceable};
   if (hearing.outstanding == 0 && attributes(job) && shows_nondeterminism(job, results)) {

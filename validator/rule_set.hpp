@@ -60,6 +60,10 @@ class RuleFeatures {
   [[nodiscard]] constexpr bool measures_tiers() const { return set_ >= RuleSet::measured; }
   /// Matching uses measured speeds, and a timeout counts as slowness and not as a fault.
   [[nodiscard]] constexpr bool measures_speeds() const { return set_ >= RuleSet::measured; }
+  /// A replica that has ended while nexad was down costs only the time that it ran.
+  [[nodiscard]] constexpr bool discounts_outages() const { return set_ >= RuleSet::measured; }
+  /// A job can be purged before the replicas that its verdict has stopped have ended.
+  [[nodiscard]] constexpr bool purges_at_verdict() const { return set_ >= RuleSet::measured; }
 
  private:
   RuleSet set_;

@@ -143,9 +143,10 @@ bool is_worth_showing(const Wait& wait, const JobRecord& job) {
 /// Why a job waits; empty where it does not.
 std::string waiting_text(const Cluster& cluster, const JobRecord& job) {
   if (cluster.held().unstaged().contains(job.id)) return "nexad prepares its inputs";
-  if (job.held && cluster.held().awaits_credits(job))
+  if (job.held && cluster.held().awaits_credits(job)) {
     return "waits for " + credit_text(job.plan.quote.job) +
            " credits, from jobs that end or from a grant";
+  }
   if (job.held) {
     constexpr std::size_t most_named = 8;
     std::string text = "waits for job";
@@ -402,7 +403,9 @@ Json node_row_json(const Cluster& cluster, const NodeRecord& node) {
     json["trust"] = validator::to_text(standing->bucket);
     json["reputation_ppm"] = standing->reputation_ppm;
   }
-  protocol::NodeTierReply tier{node.agent ? node.agent->claimed_tier : node.as_declared().tier,
+  protocol::NodeTierReply tier{node.agent && !node.agent->lost_tier.empty()
+                                   ? node.agent->lost_tier
+                                   : node.as_declared().tier,
                                shortfall_text(cluster, node), node.is_changing};
   base::JsonRecord record(json);
   node_tier_fields(record, tier);

@@ -16,7 +16,8 @@ void call_job_purge(Call&& call) {
   const std::vector<core::JobInput>& inputs = cluster.find(id)->description.inputs;
   CallAnswer answer;
   answer.result = {{"job", id.value}, {"deferred", nlohmann::ordered_json::array()}};
-  if (needed.has_outputs_of(id)) answer.result["deferred"].push_back("outputs");
+  if (needed.has_outputs_of(id) || cluster.find(id)->has_open_replica())
+    answer.result["deferred"].push_back("outputs");
   if (std::any_of(inputs.begin(), inputs.end(), [&](const core::JobInput& input) {
         return input.sha256 && needed.has_input(*input.sha256);
       })) {

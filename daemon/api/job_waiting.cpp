@@ -32,18 +32,26 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   std::vector<std::string_view> drained;
   std::vector<std::string_view> without_stake;
   std::vector<std::string_view> away;
+  std::vector<std::string_view> changing;
+  std::vector<std::string_view> demoted;
   core::Time release = core::never;
+  const auto fits = [&](const core::NodeSpec& spec) {
+    return (tiers >> spec.tier.value & 1U) != 0 &&
+           spec.capacity.contains(job.plan.request.per_slot);
+  };
   for (const NodeRecord& node : cluster.nodes()) {
     const bool is_expelled = node.quarantine && node.quarantine->until == core::never;
-    const bool suits = (tiers >> node.spec.tier.value & 1U) != 0 &&
-                       node.spec.capacity.contains(job.plan.request.per_slot) &&
-                       (!job.control || job.control->node == node.id);
+    const bool suits = fits(node.expected_spec()) && (!job.control || job.control->node == node.id);
     if (!suits || node.removed || is_expelled || is_taken_domain(cluster, job, node)) continue;
     if (node.drained) {
       drained.emplace_back(node.node.name);
     } else if (node.quarantine) {
       quarantined.emplace_back(node.node.name);
       release = std::min(release, node.quarantine->until);
+    } else if (node.is_changing) {
+      changing.emplace_back(node.node.name);
+    } else if (!fits(node.spec)) {
+      demoted.emplace_back(node.node.name);
     } else if (node.without_stake) {
       without_stake.emplace_back(node.node.name);
     } else if (node.agent && !node.agent->takes_work()) {
@@ -61,6 +69,9 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
   if (!without_stake.empty()) {
     parts.push_back(some_node_names(without_stake) + " without free stake until other jobs settle");
   }
+  if (!changing.empty()) parts.push_back(some_node_names(changing) + " draining for a change");
+  if (!demoted.empty())
+    parts.push_back(some_node_names(demoted) + " demoted, see 'nexa node list'");
   if (!away.empty()) parts.push_back(some_node_names(away) + " offline, paused or too expensive");
   if (parts.empty()) return std::nullopt;
   Wait wait{.reason = fmt::format("no suitable node is available: {}", fmt::join(parts, "; ")),
@@ -73,7 +84,7 @@ std::optional<Wait> wait_for_nodes(const Cluster& cluster, const JobRecord& job,
 std::optional<Wait> wait_in_slurm(const Cluster& cluster, const JobRecord& job) {
   const auto nodes = cluster.nodes();
   const bool all_available = std::none_of(nodes.begin(), nodes.end(), [](const NodeRecord& node) {
-    return node.quarantine || node.drained || node.without_stake ||
+    return node.quarantine || node.drained || node.without_stake || node.expected ||
            (node.agent && !node.agent->takes_work());
   });
   if (all_available) return std::nullopt;
@@ -129,6 +140,8 @@ std::optional<Wait> wait_of(const Cluster& cluster, const JobRecord& job) {
   if (job.decided || job.held) return std::nullopt;
   if (auto wait = wait_for_provider(cluster, job)) return wait;
   if (!job.queued.empty()) return wait_in_slurm(cluster, job);
+  if (cluster.coordinator().awaits_expected_node(job.id))
+    return wait_for_nodes(cluster, job, job.plan.request.tiers);
   if (const auto partner = cluster.coordinator().awaited_partner(job.id)) {
     return Wait{.reason = fmt::format("{}, which was drawn to check the job, is busy; another node "
                                       "may check it from {} at the earliest",

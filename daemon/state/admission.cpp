@@ -182,15 +182,13 @@ Result<void> check_room(std::span<const NodeRecord> nodes, const JobDescription&
   core::Resources largest{};
   std::uint32_t most_gpu_mib = 0;
   for (const NodeRecord& node : nodes) {
-    const bool of_tier = (plan.request.tiers >> node.spec.tier.value & 1) != 0;
-    if (node.removed || !of_tier) continue;
-    const core::Resources& size = node.spec.capacity;
-    const core::Resources& next = node.is_changing ? node.as_declared().capacity : size;
-    largest.cores = std::max(largest.cores, std::min(size.cores, next.cores));
-    largest.gpus = std::max(largest.gpus, std::min(size.gpus, next.gpus));
-    largest.memory_kib = std::max(largest.memory_kib, std::min(size.memory_kib, next.memory_kib));
-    most_gpu_mib = std::max(most_gpu_mib, node.spec.gpu_memory_mib);
-    if (!offers(node.spec, plan.request) || !next.contains(plan.request.per_slot)) continue;
+    const core::NodeSpec& spec = node.expected_spec();
+    if (node.removed || (plan.request.tiers >> spec.tier.value & 1) == 0) continue;
+    largest.cores = std::max(largest.cores, spec.capacity.cores);
+    largest.gpus = std::max(largest.gpus, spec.capacity.gpus);
+    largest.memory_kib = std::max(largest.memory_kib, spec.capacity.memory_kib);
+    most_gpu_mib = std::max(most_gpu_mib, spec.gpu_memory_mib);
+    if (!offers(spec, plan.request)) continue;
     ++suitable;
     domains.add(node);
   }

@@ -93,7 +93,11 @@ Result<void> Cluster::create_parts_from_text() {
       .sha256 = base::sha256_of_parts,
       .placement =
           setup_.slurm ? coordinator::Placement::by_host : coordinator::Placement::by_engine});
-  paymaster_ = std::make_unique<coordinator::Paymaster>(bank_, paymaster_config(setup_.credits));
+  coordinator::PaymasterConfig pay = paymaster_config(setup_.credits);
+  pay.slashes_former_owner = [this](const validator::Convict& convict, core::Time now) {
+    return handovers_.slash(convict, setup_.credits.slash, {treasury_, *paymaster_, now});
+  };
+  paymaster_ = std::make_unique<coordinator::Paymaster>(bank_, std::move(pay));
   return {};
 }
 

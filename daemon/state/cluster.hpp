@@ -222,7 +222,6 @@ class Cluster {
   void on(const coordinator::WithdrawReplica& withdraw, core::Time now);
   void on(const validator::Verdict& verdict, core::Time now);
   void on(const validator::VerdictRevised& revised, core::Time now);
-  void on(const validator::Convict& convict, core::Time now);
   void on(const validator::Quarantine& quarantine, core::Time now);
   void on(const validator::Release& release, core::Time now);
   void on(const validator::DisputeDecided& decided, core::Time now);

@@ -140,7 +140,9 @@ void Cluster::judge_tier(const JobRecord& job, core::Time now) {
   agent.missed_checks = has_passed || !measures ? 0 : agent.missed_checks + 1;
   if (has_passed) {
     agent.earned_tier = agent.claimed_tier;
+    agent.lost_tier.clear();
   } else if (!measures || (agent.missed_checks > 1 && demotes(*this))) {
+    if (measures && agent.earned_tier != base_tier()) agent.lost_tier = agent.earned_tier;
     agent.earned_tier = base_tier();
   }
   changing_agents_.insert(node.id);
@@ -249,6 +251,8 @@ Result<void> Cluster::on(const AgentRevoked& fact, core::Time now) {
   (*node)->removed = true;
   if (std::exchange((*node)->agent->online, false)) (*node)->agent->seen = now;
   tell_availability(**node, now);
+  if (std::exchange((*node)->expected, std::nullopt))
+    coordinator_->expect_node((*node)->id, std::nullopt, now);
   if (!fact.leaves) return {};
   (*node)->agent->has_left = true;
   changing_agents_.insert((*node)->id);

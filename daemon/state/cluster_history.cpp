@@ -146,7 +146,12 @@ Result<void> Cluster::on(const JobPurged& fact, core::Time now) {
   const std::string name = "job " + std::to_string(fact.job.value);
   const JobRecord* const job = find(fact.job);
   if (job == nullptr) return core::make_error(core::ErrorCode::not_found, name + " not found");
-  if (!job->decided || job->has_open_replica()) {
+  const auto is_over = [this](const ReplicaRecord& replica) {
+    return replica.phase == ReplicaPhase::ended ||
+           (features().purges_at_verdict() &&
+            (replica.stopped || replica.phase == ReplicaPhase::committed));
+  };
+  if (!job->decided || !job->queued.empty() || !std::ranges::all_of(job->replicas, is_over)) {
     return core::make_error(core::ErrorCode::conflict, name + " has not finished",
                             "wait until all its replicas have ended, or cancel it");
   }

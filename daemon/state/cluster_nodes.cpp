@@ -217,13 +217,6 @@ bool Cluster::watch_stakes(core::Time now) {
   return changed;
 }
 
-void Cluster::on(const validator::Convict& convict, core::Time now) {
-  if (convict.convicted && handovers_.slash(convict.node, convict.job, setup_.credits.slash)) {
-    static_cast<void>(
-        put_up_stake(nodes_[convict.node.value], now, ledger::Reason::refund).has_value());
-  }
-}
-
 void Cluster::on(const validator::Quarantine& quarantine, core::Time /*now*/) {
   nodes_[quarantine.node.value].quarantine = quarantine;
 }

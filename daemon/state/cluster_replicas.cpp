@@ -247,6 +247,7 @@ void Cluster::leave_node(JobRecord& job, ReplicaRecord& replica, coordinator::Re
 void Cluster::fail(JobRecord& job, ReplicaRecord& replica, validator::FailureKind how,
                    core::Time now) {
   replica.phase = ReplicaPhase::ended;
+  if (job.purged) purges_.push_back(job.id);
   if (excuses_control(job, replica, now)) how = validator::FailureKind::aborted;
   // Slurm calls it a timeout. For an agent, that means silence.
   const bool timed_out =
@@ -300,6 +301,7 @@ Result<void> Cluster::on(const ResultRevealed& fact, core::Time now) {
   replica.digest = fact.digest;
   replica.comparisons = fact.comparisons;
   JobRecord& job = jobs_.at(fact.job);
+  if (job.purged) purges_.push_back(job.id);
   if (excuses_control(job, replica, now)) {
     coordinator_->tell(
         validator::ReplicaFailed{job.id, fact.replica, validator::FailureKind::aborted}, now);

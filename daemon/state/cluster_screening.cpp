@@ -149,7 +149,7 @@ Result<void> Cluster::on(const PardonGranted& fact, core::Time now) {
   if (found == nullptr) return unknown_node(fact.node);
   NodeRecord& node = nodes_[found->id.value];
   // Only what is missing: the end of a quarantine restores the stake too.
-  const core::Credits refund = missing_stake(node);
+  const core::Credits refund = missing_stake(node) + handovers_.slashed(node.id);
   if (auto done = put_up_stake(node, now, ledger::Reason::refund); !done) return done;
   node.screening.pardon =
       PardonRecord{.time = now, .by = fact.by, .reason = fact.reason, .refund = refund};

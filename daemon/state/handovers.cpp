@@ -66,17 +66,33 @@ void Handovers::settle(const Books& books, bool looks_at_all) {
                 [&](const Claim& claim) { return is_due(claim) && claim.slashed.micro() == 0; });
 }
 
-bool Handovers::slash(core::NodeId node, core::JobId evidence, std::uint32_t basis_points) {
+bool Handovers::slash(const validator::Convict& convict, std::uint32_t basis_points,
+                      const Books& books) {
   for (Claim& claim : claims_) {
-    if (claim.node != node || !(claim.is_suspect || claim.jobs.contains(evidence))) continue;
+    if (claim.node != convict.node || !(claim.is_suspect || claim.jobs.contains(convict.job)))
+      continue;
     const auto lost = core::Credits::from_micro(
         coordinator::scaled(claim.stake.micro(), basis_points, ledger::basis_points));
     claim.stake -= lost;
     claim.slashed += lost;
-    end_suspicion(node, false);
+    if (const auto pool = books.treasury.ledger().open("slash:pool", books.now);
+        pool && lost.micro() != 0) {
+      static_cast<void>(
+          books.treasury.move(books.treasury.mint(), *pool, lost, ledger::Reason::slash, books.now)
+              .has_value());
+    }
+    end_suspicion(convict.node, false);
     return true;
   }
   return false;
+}
+
+core::Credits Handovers::slashed(core::NodeId node) const {
+  core::Credits sum;
+  for (const Claim& claim : claims_) {
+    if (claim.node == node) sum += claim.slashed;
+  }
+  return sum;
 }
 
 void Handovers::suspect(core::NodeId node, core::JobId evidence) {

@@ -32,7 +32,9 @@ class Handovers {
   /// Without `looks_at_all`, it stops at each claim's first job that is not final.
   void settle(const Books& books, bool looks_at_all);
   /// True if the fault is from a former owner's time, whose stake then takes the slash.
-  bool slash(core::NodeId node, core::JobId evidence, std::uint32_t basis_points);
+  bool slash(const validator::Convict& convict, std::uint32_t basis_points, const Books& books);
+  /// What a pardon returns to the former owners of a node.
+  [[nodiscard]] core::Credits slashed(core::NodeId node) const;
   /// A control job confirms the fault later, and does not show whose time it is from.
   void suspect(core::NodeId node, core::JobId evidence);
   void end_suspicion(core::NodeId node, bool is_pardoned);

@@ -47,6 +47,7 @@ struct ReplicaRecord {
   std::vector<core::NodeId> other_nodes{};  ///< besides `node`, which runs the script
   std::uint64_t tick = 0;                   ///< on an agent: see `ReplicaTicked`
   std::optional<core::Digest> word{};
+  bool spans_outage = false;  ///< it may have ended long before nexad heard of it
 
   /// Whether it agrees with the canonical result under the job's comparator.
   [[nodiscard]] bool agrees() const {

@@ -27,6 +27,7 @@ void follow_catalog(const Cluster& cluster, AgentRecord& agent) {
   if (std::exchange(agent.claimed_tier, claim) == claim) return;
   agent.checked = {};
   agent.missed_checks = 0;
+  agent.lost_tier.clear();
   if (*tier::find_tier(catalog, claim) < *tier::find_tier(catalog, agent.earned_tier))
     agent.earned_tier = claim;
 }
@@ -131,8 +132,11 @@ void Cluster::NodeChanges::rename_tiers() {
       continue;
     }
     for (std::string* const tier :
-         {&next.tier, &node.agent->claimed_tier, &node.agent->earned_tier})
+         {&next.tier, &node.agent->claimed_tier, &node.agent->earned_tier}) {
       *tier = tier_for_agent(cluster_, *tier);
+    }
+    if (std::string& lost = node.agent->lost_tier; !lost.empty())
+      lost = tier_for_agent(cluster_, lost);
     if (next != node.node) revise(node, std::move(next));
     follow_catalog(cluster_, *node.agent);
   }
@@ -163,11 +167,23 @@ bool Cluster::NodeChanges::follow_site_node(NodeRecord& node) {
     static_cast<void>(cluster_.put_up_stake(staked, now_).has_value());
   }
   keep_declared(node, declared);
+  expect(node, declared);
   if (std::exchange(node.is_changing, must_drain) != must_drain) {
     cluster_.tell_availability(node, now_);
     has_changed_ = true;
   }
   return !must_drain;
+}
+
+void Cluster::NodeChanges::expect(NodeRecord& node, const core::VirtualNode& whole) {
+  std::optional<core::NodeSpec> expected;
+  if (!node.removed && whole != node.node) {
+    if (auto spec = cluster_.spec_of(whole, node.agent ? &node.agent->offer : nullptr))
+      expected = *spec;
+  }
+  if (std::exchange(node.expected, expected) == expected) return;
+  cluster_.coordinator_->expect_node(node.id, expected, now_);
+  has_changed_ = true;
 }
 
 void Cluster::NodeChanges::hand_over(const NodeRecord& node) {
@@ -233,6 +249,8 @@ bool Cluster::NodeChanges::follow_agent(NodeRecord& node) {
       cluster_.coordinator_->change_node(node.id, node.spec, now_);
     }
     keep_declared(node, declared);
+    if (!agent.lost_tier.empty()) declared.tier = agent.lost_tier;
+    expect(node, declared);
     // It stays available for the control job that may raise its tier.
     const std::string& tier = agent.checked == core::Time{} ? agent.claimed_tier : node.node.tier;
     agent.priced_out = agent.offer.price >

@@ -29,6 +29,7 @@ class Cluster::NodeChanges {
   bool follow_agent(NodeRecord& node);
   bool follow_site_node(NodeRecord& node);
   void revise(NodeRecord& node, core::VirtualNode next);
+  void expect(NodeRecord& node, const core::VirtualNode& whole);
   void hand_over(const NodeRecord& node);
   void follow_job(JobRecord& job);
 

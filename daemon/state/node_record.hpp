@@ -41,6 +41,7 @@ struct AgentRecord {
   std::vector<std::pair<core::JobId, core::ReplicaId>> recent_replicas{};  ///< see `keep_latest`
   std::uint32_t missed_checks = 0;  ///< timed control jobs in a row that took too long
   tier::NamedFigures figures{};     ///< empty if its owner has named the tier
+  std::string lost_tier{};          ///< that it held until it missed its checks
 
   [[nodiscard]] bool takes_work() const {
     return online && !resting && !paused && !changing && !priced_out;
@@ -90,7 +91,10 @@ struct NodeRecord {
   bool is_changing = false;  ///< it drains, so that its size, owner or place can change
   std::vector<NodeRevision> revisions{};  ///< oldest first
   MeasuredSize size{};
+  std::optional<core::NodeSpec> expected{};  ///< see `Coordinator::expect_node`
 
+  /// By which jobs are admitted.
+  [[nodiscard]] const core::NodeSpec& expected_spec() const { return expected ? *expected : spec; }
   [[nodiscard]] const core::VirtualNode& as_declared() const { return declared ? *declared : node; }
   /// Null if the node has not changed since.
   [[nodiscard]] const NodeRevision* revision_at(core::Time time) const {

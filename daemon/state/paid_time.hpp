@@ -10,6 +10,8 @@ namespace nexa::daemon {
 /// How long a replica that leaves its node at `left` has held it for its job.
 inline core::Duration held_time(const JobRecord& job, const ReplicaRecord& replica,
                                 core::Time left) {
+  if (replica.spans_outage && replica.usage.wall > core::Duration{})
+    left = replica.started + std::min(left - replica.started, replica.usage.wall);
   // Nobody pays for what a replica does after the verdict that has ended it.
   const bool was_ended = replica.stopped && job.decided && replica.started < job.decided->time;
   return (was_ended ? std::min(left, job.decided->time) : left) - replica.started;

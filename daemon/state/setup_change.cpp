@@ -62,7 +62,7 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
   std::map<std::string_view, std::pair<const core::VirtualNode*, const AgentRecord*>> all;
   for (const NodeRecord& node : cluster.nodes()) {
     if (!node.agent || !node.removed)
-      all[node.node.name] = {&node.node, node.agent ? &*node.agent : nullptr};
+      all[node.node.name] = {&node.as_declared(), node.agent ? &*node.agent : nullptr};
   }
   for (const core::VirtualNode& node : next.nodes) all[node.name] = {&node, nullptr};
   std::map<std::string, std::uint32_t> labels{{"", 0}};
@@ -78,6 +78,7 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
     const core::VirtualNode& node = *entry.first;
     const AgentRecord* const agent = entry.second;
     TierTable::Kind kind = kind_of(node, agent == nullptr ? nullptr : &agent->offer);
+    if (agent != nullptr && !agent->lost_tier.empty()) kind.tier = agent->lost_tier;
     core::TierId rank = tier::find_tier(next.catalog, kind.tier).value_or(core::TierId{});
     if (agent != nullptr && !agent->figures.empty()) {
       rank = std::min(rank, *tier::find_tier(next.catalog,
@@ -104,6 +105,9 @@ Result<std::vector<NodeRecord>> nodes_under(const Cluster& cluster,
         .gpu_memory_mib = node.gpu_memory_mib};
     record.spec.price_per_core_hour =
         prices.listed(has_price ? node.price_per_core_hour : core::Credits{});
+    // An agent that the new rate would price out takes no work.
+    record.removed =
+        agent != nullptr && !agent->priced_out && agent->offer.price > prices.highest();
   }
   return nodes;
 }
@@ -116,7 +120,8 @@ Result<void> check_placeable(std::span<const NodeRecord> nodes, const JobRecord&
   if (!needs_provider && plan.request.max_price == core::Credits{}) return {};
   std::vector<NodeRecord> suitable;
   std::ranges::copy_if(nodes, std::back_inserter(suitable), [&](const NodeRecord& node) {
-    return scheduler::suitability(plan.request, node.spec) == scheduler::RejectCode::none;
+    return scheduler::suitability(plan.request, node.expected_spec()) ==
+           scheduler::RejectCode::none;
   });
   if (needs_provider && find_node(suitable, job.provider) == nullptr)
     return core::make_error(core::ErrorCode::unsatisfiable, "its provider would not suit it");
@@ -153,11 +158,12 @@ Result<void> check_open_jobs(const Cluster& cluster, const formats::ClusterFile&
     const auto counts = [](const ReplicaRecord& replica) { return !replica.has_failed(); };
     const bool has_all_nodes =
         std::ranges::count_if(job.replicas, counts) >= job.plan.rules.min_quorum;
-    if (job.decided || job.control || has_all_nodes ||
-        (job.array_first != 0 && !arrays.insert(job.array_first).second))
-      continue;
-    JobPlan plan = job.plan;
+    if (job.decided || job.control || arrays.contains(job.array_first)) continue;
     const auto mask = tiers.numbers_for(job.description);
+    // A running job needs its tier again if a replica is lost.
+    if (has_all_nodes && mask) continue;
+    if (job.array_first != 0) arrays.insert(job.array_first);
+    JobPlan plan = job.plan;
     plan.request.tiers = mask.value_or(0) & ~tiers.numbers_of(next.trusted_tier);
     const auto room = mask ? check_placeable(*nodes, job, plan) : mask.error();
     if (room || !check_placeable(cluster.nodes(), job, job.plan)) continue;
@@ -170,7 +176,8 @@ Result<void> check_open_jobs(const Cluster& cluster, const formats::ClusterFile&
       core::ErrorCode::conflict,
       fmt::format("these open jobs could no longer run: {} (job {}: {})", fmt::join(stranded, ", "),
                   stranded[0], reason),
-      "wait for them or cancel them; list the name of a renamed or retired tier under 'formerly'");
+      "wait for them or cancel them; list the name of a renamed or retired tier under 'formerly', "
+      "and keep its rate high enough for its agents' prices");
 }
 
 }  // namespace nexa::daemon

@@ -38,7 +38,7 @@ NEXA_STORED(daemon::ReplicaLost, job, replica, ending, how, message, exit_status
             may_repeat);
 NEXA_STORED(daemon::ReplicaRecord, replica, node, purpose, phase, attempt, nonce, launch, started,
             left, stopped, commitment, digest, comparisons, problem, lost, usage, verdict,
-            other_nodes, tick, word);
+            other_nodes, tick, word, spans_outage);
 NEXA_STORED(daemon::QueuedReplica, replica, attempt, request, avoid, since, refused, launch,
             other_nodes, purpose);
 NEXA_STORED(daemon::JobDecided, time, outcome, why, rule, canonical, digest, confirmed, reason,
@@ -78,7 +78,7 @@ NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containe
             revision);
 NEXA_STORED(daemon::AgentRecord, offer, claimed_tier, earned_tier, checked, check_took, online,
             resting, paused, changing, priced_out, not_earned, has_left, joined, seen,
-            recent_replicas, missed_checks, figures);
+            recent_replicas, missed_checks, figures, lost_tier);
 NEXA_STORED(daemon::NodeRevision, until, node, listed_price, rate);
 NEXA_STORED(daemon::MeasuredSize, last, largest);
 NEXA_STORED(daemon::Handovers::Claim, node, owner, jobs, stake, is_suspect, slashed);
@@ -90,7 +90,7 @@ NEXA_STORED(daemon::ReputationPoint, time, ppm);
 NEXA_STORED(daemon::NodeRecord, node, id, spec, removed, drained, without_stake, quarantine,
             running, last_result, screening, enrolled_key, agent, rating_stars, ratings, reputation,
             reported_class, classes_introduced, wrong_in, former_classes, declared, is_changing,
-            revisions, size);
+            revisions, size, expected);
 NEXA_STORED(daemon::TierTable::Kind, tier, capabilities, host);
 
 NEXA_STORED_BY_HAND(daemon::TierTable) {

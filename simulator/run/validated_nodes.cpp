@@ -95,6 +95,9 @@ void ValidatedSimulation::note_rate(core::NodeId node, core::Duration took, core
   spec.owner = identity.owner;
   identity.tier = spec.tier;
   if (books_) identity.price_ppm = books_->paid_ppm(spec);
+  core::NodeSpec recovered = declared_spec(identity.machine);
+  recovered.owner = identity.owner;
+  coordinator_.expect_node(node, recovered == spec ? std::nullopt : std::optional(recovered), now);
   coordinator_.revise_node(node, spec, now);
   has_new_tiers_ = true;
 }

@@ -178,6 +178,26 @@ class OtherScheduler {
   std::map<core::JobId, std::set<core::OwnerId>> owners_of_;
 };
 
+TEST(Delegated, replicas_stay_queued_for_demoted_nodes_until_these_are_given_up) {
+  OtherScheduler host(1, 2, 2);
+  host.submit(1, {});
+  host.step();
+  const std::set<Name> queued = host.queue;
+  for (const std::uint32_t node : {0U, 1U}) {
+    core::NodeSpec spec;
+    spec.owner = core::OwnerId{node};
+    host.coordinator.expect_node(core::NodeId{node}, spec, host.now);
+    spec.tier = core::TierId{2};
+    host.coordinator.revise_node(core::NodeId{node}, spec, host.now);
+  }
+  host.step();
+  EXPECT_EQ(host.queue, queued);
+  for (const std::uint32_t node : {0U, 1U})
+    host.coordinator.expect_node(core::NodeId{node}, std::nullopt, host.now);
+  host.step();
+  EXPECT_EQ(host.verdicts.at(core::JobId{1}), validator::Outcome::failed);
+}
+
 TEST(Delegated, WhateverTheOtherSchedulerDoesReplicasAreApartAndEveryJobIsDecided) {
   const std::uint64_t cases = nexa::test::fewer_if_slow(20);
   std::size_t misplaced = 0;

@@ -2,6 +2,7 @@
 
 #include <random>
 
+#include "daemon/api/job_waiting.hpp"
 #include "daemon/state/effective_node.hpp"
 #include "daemon/state/setup_change.hpp"
 #include "protocol/control_job.hpp"
@@ -197,7 +198,7 @@ TEST_F(NodeChanges, ASellerPaysForAFaultThatIsFoundLaterAndGetsThePardon) {
   const std::string seller = liar.node.owner;
   ASSERT_TRUE(cluster_.commit(job, 1));
   ASSERT_TRUE(cluster_.reveal(job, 1, "wrong"));
-  edit("owner: " + seller, "owner: zoe");
+  edit("owner: " + seller + ", memory: 8 GiB, stake: 10", "owner: zoe, memory: 8 GiB, stake: 50");
   ASSERT_EQ(reload(), "");
   cluster_.answer_all(job, "right");
   const core::JobId control = cluster_->next_job();
@@ -208,9 +209,11 @@ TEST_F(NodeChanges, ASellerPaysForAFaultThatIsFoundLaterAndGetsThePardon) {
                                          .answer = base::sha256("ok")}));
   cluster_.answer_all(control, "wrong");
   let_rewards_vest();
-  EXPECT_EQ(credits_in("stake:" + std::to_string(liar.id.value)), 10);
+  EXPECT_EQ(credits_in("stake:" + std::to_string(liar.id.value)), 50);
+  EXPECT_EQ(credits_in("slash:pool"), 10);
   EXPECT_EQ(credits_in("org:" + seller), 0);
   ASSERT_TRUE(cluster_.tell(PardonGranted{liar.node.name, "repaired", "root"}));
+  EXPECT_EQ(liar.screening.pardon->refund, core::Credits::whole(10));
   let_rewards_vest();
   EXPECT_EQ(credits_in("org:" + seller), 10);
 }
@@ -248,6 +251,79 @@ TEST_F(NodeChanges, LostHardwareTakesWhatDependsOnIt) {
   EXPECT_EQ(node("a").node.tier, "low");
   screen("a", {.memory_kib = 8U << 20U, .gpus = 1});
   EXPECT_EQ(node("a").node, cluster_->setup().nodes[1]);
+}
+
+TEST_F(NodeChanges, JobsWaitForDemotedNodesButNotForEver) {
+  const auto measure = [&](std::uint64_t gib) {
+    for (const char* const name : {"a", "b"}) screen(name, {.memory_kib = gib << 20U});
+  };
+  measure(8);
+  measure(4);
+  const core::JobId job = ask("high");
+  const core::JobId cancelled = ask("high");
+  ASSERT_TRUE(cluster_.tell(JobWithdrawn{cancelled, "alice"}));
+  EXPECT_EQ(wait_of(*cluster_, cluster_[job]).value().reason,
+            "no suitable node is available: a, b demoted, see 'nexa node list'");
+  const core::JobId small = ask("low");
+  finish(small);
+  EXPECT_EQ(cluster_[small].phase(), JobPhase::accepted);
+  EXPECT_TRUE(cluster_[job].replicas.empty());
+  measure(8);
+  finish(job);
+  EXPECT_EQ(cluster_[job].phase(), JobPhase::accepted);
+  measure(4);
+  const core::JobId hopeless = ask("high");
+  let_rewards_vest();
+  EXPECT_EQ(cluster_[hopeless].phase(), JobPhase::failed);
+}
+
+TEST_F(NodeChanges, TheTrustedTierStandsInForADemotedPartner) {
+  screen("a", {.memory_kib = 8U << 20U});
+  screen("a", {.memory_kib = 4U << 20U});
+  const core::JobId job = ask("high");
+  finish(job);
+  EXPECT_EQ(cluster_[job].phase(), JobPhase::accepted);
+}
+
+TEST_F(NodeChanges, AJobWaitsForMemoryThatIsAboutToCome) {
+  const core::JobId running = ask("high");
+  edit("ann, memory: 8", "ann, memory: 16");
+  edit("bo, memory: 8", "bo, memory: 16");
+  ASSERT_EQ(reload(), "");
+  core::JobDescription large = small_job();
+  large.resources.memory_kib = 10U << 20U;
+  const core::JobId job = cluster_.ask(large);
+  finish(running);
+  finish(job);
+  EXPECT_EQ(cluster_[job].phase(), JobPhase::accepted);
+}
+
+TEST_F(NodeChanges, AReloadKeepsTheTierOfARunningJob) {
+  ask("high");
+  while (file_.find("high") != std::string::npos) edit("high", "big");
+  EXPECT_TRUE(reload().ends_with("(job 1: unknown tier 'high')"));
+}
+
+TEST_F(NodeChanges, NobodyPaysForAnOutageOfNexad) {
+  const core::JobId job = ask("high");
+  Restarted restart;
+  restart.epoch = 1;
+  ASSERT_TRUE(cluster_.tell_at(cluster_.time() + core::seconds(50), restart));
+  for (const std::uint32_t replica : {1U, 2U}) {
+    ASSERT_TRUE(
+        cluster_.tell(ReplicaCommitted{job, core::ReplicaId{replica}, {}, {core::seconds(4)}}));
+  }
+  for (const std::uint32_t replica : {1U, 2U}) ASSERT_TRUE(cluster_.reveal(job, replica, "x"));
+  let_rewards_vest();
+  EXPECT_EQ(credits_in("node:1"), 2 * 4);
+}
+
+TEST_F(NodeChanges, APurgeTakesEffectWhenTheStoppedReplicasHaveEnded) {
+  const core::JobId job = ask("high");
+  ASSERT_TRUE(cluster_.tell(JobWithdrawn{job, "alice"}));
+  ASSERT_TRUE(cluster_.tell(JobPurged{.job = job, .by = "alice"}));
+  finish(job);
+  EXPECT_EQ(std::ranges::count(cluster_->purges(), job), 1);
 }
 
 TEST_F(NodeChanges, NoJobFailsOrStaysOpenWhateverChanges) {
