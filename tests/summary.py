@@ -81,6 +81,13 @@ def summary_of(path):
     return [f"{path.stem}: {len(tests)} tests{'' if skipped else ', none skipped'}", *lines]
 
 
+def causes_of(path):
+    """The first traceback of each failed Python test, for logs of which only the end is kept."""
+    found = (re.search(r"^={70}\n((?:.*\n){1,25})", test.findtext("system-out", ""), re.MULTILINE)
+             for test in tests_in(path) if test.find("failure") is not None)
+    return [line[:200] for match in found if match for line in match[1].splitlines()]
+
+
 def totals_of(paths):
     """A test that skips any of its cases counts as skipped."""
     count = Counter("failed" if failures_of(path.stem, test) else
@@ -93,5 +100,7 @@ if __name__ == "__main__":
     files = sorted(Path(sys.argv[1]).glob("*.xml"))
     for file in files:
         print("\n".join(summary_of(file)))
+    for line in [line for file in files for line in causes_of(file)][:100]:
+        print(line)
     if files:
         print(totals_of(files))

@@ -68,8 +68,9 @@ class Process:
 
     def __init__(self, pid):
         folder = Path("/proc") / str(pid)
-        status = dict(line.split(":\t", 1) for line in (folder / "status").read_text().splitlines()
-                      if ":\t" in line)
+        # The name of any process on the machine may be cut within a character.
+        lines = (folder / "status").read_text(errors="replace").splitlines()
+        status = dict(line.split(":\t", 1) for line in lines if ":\t" in line)
         self.pid, self.name, self.parent = pid, status["Name"], int(status["PPid"])
         # A process that has ended stays until somebody asks for its exit status.
         self.has_ended = status["State"][0] in "ZX"
