@@ -2175,7 +2175,8 @@ components:
           type: object
           required: [status, evidence, breaker_open]
           properties:
-            {status: {type: string}, evidence: {type: string}, breaker_open: {type: boolean}}
+            {status: {type: string}, evidence: {type: string}, breaker_open: {type: boolean},
+             wrong_since_us: {type: integer}}
         controls: {$ref: "#/components/schemas/Controls"}
         fence:
           type: object

@@ -89,7 +89,7 @@ NEXA_STORED(validator::checks::Finding, has_run, matches_job, matches_first, obs
             may_be_chance, is_on_first_nodes);
 NEXA_STORED(validator::checks::FamilyRecord, confirmed_run, has_varied, fruitless_run, last_loser,
             last_seen, clean_run);
-NEXA_STORED(validator::checks::NodeRecord, recent, watched, wrong_in, wrong_family);
+NEXA_STORED(validator::checks::NodeRecord, recent, watched, wrong_in, wrong_family, wrong_since);
 NEXA_STORED(validator::checks::CheckHistory, nodes_, families_, fruitless_runs_, recent_);
 NEXA_STORED(validator::checks::ArraySample, share_ppm_, size_, tasks_, drawn_, drawn_on_, unchosen_,
             waiting_, doubted_);

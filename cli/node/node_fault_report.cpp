@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
@@ -85,7 +86,12 @@ std::string fault_report_text(const Answered& report, const GlobalOptions& optio
   text += base::labelled_line(
       "users", shown(base::comma_separated(report["users"].get<std::vector<std::string>>())));
   if (report.contains("warning")) text += base::labelled_line("warning", cell(report, "warning"));
-  return text + "\nJobs on the node since its last clean screening:\n" + table.text(options);
+  const bool doubts_screenings = number_in(report, "since_us") < number_in(report, "last_clean_us");
+  return text + "\nJobs on the node since " +
+         (doubts_screenings
+              ? "30 days before its first wrong result, which screenings may not show:\n"
+              : "its last clean screening:\n") +
+         table.text(options);
 }
 
 int report_on_node(const FaultReportArguments& given, const GlobalOptions& options) {
@@ -111,7 +117,14 @@ int report_on_node(const FaultReportArguments& given, const GlobalOptions& optio
   if (!evidence.empty()) report["evidence"] = evidence;
   const auto last_clean = number_in(member(node, "controls"), "last_clean_us");
   if (last_clean) report["last_clean_us"] = *last_clean;
-  const auto added = add_jobs_of_node(report, last_clean.value_or(0) / 1'000'000);
+  std::int64_t since = last_clean.value_or(0);
+  // Screenings may not see this fault, so its start is unknown.
+  if (const auto wrong = number_in(assessment, "wrong_since_us")) {
+    since = std::clamp<std::int64_t>(*wrong - core::seconds(std::int64_t{30} * 86'400).count(), 0,
+                                     since);
+  }
+  report["since_us"] = since;
+  const auto added = add_jobs_of_node(report, since / 1'000'000);
   if (!added) return report_call_error(added.error(), options);
   return print_answer(
       {.call = "node.show",

@@ -45,7 +45,7 @@ void follow_screening(Answered& row, const Answered& node) {
   if (has_grown("failed") || has_grown("inconclusive")) {
     row["result"] = has_grown("failed") ? "failed" : "inconclusive";
     row["detail"] = text_in(controls, "problem");
-  } else if (has_grown("passed")) {
+  } else if (has_grown("passed") && !is_retested) {
     row["result"] = "passed";
   } else if (!is_retested && state != "up" && (state != "draining" || flag_in(node, "drained"))) {
     row["result"] = "inconclusive";

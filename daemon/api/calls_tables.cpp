@@ -75,7 +75,8 @@ void call_array_table(Call&& call) {
       break;
     }
     table.rows.push_back(task_row(*job, task.index, naming));
-    for (const std::string& value : table.rows.back().values) bytes += value.size() + sizeof value;
+    for (const std::string& value : table.rows.back().values)
+      bytes += value.size() + sizeof(std::string);
   }
   auto result = nlohmann::ordered_json::object();
   base::JsonRecord record(result);

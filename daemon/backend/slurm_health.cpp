@@ -46,6 +46,12 @@ void SlurmHealth::node_changed(const SlurmNode* before, const SlurmNode& node) {
 }
 
 void SlurmHealth::job_decided(const JobRecord& job) {
+  // A retest goes through the site's tests that the node had failed, and ends with a sweep.
+  if (job.control && job.description.name == protocol::retest_name && !takes_whole_node(job) &&
+      job.phase() == JobPhase::accepted) {
+    const NodeRecord& node = events_.cluster().nodes()[job.control->node.value];
+    static_cast<void>(events_.tell(ScreeningAsked{node.node.name, "retest"}).has_value());
+  }
   std::set<std::string> nodes;
   for (const ReplicaRecord& replica : job.replicas) {
     if (replica.verdict.state != validator::ReplicaState::invalid) continue;

@@ -162,7 +162,7 @@ std::string slurm_id_of(const JobRecord& job) {
 void describe_control(const Cluster& cluster, const SlurmNodes& nodes, const JobRecord& job,
                       SlurmSubmission& submission) {
   submission.name = control_job_name;
-  submission.is_exclusive = takes_whole_node(job);
+  submission.is_exclusive = takes_whole_node(job) || job.description.name == protocol::retest_name;
   submission.is_screening = job.description.name == protocol::screening_name;
   submission.is_urgent = submission.is_exclusive && !submission.is_screening;
   const SlurmNode* const node = nodes.find(cluster.nodes()[job.control->node.value].node.name);

@@ -93,10 +93,20 @@ bool fits_node(const core::JobDescription& job, const NodeRecord& node, const Ti
 }  // namespace
 
 /// Job files and built-in kernels take turns on each node: a node can recognize the kernels, and it
-/// can remember the answer to a job file.
+/// can remember the answer to a job file. A node that has failed one gets it until it passes.
 std::optional<formats::NamedControl> Screener::named_control_for(const NodeRecord& node) {
   const Cluster& cluster = events_.cluster();
   const NodeScreening& past = node.screening;
+  const bool is_retest = past.fence.stage == FenceStage::testing;
+  for (const formats::NamedControl& control : named_) {
+    if (!past.failed_tests.contains(control.answer) ||
+        !fits_node(control.job, node, cluster.tiers()))
+      continue;
+    formats::NamedControl again = control;
+    if (is_retest) again.job.name = protocol::retest_name;
+    return again;
+  }
+  if (is_retest || schedule_.is_due(node.id)) return std::nullopt;
   if ((past.passed + past.failed + past.inconclusive) % 2 != 0) return std::nullopt;
   const auto standing = cluster.coordinator().validator().standing(node.id);
   const bool is_suspect = standing && standing->attribution.suspect;
@@ -152,10 +162,8 @@ void Screener::advance() {
                         });
   }
   const auto prepared = std::make_shared<std::optional<Result<formats::NamedControl>>>();
-  const bool must_sweep =
-      schedule_.is_due(node.id) || node.screening.fence.stage == FenceStage::testing;
-  workers_.run([prepared, named = must_sweep ? std::nullopt : named_control_for(node),
-                sweep = sweep_for(node),
+  const auto named = named_control_for(node);
+  workers_.run([prepared, named, sweep = sweep_for(node),
                 cache = cache_] { prepared->emplace(prepare_control(named, sweep, cache)); },
                [this, prepared, name = node.node.name] {
                  is_preparing_ = false;

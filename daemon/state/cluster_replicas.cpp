@@ -181,7 +181,7 @@ void Cluster::on(const validator::Verdict& verdict, core::Time now) {
   decided.classes = verdict.classes;
   if (verdict.outcome == validator::Outcome::cancelled) decided.reason = job.withdrawn;
   job.decided = std::move(decided);
-  if (job.control) controls_.count(job, nodes_[job.control->node.value].screening);
+  if (job.control) controls_.count(job, nodes_[job.control->node.value], setup_.controls);
   if (job.control && job.description.name == protocol::timed_name) judge_tier(job, now);
   if (job.control) note_reading(job, now);
   effects_.emplace_back(JobWasDecided{job.id});

@@ -155,6 +155,8 @@ Result<void> Cluster::on(const PardonGranted& fact, core::Time now) {
       PardonRecord{.time = now, .by = fact.by, .reason = fact.reason, .refund = refund};
   ledger_.note(pardon_note(node), now);
   checks_.pardon(node.id);
+  // A node that is drained in Slurm has to pass them in its retest.
+  if (node.screening.fence.stage <= FenceStage::noted) node.screening.failed_tests.clear();
   watch_stakes(now);
   coordinator_->tell(validator::NodePardoned{node.id}, now);
   return {};

@@ -20,7 +20,24 @@ std::string control_problem(const JobRecord& job) {
   return replica.problem.empty() ? "it did not finish in time" : replica.problem;
 }
 
+/// A shell exits with 126 or 127 if it cannot run a program.
+bool is_finding_of_site_test(const JobRecord& job) {
+  if (job.replicas.empty() || protocol::control_seed_of(job.description.command)) return false;
+  const ReplicaRecord& replica = job.replicas.back();
+  return replica.digest ||
+         (replica.lost && replica.lost->ending == coordinator::ReplicaEnding::error &&
+          replica.lost->exit_status != 126 && replica.lost->exit_status != 127);
+}
+
 }  // namespace
+
+const formats::ControlEntry* failed_test_of(const NodeRecord& node,
+                                            const formats::ControlSettings& settings) {
+  const auto found = std::ranges::find_if(settings.jobs, [&](const formats::ControlEntry& test) {
+    return node.screening.failed_tests.contains(test.digest);
+  });
+  return found == settings.jobs.end() ? nullptr : &*found;
+}
 
 bool ControlState::take_wanted(core::NodeId node) {
   const auto found = std::find(wanted.begin(), wanted.end(), node);
@@ -47,15 +64,21 @@ bool ControlState::excuses(JobRecord& job, const ReplicaRecord& replica) const {
   return true;
 }
 
-void ControlState::count(const JobRecord& job, NodeScreening& screening) {
+void ControlState::count(const JobRecord& job, NodeRecord& node,
+                         const formats::ControlSettings& settings) {
+  NodeScreening& screening = node.screening;
   if (job.phase() == JobPhase::accepted) {
     ++screening.passed;
-    if (takes_whole_node(job)) screening.last_clean = job.replicas.back().started;
+    screening.failed_tests.erase(job.control->answer);
+    if (takes_whole_node(job) && failed_test_of(node, settings) == nullptr)
+      screening.last_clean = job.replicas.back().started;
     if (!protocol::control_seed_of(job.description.command)) confirmed.insert(job.control->answer);
     return;
   }
   const bool has_failed = job.phase() == JobPhase::failed;
   ++(has_failed ? screening.failed : screening.inconclusive);
+  if (has_failed && is_finding_of_site_test(job))
+    screening.failed_tests.insert(job.control->answer);
   screening.last_problem =
       "control job " + std::to_string(job.id.value) + ": " + control_problem(job);
 }

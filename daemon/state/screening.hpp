@@ -7,6 +7,7 @@
 #include "daemon/state/cluster_fact.hpp"
 #include "daemon/state/job_record.hpp"
 #include "daemon/state/node_record.hpp"
+#include "formats/config/cluster_controls.hpp"
 #include "ledger/accounts/entry.hpp"
 
 namespace nexa::daemon {
@@ -24,8 +25,12 @@ struct ControlState {
   /// so, the job is marked as withdrawn, and the caller cancels it.
   bool excuses(JobRecord& job, const ReplicaRecord& replica) const;
   /// Adds a decided control job to its node's record.
-  void count(const JobRecord& job, NodeScreening& screening);
+  void count(const JobRecord& job, NodeRecord& node, const formats::ControlSettings& settings);
 };
+
+/// A test of the site that the node has yet to pass; null if the cluster file has none.
+const formats::ControlEntry* failed_test_of(const NodeRecord& node,
+                                            const formats::ControlSettings& settings);
 
 JobPlan control_plan(const ControlAsked& fact, const NodeRecord& node, const std::string& cluster);
 

@@ -62,6 +62,8 @@ struct NodeScreening {
   core::Time last_screening{};  ///< when the last sweep of the whole node was submitted
   core::Time last_clean{};      ///< when the last one that it passed began
   NodeFence fence{};
+  /// The answers of the site's control jobs that it has failed, and not passed since.
+  std::set<core::Digest> failed_tests{};
 };
 
 }  // namespace nexa::daemon

@@ -72,7 +72,7 @@ NEXA_STORED_BY_HAND(daemon::EntryIndex) {
 NEXA_STORED(daemon::PardonRecord, time, by, reason, refund);
 NEXA_STORED(daemon::NodeFence, stage, since, evidence, reason);
 NEXA_STORED(daemon::NodeScreening, passed, failed, inconclusive, last_problem, pardon,
-            last_screening, last_clean, fence);
+            last_screening, last_clean, fence, failed_tests);
 NEXA_STORED(daemon::ControlState, wanted, confirmed);
 NEXA_STORED(protocol::AgentOffer, cores, memory_kib, price, stake, runs_containers, is_listed,
             revision);

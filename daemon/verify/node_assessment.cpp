@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <string_view>
 
@@ -49,6 +50,18 @@ void assess_penalty(const NodeRecord& node, const validator::NodeStanding& stand
   }
 }
 
+/// When a user's job was first found wrong on the node, if that still counts.
+core::Time first_wrong_result(const Cluster& cluster, const NodeRecord& node) {
+  const auto checked = cluster.checks().history().node(node.id);
+  core::Time first = checked.wrong_in ? checked.wrong_since : core::never;
+  const auto known = cluster.coordinator().validator().standing(node.id)->attribution;
+  if (known.fault.evidence == Evidence::mismatch_rate) first = std::min(first, known.fault.time);
+  for (const validator::Loss& loss : known.losses) {
+    if (loss.evidence == Evidence::outvoted) first = std::min(first, loss.time);
+  }
+  return first;
+}
+
 }  // namespace
 
 std::string evidence_text(Evidence evidence, core::JobId job) {
@@ -92,6 +105,8 @@ Assessment assessment_of(const Cluster& cluster, const NodeRecord& node,
     add_finding(found, "suspect",
                 fmt::format("control jobs still to pass: {}", known.controls_owed));
   }
+  if (const auto* const test = failed_test_of(node, cluster.setup().controls))
+    add_finding(found, "suspect", "has yet to pass the site's test " + test->file.value);
   // A fault that only real programs show passes the control jobs.
   const auto wrong_in = cluster.checks().history().node(node.id).wrong_in;
   if (wrong_in && found.evidence.empty())
@@ -126,6 +141,10 @@ Json assessment_json(const Cluster& cluster, const NodeRecord& node, const std::
   Json json;
   json["assessment"] = {
       {"status", found.status}, {"evidence", found.evidence}, {"breaker_open", found.breaker_open}};
+  if (const core::Time wrong =
+          found.evidence.empty() ? core::never : first_wrong_result(cluster, node);
+      wrong != core::never)
+    json["assessment"]["wrong_since_us"] = wrong.time_since_epoch().count();
   const NodeScreening& screening = node.screening;
   json["controls"] = {{"passed", screening.passed},
                       {"failed", screening.failed},

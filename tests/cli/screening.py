@@ -195,6 +195,28 @@ class Screening(daemon_lab.DaemonTest):
         self.assertEqual((asked["node"], asked["description"]["name"]), ("n1", "sorter"))
         self.finish()
 
+    def test_a_diagnostic_accuses_by_its_exit_status_unless_it_could_not_run(self):
+        status = self.write("software/status", "0")
+        software = f"software: [{status.parent}]\n"
+        test = JOB.replace("out.txt\n", f"out.txt; exit $(cat {status})\n", 1) + software
+        self.start_with(cluster(liars=0, more=software))
+        self.wait_for([self.submit(test)])
+        digest = self.document("job", "verdict", 1)["digest"]
+        self.stop_daemon()
+        self.write("test.yaml", test)
+        controls = f"controls: {{jobs: [{{file: test.yaml, digest: '{digest}'}}]}}\n"
+        self.start_with(cluster(liars=0, more=software + controls))
+        self.assertEqual(self.screen("n1"), (0, {"n1": "passed"}))
+        status.write_text("127")
+        self.screen("n2")
+        self.wait_until(lambda: self.node("n2")["controls"]["passed"] == 1)
+        self.assertEqual(self.node("n2")["assessment"]["status"], "ok")
+        status.write_text("2")
+        self.screen("n3")
+        self.wait_until(lambda: self.node("n3")["assessment"]["status"] == "faulty")
+        self.assertIn("the site's test test.yaml", self.node("n3")["assessment"]["evidence"])
+        self.finish()
+
     def test_a_control_job_that_cannot_be_checked_stops_the_start(self):
         self.write("cluster.yaml", cluster(more=self.named("0" * 64)))
         for text, message in (

@@ -52,6 +52,10 @@ class ChecksTest(CheckTest):
         self.until(lambda: sent.exists() and f"job-{job}-is-wrong" in sent.read_text())
         self.assertRegex(self.lab.nexa("check", job).stdout, r"the job: +338351")
         self.assertEqual(self.statuses(), {"n3": "suspect"})
+        report = json.loads(self.lab.succeeds("--json", "node", "report", "n3"))
+        self.assertIn(str(job), [row["job"] for row in report["jobs"]])
+        self.assertLess(report["since_us"],
+                        self.node("n3")["assessment"]["wrong_since_us"] - 10**12)
         self.lab.succeeds("node", "pardon", "n3", "--reason", "test")
         self.assertEqual(self.statuses(), {})
 

@@ -78,6 +78,31 @@ class DrainTest(ScriptTest):
         wait_until(lambda: self.node("n1")["fence"]["job"] != evidence)
         self.wait_until_drained("n1")
 
+    def test_a_node_returns_only_by_passing_the_test_of_the_site_that_it_has_failed(self):
+        value = self.write("software/value", "1")
+        test = {"name": "site", "software": [str(value.parent)], "script": f"cat {value} > out",
+                "outputs": ["out"], "resources": {"memory": "64M", "disk": "16M"}}
+        self.change_cluster(software=test["software"])
+        job = self.submit(json.dumps(test))
+        self.wait_for([job])
+        self.change_cluster(controls={"jobs": [{
+            "file": str(self.write("site.yaml", json.dumps(test))),
+            "digest": self.document("job", "verdict", job)["digest"]}]})
+        self.addCleanup(self.change_cluster, controls={}, software=[])
+
+        def passes():
+            return self.lab.nexa("node", "screen", "n6", "--wait").returncode == 0
+
+        self.assertTrue(passes() and passes())
+        value.write_text("2")
+        self.assertFalse(passes() and passes())
+        self.wait_until_drained("n6")
+        self.assertFalse(passes())
+        self.wait_until_drained("n6")
+        value.write_text("1")
+        self.assertTrue(passes())
+        wait_until(lambda: not self.slurm_state("n6").startswith("drain"))
+
     def test_a_node_that_returns_from_repair_is_screened(self):
         self.change_cluster(screening={"share": 0})
         self.slurm("scontrol", "update", "NodeName=n5", "State=DRAIN", "Reason=new fan")

@@ -84,9 +84,9 @@ std::vector<Fact> CheckHistory::add(const DecidedCheck& check, core::Time now) {
     facts.emplace_back(JobChecked{check.id, check.submitter, ProgramId{check.family},
                                   check.nodes.front(), check.first_replica.front(), false});
     if (const auto first = check.ruling.first_replica)
-      note_loss(check, check.first_replica, *first, facts);
+      note_loss(check, check.first_replica, *first, now, facts);
   } else if (outcome != Outcome::unchecked) {
-    note_loss(check, check.nodes, outcome, facts);
+    note_loss(check, check.nodes, outcome, now, facts);
   }
   if (outcome != Outcome::unchecked && outcome != Outcome::varies) {
     for (const core::NodeId node : check.nodes) count_check(node, outcome);
@@ -97,7 +97,7 @@ std::vector<Fact> CheckHistory::add(const DecidedCheck& check, core::Time now) {
 
 /// Any node of several may be the cause, so only a single one becomes a suspect.
 void CheckHistory::note_loss(const DecidedCheck& check, std::span<const core::NodeId> losers,
-                             Outcome outcome, std::vector<Fact>& facts) {
+                             Outcome outcome, core::Time now, std::vector<Fact>& facts) {
   FamilyRecord& family = families_[check.family];
   const bool is_spread = has_lost_elsewhere(family, losers);
   family.clean_run = 0;
@@ -116,6 +116,7 @@ void CheckHistory::note_loss(const DecidedCheck& check, std::span<const core::No
   NodeRecord& loser = nodes_[losers.front()];
   // Zero stands for several families, whose evidence is not withdrawn.
   loser.wrong_family = !loser.wrong_in || loser.wrong_family == check.family ? check.family : 0;
+  if (!loser.wrong_in) loser.wrong_since = now;
   loser.wrong_in = check.id;
   const core::NodeId winner =
       (losers.data() == check.nodes.data() ? check.first_replica : check.nodes).front();

@@ -30,6 +30,7 @@ struct NodeRecord {
   /// The last check that found it wrong, while it is watched.
   std::optional<core::JobId> wrong_in;
   std::uint64_t wrong_family = 0;  ///< of that check, if no other family has found it wrong
+  core::Time wrong_since{};        ///< when `wrong_in` was first set
 };
 
 /// What checks have shown about nodes and families, and the lottery that follows from it.
@@ -59,7 +60,7 @@ class CheckHistory {
   friend struct core::Stored;
 
   void note_loss(const DecidedCheck& check, std::span<const core::NodeId> losers, Outcome outcome,
-                 std::vector<Fact>& facts);
+                 core::Time now, std::vector<Fact>& facts);
   void note_variation(std::uint64_t family);
   void count_check(core::NodeId node, Outcome outcome);
   void forget_old_families();
