@@ -9,6 +9,7 @@
 #include <set>
 #include <tuple>
 
+#include "core/bytes/bytes.hpp"
 #include "formats/slurm/slurm_values.hpp"
 #include "tier/catalog.hpp"
 
@@ -26,7 +27,7 @@ struct NodeKind {
 
 std::string gpu_tier_name(const std::string& type) {
   std::string name = type.empty() ? "gpu" : "gpu_";
-  for (const unsigned char c : type.substr(0, 40))
+  for (const unsigned char c : core::bytes_of(std::string_view(type).substr(0, 40)))
     name += std::isalnum(c) != 0 ? static_cast<char>(std::tolower(c)) : '_';
   return name;
 }

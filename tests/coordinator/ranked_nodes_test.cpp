@@ -89,12 +89,12 @@ TEST(RankedNodes, FollowNodesThatEarnTrustOrLeave) {
 TEST(RankedNodes, ANewFilterHoldsForWhatWaitsAlready) {
   auto queue = with_mixed_nodes<DelegatedQueue>("fcfs");
   queue.apply(job_of_one_core(1), {});
-  EXPECT_TRUE(queue.step({}).empty());
+  EXPECT_TRUE(queue.step({}, [](core::JobId) { return false; }).empty());
   queue.apply(scheduler::PolicyReloaded{"min_trust"}, {});
   EXPECT_FALSE(queue.may_run_on(core::JobId{1}, core::NodeId{3}));
   EXPECT_TRUE(queue.may_run_on(core::JobId{1}, core::NodeId{4}));
   queue.apply(scheduler::PolicyReloaded{"min_trust:bucket=3"}, {});
-  const auto commands = queue.step({});
+  const auto commands = queue.step({}, [](core::JobId) { return false; });
   ASSERT_EQ(commands.size(), 1U);
   EXPECT_TRUE(std::holds_alternative<scheduler::RejectJob>(commands.front()));
 }
